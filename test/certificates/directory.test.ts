@@ -10,7 +10,7 @@ import { lookupInC, saveInC } from '../zcert/peer.ts'
 const KEY_A = 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7'
 const KEY_B = 'Yne@$w-vo<fVvi]a<NY6T1ed:M$fCG*[IaLV{hID'
 
-function text(key: string, metadata: Record<string, string> = {}): string {
+function formatCertificate(key: string, metadata: Record<string, string> = {}): string {
   const lines = Object.entries(metadata).map(([name, value]) => `    ${name} = "${value}"\n`)
   return `metadata\n${lines.join('')}curve\n    public-key = "${key}"\n`
 }
@@ -45,17 +45,17 @@ describe('a directory of certificates', () => {
   it('includes subdirectories, but no hidden or secret files', () => {
     mkdirSync(join(folder(), 'sub/deeper'), { recursive: true })
     mkdirSync(join(folder(), '.hidden'))
-    put('sub/deeper/a', text(KEY_A))
-    put('.b', text(KEY_B))
-    put('.hidden/b', text(KEY_B))
-    put('b_secret', text(KEY_B))
+    put('sub/deeper/a', formatCertificate(KEY_A))
+    put('.b', formatCertificate(KEY_B))
+    put('.hidden/b', formatCertificate(KEY_B))
+    put('b_secret', formatCertificate(KEY_B))
     assert.deepEqual(read().keys, [KEY_A])
   })
 
   it('follows links to files, but not to directories, which can form loops', () => {
     const elsewhere = join(folder(), '.data')
     mkdirSync(elsewhere)
-    put('.data/a', text(KEY_A))
+    put('.data/a', formatCertificate(KEY_A))
     symlinkSync('.data/a', join(folder(), 'a'))
     symlinkSync('.', join(folder(), 'loop'))
     symlinkSync('nowhere', join(folder(), 'broken'))
@@ -64,22 +64,22 @@ describe('a directory of certificates', () => {
   })
 
   itWithC('uses the first of two files with the same key, where C aborts', () => {
-    put('b', text(KEY_A, { from: 'b' }))
-    put('a', text(KEY_A, { from: 'a' }))
+    put('b', formatCertificate(KEY_A, { from: 'b' }))
+    put('a', formatCertificate(KEY_A, { from: 'a' }))
     assert.equal(read().found.get(KEY_A)?.get('from'), 'a')
     assert.throws(() => lookupInC(folder(), KEY_A), { signal: 'SIGABRT' })
   })
 
   it('skips and reports files that are not certificates', () => {
     put('empty', '')
-    put('short', text(KEY_A.slice(1)))
-    put('no-z85', text('~'.repeat(40)))
-    put('beyond-32-bits', text('#'.repeat(40)))
-    put('zero', text('0'.repeat(40)))
-    put('broken', `${text(KEY_A)}   three spaces\n`)
-    put('long', text(KEY_A, { long: 'x'.repeat(513) }))
-    put('large', `${text(KEY_A)}${'# '.repeat(40_000)}`)
-    put('good', text(KEY_B))
+    put('short', formatCertificate(KEY_A.slice(1)))
+    put('no-z85', formatCertificate('~'.repeat(40)))
+    put('beyond-32-bits', formatCertificate('#'.repeat(40)))
+    put('zero', formatCertificate('0'.repeat(40)))
+    put('broken', `${formatCertificate(KEY_A)}   three spaces\n`)
+    put('long', formatCertificate(KEY_A, { long: 'x'.repeat(513) }))
+    put('large', `${formatCertificate(KEY_A)}${'# '.repeat(40_000)}`)
+    put('good', formatCertificate(KEY_B))
     execFileSync('mkfifo', [join(folder(), 'pipe')])
     const { keys, skipped } = read()
     assert.deepEqual(keys, [KEY_B])
@@ -104,16 +104,16 @@ describe('a directory of certificates', () => {
       states.add(directoryFingerprint(folder()))
     }
     step(() => {})
-    step(() => put('a', text(KEY_A)))
-    step(() => put('a', text(KEY_B)))
-    step(() => put('a', text(KEY_A)))
+    step(() => put('a', formatCertificate(KEY_A)))
+    step(() => put('a', formatCertificate(KEY_B)))
+    step(() => put('a', formatCertificate(KEY_A)))
     step(() => renameSync(join(folder(), 'a'), join(folder(), 'b')))
     step(() => rmSync(join(folder(), 'b')))
     assert.equal(states.size, 5)
   })
 
   it('keeps its fingerprint when nothing changes', async () => {
-    put('a', text(KEY_A))
+    put('a', formatCertificate(KEY_A))
     utimesSync(join(folder(), 'a'), 1, 1)
     const deadline = Date.now() + 60_000
     let before = ''

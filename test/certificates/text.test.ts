@@ -61,7 +61,7 @@ describe('the text of a certificate', () => {
   })
 
   it('is either parsed as in C or refused, for any input', async () => {
-    const { stdout, stderr, code } = await runCode(DIFFERENTIAL)
+    const { stdout, stderr, code } = await runCode(DIFFERENTIAL_PROGRAM)
     assert.equal(code, 0, stderr)
     const { same, refused: strict, different } = JSON.parse(stdout.slice(stdout.lastIndexOf('{')))
     assert.equal(different, 0, stderr)
@@ -70,7 +70,7 @@ describe('the text of a certificate', () => {
 })
 
 /** A program that damages a CZMQ file, and reads it with both parsers. CZMQ prints its errors to stdout. */
-const DIFFERENTIAL = `
+const DIFFERENTIAL_PROGRAM = `
 import { readFileSync, writeFileSync } from 'node:fs'
 import { temporaryFolder } from '$test/helpers/folder.ts'
 import { readCertificate } from '$src/certificates/file.ts'

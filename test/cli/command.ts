@@ -7,15 +7,15 @@ import { join } from 'node:path'
 
 const ROOT = join(import.meta.dirname, '../..')
 const FOLDER = join(ROOT, 'build', `test-cli-${process.pid}`)
-const DEADLINE = 60_000
+const DEADLINE_MS = 60_000
 
-let built = false
+let builtCliPath = false
 
 /** Returns the path of cli.js, which is bundled on first use. */
 export function cliPath(): string {
   const file = join(FOLDER, 'dist/cli.js')
-  if (built) return file
-  built = true
+  if (builtCliPath) return file
+  builtCliPath = true
   process.once('exit', () => rmSync(FOLDER, { recursive: true, force: true }))
   execFileSync(process.execPath, ['scripts/compile/bundle/main.mjs', join(FOLDER, 'dist')], { cwd: ROOT })
   return file
@@ -31,14 +31,14 @@ export function binFolder(): string {
 }
 
 /** The exit status and output of the command. */
-export interface Ended {
+export interface CommandResult {
   code: number | null
   signal: NodeJS.Signals | null
   stdout: string
   stderr: string
 }
 
-const running = new Set<Command>()
+const runningCommands = new Set<Command>()
 
 /** A running command. */
 export class Command {
@@ -58,12 +58,12 @@ export class Command {
     // Ignore write errors after the command has exited
     this.child.stdin.on('error', () => undefined)
     this.#closed = once(this.child, 'close')
-    running.add(this)
+    runningCommands.add(this)
   }
 
   /** Waits until the output matches the pattern, and returns the first group. */
   async prints(pattern: RegExp, from: 'stdout' | 'stderr' = 'stdout'): Promise<string> {
-    const signal = AbortSignal.timeout(DEADLINE)
+    const signal = AbortSignal.timeout(DEADLINE_MS)
     for (;;) {
       const match = pattern.exec(this[from])
       if (match) return match[1] ?? match[0]
@@ -89,11 +89,11 @@ export class Command {
   }
 
   /** Waits until the command has exited. */
-  async ended(): Promise<Ended> {
-    const timer = setTimeout(() => this.child.kill('SIGKILL'), DEADLINE)
+  async ended(): Promise<CommandResult> {
+    const timer = setTimeout(() => this.child.kill('SIGKILL'), DEADLINE_MS)
     const [code, signal] = await this.#closed
     clearTimeout(timer)
-    running.delete(this)
+    runningCommands.delete(this)
     return {
       code: code as number | null,
       signal: signal as NodeJS.Signals | null,
@@ -109,15 +109,15 @@ export function czmq(...args: string[]): Command {
 }
 
 /** Runs the command to completion, with empty stdin. */
-export async function outcome(...args: string[]): Promise<Ended> {
+export async function runCommand(...args: string[]): Promise<CommandResult> {
   return czmq(...args)
     .input()
     .ended()
 }
 
 /** Kills the commands that a failed test has left running. */
-export async function killLeft(): Promise<void> {
-  for (const each of running) {
+export async function killRunningCommands(): Promise<void> {
+  for (const each of runningCommands) {
     each.child.kill('SIGKILL')
     await each.ended()
   }

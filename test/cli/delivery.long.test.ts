@@ -3,20 +3,20 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Pull } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { czmq, killLeft, outcome } from './command.ts'
+import { czmq, killRunningCommands, runCommand } from './command.ts'
 
 const lines = (most: number) => Array.from({ length: most }, (_, index) => `${index}\n`).join('')
 
 describe('messages that the command may lose', () => {
   const folder = freshFolder()
-  afterEach(killLeft)
+  afterEach(killRunningCommands)
 
   it('are reported if the peer accepts none of them in time', async () => {
     const file = join(folder(), 'large')
     writeFileSync(file, Buffer.alloc(150_000))
     using receiver = new Pull({ receiveHighWaterMark: 1, linger: 0 })
     const address = await receiver.bind('tcp://127.0.0.1:*')
-    const { code, stderr } = await outcome('push', address, '-f', file, '-n', '200', '-t', '500ms')
+    const { code, stderr } = await runCommand('push', address, '-f', file, '-n', '200', '-t', '500ms')
     assert.equal(
       stderr,
       'czmq: timed out: a peer is connected, but too slow; up to 200 messages may be lost\n',
@@ -49,7 +49,7 @@ describe('messages that the command may lose', () => {
   })
 
   it('are dropped silently with --linger 0', async () => {
-    const { code, stderr } = await outcome(
+    const { code, stderr } = await runCommand(
       'push',
       `ipc://${join(folder(), 'nobody')}`,
       '-m',

@@ -16,20 +16,20 @@ import {
 } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { freePort } from '../helpers/port.ts'
-import { czmq, killLeft, outcome } from './command.ts'
+import { czmq, killRunningCommands, runCommand } from './command.ts'
 
-const ANY = '@tcp://127.0.0.1:*'
+const ANY_ENDPOINT = '@tcp://127.0.0.1:*'
 
 describe('sockets in the shell', () => {
   const folder = freshFolder()
-  afterEach(killLeft)
+  afterEach(killRunningCommands)
 
   const ipc = () => `ipc://${join(folder(), 'socket')}`
 
   it('pass lines from push to pull in order, and exit', async () => {
     const lines = Array.from({ length: 20_000 }, (_, index) => `line ${index}\n`).join('')
     // Uses TCP, because libzmq drops the last messages over IPC if the receiver is slow
-    const pull = czmq('pull', ANY, '--count', '20000')
+    const pull = czmq('pull', ANY_ENDPOINT, '--count', '20000')
     const sent = await czmq('push', await pull.endpoint())
       .input(lines)
       .ended()
@@ -53,7 +53,7 @@ describe('sockets in the shell', () => {
       using authenticator = curveServer(server, { certificate, allow: '*' })
       authenticator.use(() => ({ status }))
       const address = await server.bind('tcp://127.0.0.1:*')
-      const { code, stderr } = await outcome(
+      const { code, stderr } = await runCommand(
         ...['req', address, '--server-key', certificate.publicKey, '--message', 'hello'],
       )
       assert.equal(code, 1)
@@ -70,7 +70,7 @@ describe('sockets in the shell', () => {
 
   it('pass any frames as JSON, to and from sockets of the library', async () => {
     using socket = new Push()
-    const pull = czmq('pull', ANY, '--json', '--count', '1')
+    const pull = czmq('pull', ANY_ENDPOINT, '--json', '--count', '1')
     socket.connect(await pull.endpoint())
     await socket.send(['text ä', randomBytes(0), Buffer.from('ff00', 'hex')])
     const { stdout } = await pull.ended()
@@ -91,11 +91,11 @@ describe('sockets in the shell', () => {
     writeFileSync(other, contents[1] ?? '')
     using receiver = new Pull()
     const address = await receiver.bind('tcp://127.0.0.1:*')
-    await outcome('push', address, '--file', one, '--file', other)
+    await runCommand('push', address, '--file', one, '--file', other)
     assert.deepEqual([await receiver.receive(), await receiver.receive()], [[contents[0]], [contents[1]]])
     await czmq('push', address, '--raw').input('all\nof it').ended()
     assert.deepEqual(await receiver.receive(), [Buffer.from('all\nof it')])
-    const pull = czmq('pull', ANY, '--raw', '--count', '1')
+    const pull = czmq('pull', ANY_ENDPOINT, '--raw', '--count', '1')
     using socket = new Push()
     socket.connect(await pull.endpoint())
     await socket.send(['a\n', 'b'])
@@ -117,7 +117,7 @@ describe('sockets in the shell', () => {
     ]
     await Promise.all(
       answering.map(async ({ args, input, answers }) => {
-        const rep = czmq('rep', ANY, '--count', '2', ...args).input(input)
+        const rep = czmq('rep', ANY_ENDPOINT, '--count', '2', ...args).input(input)
         const req = czmq('req', await rep.endpoint()).input('one\ntwo\n')
         assert.equal((await req.ended()).stdout, answers)
         assert.deepEqual(await rep.ended(), {
@@ -131,7 +131,7 @@ describe('sockets in the shell', () => {
   })
 
   it('exchange messages between a dealer and a router, which prints routing ids', async () => {
-    const router = czmq('router', ANY, '--count', '2')
+    const router = czmq('router', ANY_ENDPOINT, '--count', '2')
     const address = await router.endpoint()
     const named = czmq('send', '--type', 'dealer', '--identity', 'ada', address).input('hello\n')
     assert.equal((await named.ended()).code, 0)
@@ -142,7 +142,7 @@ describe('sockets in the shell', () => {
     assert.equal((await router.ended()).code, 0)
     dealer.child.kill('SIGKILL')
     using peer = new Dealer()
-    const answering = czmq('router', ANY)
+    const answering = czmq('router', ANY_ENDPOINT)
     peer.connect(await answering.endpoint())
     await peer.send('a question')
     const id = await answering.prints(/^(0x00[0-9a-f]{8})\ta question\n/)
@@ -153,7 +153,7 @@ describe('sockets in the shell', () => {
   })
 
   it('fail with EHOSTUNREACH if a router does not know the recipient', async () => {
-    const { code, stderr } = await outcome('send', '--type', 'router', ANY, '-m', 'nobody\thello')
+    const { code, stderr } = await runCommand('send', '--type', 'router', ANY_ENDPOINT, '-m', 'nobody\thello')
     assert.equal(code, 1)
     assert.match(stderr, /\nczmq: EHOSTUNREACH: Host unreachable/)
   })
@@ -171,7 +171,7 @@ describe('sockets in the shell', () => {
   })
 
   it('stop receiving while stdout is not read', async () => {
-    const pull = czmq('pull', ANY)
+    const pull = czmq('pull', ANY_ENDPOINT)
     const address = await pull.endpoint()
     pull.child.stdout.removeAllListeners('data').pause()
     using socket = new Push({ linger: 0 })
@@ -217,17 +217,17 @@ describe('sockets in the shell', () => {
 
   it('use certificates, and report a wrong key', async () => {
     const path = (name: string) => join(folder(), name)
-    const { stdout, code } = await outcome('keygen', path('server'))
+    const { stdout, code } = await runCommand('keygen', path('server'))
     assert.equal(code, 0)
-    await outcome('keygen', path('ada'), '--meta', 'name=Ada')
+    await runCommand('keygen', path('ada'), '--meta', 'name=Ada')
     assert.equal(stdout.trim(), (await Certificate.load(path('server'))).publicKey)
     const server = ['--certificate', path('server'), '--allow', path('ada')]
-    const pull = czmq('pull', ANY, '--count', '1', ...server)
+    const pull = czmq('pull', ANY_ENDPOINT, '--count', '1', ...server)
     const address = await pull.endpoint()
-    const stranger = await outcome('push', address, '--server-key', path('server'), '-m', 'no', '-v')
+    const stranger = await runCommand('push', address, '--server-key', path('server'), '-m', 'no', '-v')
     assert.equal(stranger.code, 1)
     assert.match(stranger.stderr, /\nczmq: the connection was refused: 400/)
-    const wrong = await outcome('push', address, '--server-key', path('ada'), '-m', 'no', '-t', '2500ms')
+    const wrong = await runCommand('push', address, '--server-key', path('ada'), '-m', 'no', '-t', '2500ms')
     assert.equal(wrong.code, 1)
     assert.match(
       wrong.stderr,
@@ -235,15 +235,15 @@ describe('sockets in the shell', () => {
     )
     const ada = ['--certificate', path('ada'), '--server-key', stdout.trim()]
     chmodSync(path('ada_secret'), 0o444)
-    assert.match((await outcome('push', address, ...ada, '-m', 'no')).stderr, /mount.*--allow-exposed/)
-    assert.equal((await outcome('push', address, ...ada, '--allow-exposed', '-m', 'a secret')).code, 0)
+    assert.match((await runCommand('push', address, ...ada, '-m', 'no')).stderr, /mount.*--allow-exposed/)
+    assert.equal((await runCommand('push', address, ...ada, '--allow-exposed', '-m', 'a secret')).code, 0)
     assert.equal((await pull.ended()).stdout, 'a secret\n')
   })
 
   it('report each event as it happens, and explain a key error', async () => {
     const path = (name: string) => join(folder(), name)
     await Certificate.generate().save(path('server'))
-    const server = czmq('pull', ANY, '--certificate', path('server'), '--allow', path('server'))
+    const server = czmq('pull', ANY_ENDPOINT, '--certificate', path('server'), '--allow', path('server'))
     const address = await server.endpoint()
     const args = [address, '--type', 'push', '--server-key', path('server')]
     const text = czmq('monitor', ...args)
@@ -277,7 +277,7 @@ describe('sockets in the shell', () => {
   it('keygen creates secret files with owner-only permissions, and overwrites none', async () => {
     const file = join(folder(), 'mine')
     writeFileSync(`${file}_secret`, 'precious')
-    const { code, stderr, stdout } = await outcome('keygen', file)
+    const { code, stderr, stdout } = await runCommand('keygen', file)
     assert.deepEqual([code, stdout], [1, ''])
     assert.equal(
       stderr,
@@ -288,12 +288,12 @@ describe('sockets in the shell', () => {
   })
 
   it('proxy forwards requests to workers, and is stopped by a signal', async () => {
-    const proxy = czmq('proxy', ANY, ANY)
+    const proxy = czmq('proxy', ANY_ENDPOINT, ANY_ENDPOINT)
     const [, front = ''] =
       /bound to (\S+)/.exec(await proxy.prints(/bound to .*\n.*bound to .*\n/, 'stderr')) ?? []
     const back = proxy.stderr.match(/bound to (\S+)/g)?.[1]?.slice('bound to '.length) ?? ''
     const worker = czmq('rep', `>${back}`, '--message', 'done', '--count', '1')
-    assert.equal((await outcome('req', front, '-m', 'work')).stdout, 'done\n')
+    assert.equal((await runCommand('req', front, '-m', 'work')).stdout, 'done\n')
     assert.equal((await worker.ended()).stdout, 'work\n')
     proxy.child.kill('SIGTERM')
     assert.equal((await proxy.ended()).signal, 'SIGTERM')
@@ -315,7 +315,7 @@ describe('sockets in the shell', () => {
     using _authenticator = curveServer(reply, { certificate: service, allow: [own] })
     const back = `>${await reply.bind('tcp://127.0.0.1:*')}`
     const keys = ['--front-allow', path('ada'), '--back-server-key', service.publicKey]
-    const proxy = czmq('proxy', ANY, back, '--certificate', path('own'), ...keys)
+    const proxy = czmq('proxy', ANY_ENDPOINT, back, '--certificate', path('own'), ...keys)
     const front = await proxy.endpoint()
 
     using stranger = new Request({ linger: 0 })
@@ -346,7 +346,7 @@ describe('sockets in the shell', () => {
     const proxy = czmq(
       'proxy',
       front,
-      ANY,
+      ANY_ENDPOINT,
       '--type',
       'pull-push',
       '--certificate',
@@ -405,8 +405,8 @@ describe('sockets in the shell', () => {
   })
 
   it('bench runs against another bench, and against any peer', async () => {
-    const receive = czmq('bench', 'receive', ANY, '--count', '2000', '--json')
-    const sent = await outcome(
+    const receive = czmq('bench', 'receive', ANY_ENDPOINT, '--count', '2000', '--json')
+    const sent = await runCommand(
       'bench',
       'send',
       await receive.endpoint(),

@@ -9,22 +9,22 @@ import { classifyError } from '../../src/cli/problems.ts'
 import { createProgram } from '../../src/cli/program.ts'
 import { library, Pull } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { binFolder, czmq, killLeft, outcome } from './command.ts'
+import { binFolder, czmq, killRunningCommands, runCommand } from './command.ts'
 
-const ANY = '@tcp://127.0.0.1:*'
-const PROXY = ['proxy', ANY, ANY]
+const ANY_ENDPOINT = '@tcp://127.0.0.1:*'
+const PROXY_ARGS = ['proxy', ANY_ENDPOINT, ANY_ENDPOINT]
 const COMMANDS =
   'info keygen send recv push pull pub sub req rep dealer router proxy monitor beacon bench'.split(' ')
 
 /** Runs a script in a shell, and returns its output. */
-async function shell(script: string): Promise<string> {
+async function runShell(script: string): Promise<string> {
   const env = { ...process.env, PATH: `${binFolder()}:${process.env.PATH}` }
   const { stdout } = await promisify(execFile)('bash', ['-c', script], { env, timeout: 100_000 })
   return stdout
 }
 
 /** Runs the command in this process, and returns its exit code and stderr. */
-async function inProcess(...args: string[]): Promise<{ code: number; stderr: string }> {
+async function runInProcess(...args: string[]): Promise<{ code: number; stderr: string }> {
   let stderr = ''
   const quiet = (each: Command): void => {
     each.configureOutput({ writeErr: (text) => (stderr += text) })
@@ -46,15 +46,15 @@ async function inProcess(...args: string[]): Promise<{ code: number; stderr: str
 describe('the command czmq', function () {
   this.timeout(180_000)
   const folder = freshFolder()
-  afterEach(killLeft)
+  afterEach(killRunningCommands)
 
   it('prints its version, and those of its libraries', async () => {
-    assert.match((await outcome('--version')).stdout, /^\d+\.\d+\.\d+\n$/)
-    const { stdout, code } = await outcome('info', '--json')
+    assert.match((await runCommand('--version')).stdout, /^\d+\.\d+\.\d+\n$/)
+    const { stdout, code } = await runCommand('info', '--json')
     const { libczmq, capabilities, library: file } = JSON.parse(stdout)
     assert.deepEqual([code, libczmq, file.path], [0, library.versions.czmq, library.path])
     assert.equal(capabilities.includes('curve'), library.capabilities.curve)
-    assert.match((await outcome('info')).stdout, new RegExp(`^libzmq +${library.versions.zmq}$`, 'm'))
+    assert.match((await runCommand('info')).stdout, new RegExp(`^libzmq +${library.versions.zmq}$`, 'm'))
   })
 
   it('has help with an example for every command', () => {
@@ -71,7 +71,7 @@ describe('the command czmq', function () {
   })
 
   it('prints --help to stdout, and exits with 0', async () => {
-    const { code, stdout, stderr } = await outcome('push', '--help')
+    const { code, stdout, stderr } = await runCommand('push', '--help')
     assert.deepEqual([code, stderr], [0, ''])
     assert.match(stdout, /^Usage: czmq push \[options\] \[endpoints\.\.\.\]\n/)
   })
@@ -101,17 +101,20 @@ describe('the command czmq', function () {
       /a pull socket would consume messages .* --take to allow that/,
     ],
     [['proxy', 'tcp://127.0.0.1:*'], /missing required argument 'back-end'/],
-    [[...PROXY, '--certificate', 'x'], /--certificate needs an option that selects a socket: --front-allow/],
-    [[...PROXY, '--capture-allow', '*'], /--capture-allow and --capture-server-key need --capture/],
-    [[...PROXY, '--front-allow', '*'], /^czmq: --front-allow needs --certificate/],
+    [
+      [...PROXY_ARGS, '--certificate', 'x'],
+      /--certificate needs an option that selects a socket: --front-allow/,
+    ],
+    [[...PROXY_ARGS, '--capture-allow', '*'], /--capture-allow and --capture-server-key need --capture/],
+    [[...PROXY_ARGS, '--front-allow', '*'], /^czmq: --front-allow needs --certificate/],
   ]
   it('exits with 2 and an explanation on a usage error', async () => {
     for (const [args, says] of usage) {
-      const { code, stderr } = await inProcess(...args)
+      const { code, stderr } = await runInProcess(...args)
       assert.equal(code, 2, stderr)
       assert.match(stderr, says)
     }
-    const { code, stdout, stderr } = await outcome('pusch')
+    const { code, stdout, stderr } = await runCommand('pusch')
     assert.deepEqual([code, stdout], [2, ''])
     assert.match(stderr, /Did you mean push\?/)
   })
@@ -133,10 +136,13 @@ describe('the command czmq', function () {
         ['push', address, '--server-key', join(folder(), 'absent')],
         /^czmq: .* --server-key is neither .*absent'\n$/,
       ],
-      [[...PROXY, '--front-server-key', 'absent'], /^czmq: .* --front-server-key is neither .*'absent'\n$/],
+      [
+        [...PROXY_ARGS, '--front-server-key', 'absent'],
+        /^czmq: .* --front-server-key is neither .*'absent'\n$/,
+      ],
     ]
     for (const [args, says] of failures) {
-      const { code, stdout, stderr } = await outcome(...args)
+      const { code, stdout, stderr } = await runCommand(...args)
       assert.deepEqual([code, stdout], [1, ''], args.join(' '))
       assert.match(stderr, says)
     }
@@ -168,23 +174,25 @@ describe('the command czmq', function () {
 
   it('exits on SIGINT and SIGTERM, so that a shell sees 130 and 143', async () => {
     const script = (signal: string) =>
-      `czmq pull ${ANY} 2> ${folder()}/${signal} & until grep -q bound ${folder()}/${signal}; do :; done
+      `czmq pull ${ANY_ENDPOINT} 2> ${folder()}/${signal} & until grep -q bound ${folder()}/${signal}; do :; done
       kill -${signal} $!; wait $!; echo $?`
     // A non-interactive shell makes its background jobs ignore SIGINT
-    assert.equal(await shell(script('TERM')), '143\n')
-    const pull = czmq('pull', ANY)
+    assert.equal(await runShell(script('TERM')), '143\n')
+    const pull = czmq('pull', ANY_ENDPOINT)
     await pull.endpoint()
     pull.child.kill('SIGINT')
     assert.deepEqual(await pull.ended(), { code: null, signal: 'SIGINT', stdout: '', stderr: pull.stderr })
     assert.equal(
-      await shell(`set -m; timeout --preserve-status -s INT 3 czmq pull ${ANY} 2>/dev/null; echo $?`),
+      await runShell(
+        `set -m; timeout --preserve-status -s INT 3 czmq pull ${ANY_ENDPOINT} 2>/dev/null; echo $?`,
+      ),
       '130\n',
     )
   })
 
   it('prints partial info and the cause if the library cannot be loaded', async () => {
     const [text, json] = (
-      await shell('export CZMQ_LIBRARY=/nope; for o in "" --json; do czmq info $o 2>&1; echo "$? |"; done')
+      await runShell('export CZMQ_LIBRARY=/nope; for o in "" --json; do czmq info $o 2>&1; echo "$? |"; done')
     )
       .split('|\n')
       .map((each) => each.replace(/czmq: The CZMQ library[\s\S]*its path\.\n(?=1 $)/, 'why\n'))
@@ -194,7 +202,7 @@ describe('the command czmq', function () {
 
   it('exits quietly if the pipe for its help is closed, and continues if stderr is closed', async () => {
     const endpoint = `ipc://${join(folder(), 'socket')}`
-    const result = await shell(
+    const result = await runShell(
       `exec 3> >(:); wait $!; czmq push --help 2>&1 >&3; echo "help $?"
       czmq pull ${endpoint} -v -n 1 2>&3 & czmq push ${endpoint} -m hello; wait $!; echo "pull $?"`,
     )
@@ -203,7 +211,7 @@ describe('the command czmq', function () {
 
   it('exits quietly when the reader of stdout exits', async () => {
     const endpoint = `ipc://${join(folder(), 'socket')}`
-    const result = await shell(
+    const result = await runShell(
       `set -o pipefail; yes | czmq push ${endpoint} & czmq pull ${endpoint} 2> ${folder()}/err | head -n 2; echo $?
       kill $!; cat ${folder()}/err`,
     )
@@ -211,7 +219,7 @@ describe('the command czmq', function () {
   })
 
   it('can be interrupted while stdout is blocked', async () => {
-    const push = czmq('pull', ANY)
+    const push = czmq('pull', ANY_ENDPOINT)
     const address = await push.endpoint()
     push.child.stdout.removeAllListeners('data').pause()
     const sender = czmq('push', address, '--count', '100', '-m', 'x'.repeat(100_000))

@@ -14,22 +14,25 @@ const data = Buffer.from('12345678')
  * first.
  */
 const _ = {}
-const SIZED = [_, data, 4]
-const FORMATTED = [_, 'inproc://%s', 'name']
+const SIZED_ARGS = [_, data, 4]
+const FORMAT_ARGS = [_, 'inproc://%s', 'name']
 
 /** Calls with the arguments of C, each of which would give a wrong result if the additional arguments were ignored. */
-const REFUSED: Record<string, unknown[]> = {
-  ...each('zarmour.encode zbeacon.publish zbeacon.subscribe zframe.reset zmsg.addmem zmsg.pushmem', SIZED),
-  ...each('zchunk.append zchunk.extend zchunk.set', SIZED),
+const REJECTED_CALLS: Record<string, unknown[]> = {
+  ...each(
+    'zarmour.encode zbeacon.publish zbeacon.subscribe zframe.reset zmsg.addmem zmsg.pushmem',
+    SIZED_ARGS,
+  ),
+  ...each('zchunk.append zchunk.extend zchunk.set', SIZED_ARGS),
   ...each('zframe.new zchunk.new', [data, 4]),
-  ...each('zsock.bind zsock.unbind zsock.connect zsock.disconnect', FORMATTED),
-  ...each('zsocket.bind zsocket.unbind zsocket.connect zsocket.disconnect', FORMATTED),
-  ...each('zconfig.setComment zconfig.setValue', FORMATTED),
+  ...each('zsock.bind zsock.unbind zsock.connect zsock.disconnect', FORMAT_ARGS),
+  ...each('zsocket.bind zsocket.unbind zsocket.connect zsocket.disconnect', FORMAT_ARGS),
+  ...each('zconfig.setComment zconfig.setValue', FORMAT_ARGS),
   // These take a format in CZMQ 2
-  ...each('zstr.send zstr.sendm zmsg.addstr zmsg.pushstr zcert.save zcert.savePublic', FORMATTED),
+  ...each('zstr.send zstr.sendm zmsg.addstr zmsg.pushstr zcert.save zcert.savePublic', FORMAT_ARGS),
   ...each('zcert.load zcertstore.new', ['%s', 'name']),
   ...each('zsys.debug zsys.error zsys.info zsys.notice zsys.warning', ['%d', 0]),
-  ...each('zauth.configureCurve zauth.configurePlain zcert.setMeta', [_, ...FORMATTED]),
+  ...each('zauth.configureCurve zauth.configurePlain zcert.setMeta', [_, ...FORMAT_ARGS]),
   ...each('zsock.recv zsock.brecv', [_, 's', [null]]),
   ...each('zmq.version zsys.version', [[0], [0], [0]]),
   'zcertstore.setLoader': [_, _, null, 'state'],
@@ -38,16 +41,16 @@ const REFUSED: Record<string, unknown[]> = {
   'zmq.curveKeypair': [data, data],
   'zmq.curvePublic': [data, 'secret'],
   'zmq.getsockopt': [_, zmq.LINGER, data, [4]],
-  'zmq.setsockopt': [_, ...SIZED],
+  'zmq.setsockopt': [_, ...SIZED_ARGS],
   'zmq.z85Decode': [data, 'HelloWorld'],
   'zmq.z85Encode': [data, data, 8],
   'zproxy.new': [_, _, _],
-  'zsocket.sendmem': [...SIZED, 0],
+  'zsocket.sendmem': [...SIZED_ARGS, 0],
   'zstr.recvx': [_, [null], null],
 }
 
 /** Functions that use all arguments of C, although some are optional or variadic. */
-const USED = [
+const FUNCTIONS_USING_ALL_ARGS = [
   ...['zbeacon.new', 'zchunk.slurp', 'zconfig.get', 'zconfig.new', 'zframe.print', 'zframe.send', 'zmq.poll'],
   ...['zpoller.new', 'zsock.bsend', 'zsock.send', 'zstr.sendx'],
 ]
@@ -81,12 +84,14 @@ describe('arguments that only the C function has', () => {
   it('are used or refused by every function of the namespaces', () => {
     const shorter = [...functions].filter(([name, { length }]) => length < parametersInC(name))
     assert.ok(shorter.length > 50)
-    const ignoring = shorter.map(([name]) => name).filter((name) => !(name in REFUSED || USED.includes(name)))
+    const ignoring = shorter
+      .map(([name]) => name)
+      .filter((name) => !(name in REJECTED_CALLS || FUNCTIONS_USING_ALL_ARGS.includes(name)))
     assert.deepEqual(ignoring, [])
   })
 
   it('are refused with a message that shows the correct call', () => {
-    for (const [name, args] of Object.entries(REFUSED)) {
+    for (const [name, args] of Object.entries(REJECTED_CALLS)) {
       const expected = { code: 'ERR_INVALID_ARG_VALUE', message: new RegExp(`Use .*${name}\\(`) }
       assert.throws(() => call(functions.get(name), ...args), expected, name)
     }

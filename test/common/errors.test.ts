@@ -23,7 +23,7 @@ import {
 import { closeAll, join as connectBoth, open } from '../sockets/ends.ts'
 
 /** Returns a hostile object that counts how often its code runs. */
-function hostile(): { value: object; runs: () => number } {
+function createHostileObject(): { value: object; runs: () => number } {
   let runs = 0
   const ran = () => void runs++
   const prototype = Object.defineProperty({}, 'constructor', { get: ran })
@@ -75,7 +75,7 @@ describe('error messages', () => {
     }
 
     it('without running any of its code', () => {
-      const { value, runs } = hostile()
+      const { value, runs } = createHostileObject()
       assert.equal(received(value), 'an object')
       assert.equal(runs(), 0)
     })

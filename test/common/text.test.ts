@@ -13,7 +13,7 @@ import {
 const SEED = 20_260_101
 
 /** Returns the text in each encoding in which editors save it. */
-function saved(text: string): Record<string, Buffer> {
+function encodeVariants(text: string): Record<string, Buffer> {
   const little = Buffer.from(`\ufeff${text}`, 'utf16le')
   return {
     'UTF-8': Buffer.from(text),
@@ -33,7 +33,7 @@ async function linesIn(bytes: Buffer, size: number): Promise<string[]> {
 }
 
 describe('text from users', () => {
-  for (const [how, bytes] of Object.entries(saved('Zürich\n\u{1f600} 4\n')))
+  for (const [how, bytes] of Object.entries(encodeVariants('Zürich\n\u{1f600} 4\n')))
     it(`is read from ${how}`, () => assert.equal(decodeText(bytes), 'Zürich\n\u{1f600} 4\n'))
 
   for (const [how, text] of Object.entries({ Windows: 'a\r\n\r\nb\r\n', 'classic Mac OS': 'a\r\rb\r' }))
@@ -71,7 +71,7 @@ describe('text from users', () => {
       fc.constantFrom('\n', '\r\n'),
       fc.integer({ min: 1, max: 9 }),
       async (lines, end, size) => {
-        for (const bytes of Object.values(saved(lines.map((each) => each + end).join('')))) {
+        for (const bytes of Object.values(encodeVariants(lines.map((each) => each + end).join('')))) {
           assert.equal(decodeText(bytes), lines.map((each) => `${each}\n`).join(''))
           assert.deepEqual(await linesIn(bytes, size), lines)
         }

@@ -5,15 +5,15 @@ import { encodeInto, encodeParts } from '../../src/direct/zmtp/encoder.ts'
 import { DEALER, encodeCommand, ProtocolError, ROUTER } from '../../src/direct/zmtp/handshake.ts'
 import { asBuffers, bytesOf, message, OPENINGS } from '../helpers/zmtp.ts'
 
-const RUNS = { numRuns: 200, seed: 37 }
+const RUN_OPTIONS = { numRuns: 200, seed: 37 }
 const pieces = fc.array(fc.oneof(fc.integer({ min: 1, max: 12 }), fc.integer({ min: 1, max: 70_000 })), {
   minLength: 1,
 })
-const MOST_FRAMES = 20_000
+const MAX_FRAMES = 20_000
 const limits = (largestFrame: number) => ({
   largestFrame,
   usualFrame: 3 * 2 ** 20 + 1024,
-  mostFrames: MOST_FRAMES,
+  mostFrames: MAX_FRAMES,
 })
 const GREETING = DEALER.opening.subarray(0, 64)
 
@@ -73,7 +73,7 @@ describe('the ZMTP decoder', () => {
           })
         },
       ),
-      RUNS,
+      RUN_OPTIONS,
     )
   })
 
@@ -85,7 +85,7 @@ describe('the ZMTP decoder', () => {
         assert.deepEqual(target.subarray(0, size), Buffer.concat(encodeParts(frames, 3)))
         assert.equal(encodeInto(target.subarray(0, size - 1), frames, 0), -1)
       }),
-      RUNS,
+      RUN_OPTIONS,
     )
   })
 
@@ -108,7 +108,7 @@ describe('the ZMTP decoder', () => {
           assert.deepEqual(decode([bytes], sizes), decode([bytes]))
         },
       ),
-      { ...RUNS, numRuns: 3000 },
+      { ...RUN_OPTIONS, numRuns: 3000 },
     )
   })
 
@@ -125,10 +125,10 @@ describe('the ZMTP decoder', () => {
   })
 
   it('limits the number of frames that it keeps per message', () => {
-    const { messages } = decode([DEALER.opening, bytesOf(`${'\x01\0'.repeat(2 * MOST_FRAMES)}\0\0\0\0`)])
+    const { messages } = decode([DEALER.opening, bytesOf(`${'\x01\0'.repeat(2 * MAX_FRAMES)}\0\0\0\0`)])
     assert.deepEqual(
       messages.map((each) => each.length),
-      [MOST_FRAMES, 1],
+      [MAX_FRAMES, 1],
     )
   })
 

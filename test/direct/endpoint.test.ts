@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { formatEndpoint, localEndpoints, remoteEndpoint } from '../../src/direct/endpoint.ts'
 
-const TCP = 'tcp://127.0.0.1:*'
+const TCP_ENDPOINT = 'tcp://127.0.0.1:*'
 
 describe('direct sockets', () => {
   it('leave unusual and invalid endpoints to libzmq', () => {
@@ -13,9 +13,13 @@ describe('direct sockets', () => {
       'tcp://127.0.0.1:65536',
       'tcp://lo;127.0.0.1:1',
     ])
-      assert.deepEqual([remoteEndpoint(each), localEndpoints([TCP, each])], [null, null], each)
+      assert.deepEqual([remoteEndpoint(each), localEndpoints([TCP_ENDPOINT, each])], [null, null], each)
     assert.deepEqual(
-      [localEndpoints(['tcp://lo:1']), localEndpoints([TCP, 'tcp://[::1]:1']), remoteEndpoint('tcp://*:1')],
+      [
+        localEndpoints(['tcp://lo:1']),
+        localEndpoints([TCP_ENDPOINT, 'tcp://[::1]:1']),
+        remoteEndpoint('tcp://*:1'),
+      ],
       [null, null, null],
     )
     assert.deepEqual(localEndpoints(['tcp://[0:0::1]:1', 'ipc://a'])?.map(formatEndpoint), [

@@ -14,10 +14,10 @@ import {
 import { Peer } from '../zbeacon/peer.ts'
 
 const PORT = 5670
-const soon = { timeout: 30_000 }
+const waitOptions = { timeout: 30_000 }
 
 /** A program that announces its address, and prints the hosts that it has found once there are three. */
-const NEIGHBOUR = `
+const NEIGHBOUR_PROGRAM = `
   import { Beacon } from '$src/index.ts'
   const self = new Beacon({ port: ${PORT}, group: process.argv[1] })
   self.subscribe()
@@ -87,15 +87,15 @@ describeNetwork('Beacon in a network', () => {
       peer = new Peer(host(index), PORT, 'from C', 'nothing')
       for (let count = 0; count < 3; count++) {
         const expected = { address: host(index).address, data: Buffer.from('from C') }
-        assert.deepEqual(await self.receive(soon), expected)
+        assert.deepEqual(await self.receive(waitOptions), expected)
       }
     })
 
     it(`announces to a program in C on ${where}`, async () => {
       peer = new Peer(host(index), PORT, '', 'ZRE')
-      await peer.says()
+      await peer.waitForLine()
       beacon().publish(Buffer.from('ZRE\x01\x00\xff', 'latin1'), { interval: 50 })
-      for (let count = 0; count < 3; count++) assert.equal(await peer.says(), '10.77.0.1 5A52450100FF')
+      for (let count = 0; count < 3; count++) assert.equal(await peer.waitForLine(), '10.77.0.1 5A52450100FF')
     })
   }
 
@@ -108,7 +108,7 @@ describeNetwork('Beacon in a network', () => {
     for (const each of others) assert.equal(await each.heard, `${all.join()}\n`)
     const missing = new Set(all)
     while (missing.size > 0) {
-      const { address, data } = await self.receive(soon)
+      const { address, data } = await self.receive(waitOptions)
       assert.ok(all.includes(`${address}: ${data}`), `${address}: ${data}`)
       missing.delete(`${address}: ${data}`)
     }
@@ -122,7 +122,7 @@ describeNetwork('Beacon in a network', () => {
     }
     for (let count = 0; count < 20; count++) {
       for (const each of [here, loopback])
-        assert.deepEqual(await each.receive(soon), {
+        assert.deepEqual(await each.receive(waitOptions), {
           address: each.hostname,
           data: Buffer.from(each.hostname),
         })
@@ -138,7 +138,7 @@ describeNetwork('Beacon in a network', () => {
       self.subscribe()
       self.publish('everywhere', { interval: 20 })
       const addresses = new Set<string>()
-      while (addresses.size < 2) addresses.add((await self.receive(soon)).address)
+      while (addresses.size < 2) addresses.add((await self.receive(waitOptions)).address)
       assert.deepEqual([...addresses].sort(), ['10.77.0.1', '10.78.0.1'])
     } finally {
       execFileSync('ip', ['link', 'del', 'more0'])
@@ -153,7 +153,7 @@ describeNetwork('Beacon in a network', () => {
       self.noEcho = true
       self.publish('echo', { interval: 20 })
       for (let count = 0; count < 10; count++) {
-        const { address, data } = await self.receive(soon)
+        const { address, data } = await self.receive(waitOptions)
         assert.notEqual(address, self.hostname)
         assert.equal(String(data), `I am ${address}`)
       }
@@ -167,7 +167,7 @@ describeNetwork('Beacon in a network', () => {
       const self = beacon({ group: 'ff02::1' })
       self.subscribe('native')
       zbeacon.publish(native, 'native')
-      assert.equal(String((await self.receive(soon)).data), 'native')
+      assert.equal(String((await self.receive(waitOptions)).data), 'native')
       zsocket.setRcvtimeo(zbeacon.socket(native), 5000)
       zbeacon.subscribe(native, 'asynchronous')
       self.publish('asynchronous')
@@ -184,7 +184,7 @@ describeNetwork('Beacon in a network', () => {
       const listener = beacon({ group, interface: INTERFACE })
       self.publish('mine', { interval: 20 })
       listener.subscribe()
-      await listener.receive(soon)
+      await listener.receive(waitOptions)
       unplug(host(0))
       await assert.rejects(
         async () => {
@@ -194,7 +194,7 @@ describeNetwork('Beacon in a network', () => {
       )
       assert.throws(() => beacon({ group }), { code: 'ENODEV' })
       plugIn(host(0))
-      assert.equal(String((await listener.receive(soon)).data), 'mine')
+      assert.equal(String((await listener.receive(waitOptions)).data), 'mine')
     })
   }
 
@@ -231,7 +231,7 @@ class Neighbour {
     this.heard = new Promise((resolve) => {
       tell = resolve
     })
-    this.#ended = runCode(NEIGHBOUR, {
+    this.#ended = runCode(NEIGHBOUR_PROGRAM, {
       args,
       onStart: (started) => {
         this.#process = started

@@ -8,8 +8,8 @@ import { Beacon, type BeaconOptions, type CzmqError, zsys } from '../../src/inde
 import { freePort } from '../helpers/port.ts'
 
 const LOOPBACK = Object.entries(networkInterfaces()).find(([, all]) => all?.[0]?.internal)?.[0] ?? 'lo'
-const HERE = '127.0.0.1'
-const soon = { timeout: 30_000 }
+const LOCAL_ADDRESS = '127.0.0.1'
+const waitOptions = { timeout: 30_000 }
 let port: number
 
 describe('Beacon', () => {
@@ -30,18 +30,21 @@ describe('Beacon', () => {
   }
 
   /** Receives announcements until one has this data, and returns the data of all. */
-  async function receivedUntil(self: Beacon, data: string): Promise<string[]> {
+  async function receiveUntil(self: Beacon, data: string): Promise<string[]> {
     const seen: string[] = []
-    while (seen.at(-1) !== data) seen.push(String((await self.receive(soon)).data))
+    while (seen.at(-1) !== data) seen.push(String((await self.receive(waitOptions)).data))
     return seen
   }
 
   it('announces to others, with the address of the host', async () => {
     const [service, client] = [beacon(), beacon()]
-    assert.equal(service.hostname, HERE)
+    assert.equal(service.hostname, LOCAL_ADDRESS)
     client.subscribe()
     service.publish(Buffer.of(0xca, 0xfe))
-    assert.deepEqual(await client.receive(soon), { address: HERE, data: Buffer.of(0xca, 0xfe) })
+    assert.deepEqual(await client.receive(waitOptions), {
+      address: LOCAL_ADDRESS,
+      data: Buffer.of(0xca, 0xfe),
+    })
   })
 
   it('repeats its announcement at the given interval', async () => {
@@ -49,7 +52,7 @@ describe('Beacon', () => {
     self.subscribe()
     const start = performance.now()
     self.publish('tick', { interval: 50 })
-    for (let count = 0; count < 5; count++) await self.receive(soon)
+    for (let count = 0; count < 5; count++) await self.receive(waitOptions)
     const elapsed = performance.now() - start
     // The first is sent at once. The default interval would be one second
     assert.ok(elapsed > 4 * 49 && elapsed < 4000, `${elapsed} ms`)
@@ -59,10 +62,10 @@ describe('Beacon', () => {
     const self = beacon()
     self.subscribe()
     self.publish('first', { interval: 10 })
-    await receivedUntil(self, 'first')
+    await receiveUntil(self, 'first')
     self.publish('second', { interval: 10 })
-    await receivedUntil(self, 'second')
-    assert.equal(String((await self.receive(soon)).data), 'second')
+    await receiveUntil(self, 'second')
+    assert.equal(String((await self.receive(waitOptions)).data), 'second')
     self.silence()
     await assertNothing(self)
   })
@@ -79,9 +82,10 @@ describe('Beacon', () => {
     two.publish('RANDOM', { interval: 10 })
     await assertNothing(self)
     self.subscribe('NODE')
-    for (let count = 0; count < 10; count++) assert.equal(String((await self.receive(soon)).data), 'NODE/1')
+    for (let count = 0; count < 10; count++)
+      assert.equal(String((await self.receive(waitOptions)).data), 'NODE/1')
     self.subscribe(Buffer.from('RAND'))
-    await receivedUntil(self, 'RANDOM')
+    await receiveUntil(self, 'RANDOM')
     self.unsubscribe()
     await assertNothing(self)
   })
@@ -91,11 +95,11 @@ describe('Beacon', () => {
     assert.equal(self.noEcho, false)
     self.subscribe()
     self.publish('mine', { interval: 10 })
-    assert.equal(String((await self.receive(soon)).data), 'mine')
+    assert.equal(String((await self.receive(waitOptions)).data), 'mine')
     self.noEcho = true
     await assertNothing(self)
     other.publish('mine')
-    assert.equal(String((await self.receive(soon)).data), 'mine')
+    assert.equal(String((await self.receive(waitOptions)).data), 'mine')
     assert.throws(() => Object.assign(self, { noEcho: 'yes' }), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
@@ -105,7 +109,7 @@ describe('Beacon', () => {
     self.publish('mine', { interval: 10 })
     for (const _ of [1, 2]) {
       for await (const { address, data } of self) {
-        assert.deepEqual([address, String(data)], [HERE, 'mine'])
+        assert.deepEqual([address, String(data)], [LOCAL_ADDRESS, 'mine'])
         break
       }
     }
@@ -132,7 +136,7 @@ describe('Beacon', () => {
   it('resolves receive calls in order', async () => {
     const self = beacon()
     const results: number[] = []
-    const calls = [1, 2, 3].map((each) => self.receive(soon).then(() => results.push(each)))
+    const calls = [1, 2, 3].map((each) => self.receive(waitOptions).then(() => results.push(each)))
     self.subscribe()
     self.publish('x', { interval: 5 })
     await Promise.all(calls)
@@ -156,7 +160,7 @@ describe('Beacon', () => {
     await assert.rejects(self.receive({ signal: AbortSignal.abort(reason) }), (error) => error === reason)
     self.subscribe()
     self.publish('still there')
-    assert.equal(String((await self.receive(soon)).data), 'still there')
+    assert.equal(String((await self.receive(waitOptions)).data), 'still there')
   })
 
   it('rejects pending calls on close, and all later calls', async () => {
@@ -199,7 +203,7 @@ describe('Beacon', () => {
     self.publish(data, { interval: 20 })
     data.fill('y')
     for (let count = 0; count < 2; count++)
-      assert.equal(String((await self.receive(soon)).data), 'x'.repeat(255))
+      assert.equal(String((await self.receive(waitOptions)).data), 'x'.repeat(255))
     for (const size of [0, 256])
       assert.throws(() => self.publish(Buffer.alloc(size)), { code: 'ERR_INVALID_ARG_VALUE' })
     assert.throws(() => self.subscribe('ä'.repeat(128)), { code: 'ERR_INVALID_ARG_VALUE' })
@@ -241,10 +245,10 @@ describe('Beacon', () => {
   })
 
   it('selects the interface by address, and defaults to zsys.interface()', async () => {
-    assert.equal(beacon({ interface: HERE }).hostname, HERE)
+    assert.equal(beacon({ interface: LOCAL_ADDRESS }).hostname, LOCAL_ADDRESS)
     const before = zsys.interface()
     zsys.setInterface(LOOPBACK)
-    assert.equal(beacon({ interface: undefined }).hostname, HERE)
+    assert.equal(beacon({ interface: undefined }).hostname, LOCAL_ADDRESS)
     zsys.setInterface(before)
   })
 
@@ -252,7 +256,7 @@ describe('Beacon', () => {
     const [self, other] = [beacon({ group: '239.1.2.3' }), beacon({ group: '239.1.2.3' })]
     self.subscribe()
     other.publish('here', { interval: 50 })
-    assert.deepEqual(await self.receive(soon), { address: HERE, data: Buffer.from('here') })
+    assert.deepEqual(await self.receive(waitOptions), { address: LOCAL_ADDRESS, data: Buffer.from('here') })
   })
 
   it('survives hostile datagrams', async () => {
@@ -261,18 +265,18 @@ describe('Beacon', () => {
     const attacker = createSocket('udp4')
     const send = (data: Uint8Array) =>
       new Promise<void>((resolve, reject) =>
-        attacker.send(data, port, HERE, (error) => (error ? reject(error) : resolve())),
+        attacker.send(data, port, LOCAL_ADDRESS, (error) => (error ? reject(error) : resolve())),
       )
     for (const size of [0, 256, 1000, 65_507]) await send(Buffer.alloc(size, 1))
     await send(Buffer.alloc(255, 2))
-    assert.deepEqual((await self.receive(soon)).data, Buffer.alloc(255, 2), 'others are no beacons')
+    assert.deepEqual((await self.receive(waitOptions)).data, Buffer.alloc(255, 2), 'others are no beacons')
     for (let count = 0; count < 3000; count++) await send(Buffer.from(`flood ${count}`))
     await sleep(0)
     let waiting = 0
     while (self.tryReceive()) waiting++
     assert.ok(waiting <= 1000, `${waiting}`)
     self.publish('honest')
-    await receivedUntil(self, 'honest')
+    await receiveUntil(self, 'honest')
     attacker.close()
   })
 })

@@ -33,7 +33,7 @@ export interface Program {
 }
 
 /** The names of all pages of the guide. */
-export function pages(): string[] {
+export function listPages(): string[] {
   return readdirSync(GUIDE).filter((each) => each.endsWith('.md'))
 }
 
@@ -95,7 +95,7 @@ export function filesOf(page: string): Map<string, string> {
 }
 
 /** Returns whether output matches the text from a page, in which `…` matches anything within a line. */
-export function isSaid(actual: string, said: string): boolean {
+export function matchesExpected(actual: string, said: string): boolean {
   const parts = said.split('…').map((each) => each.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
   return new RegExp(`^${parts.join('.*')}$`).test(actual)
 }

@@ -20,7 +20,7 @@ function isExported(path: string): boolean {
 }
 
 /** Matches libzmq, and the draft classes, which the page about JavaScript alternatives lists. */
-const ELSEWHERE = /^(zargs|zproc|zosc|ztimerset|ztrie|zhttp_\w+|zmq)$/
+const DOCUMENTED_ELSEWHERE = /^(zargs|zproc|zosc|ztimerset|ztrie|zhttp_\w+|zmq)$/
 /** Names of JavaScript's built-in classes. */
 const BUILT_IN = ['Array', 'Buffer', 'Map']
 
@@ -46,7 +46,9 @@ describe('the migration page for C', () => {
 
   it('lists all stable classes of libczmq 4', () => {
     const listed = rows.flatMap(([name]) => namesIn(name))
-    const absent = Object.keys(classes).filter((each) => !listed.includes(each) && !ELSEWHERE.test(each))
+    const absent = Object.keys(classes).filter(
+      (each) => !listed.includes(each) && !DOCUMENTED_ELSEWHERE.test(each),
+    )
     assert.deepEqual(absent, [])
   })
 

@@ -57,19 +57,19 @@ export function compilePrograms(programs: Program[], examples: Example[] = []): 
   const ofExamples = new Set(examples.map(({ name }) => join(folder, `${name}.mts`)))
   const problems = ts
     .getPreEmitDiagnostics(checked)
-    .filter((each) => !(ofExamples.has(each.file?.fileName ?? '') && isOfReader(each)))
-  return { folder, files, problems: problems.map(described) }
+    .filter((each) => !(ofExamples.has(each.file?.fileName ?? '') && isAboutPlaceholder(each)))
+  return { folder, files, problems: problems.map(formatDiagnostic) }
 }
 
 /**
  * Returns whether an error is about a variable that an example leaves to its reader. An unknown class name is
  * a real error.
  */
-function isOfReader({ code, messageText }: ts.Diagnostic): boolean {
+function isAboutPlaceholder({ code, messageText }: ts.Diagnostic): boolean {
   return UNKNOWN_NAMES.includes(code) && /'[a-z]\w*'/.test(ts.flattenDiagnosticMessageText(messageText, ' '))
 }
 
-function described({ file, start, messageText }: ts.Diagnostic): string {
+function formatDiagnostic({ file, start, messageText }: ts.Diagnostic): string {
   const line = file && start !== undefined ? file.getLineAndCharacterOfPosition(start).line + 1 : 0
   return `${file?.fileName ?? ''}:${line} ${ts.flattenDiagnosticMessageText(messageText, ' ')}`
 }

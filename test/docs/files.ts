@@ -14,7 +14,7 @@ export const FOLDERS: string[] = [
   'src',
   'test',
 ]
-const NOT_SOURCES = /^(?:node_modules|dist(?:\.\w+)?|build|LICENSES|__pycache__)$/
+const IGNORED_NAMES = /^(?:node_modules|dist(?:\.\w+)?|build|LICENSES|__pycache__)$/
 
 /** The paths of the repository's files, without what is built or installed. */
 export const files: string[] = [...readdirSync(ROOT), ...FOLDERS.flatMap(filesBelow)]
@@ -22,7 +22,7 @@ export const markdownFiles: string[] = files.filter((file) => file.endsWith('.md
 
 function filesBelow(folder: string): string[] {
   return readdirSync(join(ROOT, folder), { withFileTypes: true })
-    .filter(({ name }) => !NOT_SOURCES.test(name))
+    .filter(({ name }) => !IGNORED_NAMES.test(name))
     .flatMap((entry) =>
       entry.isDirectory() ? filesBelow(`${folder}/${entry.name}`) : `${folder}/${entry.name}`,
     )

@@ -3,7 +3,7 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { freePort } from '../helpers/port.ts'
-import { anchorsOf, blocksOf, filesOf, isSaid, pages, pageText, programsOf } from './blocks.ts'
+import { anchorsOf, blocksOf, filesOf, listPages, matchesExpected, pageText, programsOf } from './blocks.ts'
 import { type Compiled, compilePrograms } from './compile.ts'
 import { examplesOfReference } from './examples-of-reference.ts'
 
@@ -14,13 +14,13 @@ const TESTED_ELSEWHERE = ['threads.md']
 /** Matches the port of a local TCP endpoint. */
 const PORT = /(?<=tcp:\/\/127\.0\.0\.1:)\d+/g
 /** The languages of blocks that no test runs: foreign programs, data files and terminal output. */
-const NOT_RUN = ['', 'c', 'console', 'json', 'python', 'text']
+const SKIPPED_LANGUAGES = ['', 'c', 'console', 'json', 'python', 'text']
 
-const programs = pages()
+const programs = listPages()
   .filter((each) => !TESTED_ELSEWHERE.includes(each))
   .flatMap(programsOf)
-const together = programs.filter(({ runs, environment }) => runs && !environment)
-const alone = programs.filter(({ environment }) => environment)
+const sharedPrograms = programs.filter(({ runs, environment }) => runs && !environment)
+const isolatedPrograms = programs.filter(({ environment }) => environment)
 
 interface Report {
   printed: string
@@ -29,7 +29,7 @@ interface Report {
 
 /** Runs the programs in one process, which costs a tenth of one process each. */
 async function runTogether({ folder, files }: Compiled): Promise<Map<string, Report>> {
-  const paths = together.map((each) => files.get(each) ?? '')
+  const paths = sharedPrograms.map((each) => files.get(each) ?? '')
   const child = spawn(process.execPath, [join(import.meta.dirname, 'run-programs.mjs'), folder, ...paths], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
@@ -51,7 +51,7 @@ async function freePorts(text: string): Promise<(text: string) => string> {
   return (given) => given.replaceAll(PORT, (port) => free.get(port) ?? port)
 }
 
-const commands = pages()
+const commands = listPages()
   .flatMap(blocksOf)
   .filter(({ note }) => note.startsWith('runs: '))
 
@@ -70,16 +70,16 @@ describe('the guide', () => {
     assert.deepEqual(compiled.problems, [])
   })
 
-  for (const program of together) {
+  for (const program of sharedPrograms) {
     it(`has a program in ${program.name} that does what the page says`, () => {
       const report = reports.get(compiled.files.get(program) ?? '')
       assert.ok(report, 'it was not reached')
       assert.equal(report.error, null)
-      if (program.output !== null) assert.ok(isSaid(report.printed, program.output), report.printed)
+      if (program.output !== null) assert.ok(matchesExpected(report.printed, program.output), report.printed)
     })
   }
 
-  for (const program of alone) {
+  for (const program of isolatedPrograms) {
     it(`has a program in ${program.name} that does what the page says, in its own process`, () => {
       const file = compiled.files.get(program) ?? ''
       const { stdout, stderr, status } = spawnSync(process.execPath, ['--expose-gc', file], {
@@ -89,7 +89,8 @@ describe('the guide', () => {
         timeout: 60_000,
       })
       assert.equal(status, 0, stderr)
-      if (program.output !== null) assert.ok(isSaid(stdout + stderr, program.output), stdout + stderr)
+      if (program.output !== null)
+        assert.ok(matchesExpected(stdout + stderr, program.output), stdout + stderr)
     })
   }
 
@@ -101,12 +102,12 @@ describe('the guide', () => {
       for (const [name, content] of files) writeFileSync(join(folder, name), substituted(content))
       writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
       const output = execFileSync('bash', ['-c', text], { cwd: folder, encoding: 'utf8', timeout: 60_000 })
-      assert.ok(isSaid(output.trim(), note.slice('runs: '.length)), output)
+      assert.ok(matchesExpected(output.trim(), note.slice('runs: '.length)), output)
     })
   }
 
   it('shows exact copies of the example files', () => {
-    const shown = pages()
+    const shown = listPages()
       .flatMap(blocksOf)
       .filter(({ note }) => note.startsWith('examples/'))
     assert.ok(shown.length > 0)
@@ -114,14 +115,14 @@ describe('the guide', () => {
   })
 
   it('has no code block in an unknown language', () => {
-    const unknown = pages()
+    const unknown = listPages()
       .flatMap(blocksOf)
-      .filter(({ language }) => !['ts', 'js', 'sh', ...NOT_RUN].includes(language))
+      .filter(({ language }) => !['ts', 'js', 'sh', ...SKIPPED_LANGUAGES].includes(language))
     assert.deepEqual(unknown, [])
   })
 
   it('has valid shell commands that name existing npm scripts', () => {
-    const shell = pages()
+    const shell = listPages()
       .flatMap(blocksOf)
       .filter(({ language }) => language === 'sh')
     const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { scripts: object }
@@ -134,7 +135,7 @@ describe('the guide', () => {
 
 describe('the pages of the guide', () => {
   it('link to files and headings that exist', () => {
-    for (const page of pages())
+    for (const page of listPages())
       for (const [, link = ''] of pageText(page).matchAll(/\]\(([^)\s]+)\)/g)) {
         if (/^https?:/.test(link)) continue
         const [file = '', anchor] = link.split('#')
@@ -146,7 +147,7 @@ describe('the pages of the guide', () => {
 
   it('are all in its index', () => {
     const index = pageText('README.md')
-    for (const page of pages().filter((each) => each !== 'README.md'))
+    for (const page of listPages().filter((each) => each !== 'README.md'))
       assert.ok(index.includes(`](${page})`), page)
   })
 })

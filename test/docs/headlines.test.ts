@@ -15,7 +15,7 @@ function numbersOf(benchmark: string, title: string): number[] {
     .map((cell) => Number.parseFloat(cell.replaceAll(',', '')))
 }
 
-function assertSays(page: string, text: string): void {
+function assertPageContains(page: string, text: string): void {
   assert.ok(read(page).replace(/\s+/g, ' ').includes(text), `${page} does not say "${text}"`)
 }
 
@@ -23,19 +23,19 @@ describe('the headline results in the READMEs', () => {
   it('match the benchmark against gRPC', () => {
     const [, remote = 0, , grpc = 0] = numbersOf('remote', 'sequential calls')
     for (const page of ['README.md', 'packages/remote/README.md'])
-      assertSays(page, `are ${(remote / grpc).toFixed(1)} times as fast as`)
+      assertPageContains(page, `are ${(remote / grpc).toFixed(1)} times as fast as`)
   })
 
   it('match the benchmark against piscina', () => {
     const [many, single] = ['one message per item', 'sequential'].map((title) =>
       numbersOf('engine', `x * 2, ${title}`).at(-1),
     )
-    assertSays('packages/engine/README.md', `at ${many} times the rate of piscina`)
-    assertSays('packages/engine/README.md', `one after the other at ${single} times`)
+    assertPageContains('packages/engine/README.md', `at ${many} times the rate of piscina`)
+    assertPageContains('packages/engine/README.md', `one after the other at ${single} times`)
   })
 
   it('match the benchmark against netmiko', () => {
     const ratio = numbersOf('device', '300 devices: login').at(-1) ?? 0
-    assertSays('packages/device/README.md', `${Math.round(ratio)} times as fast as with netmiko`)
+    assertPageContains('packages/device/README.md', `${Math.round(ratio)} times as fast as with netmiko`)
   })
 })

@@ -12,30 +12,30 @@ const [rawOnly = '', drafts = '', namespaces = ''] = page
   .split(/\n\| (?:class|namespace)/)
 
 /** The names in the first column. */
-function named(table: string): string[] {
+function readFirstColumn(table: string): string[] {
   return [...table.matchAll(/^\| ((?:`\w+`(?:, )?)+) \|/gm)].flatMap(
     ([, cell = '']) => cell.match(/\w+/g) ?? [],
   )
 }
 
-const declared = Object.values(classes).flatMap(({ prototypes }) => Object.keys(prototypes))
-const isDeclared = (name: string) => declared.some((each) => each.startsWith(`${name}_`))
+const declaredNames = Object.values(classes).flatMap(({ prototypes }) => Object.keys(prototypes))
+const isDeclared = (name: string) => declaredNames.some((each) => each.startsWith(`${name}_`))
 
 describe('the page of classes that have no namespace', () => {
   it('lists classes that exist only in C', () => {
-    const names = named(rawOnly)
+    const names = readFirstColumn(rawOnly)
     assert.equal(names.length, 10)
     for (const each of names) assert.deepEqual([each, isDeclared(each), each in czmq], [each, true, false])
   })
 
   it('lists draft classes that are not bound', () => {
-    const names = named(drafts)
+    const names = readFirstColumn(drafts)
     assert.equal(names.length, 7)
     for (const each of names) assert.deepEqual([each, isDeclared(each), each in czmq], [each, false, false])
   })
 
   it('lists namespaces that are exported', () => {
-    const names = named(namespaces)
+    const names = readFirstColumn(namespaces)
     assert.equal(names.length, 6)
     for (const each of names) assert.ok(each in czmq, each)
   })

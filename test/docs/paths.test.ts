@@ -7,9 +7,9 @@ import { FOLDERS, files, markdownFiles as pages, ROOT } from './files.ts'
 const PATH = /^[\w@./-]+$/
 const SOURCE = /\.(?:c|h|json|md|mjs|py|ts)$/
 /** Matches files that exist only after a build. */
-const BUILT = /\.node$|\.d\.ts$/
+const BUILD_OUTPUT = /\.node$|\.d\.ts$/
 /** These pages name sources by the end of their paths. On other pages, such names are the reader's own files. */
-const FOR_CONTRIBUTORS = /^(?:ARCHITECTURE|CONTRIBUTING|docs\/internals\/)/
+const CONTRIBUTOR_PAGES = /^(?:ARCHITECTURE|CONTRIBUTING|docs\/internals\/)/
 
 /** A page without its code blocks. */
 function proseOf(page: string): string {
@@ -19,7 +19,7 @@ function proseOf(page: string): string {
 function pathsOf(page: string): string[] {
   return [...proseOf(page).matchAll(/`([^`\n]+)`/g)]
     .flatMap(([, code = '']) => code.split(' '))
-    .filter((each) => PATH.test(each) && !BUILT.test(each))
+    .filter((each) => PATH.test(each) && !BUILD_OUTPUT.test(each))
 }
 
 /** A path may start at the root of the repository, or at that of the page's package. */
@@ -28,7 +28,9 @@ function isMissing(page: string, path: string): boolean {
   if (FOLDERS.some((folder) => path.startsWith(`${folder}/`)))
     return !existsSync(join(ROOT, path)) && !existsSync(join(ROOT, ownPackage, path))
   return (
-    FOR_CONTRIBUTORS.test(page) && SOURCE.test(path) && !files.some((file) => `/${file}`.endsWith(`/${path}`))
+    CONTRIBUTOR_PAGES.test(page) &&
+    SOURCE.test(path) &&
+    !files.some((file) => `/${file}`.endsWith(`/${path}`))
   )
 }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { format, inspect } from 'node:util'
 
-const DEADLINE = 60_000
+const DEADLINE_MS = 60_000
 const [folder = '', ...files] = process.argv.slice(2)
 let printed = ''
 /** @param {unknown[]} values */
@@ -31,7 +31,7 @@ async function outcomeOf(file) {
   /** @type {NodeJS.Timeout | undefined} */
   let timer
   const late = new Promise((resolve) => {
-    timer = setTimeout(resolve, DEADLINE, `it has not ended within ${DEADLINE} ms`)
+    timer = setTimeout(resolve, DEADLINE_MS, `it has not ended within ${DEADLINE_MS} ms`)
   })
   try {
     return await Promise.race([import(pathToFileURL(file).href).then(() => null), late])

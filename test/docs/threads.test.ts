@@ -6,10 +6,15 @@ import { compiledPath } from '../helpers/compiled.ts'
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/guide/threads.md'), 'utf8')
 const programs = [...page.matchAll(/```js\n(.*?)```/gs)].map(([, text = '']) => text)
-const SAYINGS = ['echo: hello\n', 'done by a worker\n', 'done by a worker\n', 'ERR_INVALID_ARG_TYPE\n']
+const EXPECTED_OUTPUTS = [
+  'echo: hello\n',
+  'done by a worker\n',
+  'done by a worker\n',
+  'ERR_INVALID_ARG_TYPE\n',
+]
 
 describe('the page about threads', () => {
-  SAYINGS.forEach((saying, index) => {
+  EXPECTED_OUTPUTS.forEach((saying, index) => {
     it(`has a program ${index + 1} that prints ${saying.trim()}`, async () => {
       const name = `test/docs/threads-page-${index}.ts`
       const source = (programs[index] ?? '').replace("'czmq'", "'../../src/index.js'")
@@ -24,6 +29,6 @@ describe('the page about threads', () => {
   })
 
   it('has no other programs', () => {
-    assert.equal(programs.length, SAYINGS.length)
+    assert.equal(programs.length, EXPECTED_OUTPUTS.length)
   })
 })

@@ -9,7 +9,7 @@ import { freshFolder } from '../helpers/folder.ts'
 /** Binding and connecting, as far as the three socket APIs behave alike. */
 
 /** A socket of one API. */
-interface Tried {
+interface TestSocket {
   bind(address: string): string | Promise<string>
   unbind(address: string): void | Promise<void>
   connect(address: string): void
@@ -25,7 +25,7 @@ const types = { Dealer, Pull, Push }
 type TypeName = keyof typeof types
 const numbers = { Dealer: zmq.DEALER, Pull: zmq.PULL, Push: zmq.PUSH }
 
-const ways: Record<string, (type: TypeName) => Tried> = {
+const socketFactories: Record<string, (type: TypeName) => TestSocket> = {
   'an asynchronous socket': (type) => {
     const socket = new types[type]({ linger: 0 })
     return {
@@ -81,18 +81,18 @@ async function isFree(address: string): Promise<boolean> {
 
 describe('binding and connecting', () => {
   const folder = freshFolder()
-  const left: Tried[] = []
+  const left: TestSocket[] = []
   afterEach(() => {
     for (const each of left.splice(0)) each.close()
   })
 
-  for (const [name, make] of Object.entries(ways)) {
-    const open = (type: TypeName = 'Pull'): Tried => {
+  for (const [name, make] of Object.entries(socketFactories)) {
+    const open = (type: TypeName = 'Pull'): TestSocket => {
       const socket = make(type)
       left.push(socket)
       return socket
     }
-    const closeNow = (socket: Tried): void => {
+    const closeNow = (socket: TestSocket): void => {
       left.splice(left.indexOf(socket), 1)
       socket.close()
     }

@@ -3,21 +3,21 @@ import { newPoolMemory, PoolUser } from '../../src/event-loop/thread-pool.ts'
 import { runCode } from '../helpers/child.ts'
 
 /** Creates `count` users of a libuv pool of four threads. */
-function threads(count: number): PoolUser[] {
+function createPoolUsers(count: number): PoolUser[] {
   const pool = newPoolMemory()
   return Array.from({ length: count }, () => new PoolUser(pool, 4))
 }
 
 const NOW = 1_000_000
-const LONG = { inPool: true, milliseconds: 200 }
-const SHORT = { inPool: true, milliseconds: 20 }
+const LONG_WAIT = { inPool: true, milliseconds: 200 }
+const SHORT_WAIT = { inPool: true, milliseconds: 20 }
 
 describe('threads that wait with poll(2)', () => {
   it("leave one thread of libuv's pool free", () => {
-    const users = threads(5)
+    const users = createPoolUsers(5)
     assert.deepEqual(
       users.map((each) => each.begin(NOW)),
-      [LONG, LONG, LONG, SHORT, SHORT],
+      [LONG_WAIT, LONG_WAIT, LONG_WAIT, SHORT_WAIT, SHORT_WAIT],
     )
     const last = users[4] as PoolUser
     const pauses = [20, 40, 80, 100, 100].map(() => {
@@ -31,23 +31,23 @@ describe('threads that wait with poll(2)', () => {
   })
 
   it('use a pool thread while messages keep arriving, or once one is released', () => {
-    const [first, second, third, last] = threads(4) as [PoolUser, PoolUser, PoolUser, PoolUser]
+    const [first, second, third, last] = createPoolUsers(4) as [PoolUser, PoolUser, PoolUser, PoolUser]
     for (const each of [first, second, third]) each.begin(NOW)
     last.end(false)
     assert.equal(last.begin(NOW).inPool, false)
     last.end(true)
-    assert.deepEqual(last.begin(NOW), SHORT)
+    assert.deepEqual(last.begin(NOW), SHORT_WAIT)
     last.end(false)
     second.end(true)
-    assert.deepEqual(last.begin(NOW), LONG)
+    assert.deepEqual(last.begin(NOW), LONG_WAIT)
   })
 
   it('reclaim the pool threads of workers that were terminated while waiting', () => {
-    const users = threads(4)
+    const users = createPoolUsers(4)
     for (const each of users.slice(1)) each.begin(NOW)
     const [first] = users
-    assert.deepEqual(first?.begin(NOW + 400), SHORT)
-    assert.deepEqual(first?.begin(NOW + 401), LONG)
+    assert.deepEqual(first?.begin(NOW + 400), SHORT_WAIT)
+    assert.deepEqual(first?.begin(NOW + 401), LONG_WAIT)
   })
 
   it('receive without a pool thread, and keep the process alive only until then', async () => {

@@ -76,12 +76,12 @@ for (const [way, make] of loops) {
       stopped.stop()
       stopped.unref()
       descriptorCalls().writeByte(writable)
-      await turns()
+      await awaitIterations()
       const closed = watch(() => calls++)
       closed.start()
       closed.ref()
       closed.close()
-      await turns()
+      await awaitIterations()
       assert.equal(calls, 0)
     })
 
@@ -138,7 +138,7 @@ for (const [way, make] of loops) {
 }
 
 /** Waits for several event loop iterations. */
-async function turns(): Promise<void> {
+async function awaitIterations(): Promise<void> {
   for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setTimeout(resolve, 1))
 }
 

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict'
 import { Context, Dealer, Push, Subscriber } from '../../src/index.ts'
-import { addresses, endPrograms, start } from './program.ts'
+import { createIpcAddresses, endPrograms, start } from './program.ts'
 
-const INTERVAL = 500
-const PATIENCE = 3000
+const INTERVAL_MS = 500
+const TIMEOUT_MS = 3000
 
 describe('the clone example', () => {
   afterEach(endPrograms)
 
   it('gives all clients the same values, sub-trees, and keys that expire', async () => {
-    const [folder = ''] = addresses(1)
+    const [folder = ''] = createIpcAddresses(1)
     const address = `${folder}-10`
-    const server = start('clone/server', address, INTERVAL)
+    const server = start('clone/server', address, INTERVAL_MS)
     const ada = start('clone/client', '', 30_000, address)
     ada.say('/weather/berlin rain')
     ada.say('/traffic/berlin jam')
@@ -37,18 +37,18 @@ describe('the clone example', () => {
   })
 
   it('fails over to the backup with all values, and lets the primary rejoin as backup', async () => {
-    const [folder = ''] = addresses(1)
+    const [folder = ''] = createIpcAddresses(1)
     const [one, two] = [`${folder}-20`, `${folder}-10`]
-    const first = start('clone/server', one, INTERVAL, two)
+    const first = start('clone/server', one, INTERVAL_MS, two)
     await first.line(/^server: ready$/)
-    const client = start('clone/client', '', PATIENCE, one, two)
+    const client = start('clone/client', '', TIMEOUT_MS, one, two)
     client.say('a 1')
     client.say('b 2')
     await client.line(/^b = 2$/)
     await first.line(/^server: active$/)
-    const second = start('clone/server', two, INTERVAL, one)
+    const second = start('clone/server', two, INTERVAL_MS, one)
     await second.line(/^server: follows/)
-    const watcher = start('clone/client', '', PATIENCE, one, two)
+    const watcher = start('clone/client', '', TIMEOUT_MS, one, two)
     await watcher.line(/^b = 2$/)
 
     await first.kill()
@@ -56,7 +56,7 @@ describe('the clone example', () => {
     await second.line(/^server: active$/)
     await client.line(/follows .*-20$/)
     await Promise.all([client, watcher].map((each) => each.line(/^c = 3$/)))
-    const anew = start('clone/server', one, INTERVAL, two)
+    const anew = start('clone/server', one, INTERVAL_MS, two)
     await anew.line(/^server: follows/)
     client.say('d 4')
     await Promise.all([client, watcher].map((each) => each.line(/^d = 4$/)))
@@ -73,8 +73,8 @@ describe('the clone example', () => {
   })
 
   it('speaks CHP', async () => {
-    const [folder = ''] = addresses(1)
-    const server = start('clone/server', `${folder}-10`, INTERVAL)
+    const [folder = ''] = createIpcAddresses(1)
+    const server = start('clone/server', `${folder}-10`, INTERVAL_MS)
     const context = new Context()
     try {
       const updates = new Subscriber({ context })

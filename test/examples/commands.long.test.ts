@@ -3,22 +3,23 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { isSaid } from '../docs/blocks.ts'
+import { matchesExpected } from '../docs/blocks.ts'
 import { describeNetwork } from '../zbeacon/network.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const EXAMPLES = join(ROOT, 'examples')
 /** Matches a block of commands, optional typed input, and a block with some of the output lines. */
-const SHOWN = /^```sh\n(.*?)^```\n+(?:Type `(.*?)`:\n+)?```text\n(.*?)^```$/ms
+const SESSION_PATTERN = /^```sh\n(.*?)^```\n+(?:Type `(.*?)`:\n+)?```text\n(.*?)^```$/ms
 
 /** The commands of `deploy` are in the guide, and have their own test. */
 const folders = readdirSync(EXAMPLES, { withFileTypes: true }).filter(
   (each) => each.isDirectory() && each.name !== 'deploy',
 )
-const shown = folders
+const sessions = folders
   .map(({ name }) => `${name}/README.md`)
   .flatMap((page) => {
-    const [, commands, typed = '', lines] = SHOWN.exec(readFileSync(join(EXAMPLES, page), 'utf8')) ?? []
+    const [, commands, typed = '', lines] =
+      SESSION_PATTERN.exec(readFileSync(join(EXAMPLES, page), 'utf8')) ?? []
     return commands && lines ? [{ page, commands, typed, lines: lines.trimEnd().split('\n') }] : []
   })
 
@@ -26,14 +27,15 @@ const shown = folders
  * Runs commands until they have printed these lines. They get their own network, in which their ports are
  * free.
  */
-async function prints(commands: string, typed: string, lines: string[]): Promise<void> {
+async function assertPrints(commands: string, typed: string, lines: string[]): Promise<void> {
   // The tests have built the examples. The shell stays, so that its process group exists when it is killed
   const script = `ip link set lo up\n${commands.replace('npm run build\n', '')}wait\nexec sleep infinity >&-`
   const shell = spawn('unshare', ['--net', 'bash', '-c', script], { cwd: ROOT, detached: true })
   const ended = once(shell, 'close')
   shell.stdin.write(`${typed}\n`)
   let printed = ''
-  const missing = () => lines.filter((line) => !printed.split('\n').some((each) => isSaid(each, line)))
+  const missing = () =>
+    lines.filter((line) => !printed.split('\n').some((each) => matchesExpected(each, line)))
   try {
     for await (const text of shell.stdout.setEncoding('utf8')) {
       printed += text
@@ -48,8 +50,8 @@ async function prints(commands: string, typed: string, lines: string[]): Promise
 
 describeNetwork('the commands on the pages of the examples', function () {
   this.timeout(180_000)
-  for (const { page, commands, typed, lines } of shown)
-    it(`print what ${page} says`, () => prints(commands, typed, lines))
+  for (const { page, commands, typed, lines } of sessions)
+    it(`print what ${page} says`, () => assertPrints(commands, typed, lines))
 
-  it('are shown with their output for every example', () => assert.equal(shown.length, folders.length))
+  it('are shown with their output for every example', () => assert.equal(sessions.length, folders.length))
 })

@@ -6,7 +6,7 @@ import { type Outcome, runExample } from './pipeline-process.ts'
 
 const NAMES = ['Ada', 'Bob', 'Eve']
 
-function node(name: string, ...args: string[]): Promise<Outcome> {
+function runNode(name: string, ...args: string[]): Promise<Outcome> {
   return runExample('discovery/main.js', [name, '--patience', '10', ...args])
 }
 
@@ -27,7 +27,7 @@ describe('the discovery example', () => {
   it('lets three processes on one machine find each other and talk', async () => {
     const port = String(await freePort('udp'))
     const outcomes = await Promise.all(
-      NAMES.map((name) => node(name, '--peers', '2', '--interface', 'lo', '--port', port)),
+      NAMES.map((name) => runNode(name, '--peers', '2', '--interface', 'lo', '--port', port)),
     )
     assertMet(outcomes, /: found a node at tcp:\/\/127\.0\.0\.1:\d+$/)
   })
@@ -73,7 +73,7 @@ describeNetwork('the discovery example in a network', () => {
   it('lets processes on three hosts find each other and talk', async () => {
     const running = network.hosts.map((host, index) => {
       const leave = enter(host)
-      const outcome = node(NAMES[index] ?? '', '--peers', '2')
+      const outcome = runNode(NAMES[index] ?? '', '--peers', '2')
       leave()
       return outcome
     })

@@ -3,9 +3,9 @@ import { createHash, randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Context, Router } from '../../src/index.ts'
-import { addresses, endPrograms, newFolder, start } from './program.ts'
+import { createIpcAddresses, endPrograms, newFolder, start } from './program.ts'
 
-const CHUNK = 256 * 1024
+const CHUNK_BYTES = 256 * 1024
 const CREDIT = 8
 
 /** A server that stops after a few chunks, and records how far ahead the client requests. */
@@ -68,8 +68,8 @@ describe('the file transfer example', () => {
 
   it('resumes after the client or the server is killed', async () => {
     const folder = newFolder()
-    const [first = '', second = ''] = addresses(2)
-    const content = randomBytes(40 * CHUNK + 12_345)
+    const [first = '', second = ''] = createIpcAddresses(2)
+    const content = randomBytes(40 * CHUNK_BYTES + 12_345)
     writeFileSync(join(folder, 'big'), content)
     const target = join(folder, 'copy')
 
@@ -80,7 +80,7 @@ describe('the file transfer example', () => {
     assert.equal(stingy.wantsMore, false, 'it asks for no more than its credit')
     assert.deepEqual(
       stingy.asked,
-      Array.from({ length: 10 + CREDIT }, (_, index) => index * CHUNK),
+      Array.from({ length: 10 + CREDIT }, (_, index) => index * CHUNK_BYTES),
     )
     stingy.close()
 
@@ -108,7 +108,7 @@ describe('the file transfer example', () => {
 
   it('notices a file that was changed', async () => {
     const folder = newFolder()
-    const [address = ''] = addresses(1)
+    const [address = ''] = createIpcAddresses(1)
     writeFileSync(join(folder, 'file'), 'the second version')
     writeFileSync(join(folder, 'copy.part'), 'the first')
     const server = start('file-transfer/server', folder, address)
@@ -124,7 +124,7 @@ describe('the file transfer example', () => {
 
   it('retries a digest that failed', async () => {
     const folder = newFolder()
-    const [address = ''] = addresses(1)
+    const [address = ''] = createIpcAddresses(1)
     const path = join(folder, 'later')
     // Even root cannot read a folder as a file. It is then replaced by a file with the same name, size and
     // time

@@ -6,12 +6,12 @@ import { dirname, join } from 'node:path'
 /** Names and contents of files. */
 export type Files = Record<string, string | Buffer>
 
-const made: string[] = []
+const createdFolders: string[] = []
 
 /** Creates a folder with these files. {@link removeFolders} removes it. */
 export function makeFolder(files: Files = {}): string {
   const folder = mkdtempSync(join(tmpdir(), 'czmq pipeline '))
-  made.push(folder)
+  createdFolders.push(folder)
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
     writeFileSync(join(folder, name), content)
@@ -21,7 +21,7 @@ export function makeFolder(files: Files = {}): string {
 
 /** Removes all created folders. Use it in `afterEach`. */
 export function removeFolders(): void {
-  for (const folder of made.splice(0)) rmSync(folder, { recursive: true, force: true })
+  for (const folder of createdFolders.splice(0)) rmSync(folder, { recursive: true, force: true })
 }
 
 /** Returns `number` small files. */
@@ -32,7 +32,7 @@ export function manyFiles(number: number): Files {
 }
 
 /** Computes the expected totals for these files, independently of the pipeline. */
-export function expected(files: Files): { files: string; bytes: string; lines: string; digest: string } {
+export function computeTotals(files: Files): { files: string; bytes: string; lines: string; digest: string } {
   const sorted = Object.entries(files)
     .map(([name, content]) => ({ name: Buffer.from(name), content: Buffer.from(content) }))
     .sort((a, b) => Buffer.compare(a.name, b.name))

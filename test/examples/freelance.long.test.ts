@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { addresses, endPrograms, start } from './program.ts'
+import { createIpcAddresses, endPrograms, start } from './program.ts'
 
 describe('the freelance example', () => {
   afterEach(endPrograms)
 
   it('tries another server when one hangs or dies, and prints each reply once', async () => {
-    const [one = '', two = ''] = addresses(2)
+    const [one = '', two = ''] = createIpcAddresses(2)
     const ada = start('freelance/server', one, 'Ada')
     const bob = start('freelance/server', two, 'Bob')
     await ada.printed(1)
@@ -35,7 +35,7 @@ describe('the freelance example', () => {
   })
 
   it('sends to all servers at once with a delay of 0, and reports if none replies', async () => {
-    const places = addresses(2)
+    const places = createIpcAddresses(2)
     const lost = start('freelance/client', 0, 100, ...places)
     lost.say('one')
     lost.finish()

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { addresses, endPrograms, start } from './program.ts'
+import { createIpcAddresses, endPrograms, start } from './program.ts'
 
 describe('the last-value cache example', () => {
   afterEach(endPrograms)
 
   it('sends the last values to a late subscriber, and then all updates', async () => {
-    const [input = '', output = ''] = addresses(2)
+    const [input = '', output = ''] = createIpcAddresses(2)
     const cache = start('last-value-cache/cache', input, output)
     const publisher = start('last-value-cache/publisher', input)
     publisher.say('weather.berlin rain')

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { addresses, endPrograms, start } from './program.ts'
+import { createIpcAddresses, endPrograms, start } from './program.ts'
 
 describe('the lazy pirate example', () => {
   afterEach(endPrograms)
 
   it('retries while the server hangs or is down, and prints each reply once', async () => {
-    const [address = ''] = addresses(1)
+    const [address = ''] = createIpcAddresses(1)
     const server = start('lazy-pirate/server', address)
     const client = start('lazy-pirate/client', address, 1000, 100)
     client.say('one')
@@ -32,7 +32,7 @@ describe('the lazy pirate example', () => {
   })
 
   it('reports failure after the last attempt', async () => {
-    const [address = ''] = addresses(1)
+    const [address = ''] = createIpcAddresses(1)
     const client = start('lazy-pirate/client', address, 50, 2)
     client.say('one')
     client.finish()

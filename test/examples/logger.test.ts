@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { watch } from 'node:fs/promises'
 import { join } from 'node:path'
-import { addresses, endPrograms, newFolder, start } from './program.ts'
+import { createIpcAddresses, endPrograms, newFolder, start } from './program.ts'
 
 /** Returns the line numbers of each source in order, and the numbers that are reported as missing. */
 function readLog(file: string): Map<string, { lines: number[]; missing: number[] }> {
@@ -20,7 +20,7 @@ function readLog(file: string): Map<string, { lines: number[]; missing: number[]
 }
 
 /** Waits until the log has a line from each of the sources `a.1` to `a.5` after its first `size` bytes. */
-async function written(file: string, size = 0): Promise<void> {
+async function waitUntilWritten(file: string, size = 0): Promise<void> {
   for await (const _ of watch(file, { signal: AbortSignal.timeout(40_000) })) {
     const text = readFileSync(file, 'utf8').slice(size)
     if ([1, 2, 3, 4, 5].every((each) => text.includes(`\na.${each} `))) return
@@ -31,7 +31,7 @@ describe('the logger example', () => {
   afterEach(endPrograms)
 
   it('writes all lines from many sources, in order per source', async () => {
-    const [address = ''] = addresses(1)
+    const [address = ''] = createIpcAddresses(1)
     const file = join(newFolder(), 'log')
     const logger = start('logger/logger', file, address)
     const sources = ['a', 'b'].map((name) => start('logger/source', name, 100, 40, address))
@@ -44,16 +44,16 @@ describe('the logger example', () => {
   })
 
   it('reports the lines that it missed when killed, and loses none from a killed source', async () => {
-    const [address = ''] = addresses(1)
+    const [address = ''] = createIpcAddresses(1)
     const file = join(newFolder(), 'log')
     const logger = start('logger/logger', file, address)
     const source = start('logger/source', 'a', 5, 1_000_000, address, 1)
     await logger.printed(1)
-    await written(file)
+    await waitUntilWritten(file)
     await logger.kill()
     const size = readFileSync(file).length
     const anew = start('logger/logger', file, address)
-    await written(file, size)
+    await waitUntilWritten(file, size)
     await source.kill()
     await anew.end('SIGINT')
     const log = readLog(file)
@@ -78,7 +78,7 @@ describe('the logger example', () => {
       ['begun', begun.whole + begun.cut],
       ['nothing-whole', begun.cut],
     ] as const) {
-      const [address = ''] = addresses(1)
+      const [address = ''] = createIpcAddresses(1)
       const file = join(folder, name)
       writeFileSync(file, cut)
       const logger = start('logger/logger', file, address)

@@ -7,7 +7,7 @@ import { watch } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { skipWithout } from '../helpers/skip.ts'
-import { addresses, endPrograms, newFolder, type Program, start } from './program.ts'
+import { createIpcAddresses, endPrograms, newFolder, type Program, start } from './program.ts'
 
 const MIB = 1024 * 1024
 
@@ -45,7 +45,7 @@ describe('the examples at large scale', function () {
     // Node raises its descriptor limit to the hard limit
     const limit = execFileSync('sh', ['-c', 'ulimit -Hn'], { encoding: 'utf8' }).trim()
     if (limit !== 'unlimited' && Number(limit) < 5000) skipWithout(this, 'a higher limit of file descriptors')
-    const [address = ''] = addresses(1)
+    const [address = ''] = createIpcAddresses(1)
     const file = join(newFolder(), 'log')
     const logger = start('logger/logger', file, address)
     const sources = ['a', 'b', 'c'].map((name) => start('logger/source', name, 1000, 20, address))
@@ -63,7 +63,7 @@ describe('the examples at large scale', function () {
 
   it('send a 512 MiB file in little memory while the client is killed repeatedly', async () => {
     const folder = newFolder()
-    const [address = ''] = addresses(1)
+    const [address = ''] = createIpcAddresses(1)
     const size = 512 * MIB
     const digest = writeBlocks(join(folder, 'big'), 512)
     const target = join(folder, 'copy')
@@ -87,7 +87,7 @@ describe('the examples at large scale', function () {
   })
 
   it('reply to every request once while workers are killed repeatedly', async () => {
-    const [address = ''] = addresses(1)
+    const [address = ''] = createIpcAddresses(1)
     const broker = start('majordomo/broker', address, 300)
     const worker = () => start('majordomo/worker', address, 'capitals', 5, 300)
     const workers = [worker(), worker(), worker()]

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { Context, Dealer, Router } from '../../src/index.ts'
-import { addresses, endPrograms, start } from './program.ts'
+import { createIpcAddresses, endPrograms, start } from './program.ts'
 
-const HEARTBEAT = 400
+const HEARTBEAT_MS = 400
 
 /** Converts RFC 7 frames to readable strings, such as `\x01` for a command. */
-function shown(frames: Buffer[]): string[] {
+function formatFrames(frames: Buffer[]): string[] {
   return frames.map((each) => each.toString('latin1'))
 }
 
@@ -36,26 +36,34 @@ describe('the majordomo example', () => {
     const address = await broker.bind('tcp://127.0.0.1:*')
     const worker = start('majordomo/worker', address, 'capitals', 0, 2000)
     const [workerId = '', ...ready] = await next(broker)
-    assert.deepEqual(shown(ready), ['', 'MDPW01', '\x01', 'capitals'])
+    assert.deepEqual(formatFrames(ready), ['', 'MDPW01', '\x01', 'capitals'])
     beating = setInterval(() => broker.trySend([workerId, '', 'MDPW01', '\x04']), 100)
     const [, ...heartbeat] = await broker.receive({ timeout: 40_000 })
-    assert.deepEqual(shown(heartbeat), ['', 'MDPW01', '\x04'])
+    assert.deepEqual(formatFrames(heartbeat), ['', 'MDPW01', '\x04'])
 
     const client = start('majordomo/client', address, 'capitals', 40_000, 1)
     client.say('hello')
     const [clientId = '', ...request] = await next(broker)
-    assert.deepEqual(shown(request), ['', 'MDPC01', 'capitals', 'hello'])
+    assert.deepEqual(formatFrames(request), ['', 'MDPC01', 'capitals', 'hello'])
     await broker.send([workerId, '', 'MDPW01', '\x02', clientId, '', 'hello', 'two'])
     const [from, ...reply] = await next(broker)
     assert.deepEqual(from, workerId)
-    assert.deepEqual(shown(reply), ['', 'MDPW01', '\x03', shown([clientId as Buffer])[0], '', 'HELLO', 'TWO'])
+    assert.deepEqual(formatFrames(reply), [
+      '',
+      'MDPW01',
+      '\x03',
+      formatFrames([clientId as Buffer])[0],
+      '',
+      'HELLO',
+      'TWO',
+    ])
     await broker.send([clientId, '', 'MDPC01', 'capitals', 'HELLO'])
     client.finish()
     await client.endsWith(0)
     assert.deepEqual(client.lines, ['hello: HELLO'])
     worker.child.kill('SIGTERM')
     const [, ...bye] = await next(broker)
-    assert.deepEqual(shown(bye), ['', 'MDPW01', '\x05'])
+    assert.deepEqual(formatFrames(bye), ['', 'MDPW01', '\x05'])
     await worker.endsWith(0)
   })
 
@@ -67,43 +75,43 @@ describe('the majordomo example', () => {
     client.connect(address)
     worker.connect(address)
     await client.send(['', 'MDPC01', 'mmi.service', 'echo'])
-    assert.deepEqual(shown(await next(client)), ['', 'MDPC01', 'mmi.service', '404'])
+    assert.deepEqual(formatFrames(await next(client)), ['', 'MDPC01', 'mmi.service', '404'])
     await client.send(['', 'MDPC01', 'echo', 'one', '', 'two'])
     await worker.send(['', 'MDPW01', '\x01', 'echo'])
-    assert.deepEqual(shown(await next(worker)), ['', 'MDPW01', '\x02', 'client', '', 'one', '', 'two'])
+    assert.deepEqual(formatFrames(await next(worker)), ['', 'MDPW01', '\x02', 'client', '', 'one', '', 'two'])
     await client.send(['', 'MDPC01', 'mmi.service', 'echo'])
-    assert.deepEqual(shown(await next(client)), ['', 'MDPC01', 'mmi.service', '200'])
+    assert.deepEqual(formatFrames(await next(client)), ['', 'MDPC01', 'mmi.service', '200'])
     await worker.send(['', 'MDPW01', '\x03', 'client', '', 'ONE', '', 'TWO'])
-    assert.deepEqual(shown(await next(client)), ['', 'MDPC01', 'echo', 'ONE', '', 'TWO'])
+    assert.deepEqual(formatFrames(await next(client)), ['', 'MDPC01', 'echo', 'ONE', '', 'TWO'])
     // Invalid messages are ignored. A worker that is unknown or sends READY twice is disconnected
     await client.send(['nonsense'])
     await client.send(['', 'MDPW01', '\x04'])
-    assert.deepEqual(shown(await next(client)), ['', 'MDPW01', '\x05'])
+    assert.deepEqual(formatFrames(await next(client)), ['', 'MDPW01', '\x05'])
     await worker.send(['', 'MDPW01', '\x01', 'echo'])
-    assert.deepEqual(shown(await next(worker)), ['', 'MDPW01', '\x05'])
+    assert.deepEqual(formatFrames(await next(worker)), ['', 'MDPW01', '\x05'])
     await broker.line(/violated the protocol/)
     const said = broker.lines.length
     await worker.send(['', 'MDPW01', '\x01', 'echo'])
     await broker.line(/has connected/, said)
     broker.child.kill('SIGTERM')
-    assert.deepEqual(shown(await next(worker)), ['', 'MDPW01', '\x05'])
+    assert.deepEqual(formatFrames(await next(worker)), ['', 'MDPW01', '\x05'])
     await broker.endsWith(0)
   })
 
   it('replies after a busy worker and then the broker are killed', async () => {
-    const [address = ''] = addresses(1)
-    const broker = start('majordomo/broker', address, HEARTBEAT)
-    const stuck = start('majordomo/worker', address, 'capitals', 600_000, HEARTBEAT)
+    const [address = ''] = createIpcAddresses(1)
+    const broker = start('majordomo/broker', address, HEARTBEAT_MS)
+    const stuck = start('majordomo/worker', address, 'capitals', 600_000, HEARTBEAT_MS)
     const client = start('majordomo/client', address, 'capitals', 2000, 100)
     client.say('one')
     await stuck.line(/working on one/)
     await stuck.kill()
-    const worker = start('majordomo/worker', address, 'capitals', 0, HEARTBEAT)
+    const worker = start('majordomo/worker', address, 'capitals', 0, HEARTBEAT_MS)
     await client.line(/^one: ONE$/)
     await broker.line(/is silent/)
     await broker.kill()
     client.say('two')
-    const anew = start('majordomo/broker', address, HEARTBEAT)
+    const anew = start('majordomo/broker', address, HEARTBEAT_MS)
     await client.line(/^two: TWO$/)
     client.finish()
     await client.endsWith(0)

@@ -22,10 +22,10 @@ function commandsOf(page: string): string {
  * Matches a command that starts an example. Captures the program, and its arguments up to the line end, a
  * pipe or an `&`.
  */
-const STARTED = /node build\/examples\/(\S+)\.js([^|&\n]*)/g
+const EXAMPLE_COMMAND = /node build\/examples\/(\S+)\.js([^|&\n]*)/g
 
 /** Returns the maximum number of arguments of an example, from the usage line in its first comment. */
-function mostWords(source: string): number {
+function getMaxArgumentCount(source: string): number {
   const [, usage] = /^ \* +(?:\S.* \| )?node build\/examples\/\S+\.js(.*)$/m.exec(source) ?? []
   if (usage === undefined || usage.includes('...')) return Number.POSITIVE_INFINITY
   return usage.split(/\s+/).filter(Boolean).length
@@ -37,10 +37,10 @@ describe('the pages of the examples', () => {
       const commands = commandsOf(page)
       execFileSync('bash', ['-n'], { input: commands })
       for (const [, name = ''] of commands.matchAll(/npm run ([\w:-]+)/g)) assert.ok(name in scripts, name)
-      for (const [, name = '', words = ''] of commands.matchAll(STARTED)) {
+      for (const [, name = '', words = ''] of commands.matchAll(EXAMPLE_COMMAND)) {
         const file = join(EXAMPLES, `${name}.ts`)
         assert.ok(existsSync(file), name)
-        const most = mostWords(readFileSync(file, 'utf8'))
+        const most = getMaxArgumentCount(readFileSync(file, 'utf8'))
         assert.ok(
           words.split(/\s+/).filter(Boolean).length <= most,
           `${name} takes no more than ${most} words`,
@@ -50,7 +50,9 @@ describe('the pages of the examples', () => {
   }
 
   it('show how to start the programs', () => {
-    const started = pages.flatMap((page) => [...commandsOf(page).matchAll(STARTED)].map(([, name]) => name))
+    const started = pages.flatMap((page) =>
+      [...commandsOf(page).matchAll(EXAMPLE_COMMAND)].map(([, name]) => name),
+    )
     assert.ok(started.length > pages.length, 'there is more than one command on a page')
   })
 })

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { expected, makeFolder, manyFiles, removeFolders } from './folders.ts'
-import { cell, type Outcome, runPipeline, shares } from './pipeline-process.ts'
+import { computeTotals, makeFolder, manyFiles, removeFolders } from './folders.ts'
+import { type Outcome, readCell, readWorkerRows, runPipeline } from './pipeline-process.ts'
 
-const PART = 256 * 1024
+const PART_BYTES = 256 * 1024
 
 function assertRefused(outcome: Outcome, message: RegExp): void {
   assert.match(outcome.stderr, message)
@@ -61,7 +61,7 @@ describe('the command line of the pipeline example', () => {
   it('resolves the folder against the directory in which npm was called', async () => {
     const folder = makeFolder({ 'inner/file': 'x\n' })
     const env = { npm_lifecycle_event: 'start', INIT_CWD: folder }
-    assert.equal(cell(await runPipeline(['inner'], { env }), 'bytes'), '2')
+    assert.equal(readCell(await runPipeline(['inner'], { env }), 'bytes'), '2')
   })
 })
 
@@ -71,15 +71,15 @@ describe('the pipeline example, when a file cannot be read,', () => {
   const others = manyFiles(20)
 
   async function run(fate: string, env: NodeJS.ProcessEnv = {}): Promise<Outcome> {
-    const folder = makeFolder({ ...others, '#dir/bad': Buffer.alloc(2 * PART, '\n') })
+    const folder = makeFolder({ ...others, '#dir/bad': Buffer.alloc(2 * PART_BYTES, '\n') })
     return runPipeline([folder, '--workers', '2'], { sabotage: { file: 'bad', fate }, env })
   }
 
   function assertReported(outcome: Outcome, reason: string): void {
     assert.equal(outcome.stderr, `Cannot read #dir/bad: ${reason}\n`)
-    const { digest, files } = expected(others)
-    assert.equal(cell(outcome, 'files'), files)
-    assert.equal(cell(outcome, 'digest'), digest)
+    const { digest, files } = computeTotals(others)
+    assert.equal(readCell(outcome, 'files'), files)
+    assert.equal(readCell(outcome, 'digest'), digest)
     assert.equal(outcome.code, 1)
   }
 
@@ -105,7 +105,7 @@ describe('the pipeline example, when a file cannot be read,', () => {
     const folder = makeFolder({ ...others, 'dir/locked/x': 'x', 'dir/locked/y': 'y' })
     const outcome = await runPipeline([folder], { sabotage: { file: 'locked', fate: 'forbid' } })
     assert.equal(outcome.stderr, 'Cannot read dir/locked: EACCES: permission denied\n')
-    assert.equal(cell(outcome, 'digest'), expected(others).digest)
+    assert.equal(readCell(outcome, 'digest'), computeTotals(others).digest)
     assert.equal(outcome.code, 1)
   })
 
@@ -119,7 +119,7 @@ describe('the pipeline example, when a file cannot be read,', () => {
 describe('the pipeline example, when a process is lost,', () => {
   afterEach(removeFolders)
 
-  const files = { ...manyFiles(60), large: Buffer.alloc(30 * PART, 'x\n') }
+  const files = { ...manyFiles(60), large: Buffer.alloc(30 * PART_BYTES, 'x\n') }
 
   async function run(sabotage: Record<string, unknown>, args: string[] = []): Promise<Outcome> {
     return runPipeline([makeFolder(files), '--workers=3', ...args], { sabotage })
@@ -129,13 +129,13 @@ describe('the pipeline example, when a process is lost,', () => {
     const [losses = '', rest] = outcome.stderr.split(/^(?=The other workers)/m)
     assert.match(losses, loss)
     assert.equal(rest, 'The other workers have finished their files\n')
-    const { digest, bytes, lines } = expected(files)
-    assert.equal(cell(outcome, 'files'), '61')
-    assert.equal(cell(outcome, 'bytes'), bytes)
-    assert.equal(cell(outcome, 'lines'), lines)
-    assert.equal(cell(outcome, 'digest'), digest)
+    const { digest, bytes, lines } = computeTotals(files)
+    assert.equal(readCell(outcome, 'files'), '61')
+    assert.equal(readCell(outcome, 'bytes'), bytes)
+    assert.equal(readCell(outcome, 'lines'), lines)
+    assert.equal(readCell(outcome, 'digest'), digest)
     assert.equal(
-      shares(outcome).reduce((sum, { files }) => sum + files, 0),
+      readWorkerRows(outcome).reduce((sum, { files }) => sum + files, 0),
       61,
     )
     assert.equal(outcome.code, 1)
@@ -145,7 +145,7 @@ describe('the pipeline example, when a process is lost,', () => {
     const outcome = await run({ processes: [2], at: 5, signal: 'SIGKILL' })
     assertFinished(outcome, /^Worker 2 \(process \d+\) was ended by SIGKILL\n$/)
     assert.deepEqual(
-      shares(outcome).map(({ note }) => note),
+      readWorkerRows(outcome).map(({ note }) => note),
       ['', 'lost', ''],
     )
   })
@@ -159,7 +159,7 @@ describe('the pipeline example, when a process is lost,', () => {
   it('finishes without a worker that does not start', async () => {
     const outcome = await run({ processes: [1], at: 0 })
     assertFinished(outcome, /^Worker 1 \(process \d+\) ended with exit code 3\n$/)
-    assert.equal(shares(outcome)[0]?.files, 0)
+    assert.equal(readWorkerRows(outcome)[0]?.files, 0)
   })
 
   it('times out a worker that hangs', async () => {
@@ -170,7 +170,7 @@ describe('the pipeline example, when a process is lost,', () => {
   it('reports that all workers are lost', async () => {
     const outcome = await run({ processes: [1, 2, 3], at: 3, signal: 'SIGKILL' })
     assert.match(outcome.stderr, /\nAll workers were lost: \d+ of 61 files were not hashed\n$/)
-    assert.equal(cell(outcome, 'digest'), 'incomplete')
+    assert.equal(readCell(outcome, 'digest'), 'incomplete')
     assert.equal(outcome.code, 1)
   })
 

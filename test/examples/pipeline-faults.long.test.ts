@@ -44,7 +44,7 @@ class Run {
 
   async #start(name: Name): Promise<void> {
     const { pipeline } = this
-    if (name === 'ventilator') this.#programs.set(name, pipeline.ventilator(TASKS, TASK_TIMEOUT_MS))
+    if (name === 'ventilator') this.#programs.set(name, pipeline.ventilator(TASK_COUNT, TASK_TIMEOUT_MS))
     else this.#programs.set(name, name === 'sink' ? pipeline.sink() : pipeline.worker(name, WORK_MS))
     await this.#program(name).printed(1)
   }
@@ -150,16 +150,16 @@ function pick<Item>(items: readonly Item[], choice: number): Item {
 
 const KINDS = Object.keys(EVENTS)
 const SEED = Number(process.env.PIPELINE_SEED ?? 1)
-const COUNT = Number(process.env.PIPELINE_EVENTS ?? KINDS.length)
+const EVENT_COUNT = Number(process.env.PIPELINE_EVENTS ?? KINDS.length)
 /** More tasks than any run finishes, so that tasks are in flight during every event. */
-const TASKS = 10_000 + COUNT * 1000
+const TASK_COUNT = 10_000 + EVENT_COUNT * 1000
 
 /**
  * Returns rounds of all kinds of events, each in a new order. Half of the events occur during an unfinished
  * recovery.
  */
-function plan(): { kind: string; choice: number; awaitsRecovery: boolean }[] {
-  const sampling = { seed: SEED, numRuns: COUNT, unbiased: true }
+function planEvents(): { kind: string; choice: number; awaitsRecovery: boolean }[] {
+  const sampling = { seed: SEED, numRuns: EVENT_COUNT, unbiased: true }
   const kinds = fc.sample(fc.shuffledSubarray(KINDS, { minLength: KINDS.length }), sampling).flat()
   const details = fc.sample(fc.record({ choice: fc.nat(5), awaitsRecovery: fc.boolean() }), sampling)
   return details.map((each, index) => ({ ...each, kind: pick(kinds, index) }))
@@ -173,12 +173,12 @@ describe('a CURVE pipeline with credit and acknowledgements', () => {
     run.close()
   })
 
-  it(`completes every task and accepts only allowed clients during ${COUNT} events, with seed ${SEED}`, async function () {
-    this.timeout(120_000 + COUNT * 20_000)
+  it(`completes every task and accepts only allowed clients during ${EVENT_COUNT} events, with seed ${SEED}`, async function () {
+    this.timeout(120_000 + EVENT_COUNT * 20_000)
     run = new Run()
     await run.start()
     await run.awaitRecovery()
-    for (const [index, { kind, choice, awaitsRecovery }] of plan().entries()) {
+    for (const [index, { kind, choice, awaitsRecovery }] of planEvents().entries()) {
       try {
         run.sendStrangers()
         await EVENTS[kind]?.(run, choice)

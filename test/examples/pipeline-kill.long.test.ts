@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { addresses, endPrograms, start } from './program.ts'
+import { createIpcAddresses, endPrograms, start } from './program.ts'
 
 describe('the example of a pipeline with a kill signal', () => {
   afterEach(endPrograms)
 
   it('runs each task once, and stops the workers', async () => {
-    const [tasks = '', results = '', control = ''] = addresses(3)
+    const [tasks = '', results = '', control = ''] = createIpcAddresses(3)
     const workers = ['Ada', 'Bob'].map((name) =>
       start('pipeline-kill/worker', name, 1, tasks, results, control),
     )
@@ -21,7 +21,7 @@ describe('the example of a pipeline with a kill signal', () => {
   })
 
   it('lists the tasks that were lost with a worker, and stops the other workers', async () => {
-    const [tasks = '', results = '', control = ''] = addresses(3)
+    const [tasks = '', results = '', control = ''] = createIpcAddresses(3)
     const sink = start('pipeline-kill/sink', 4000, results, control)
     const stuck = start('pipeline-kill/worker', 'Bob', 600_000, tasks, results, control)
     const ada = start('pipeline-kill/worker', 'Ada', 0, tasks, results, control)

@@ -6,7 +6,7 @@ const ROOT = join(import.meta.dirname, '../..')
 const SABOTAGE = pathToFileURL(join(import.meta.dirname, 'sabotage.mjs')).href
 
 /** Milliseconds after which a run counts as hung, even on a busy machine. */
-const DEADLINE = 90_000
+const DEADLINE_MS = 90_000
 
 /** The exit status and output of the pipeline. */
 export interface Outcome {
@@ -61,7 +61,7 @@ export async function runExample(
       child.stdout.destroy()
       child.stderr.destroy()
       reject(new Error(`it did not end; stdout: ${outcome.stdout}; stderr: ${outcome.stderr}`))
-    }, DEADLINE)
+    }, DEADLINE_MS)
     child.once('error', reject)
     child.once('close', (code, signal) => {
       clearTimeout(timer)
@@ -77,12 +77,12 @@ function environment({ env, sabotage }: RunOptions): NodeJS.ProcessEnv {
 }
 
 /** Returns the value with this name from the first part of the table. */
-export function cell({ stdout }: Outcome, name: string): string | undefined {
+export function readCell({ stdout }: Outcome, name: string): string | undefined {
   return new RegExp(`^${name} +(.*)$`, 'm').exec(stdout)?.[1]
 }
 
 /** The rows of the second part of the table: worker, process, files, bytes, share. */
-export function shares({
+export function readWorkerRows({
   stdout,
 }: Outcome): { worker: number; files: number; bytes: number; share: number; note: string }[] {
   return [...stdout.matchAll(/^ +(\d+) +\d+ +(\d+) +(\d+) +([\d.]+ %|-) *(\w*)$/gm)].map(

@@ -3,10 +3,10 @@ import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { closeSync, ftruncateSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expected, type Files, makeFolder, manyFiles, removeFolders } from './folders.ts'
-import { cell, type Outcome, runPipeline, shares } from './pipeline-process.ts'
+import { computeTotals, type Files, makeFolder, manyFiles, removeFolders } from './folders.ts'
+import { type Outcome, readCell, readWorkerRows, runPipeline } from './pipeline-process.ts'
 
-const PART = 256 * 1024
+const PART_BYTES = 256 * 1024
 
 /** Files that cover edge cases. */
 const ODD_FILES: Files = {
@@ -20,18 +20,18 @@ const ODD_FILES: Files = {
   'new\nline': 'new\nline\n',
   '%s%n\\': '%s%n\n',
   binary: Buffer.from(Array.from({ length: 1000 }, (_, index) => index % 256)),
-  'one part': Buffer.alloc(PART, 'ab\n'),
-  'one part and a byte': Buffer.alloc(PART + 1, 'abc\n'),
-  'one part less a byte': Buffer.alloc(PART - 1, '\n'),
-  'many parts': Buffer.alloc(20 * PART + 7, `${'x'.repeat(78)}\n`),
+  'one part': Buffer.alloc(PART_BYTES, 'ab\n'),
+  'one part and a byte': Buffer.alloc(PART_BYTES + 1, 'abc\n'),
+  'one part less a byte': Buffer.alloc(PART_BYTES - 1, '\n'),
+  'many parts': Buffer.alloc(20 * PART_BYTES + 7, `${'x'.repeat(78)}\n`),
 }
 
 function totals(outcome: Outcome) {
   return {
-    files: cell(outcome, 'files'),
-    bytes: cell(outcome, 'bytes'),
-    lines: cell(outcome, 'lines'),
-    digest: cell(outcome, 'digest'),
+    files: readCell(outcome, 'files'),
+    bytes: readCell(outcome, 'bytes'),
+    lines: readCell(outcome, 'lines'),
+    digest: readCell(outcome, 'digest'),
   }
 }
 
@@ -41,7 +41,7 @@ describe('the pipeline example', () => {
   for (const workers of [1, 2, 5]) {
     it(`gets the same totals with ${workers} workers as a single process without sockets`, async () => {
       const outcome = await runPipeline([makeFolder(ODD_FILES), '--workers', String(workers)])
-      assert.deepEqual(totals(outcome), expected(ODD_FILES))
+      assert.deepEqual(totals(outcome), computeTotals(ODD_FILES))
       assert.equal(outcome.stderr, '')
       assert.equal(outcome.code, 0)
     })
@@ -50,7 +50,7 @@ describe('the pipeline example', () => {
   it("reports each worker's share", async () => {
     const files = manyFiles(200)
     const outcome = await runPipeline([makeFolder(files), '--workers=3'])
-    const rows = shares(outcome)
+    const rows = readWorkerRows(outcome)
     assert.deepEqual(
       rows.map(({ worker }) => worker),
       [1, 2, 3],
@@ -59,22 +59,22 @@ describe('the pipeline example', () => {
       rows.reduce((sum, each) => sum + each.files, 0),
       200,
     )
-    assert.equal(String(rows.reduce((sum, { bytes }) => sum + bytes, 0)), expected(files).bytes)
+    assert.equal(String(rows.reduce((sum, { bytes }) => sum + bytes, 0)), computeTotals(files).bytes)
     for (const { files, share } of rows) assert.ok(Math.abs(share - files / 2) < 0.06)
   })
 
   it('gives work to every worker', async () => {
     const outcome = await runPipeline([makeFolder(manyFiles(4)), '--workers', '4'])
     assert.deepEqual(
-      shares(outcome).map(({ files }) => files),
+      readWorkerRows(outcome).map(({ files }) => files),
       [1, 1, 1, 1],
     )
   })
 
   it('counts one request and one reply per file', async () => {
     const outcome = await runPipeline([makeFolder(manyFiles(500)), '--workers', '2'])
-    const seconds = Number(cell(outcome, 'seconds'))
-    const messages = Number(cell(outcome, 'messages/s')) * seconds
+    const seconds = Number(readCell(outcome, 'seconds'))
+    const messages = Number(readCell(outcome, 'messages/s')) * seconds
     // The time is rounded to milliseconds, and the rate to whole messages
     assert.ok(Math.abs(messages - 1000) < 1 / seconds + seconds, `${messages} messages in ${seconds} s`)
   })
@@ -83,7 +83,7 @@ describe('the pipeline example', () => {
     const folder = makeFolder(ODD_FILES)
     const command = "find . -type f -printf '%P\\0' | LC_ALL=C sort -z | xargs -0 sha256sum -z | sha256sum"
     const [digest] = execFileSync('bash', ['-c', command], { cwd: folder, encoding: 'utf8' }).split(' ')
-    assert.equal(cell(await runPipeline([folder]), 'digest'), digest)
+    assert.equal(readCell(await runPipeline([folder]), 'digest'), digest)
   })
 
   it('hashes files whose names are not UTF-8', async () => {
@@ -93,7 +93,7 @@ describe('the pipeline example', () => {
     const outcome = await runPipeline([folder, '--workers', '1'])
     const inner = createHash('sha256').update('x\n').digest('hex')
     const list = Buffer.concat([Buffer.from(`${inner}  `), name, Buffer.of(0)])
-    assert.equal(cell(outcome, 'digest'), createHash('sha256').update(list).digest('hex'))
+    assert.equal(readCell(outcome, 'digest'), createHash('sha256').update(list).digest('hex'))
   })
 
   it('hashes the repository by default, without dependencies and build output', async () => {
@@ -106,13 +106,13 @@ describe('the pipeline example', () => {
     ])
     const expression = ['(', ...made.slice(1), ')', '-prune', '-o', '-type', 'f', '-print0']
     const found = execFileSync('find', [root, '-mindepth', '1', ...expression])
-    assert.equal(cell(outcome, 'files'), String(found.toString().split('\0').length - 1))
+    assert.equal(readCell(outcome, 'files'), String(found.toString().split('\0').length - 1))
     assert.equal(outcome.code, 0)
   })
 
   it('excludes no names in a folder that is given explicitly', async () => {
     const files = { '.git/config': '\n', 'node_modules/x/index.js': '\n', 'build/x': '\n', '.hidden': '\n' }
-    assert.deepEqual(totals(await runPipeline([makeFolder(files)])), expected(files))
+    assert.deepEqual(totals(await runPipeline([makeFolder(files)])), computeTotals(files))
   })
 
   it('prints only one line and the table if stdout is not a terminal', async () => {
@@ -125,8 +125,8 @@ describe('the pipeline example', () => {
 
   it('prints empty totals for an empty folder, without starting workers', async () => {
     const outcome = await runPipeline([makeFolder()])
-    assert.deepEqual(totals(outcome), expected({}))
-    assert.equal(cell(outcome, 'messages/s'), '0')
+    assert.deepEqual(totals(outcome), computeTotals({}))
+    assert.equal(readCell(outcome, 'messages/s'), '0')
     assert.doesNotMatch(outcome.stdout, /worker +process/)
     assert.equal(outcome.code, 0)
   })
@@ -138,9 +138,9 @@ describe('the pipeline example', () => {
     symlinkSync('nowhere', join(folder, 'dangling'))
     execFileSync('mkfifo', [join(folder, 'fifo')])
     const outcome = await runPipeline([folder])
-    assert.deepEqual(totals(outcome), expected({ file: 'x\n' }))
+    assert.deepEqual(totals(outcome), computeTotals({ file: 'x\n' }))
     assert.match(
-      cell(outcome, 'skipped') ?? '',
+      readCell(outcome, 'skipped') ?? '',
       /^(symbolic links: 2, FIFOs: 1|FIFOs: 1, symbolic links: 2)$/,
     )
     assert.equal(outcome.code, 0)

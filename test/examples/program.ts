@@ -8,9 +8,9 @@ import type { Readable, Writable } from 'node:stream'
 import { exampleFile } from './pipeline-process.ts'
 
 /** Milliseconds to wait for a line or an exit, with a margin for a busy machine. */
-const DEADLINE = 90_000
+const DEADLINE_MS = 90_000
 
-const running = new Set<Program>()
+const runningPrograms = new Set<Program>()
 const folders: string[] = []
 
 /** A running example, with its output and exit status. */
@@ -37,20 +37,20 @@ export class Program {
     })
     this.child.once('close', () => {
       this.#hasEnded = true
-      running.delete(this)
-      this.#tell()
+      runningPrograms.delete(this)
+      this.#notifyListeners()
     })
-    running.add(this)
+    runningPrograms.add(this)
   }
 
   #note(text: string): void {
     const lines = (this.#rest + text).split('\n')
     this.#rest = lines.pop() ?? ''
     this.lines.push(...lines)
-    this.#tell()
+    this.#notifyListeners()
   }
 
-  #tell(): void {
+  #notifyListeners(): void {
     for (const each of this.#listeners) each()
   }
 
@@ -66,7 +66,7 @@ export class Program {
 
   /** Waits for a matching line from index `from` on. Returns its first group, or else the whole line. */
   async line(pattern: RegExp, from = 0): Promise<string> {
-    return this.#when(String(pattern), () => {
+    return this.#waitFor(String(pattern), () => {
       const match = this.lines
         .slice(from)
         .map((each) => pattern.exec(each))
@@ -77,10 +77,10 @@ export class Program {
 
   /** Waits until it has printed `count` lines. */
   async printed(count: number): Promise<string[]> {
-    return this.#when(`${count} lines`, () => (this.lines.length >= count ? [...this.lines] : null))
+    return this.#waitFor(`${count} lines`, () => (this.lines.length >= count ? [...this.lines] : null))
   }
 
-  async #when<Value>(what: string, look: () => Value | null | undefined): Promise<Value> {
+  async #waitFor<Value>(what: string, look: () => Value | null | undefined): Promise<Value> {
     return new Promise((resolve, reject) => {
       const settle = (act: () => void): void => {
         clearTimeout(timer)
@@ -97,7 +97,7 @@ export class Program {
         if (value !== null && value !== undefined) settle(() => resolve(value))
         else if (this.#hasEnded) fail('has ended without')
       }
-      const timer = setTimeout(() => fail('has not printed'), DEADLINE)
+      const timer = setTimeout(() => fail('has not printed'), DEADLINE_MS)
       this.#listeners.add(listener)
       listener()
     })
@@ -117,7 +117,7 @@ export class Program {
 
   /** Waits until it exits by itself, and asserts the exit code. */
   async endsWith(code: number): Promise<void> {
-    const timer = setTimeout(() => this.child.kill('SIGKILL'), DEADLINE)
+    const timer = setTimeout(() => this.child.kill('SIGKILL'), DEADLINE_MS)
     const ending = await this.ended
     clearTimeout(timer)
     // This warning appears after half a second, which is easily reached on a busy machine
@@ -132,7 +132,7 @@ export function start(name: string, ...args: (string | number)[]): Program {
 }
 
 /** Returns `ipc://` addresses in a new folder, which can be bound again after a program is killed. */
-export function addresses(count: number): string[] {
+export function createIpcAddresses(count: number): string[] {
   const folder = newFolder()
   return Array.from({ length: count }, (_, index) => `ipc://${join(folder, String(index))}`)
 }
@@ -146,6 +146,6 @@ export function newFolder(): string {
 
 /** Kills the programs that a failed test has left running, and removes the folders. Use it in `afterEach`. */
 export async function endPrograms(): Promise<void> {
-  await Promise.all([...running].map(async (each) => each.kill()))
+  await Promise.all([...runningPrograms].map(async (each) => each.kill()))
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true })
 }

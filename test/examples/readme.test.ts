@@ -12,23 +12,23 @@ const programs = [...readme.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)
   ([, name = '', text = '']) => ({ name, text }),
 )
 
-const SHOWN = ['push-pull/socket', 'push-pull/namespace', 'push-pull/raw', 'sockets/curve']
+const README_EXAMPLES = ['push-pull/socket', 'push-pull/namespace', 'push-pull/raw', 'sockets/curve']
 /** The expected output of the short examples. */
-const sayings: Record<string, string> = {
-  ...Object.fromEntries(SHOWN.map((name) => [name, 'hello\n'])),
+const expectedOutputs: Record<string, string> = {
+  ...Object.fromEntries(README_EXAMPLES.map((name) => [name, 'hello\n'])),
   'sockets/request-reply': 'hello Ada\n',
   'sockets/publish-subscribe': 'sky: clear\n',
 }
 
-function saying(name: string): Outcome {
-  return { code: 0, signal: null, stdout: sayings[name] ?? '', stderr: '' }
+function getExpectedOutcome(name: string): Outcome {
+  return { code: 0, signal: null, stdout: expectedOutputs[name] ?? '', stderr: '' }
 }
 
 describe('the README', () => {
   it('shows one program at each API level, then CURVE, and no other program', () => {
     assert.deepEqual(
       programs.map(({ name }) => name),
-      SHOWN,
+      README_EXAMPLES,
     )
     assert.equal(readme.split('```ts').length - 1, programs.length)
   })
@@ -47,7 +47,7 @@ describe('the README', () => {
 })
 
 describe('the short examples', () => {
-  for (const name of Object.keys(sayings)) {
+  for (const name of Object.keys(expectedOutputs)) {
     it(`${name} also runs as JavaScript`, () => {
       const text = readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8')
       const options = ['--input-type=module', '--check', '-']
@@ -56,11 +56,14 @@ describe('the short examples', () => {
     })
 
     it(`${name} prints what it should`, async () => {
-      assert.deepEqual(await runExample(`${name}.js`), saying(name))
+      assert.deepEqual(await runExample(`${name}.js`), getExpectedOutcome(name))
     })
 
     it(`${name} needs no addon`, async () => {
-      assert.deepEqual(await runExample(`${name}.js`, [], { env: { CZMQ_EVENT_LOOP: 'poll' } }), saying(name))
+      assert.deepEqual(
+        await runExample(`${name}.js`, [], { env: { CZMQ_EVENT_LOOP: 'poll' } }),
+        getExpectedOutcome(name),
+      )
     })
   }
 })

@@ -22,12 +22,12 @@ const { openSync, readdirSync, readSync } = fs
 const { createHash } = crypto
 const [, program = '', number] = process.argv
 const self = program.endsWith('worker.js') ? Number(number) : 0
-let begun = 0
+let startedFileCount = 0
 let spoiled = -1
 let reads = 0
 
-if (sabotage.processes?.includes(self) && sabotage.at === 0) strike()
-if (sabotage.memory) process.once('exit', tellMemory)
+if (sabotage.processes?.includes(self) && sabotage.at === 0) injectFault()
+if (sabotage.memory) process.once('exit', printMemory)
 fs.openSync = openFile
 fs.readSync = /** @type {typeof fs.readSync} */ (readFile)
 fs.readdirSync = /** @type {typeof fs.readdirSync} */ (readFolder)
@@ -38,16 +38,16 @@ crypto.createHash = (algorithm, options) => {
 syncBuiltinESMExports()
 
 function begin() {
-  if (++begun === sabotage.at && sabotage.processes?.includes(self)) strike()
+  if (++startedFileCount === sabotage.at && sabotage.processes?.includes(self)) injectFault()
 }
 
-function strike() {
-  if (sabotage.tell) fs.writeSync(2, `process ${self} begins file ${begun}\n`)
+function injectFault() {
+  if (sabotage.tell) fs.writeSync(2, `process ${self} begins file ${startedFileCount}\n`)
   if (sabotage.signal === undefined) process.exit(3)
   process.kill(process.pid, sabotage.signal)
 }
 
-function tellMemory() {
+function printMemory() {
   fs.writeSync(2, `process ${self}: ${process.resourceUsage().maxRSS} KiB\n`)
 }
 

@@ -24,7 +24,7 @@ const mechanisms = {
 }
 
 /** Waits for the first disconnect. */
-async function disconnected(socket: Socket): Promise<void> {
+async function waitForDisconnect(socket: Socket): Promise<void> {
   for await (const { type } of socket.events) if (type === 'disconnect') return
 }
 
@@ -40,7 +40,7 @@ for (const [mechanism, { server, client }] of Object.entries(mechanisms)) {
       await sender.send('x'.repeat(1000))
       const [message] = await receiver.receive({ timeout: 30_000 })
       assert.equal(message?.length, 1000)
-      const end = disconnected(sender)
+      const end = waitForDisconnect(sender)
       await sender.send('x'.repeat(1001))
       await end
       assert.equal(receiver.readable, false)
@@ -48,7 +48,7 @@ for (const [mechanism, { server, client }] of Object.entries(mechanisms)) {
 
     it('can be as small as the handshake allows', async () => {
       for (const Class of [Reply, Pull]) {
-        const least = leastOf(Class, server)
+        const least = findMinimumLimit(Class, server)
         using context = new Context()
         using receiver = new Class({ context, ...server, maxMessageSize: least })
         using sender = new (Class === Pull ? Push : Request)({ context, ...client, linger: 0 })
@@ -62,8 +62,8 @@ for (const [mechanism, { server, client }] of Object.entries(mechanisms)) {
 }
 
 it('maxMessageSize can be lower for a Request, because the handshake of a Reply is shorter', async () => {
-  const least = leastOf(Request, {})
-  assert.ok(least < leastOf(Reply, {}))
+  const least = findMinimumLimit(Request, {})
+  assert.ok(least < findMinimumLimit(Reply, {}))
   using replier = new Reply()
   using requester = new Request({ maxMessageSize: least, linger: 0 })
   requester.connect(await replier.bind('tcp://127.0.0.1:*'))
@@ -74,7 +74,7 @@ it('maxMessageSize can be lower for a Request, because the handshake of a Reply 
 })
 
 /** Returns the smallest valid maxMessageSize, as stated in the error for a smaller one. */
-function leastOf(Class: typeof Pull | typeof Reply | typeof Request, options: object): number {
+function findMinimumLimit(Class: typeof Pull | typeof Reply | typeof Request, options: object): number {
   using socket = new Class({ ...options, maxMessageSize: 1 })
   try {
     socket.bindSync('tcp://127.0.0.1:*')

@@ -8,7 +8,7 @@ const isLinux = process.platform === 'linux'
 const isRoot = process.getuid?.() === 0
 
 /** Runs code in an unprivileged process, and returns its output or the code of its error. */
-async function unprivileged(code: string): Promise<string> {
+async function runUnprivileged(code: string): Promise<string> {
   const { stdout, signal, stderr } = await runCode(`
     import { Context, Push } from '$src/index.ts'
     import { probePacketPriority } from '$src/raw/system/privileges.ts'
@@ -44,7 +44,7 @@ describe('the threads of a context', () => {
   ]) {
     it(`without privileges: ${options} is ${expected}`, async () => {
       assert.equal(
-        await unprivileged(`new Push({ context: new Context(${options}), linger: 0 }).close()`),
+        await runUnprivileged(`new Push({ context: new Context(${options}), linger: 0 }).close()`),
         expected,
       )
     })
@@ -92,6 +92,9 @@ describe('the packet priority', () => {
   it('is probed before it is passed to libzmq', async function () {
     if (!isLinux) skipWithout(this, 'Linux')
     assert.equal(probePacketPriority(6), 0)
-    assert.equal(await unprivileged('console.log(probePacketPriority(7), probePacketPriority(6))'), '1 0\nok')
+    assert.equal(
+      await runUnprivileged('console.log(probePacketPriority(7), probePacketPriority(6))'),
+      '1 0\nok',
+    )
   })
 })

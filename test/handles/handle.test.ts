@@ -26,7 +26,7 @@ import { skipWithout } from '../helpers/skip.ts'
 
 /** A fake address. No test here passes a pointer to C. */
 const ADDRESS = 0x1234n as Pointer
-const OTHER = 0x5678n as Pointer
+const OTHER_ADDRESS = 0x5678n as Pointer
 
 let released: string[]
 
@@ -46,7 +46,7 @@ function kindOf<Name extends string>(name: Name, socket?: (pointer: Pointer) => 
 
 const parent = kindOf('parent')
 const child = kindOf('child')
-const plug = kindOf('plug', () => OTHER)
+const plug = kindOf('plug', () => OTHER_ADDRESS)
 
 describe('A handle', () => {
   beforeEach(() => {
@@ -77,7 +77,7 @@ describe('A handle', () => {
     })
 
     it('counts as alive until it is destroyed or taken', () => {
-      const handles = [adopt(parent, ADDRESS), adopt(parent, OTHER), adopt(child, ADDRESS)]
+      const handles = [adopt(parent, ADDRESS), adopt(parent, OTHER_ADDRESS), adopt(child, ADDRESS)]
       assert.equal(liveHandles(), 3)
       assert.equal(liveHandles('parent'), 2)
       assert.equal(liveHandles('no such class'), 0)
@@ -117,7 +117,7 @@ describe('A handle', () => {
 
     it('invalidates the handles borrowed from it', () => {
       const handle = adopt(parent, ADDRESS)
-      const lent = borrow(child, OTHER, handle)
+      const lent = borrow(child, OTHER_ADDRESS, handle)
       markTaken(handle)
       assert.throws(() => lent.pointer, { code: 'ERR_CZMQ_DESTROYED' })
       assert.deepEqual(released, [])
@@ -127,10 +127,10 @@ describe('A handle', () => {
   describe('that is borrowed', () => {
     it('is not counted as alive, and cannot be transferred or destroyed', () => {
       const owner = adopt(parent, ADDRESS)
-      const lent = borrow(child, OTHER, owner)
+      const lent = borrow(child, OTHER_ADDRESS, owner)
       assert.equal(liveHandles('child'), 0)
       assert.equal(lent.owner, owner)
-      assert.equal(pointerOf(child, lent), OTHER)
+      assert.equal(pointerOf(child, lent), OTHER_ADDRESS)
       for (const use of [
         () => lent.destroy(),
         () => lent[Symbol.dispose](),
@@ -150,7 +150,7 @@ describe('A handle', () => {
     })
 
     it('can be destroyed without freeing the object if it has no owner', () => {
-      const lent = borrow(child, OTHER)
+      const lent = borrow(child, OTHER_ADDRESS)
       assert.equal(lent.owner, null)
       lent.destroy()
       assert.equal(lent.destroyed, true)
@@ -159,20 +159,20 @@ describe('A handle', () => {
 
     it('belongs to the caller after markOwned', () => {
       const owner = adopt(parent, ADDRESS)
-      const lent = borrow(child, OTHER, owner)
+      const lent = borrow(child, OTHER_ADDRESS, owner)
       markOwned(lent)
       markOwned(lent)
       assert.equal(lent.owner, null)
       assert.equal(liveHandles('child'), 1)
       owner.destroy()
-      assert.equal(ownedPointerOf(child, lent), OTHER)
+      assert.equal(ownedPointerOf(child, lent), OTHER_ADDRESS)
       lent.destroy()
       assert.deepEqual(released, ['parent 1234 asked', 'child 5678 asked'])
     })
 
     it('is invalid after invalidateBorrowed', () => {
       const owner = adopt(parent, ADDRESS)
-      const lent = borrow(child, OTHER, owner)
+      const lent = borrow(child, OTHER_ADDRESS, owner)
       invalidateBorrowed(lent)
       invalidateBorrowed(lent)
       assert.throws(() => lent.pointer, { code: 'ERR_CZMQ_DESTROYED' })
@@ -186,11 +186,11 @@ describe('A handle', () => {
     it('refers to the new object, and returns the old pointer', () => {
       const thing = kindOf('thing')
       const handle = adopt(thing, ADDRESS)
-      assert.equal(replacePointer(handle, OTHER), ADDRESS)
-      assert.equal(pointerOf(thing, handle), OTHER)
+      assert.equal(replacePointer(handle, OTHER_ADDRESS), ADDRESS)
+      assert.equal(pointerOf(thing, handle), OTHER_ADDRESS)
       assert.equal(liveHandles('thing'), 1)
       handle.destroy()
-      assert.deepEqual(released, [`thing ${OTHER.toString(16)} asked`])
+      assert.deepEqual(released, [`thing ${OTHER_ADDRESS.toString(16)} asked`])
       assert.throws(() => replacePointer(handle, ADDRESS), { code: 'ERR_INVALID_ARG_TYPE' })
     })
   })
@@ -207,7 +207,7 @@ describe('A handle', () => {
 
     it('can be destroyed earlier', () => {
       const owner = adopt(parent, ADDRESS)
-      adopt(child, OTHER, owner).destroy()
+      adopt(child, OTHER_ADDRESS, owner).destroy()
       owner.destroy()
       assert.deepEqual(released, ['child 5678 asked of 1234', 'parent 1234 asked'])
     })
@@ -216,7 +216,7 @@ describe('A handle', () => {
   describe('that is a socket', () => {
     it('returns the underlying socket while it is alive', () => {
       const handle = adopt(plug, ADDRESS)
-      assert.equal(socketOf(handle, 'dest'), OTHER)
+      assert.equal(socketOf(handle, 'dest'), OTHER_ADDRESS)
       handle.destroy()
       assert.throws(() => socketOf(handle, 'dest'), { code: 'ERR_CZMQ_DESTROYED' })
     })
@@ -273,7 +273,7 @@ describe('A handle', () => {
 
     it('ignores an overridden pointer property', () => {
       using handle = adopt(parent, ADDRESS)
-      Object.defineProperty(handle, 'pointer', { value: OTHER })
+      Object.defineProperty(handle, 'pointer', { value: OTHER_ADDRESS })
       assert.equal(pointerOf(parent, handle), ADDRESS)
     })
   })
@@ -281,7 +281,7 @@ describe('A handle', () => {
   describe('with a destroy listener', () => {
     it('calls it before its object and its children are destroyed', () => {
       const owner = adopt(parent, ADDRESS)
-      adopt(child, OTHER, owner)
+      adopt(child, OTHER_ADDRESS, owner)
       onDestroy(owner, () => released.push(`watched ${owner.destroyed}`))
       owner.destroy()
       assert.deepEqual(released, ['watched false', 'child 5678 asked of 1234', 'parent 1234 asked'])
@@ -304,7 +304,7 @@ describe('A handle', () => {
 
   it('is inspected with its class and state', () => {
     const handle = adopt(parent, ADDRESS)
-    const lent = borrow(child, OTHER, handle)
+    const lent = borrow(child, OTHER_ADDRESS, handle)
     assert.equal(inspect(handle), 'parent { 0x1234 }')
     assert.equal(inspect([lent]), '[ child { 0x5678 } ]')
     markTaken(handle)

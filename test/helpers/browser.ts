@@ -4,11 +4,11 @@ import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import type { Browser, Page } from 'puppeteer-core'
 
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome']
+const BROWSER_NAMES = ['chromium', 'chromium-browser', 'google-chrome']
 /** The time limit for any step in milliseconds, with a margin for a busy machine. */
-const DEADLINE = 40_000
+const DEADLINE_MS = 40_000
 /** Flags that keep Chromium from contacting Google's servers. */
-const OFFLINE = [
+const OFFLINE_FLAGS = [
   '--disable-background-networking',
   '--disable-component-update',
   '--disable-quic',
@@ -16,23 +16,23 @@ const OFFLINE = [
 ]
 
 const folders = (process.env.PATH ?? '').split(delimiter).filter((each) => each !== '')
-const file = NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync)
+const file = BROWSER_NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync)
 
 /** Whether Chromium is in `PATH`; for `describeWith`. */
 export const hasBrowser: boolean = file !== undefined
 
 /** Starts Chromium with an empty profile, which `close` removes. */
 export async function launchBrowser(): Promise<Browser> {
-  if (file === undefined) throw new Error(`None of ${NAMES.join(', ')} is in PATH`)
+  if (file === undefined) throw new Error(`None of ${BROWSER_NAMES.join(', ')} is in PATH`)
   const { launch } = await import('puppeteer-core')
   // Chromium refuses to run its sandbox as root
   const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : []
   return launch({
     executablePath: file,
-    args: [...OFFLINE, '--disable-gpu', ...sandbox],
+    args: [...OFFLINE_FLAGS, '--disable-gpu', ...sandbox],
     defaultViewport: { width: 1280, height: 800 },
     pipe: true,
-    timeout: DEADLINE,
+    timeout: DEADLINE_MS,
   })
 }
 
@@ -40,7 +40,7 @@ export async function launchBrowser(): Promise<Browser> {
 export async function openPage(browser: Browser): Promise<{ page: Page; errors: string[] }> {
   const page = await browser.newPage()
   const errors: string[] = []
-  page.setDefaultTimeout(DEADLINE)
+  page.setDefaultTimeout(DEADLINE_MS)
   page.on('pageerror', (error) => errors.push(String(error)))
   page.on('console', (message) => {
     if (message.type() === 'error') errors.push(`${message.text()} ${message.location().url ?? ''}`)

@@ -4,9 +4,9 @@ import { compiledPath, compiledText } from './compiled.ts'
 import { limitToTimeout } from './timeout.ts'
 
 /** Processes and sockets take several times as long to start in Wine. */
-const SLOWNESS = process.platform === 'win32' ? 5 : 1
+const TIMEOUT_FACTOR = process.platform === 'win32' ? 5 : 1
 
-const IMPORTED = /\$((?:src|test)\/[\w./-]+\.ts)/g
+const SOURCE_PATH_PATTERN = /\$((?:src|test)\/[\w./-]+\.ts)/g
 
 /** The exit status and output of a child process. */
 export interface Outcome {
@@ -57,8 +57,11 @@ export async function runCode(code: string, options: RunOptions = {}): Promise<O
 /** Compiles a TypeScript module given as text, for `node --input-type=module --eval`. */
 export function program(code: string): string {
   const text = compiledText(code)
-  const files = [...text.matchAll(IMPORTED)].map(([, file = '']) => file)
-  return text.replaceAll(IMPORTED, (_, file: string) => pathToFileURL(compiledPath(file, files)).href)
+  const files = [...text.matchAll(SOURCE_PATH_PATTERN)].map(([, file = '']) => file)
+  return text.replaceAll(
+    SOURCE_PATH_PATTERN,
+    (_, file: string) => pathToFileURL(compiledPath(file, files)).href,
+  )
 }
 
 async function run(
@@ -81,7 +84,7 @@ async function run(
     outcome.stderr += chunk
   })
   if (interrupt) repeatSignal(child, interrupt, () => outcome.stdout.split('\n').length === 2)
-  const limit = limitToTimeout(deadline * SLOWNESS)
+  const limit = limitToTimeout(deadline * TIMEOUT_FACTOR)
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
       child.kill('SIGKILL')

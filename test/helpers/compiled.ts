@@ -23,11 +23,11 @@ import { sourcesNamedBy } from './imports.ts'
  */
 
 const ROOT = join(import.meta.dirname, '../..')
-const COMPILED = join(ROOT, 'build/test-compiled')
+const OUTPUT_FOLDER = join(ROOT, 'build/test-compiled')
 const FOLDERS = ['src', 'test']
 /** Projects that are compiled by their own tools. */
 const PROJECTS = /^package[/\\](?:dependents|packed|remote-tools)[/\\]/
-const HOUR = 3_600_000
+const HOUR_MS = 3_600_000
 const programs = {
   target: 'node20',
   tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
@@ -91,13 +91,13 @@ export function compileTests(tests: readonly string[]): string {
 /** Compiles TypeScript source text to JavaScript. */
 export function compiledText(source: string): string {
   const code = process.env.CZMQ_TEST_COMPILED
-    ? transpiled(source)
+    ? transpile(source)
     : transformSync(source, { ...programs, loader: 'ts' }).code
   return withNewNames(code)
 }
 
 /** Compiles with TypeScript, which takes a second to load. Unlike esbuild, it needs no native executable. */
-function transpiled(source: string): string {
+function transpile(source: string): string {
   const { ModuleKind, ScriptTarget, transpileModule } = createRequire(import.meta.url)(
     'typescript',
   ) as typeof import('typescript')
@@ -117,11 +117,11 @@ function withNewNames(code: string): string {
 /** Compiles into a folder that all test processes share, and whose name is derived from the inputs. */
 function compileAll(tests: readonly string[], only?: Record<string, string>): string {
   const files = FOLDERS.flatMap(filesIn)
-  const isCompiled = (file: File) => isNoTest(file) || tests.includes(file[0])
+  const isCompiled = (file: File) => isSupportFile(file) || tests.includes(file[0])
   const compiled = files.filter(isCompiled)
   const isLinked = only === ENTRIES.built
   const entryPoints = isLinked ? {} : { ...OWN_PROGRAMS, ...(only ?? importedSources(files, isCompiled)) }
-  const folder = join(COMPILED, digest([version, programs, sources, entryPoints, compiled]))
+  const folder = join(OUTPUT_FOLDER, digest([version, programs, sources, entryPoints, compiled]))
   if (existsSync(folder)) return folder
   removeOld()
   const unfinished = `${folder}.${process.pid}`
@@ -165,7 +165,7 @@ function filesIn(folder: string): File[] {
     .map((name) => [join(folder, name), readFileSync(join(ROOT, folder, name), 'utf8')])
 }
 
-function isNoTest([name]: File): boolean {
+function isSupportFile([name]: File): boolean {
   return !name.endsWith('.test.ts')
 }
 
@@ -190,9 +190,9 @@ function digest(value: unknown): string {
 
 /** Removes the output for earlier versions of the sources, unless it may still be in use. */
 function removeOld(): void {
-  if (!existsSync(COMPILED)) return
-  for (const name of readdirSync(COMPILED)) {
-    const path = join(COMPILED, name)
-    if (Date.now() - statSync(path).mtimeMs > HOUR) rmSync(path, { recursive: true, force: true })
+  if (!existsSync(OUTPUT_FOLDER)) return
+  for (const name of readdirSync(OUTPUT_FOLDER)) {
+    const path = join(OUTPUT_FOLDER, name)
+    if (Date.now() - statSync(path).mtimeMs > HOUR_MS) rmSync(path, { recursive: true, force: true })
   }
 }

@@ -4,7 +4,7 @@ import { join, posix } from 'node:path'
 const ROOT = join(import.meta.dirname, '../..')
 
 /** Matches a quoted relative module path, in an import or as the program of a worker. */
-const MODULE = /['"](\.\.?\/[\w./-]+)\.[jt]s['"]/g
+const MODULE_PATH_PATTERN = /['"](\.\.?\/[\w./-]+)\.[jt]s['"]/g
 
 /**
  * Returns the modules of `src` that are among these files, or that they import, directly or through other
@@ -14,7 +14,7 @@ export function sourcesNamedBy(files: readonly string[]): string[] {
   const found = new Set(files.map((file) => file.replaceAll('\\', '/')))
   for (const file of found) {
     if (file.startsWith('src/') || !existsSync(join(ROOT, file))) continue
-    for (const [, path] of readFileSync(join(ROOT, file), 'utf8').matchAll(MODULE))
+    for (const [, path] of readFileSync(join(ROOT, file), 'utf8').matchAll(MODULE_PATH_PATTERN))
       found.add(posix.join(posix.dirname(file), `${path}.ts`))
   }
   return [...found].filter((file) => file.startsWith('src/'))

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 
 /** Ports below the ephemeral range of every system, and below CZMQ's dynamic range. */
-const RANGE = { first: 10_000, last: 32_767 }
+const PORT_RANGE = { first: 10_000, last: 32_767 }
 
 /**
  * Returns a free local port, for a program that needs one before it listens. To reserve the number, this
@@ -11,7 +11,7 @@ const RANGE = { first: 10_000, last: 32_767 }
  */
 export async function freePort(protocol: 'tcp' | 'udp'): Promise<number> {
   for (;;) {
-    const port = RANGE.first + Math.floor(Math.random() * (RANGE.last - RANGE.first + 1))
+    const port = PORT_RANGE.first + Math.floor(Math.random() * (PORT_RANGE.last - PORT_RANGE.first + 1))
     const udp = createSocket('udp4')
     const tcp = createServer()
     try {

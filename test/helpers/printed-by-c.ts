@@ -6,7 +6,7 @@ import type { Pointer } from '../../src/raw/types.ts'
 import { temporaryFolder } from './folder.ts'
 
 /** Returns the text that `print` writes to a C `FILE`, as Latin-1. */
-export function printedByC(print: (file: Pointer<'FILE'>) => void): string {
+export function captureCOutput(print: (file: Pointer<'FILE'>) => void): string {
   const path = join(temporaryFolder(), 'printed')
   const file = C.fopen(path, 'wb')
   assert.ok(file)

@@ -1,7 +1,13 @@
 import { Context, type Socket, zctx, zmq, zsocket } from '../../src/index.ts'
 import type { OptionName } from '../../src/raw/io/socket-options.ts'
 import { socketOptions } from '../../src/raw/io/socket-options.ts'
-import { camel, find, type Space, setterName, spaces } from '../zsocket/option-spaces.ts'
+import {
+  findAccessor,
+  type OptionNamespace,
+  optionNamespaces,
+  setterName,
+  toCamelCase,
+} from '../zsocket/option-spaces.ts'
 
 /** A socket for tests that apply to every API. */
 export interface AnyApiSocket {
@@ -28,14 +34,14 @@ const PROPERTIES: Partial<Record<OptionName, string>> = {
   identity: 'routingId',
 }
 
-const asynchronous: Api = {
+const asyncApi: Api = {
   name: 'asynchronous sockets',
   withSocket(type, use) {
     using context = new Context()
     using socket: Socket = context.socket(type as typeof zmq.DEALER)
     use({
       set: (option, value) => {
-        if (!Reflect.set(socket, PROPERTIES[option] ?? camel(option), value)) throw new Error(option)
+        if (!Reflect.set(socket, PROPERTIES[option] ?? toCamelCase(option), value)) throw new Error(option)
       },
       bind: (address) => socket.bindSync(address),
       connect: (address) => socket.connect(address),
@@ -44,22 +50,22 @@ const asynchronous: Api = {
   },
 }
 
-function apiOf(space: Space): Api {
+function apiOf(space: OptionNamespace): Api {
   return {
     name: space.name,
     withSocket: (type, use) =>
       space.withSocket(type, (socket) =>
         use({
-          set: (option, value) => find(space, setterName(option))(socket, value),
-          bind: (address) => find(space, 'bind')(socket, address),
-          connect: (address) => find(space, 'connect')(socket, address),
-          mechanism: () => Number(find(space, 'mechanism')(socket)),
+          set: (option, value) => findAccessor(space, setterName(option))(socket, value),
+          bind: (address) => findAccessor(space, 'bind')(socket, address),
+          connect: (address) => findAccessor(space, 'connect')(socket, address),
+          mechanism: () => Number(findAccessor(space, 'mechanism')(socket)),
         }),
       ),
   }
 }
 
-const numbered: Api = {
+const setsockoptApi: Api = {
   name: 'zmq.setsockopt',
   withSocket(type, use) {
     const context = zctx.new()
@@ -67,7 +73,7 @@ const numbered: Api = {
     try {
       use({
         set: (option, value) =>
-          zmq.setsockopt(socket, socketOptions[option].number ?? -1, encoded(option, value)),
+          zmq.setsockopt(socket, socketOptions[option].number ?? -1, encodeOption(option, value)),
         bind: (address) => zsocket.bind(socket, address),
         connect: (address) => zsocket.connect(socket, address),
         mechanism: () => zsocket.mechanism(socket),
@@ -78,7 +84,7 @@ const numbered: Api = {
   },
 }
 
-function encoded(option: OptionName, value: unknown): Uint8Array {
+function encodeOption(option: OptionName, value: unknown): Uint8Array {
   if (typeof value === 'string') return Buffer.from(value)
   if (value instanceof Uint8Array) return value
   const isWide = socketOptions[option].type === 'int64'
@@ -88,4 +94,4 @@ function encoded(option: OptionName, value: unknown): Uint8Array {
 }
 
 /** Every API by which a program can set options. */
-export const apis: readonly Api[] = [asynchronous, ...spaces.map(apiOf), numbered]
+export const apis: readonly Api[] = [asyncApi, ...optionNamespaces.map(apiOf), setsockoptApi]

@@ -15,7 +15,7 @@ function textsIn(selector: string): string {
 }
 
 /** Waits until an element that matches a selector has a text that matches a pattern. */
-export async function shows(
+export async function waitForText(
   page: Page,
   selector: string,
   pattern: RegExp,

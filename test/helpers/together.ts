@@ -1,5 +1,5 @@
 /** Declares tests that mostly wait, and runs them at the same time. */
-export function together(cases: Record<string, () => Promise<void>>): void {
+export function itConcurrently(cases: Record<string, () => Promise<void>>): void {
   const results = new Map<string, PromiseSettledResult<void>>()
   before(async () => {
     const start = async ([name, test]: [string, () => Promise<void>]): Promise<void> => {

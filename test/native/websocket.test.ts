@@ -9,7 +9,7 @@ import { keysOf } from '../security/authentication.ts'
 
 /** The key and its digest are the example of RFC 6455. */
 const KEY = 'dGhlIHNhbXBsZSBub25jZQ=='
-const ACCEPTED = 's3pPLMBiTxaQ9kYGzzhZRbK+xOo='
+const ACCEPT_DIGEST = 's3pPLMBiTxaQ9kYGzzhZRbK+xOo='
 
 /** Resolves to the response's digest of the key, or to null if the server refuses. */
 function upgrade(endpoint: string, connection: string, more = {}): Promise<unknown> {
@@ -37,7 +37,7 @@ describePatched('ws:// of the native packages', () => {
     using server = new Pull()
     const endpoint = await server.bind('ws://127.0.0.1:*')
     for (const each of ['keep-alive, Upgrade', 'upgrade,keep-alive', 'Upgrade'])
-      assert.equal(await upgrade(endpoint, each), ACCEPTED, each)
+      assert.equal(await upgrade(endpoint, each), ACCEPT_DIGEST, each)
     for (const each of ['keep-alive', 'upgraded']) assert.equal(await upgrade(endpoint, each), null, each)
   })
 
@@ -50,7 +50,7 @@ describePatched('ws:// of the native packages', () => {
       { 'Sec-WebSocket-Protocol': 'chat,\t ZWS2.0 , other', 'Sec-WebSocket-Key': `\t${KEY} ` },
       { Upgrade: 'h2c, WebSocket' },
     ]
-    for (const each of accepted) assert.equal(await upgrade(endpoint, 'Upgrade', each), ACCEPTED)
+    for (const each of accepted) assert.equal(await upgrade(endpoint, 'Upgrade', each), ACCEPT_DIGEST)
     assert.equal(await upgrade(endpoint, 'Upgrade', { 'Sec-WebSocket-Key': 'x'.repeat(2049) }), null)
   })
 

@@ -5,7 +5,7 @@ import { runChild } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 
 /** These take seconds or use the network. `zsock_test` rebinds a port that another process may take. */
-const SKIPPED = [
+const SKIPPED_TESTS = [
   'zauth_test',
   'zbeacon_test',
   'zdir_test',
@@ -15,22 +15,22 @@ const SKIPPED = [
   'zsock_test',
 ]
 
-const exported = Object.values(classes)
+const exportedTests = Object.values(classes)
   .flatMap((each) => Object.keys(each.prototypes))
   .filter((each) => /^z\w+_test$/.test(each) && each in C)
 
 describe('the self-tests of libczmq', () => {
   it('are all exported', () => {
     assert.deepEqual(
-      SKIPPED.filter((each) => !exported.includes(each)),
+      SKIPPED_TESTS.filter((each) => !exportedTests.includes(each)),
       [],
     )
-    assert.equal(exported.length, 30)
+    assert.equal(exportedTests.length, 30)
   })
 
   it('pass through C, except those that are slow or not isolated', async () => {
     const folder = temporaryFolder()
-    const fast = exported.filter((each) => !SKIPPED.includes(each))
+    const fast = exportedTests.filter((each) => !SKIPPED_TESTS.includes(each))
     const outcome = await runChild('test/raw/children/self-tests.ts', { args: fast, cwd: folder })
     assert.deepEqual(
       { code: outcome.code, signal: outcome.signal, ended: outcome.stderr.trim().split('\n') },

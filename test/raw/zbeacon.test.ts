@@ -8,7 +8,7 @@ type Beacon = Pointer<'zbeacon_t'>
 
 const PORT = 9999
 /** The receive timeout in milliseconds, which covers many beacon intervals of 20 ms. */
-const PATIENCE = 30_000
+const TIMEOUT_MS = 30_000
 
 describe('C.zbeacon', () => {
   it('has the functions of CZMQ 2', () => {
@@ -51,11 +51,11 @@ describeNetwork('C.zbeacon in a network', () => {
     const made = C.zbeacon_new(context, port)
     assert.ok(made)
     C.zbeacon_set_interval(made, 20)
-    setPatience(made, PATIENCE)
+    setReceiveTimeout(made, TIMEOUT_MS)
     return made
   }
 
-  function setPatience(self: Beacon, milliseconds: number): void {
+  function setReceiveTimeout(self: Beacon, milliseconds: number): void {
     const value = Buffer.from(Int32Array.of(milliseconds).buffer)
     C.zmq_setsockopt(C.zbeacon_socket(self), zmq.RCVTIMEO, value, 4)
   }
@@ -69,24 +69,24 @@ describeNetwork('C.zbeacon in a network', () => {
   }
 
   /** Receives the next beacon, as the sender's address and the data. */
-  function received(self: Beacon): (string | null)[] {
+  function receiveBeacon(self: Beacon): (string | null)[] {
     const socket = C.zbeacon_socket(self)
     const address = C.zstr_recv(socket)
     return [address, address && C.zstr_recv(socket)]
   }
 
   /** Receives beacons until one has this data, and returns the data that was received. */
-  function receivedUntil(self: Beacon, data: string): string[] {
+  function receiveUntil(self: Beacon, data: string): string[] {
     const seen: string[] = []
-    while (seen.at(-1) !== data) seen.push(received(self)[1] ?? assert.fail(`no ${data} among ${seen}`))
+    while (seen.at(-1) !== data) seen.push(receiveBeacon(self)[1] ?? assert.fail(`no ${data} among ${seen}`))
     return seen
   }
 
   /** Drains the beacons in transit, and asserts that none arrives for ten intervals. */
   function assertSilent(self: Beacon): void {
-    setPatience(self, 200)
-    for (let count = 0; received(self)[0] !== null; count++) assert.ok(count < 100, 'beacons go on')
-    setPatience(self, PATIENCE)
+    setReceiveTimeout(self, 200)
+    for (let count = 0; receiveBeacon(self)[0] !== null; count++) assert.ok(count < 100, 'beacons go on')
+    setReceiveTimeout(self, TIMEOUT_MS)
   }
 
   it('announces a service to a listener, with the address of the interface', () => {
@@ -106,19 +106,19 @@ describeNetwork('C.zbeacon in a network', () => {
     const [self, other] = [beacon(), beacon()]
     publish(self, 'mine')
     subscribe(self, '')
-    assert.deepEqual(received(self), ['10.77.0.1', 'mine'])
+    assert.deepEqual(receiveBeacon(self), ['10.77.0.1', 'mine'])
     C.zbeacon_noecho(self)
     publish(other, 'before')
-    receivedUntil(self, 'before')
+    receiveUntil(self, 'before')
     publish(other, 'after')
-    const seen = receivedUntil(self, 'after')
-    for (let count = 0; count < 10; count++) seen.push(received(self)[1] ?? '')
+    const seen = receiveUntil(self, 'after')
+    for (let count = 0; count < 10; count++) seen.push(receiveBeacon(self)[1] ?? '')
     assert.deepEqual(
       seen.filter((each) => each === 'mine'),
       [],
     )
     subscribe(other, 'mine')
-    assert.deepEqual(received(other), ['10.77.0.1', 'mine'], 'others go on receiving them')
+    assert.deepEqual(receiveBeacon(other), ['10.77.0.1', 'mine'], 'others go on receiving them')
   })
 
   it('receives beacons that start with its filter, and none after unsubscribing', () => {
@@ -128,9 +128,9 @@ describeNetwork('C.zbeacon in a network', () => {
     publish(two, 'NODE/2')
     publish(three, 'GARBAGE')
     subscribe(one, 'NODE')
-    for (let count = 0; count < 20; count++) assert.equal(received(one)[1], 'NODE/2')
+    for (let count = 0; count < 20; count++) assert.equal(receiveBeacon(one)[1], 'NODE/2')
     subscribe(one, 'GARB')
-    receivedUntil(one, 'GARBAGE')
+    receiveUntil(one, 'GARBAGE')
     C.zbeacon_unsubscribe(one)
     assertSilent(one)
   })
@@ -139,11 +139,11 @@ describeNetwork('C.zbeacon in a network', () => {
     const [self, listener] = [beacon(), beacon()]
     publish(self, 'first')
     subscribe(listener, '')
-    receivedUntil(listener, 'first')
+    receiveUntil(listener, 'first')
     C.zbeacon_silence(self)
     assertSilent(listener)
     publish(self, 'second')
-    assert.deepEqual(receivedUntil(listener, 'second'), ['second'])
+    assert.deepEqual(receiveUntil(listener, 'second'), ['second'])
   })
 
   it('takes data and filters of 1 to 255 bytes', () => {
@@ -151,7 +151,7 @@ describeNetwork('C.zbeacon in a network', () => {
     const data = Buffer.alloc(255, 'x')
     C.zbeacon_publish(self, data, 255)
     C.zbeacon_subscribe(listener, data, 255)
-    assert.deepEqual(received(listener), ['10.77.0.1', String(data)])
+    assert.deepEqual(receiveBeacon(listener), ['10.77.0.1', String(data)])
   })
 
   it('is NULL if another socket has bound the port exclusively', async () => {
@@ -183,12 +183,12 @@ describeNetwork('C.zbeacon in a network', () => {
     const [self, listener] = [beacon(), beacon()]
     subscribe(listener, '')
     publish(self, 'one')
-    receivedUntil(listener, 'one')
+    receiveUntil(listener, 'one')
     // Each command sends a beacon at once
     for (let count = 0; count < 20_000; count++) C.zbeacon_set_interval(self, 60_000)
     publish(self, 'last')
     C.zbeacon_set_interval(self, 20)
-    const queued = receivedUntil(listener, 'last').length
+    const queued = receiveUntil(listener, 'last').length
     assert.ok(queued > 900 && queued < 5000, `${queued}`)
   })
 })
@@ -211,7 +211,7 @@ describeNetwork('C.zbeacon, the actor of CZMQ 4', () => {
     made.push(fresh)
     assert.equal(C.zsock_send(fresh, 'si', 'CONFIGURE', port), 0)
     assert.equal(C.zstr_recv(fresh), '10.77.0.1')
-    C.zsock_set_rcvtimeo(fresh, PATIENCE)
+    C.zsock_set_rcvtimeo(fresh, TIMEOUT_MS)
     return fresh
   }
 
@@ -243,7 +243,7 @@ describeNetwork('C.zbeacon, the actor of CZMQ 4', () => {
     subscribe(one, 'NODE')
     const poller = C.zpoller_new(one, ...others)
     for (let count = 0; count < 20; count++) {
-      assert.equal(C.zpoller_wait(poller, PATIENCE), one)
+      assert.equal(C.zpoller_wait(poller, TIMEOUT_MS), one)
       assert.deepEqual([C.zstr_recv(one), C.zstr_recv(one)], ['10.77.0.1', 'NODE/2'])
     }
     C.zpoller_destroy([poller])

@@ -4,7 +4,7 @@ import { copyBytes } from '../../src/raw/binding/memory.ts'
 
 type Chunk = Pointer<'zchunk_t'>
 
-function made(data: string | null, size: number): Chunk {
+function createChunk(data: string | null, size: number): Chunk {
   const chunk = C.zchunk_new(data === null ? null : Buffer.from(data), size)
   assert.ok(chunk)
   return chunk
@@ -20,7 +20,7 @@ const append = (chunk: Chunk, text: string) => C.zchunk_append(chunk, Buffer.fro
 
 describe("C's zchunk, as in CZMQ's self-test", () => {
   it('holds data', () => {
-    const chunk = made('1234567890', 10)
+    const chunk = createChunk('1234567890', 10)
     assert.equal(C.zchunk_is(chunk), true)
     assert.equal(C.zchunk_size(chunk), 10)
     assert.equal(content(chunk), '1234567890')
@@ -30,7 +30,7 @@ describe("C's zchunk, as in CZMQ's self-test", () => {
   })
 
   it('appends only up to its maximum size', () => {
-    const chunk = made(null, 10)
+    const chunk = createChunk(null, 10)
     assert.deepEqual(
       ['12345678', '90ABCDEF', 'GHIJKLMN'].map((each) => append(chunk, each)),
       [8, 10, 10],
@@ -54,7 +54,7 @@ describe("C's zchunk, as in CZMQ's self-test", () => {
   })
 
   it('is extended', () => {
-    const chunk = made(null, 0)
+    const chunk = createChunk(null, 0)
     for (const each of ['12345678', '90ABCDEF', 'GHIJKLMN'])
       C.zchunk_extend(chunk, Buffer.from(each), each.length)
     assert.equal(C.zchunk_size(chunk), 24)
@@ -63,8 +63,8 @@ describe("C's zchunk, as in CZMQ's self-test", () => {
   })
 
   it('is consumed', () => {
-    const copy = made('1234567890abcdefghij', 20)
-    const chunk = made(null, 8)
+    const copy = createChunk('1234567890abcdefghij', 20)
+    const chunk = createChunk(null, 8)
     for (const [text, over] of [
       ['12345678', false],
       ['90abcdef', false],

@@ -15,7 +15,7 @@ server
     verbose = true
 `
 
-function found(item: Item | null): Item {
+function requireItem(item: Item | null): Item {
   assert.ok(item)
   return item
 }
@@ -34,7 +34,7 @@ describe("C's zconfig, as in CZMQ's self-test", () => {
     assert.ok(C.zconfig_comments(root))
     assert.equal(C.zconfig_save(root, file), 0)
     C.zconfig_destroy([root])
-    const loaded = found(C.zconfig_load(file))
+    const loaded = requireItem(C.zconfig_load(file))
     assert.equal(C.zconfig_filename(loaded), file)
     assert.equal(C.zconfig_get(loaded, '/headers/email', null), 'some@random.com')
     assert.equal(C.zconfig_get(loaded, '/curve/secret-key', null), 'Top Secret')
@@ -42,7 +42,7 @@ describe("C's zconfig, as in CZMQ's self-test", () => {
     assert.equal(C.zconfig_has_changed(loaded), false)
     const ref: [Item | null] = [loaded]
     assert.equal(C.zconfig_reload(ref), 0)
-    const reloaded = found(ref[0])
+    const reloaded = requireItem(ref[0])
     assert.equal(C.zconfig_has_changed(reloaded), false)
     assert.equal(C.zconfig_savef(reloaded, '%s/path/that/doesnt/exist/%s', folder, 'test.cfg'), -1)
     C.zconfig_destroy([reloaded])
@@ -58,20 +58,20 @@ describe("C's zconfig, as in CZMQ's self-test", () => {
     assert.equal(saved.length, 32)
     assert.equal(C.zchunk_strdup(chunk), saved)
     C.zconfig_destroy([root])
-    const loaded = found(C.zconfig_chunk_load(chunk))
+    const loaded = requireItem(C.zconfig_chunk_load(chunk))
     assert.equal(C.zconfig_get(loaded, '/section/value', null), 'somevalue')
     C.zconfig_destroy([loaded])
     C.zchunk_destroy([chunk])
   })
 
   it('is loaded from text', () => {
-    const config = found(C.zconfig_str_load(MALAMUTE))
+    const config = requireItem(C.zconfig_str_load(MALAMUTE))
     assert.equal(C.zconfig_get(config, 'malamute/endpoint', null), 'ipc://@/malamute')
     assert.equal(C.zconfig_get(config, 'malamute/producer', null), 'STREAM')
-    const consumer = found(C.zconfig_locate(config, 'malamute/consumer'))
-    const first = found(C.zconfig_child(consumer))
+    const consumer = requireItem(C.zconfig_locate(config, 'malamute/consumer'))
+    const first = requireItem(C.zconfig_child(consumer))
     assert.deepEqual([C.zconfig_name(first), C.zconfig_value(first)], ['STREAM2', '.*'])
-    const second = found(C.zconfig_next(first))
+    const second = requireItem(C.zconfig_next(first))
     assert.deepEqual([C.zconfig_name(second), C.zconfig_value(second)], ['STREAM3', 'HAM'])
     assert.equal(C.zconfig_next(second), null)
     assert.equal(C.zconfig_get(config, 'server/verbose', null), 'true')

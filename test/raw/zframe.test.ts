@@ -15,7 +15,7 @@ function contentOf(frame: Pointer<'zframe_t'>): string {
   return copyBytes(data, C.zframe_size(frame)).toString()
 }
 
-function received(socket: Pointer): Pointer<'zframe_t'> {
+function receiveFrame(socket: Pointer): Pointer<'zframe_t'> {
   const frame = C.zframe_recv(socket)
   assert.ok(frame)
   return frame
@@ -46,7 +46,7 @@ describe('C.zframe_*', () => {
     assert.equal(kept[0], null)
     assert.equal(C.zframe_send([frameOf('LAST')], output, 0), 0)
     let count = 0
-    for (let frame = received(input); ; frame = received(input)) {
+    for (let frame = receiveFrame(input); ; frame = receiveFrame(input)) {
       const last = C.zframe_streq(frame, 'LAST')
       assert.equal(C.zframe_more(frame), last ? 0 : 1)
       C.zframe_set_more(frame, 0)
@@ -95,7 +95,7 @@ describe('C.zframe_*', () => {
 
   it('returns the metadata of the connection', () => {
     C.zframe_send([frameOf('Hi')], output, 0)
-    const frame = received(input)
+    const frame = receiveFrame(input)
     assert.equal(C.zframe_meta(frame, 'Socket-Type'), 'PAIR')
     assert.equal(C.zframe_meta(frame, 'no such property'), null)
     C.zframe_destroy([frame])

@@ -13,8 +13,8 @@ describe("C's zloop, as in CZMQ's self-test", () => {
   beforeEach(() => {
     // A closed socket may hold its address a little longer
     const endpoint = `inproc://raw-zloop-${++count}`
-    output = made(C.zsock_new(zmq.PAIR))
-    input = made(C.zsock_new(zmq.PAIR))
+    output = requireCreated(C.zsock_new(zmq.PAIR))
+    input = requireCreated(C.zsock_new(zmq.PAIR))
     assert.equal(C.zsock_bind(output, '%s', endpoint), 0)
     assert.equal(C.zsock_connect(input, '%s', endpoint), 0)
     loop = C.zloop_new()
@@ -25,7 +25,7 @@ describe("C's zloop, as in CZMQ's self-test", () => {
     C.zsock_destroy([output])
   })
 
-  function made(sock: Sock | null): Sock {
+  function requireCreated(sock: Sock | null): Sock {
     assert.ok(sock)
     return sock
   }

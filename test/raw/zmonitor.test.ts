@@ -4,7 +4,7 @@ import { C, type Pointer, type Ref, zmq } from '../../src/index.ts'
 type Monitor = Pointer<'zmonitor_t'>
 
 /** The frames of the next event. */
-function event(monitor: Monitor): string[] {
+function receiveEvent(monitor: Monitor): string[] {
   const message: Ref<Pointer<'zmsg_t'>> = [C.zmonitor_recv(monitor)]
   assert.ok(message[0], 'no event')
   const frames = Array.from({ length: C.zmsg_size(message[0]) }, () =>
@@ -15,9 +15,9 @@ function event(monitor: Monitor): string[] {
 }
 
 /** Skips events until this one arrives. */
-function until(monitor: Monitor, number: number): string[] {
+function skipToEvent(monitor: Monitor, number: number): string[] {
   for (;;) {
-    const frames = event(monitor)
+    const frames = receiveEvent(monitor)
     if (frames[0] === String(number)) return frames
   }
 }
@@ -33,14 +33,14 @@ describe('C.zmonitor of CZMQ 3', () => {
     assert.equal(C.zmonitor_recv(sinkMonitor), null, 'nothing has happened')
     const port = C.zsocket_bind(sink, 'tcp://127.0.0.1:*')
     const address = `tcp://127.0.0.1:${port}`
-    const [listening, descriptor, endpoint, description] = event(sinkMonitor)
+    const [listening, descriptor, endpoint, description] = receiveEvent(sinkMonitor)
     assert.deepEqual([listening, endpoint, description], [String(zmq.EVENT_LISTENING), address, 'listening'])
     assert.ok(Number(descriptor) > 0)
     C.zsocket_connect(source, address)
     assert.equal(C.zsocket_poll(C.zmonitor_socket(sourceMonitor), 5000), true)
-    assert.equal(until(sourceMonitor, zmq.EVENT_CONNECT_DELAYED)[2], address)
-    assert.equal(until(sourceMonitor, zmq.EVENT_CONNECTED)[2], address)
-    assert.equal(event(sinkMonitor)[0], String(zmq.EVENT_ACCEPTED))
+    assert.equal(skipToEvent(sourceMonitor, zmq.EVENT_CONNECT_DELAYED)[2], address)
+    assert.equal(skipToEvent(sourceMonitor, zmq.EVENT_CONNECTED)[2], address)
+    assert.equal(receiveEvent(sinkMonitor)[0], String(zmq.EVENT_ACCEPTED))
     const ref: Ref<Monitor> = [sinkMonitor]
     C.zmonitor_destroy(ref)
     assert.equal(ref[0], null)

@@ -29,7 +29,7 @@ describe('C.zpoller', () => {
     return [receiver, sender]
   }
 
-  function polling(readers: Pointer[], use: (poller: Pointer<'zpoller_t'>) => void): void {
+  function withPoller(readers: Pointer[], use: (poller: Pointer<'zpoller_t'>) => void): void {
     const [head = null, ...rest] = readers
     const self: [Pointer<'zpoller_t'> | null] = [C.zpoller_new(head, ...rest)]
     assert.ok(self[0])
@@ -41,7 +41,7 @@ describe('C.zpoller', () => {
 
   it('returns the zsock that has a message', () => {
     const [receiver, sender] = pipeline()
-    polling([socket(zmq.PULL), receiver, null as never], (poller) => {
+    withPoller([socket(zmq.PULL), receiver, null as never], (poller) => {
       C.zstr_send(sender, 'hello')
       assert.equal(C.zpoller_wait(poller, 5000), receiver)
       assert.equal(C.zstr_recv(receiver), 'hello')
@@ -51,7 +51,7 @@ describe('C.zpoller', () => {
   })
 
   it('returns NULL on timeout', () => {
-    polling([socket(zmq.PULL)], (poller) => {
+    withPoller([socket(zmq.PULL)], (poller) => {
       assert.equal(C.zpoller_wait(poller, 0), null)
       assert.equal(C.zpoller_expired(poller), true)
       assert.equal(C.zpoller_terminated(poller), false)
@@ -62,7 +62,7 @@ describe('C.zpoller', () => {
     const [receiver, sender] = pipeline()
     const raw = C.zsock_resolve(receiver)
     assert.ok(raw)
-    polling([], (poller) => {
+    withPoller([], (poller) => {
       C.zstr_send(sender, 'hello')
       for (const reader of [receiver, raw]) {
         assert.equal(C.zpoller_add(poller, reader), 0)
@@ -81,13 +81,13 @@ describe('C.zpoller', () => {
     assert.ok(raw)
     C.zsock_set_rcvhwm(scratch, file)
     C.zmq_getsockopt(raw, zmq.RCVHWM, descriptor, [4])
-    polling([descriptor], (poller) => assert.equal(C.zpoller_wait(poller, 5000), descriptor))
+    withPoller([descriptor], (poller) => assert.equal(C.zpoller_wait(poller, 5000), descriptor))
     closeSync(file)
     C.free(descriptor)
   })
 
   it('fails to remove an unknown reader', () => {
-    polling([socket(zmq.PULL)], (poller) => {
+    withPoller([socket(zmq.PULL)], (poller) => {
       assert.equal(C.zpoller_remove(poller, socket(zmq.PULL)), -1)
       assert.equal(C.zmq_errno(), zmq.EINVAL)
     })
@@ -95,7 +95,7 @@ describe('C.zpoller', () => {
 
   it('is terminated while zsys_interrupted is set, unless it is nonstop', () => {
     const [receiver, sender] = pipeline()
-    polling([receiver], (poller) => {
+    withPoller([receiver], (poller) => {
       C.zstr_send(sender, 'hello')
       C.zsys_interrupted = 1
       assert.equal(C.zpoller_wait(poller, 1000), null)

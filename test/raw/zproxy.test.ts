@@ -5,7 +5,7 @@ type Context = Pointer<'zctx_t'>
 type Socket = Pointer<'void'>
 type Sock = Pointer<'zsock_t'>
 
-function timeout(socket: Pointer, milliseconds: number): void {
+function setReceiveTimeout(socket: Pointer, milliseconds: number): void {
   C.zmq_setsockopt(socket, zmq.RCVTIMEO, new Uint8Array(Int32Array.of(milliseconds).buffer), 4)
 }
 
@@ -28,7 +28,7 @@ describe('C.zproxy of CZMQ 3', () => {
     assert.ok(proxy[0])
     faucet = C.zsocket_new(context, zmq.PUSH)
     sink = C.zsocket_new(context, zmq.PULL)
-    timeout(sink, 5000)
+    setReceiveTimeout(sink, 5000)
     assert.equal(C.zsocket_connect(faucet, 'inproc://frontend'), 0)
     assert.equal(C.zsocket_connect(sink, 'inproc://backend'), 0)
   })
@@ -43,7 +43,7 @@ describe('C.zproxy of CZMQ 3', () => {
 
   it('captures messages', () => {
     const capture = C.zsocket_new(context, zmq.PULL)
-    timeout(capture, 5000)
+    setReceiveTimeout(capture, 5000)
     assert.equal(C.zsocket_bind(capture, 'inproc://capture'), 0)
     C.zproxy_capture(self(), 'inproc://capture')
     C.zstr_sendx(faucet, 'Hello', 'World', null)
@@ -54,9 +54,9 @@ describe('C.zproxy of CZMQ 3', () => {
   it('pauses and resumes', () => {
     C.zproxy_pause(self())
     C.zstr_sendx(faucet, 'Hello', 'World', null)
-    timeout(sink, 100)
+    setReceiveTimeout(sink, 100)
     assert.equal(C.zstr_recv(sink), null)
-    timeout(sink, 5000)
+    setReceiveTimeout(sink, 5000)
     C.zproxy_resume(self())
     assert.deepEqual(receiveTwo(sink), ['Hello', 'World'])
   })

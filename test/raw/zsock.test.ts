@@ -6,9 +6,9 @@ import { runCode } from '../helpers/child.ts'
 
 type Sock = Pointer<'zsock_t'>
 
-const FIRST = 49152
-const LAST = 65535
-const DEADLINE = 30_000
+const FIRST_DYNAMIC_PORT = 49152
+const LAST_DYNAMIC_PORT = 65535
+const DEADLINE_MS = 30_000
 
 function ref<T>(): Ref<T> {
   return [null]
@@ -32,8 +32,8 @@ describe('C.zsock_*', () => {
     writer = C.zsock_new(zmq.PUSH)
     reader = C.zsock_new(zmq.PULL)
     for (const each of [writer, reader]) {
-      C.zsock_set_rcvtimeo(each, DEADLINE)
-      C.zsock_set_sndtimeo(each, DEADLINE)
+      C.zsock_set_rcvtimeo(each, DEADLINE_MS)
+      C.zsock_set_sndtimeo(each, DEADLINE_MS)
     }
     port = C.zsock_bind(writer, 'tcp://127.0.0.1:*')
     assert.notEqual(C.zsock_connect(reader, 'tcp://127.0.0.1:%d', port), -1)
@@ -41,7 +41,7 @@ describe('C.zsock_*', () => {
   afterEach(() => destroy(reader, writer))
 
   it('binds, unbinds and binds again', () => {
-    assert.ok(port >= FIRST && port <= LAST)
+    assert.ok(port >= FIRST_DYNAMIC_PORT && port <= LAST_DYNAMIC_PORT)
     assert.equal(C.zsock_unbind(writer, 'tcp://127.0.0.1:%d', port), 0)
     assert.equal(C.zsock_unbind(writer, 'tcp://127.0.0.1:%d', port), -1)
     assert.equal(C.zsock_bind(writer, 'inproc://raw.%s', 'writer'), 0)
@@ -56,13 +56,13 @@ describe('C.zsock_*', () => {
   })
 
   for (const [ports, first, last] of [
-    ['*', FIRST, LAST],
-    ['*[50000-]', 50000, LAST],
-    ['*[-50001]', FIRST, 50001],
+    ['*', FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT],
+    ['*[50000-]', 50000, LAST_DYNAMIC_PORT],
+    ['*[-50001]', FIRST_DYNAMIC_PORT, 50001],
     ['*[60000-60500]', 60000, 60500],
-    ['!', FIRST, LAST],
-    ['![50000-]', 50000, LAST],
-    ['![-50001]', FIRST, 50001],
+    ['!', FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT],
+    ['![50000-]', 50000, LAST_DYNAMIC_PORT],
+    ['![-50001]', FIRST_DYNAMIC_PORT, 50001],
     ['![60000-60500]', 60000, 60500],
   ] as const) {
     it(`binds to a port for ${ports}`, () => {

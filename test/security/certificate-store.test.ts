@@ -19,7 +19,7 @@ import { isWindows } from '../helpers/system.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { lookupInC, saveInC } from '../zcert/peer.ts'
 
-const named = (name: string) => Certificate.generate({ metadata: { name } })
+const generateNamed = (name: string) => Certificate.generate({ metadata: { name } })
 const namesIn = (certificates: Certificate[]) => certificates.map((each) => each.metadata.get('name')).sort()
 
 describe('CertificateStore', () => {
@@ -34,7 +34,7 @@ describe('CertificateStore', () => {
     describe(kind, () => {
       it('returns added certificates without their secret keys', async () => {
         const store = make()
-        const [joe, eve] = [named('Joe'), named('Eve')]
+        const [joe, eve] = [generateNamed('Joe'), generateNamed('Eve')]
         assert.equal(await store.lookup(joe.publicKey), null)
         assert.deepEqual(await store.list(), [])
         await Promise.all([store.add(joe), store.add(eve)])
@@ -50,7 +50,7 @@ describe('CertificateStore', () => {
 
       it('removes certificates', async () => {
         const store = make()
-        const [joe, eve] = [named('Joe'), named('Eve')]
+        const [joe, eve] = [generateNamed('Joe'), generateNamed('Eve')]
         await store.add(joe)
         await store.add(eve)
         assert.equal(await store.remove(joe.publicKey), true)
@@ -63,7 +63,7 @@ describe('CertificateStore', () => {
 
       it('refuses a duplicate key, even from concurrent calls', async () => {
         const store = make()
-        const joe = named('Joe')
+        const joe = generateNamed('Joe')
         const outcomes = await Promise.allSettled([
           store.add(joe),
           store.add(joe.withMetadata({ name: 'Eve' })),
@@ -78,7 +78,7 @@ describe('CertificateStore', () => {
 
       it('reports existing certificates, and then changes', async () => {
         const store = make()
-        const joe = named('Joe')
+        const joe = generateNamed('Joe')
         await store.add(joe)
         const changes = store.changes({ interval: 1 })
         const next = async () => {
@@ -86,7 +86,7 @@ describe('CertificateStore', () => {
           return `${type} ${certificate.metadata.get('name')}`
         }
         assert.equal(await next(), 'added Joe')
-        await store.add(named('Eve'))
+        await store.add(generateNamed('Eve'))
         assert.equal(await next(), 'added Eve')
         await store.remove(joe.publicKey)
         assert.equal(await next(), 'removed Joe')
@@ -98,7 +98,7 @@ describe('CertificateStore', () => {
 
       it('stops reporting changes on abort', async () => {
         const store = make()
-        await store.add(named('Joe'))
+        await store.add(generateNamed('Joe'))
         const controller = new AbortController()
         const reason = new Error('enough')
         const changes = store.changes({ interval: 1_000_000, signal: controller.signal })
@@ -111,7 +111,7 @@ describe('CertificateStore', () => {
 
       it('refuses invalid certificates, keys and options', async () => {
         const store = make()
-        const joe = named('Joe')
+        const joe = generateNamed('Joe')
         const type = { code: 'ERR_INVALID_ARG_TYPE' }
         const value = { code: 'ERR_INVALID_ARG_VALUE' }
         const copy = { publicKey: joe.publicKey, metadata: joe.metadata }
@@ -131,7 +131,7 @@ describe('CertificateStore', () => {
 
       it('does not show secret keys when inspected', async () => {
         const store = make()
-        const joe = named('Joe')
+        const joe = generateNamed('Joe')
         await store.add(joe)
         assert.ok(!inspect(store, { depth: 9, showHidden: true }).includes(joe.secretKey ?? ''))
       })
@@ -143,13 +143,13 @@ describe('CertificateStore', () => {
       const store = new CertificateStore(path('a/b'))
       assert.equal(store.directory, path('a/b'))
       assert.equal(new CertificateStore().directory, null)
-      await store.add(named('Joe'), { name: 'joe.txt' })
+      await store.add(generateNamed('Joe'), { name: 'joe.txt' })
       assert.deepEqual(readdirSync(path('a/b')), ['joe.txt'])
     })
 
     itWithC("is compatible with C's zcertstore", async () => {
       const store = new CertificateStore(folder())
-      const joe = named('Joe')
+      const joe = generateNamed('Joe')
       await store.add(joe)
       assert.deepEqual(lookupInC(folder(), joe.publicKey).metadata, { name: 'Joe' })
       const eve = saveInC(path('eve'), { name: 'Eve' })
@@ -159,7 +159,7 @@ describe('CertificateStore', () => {
 
     it('may change at any time', async () => {
       const store = new CertificateStore(folder())
-      const [joe, eve] = [named('Joe'), named('Eve')]
+      const [joe, eve] = [generateNamed('Joe'), generateNamed('Eve')]
       await joe.toPublic().save(path('one'))
       assert.deepEqual(namesIn(await store.list()), ['Joe'])
       await eve.toPublic().save(path('one'))
@@ -177,7 +177,7 @@ describe('CertificateStore', () => {
 
     it('reports changed metadata', async () => {
       const store = new CertificateStore(folder())
-      const joe = named('Joe')
+      const joe = generateNamed('Joe')
       await joe.toPublic().save(path('joe'))
       const changes = store.changes({ interval: 1 })
       await changes.next()
@@ -189,7 +189,7 @@ describe('CertificateStore', () => {
 
     itWithC('deletes all files of a removed key, including those in subdirectories', async () => {
       const store = new CertificateStore(folder())
-      const joe = named('Joe')
+      const joe = generateNamed('Joe')
       mkdirSync(path('sub'))
       await joe.toPublic().save(path('a'))
       await joe.save(path('sub/b'))
@@ -200,7 +200,7 @@ describe('CertificateStore', () => {
 
     it('lists files that are not certificates as problems', async () => {
       const store = new CertificateStore(folder())
-      await named('Joe').toPublic().save(path('joe'))
+      await generateNamed('Joe').toPublic().save(path('joe'))
       writeFileSync(path('notes'), 'remember the milk')
       symlinkSync('.', path('loop'))
       symlinkSync('nowhere', path('broken'))
@@ -233,18 +233,18 @@ describe('CertificateStore', () => {
     for (const name of names) {
       it(`refuses the file name ${JSON.stringify(name).slice(0, 30)}`, async () => {
         const store = new CertificateStore(path('certs'))
-        await assert.rejects(store.add(named('Joe'), { name }), { code: 'ERR_INVALID_ARG_VALUE' })
+        await assert.rejects(store.add(generateNamed('Joe'), { name }), { code: 'ERR_INVALID_ARG_VALUE' })
         assert.deepEqual(readdirSync(folder()), [])
       })
     }
 
     it('never overwrites a file with another certificate of the same name', async () => {
       const store = new CertificateStore(folder())
-      const joe = named('Joe')
+      const joe = generateNamed('Joe')
       await store.add(joe, { name: 'user@example.org' })
-      await assert.rejects(store.add(named('Eve'), { name: 'user@example.org' }), { code: 'EEXIST' })
+      await assert.rejects(store.add(generateNamed('Eve'), { name: 'user@example.org' }), { code: 'EEXIST' })
       writeFileSync(path('other'), 'something else')
-      await assert.rejects(store.add(named('Eve'), { name: 'other' }), { code: 'EEXIST' })
+      await assert.rejects(store.add(generateNamed('Eve'), { name: 'other' }), { code: 'EEXIST' })
       assert.equal(readFileSync(path('other'), 'utf8'), 'something else')
       assert.deepEqual(readdirSync(folder()).sort(), ['other', 'user@example.org'])
       assert.deepEqual(namesIn(await store.list()), ['Joe'])
@@ -256,7 +256,7 @@ describe('CertificateStore', () => {
       for (const call of [
         store.list(),
         store.lookup('1'.repeat(40)),
-        store.add(named('Joe')),
+        store.add(generateNamed('Joe')),
         store.problems(),
       ])
         await assert.rejects(call, { name: 'CzmqError', code: /ENOTDIR|EEXIST/ })
@@ -266,7 +266,7 @@ describe('CertificateStore', () => {
 
     it('rejects with EACCES without permission, and lists an unreadable folder as a problem', async () => {
       mkdirSync(path('closed'))
-      await named('Joe').toPublic().save(path('joe'))
+      await generateNamed('Joe').toPublic().save(path('joe'))
       chmodSync(folder(), 0o755)
       chmodSync(path('closed'), 0o700)
       const { stdout, stderr } = await runCode(
@@ -294,7 +294,7 @@ describe('CertificateStore', () => {
       const store = new CertificateStore(folder())
       const early: Promise<unknown>[] = []
       for (let round = 0; round < 50; round++) {
-        const joe = named('Joe')
+        const joe = generateNamed('Joe')
         early.push(...Array.from({ length: 5 }, () => store.lookup(joe.publicKey)))
         await joe.toPublic().save(path('joe'))
         const late = await Promise.all(Array.from({ length: 5 }, () => store.lookup(joe.publicKey)))

@@ -13,7 +13,7 @@ import { freePort } from '../helpers/port.ts'
 import { until } from '../helpers/until.ts'
 import { ada, assertGreeted, greet, guest, Scene, service, statusAt } from './scene.ts'
 
-const only =
+const allowOnly =
   (...known: Certificate[]): AuthenticationHandler =>
   ({ userId }) => ({ status: known.some(({ publicKey }) => publicKey === userId) ? 200 : 400 })
 
@@ -29,8 +29,8 @@ describe('the settings of a CURVE server', () => {
 
   describe('with a handler', () => {
     it('apply to that server only', async () => {
-      const admins = await scene.serve({ allow: '*', handler: only(ada) })
-      const guests = await scene.serve({ allow: '*', handler: only(guest) })
+      const admins = await scene.serve({ allow: '*', handler: allowOnly(ada) })
+      const guests = await scene.serve({ allow: '*', handler: allowOnly(guest) })
       const open = await scene.serve({ allow: '*' })
       assert.deepEqual(await statuses(admins.address), [200, 400])
       assert.deepEqual(await statuses(guests.address), [400, 200])
@@ -43,10 +43,10 @@ describe('the settings of a CURVE server', () => {
     })
 
     it('accept a client only if the shared handler does, too', async () => {
-      const { address, authenticator } = await scene.serve({ allow: '*', handler: only(ada) })
-      authenticator.use(only(ada, guest))
+      const { address, authenticator } = await scene.serve({ allow: '*', handler: allowOnly(ada) })
+      authenticator.use(allowOnly(ada, guest))
       assert.deepEqual(await statuses(address), [200, 400])
-      authenticator.use(only(guest))
+      authenticator.use(allowOnly(guest))
       assert.deepEqual(await statuses(address), [400, 400])
     })
 
@@ -66,7 +66,7 @@ describe('the settings of a CURVE server', () => {
     })
 
     it('keep the handler under the next authenticator', async () => {
-      const { server, address, authenticator } = await scene.serve({ allow: '*', handler: only(ada) })
+      const { server, address, authenticator } = await scene.serve({ allow: '*', handler: allowOnly(ada) })
       authenticator.close()
       new Authenticator({ context: scene.context, curve: '*', domain: server.zapDomain ?? '' })
       assert.deepEqual(await statuses(address), [200, 400])
@@ -124,14 +124,18 @@ describe('the settings of a CURVE server', () => {
     it('are refused if they differ, and change nothing', async () => {
       const { address } = await scene.serve({ allow: [ada] }, shop)
       const second = scene.pull(shop)
-      for (const other of [{ allow: '*' }, { allow: [ada, guest] }, { allow: [ada], handler: only(ada) }])
+      for (const other of [
+        { allow: '*' },
+        { allow: [ada, guest] },
+        { allow: [ada], handler: allowOnly(ada) },
+      ])
         assert.throws(() => curveServer(second, { certificate: service, ...other }), conflict)
       assert.equal(second.curveServer, false)
       assert.deepEqual(await statuses(address), [200, 400])
     })
 
     it("are refused if they would remove another server's handler", async () => {
-      await scene.serve({ allow: '*', handler: only(ada) }, shop)
+      await scene.serve({ allow: '*', handler: allowOnly(ada) }, shop)
       await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
     })
 
@@ -162,14 +166,14 @@ describe('the settings of a CURVE server', () => {
     })
 
     it('may be the same in another form', async () => {
-      const handler = only(ada)
+      const handler = allowOnly(ada)
       await scene.serve({ allow: [ada, guest], handler }, shop)
       const allow = new Set([guest.publicKey, ada.publicKey]).values()
       assert.deepEqual(await statuses((await scene.serve({ allow, handler }, shop)).address), [200, 400])
     })
 
     it('may differ once the other socket is closed', async () => {
-      const { server } = await scene.serve({ allow: [ada], handler: only(ada) }, shop)
+      const { server } = await scene.serve({ allow: [ada], handler: allowOnly(ada) }, shop)
       server.close()
       assert.deepEqual(await statuses((await scene.serve({ allow: [guest] }, shop)).address), [400, 200])
     })
@@ -178,10 +182,10 @@ describe('the settings of a CURVE server', () => {
   describe('on the shared authenticator', () => {
     it('warn once if use replaces the handler of several servers', async () => {
       const { authenticator } = await scene.serve({ allow: '*' })
-      authenticator.use(only(guest)).use(only(ada))
+      authenticator.use(allowOnly(guest)).use(allowOnly(ada))
       assert.deepEqual(await scene.messages(), [])
       await scene.serve({ allow: '*' })
-      authenticator.use(only(ada, guest)).use(null)
+      authenticator.use(allowOnly(ada, guest)).use(null)
       assert.match(
         (await scene.messages()).join('\n'),
         /^authenticator\.use has replaced .* option handler .*$/,

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { Authenticator, C, curveClient, curveServer, zauth, zmq, zsocket } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { until } from '../helpers/until.ts'
-import { answer, ask, askerOf } from '../zauth/client.ts'
+import { askerOf, receiveReply, sendRequest } from '../zauth/client.ts'
 import { ada, assertGreeted, greet, guest, Scene, service, statusAt } from './scene.ts'
 
 describe('a server that cannot know whether a client is allowed', () => {
@@ -26,8 +26,8 @@ describe('a server that cannot know whether a client is allowed', () => {
   /** Returns the status of a ZAP request, without a handshake. */
   const statusOf = (domain: string, ...credentials: (string | Uint8Array)[]): string => {
     using asker = askerOf(scene.context.handle)
-    ask(asker, '1.0', '1', domain, '127.0.0.1', '', ...credentials)
-    return String(answer(asker)?.[2])
+    sendRequest(asker, '1.0', '1', domain, '127.0.0.1', '', ...credentials)
+    return String(receiveReply(asker)?.[2])
   }
 
   it('accepts the client once its directory is back, and warns once', async () => {
@@ -184,11 +184,11 @@ describe('a server that cannot know whether a client is allowed', () => {
   it('applies the options of a new authenticator to the first request', () => {
     // Its request waits until the endpoint is bound
     using asker = askerOf(scene.context.handle)
-    ask(asker, '1.0', '1', '', '127.0.0.1', '', 'CURVE', ada.publicKeyBytes)
-    ask(asker, '1.0', '2', '', '192.0.2.1', '', 'NULL')
+    sendRequest(asker, '1.0', '1', '', '127.0.0.1', '', 'CURVE', ada.publicKeyBytes)
+    sendRequest(asker, '1.0', '2', '', '192.0.2.1', '', 'NULL')
     new Authenticator({ context: scene.context, curve: [ada], deny: '192.0.2.1' })
     assert.deepEqual(
-      [answer(asker), answer(asker)].map((each) => String(each?.[2])),
+      [receiveReply(asker), receiveReply(asker)].map((each) => String(each?.[2])),
       ['200', '400'],
     )
   })
@@ -196,11 +196,11 @@ describe('a server that cannot know whether a client is allowed', () => {
   it('decides after a new zauth has been configured', async () => {
     using asker = askerOf(scene.context.handle)
     const auth = zauth.new(scene.context.handle)
-    ask(asker, '1.0', 'early', '', '127.0.0.1', '', 'CURVE', ada.publicKeyBytes)
-    ask(asker, '1.0', 'marker', '', '127.0.0.1', '', 'NULL')
-    assert.equal(String(answer(asker)?.[1]), 'marker')
+    sendRequest(asker, '1.0', 'early', '', '127.0.0.1', '', 'CURVE', ada.publicKeyBytes)
+    sendRequest(asker, '1.0', 'marker', '', '127.0.0.1', '', 'NULL')
+    assert.equal(String(receiveReply(asker)?.[1]), 'marker')
     zauth.configureCurve(auth, '*', [ada.publicKey])
     await new Promise(setImmediate)
-    assert.deepEqual(answer(asker)?.slice(1, 3).map(String), ['early', '200'])
+    assert.deepEqual(receiveReply(asker)?.slice(1, 3).map(String), ['early', '200'])
   })
 })

@@ -6,7 +6,7 @@ import { runChild } from '../helpers/child.ts'
 import { compiledPath } from '../helpers/compiled.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
-import { closeAll, codeOf, freeAddress, join, open, transports, turn, upTo } from './ends.ts'
+import { closeAll, codeOf, freeAddress, join, nextIteration, open, transports, upTo } from './ends.ts'
 
 const children = new Set<ChildProcess>()
 
@@ -67,7 +67,7 @@ describe('asynchronous sockets under adverse conditions', function () {
       await dealer.send(`hello ${round}`)
       assert.equal(String(await dealer.receive()), `hello ${round}`)
       await kill(echo)
-      while (dealer.writable) await turn()
+      while (dealer.writable) await nextIteration()
     }
     const waiting = dealer.send('for the next one')
     start('echo', there)
@@ -81,7 +81,7 @@ describe('asynchronous sockets under adverse conditions', function () {
     const source = start('source', await pull.bind('tcp://127.0.0.1:*'))
     for (const _ of upTo(500)) ledger.note((await pull.receive())[0])
     source.kill('SIGSTOP')
-    for (let next = await codeless(pull); next; next = await codeless(pull)) ledger.note(next[0])
+    for (let next = await receiveOrNull(pull); next; next = await receiveOrNull(pull)) ledger.note(next[0])
     assert.equal(await codeOf(pull.receive({ timeout: 50 })), 'EAGAIN')
     const waiting = pull.receive()
     source.kill('SIGCONT')
@@ -97,7 +97,7 @@ describe('asynchronous sockets under adverse conditions', function () {
     echo.kill('SIGSTOP')
     const frame = Buffer.alloc(100_000)
     let sent = 0
-    while (dealer.trySend(frame)) await turn()
+    while (dealer.trySend(frame)) await nextIteration()
     const waiting = upTo(300).map(() => dealer.send(frame).then(() => sent++))
     assert.equal(await codeOf(dealer.send(frame, { timeout: 50 })), 'EAGAIN')
     assert.ok(sent < 300)
@@ -122,7 +122,7 @@ describe('asynchronous sockets under adverse conditions', function () {
         await push.send(next++)
         const message = pull.tryReceive()
         if (!message) {
-          await turn()
+          await nextIteration()
           continue
         }
         assert.ok(Number(message[0]) > last)
@@ -131,7 +131,7 @@ describe('asynchronous sockets under adverse conditions', function () {
       }
       pull.close()
       pull = open(new Pull({ receiveTimeout: 20_000 }))
-      while ((await codeOf(pull.bind(address))) === 'EADDRINUSE') await turn()
+      while ((await codeOf(pull.bind(address))) === 'EADDRINUSE') await nextIteration()
     }
   })
 
@@ -235,12 +235,12 @@ describe('asynchronous sockets under adverse conditions', function () {
           .receive(reader % 2 ? { timeout: reader % 5 } : { signal, timeout: 500 })
           .catch(() => null)
         if (message) seen.push(Number(message[0]))
-        await turn()
+        await nextIteration()
       }
     })
     for (const index of upTo(count)) {
       await push.send(index)
-      if (index % 50 === 0) await turn()
+      if (index % 50 === 0) await nextIteration()
     }
     await Promise.all(readers)
     assert.deepEqual(
@@ -266,15 +266,15 @@ describe('asynchronous sockets under adverse conditions', function () {
         () => undefined,
       )
     })
-    await turn()
+    await nextIteration()
     await pull.bind('inproc://abort-at-every-stage')
     const received: number[] = []
     const drain = (async () => {
       for await (const [frame] of pull) received.push(Number(frame))
     })()
     await Promise.all(sends)
-    while (received.length < accepted.length) await turn()
-    await turn()
+    while (received.length < accepted.length) await nextIteration()
+    await nextIteration()
     assert.deepEqual(received, accepted)
     pull.close()
     await drain
@@ -285,7 +285,7 @@ describe('asynchronous sockets under adverse conditions', function () {
     const subscriber = open(new Subscriber({ receiveHighWaterMark: 10, receiveTimeout: 10_000 }))
     subscriber.subscribe()
     await join(publisher, subscriber, 'inproc')
-    while (!(await codeless(subscriber))) await publisher.send('x')
+    while (!(await receiveOrNull(subscriber))) await publisher.send('x')
     for (const index of upTo(5000)) await publisher.send(index)
     let count = 0
     while (subscriber.tryReceive()) count++
@@ -305,11 +305,16 @@ describe('asynchronous sockets under adverse conditions', function () {
           'are closed when dropped, but not while a call waits',
           'dropped',
           1200,
-          isJust([true, 'still there']),
+          expectResult([true, 'still there']),
         ],
-        ['reach sockets of other threads over inproc', 'inproc', 5000, isJust(true)],
-        ['leave nothing behind in terminated workers', 'terminated', 5, isJust([15, true])],
-        ['are closed in any number of terminated workers', 'manyInWorker', 1500, isJust([1500, 1500, 1500])],
+        ['reach sockets of other threads over inproc', 'inproc', 5000, expectResult(true)],
+        ['leave nothing behind in terminated workers', 'terminated', 5, expectResult([15, true])],
+        [
+          'are closed in any number of terminated workers',
+          'manyInWorker',
+          1500,
+          expectResult([1500, 1500, 1500]),
+        ],
       ]
       for (const [behaviour, program, amount, check] of programs) {
         it(behaviour, async () => {
@@ -328,12 +333,12 @@ describe('asynchronous sockets under adverse conditions', function () {
   }
 })
 
-function isJust(expected: unknown): (result: unknown) => void {
+function expectResult(expected: unknown): (result: unknown) => void {
   return (result) => assert.deepEqual(result, expected)
 }
 
 /** Returns a message that arrives within 30 ms, or null. */
-function codeless(socket: Pull | Subscriber): Promise<Buffer[] | null> {
+function receiveOrNull(socket: Pull | Subscriber): Promise<Buffer[] | null> {
   return socket.receive({ timeout: 30 }).catch(() => null)
 }
 

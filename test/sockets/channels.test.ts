@@ -21,9 +21,9 @@ import {
 declare const gc: () => void
 
 type Name = keyof SocketChannels
-type Told = { [N in Name]: { name: N; trace: SocketChannels[N] } }[Name]
+type ChannelEvent = { [N in Name]: { name: N; trace: SocketChannels[N] } }[Name]
 
-const NAMES: Name[] = [
+const CHANNEL_NAMES: Name[] = [
   'czmq:socket:create',
   'czmq:socket:close',
   'czmq:socket:bind',
@@ -39,16 +39,16 @@ const NAMES: Name[] = [
 ]
 
 describe('the diagnostics channels of sockets', () => {
-  let told: Told[] = []
-  const listen = (trace: unknown, name: string | symbol) => void told.push({ name, trace } as Told)
+  let told: ChannelEvent[] = []
+  const listen = (trace: unknown, name: string | symbol) => void told.push({ name, trace } as ChannelEvent)
 
   beforeEach(() => {
     told = []
-    for (const name of NAMES) subscribe(name, listen)
+    for (const name of CHANNEL_NAMES) subscribe(name, listen)
   })
 
   afterEach(() => {
-    for (const name of NAMES) unsubscribe(name, listen)
+    for (const name of CHANNEL_NAMES) unsubscribe(name, listen)
   })
 
   function tracesOf<N extends Name>(name: N): SocketChannels[N][] {
@@ -274,7 +274,7 @@ describe('the diagnostics channels of sockets', () => {
 
 describe('diagnostics channels without subscribers', () => {
   it('are never published to', async () => {
-    for (const name of NAMES) assert.equal(channel(name).hasSubscribers, false)
+    for (const name of CHANNEL_NAMES) assert.equal(channel(name).hasSubscribers, false)
     let published = 0
     const original = Object.getPrototypeOf(channel('czmq:socket:send')) as { publish: () => void }
     const { publish } = original

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Dealer, Pull, Push, Reply, Request, Router } from '../../src/sockets/classes/index.ts'
-import { closeAll, codeOf, join, open, transports, turn, upTo } from './ends.ts'
+import { closeAll, codeOf, join, nextIteration, open, transports, upTo } from './ends.ts'
 
 async function pipeline(): Promise<[Pull, Push]> {
   const [pull, push] = [open(new Pull()), open(new Push())]
@@ -9,7 +9,7 @@ async function pipeline(): Promise<[Pull, Push]> {
 }
 
 /** Consumes `count` messages, and then closes the socket. */
-async function consumed(pull: Pull, count: number): Promise<string[]> {
+async function consumeMessages(pull: Pull, count: number): Promise<string[]> {
   const all: string[] = []
   await pull.consume((messages) => {
     for (const [frame] of messages) all.push(String(frame))
@@ -26,8 +26,8 @@ describe('consume', () => {
     await push.send('0')
     await pull.receive()
     for (const index of upTo(2000)) await push.send(String(index))
-    while (!pull.readable) await turn()
-    const all = consumed(pull, 4000)
+    while (!pull.readable) await nextIteration()
+    const all = consumeMessages(pull, 4000)
     for (const index of upTo(2000)) await push.send(String(2000 + index))
     assert.deepEqual(await all, upTo(4000).map(String))
   })
@@ -70,7 +70,7 @@ describe('consume', () => {
     await join(server, client)
     let count = 0
     void server.consume(([question = []]) => {
-      if (count++ % 2) void turn().then(() => server.trySend(question))
+      if (count++ % 2) void nextIteration().then(() => server.trySend(question))
       else server.trySend(question)
     })
     for (const index of upTo(50)) {

@@ -28,7 +28,7 @@ describe('Datagram', () => {
   })
 
   /** Binds a plain `node:dgram` socket. */
-  async function stranger(): Promise<[UdpSocket, address: string]> {
+  async function bindPlainSocket(): Promise<[UdpSocket, address: string]> {
     const socket = createSocket('udp4')
     sockets.push(socket)
     socket.bind(0, '127.0.0.1')
@@ -56,7 +56,7 @@ describe('Datagram', () => {
   }
 
   /** Resends until a Datagram receives this content, and returns the message. */
-  function brings(
+  function sendUntilReceived(
     datagram: Datagram,
     wanted: Uint8Array | string,
     send: () => unknown,
@@ -70,7 +70,11 @@ describe('Datagram', () => {
   }
 
   /** Resends until a `node:dgram` socket receives this content. */
-  async function hears(peer: UdpSocket, wanted: Uint8Array | string, send: () => unknown): Promise<void> {
+  async function sendUntilPeerReceives(
+    peer: UdpSocket,
+    wanted: Uint8Array | string,
+    send: () => unknown,
+  ): Promise<void> {
     const receive = async () => (await once(peer, 'message'))[0] as Buffer
     await until((data) => data.equals(Buffer.from(wanted)), receive, send)
   }
@@ -79,11 +83,11 @@ describe('Datagram', () => {
     const [left, right] = [open(new Datagram()), open(new Datagram())]
     const endpoints = [await left.bind('udp://127.0.0.1:*'), await right.bind('udp://127.0.0.1:*')]
     assert.match(endpoints.join(), /^udp:\/\/127\.0\.0\.1:\d+,udp:\/\/127\.0\.0\.1:\d+$/)
-    const [address, data] = await brings(right, 'hello', () =>
+    const [address, data] = await sendUntilReceived(right, 'hello', () =>
       left.send([String(endpoints[1]).slice(6), 'hello']),
     )
     assert.equal(`udp://${String(address).replace('\0', '')}`, endpoints[0])
-    await brings(left, 'hello', () => right.send([address, data]))
+    await sendUntilReceived(left, 'hello', () => right.send([address, data]))
   })
 
   it('owns its port as soon as bind resolves', async () => {
@@ -99,14 +103,14 @@ describe('Datagram', () => {
   it('exchanges messages with a plain UDP socket', async () => {
     const datagram = open(new Datagram())
     const endpoint = await datagram.bind('udp://127.0.0.1:*')
-    const [peer, address] = await stranger()
+    const [peer, address] = await bindPlainSocket()
     const port = Number(endpoint.split(':').at(-1))
     const bytes = Buffer.from([255, 0, 128])
-    const [from] = await brings(datagram, bytes, () => peer.send(bytes, port, '127.0.0.1'))
+    const [from] = await sendUntilReceived(datagram, bytes, () => peer.send(bytes, port, '127.0.0.1'))
     assert.equal(String(from), `${address}\0`)
     const largest = Buffer.alloc(8192, 1)
-    await hears(peer, largest, () => assert.equal(datagram.trySend([address, largest]), true))
-    await hears(peer, '{"a":1}', () => datagram.sendJson({ a: 1 }, { frames: [address] }))
+    await sendUntilPeerReceives(peer, largest, () => assert.equal(datagram.trySend([address, largest]), true))
+    await sendUntilPeerReceives(peer, '{"a":1}', () => datagram.sendJson({ a: 1 }, { frames: [address] }))
     let heard = ''
     const receive = async () => String((await once(peer, 'message'))[0])
     await until(
@@ -122,17 +126,17 @@ describe('Datagram', () => {
   it("receives empty datagrams, and truncates those above libzmq's limit", async () => {
     const datagram = open(new Datagram())
     const port = Number((await datagram.bind('udp://127.0.0.1:*')).split(':').at(-1))
-    const [peer] = await stranger()
+    const [peer] = await bindPlainSocket()
     for (const size of [0, 8192, 9000]) {
       const send = () => peer.send(Buffer.alloc(size, size % 251), port, '127.0.0.1')
-      await brings(datagram, Buffer.alloc(Math.min(size, 8192), size % 251), send)
+      await sendUntilReceived(datagram, Buffer.alloc(Math.min(size, 8192), size % 251), send)
     }
   })
 
   it("refuses messages that would overflow libzmq's buffer", async () => {
     const datagram = open(new Datagram())
     await datagram.bind('udp://127.0.0.1:*')
-    const [, address] = await stranger()
+    const [, address] = await bindPlainSocket()
     assert.equal(await codeOf(datagram.send([address, Buffer.alloc(8193)])), 'EMSGSIZE')
     assert.throws(() => datagram.trySend([address, 'ä'.repeat(4097)]), { code: 'EMSGSIZE' })
     assert.equal(await codeOf(datagram.send([address, 'x'])), undefined)
@@ -143,8 +147,8 @@ describe('Datagram', () => {
     assert.equal(await codeOf(datagram.send(['127.0.0.1:5555', 'x'])), 'ENOTCONN')
     assert.throws(() => datagram.trySend(['127.0.0.1:5555', 'x']), { code: 'ENOTCONN' })
     await datagram.bind('udp://127.0.0.1:*')
-    const [peer, address] = await stranger()
-    await hears(peer, 'now', () => datagram.send([address, 'now']))
+    const [peer, address] = await bindPlainSocket()
+    await sendUntilPeerReceives(peer, 'now', () => datagram.send([address, 'now']))
   })
 
   it('refuses messages that are not an address and data', async () => {
@@ -170,7 +174,7 @@ describe('Datagram', () => {
   })
 
   it('reports why it cannot be bound', async () => {
-    const [peer, address] = await stranger()
+    const [peer, address] = await bindPlainSocket()
     assert.equal(await codeOf(open(new Datagram()).bind(`udp://${address}`)), 'EADDRINUSE')
     for (const [place, code] of [
       ['udp://192.0.2.1:5555', 'EADDRNOTAVAIL'],
@@ -195,7 +199,7 @@ describe('Datagram', () => {
     const endpoint = await left.bind('udp://lo:*')
     await right.bind('udp://127.0.0.1;239.255.7.7:*')
     const address = `127.0.0.1:${endpoint.split(':').at(-1)}`
-    await brings(left, 'over lo', () => right.send([address, 'over lo']))
+    await sendUntilReceived(left, 'over lo', () => right.send([address, 'over lo']))
   })
 
   it('keeps working after the system has refused a datagram', async () => {
@@ -232,7 +236,7 @@ describe('Datagram', () => {
   it('can be read as a stream of addresses and data', async () => {
     const datagram = open(new Datagram())
     const port = Number((await datagram.bind('udp://127.0.0.1:*')).split(':').at(-1))
-    const [peer, address] = await stranger()
+    const [peer, address] = await bindPlainSocket()
     const stream = toReadable(datagram)[Symbol.asyncIterator]()
     const receive = async () => (await stream.next()).value as Buffer[]
     const message = await until(

@@ -6,12 +6,12 @@ import { Certificate, Context, curveClient, curveServer, Pull, Router } from '..
 import { type Outcome, type RunOptions, runCode } from '../helpers/child.ts'
 import { freePort } from '../helpers/port.ts'
 import { describeIf } from '../helpers/skip.ts'
-import { together } from '../helpers/together.ts'
+import { itConcurrently } from '../helpers/together.ts'
 import { hasAddon } from '../helpers/tools.ts'
 import { WITH_AND_WITHOUT_ADDON } from './ends.ts'
 
-const ANY = 'tcp://127.0.0.1:*'
-const COUNT = 600
+const ANY_ENDPOINT = 'tcp://127.0.0.1:*'
+const MESSAGE_COUNT = 600
 const [service, ada] = [Certificate.generate(), Certificate.generate()]
 
 function run(code: string, options: RunOptions = {}): Promise<Outcome> {
@@ -35,14 +35,14 @@ function start(
 const sendWithDealer = (address: string, options = '{}'): string => `
   const socket = new Dealer(${options})
   socket.connect('${address}')
-  for (let count = 0; count < ${COUNT}; count++) await socket.send(Buffer.alloc(200))
+  for (let count = 0; count < ${MESSAGE_COUNT}; count++) await socket.send(Buffer.alloc(200))
   console.log('sent')`
 
 const sendWithZsock = (address: string): string => `
   const socket = zsock.new(zmq.DEALER)
   zsock.setLinger(socket, -1)
   zsock.connect(socket, '${address}')
-  for (let count = 0; count < ${COUNT}; count++) zstr.send(socket, 'x'.repeat(200))
+  for (let count = 0; count < ${MESSAGE_COUNT}; count++) zstr.send(socket, 'x'.repeat(200))
   console.log('sent')`
 
 /** The receiver is behind when the sender exits. Its first reply would reset a connection that is closed. */
@@ -52,7 +52,7 @@ function deliversToSlowReceiver(endpoint: string, program: (address: string) => 
     const { hasOutput, outcome } = start(program(await sink.bind(endpoint)))
     await hasOutput
     await Promise.race([outcome, pause(1500)])
-    for (let count = 0; count < COUNT; count++) {
+    for (let count = 0; count < MESSAGE_COUNT; count++) {
       const [peer = ''] = await sink.receive()
       await sink.send([peer, 'ok'])
     }
@@ -64,18 +64,18 @@ function deliversToSlowReceiver(endpoint: string, program: (address: string) => 
 
 async function runWithStalledReceiver(options: string, ending: string): Promise<Outcome> {
   using sink = new Router({ linger: 0, receiveHighWaterMark: 10 })
-  return await run(`${sendWithDealer(await sink.bind(ANY), options)}\n${ending}`)
+  return await run(`${sendWithDealer(await sink.bind(ANY_ENDPOINT), options)}\n${ending}`)
 }
 
 describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win32')(
   'linger at process exit',
   function () {
     this.timeout(90_000)
-    together({
-      "covers messages in the system's buffers": deliversToSlowReceiver(ANY, sendWithDealer),
-      'covers buffered messages of a zsock': deliversToSlowReceiver(ANY, sendWithZsock),
+    itConcurrently({
+      "covers messages in the system's buffers": deliversToSlowReceiver(ANY_ENDPOINT, sendWithDealer),
+      'covers buffered messages of a zsock': deliversToSlowReceiver(ANY_ENDPOINT, sendWithZsock),
       'covers buffered messages of a closed context': deliversToSlowReceiver(
-        ANY,
+        ANY_ENDPOINT,
         (address) => `${sendWithDealer(address, '{ context: new Context() }')}\nsocket.context.close()`,
       ),
       'covers buffered messages over IPC': deliversToSlowReceiver(
@@ -91,7 +91,7 @@ describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win3
         using sink = new Pull({ receiveHighWaterMark: 10 })
         const program = `
           const socket = new Push()
-          socket.connect('${await sink.bind(ANY)}')
+          socket.connect('${await sink.bind(ANY_ENDPOINT)}')
           for (let count = 0; count < 150; count++) await socket.send(Buffer.alloc(200))`
         const { code, stderr } = await run(program, {
           onStart: (child) =>
@@ -162,7 +162,7 @@ const zsockJob = (address: string, type = 'PUSH'): string => `
 
 describeIf('the addon', hasAddon)('a job that its server rejects', function () {
   this.timeout(90_000)
-  together({
+  itConcurrently({
     'warns once, and exits': rejectedJob(curveJob, {}),
     'warns after process.exit': rejectedJob((address) => `${curveJob(address)}\nprocess.exit()`, {}),
     'warns with a zsocket': rejectedJob(zsocketJob, {}),
@@ -228,7 +228,7 @@ describeIf('the addon', hasAddon)('a CURVE server that connects', function () {
     assert.equal(String(await sink.receive()), 'last')
   }
 
-  together({
+  itConcurrently({
     'delivers at exit to a peer that appears later': delivers(''),
     'delivers after it was closed': delivers('socket.close()'),
     'warns that its messages were lost if its authenticator was closed': async () => {

@@ -22,7 +22,7 @@ import { skipWithout } from '../helpers/skip.ts'
 import { closeAll, codeOf, join, open } from './ends.ts'
 
 const { Channel, Client, Dish, Gather, Peer, Radio, Server } = draft
-const WAYS = ['addon', 'poll'] as const
+const BACKENDS = ['addon', 'poll'] as const
 
 describe('edge cases of draft sockets', () => {
   before(function () {
@@ -88,7 +88,7 @@ describe('edge cases of draft sockets', () => {
     await running
   })
 
-  for (const way of WAYS) {
+  for (const way of BACKENDS) {
     const env = { CZMQ_EVENT_LOOP: way }
 
     it(`uses no CPU time while idle (${way})`, async () => {

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { capability, zctx, zmq, zsocket } from '../../src/index.ts'
 import * as draft from '../../src/sockets/draft/index.ts'
-import { closeAll, codeOf, freeAddress, join, open, type Transport, turn, upTo } from './ends.ts'
+import { closeAll, codeOf, freeAddress, join, nextIteration, open, type Transport, upTo } from './ends.ts'
 
 const { Channel, Client, Dish, Gather, Peer, Radio, Scatter, Server } = draft
 type Radio = InstanceType<typeof Radio>
 type Dish = InstanceType<typeof Dish>
 
 /** Returns a connected radio and dish, once the groups have been joined in the background. */
-async function tuned(transport: Transport, groups: string[]): Promise<[Radio, Dish]> {
+async function connectRadioAndDish(transport: Transport, groups: string[]): Promise<[Radio, Dish]> {
   const [radio, dish] = [open(new Radio()), open(new Dish())]
   dish.join(...groups)
   await join(radio, dish, transport)
@@ -64,7 +64,7 @@ describe('draft sockets', () => {
       })
 
       it('a Dish receives the groups that it has joined', async () => {
-        const [radio, dish] = await tuned(transport, ['sport', 'x'.repeat(255)])
+        const [radio, dish] = await connectRadioAndDish(transport, ['sport', 'x'.repeat(255)])
         await radio.send('lost', { group: 'politics' })
         await radio.send('one', { group: Buffer.from('sport') })
         await radio.send('two', { group: 'x'.repeat(255) })
@@ -147,12 +147,12 @@ describe('draft sockets', () => {
     const [, { routingId }] = await server.receive()
     client.close()
     await gone
-    while ((await codeOf(server.send('still there?', { routingId }))) === undefined) await turn()
+    while ((await codeOf(server.send('still there?', { routingId }))) === undefined) await nextIteration()
     assert.equal(await codeOf(server.send('hello', { routingId })), 'EHOSTUNREACH')
   })
 
   it('a Dish leaves a group', async () => {
-    const [radio, dish] = await tuned('tcp', ['one', 'two'])
+    const [radio, dish] = await connectRadioAndDish('tcp', ['one', 'two'])
     for (const group of ['one', 'one', 'two', 'one', 'two']) await radio.send(`for ${group}`, { group })
     // This also prefetches later messages
     let [message, { group }] = await dish.receive()

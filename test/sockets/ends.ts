@@ -7,11 +7,11 @@ import type { Socket } from '../../src/sockets/base/socket.ts'
 export const transports = ['tcp', 'ipc', 'inproc'] as const
 export type Transport = (typeof transports)[number]
 
-const opened = new Set<Socket>()
+const openSockets = new Set<Socket>()
 
 /** Registers a socket for {@link closeAll}, and returns it. */
 export function open<S extends Socket>(socket: S): S {
-  opened.add(socket)
+  openSockets.add(socket)
   return socket
 }
 
@@ -20,11 +20,11 @@ export function open<S extends Socket>(socket: S): S {
  * wait forever for a peer that closes at the same moment, which would hang the test process.
  */
 export function closeAll(): void {
-  for (const each of opened) {
+  for (const each of openSockets) {
     if (!each.closed) each.linger = 0
     each.close()
   }
-  opened.clear()
+  openSockets.clear()
 }
 
 /** Returns an unused address. */
@@ -45,7 +45,7 @@ export function upTo(count: number): number[] {
 }
 
 /** Waits for the next event loop iteration, after its timers and I/O. */
-export function turn(): Promise<void> {
+export function nextIteration(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
 }
 

@@ -2,7 +2,12 @@ import assert from 'node:assert/strict'
 import { Pull, Push } from '../../src/index.ts'
 import { addonOrigin } from '../../src/raw/library/addon.ts'
 import { type Outcome, type RunOptions, runChild, runCode } from '../helpers/child.ts'
-import { idleSituations, lingering, MESSAGES, waiting } from '../helpers/children/sockets-situations.ts'
+import {
+  idleSituations,
+  lingeringSituations,
+  MESSAGE_COUNT,
+  waitingSituations,
+} from '../helpers/children/sockets-situations.ts'
 import { hasSignals } from '../helpers/system.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
 import { closeAll, open, upTo } from './ends.ts'
@@ -29,8 +34,8 @@ interface Ending {
 const natural: Ending = { name: 'a natural end', code: 0, stdout: 'ready\n', stderr: /^$/ }
 const exit: Ending = { name: 'process.exit', code: 7, stdout: 'ready\n', stderr: /^$/ }
 const exception: Ending = { name: 'an uncaught exception', code: 1, stdout: 'ready\n', stderr: boom }
-const interrupted: Ending = { name: 'a signal', signal: true, code: null, stdout: 'ready\n', stderr: /^$/ }
-const listened: Ending = {
+const signalEnding: Ending = { name: 'a signal', signal: true, code: null, stdout: 'ready\n', stderr: /^$/ }
+const handledSignalEnding: Ending = {
   name: 'a signal',
   signal: true,
   listener: true,
@@ -45,13 +50,19 @@ const env: { PEER?: string; SOURCE?: string } = {}
  * Eight concurrent processes, most with two or three threads, have taken 57 s each on two cores shared with
  * two dozen others.
  */
-const DEADLINE = 110_000
+const DEADLINE_MS = 110_000
 
-async function run(way: string, situation: string, ending: Ending, place: string, options: RunOptions = {}) {
+async function run(
+  backend: string,
+  situation: string,
+  ending: Ending,
+  place: string,
+  options: RunOptions = {},
+) {
   return runChild('test/helpers/children/sockets-exit.ts', {
     args: [situation, ending.name, place],
-    env: { ...env, CZMQ_EVENT_LOOP: way, ...(ending.listener && { LISTENER: '1' }) },
-    deadline: DEADLINE,
+    env: { ...env, CZMQ_EVENT_LOOP: backend, ...(ending.listener && { LISTENER: '1' }) },
+    deadline: DEADLINE_MS,
     onOutput: (stdout, child) => {
       if (ending.signal && stdout === 'ready\n') child.kill('SIGINT')
     },
@@ -71,7 +82,7 @@ function assertEnds(outcome: Outcome, ending: Ending, what: string): void {
 }
 
 /** Returns whether the worker has exited before the process exits. */
-function isOver(place: string): boolean {
+function hasWorkerEnded(place: string): boolean {
   return place === 'a terminated worker' || place === 'a worker that exits'
 }
 
@@ -83,8 +94,9 @@ function endingsOf(place: string): Ending[] {
 
 /** Returns the endings to test if a call is pending. */
 function interruptionsOf(place: string): Ending[] {
-  if (place === 'the main thread') return [exit, exception, ...(hasSignals ? [interrupted, listened] : [])]
-  return isOver(place) ? [natural] : [exit]
+  if (place === 'the main thread')
+    return [exit, exception, ...(hasSignals ? [signalEnding, handledSignalEnding] : [])]
+  return hasWorkerEnded(place) ? [natural] : [exit]
 }
 
 /**
@@ -102,21 +114,25 @@ function cases(endings: (place: string) => Ending[]): { place: string; ending: E
   return PLACES.flatMap((place) => endings(place).map((ending) => ({ place, ending })))
 }
 
-async function assertAllEnd(way: string, name: string, endings: (place: string) => Ending[]): Promise<void> {
+async function assertAllEnd(
+  backend: string,
+  name: string,
+  endings: (place: string) => Ending[],
+): Promise<void> {
   await Promise.all(
     cases(endings).map(async ({ place, ending }) =>
-      assertEnds(await run(way, name, ending, place), ending, `${name}, ${place}`),
+      assertEnds(await run(backend, name, ending, place), ending, `${name}, ${place}`),
     ),
   )
 }
 
 /** Repeats an asynchronous step until the signal is aborted. */
-async function endlessly(signal: AbortSignal, step: () => Promise<unknown>): Promise<void> {
+async function repeatUntilAborted(signal: AbortSignal, step: () => Promise<unknown>): Promise<void> {
   while (!signal.aborted) await step().catch(() => undefined)
 }
 
-for (const way of EVENT_LOOPS) {
-  describe(`process exit with asynchronous sockets (${way})`, function () {
+for (const backend of EVENT_LOOPS) {
+  describe(`process exit with asynchronous sockets (${backend})`, function () {
     this.timeout(Math.max(this.timeout(), 180_000))
     let peer: Pull
     let source: Push
@@ -131,15 +147,15 @@ for (const way of EVENT_LOOPS) {
     afterEach(closeAll)
 
     for (const name of Object.keys(idleSituations)) {
-      it(`is not delayed by ${name}`, () => assertAllEnd(way, name, endingsOf))
+      it(`is not delayed by ${name}`, () => assertAllEnd(backend, name, endingsOf))
     }
 
-    for (const name of Object.keys(lingering)) {
+    for (const name of Object.keys(lingeringSituations)) {
       it(`waits for ${name}`, async () => {
         for (const { place, ending } of cases(endingsOf)) {
           if (!isWaitedFor(name, place)) continue
-          assertEnds(await run(way, name, ending, place), ending, `${name}, ${place}`)
-          for (const index of upTo(MESSAGES)) {
+          assertEnds(await run(backend, name, ending, place), ending, `${name}, ${place}`)
+          for (const index of upTo(MESSAGE_COUNT)) {
             const [frame] = await peer.receive().catch(() => [])
             assert.equal(String(frame), String(index), `${place}, ${ending.name}`)
           }
@@ -147,15 +163,17 @@ for (const way of EVENT_LOOPS) {
       })
     }
 
-    for (const name of Object.keys(waiting)) {
+    for (const name of Object.keys(waitingSituations)) {
       it(`can be forced despite ${name}`, async () => {
         const controller = new AbortController()
-        const flood = endlessly(controller.signal, () => source.send('flood', { signal: controller.signal }))
-        const sink = endlessly(controller.signal, () =>
+        const flood = repeatUntilAborted(controller.signal, () =>
+          source.send('flood', { signal: controller.signal }),
+        )
+        const sink = repeatUntilAborted(controller.signal, () =>
           peer.receive({ signal: controller.signal, timeout: -1 }),
         )
         try {
-          await assertAllEnd(way, name, interruptionsOf)
+          await assertAllEnd(backend, name, interruptionsOf)
         } finally {
           controller.abort()
           await Promise.all([flood, sink])
@@ -163,7 +181,7 @@ for (const way of EVENT_LOOPS) {
       })
 
       it(`is prevented by ${name}`, async () => {
-        const { signal, stdout } = await run(way, name, natural, 'the main thread', {
+        const { signal, stdout } = await run(backend, name, natural, 'the main thread', {
           onOutput: (_, child) => setTimeout(() => child.kill('SIGKILL'), 700),
         })
         assert.deepEqual([signal, stdout], ['SIGKILL', 'ready\n'])
@@ -172,7 +190,7 @@ for (const way of EVENT_LOOPS) {
 
     it('warns after half a second that messages linger, and waits', async () => {
       let warned = ''
-      const outcome = await run(way, 'a message that lingers for ever', natural, 'the main thread', {
+      const outcome = await run(backend, 'a message that lingers for ever', natural, 'the main thread', {
         onOutput: (_, child) => {
           child.stderr?.on('data', (text: string) => {
             warned += text
@@ -185,7 +203,7 @@ for (const way of EVENT_LOOPS) {
     })
 
     for (const [end, signal] of [
-      ['process.exit(3)', way === 'addon' ? 'SIGTERM' : 'SIGINT'],
+      ['process.exit(3)', backend === 'addon' ? 'SIGTERM' : 'SIGINT'],
       ['push.close()', 'SIGHUP'],
     ] as const) {
       it(`is forced by ${signal} while messages linger after ${end}, even with a listener`, async () => {
@@ -197,7 +215,7 @@ for (const way of EVENT_LOOPS) {
           await push.send('for nobody')
           ${end}`
         const outcome = await runCode(code, {
-          env: { CZMQ_EVENT_LOOP: way },
+          env: { CZMQ_EVENT_LOOP: backend },
           onStart: (child) => child.stderr?.once('data', () => child.kill(signal)),
         })
         assert.equal(outcome.signal, signal)
@@ -205,7 +223,7 @@ for (const way of EVENT_LOOPS) {
     }
 
     it("leaves sockets open for the program's exit listeners", async () => {
-      const outcome = await run(way, 'a socket made while the process ends', natural, 'the main thread')
+      const outcome = await run(backend, 'a socket made while the process ends', natural, 'the main thread')
       assertEnds(outcome, { ...natural, stdout: 'ready\nfalse false\n' }, 'late')
     })
   })

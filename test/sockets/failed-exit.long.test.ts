@@ -7,11 +7,11 @@ import { Pull } from '../../src/index.ts'
 import { type Outcome, program, runCode } from '../helpers/child.ts'
 import { describeWith } from '../helpers/describe-with.ts'
 import { freePort } from '../helpers/port.ts'
-import { together } from '../helpers/together.ts'
+import { itConcurrently } from '../helpers/together.ts'
 
-const DISCARDED = /^czmq: queued messages were discarded, because no peer took them[^\n]*\n$/
+const DISCARD_WARNING = /^czmq: queued messages were discarded, because no peer took them[^\n]*\n$/
 /** Longer than the 5 s for which a failed exit waits for an absent peer. */
-const LATE = 6500
+const LATE_PEER_DELAY_MS = 6500
 const hasSignals = process.platform !== 'win32'
 
 const PRELUDE = `
@@ -43,7 +43,7 @@ async function withLatePeer(code: (address: string) => string): Promise<Outcome 
   using peer = new Pull()
   let bound: Promise<unknown> | undefined
   const outcome = await run(`console.log('exiting')\n${code(`'${address}'`)}`, () => {
-    bound ??= pause(LATE).then(() => peer.bind(address))
+    bound ??= pause(LATE_PEER_DELAY_MS).then(() => peer.bind(address))
   })
   await bound
   return { ...outcome, received: String(await peer.receive({ timeout: 5000 })) }
@@ -52,13 +52,13 @@ async function withLatePeer(code: (address: string) => string): Promise<Outcome 
 const discards = (code: string, expected: number) => async (): Promise<void> => {
   const outcome = await run(code, (child) => child.kill('SIGTERM'))
   assert.equal(outcome.code, expected)
-  assert.match(outcome.stderr, DISCARDED)
+  assert.match(outcome.stderr, DISCARD_WARNING)
 }
 
 describe('process exit after a failure or a signal', function () {
   this.timeout(60_000)
 
-  together({
+  itConcurrently({
     'discards messages for an absent peer, in all contexts and for closed sockets': discards(
       'queue().close(); queue({ context: new Context() }); queue({ linger: 0 }); process.exit(3)',
       3,
@@ -91,7 +91,7 @@ describe('process exit after a failure or a signal', function () {
         undefined,
         { WORKER: worker },
       )
-      assert.match(stderr, DISCARDED)
+      assert.match(stderr, DISCARD_WARNING)
     },
     'discards messages after --test-force-exit': async () => {
       const { code, stderr } = await runCode(
@@ -99,7 +99,7 @@ describe('process exit after a failure or a signal', function () {
         { execArgv: ['--test-force-exit'], deadline: 50_000 },
       )
       assert.equal(code, 0)
-      assert.match(stderr, DISCARDED)
+      assert.match(stderr, DISCARD_WARNING)
     },
 
     'prints an uncaught error once, before any wait': async () => {

@@ -18,8 +18,8 @@ const FILLER = Buffer.alloc(7000, 'x')
 const COUNTS = upTo(8).map((each) => 22 + each)
 
 /** Whether libzmq is from a native package, and so has packages/native/patches. */
-const PATCHED = library.path.endsWith('czmq.node')
-const LINGER = 30_000
+const IS_PATCHED = library.path.endsWith('czmq.node')
+const LINGER_MS = 30_000
 
 let context: Context
 
@@ -32,9 +32,9 @@ async function ioThreadCaughtUp(): Promise<void> {
 }
 
 /** Returns a socket and the other end of its connection, which reads nothing yet. */
-async function connected(path: string): Promise<[Dealer, Socket]> {
+async function connectRawPeer(path: string): Promise<[Dealer, Socket]> {
   const server = createServer({ pauseOnConnect: true }).listen(path)
-  const socket = new Dealer({ context, linger: LINGER, receiveHighWaterMark: 2 })
+  const socket = new Dealer({ context, linger: LINGER_MS, receiveHighWaterMark: 2 })
   socket.connect(`ipc://${path}`)
   const [peer] = await once(server, 'connection')
   server.close()
@@ -48,8 +48,8 @@ async function shakeHands(peer: Socket): Promise<void> {
   }
 }
 
-async function filled(path: string, count: number): Promise<[Dealer, Socket]> {
-  const [socket, peer] = await connected(path)
+async function fillSendBuffer(path: string, count: number): Promise<[Dealer, Socket]> {
+  const [socket, peer] = await connectRawPeer(path)
   await shakeHands(peer)
   for (const _ of upTo(count)) {
     await socket.send(FILLER)
@@ -61,7 +61,7 @@ async function filled(path: string, count: number): Promise<[Dealer, Socket]> {
 function assertNothingLingers(): void {
   const start = performance.now()
   context.close()
-  assert.ok(performance.now() - start < LINGER / 2)
+  assert.ok(performance.now() - start < LINGER_MS / 2)
 }
 
 async function readUntil(peer: Socket, text: string): Promise<void> {
@@ -84,7 +84,7 @@ describe("a connection over ipc that fills the system's buffer", () => {
   it('delivers the last frame of a closed socket whole', async () => {
     for (let size = 180_000; size < 280_000; size += 4000) {
       const frame = Buffer.alloc(size, 'x')
-      const [socket, peer] = await connected(joinPath(folder(), String(size)))
+      const [socket, peer] = await connectRawPeer(joinPath(folder(), String(size)))
       await socket.send(frame)
       socket.close()
       await shakeHands(peer)
@@ -94,7 +94,7 @@ describe("a connection over ipc that fills the system's buffer", () => {
 
   it('answers a PING as soon as the peer reads again', async () => {
     for (const count of COUNTS) {
-      const [socket, peer] = await filled(joinPath(folder(), String(count)), count)
+      const [socket, peer] = await fillSendBuffer(joinPath(folder(), String(count)), count)
       peer.write(zmtp.command('PING', Buffer.alloc(2)))
       await ioThreadCaughtUp()
       await readUntil(peer, 'PONG')
@@ -105,9 +105,9 @@ describe("a connection over ipc that fills the system's buffer", () => {
 
   it('delivers a small message that is sent just before the socket is closed', async function () {
     // The system's libzmq can lose it
-    if (!PATCHED) skipWithout(this, 'the native package')
+    if (!IS_PATCHED) skipWithout(this, 'the native package')
     for (const [index, count] of [...COUNTS, ...COUNTS, ...COUNTS].entries()) {
-      const [socket, peer] = await filled(joinPath(folder(), String(index)), count)
+      const [socket, peer] = await fillSendBuffer(joinPath(folder(), String(index)), count)
       assert.ok(socket.trySend('the end'))
       socket.close()
       await ioThreadCaughtUp()
@@ -119,7 +119,7 @@ describe("a connection over ipc that fills the system's buffer", () => {
     const peers: Socket[] = []
     for (const index of upTo(60)) {
       // Linux reports a local socket as writable only while its buffer is at most a quarter full
-      const [socket, peer] = await filled(joinPath(folder(), String(index)), 12)
+      const [socket, peer] = await fillSendBuffer(joinPath(folder(), String(index)), 12)
       assert.ok(socket.trySend('the end'))
       socket.close()
       peers.push(peer)
@@ -130,8 +130,8 @@ describe("a connection over ipc that fills the system's buffer", () => {
 
   it('closes if the peer has disconnected while the receive queue was full', async function () {
     // The system's libzmq waits for the whole linger time
-    if (!PATCHED) skipWithout(this, 'the native package')
-    const [socket, peer] = await filled(joinPath(folder(), 'socket'), 0)
+    if (!IS_PATCHED) skipWithout(this, 'the native package')
+    const [socket, peer] = await fillSendBuffer(joinPath(folder(), 'socket'), 0)
     peer.write(Buffer.concat(upTo(20).map(() => zmtp.frame('unread'))))
     await ioThreadCaughtUp()
     peer.destroy()

@@ -8,13 +8,13 @@ const expected = {
   receive: ['deliver each message to the call that waits for it', '300'],
 } as const
 
-for (const way of EVENT_LOOPS) {
-  describe(`asynchronous sockets that signals interrupt (${way})`, () => {
+for (const backend of EVENT_LOOPS) {
+  describe(`asynchronous sockets that signals interrupt (${backend})`, () => {
     for (const [scenario, [title, result]] of Object.entries(expected))
       it(title, async () => {
         const { stdout, stderr, code } = await runChild('test/sockets/children/interrupted.ts', {
           args: [scenario],
-          env: { CZMQ_EVENT_LOOP: way },
+          env: { CZMQ_EVENT_LOOP: backend },
         })
         assert.deepEqual([code, stderr, stdout], [0, '', `${result}\n`])
       })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Certificate, Context, curveClient, curveServer, types, Proxy as ZmqProxy } from '../../src/index.ts'
 import { Dealer, Router } from '../../src/sockets/classes/index.ts'
-import { closeAll, join, open, turn, upTo } from './ends.ts'
+import { closeAll, join, nextIteration, open, upTo } from './ends.ts'
 
 describe('the option metadataFrames', () => {
   afterEach(closeAll)
@@ -41,7 +41,7 @@ describe('the option metadataFrames', () => {
       await join(router, dealer)
       const count = size * parts > 0 ? 40 : 900
       for (const _ of upTo(count)) await dealer.send(upTo(parts).map(() => Buffer.alloc(size, 'x')))
-      while (!router.readable) await turn()
+      while (!router.readable) await nextIteration()
       const seen: string[] = []
       await router.consume((messages) => {
         for (const each of messages) seen.push(`${each.length} ${each[parts]?.length} ${each.slice(-4)}`)

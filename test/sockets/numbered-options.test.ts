@@ -11,7 +11,7 @@ import {
   zmq,
 } from '../../src/index.ts'
 import { isPatched } from '../helpers/patched.ts'
-import { closeAll, codeOf, join, open, turn } from './ends.ts'
+import { closeAll, codeOf, join, nextIteration, open } from './ends.ts'
 
 /** The subclass from the README of zeromq.js. */
 class MyDealer extends Dealer {
@@ -36,7 +36,7 @@ interface Numbered {
   setStringOption: (option: number, value: unknown) => void
 }
 
-function numbered(socket: object): Numbered {
+function asNumbered(socket: object): Numbered {
   return socket as Numbered
 }
 
@@ -53,7 +53,7 @@ describe('options by number', () => {
 
   it('match the named properties, for every C type', () => {
     const dealer = open(new Dealer({ linger: 5, routingId: 'me', tcpKeepalive: 1, affinity: 3 }))
-    const options = numbered(dealer)
+    const options = asNumbered(dealer)
     assert.equal(options.getInt32Option(zmq.LINGER), 5)
     assert.equal(options.getStringOption(zmq.ROUTING_ID), 'me')
     assert.equal(options.getBoolOption(zmq.TCP_KEEPALIVE), true)
@@ -72,12 +72,12 @@ describe('options by number', () => {
 
   it('have the same effect as their properties', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]
-    numbered(pull).setInt32Option(zmq.RCVTIMEO, 1)
-    numbered(pull).setBoolOption(zmq.CONFLATE, true)
+    asNumbered(pull).setInt32Option(zmq.RCVTIMEO, 1)
+    asNumbered(pull).setBoolOption(zmq.CONFLATE, true)
     assert.equal(pull.conflate, true)
     await join(pull, push)
     assert.equal(await codeOf(pull.receive()), 'EAGAIN')
-    const setMark = (): void => numbered(push).setInt32Option(zmq.SNDHWM, 1)
+    const setMark = (): void => asNumbered(push).setInt32Option(zmq.SNDHWM, 1)
     if (isPatched) setMark()
     else assert.throws(setMark, { code: 'EBUSY' })
     assert.equal(push.sendHighWaterMark, isPatched ? 1 : 1000)
@@ -85,7 +85,7 @@ describe('options by number', () => {
 
   it('can subscribe', async () => {
     const [publisher, subscriber] = [open(new XPublisher()), open(new Subscriber())]
-    numbered(subscriber).setStringOption(zmq.SUBSCRIBE, null)
+    asNumbered(subscriber).setStringOption(zmq.SUBSCRIBE, null)
     await join(publisher, subscriber)
     assert.deepEqual(await publisher.receive(), [Buffer.of(1)])
   })
@@ -94,14 +94,14 @@ describe('options by number', () => {
     const [pull, push] = [open(new Pull()), open(new Push())]
     await join(pull, push, 'inproc')
     const waiting = pull.receive({ timeout: 5000 })
-    await turn()
+    await nextIteration()
     await push.send('seen')
-    assert.equal(numbered(pull).getInt32Option(zmq.EVENTS) & zmq.POLLIN, zmq.POLLIN)
+    assert.equal(asNumbered(pull).getInt32Option(zmq.EVENTS) & zmq.POLLIN, zmq.POLLIN)
     assert.equal(String(await waiting), 'seen')
   })
 
   it('throw typed errors for values that libzmq refuses or aborts on', () => {
-    const options = numbered(open(new Dealer()))
+    const options = asNumbered(open(new Dealer()))
     assert.throws(() => options.getInt32Option('23' as never), { code: 'ERR_INVALID_ARG_TYPE' })
     assert.throws(() => options.setInt32Option(23, '5'), { code: 'ERR_INVALID_ARG_TYPE' })
     assert.throws(() => options.getInt32Option(9999), { name: 'CzmqError', code: 'EINVAL' })

@@ -7,12 +7,12 @@ import { type Event, type EventOfType, type EventType, Observer } from '../../sr
 import { runCode } from '../helpers/child.ts'
 import { collectRepeatedly } from '../helpers/gc.ts'
 
-const DEADLINE = { timeout: 30_000 }
+const WAIT_OPTIONS = { timeout: 30_000 }
 
 /** Collects events up to the first one of this type. */
-async function until(observer: Observer, last: EventType): Promise<Event[]> {
+async function collectUntil(observer: Observer, last: EventType): Promise<Event[]> {
   const events: Event[] = []
-  do events.push(await observer.receive(DEADLINE))
+  do events.push(await observer.receive(WAIT_OPTIONS))
   while (events.at(-1)?.type !== last)
   return events
 }
@@ -35,7 +35,10 @@ describe('socket.events', () => {
     void client.events
     const address = await server.bind('tcp://127.0.0.1:*')
     client.connect(address)
-    const [seen, sought] = [await until(server.events, 'handshake'), await until(client.events, 'handshake')]
+    const [seen, sought] = [
+      await collectUntil(server.events, 'handshake'),
+      await collectUntil(client.events, 'handshake'),
+    ]
     assert.deepEqual(
       seen.map((each) => each.type),
       ['bind', 'accept', 'handshake'],
@@ -54,7 +57,7 @@ describe('socket.events', () => {
     const { events } = second
     const address = await first.bind('tcp://127.0.0.1:*')
     await assert.rejects(second.bind(address), { code: 'EADDRINUSE' })
-    const failed = find(await until(events, 'bind:error'), 'bind:error')
+    const failed = find(await collectUntil(events, 'bind:error'), 'bind:error')
     assert.ok(failed?.error instanceof Error)
     assert.equal(failed.error.code, 'EADDRINUSE')
     assert.equal(typeof failed.error.errno, 'number')
@@ -67,7 +70,7 @@ describe('socket.events', () => {
     const address = await server.bind('tcp://127.0.0.1:*')
     server.close()
     client.connect(address)
-    const retried = find(await until(client.events, 'connect:retry'), 'connect:retry')
+    const retried = find(await collectUntil(client.events, 'connect:retry'), 'connect:retry')
     assert.equal(typeof retried?.interval, 'number')
     assert.equal(retried?.address, address)
   })
@@ -77,9 +80,9 @@ describe('socket.events', () => {
     using client = new Push()
     void server.events
     client.connect(await server.bind('tcp://127.0.0.1:*'))
-    await until(server.events, 'handshake')
+    await collectUntil(server.events, 'handshake')
     client.close()
-    assert.ok(find(await until(server.events, 'disconnect'), 'disconnect'))
+    assert.ok(find(await collectUntil(server.events, 'disconnect'), 'disconnect'))
   })
 
   it('buffers thousands of unread events without blocking', async () => {
@@ -110,11 +113,11 @@ describe('Observer', () => {
     using socket = new Pull()
     const first = socket.events
     const second = new Observer(socket)
-    assert.equal((await first.receive(DEADLINE)).type, 'end')
+    assert.equal((await first.receive(WAIT_OPTIONS)).type, 'end')
     assert.equal(first.closed, true)
     assert.equal(socket.events, second)
     await socket.bind('tcp://127.0.0.1:*')
-    assert.equal((await second.receive(DEADLINE)).type, 'bind')
+    assert.equal((await second.receive(WAIT_OPTIONS)).type, 'bind')
   })
 })
 
@@ -168,7 +171,7 @@ describe('the end of events', () => {
     // libzmq would block here if it still sent events to the closed observer
     client.connect(await server.bind('tcp://127.0.0.1:*'))
     await client.send('on')
-    assert.equal(String(await server.receive(DEADLINE)), 'on')
+    assert.equal(String(await server.receive(WAIT_OPTIONS)), 'on')
   })
 
   it('leaks no socket, whether the socket or the observer is closed first', () => {
@@ -188,7 +191,7 @@ describe('the end of events', () => {
 describe('events.receive', () => {
   it('resolves calls in order', async () => {
     using socket = new Pull()
-    const [first, second] = [socket.events.receive(DEADLINE), socket.events.receive(DEADLINE)]
+    const [first, second] = [socket.events.receive(WAIT_OPTIONS), socket.events.receive(WAIT_OPTIONS)]
     const address = await socket.bind('tcp://127.0.0.1:*')
     await socket.unbind(address)
     assert.equal((await first).type, 'bind')

@@ -31,9 +31,9 @@ export interface Sample {
   lacking?: boolean
 }
 
-const all = Object.values(classes)
-const TYPE = 'ERR_INVALID_ARG_TYPE'
-const RANGE = 'ERR_OUT_OF_RANGE'
+const allClasses = Object.values(classes)
+const TYPE_ERROR = 'ERR_INVALID_ARG_TYPE'
+const RANGE_ERROR = 'ERR_OUT_OF_RANGE'
 const ZMQ_TOPICS_COUNT = 116
 
 /** Asks libzmq itself whether it has an integer option. */
@@ -45,101 +45,106 @@ function canReadOption(type: number, option: number): boolean {
   C.zmq_ctx_term(context)
   return result === 0
 }
-const VALUE = 'ERR_INVALID_ARG_VALUE'
+const VALUE_ERROR = 'ERR_INVALID_ARG_VALUE'
 const KEY = 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7'
 
 const readable = [Dealer, Pair, Pull, Reply, Request, Router, Stream, Subscriber, XPublisher, XSubscriber]
 const writable = [Dealer, Pair, Publisher, Push, Reply, Request, Router, Stream, XPublisher, XSubscriber]
 const withId = [Request, Reply, Dealer, Router]
 
-function number(initial: number, values: number[], tooLow: number, on: readonly SocketClass[] = all): Sample {
+function number(
+  initial: number,
+  values: number[],
+  tooLow: number,
+  on: readonly SocketClass[] = allClasses,
+): Sample {
   return {
     on,
     initial,
     values,
     bad: [
-      [tooLow, RANGE],
-      [1.5, RANGE],
-      ['1', TYPE],
-      [null, TYPE],
-      [true, TYPE],
+      [tooLow, RANGE_ERROR],
+      [1.5, RANGE_ERROR],
+      ['1', TYPE_ERROR],
+      [null, TYPE_ERROR],
+      [true, TYPE_ERROR],
     ],
   }
 }
 
-function flag(initial: boolean, on: readonly SocketClass[] = all): Sample {
+function flag(initial: boolean, on: readonly SocketClass[] = allClasses): Sample {
   return {
     on,
     initial,
     values: [true, false],
     bad: [
-      [1, TYPE],
-      [0, TYPE],
-      ['true', TYPE],
-      [null, TYPE],
+      [1, TYPE_ERROR],
+      [0, TYPE_ERROR],
+      ['true', TYPE_ERROR],
+      [null, TYPE_ERROR],
     ],
   }
 }
 
-function text(values: string[], on: readonly SocketClass[] = all): Sample {
+function text(values: string[], on: readonly SocketClass[] = allClasses): Sample {
   return {
     on,
     initial: null,
     values: [...values, null].slice(0, values.length),
     bad: [
-      [1, TYPE],
-      ['x'.repeat(600), VALUE],
+      [1, TYPE_ERROR],
+      ['x'.repeat(600), VALUE_ERROR],
     ],
   }
 }
 
 function pem(): Sample {
-  return { on: all, initial: null, values: ['pem'], bad: [[1, TYPE]], lacking: true }
+  return { on: allClasses, initial: null, values: ['pem'], bad: [[1, TYPE_ERROR]], lacking: true }
 }
 
 function frame(): Sample {
   return {
-    on: all,
+    on: allClasses,
     initial: null,
     values: [Buffer.from('hello')],
     bad: [
-      [1, TYPE],
-      ['hello', TYPE],
+      [1, TYPE_ERROR],
+      ['hello', TYPE_ERROR],
     ],
   }
 }
 
 const principals: Sample = {
-  on: all,
+  on: allClasses,
   initial: 'hostBased',
   values: ['userName', 'krb5Principal', 'hostBased'],
   bad: [
-    ['other', VALUE],
-    [1, TYPE],
-    [null, TYPE],
+    ['other', VALUE_ERROR],
+    [1, TYPE_ERROR],
+    [null, TYPE_ERROR],
   ],
 }
 
 const key: Sample = {
-  on: all,
+  on: allClasses,
   initial: null,
   values: [KEY],
   bad: [
-    ['short', VALUE],
-    [1, TYPE],
-    ['~'.repeat(40), VALUE],
+    ['short', VALUE_ERROR],
+    [1, TYPE_ERROR],
+    ['~'.repeat(40), VALUE_ERROR],
   ],
 }
 
-function ofDrafts(sample: Sample): Sample {
+function requiringDrafts(sample: Sample): Sample {
   return capability.draft ? sample : { ...sample, lacking: true }
 }
 
-function ofGssapi(sample: Sample): Sample {
+function requiringGssapi(sample: Sample): Sample {
   return { ...sample, lacking: !capability.gssapi }
 }
 
-function lacking(sample: Sample): Sample {
+function markUnsupported(sample: Sample): Sample {
   return { ...sample, initial: undefined, lacking: true }
 }
 
@@ -161,17 +166,17 @@ export const samples: Record<string, Sample> = {
   metadata: {
     ...text(['X-key:value']),
     bad: [
-      [1, TYPE],
-      ['x'.repeat(600), VALUE],
+      [1, TYPE_ERROR],
+      ['x'.repeat(600), VALUE_ERROR],
     ],
   },
-  helloMessage: ofDrafts(frame()),
-  disconnectMessage: ofDrafts(frame()),
+  helloMessage: requiringDrafts(frame()),
+  disconnectMessage: requiringDrafts(frame()),
   hiccupMessage: { ...frame(), lacking: true },
-  priority: ofDrafts(number(0, [5], -1)),
-  lastEndpoint: { on: all, initial: null, values: [], bad: [] },
-  securityMechanism: { on: all, initial: null, values: [], bad: [] },
-  threadSafe: { on: all, initial: false, values: [], bad: [] },
+  priority: requiringDrafts(number(0, [5], -1)),
+  lastEndpoint: { on: allClasses, initial: null, values: [], bad: [] },
+  securityMechanism: { on: allClasses, initial: null, values: [], bad: [] },
+  threadSafe: { on: allClasses, initial: false, values: [], bad: [] },
 
   ipv6: flag(false),
   tcpKeepalive: number(-1, [0, 1, -1], -2),
@@ -190,13 +195,13 @@ export const samples: Record<string, Sample> = {
   recoveryInterval: number(10_000, [5], -1),
   multicastMaxTransportDataUnit: number(1500, [1400], 0),
   multicastLoop: flag(true),
-  vmciBufferSize: lacking(number(0, [65_536], -1)),
-  vmciBufferMinSize: lacking(number(0, [128], -1)),
-  vmciBufferMaxSize: lacking(number(0, [262_144], -1)),
-  vmciConnectTimeout: lacking(number(-1, [5], -2)),
-  inBatchSize: ofDrafts(number(8192, [5], 0)),
-  outBatchSize: ofDrafts(number(8192, [5], 0)),
-  busyPoll: lacking(number(0, [5], -1)),
+  vmciBufferSize: markUnsupported(number(0, [65_536], -1)),
+  vmciBufferMinSize: markUnsupported(number(0, [128], -1)),
+  vmciBufferMaxSize: markUnsupported(number(0, [262_144], -1)),
+  vmciConnectTimeout: markUnsupported(number(-1, [5], -2)),
+  inBatchSize: requiringDrafts(number(8192, [5], 0)),
+  outBatchSize: requiringDrafts(number(8192, [5], 0)),
+  busyPoll: markUnsupported(number(0, [5], -1)),
 
   plainServer: flag(false),
   plainUsername: text(['user', 'ü']),
@@ -205,12 +210,12 @@ export const samples: Record<string, Sample> = {
   curvePublicKey: key,
   curveSecretKey: key,
   curveServerKey: key,
-  gssapiServer: ofGssapi(flag(false)),
-  gssapiPrincipal: ofGssapi(text(['principal'])),
-  gssapiServicePrincipal: ofGssapi(text(['principal'])),
-  gssapiPlainText: ofGssapi(flag(false)),
-  gssapiPrincipalNameType: ofGssapi(principals),
-  gssapiServicePrincipalNameType: ofGssapi(principals),
+  gssapiServer: requiringGssapi(flag(false)),
+  gssapiPrincipal: requiringGssapi(text(['principal'])),
+  gssapiServicePrincipal: requiringGssapi(text(['principal'])),
+  gssapiPlainText: requiringGssapi(flag(false)),
+  gssapiPrincipalNameType: requiringGssapi(principals),
+  gssapiServicePrincipalNameType: requiringGssapi(principals),
   zapDomain: text(['global']),
   zapEnforceDomain: flag(false),
   wssKeyPem: pem(),
@@ -232,9 +237,9 @@ export const samples: Record<string, Sample> = {
     initial: null,
     values: [Buffer.from([255, 0])],
     bad: [
-      [1, TYPE],
-      [Buffer.alloc(256, 1), VALUE],
-      [Buffer.from([0, 255]), VALUE],
+      [1, TYPE_ERROR],
+      [Buffer.alloc(256, 1), VALUE_ERROR],
+      [Buffer.from([0, 255]), VALUE_ERROR],
     ],
   },
   conflate: flag(false, [Dealer, Publisher, Pull, Push, Subscriber]),
@@ -243,13 +248,13 @@ export const samples: Record<string, Sample> = {
   relaxed: flag(false, [Request]),
   mandatory: flag(false, [Router]),
   handover: flag(false, [Router]),
-  routerNotify: ofDrafts(number(0, [3], -1, [Router])),
+  routerNotify: requiringDrafts(number(0, [3], -1, [Router])),
   streamNotify: flag(true, [Stream]),
   noDrop: flag(false, [Publisher, XPublisher]),
   invertMatching: flag(false, [Publisher, Subscriber, XPublisher]),
   manual: flag(false, [XPublisher]),
   manualLastValue: flag(false, [XPublisher]),
-  welcomeMessage: { on: [XPublisher], initial: null, values: ['welcome', null], bad: [[1, TYPE]] },
+  welcomeMessage: { on: [XPublisher], initial: null, values: ['welcome', null], bad: [[1, TYPE_ERROR]] },
   onlyFirstSubscribe: flag(false, [XPublisher, XSubscriber]),
   verboseUnsubscribe: { ...flag(false, [XSubscriber]), lacking: true },
   topicsCount: {

@@ -4,7 +4,7 @@ import { Pair, Pull, Push, poll, pollOnce } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
 
-const WAY = { CZMQ_EVENT_LOOP: process.env.CZMQ_EVENT_LOOP ?? EVENT_LOOPS[0] }
+const BACKEND_ENV = { CZMQ_EVENT_LOOP: process.env.CZMQ_EVENT_LOOP ?? EVENT_LOOPS[0] }
 let number = 0
 
 /** Two connected sockets: one to send, one to receive. */
@@ -194,7 +194,7 @@ describe('poll', () => {
       const { user, system } = process.cpuUsage(before)
       for (const each of pulls) each.close()
       console.log((user + system) / 1000 < 200)`,
-      { env: WAY },
+      { env: BACKEND_ENV },
     )
     assert.equal(stdout, 'true\n')
   })
@@ -208,7 +208,7 @@ describe('poll', () => {
       await push.send('x')
       const { value } = await poll([pull, new Pull()]).next()
       console.log(String(value.socket.tryReceive()))`,
-      { env: WAY },
+      { env: BACKEND_ENV },
     )
     assert.equal(stdout, 'x\n')
     assert.equal(code, 0)

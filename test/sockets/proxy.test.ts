@@ -5,8 +5,8 @@ import { Context } from '../../src/sockets/context/index.ts'
 import { Proxy } from '../../src/sockets/proxy/index.ts'
 import { runCode } from '../helpers/child.ts'
 
-const DEADLINE = { timeout: 30_000 }
-const ANY = 'tcp://127.0.0.1:*'
+const WAIT_OPTIONS = { timeout: 30_000 }
+const ANY_ENDPOINT = 'tcp://127.0.0.1:*'
 
 /** A pipeline proxy with a source and a target socket. */
 class Line {
@@ -18,9 +18,9 @@ class Line {
 
   constructor(captures?: 'captures') {
     this.proxy = new Proxy(new Pull(), new Push(), captures ? { capture: this.capture } : {})
-    this.source.connect(this.proxy.frontEnd.bindSync(ANY))
-    this.target.connect(this.proxy.backEnd.bindSync(ANY))
-    this.captured.connect(this.capture.bindSync(ANY))
+    this.source.connect(this.proxy.frontEnd.bindSync(ANY_ENDPOINT))
+    this.target.connect(this.proxy.backEnd.bindSync(ANY_ENDPOINT))
+    this.captured.connect(this.capture.bindSync(ANY_ENDPOINT))
   }
 
   [Symbol.dispose](): void {
@@ -70,8 +70,8 @@ describe('proxy.run', () => {
     const done = line.proxy.run()
     await line.source.send(['one', '', 'three'])
     await line.source.send(Buffer.alloc(100_000, 7))
-    assert.deepEqual((await line.target.receive(DEADLINE)).map(String), ['one', '', 'three'])
-    assert.deepEqual(await line.target.receive(DEADLINE), [Buffer.alloc(100_000, 7)])
+    assert.deepEqual((await line.target.receive(WAIT_OPTIONS)).map(String), ['one', '', 'three'])
+    assert.deepEqual(await line.target.receive(WAIT_OPTIONS), [Buffer.alloc(100_000, 7)])
     line.proxy.terminate()
     await done
   })
@@ -80,14 +80,14 @@ describe('proxy.run', () => {
     using client = new Request()
     using server = new Reply()
     const proxy = new Proxy(new Reply(), new Request())
-    client.connect(proxy.frontEnd.bindSync(ANY))
-    server.connect(proxy.backEnd.bindSync(ANY))
+    client.connect(proxy.frontEnd.bindSync(ANY_ENDPOINT))
+    server.connect(proxy.backEnd.bindSync(ANY_ENDPOINT))
     const done = proxy.run()
     for (const word of ['first', 'second']) {
       await client.send(word)
-      const [question] = await server.receive(DEADLINE)
+      const [question] = await server.receive(WAIT_OPTIONS)
       await server.send(`${question}!`)
-      assert.equal(String(await client.receive(DEADLINE)), `${word}!`)
+      assert.equal(String(await client.receive(WAIT_OPTIONS)), `${word}!`)
     }
     assert.deepEqual(proxy.statistics, {
       frontEnd: { received: { messages: 2, bytes: 11 }, sent: { messages: 2, bytes: 13 } },
@@ -105,7 +105,7 @@ describe('proxy.run', () => {
       for (let index = 0; index < COUNT; index++) await line.source.send(String(index))
     })()
     for (let index = 0; index < COUNT; index++) {
-      const [frame] = await line.target.receive(DEADLINE)
+      const [frame] = await line.target.receive(WAIT_OPTIONS)
       assert.equal(String(frame), String(index))
     }
     await sending
@@ -133,10 +133,10 @@ describe('proxy.run', () => {
   it('forwards prefetched messages first', async () => {
     using line = new Line()
     for (const word of ['own', 'other', 'last']) await line.source.send(word)
-    assert.equal(String(await line.proxy.frontEnd.receive(DEADLINE)), 'own')
+    assert.equal(String(await line.proxy.frontEnd.receive(WAIT_OPTIONS)), 'own')
     const done = line.proxy.run()
-    assert.equal(String(await line.target.receive(DEADLINE)), 'other')
-    assert.equal(String(await line.target.receive(DEADLINE)), 'last')
+    assert.equal(String(await line.target.receive(WAIT_OPTIONS)), 'other')
+    assert.equal(String(await line.target.receive(WAIT_OPTIONS)), 'last')
     line.proxy.terminate()
     await done
   })
@@ -145,8 +145,8 @@ describe('proxy.run', () => {
     using line = new Line('captures')
     const done = line.proxy.run()
     await line.source.send(['a', 'b'])
-    assert.deepEqual((await line.captured.receive(DEADLINE)).map(String), ['a', 'b'])
-    assert.deepEqual((await line.target.receive(DEADLINE)).map(String), ['a', 'b'])
+    assert.deepEqual((await line.captured.receive(WAIT_OPTIONS)).map(String), ['a', 'b'])
+    assert.deepEqual((await line.target.receive(WAIT_OPTIONS)).map(String), ['a', 'b'])
     line.proxy.terminate()
     await done
     assert.equal(line.capture.closed, false)
@@ -158,9 +158,9 @@ describe('proxy.run', () => {
     using capture = new Push()
     const proxy = new Proxy(front, back, { capture })
     await assert.rejects(proxy.run(), { code: 'EINVAL', message: /front-end/ })
-    await front.bind(ANY)
+    await front.bind(ANY_ENDPOINT)
     await assert.rejects(proxy.run(), { code: 'EINVAL', message: /back-end/ })
-    await back.bind(ANY)
+    await back.bind(ANY_ENDPOINT)
     await assert.rejects(proxy.run(), { code: 'EINVAL', message: /capture/ })
     front.close()
     await assert.rejects(proxy.run(), { code: 'EINVAL', message: /front-end/ })
@@ -210,7 +210,7 @@ describe('proxy.pause', () => {
     await assert.rejects(line.target.receive({ timeout: 50 }), { code: 'EAGAIN' })
     assert.equal(line.proxy.statistics.frontEnd.received.messages, 0)
     line.proxy.resume()
-    assert.equal(String(await line.target.receive(DEADLINE)), 'patience')
+    assert.equal(String(await line.target.receive(WAIT_OPTIONS)), 'patience')
     line.proxy.terminate()
     await done
   })
@@ -236,8 +236,8 @@ describe('a process with a proxy', () => {
   const PROXY = `import { Pull, Push } from '$src/sockets/classes/index.ts'
     import { Proxy } from '$src/sockets/proxy/index.ts'
     const proxy = new Proxy(new Pull(), new Push())
-    proxy.frontEnd.bindSync('${ANY}')
-    proxy.backEnd.bindSync('${ANY}')
+    proxy.frontEnd.bindSync('${ANY_ENDPOINT}')
+    proxy.backEnd.bindSync('${ANY_ENDPOINT}')
     proxy.run().then(() => console.log('done'))
     `
 

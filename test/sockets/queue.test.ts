@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { Queue } from '../../src/sockets/io/queue.ts'
 import { Random } from '../helpers/random.ts'
-import { turn, upTo } from './ends.ts'
+import { nextIteration, upTo } from './ends.ts'
 
 /**
  * Returns the CPU time of the fastest of several rounds, in microseconds. Other processes can only slow a
  * round down.
  */
-function cost(work: () => void): number {
+function measureCpuTime(work: () => void): number {
   const rounds = upTo(3).map(() => {
     const before = process.cpuUsage()
     work()
@@ -51,7 +51,7 @@ describe('a queue', () => {
       assert.equal(queue.size, 0)
     }
     for (const order of [(items: object[]) => items, (items: object[]) => items.toReversed()]) {
-      const [few, many] = [cost(leave(2000, order)), cost(leave(120_000, order))]
+      const [few, many] = [measureCpuTime(leave(2000, order)), measureCpuTime(leave(120_000, order))]
       // Linear cost is about 60 times as much, plus garbage collection. Quadratic cost would be thousands of
       // times as much
       assert.ok(many < few * 1200, `${few} µs for 2,000, ${many} µs for 120,000`)
@@ -68,7 +68,7 @@ describe('a queue', () => {
       queue.push(item)
       queue.remove(item)
     }
-    await turn()
+    await nextIteration()
     globalThis.gc?.()
     assert.ok(gone.filter((each) => each.deref()).length <= 1)
   })

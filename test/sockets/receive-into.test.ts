@@ -2,13 +2,13 @@ import assert from 'node:assert/strict'
 import { runChild } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
-for (const way of ['addon', 'poll']) {
-  describe(`receiveInto (${way})`, () => {
+for (const backend of ['addon', 'poll']) {
+  describe(`receiveInto (${backend})`, () => {
     it("fills the caller's buffer, and attaches a message that does not fit to the error", async function () {
       const outcome = await runChild('test/sockets/children/receive-into.ts', {
-        env: { CZMQ_EVENT_LOOP: way },
+        env: { CZMQ_EVENT_LOOP: backend },
       })
-      if (way === 'addon' && /ERR_CZMQ_ADDON/.test(outcome.stderr)) skipWithout(this, 'the addon')
+      if (backend === 'addon' && /ERR_CZMQ_ADDON/.test(outcome.stderr)) skipWithout(this, 'the addon')
       assert.deepEqual([outcome.code, outcome.stderr], [0, ''])
       assert.deepEqual(JSON.parse(outcome.stdout), {
         whole: [5, 'hello\0\0\0'],

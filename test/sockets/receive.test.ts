@@ -12,7 +12,7 @@ import {
   Subscriber,
   XPublisher,
 } from '../../src/sockets/classes/index.ts'
-import { closeAll, codeOf, freeAddress, join, open, transports, turn, upTo } from './ends.ts'
+import { closeAll, codeOf, freeAddress, join, nextIteration, open, transports, upTo } from './ends.ts'
 
 async function pipeline(transport: (typeof transports)[number] = 'tcp'): Promise<[Pull, Push]> {
   const [pull, push] = [open(new Pull()), open(new Push())]
@@ -47,7 +47,7 @@ describe('receive', () => {
     ]
     for (const [index, fail] of failures.entries()) {
       const received = pull.receive({ timeout: 10_000 })
-      await turn()
+      await nextIteration()
       await push.send(index)
       assert.throws(fail)
       assert.deepEqual((await received).map(String), [String(index)])
@@ -331,7 +331,7 @@ describe('receive', () => {
         const send = async (socket: Pair) => {
           for (const index of upTo(3000)) {
             await socket.send(index)
-            if (index % 100 === 0) await turn()
+            if (index % 100 === 0) await nextIteration()
           }
         }
         await Promise.all([receive(one), receive(other), send(one), send(other)])
@@ -375,7 +375,7 @@ describe('receive', () => {
     })
     while (!ready) {
       await publisher.send('all')
-      await turn()
+      await nextIteration()
     }
     for (const index of upTo(3)) await publisher.send(`only ${index}`)
     await publisher.send('nobody')

@@ -4,7 +4,7 @@ import * as draft from '../../src/sockets/draft/index.ts'
 import { closeAll, codeOf, join, open, upTo } from './ends.ts'
 
 /** Returns a promise with its resolve function. */
-function event() {
+function createDeferred() {
   let happen: () => void = () => undefined
   const happened = new Promise<void>((resolve) => {
     happen = resolve
@@ -17,8 +17,8 @@ function event() {
  * is closed.
  */
 function silentAfter(...messages: string[]) {
-  const left = event()
-  const asked = event()
+  const left = createDeferred()
+  const asked = createDeferred()
   const iterator: AsyncIterableIterator<string, undefined> = {
     next() {
       const value = messages.shift()
@@ -98,7 +98,7 @@ describe('sendMany of an async iterable', () => {
 
   it('sends nothing that is yielded after an abort', async () => {
     const [pull, push] = await pair()
-    const late = event()
+    const late = createDeferred()
     const controller = new AbortController()
     async function* messages() {
       await late.happened

@@ -4,17 +4,17 @@ import { Core } from '../../src/sockets/io/core.ts'
 import type { MessageLike } from '../../src/sockets/io/sender.ts'
 import { absentPeer } from '../helpers/absent.ts'
 import { runChild } from '../helpers/child.ts'
-import { closeAll, codeOf, freeAddress, join, open, transports, turn, upTo } from './ends.ts'
+import { closeAll, codeOf, freeAddress, join, nextIteration, open, transports, upTo } from './ends.ts'
 
 /** Returns a socket without a reader, which accepts only `most` messages. */
-function narrow(most = 2): Push {
+function createLimitedPush(most = 2): Push {
   const push = open(new Push({ sendHighWaterMark: most, linger: 0 }))
   push.connect(absentPeer())
   return push
 }
 
-async function filled(most = 2): Promise<Push> {
-  const push = narrow(most)
+async function createFullPush(most = 2): Promise<Push> {
+  const push = createLimitedPush(most)
   for (const index of upTo(most)) await push.send(String(index))
   return push
 }
@@ -44,7 +44,7 @@ describe('send', () => {
   })
 
   it('rejects on close only the messages that did not fit into the queue', async () => {
-    const push = await filled()
+    const push = await createFullPush()
     const waiting = upTo(3).map((index) => codeOf(push.send(String(index))))
     push.close()
     assert.deepEqual(await Promise.all(waiting), ['EAGAIN', 'EAGAIN', 'EAGAIN'])
@@ -128,7 +128,7 @@ describe('send', () => {
   })
 
   it('lets the caller reuse the buffer as soon as it returns', async () => {
-    const [pull, push] = [open(new Pull()), narrow(1)]
+    const [pull, push] = [open(new Pull()), createLimitedPush(1)]
     const memory = Buffer.alloc(100_000, 'a')
     const sent = [push.send(memory), push.send(memory), push.send([memory, memory.buffer as ArrayBuffer])]
     memory.fill('b')
@@ -141,7 +141,7 @@ describe('send', () => {
   })
 
   it('waits at the high-water mark, and keeps the order', async () => {
-    const push = await filled(5)
+    const push = await createFullPush(5)
     const results: number[] = []
     const sent = upTo(3000).map((index) => push.send(`waiting ${index}`).then(() => results.push(index)))
     assert.equal(push.writable, false)
@@ -154,7 +154,7 @@ describe('send', () => {
   })
 
   it('rejects with EAGAIN on timeout, and sends nothing', async () => {
-    const push = await filled()
+    const push = await createFullPush()
     push.sendTimeout = 10
     assert.equal(await codeOf(push.send('a')), 'EAGAIN')
     assert.equal(await codeOf(push.send('b', { timeout: 0 })), 'EAGAIN')
@@ -168,7 +168,7 @@ describe('send', () => {
   })
 
   it('rejects with the abort reason at every stage', async () => {
-    const push = await filled()
+    const push = await createFullPush()
     const reason = new Error('enough')
     const early = AbortSignal.abort(reason)
     await assert.rejects(push.send('early', { signal: early }), reason)
@@ -194,19 +194,19 @@ describe('send', () => {
     const warnings: Error[] = []
     const note = (warning: Error) => warnings.push(warning)
     process.on('warning', note)
-    const push = await filled()
+    const push = await createFullPush()
     const controller = new AbortController()
     const sent = upTo(5000).map(() => codeOf(push.send('x', { signal: controller.signal })))
     controller.abort()
     const { code } = new DOMException('', 'AbortError')
     assert.deepEqual(new Set(await Promise.all(sent)), new Set([code]))
-    await turn()
+    await nextIteration()
     process.off('warning', note)
     assert.deepEqual(warnings, [])
   })
 
   it('retries pending sends only once for many aborts in one iteration', async () => {
-    const push = await filled()
+    const push = await createFullPush()
     const controller = new AbortController()
     const sent = upTo(1000).map(() => codeOf(push.send('x', { signal: controller.signal })))
     const last = codeOf(push.send('stays'))
@@ -249,7 +249,7 @@ describe('send', () => {
   })
 
   it('rejects if a getter of the message aborts the call', async () => {
-    const push = await filled()
+    const push = await createFullPush()
     const controller = new AbortController()
     const reason = new Error('enough')
     const message = Object.defineProperty(['a'], 0, { get: () => controller.abort(reason) ?? 'a' })
@@ -258,7 +258,7 @@ describe('send', () => {
   })
 
   it('is refused by a closed socket, and cancelled by closing', async () => {
-    const push = await filled()
+    const push = await createFullPush()
     const waiting = upTo(100).map(() => codeOf(push.send('x')))
     push.close()
     assert.deepEqual(new Set(await Promise.all(waiting)), new Set(['EAGAIN']))
@@ -366,7 +366,7 @@ describe('send', () => {
     }
 
     it('ignores a forged length or byteLength', async () => {
-      const [pull, push] = [open(new Pull()), narrow(1)]
+      const [pull, push] = [open(new Pull()), createLimitedPush(1)]
       const lying = Object.defineProperties(new Uint8Array(4).fill(1), {
         length: { value: 1e9 },
         byteLength: { value: 1e9 },
@@ -400,13 +400,13 @@ describe('send', () => {
         async (socket) => socket.trySend(closing(socket).message),
       ]
       for (const attempt of attempts) {
-        assert.equal(await codeOf(attempt(narrow())), 'EBADF')
-        assert.equal(await codeOf(attempt(await filled())), 'EBADF')
+        assert.equal(await codeOf(attempt(createLimitedPush())), 'EBADF')
+        assert.equal(await codeOf(attempt(await createFullPush())), 'EBADF')
       }
     })
 
     it('rejects invalid options', async () => {
-      const push = narrow()
+      const push = createLimitedPush()
       for (const [options, code] of [
         [null, 'ERR_INVALID_ARG_TYPE'],
         [5, 'ERR_INVALID_ARG_TYPE'],
@@ -423,7 +423,7 @@ describe('send', () => {
     })
 
     it('rejects if addEventListener of the signal throws', async () => {
-      const push = await filled()
+      const push = await createFullPush()
       const { signal } = new AbortController()
       signal.addEventListener = () => {
         throw new Error('deaf')

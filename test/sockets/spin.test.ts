@@ -4,7 +4,7 @@ import { ioBackend } from '../../src/event-loop/index.ts'
 import { internals } from '../../src/sockets/base/socket.ts'
 import * as classes from '../../src/sockets/classes/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { closeAll, codeOf, join, open, transports, turn, upTo } from './ends.ts'
+import { closeAll, codeOf, join, nextIteration, open, transports, upTo } from './ends.ts'
 
 const { Dealer, Pull, Push, Reply, Request, Router } = classes
 
@@ -53,7 +53,7 @@ describe('the option spin', () => {
     })
     const socket = open(new Pull({ spin: 200 }))
     const receiving = codeOf(socket.receive())
-    await turn()
+    await nextIteration()
     mock.restoreAll()
     assert.equal(yieldCore.mock.callCount(), 7)
     socket.close()
@@ -67,9 +67,9 @@ describe('the option spin', () => {
     controller.abort(new RangeError('no longer needed'))
     second.close()
     assert.deepEqual(await Promise.all(calls), ['RangeError', 'EAGAIN'])
-    await turn()
+    await nextIteration()
     const { useCount } = internals(first).core
-    await turn()
+    await nextIteration()
     assert.equal(internals(first).core.useCount, useCount)
   })
 

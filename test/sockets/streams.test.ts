@@ -16,7 +16,7 @@ import {
 let number = 0
 
 /** Counts the messages that a sender can send before its peer is read. */
-async function accepted(push: Push): Promise<number> {
+async function countAcceptedMessages(push: Push): Promise<number> {
   let count = 0
   for (; count < 1000 && push.trySend(String(count)); count++) if (count % 10 === 0) await turn()
   return count
@@ -69,7 +69,7 @@ describe('streams of sockets', () => {
       const first = once(stream, 'readable')
       await push.send('first')
       await first
-      assert.ok((await accepted(push)) < 50)
+      assert.ok((await countAcceptedMessages(push)) < 50)
       stream.destroy()
     })
 
@@ -205,7 +205,7 @@ describe('streams of sockets', () => {
 
     it('applies back-pressure', async () => {
       const stream = readableStream(pull, { highWaterMark: 2 })
-      assert.ok((await accepted(push)) < 50)
+      assert.ok((await countAcceptedMessages(push)) < 50)
       await stream.cancel()
     })
 

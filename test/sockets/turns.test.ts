@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { Pull, Push } from '../../src/sockets/classes/index.ts'
-import { closeAll, join, open, turn, upTo } from './ends.ts'
+import { closeAll, join, nextIteration, open, upTo } from './ends.ts'
 
 describe('an event loop iteration with asynchronous sockets', () => {
   /** Counts the messages of `size` bytes that are sent and received before an immediate runs. */
@@ -49,7 +49,7 @@ describe('an event loop iteration with asynchronous sockets', () => {
     const turns: number[] = []
     for (const _ of upTo(40)) {
       const before = sent
-      await turn()
+      await nextIteration()
       turns.push(sent - before)
     }
     over = true

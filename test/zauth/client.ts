@@ -9,7 +9,7 @@ export function askerOf(context: Zctx): Zsocket {
 }
 
 /** Sends frames with a request envelope. */
-export function ask(socket: Zsocket, ...frames: (string | Uint8Array)[]): void {
+export function sendRequest(socket: Zsocket, ...frames: (string | Uint8Array)[]): void {
   sendFrames(socket, '', ...frames)
 }
 
@@ -21,7 +21,7 @@ export function sendFrames(socket: Zsocket, ...frames: (string | Uint8Array)[]):
 }
 
 /** Receives the next reply without its envelope, or null if there is none. */
-export function answer(socket: Zsocket): Buffer[] | null {
+export function receiveReply(socket: Zsocket): Buffer[] | null {
   const message = zmsg.recv(socket)
   if (!message) return null
   const frames = zmsg.frames(message).map((each) => zframe.data(each))

@@ -1,8 +1,8 @@
 import { type Zctx, type Zsock, type Zsocket, zmq, zpoller, zsocket, zstr } from '../../src/index.ts'
 
 /** Milliseconds to wait for a client that should be accepted, and for one that should be rejected. */
-const DEADLINE = 30_000
-const REFUSAL = 250
+const DEADLINE_MS = 30_000
+const REJECTION_WAIT_MS = 250
 
 /** A PUSH that is bound and a PULL that connects, as the self-tests of CZMQ use them. */
 export interface Pair {
@@ -14,7 +14,7 @@ export interface Pair {
 export function pair(context: Zctx): Pair {
   const server = zsocket.new(context, zmq.PUSH)
   const client = zsocket.new(context, zmq.PULL)
-  zsocket.setSndtimeo(server, REFUSAL)
+  zsocket.setSndtimeo(server, REJECTION_WAIT_MS)
   return { server, client }
 }
 
@@ -23,7 +23,7 @@ export function pair(context: Zctx): Pair {
  * timeout.
  */
 export function connects(context: Zctx, { server, client }: Pair, expected: boolean): boolean {
-  if (expected) zsocket.setSndtimeo(server, DEADLINE)
+  if (expected) zsocket.setSndtimeo(server, DEADLINE_MS)
   const port = zsocket.bind(server, 'tcp://127.0.0.1:*')
   zsocket.connect(client, `tcp://127.0.0.1:${port}`)
   const came = passes(server, client, expected)
@@ -40,7 +40,7 @@ export function passes(server: Zsocket | Zsock, client: Zsocket | Zsock, expecte
     return false
   }
   const poller = zpoller.new(client)
-  const came = zpoller.wait(poller, expected ? DEADLINE : REFUSAL) === client
+  const came = zpoller.wait(poller, expected ? DEADLINE_MS : REJECTION_WAIT_MS) === client
   zpoller.destroy(poller)
   return came && zstr.recv(client) === 'Hello, World'
 }

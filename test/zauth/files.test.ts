@@ -15,7 +15,7 @@ import {
   zmq,
 } from '../../src/index.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
-import { answer, ask, askerOf } from './client.ts'
+import { askerOf, receiveReply, sendRequest } from './client.ts'
 
 describe('zauth', () => {
   let context: Zctx
@@ -35,8 +35,8 @@ describe('zauth', () => {
   })
 
   const comesIn = (...credentials: (string | Uint8Array)[]) => {
-    ask(asker, '1.0', 'id', '', '::1', '', ...credentials)
-    return String(answer(asker)?.[2]) === '200'
+    sendRequest(asker, '1.0', 'id', '', '::1', '', ...credentials)
+    return String(receiveReply(asker)?.[2]) === '200'
   }
   const plain = (user: string, password: string) => comesIn('PLAIN', user, password)
   const curve = (publicKey: string) => comesIn('CURVE', decodeKey(publicKey))
@@ -150,8 +150,8 @@ describe('zauth', () => {
     zcertstore.insert(store, certificate)
     zauth.configureCurve(auth, '*', store)
     zcertstore.destroy(store)
-    ask(asker, '1.0', 'id', '', '::1', '', 'CURVE', decodeKey(key))
-    assert.match(String(answer(asker)?.[5]), /Name.*client/s)
+    sendRequest(asker, '1.0', 'id', '', '::1', '', 'CURVE', decodeKey(key))
+    assert.match(String(receiveReply(asker)?.[5]), /Name.*client/s)
     assert.ok(!curve(zmq.curveKeypair().publicKey))
   })
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { C, type Zauth, type Zctx, zauth, zctx, zmq, zsocket } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { answer, ask, askerOf } from './client.ts'
+import { askerOf, receiveReply, sendRequest } from './client.ts'
 
 const OPERATIONS: Record<string, (auth: Zauth) => unknown> = {
   allow: (auth) => zauth.allow(auth, '127.0.0.1'),
@@ -77,8 +77,8 @@ describe('zauth in all its states', () => {
     using other = zctx.new()
     const decided = (context: Zctx) => {
       const asker = askerOf(context)
-      ask(asker, '1.0', 'id', '', '127.0.0.1', '', 'NULL')
-      return String(answer(asker)?.[2])
+      sendRequest(asker, '1.0', 'id', '', '127.0.0.1', '', 'NULL')
+      return String(receiveReply(asker)?.[2])
     }
     zauth.deny(zauth.new(one), '127.0.0.1')
     zauth.new(other)
@@ -122,12 +122,12 @@ describe('zauth in all its states', () => {
   it('logs decisions without secrets in verbose mode', async () => {
     const { stdout, stderr, code } = await runCode(
       `import { zauth, zctx } from '$src/index.ts'
-      import { answer, ask, askerOf } from '$src/../test/zauth/client.ts'
+      import { receiveReply, sendRequest, askerOf } from '$src/../test/zauth/client.ts'
       const context = zctx.new()
       const auth = zauth.new(context)
       zauth.configurePlain(auth, '*', new Map([['user', 'secret']]))
       const asker = askerOf(context)
-      const request = () => { ask(asker, '1.0', 'id', 'home', '::1', '', 'PLAIN', 'user', 'secret'); answer(asker) }
+      const request = () => { sendRequest(asker, '1.0', 'id', 'home', '::1', '', 'PLAIN', 'user', 'secret'); receiveReply(asker) }
       request()
       zauth.setVerbose(auth, true)
       request()

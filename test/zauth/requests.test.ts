@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { decodeKey } from '../../src/certificates/curve-keys.ts'
 import { type Zauth, type Zctx, type Zsocket, zauth, zctx, zmq } from '../../src/index.ts'
-import { answer, ask, askerOf, sendFrames } from './client.ts'
+import { askerOf, receiveReply, sendFrames, sendRequest } from './client.ts'
 
 describe('zauth, for ZAP requests,', () => {
   let context: Zctx
@@ -18,21 +18,21 @@ describe('zauth, for ZAP requests,', () => {
   afterEach(() => zctx.destroy(context))
 
   const status = (...frames: (string | Uint8Array)[]) => {
-    ask(asker, ...frames)
-    return String(answer(asker)?.[2])
+    sendRequest(asker, ...frames)
+    return String(receiveReply(asker)?.[2])
   }
   const from = (address: string, ...rest: (string | Uint8Array)[]) =>
     status('1.0', 'id', 'domain', address, '', ...rest)
 
   it('replies in the format of RFC 27', () => {
-    ask(asker, '1.0', Buffer.from([0, 255]), 'domain', '127.0.0.1', 'me', 'NULL')
+    sendRequest(asker, '1.0', Buffer.from([0, 255]), 'domain', '127.0.0.1', 'me', 'NULL')
     assert.deepEqual(
-      answer(asker),
+      receiveReply(asker),
       ['1.0', Buffer.from([0, 255]), '200', 'OK', '', ''].map((each) => Buffer.from(each)),
     )
     zauth.deny(auth, '127.0.0.1')
-    ask(asker, '1.0', 'id', '', '127.0.0.1', '', 'NULL')
-    assert.deepEqual(answer(asker)?.map(String), ['1.0', 'id', '400', 'NO ACCESS', '', ''])
+    sendRequest(asker, '1.0', 'id', '', '127.0.0.1', '', 'NULL')
+    assert.deepEqual(receiveReply(asker)?.map(String), ['1.0', 'id', '400', 'NO ACCESS', '', ''])
   })
 
   it('replies with the user id, and with metadata in ZMTP format', () => {
@@ -46,15 +46,15 @@ describe('zauth, for ZAP requests,', () => {
         ]),
       },
     ])
-    ask(asker, '1.0', 'id', '', '127.0.0.1', '', 'CURVE', decodeKey(publicKey))
-    const [, , code, , userId, metadata] = answer(asker) ?? []
+    sendRequest(asker, '1.0', 'id', '', '127.0.0.1', '', 'CURVE', decodeKey(publicKey))
+    const [, , code, , userId, metadata] = receiveReply(asker) ?? []
     assert.deepEqual([String(code), String(userId)], ['200', publicKey])
     assert.deepEqual(metadata, Buffer.from('\x04Name\0\0\0\x02\xc3\xa9\x01E\0\0\0\0', 'latin1'))
   })
 
   it('accepts GSSAPI, with the principal as the user id', () => {
-    ask(asker, '1.0', 'id', '', '127.0.0.1', '', 'GSSAPI', 'me@REALM')
-    const [, , code, , userId] = answer(asker) ?? []
+    sendRequest(asker, '1.0', 'id', '', '127.0.0.1', '', 'GSSAPI', 'me@REALM')
+    const [, , code, , userId] = receiveReply(asker) ?? []
     assert.deepEqual([String(code), String(userId)], ['200', 'me@REALM'])
   })
 
@@ -178,11 +178,11 @@ describe('zauth, for ZAP requests,', () => {
       ['1.0', 'id'],
     ])
       assert.equal(status(...frames), '400', String(frames))
-    for (const frames of [[], ['1.0'], ['1.0', 'id', long, '::1', '', 'NULL']]) ask(asker, ...frames)
+    for (const frames of [[], ['1.0'], ['1.0', 'id', long, '::1', '', 'NULL']]) sendRequest(asker, ...frames)
     sendFrames(asker, 'no envelope')
     sendFrames(asker, ...Array.from({ length: 100 }, () => 'no envelope'))
-    ask(asker, '1.0', 'last', '', '::1', '', 'NULL')
-    assert.deepEqual(String(answer(asker)?.[1]), 'last')
+    sendRequest(asker, '1.0', 'last', '', '::1', '', 'NULL')
+    assert.deepEqual(String(receiveReply(asker)?.[1]), 'last')
   })
 
   it('survives random frames', () => {
@@ -195,9 +195,9 @@ describe('zauth, for ZAP requests,', () => {
     fc.assert(
       fc.property(fc.array(frame, { maxLength: 12 }), (frames) => {
         sendFrames(asker, '', ...frames)
-        ask(asker, '1.0', 'probe', '', '::1', '', 'NULL')
+        sendRequest(asker, '1.0', 'probe', '', '::1', '', 'NULL')
         let id = ''
-        while (id !== 'probe') id = String(answer(asker)?.[1])
+        while (id !== 'probe') id = String(receiveReply(asker)?.[1])
       }),
       { numRuns: 500, seed: 27 },
     )
@@ -205,8 +205,8 @@ describe('zauth, for ZAP requests,', () => {
 
   it('replies to each of many concurrent requests', () => {
     const ids = Array.from({ length: 2000 }, (_, index) => String(index))
-    for (const each of ids.slice(0, 900)) ask(asker, '1.0', each, '', '::1', '', 'NULL')
-    const answered = ids.slice(0, 900).map(() => String(answer(asker)?.[1]))
+    for (const each of ids.slice(0, 900)) sendRequest(asker, '1.0', each, '', '::1', '', 'NULL')
+    const answered = ids.slice(0, 900).map(() => String(receiveReply(asker)?.[1]))
     assert.deepEqual(answered, ids.slice(0, 900))
   })
 })

@@ -6,8 +6,8 @@ import { C, type Zauth, zauth, zctx, zmq, zsock } from '../../src/index.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 import { passes } from './connections.ts'
 
-const REFUSAL = 250
-const DEADLINE = 30_000
+const REJECTION_WAIT_MS = 250
+const DEADLINE_MS = 30_000
 
 /** Follows CZMQ 4's self-test of zauth step by step, with zsocks in CZMQ's global context. */
 describe('zauth, as in the self-test of CZMQ 4:', () => {
@@ -27,7 +27,7 @@ describe('zauth, as in the self-test of CZMQ 4:', () => {
   const connects = (expected: boolean, setUp: SetUp): boolean => {
     using server = zsock.new(zmq.PUSH)
     using client = zsock.new(zmq.PULL)
-    zsock.setSndtimeo(server, expected ? DEADLINE : REFUSAL)
+    zsock.setSndtimeo(server, expected ? DEADLINE_MS : REJECTION_WAIT_MS)
     setUp(server, client)
     const port = zsock.bind(server, 'tcp://127.0.0.1:*')
     zsock.connect(client, `tcp://127.0.0.1:${port}`)

@@ -137,7 +137,7 @@ describe('zauth while descriptors are missing', () => {
       import { join } from 'node:path'
       import koffi from 'koffi'
       import { zauth, zcert, zctx } from '$src/index.ts'
-      import { answer, ask, askerOf } from '$src/../test/zauth/client.ts'
+      import { receiveReply, sendRequest, askerOf } from '$src/../test/zauth/client.ts'
       const RLIMIT_NOFILE = 7
       const folder = mkdtempSync(join(tmpdir(), 'czmq-'))
       const certificate = zcert.new()
@@ -150,8 +150,8 @@ describe('zauth while descriptors are missing', () => {
       const asker = askerOf(context)
       const askAll = () => {
         for (const shown of [['CURVE', zcert.publicKey(certificate)], ['PLAIN', 'admin', 'right'], ['PLAIN', 'admin', 'wrong']]) {
-          ask(asker, '1.0', '1', 'domain', '127.0.0.1', '', ...shown)
-          console.log(String(answer(asker)[2]))
+          sendRequest(asker, '1.0', '1', 'domain', '127.0.0.1', '', ...shown)
+          console.log(String(receiveReply(asker)[2]))
         }
       }
       koffi.load(null).func('int setrlimit(int, void *)')(RLIMIT_NOFILE, BigUint64Array.of(200n, 200n))

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { runChild, runCode } from '../helpers/child.ts'
 import { describeNetwork, useNetwork } from './network.ts'
 
-const CODES = { 'a normal end': 0, 'process.exit': 7, 'an uncaught exception': 1 }
+const EXIT_CODES = { 'a normal end': 0, 'process.exit': 7, 'an uncaught exception': 1 }
 const PLACES = ['the main thread', 'a worker', 'a terminated worker']
 const SITUATIONS = ['a beacon', 'a beacon without context', 'a raw beacon']
 
@@ -12,7 +12,7 @@ describeNetwork('a process with beacons exits normally and silently', function (
   useNetwork()
 
   async function assertEnds(situation: string, place: string): Promise<void> {
-    for (const [ending, expected] of Object.entries(CODES)) {
+    for (const [ending, expected] of Object.entries(EXIT_CODES)) {
       const { code, signal, stdout, stderr } = await runChild('test/zbeacon/children/beacon-exit.ts', {
         args: [situation, ending, place],
       })

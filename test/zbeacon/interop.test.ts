@@ -30,7 +30,7 @@ describeNetwork('zbeacon and a program in C', () => {
   for (const [where, host] of Object.entries(hosts)) {
     it(`receives its announcements on ${where}`, async () => {
       peer = new Peer(host(), PORT, 'from C', 'nothing')
-      assert.equal(await peer.says(), host().address)
+      assert.equal(await peer.waitForLine(), host().address)
       zbeacon.noecho(beacon)
       zbeacon.publish(beacon, 'mine')
       zbeacon.subscribe(beacon, 'from')
@@ -40,16 +40,16 @@ describeNetwork('zbeacon and a program in C', () => {
 
     it(`announces to it on ${where}`, async () => {
       peer = new Peer(host(), PORT, '', 'ZRE')
-      assert.equal(await peer.says(), host().address)
+      assert.equal(await peer.waitForLine(), host().address)
       zbeacon.publish(beacon, Buffer.from('ZRE\x01\x00\xff', 'latin1'))
-      for (let count = 0; count < 3; count++) assert.equal(await peer.says(), '10.77.0.1 5A52450100FF')
+      for (let count = 0; count < 3; count++) assert.equal(await peer.waitForLine(), '10.77.0.1 5A52450100FF')
     })
   }
 
   itWithC('talks with several of them at once', async () => {
     const peers = network().hosts.map((each) => new Peer(each, PORT, `from ${each.address}`, 'mine'))
     try {
-      for (const each of peers) await each.says()
+      for (const each of peers) await each.waitForLine()
       zbeacon.publish(beacon, 'mine')
       zbeacon.subscribe(beacon, 'from')
       const missing = new Set(network().hosts.map(({ address }) => address))
@@ -61,7 +61,7 @@ describeNetwork('zbeacon and a program in C', () => {
       }
       zpoller.destroy(poller)
       assert.deepEqual([...missing], [])
-      for (const each of peers) assert.equal(await each.says(), '10.77.0.1 6D696E65')
+      for (const each of peers) assert.equal(await each.waitForLine(), '10.77.0.1 6D696E65')
     } finally {
       for (const each of peers) await each.end()
     }

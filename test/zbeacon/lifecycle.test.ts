@@ -27,11 +27,11 @@ const OPERATIONS: Record<string, (scene: Scene) => unknown> = {
   'destroy its context': ({ context }) => zctx.destroy(context),
 }
 
-const gone = { code: 'ERR_CZMQ_DESTROYED' }
+const destroyedError = { code: 'ERR_CZMQ_DESTROYED' }
 const nothing = { value: undefined }
 const none = { value: null }
 const ends = { poll: none, destroy: nothing, 'destroy its context': nothing }
-const living: Record<string, Expected> = {
+const whileAlive: Record<string, Expected> = {
   hostname: { value: '10.77.0.1' },
   setInterval: nothing,
   noecho: nothing,
@@ -44,26 +44,29 @@ const living: Record<string, Expected> = {
   recvNowait: none,
   ...ends,
 }
-const dead: Record<string, Expected> = {
-  ...Object.fromEntries(Object.keys(living).map((name) => [name, gone])),
+const afterDestroy: Record<string, Expected> = {
+  ...Object.fromEntries(Object.keys(whileAlive).map((name) => [name, destroyedError])),
   ...ends,
 }
 
 const STATES: Record<string, { enter: (scene: Scene) => void; expected: Record<string, Expected> }> = {
-  fresh: { enter: () => {}, expected: living },
-  'without echo': { enter: ({ beacon }) => zbeacon.noecho(beacon), expected: living },
-  publishing: { enter: ({ beacon }) => zbeacon.publish(beacon, 'mine'), expected: living },
+  fresh: { enter: () => {}, expected: whileAlive },
+  'without echo': { enter: ({ beacon }) => zbeacon.noecho(beacon), expected: whileAlive },
+  publishing: { enter: ({ beacon }) => zbeacon.publish(beacon, 'mine'), expected: whileAlive },
   silent: {
     enter: ({ beacon }) => {
       zbeacon.publish(beacon, 'mine')
       zbeacon.silence(beacon)
     },
-    expected: living,
+    expected: whileAlive,
   },
-  subscribed: { enter: ({ beacon }) => zbeacon.subscribe(beacon, 'nobody'), expected: living },
-  destroyed: { enter: ({ beacon }) => zbeacon.destroy(beacon), expected: dead },
-  disposed: { enter: ({ beacon }) => beacon[Symbol.dispose](), expected: dead },
-  'after its context was destroyed': { enter: ({ context }) => zctx.destroy(context), expected: dead },
+  subscribed: { enter: ({ beacon }) => zbeacon.subscribe(beacon, 'nobody'), expected: whileAlive },
+  destroyed: { enter: ({ beacon }) => zbeacon.destroy(beacon), expected: afterDestroy },
+  disposed: { enter: ({ beacon }) => beacon[Symbol.dispose](), expected: afterDestroy },
+  'after its context was destroyed': {
+    enter: ({ context }) => zctx.destroy(context),
+    expected: afterDestroy,
+  },
 }
 
 describeNetwork('zbeacon in all its states', () => {
@@ -74,7 +77,7 @@ describeNetwork('zbeacon in all its states', () => {
       it(`${name}, ${state}`, () =>
         inScene((scene) => {
           begin(scene)
-          meets(expected[name], () => operation(scene))
+          assertOutcome(expected[name], () => operation(scene))
         }))
     }
   }
@@ -113,7 +116,7 @@ function inScene(use: (scene: Scene) => void): void {
   }
 }
 
-function meets(expected: Expected | undefined, operation: () => unknown): void {
+function assertOutcome(expected: Expected | undefined, operation: () => unknown): void {
   assert.ok(expected, 'the table says nothing about this')
   if ('code' in expected) assert.throws(operation, { code: expected.code })
   else assert.equal(operation(), expected.value)

@@ -29,7 +29,7 @@ function nameOf(host: number): string {
 }
 
 /** Returns why this machine cannot create networks, or null if it can. */
-function obstacle(): string | null {
+function findSkipReason(): string | null {
   if (process.platform !== 'linux') return 'network namespaces exist on Linux only'
   if (process.getuid?.() !== 0) return 'making network namespaces needs root'
   try {
@@ -138,7 +138,7 @@ function moveTo(descriptor: number): void {
   if (setns(descriptor, CLONE_NEWNET) !== 0) throw new Error(`setns: errno ${koffi.errno()}`)
 }
 
-const reason = obstacle()
+const reason = findSkipReason()
 
 export const canMakeNetworks: boolean = reason === null
 

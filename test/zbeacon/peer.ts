@@ -9,7 +9,7 @@ import type { Host } from './network.ts'
 
 let program = ''
 
-function compiled(): string {
+function compilePeer(): string {
   if (program) return program
   const folder = temporaryFolder()
   program = join(folder, 'peer')
@@ -25,7 +25,7 @@ export class Peer {
 
   /** Announces `data`, unless it is empty, and listens for beacons that start with `filter`. */
   constructor(host: Host, port: number, data: string, filter: string) {
-    const args = ['netns', 'exec', host.name, compiled(), String(port), data, filter]
+    const args = ['netns', 'exec', host.name, compilePeer(), String(port), data, filter]
     const child = spawn('ip', args, { stdio: ['pipe', 'pipe', 'inherit'] })
     this.#child = child
     this.#lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
@@ -35,7 +35,7 @@ export class Peer {
    * Returns its next line: first its address, and then the sender's address and hexadecimal data of each
    * beacon.
    */
-  async says(): Promise<string> {
+  async waitForLine(): Promise<string> {
     const { value, done } = await this.#lines.next()
     if (done) throw new Error('the peer has ended')
     return value

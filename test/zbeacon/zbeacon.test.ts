@@ -19,8 +19,8 @@ import { runCode } from '../helpers/child.ts'
 import { describeNetwork, INTERFACE, useNetwork } from './network.ts'
 
 const PORT = 9999
-const HERE = '10.77.0.1'
-const PATIENCE = 30_000
+const LOCAL_ADDRESS = '10.77.0.1'
+const TIMEOUT_MS = 30_000
 
 describe('zbeacon', () => {
   it('refuses invalid ports', () => {
@@ -70,29 +70,29 @@ describeNetwork('zbeacon in a network', () => {
     const fresh = zbeacon.new(port)
     made.push(fresh)
     zbeacon.setInterval(fresh, 20)
-    zsocket.setRcvtimeo(zbeacon.socket(fresh), PATIENCE)
+    zsocket.setRcvtimeo(zbeacon.socket(fresh), TIMEOUT_MS)
     return fresh
   }
 
   /** The next announcement as text. */
-  function received(self: Zbeacon): string {
+  function receiveBeacon(self: Zbeacon): string {
     const { address, data } = zbeacon.recv(self) ?? assert.fail('nothing came')
-    assert.equal(address, HERE)
+    assert.equal(address, LOCAL_ADDRESS)
     return String(data)
   }
 
-  function receivedUntil(self: Zbeacon, data: string): string[] {
+  function receiveUntil(self: Zbeacon, data: string): string[] {
     const seen: string[] = []
-    while (seen.at(-1) !== data) seen.push(received(self))
+    while (seen.at(-1) !== data) seen.push(receiveBeacon(self))
     return seen
   }
 
   it('announces two bytes, which another one receives with the address of the host', () => {
     const [service, client] = [beacon(), beacon()]
-    assert.equal(zbeacon.hostname(service), HERE)
+    assert.equal(zbeacon.hostname(service), LOCAL_ADDRESS)
     zbeacon.publish(service, Buffer.of(0xca, 0xfe))
     zbeacon.subscribe(client)
-    assert.deepEqual(zbeacon.recv(client), { address: HERE, data: Buffer.of(0xca, 0xfe) })
+    assert.deepEqual(zbeacon.recv(client), { address: LOCAL_ADDRESS, data: Buffer.of(0xca, 0xfe) })
     zbeacon.silence(service)
   })
 
@@ -105,8 +105,8 @@ describeNetwork('zbeacon in a network', () => {
     zbeacon.subscribe(one, 'NODE')
     const poller = zpoller.new(...[one, two, three].map(zbeacon.socket))
     for (let count = 0; count < 20; count++) {
-      assert.equal(zpoller.wait(poller, PATIENCE), zbeacon.socket(one))
-      assert.deepEqual(zstr.recvx(zbeacon.socket(one)), [HERE, 'NODE/2'])
+      assert.equal(zpoller.wait(poller, TIMEOUT_MS), zbeacon.socket(one))
+      assert.deepEqual(zstr.recvx(zbeacon.socket(one)), [LOCAL_ADDRESS, 'NODE/2'])
     }
     zbeacon.unsubscribe(one)
     for (const each of [one, two, three]) zbeacon.silence(each)
@@ -117,14 +117,14 @@ describeNetwork('zbeacon in a network', () => {
     const self = beacon()
     zbeacon.publish(self, 'mine')
     zbeacon.subscribe(self)
-    assert.equal(received(self), 'mine')
+    assert.equal(receiveBeacon(self), 'mine')
     const quiet = beacon()
     zbeacon.noecho(quiet)
     zbeacon.noecho(quiet)
     zbeacon.publish(quiet, 'quiet')
     zbeacon.subscribe(quiet)
-    for (let count = 0; count < 20; count++) assert.equal(received(quiet), 'mine')
-    assert.ok(receivedUntil(self, 'quiet').length > 0)
+    for (let count = 0; count < 20; count++) assert.equal(receiveBeacon(quiet), 'mine')
+    assert.ok(receiveUntil(self, 'quiet').length > 0)
   })
 
   it('delivers two-frame messages on its socket', () => {
@@ -133,7 +133,7 @@ describeNetwork('zbeacon in a network', () => {
     zbeacon.subscribe(self)
     const message = zmsg.recv(zbeacon.socket(self)) ?? assert.fail('nothing came')
     assert.equal(zmsg.size(message), 2)
-    assert.equal(zmsg.popstr(message), HERE)
+    assert.equal(zmsg.popstr(message), LOCAL_ADDRESS)
     assert.equal(zmsg.popstr(message), 'mine')
     zmsg.destroy(message)
     assert.equal(zbeacon.socket(self), zbeacon.socket(self))
@@ -168,8 +168,8 @@ describeNetwork('zbeacon in a network', () => {
     const self = beacon()
     zbeacon.publish(self, 'mine')
     zbeacon.subscribe(self)
-    assert.equal(zstr.recv(zbeacon.socket(self)), HERE)
-    assert.equal(received(self), 'mine')
+    assert.equal(zstr.recv(zbeacon.socket(self)), LOCAL_ADDRESS)
+    assert.equal(receiveBeacon(self), 'mine')
   })
 
   it('returns null without an announcement, immediately or after the timeout', () => {
@@ -190,10 +190,10 @@ describeNetwork('zbeacon in a network', () => {
     const data = Buffer.alloc(255, 'x')
     zbeacon.subscribe(self, data)
     zbeacon.publish(self, data)
-    assert.equal(received(self), String(data))
+    assert.equal(receiveBeacon(self), String(data))
     zbeacon.publish(self, 'x')
     zbeacon.subscribe(self, 'x')
-    assert.ok(receivedUntil(self, 'x').length > 0)
+    assert.ok(receiveUntil(self, 'x').length > 0)
   })
 
   it('announces a copy', () => {
@@ -203,7 +203,7 @@ describeNetwork('zbeacon in a network', () => {
     data.fill('after!')
     zbeacon.setInterval(self, 10)
     zbeacon.subscribe(self)
-    for (let count = 0; count < 5; count++) assert.equal(received(self), 'before')
+    for (let count = 0; count < 5; count++) assert.equal(receiveBeacon(self), 'before')
   })
 
   it('refuses invalid intervals', () => {
@@ -213,7 +213,7 @@ describeNetwork('zbeacon in a network', () => {
     zbeacon.setInterval(self, 2 ** 31 - 1)
     zbeacon.subscribe(self)
     zbeacon.publish(self, 'once')
-    assert.equal(received(self), 'once', 'the first one goes out at once')
+    assert.equal(receiveBeacon(self), 'once', 'the first one goes out at once')
   })
 
   it('announces at the configured interval', () => {
@@ -222,7 +222,7 @@ describeNetwork('zbeacon in a network', () => {
     zbeacon.subscribe(self)
     const start = performance.now()
     zbeacon.publish(self, 'tick')
-    for (let count = 0; count < 5; count++) received(self)
+    for (let count = 0; count < 5; count++) receiveBeacon(self)
     const elapsed = performance.now() - start
     // The first is sent at once. The default interval would be one second
     assert.ok(elapsed > 350 && elapsed < 4000, `${elapsed} ms`)
@@ -251,7 +251,7 @@ describeNetwork('zbeacon in a network', () => {
 
   it('uses the interface set in zsys', () => {
     zsys.setInterface(INTERFACE)
-    assert.equal(zbeacon.hostname(beacon()), HERE)
+    assert.equal(zbeacon.hostname(beacon()), LOCAL_ADDRESS)
     zsys.setInterface('other0')
     assert.throws(() => zbeacon.new(PORT), { code: 'ENODEV', address: `other0, port ${PORT}` })
     zsys.setInterface('*')
@@ -263,7 +263,7 @@ describeNetwork('zbeacon in a network', () => {
     const self = zbeacon.new(PORT)
     made.push(self)
     assert.match(zbeacon.hostname(self), /^(fd77::1|fe80::.*%net0)$/)
-    zsocket.setRcvtimeo(zbeacon.socket(self), PATIENCE)
+    zsocket.setRcvtimeo(zbeacon.socket(self), TIMEOUT_MS)
     zbeacon.subscribe(self)
     zbeacon.publish(self, 'six')
     const { address, data } = zbeacon.recv(self) ?? assert.fail('nothing came')
@@ -275,7 +275,7 @@ describeNetwork('zbeacon in a network', () => {
     const [self, other] = [beacon(), beacon()]
     zbeacon.subscribe(self)
     const attacker = createSocket('udp4')
-    await new Promise<void>((resolve) => attacker.bind(0, HERE, resolve))
+    await new Promise<void>((resolve) => attacker.bind(0, LOCAL_ADDRESS, resolve))
     attacker.setBroadcast(true)
     const send = (data: Buffer, to: string) =>
       new Promise<void>((resolve, reject) =>
@@ -302,8 +302,8 @@ describeNetwork('zbeacon in a network', () => {
     made.push(self)
     zbeacon.publish(self, 'global')
     zbeacon.subscribe(self)
-    zsocket.setRcvtimeo(zbeacon.socket(self), PATIENCE)
-    assert.equal(received(self), 'global')
+    zsocket.setRcvtimeo(zbeacon.socket(self), TIMEOUT_MS)
+    assert.equal(receiveBeacon(self), 'global')
   })
 
   it('throws EACCES on a privileged port', async () => {
@@ -331,7 +331,7 @@ describeNetwork('zbeacon in a network', () => {
     }
     const more = () => count().some((after, index) => after > (before[index] ?? 0) + 1)
     // libzmq closes sockets in a thread of its own
-    const end = performance.now() + PATIENCE
+    const end = performance.now() + TIMEOUT_MS
     while (more() && performance.now() < end) await setImmediate()
     assert.ok(!more(), `${before} ${count()}`)
   })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { type AnySocket, Push, zcert, zctx, zmq, zsock, zsocket, zstr } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { itWithC } from '../helpers/tools.ts'
-import { thrownWhenFailing } from '../zmq/failing.ts'
+import { captureFailure } from '../zmq/failing.ts'
 
 /** A client in C that loads its keys from a file, and sends `hello` to a server with the given key. */
 const CLIENT = `
@@ -92,11 +92,11 @@ describe('zcert.apply', () => {
 
   it("throws libzmq's error", async () => {
     const call = 'zcert.apply(zcert.new(), socket)'
-    assert.equal(await thrownWhenFailing('zmq_setsockopt', '-1', call), 'CzmqError EINVAL zmq_setsockopt')
+    assert.equal(await captureFailure('zmq_setsockopt', '-1', call), 'CzmqError EINVAL zmq_setsockopt')
   })
 
   it('throws ENOTSUP when libzmq has no CURVE, and so does zcert.new', async () => {
-    const without = (call: string) => thrownWhenFailing('zmq_has', 'null', call)
+    const without = (call: string) => captureFailure('zmq_has', 'null', call)
     assert.equal(await without('zcert.new()'), 'CzmqError ENOTSUP zcert_new')
     const keys = 'new Uint8Array(32).fill(1)'
     assert.equal(

@@ -24,9 +24,9 @@ const VALUES = [
   '"',
   'x'.repeat(500),
 ]
-const UNWRITABLE = ['a\nb', 'a\rb', '\u0001', '\u007f', '\ud800', `'"`, `"' `, `a"'#`, ' "\'']
+const UNWRITABLE_VALUES = ['a\nb', 'a\rb', '\u0001', '\u007f', '\ud800', `'"`, `"' `, `a"'#`, ' "\'']
 
-function all(cert: Zcert): Record<string, string | null> {
+function readMetadata(cert: Zcert): Record<string, string | null> {
   return Object.fromEntries(zcert.metaKeys(cert).map((name) => [name, zcert.meta(cert, name)]))
 }
 
@@ -46,7 +46,7 @@ describe('the metadata of a zcert', () => {
     zcert.setMeta(cert, 'other', '%d')
     for (const value of ['one', 'two', 'two', '']) {
       zcert.setMeta(cert, 'name', value)
-      assert.deepEqual(all(cert), { other: '%d', name: value })
+      assert.deepEqual(readMetadata(cert), { other: '%d', name: value })
     }
     assert.deepEqual([zcert.publicTxt(cert), zcert.secretTxt(cert)], keys)
   })
@@ -57,7 +57,7 @@ describe('the metadata of a zcert', () => {
     zcert.setMeta(cert, 'b', '2')
     for (let times = 0; times < 2; times++) {
       zcert.unsetMeta(cert, 'a')
-      assert.deepEqual(all(cert), { b: '2' })
+      assert.deepEqual(readMetadata(cert), { b: '2' })
     }
   })
 
@@ -66,8 +66,8 @@ describe('the metadata of a zcert', () => {
     zcert.setMeta(cert, 'a', '1')
     using copy = zcert.dup(cert)
     zcert.unsetMeta(cert, 'a')
-    assert.deepEqual(all(copy), { a: '1' })
-    assert.deepEqual(all(cert), {})
+    assert.deepEqual(readMetadata(copy), { a: '1' })
+    assert.deepEqual(readMetadata(cert), {})
   })
 
   for (const value of VALUES) {
@@ -102,17 +102,17 @@ describe('the metadata of a zcert', () => {
         }
         zcert.savePublic(cert, path)
         using loaded = zcert.load(path)
-        assert.deepEqual(all(loaded), { [name]: value })
+        assert.deepEqual(readMetadata(loaded), { [name]: value })
       }),
       { numRuns: 300 },
     )
   })
 
-  for (const value of UNWRITABLE) {
+  for (const value of UNWRITABLE_VALUES) {
     it(`is refused if a file cannot store it: ${JSON.stringify(value)}`, () => {
       using cert = zcert.new()
       assert.throws(() => zcert.setMeta(cert, 'name', value), { code: 'ERR_INVALID_ARG_VALUE' })
-      assert.deepEqual(all(cert), {})
+      assert.deepEqual(readMetadata(cert), {})
     })
   }
 
@@ -153,7 +153,7 @@ describe('the metadata of a zcert', () => {
     const metadata = { name: "Joe's", 'a/b': '100 % # x', 'X-y': 'é', empty: '' }
     const { publicKey, secretKey } = saveInC(path, metadata)
     using cert = zcert.load(path)
-    assert.deepEqual(all(cert), metadata)
+    assert.deepEqual(readMetadata(cert), metadata)
     assert.deepEqual([zcert.publicTxt(cert), zcert.secretTxt(cert)], [publicKey, secretKey])
   })
 })

@@ -45,7 +45,7 @@ int main (int argc, char **argv)
 
 let program: string | undefined
 
-function compiled(): string {
+function compilePeer(): string {
   if (program !== undefined) return program
   const folder = temporaryFolder()
   const source = join(folder, 'peer.c')
@@ -56,14 +56,14 @@ function compiled(): string {
 }
 
 /** A certificate as the C program prints it. */
-export interface Told {
+export interface PrintedCertificate {
   publicKey: string
   secretKey: string
   metadata: Record<string, string>
 }
 
-function run(...args: string[]): Told {
-  const output = execFileSync(compiled(), args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
+function run(...args: string[]): PrintedCertificate {
+  const output = execFileSync(compilePeer(), args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
   const [publicKey = '', secretKey = '', ...rest] = output.split('\n').slice(0, -1)
   const names = rest.filter((_, index) => index % 2 === 0)
   const metadata = Object.fromEntries(names.map((name, index) => [name, rest[index * 2 + 1] ?? '']))
@@ -71,16 +71,16 @@ function run(...args: string[]): Told {
 }
 
 /** Creates and saves a certificate in C. */
-export function saveInC(path: string, metadata: Record<string, string> = {}): Told {
+export function saveInC(path: string, metadata: Record<string, string> = {}): PrintedCertificate {
   return { ...run('save', path, ...Object.entries(metadata).flat()), metadata }
 }
 
 /** Loads a certificate with C's `zcert_load`. Throws if that fails. */
-export function loadInC(path: string): Told {
+export function loadInC(path: string): PrintedCertificate {
   return run('load', path)
 }
 
 /** Looks up a key in a directory with C's `zcertstore_t`. Throws if it is not found. */
-export function lookupInC(directory: string, publicKey: string): Told {
+export function lookupInC(directory: string, publicKey: string): PrintedCertificate {
   return run('lookup', directory, publicKey)
 }

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { C, type Zchunk, zchunk, zframe } from '../../src/index.ts'
 
 /** Runs with chunks that are destroyed afterwards. */
-function using(chunks: Zchunk[], use: (...chunks: Zchunk[]) => void): void {
+function withChunks(chunks: Zchunk[], use: (...chunks: Zchunk[]) => void): void {
   try {
     use(...chunks)
   } finally {
@@ -26,11 +26,11 @@ describe('zchunk', () => {
   })
 
   it("passes CZMQ's self-test", () => {
-    using([zchunk.new('1234567890')], (chunk) => {
+    withChunks([zchunk.new('1234567890')], (chunk) => {
       assert.equal(zchunk.size(chunk), 10)
       assert.equal(String(zchunk.data(chunk)), '1234567890')
     })
-    using([zchunk.new(10)], (chunk) => {
+    withChunks([zchunk.new(10)], (chunk) => {
       assert.equal(zchunk.append(chunk, '12345678'), 8)
       assert.equal(zchunk.append(chunk, '90ABCDEF'), 10)
       assert.equal(zchunk.append(chunk, 'GHIJKLMN'), 10)
@@ -41,17 +41,17 @@ describe('zchunk', () => {
       assert.equal(zchunk.strhex(chunk), '31323334353637383930')
       const frame = zchunk.pack(chunk)
       assert.equal(zframe.strdup(frame), '1234567890')
-      using([zchunk.unpack(frame)], (unpacked) => assert.equal(zchunk.strdup(unpacked), '1234567890'))
+      withChunks([zchunk.unpack(frame)], (unpacked) => assert.equal(zchunk.strdup(unpacked), '1234567890'))
       zframe.destroy(frame)
-      using([zchunk.dup(chunk)], (copy) => assert.equal(zchunk.strdup(copy), '1234567890'))
+      withChunks([zchunk.dup(chunk)], (copy) => assert.equal(zchunk.strdup(copy), '1234567890'))
     })
-    using([zchunk.new()], (chunk) => {
+    withChunks([zchunk.new()], (chunk) => {
       const sizes = ['12345678', '90ABCDEF', 'GHIJKLMN'].map((each) => zchunk.extend(chunk, each))
       assert.deepEqual(sizes, [8, 16, 24])
       assert.equal(zchunk.streq(chunk, '1234567890ABCDEFGHIJKLMN'), true)
       assert.equal(zchunk.size(chunk), 24)
     })
-    using([zchunk.new('1234567890abcdefghij'), zchunk.new(8)], (copy, chunk) => {
+    withChunks([zchunk.new('1234567890abcdefghij'), zchunk.new(8)], (copy, chunk) => {
       for (const [content, over] of [
         ['12345678', false],
         ['90abcdef', false],
@@ -66,12 +66,12 @@ describe('zchunk', () => {
     const chunk = zchunk.new('1234567890')
     const frame = zchunk.packx(chunk)
     assert.equal(chunk.destroyed, true)
-    using([zchunk.unpack(frame)], (unpacked) => assert.equal(zchunk.strdup(unpacked), '1234567890'))
+    withChunks([zchunk.unpack(frame)], (unpacked) => assert.equal(zchunk.strdup(unpacked), '1234567890'))
     zframe.destroy(frame)
   })
 
   it('is readable by C', () => {
-    using([zchunk.new(Buffer.from([0, 1, 255]))], (chunk) => {
+    withChunks([zchunk.new(Buffer.from([0, 1, 255]))], (chunk) => {
       const pointer = chunk.pointer as Parameters<typeof C.zchunk_size>[0]
       assert.equal(C.zchunk_size(pointer), 3)
       assert.equal(C.zchunk_strhex(pointer), '0001FF')
@@ -80,10 +80,10 @@ describe('zchunk', () => {
   })
 
   it('keeps its capacity and its consumed position when it is copied', () => {
-    using([zchunk.new(10), zchunk.new(1)], (chunk, sink) => {
+    withChunks([zchunk.new(10), zchunk.new(1)], (chunk, sink) => {
       zchunk.append(chunk, 'ab')
       zchunk.consume(sink, chunk)
-      using([zchunk.dup(chunk), zchunk.new(5)], (copy, rest) => {
+      withChunks([zchunk.dup(chunk), zchunk.new(5)], (copy, rest) => {
         assert.equal(zchunk.maxSize(copy), 10)
         assert.equal(zchunk.strdup(copy), 'ab')
         zchunk.consume(rest, copy)
@@ -93,7 +93,7 @@ describe('zchunk', () => {
   })
 
   it('resets its consumed position when it gets new content', () => {
-    using([zchunk.new('abcdefgh'), zchunk.new(100)], (source, sink) => {
+    withChunks([zchunk.new('abcdefgh'), zchunk.new(100)], (source, sink) => {
       zchunk.consume(sink, source)
       assert.equal(zchunk.exhausted(source), true)
       zchunk.set(source, 'x')
@@ -111,13 +111,13 @@ describe('zchunk', () => {
   })
 
   it('refuses to consume itself', () => {
-    using([zchunk.new('a')], (chunk) =>
+    withChunks([zchunk.new('a')], (chunk) =>
       assert.throws(() => zchunk.consume(chunk, chunk), { code: 'ERR_INVALID_ARG_VALUE' }),
     )
   })
 
   it('loses its content when it is resized', () => {
-    using([zchunk.new('abc')], (chunk) => {
+    withChunks([zchunk.new('abc')], (chunk) => {
       zchunk.resize(chunk, 5)
       assert.deepEqual([zchunk.size(chunk), zchunk.maxSize(chunk)], [0, 5])
       assert.equal(zchunk.fill(chunk, 0x7a, 9), 5)
@@ -126,7 +126,7 @@ describe('zchunk', () => {
   })
 
   it('keeps NUL in text', () => {
-    using([zchunk.new('a\0b')], (chunk) => {
+    withChunks([zchunk.new('a\0b')], (chunk) => {
       assert.equal(zchunk.strdup(chunk), 'a\0b')
       assert.equal(zchunk.streq(chunk, 'a'), false)
       assert.equal(zchunk.streq(chunk, 'a\0b'), true)
@@ -141,11 +141,11 @@ describe('zchunk', () => {
     )
     fc.assert(
       fc.property(fc.nat(30), fc.array(step, { maxLength: 20 }), (room, steps) => {
-        using([zchunk.new(room)], (chunk) => {
+        withChunks([zchunk.new(room)], (chunk) => {
           let most = room
           let content: Buffer = Buffer.alloc(0)
           for (const { call, data } of steps) {
-            ;[most, content] = modelled(call, data, most, content)
+            ;[most, content] = applyToModel(call, data, most, content)
             if (call === 'fill') zchunk.fill(chunk, data[0] ?? 0, data[1] ?? 0)
             else if (call === 'resize') zchunk.resize(chunk, data.length)
             else zchunk[call as 'set'](chunk, data)
@@ -160,7 +160,7 @@ describe('zchunk', () => {
   })
 
   it('refuses sizes that C cannot hold', () => {
-    using([zchunk.new('a')], (chunk) => {
+    withChunks([zchunk.new('a')], (chunk) => {
       for (const size of [-1, 0.5, 2 ** 31, 2 ** 53, Number.NaN]) {
         assert.throws(() => zchunk.resize(chunk, size), { code: 'ERR_OUT_OF_RANGE' })
         assert.throws(() => zchunk.new(size), { code: 'ERR_OUT_OF_RANGE' })
@@ -173,7 +173,7 @@ describe('zchunk', () => {
 
   it('is printed as one line for any content', () => {
     const lines: string[] = []
-    using([zchunk.new('%s%n%s'), zchunk.new(Buffer.from([0, 255]))], (text, binary) => {
+    withChunks([zchunk.new('%s%n%s'), zchunk.new(Buffer.from([0, 255]))], (text, binary) => {
       for (const each of [text, binary]) zchunk.fprint(each, { write: (line) => lines.push(line) })
       zchunk.print(text)
     })
@@ -181,7 +181,7 @@ describe('zchunk', () => {
   })
 })
 
-function modelled(call: string, data: Uint8Array, most: number, content: Buffer): [number, Buffer] {
+function applyToModel(call: string, data: Uint8Array, most: number, content: Buffer): [number, Buffer] {
   const joined = Buffer.concat([content, data])
   if (call === 'resize') return [data.length, Buffer.alloc(0)]
   if (call === 'set') return [most, Buffer.from(data.subarray(0, most))]

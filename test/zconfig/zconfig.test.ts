@@ -49,13 +49,13 @@ A4
 `
 
 /** Returns the item at a path, which must exist. */
-function at(self: Zconfig, path: string): Zconfig {
+function requireItem(self: Zconfig, path: string): Zconfig {
   const item = zconfig.locate(self, path)
   assert.ok(item, path)
   return item
 }
 
-function using(root: Zconfig, use: (root: Zconfig) => void): void {
+function withTree(root: Zconfig, use: (root: Zconfig) => void): void {
   try {
     use(root)
   } finally {
@@ -64,15 +64,15 @@ function using(root: Zconfig, use: (root: Zconfig) => void): void {
 }
 
 /** Returns the names and values of an item and its later siblings. */
-function row(item: Zconfig | null): string[] {
-  return item ? [`${zconfig.name(item)}=${zconfig.value(item)}`, ...row(zconfig.next(item))] : []
+function listSiblings(item: Zconfig | null): string[] {
+  return item ? [`${zconfig.name(item)}=${zconfig.value(item)}`, ...listSiblings(zconfig.next(item))] : []
 }
 
 describe("zconfig, in CZMQ's self-test", () => {
   it('is created, saved, loaded and reloaded', () => {
     const folder = temporaryFolder()
     const file = join(folder, 'test.cfg')
-    using(zconfig.new('root'), (root) => {
+    withTree(zconfig.new('root'), (root) => {
       const section = zconfig.new('headers', root)
       zconfig.setValue(zconfig.new('email', section), 'some@random.com')
       zconfig.setValue(zconfig.new('name', section), 'Justin Kayce')
@@ -82,7 +82,7 @@ describe("zconfig, in CZMQ's self-test", () => {
       assert.deepEqual(zconfig.comments(root), ['   CURVE certificate', '   -----------------'])
       zconfig.save(root, file)
     })
-    using(zconfig.load(file), (root) => {
+    withTree(zconfig.load(file), (root) => {
       assert.equal(zconfig.filename(root), file)
       assert.equal(zconfig.get(root, '/headers/email'), 'some@random.com')
       assert.equal(zconfig.get(root, '/curve/secret-key'), 'Top Secret')
@@ -103,46 +103,49 @@ describe("zconfig, in CZMQ's self-test", () => {
     assert.equal(zchunk.size(chunk), 32)
     assert.equal(zconfig.strSave(root), zchunk.strdup(chunk))
     zconfig.destroy(root)
-    using(zconfig.chunkLoad(chunk), (loaded) =>
+    withTree(zconfig.chunkLoad(chunk), (loaded) =>
       assert.equal(zconfig.get(loaded, '/section/value'), 'somevalue'),
     )
     zchunk.destroy(chunk)
   })
 
   it('is loaded from text, and copied', () => {
-    using(zconfig.strLoad(MALAMUTE), (config) => {
+    withTree(zconfig.strLoad(MALAMUTE), (config) => {
       assert.equal(zconfig.get(config, 'malamute/endpoint'), 'ipc://@/malamute')
       assert.equal(zconfig.get(config, 'malamute/producer'), 'STREAM')
-      const consumer = at(config, 'malamute/consumer')
-      assert.deepEqual(row(zconfig.child(consumer)), ['STREAM2=.*', 'STREAM3=HAM'])
+      const consumer = requireItem(config, 'malamute/consumer')
+      assert.deepEqual(listSiblings(zconfig.child(consumer)), ['STREAM2=.*', 'STREAM3=HAM'])
       assert.equal(zconfig.get(config, 'server/verbose'), 'true')
-      using(zconfig.dup(config), (copy) => {
+      withTree(zconfig.dup(config), (copy) => {
         assert.equal(zconfig.get(copy, 'server/verbose'), 'true')
         assert.equal(zconfig.strSave(copy), zconfig.strSave(config))
       })
-      using(zconfig.dup(consumer), (copy) => assert.equal(zconfig.name(copy), 'consumer'))
+      withTree(zconfig.dup(consumer), (copy) => assert.equal(zconfig.name(copy), 'consumer'))
     })
   })
 
   it('removes the children of an item', () => {
-    using(zconfig.strLoad(QUEUE), (root) => {
-      zconfig.removeSubtree(at(root, 'context/iothreads'))
-      assert.deepEqual(row(zconfig.child(at(root, 'context'))), ['iothreads=1', 'verbose=1'])
-      zconfig.removeSubtree(at(root, 'main/frontend/option'))
+    withTree(zconfig.strLoad(QUEUE), (root) => {
+      zconfig.removeSubtree(requireItem(root, 'context/iothreads'))
+      assert.deepEqual(listSiblings(zconfig.child(requireItem(root, 'context'))), [
+        'iothreads=1',
+        'verbose=1',
+      ])
+      zconfig.removeSubtree(requireItem(root, 'main/frontend/option'))
       assert.equal(zconfig.locate(root, 'main/frontend/option/hwm'), null)
       assert.equal(zconfig.locate(root, 'main/frontend/option/swap'), null)
-      assert.deepEqual(row(at(root, 'main/frontend/option')), [
+      assert.deepEqual(listSiblings(requireItem(root, 'main/frontend/option')), [
         'option=',
         'bind=inproc://addr1',
         'bind=ipc://addr2',
       ])
-      zconfig.removeSubtree(at(root, 'main/frontend'))
-      assert.equal(zconfig.child(at(root, 'main/frontend')), null)
-      assert.deepEqual(row(at(root, 'main/frontend')), ['frontend=', 'backend='])
-      zconfig.removeSubtree(at(root, 'main'))
+      zconfig.removeSubtree(requireItem(root, 'main/frontend'))
+      assert.equal(zconfig.child(requireItem(root, 'main/frontend')), null)
+      assert.deepEqual(listSiblings(requireItem(root, 'main/frontend')), ['frontend=', 'backend='])
+      zconfig.removeSubtree(requireItem(root, 'main'))
       for (const each of ['main/type', 'main/frontend', 'main/backend'])
         assert.equal(zconfig.locate(root, each), null)
-      at(root, 'main')
+      requireItem(root, 'main')
       zconfig.removeSubtree(root)
       assert.equal(zconfig.child(root), null)
       assert.equal(zconfig.locate(root, 'main'), null)
@@ -151,21 +154,21 @@ describe("zconfig, in CZMQ's self-test", () => {
 
   it('removes items with their children', () => {
     const root = zconfig.strLoad(NODES)
-    const remove = (path: string) => zconfig.remove(at(root, path))
+    const remove = (path: string) => zconfig.remove(requireItem(root, path))
     remove('A2/B2/C3')
-    assert.equal(zconfig.next(at(root, 'A2/B2/C2')), null)
+    assert.equal(zconfig.next(requireItem(root, 'A2/B2/C2')), null)
     assert.equal(zconfig.locate(root, 'A2/B2/C3/bind'), null)
     remove('A2/B2')
-    assert.deepEqual(row(zconfig.child(at(root, 'A2'))), ['B1=zqueue', 'B3=', 'B4=Ignac'])
+    assert.deepEqual(listSiblings(zconfig.child(requireItem(root, 'A2'))), ['B1=zqueue', 'B3=', 'B4=Ignac'])
     assert.equal(zconfig.locate(root, 'A2/B2/C1'), null)
     remove('A2/B1')
-    assert.deepEqual(row(zconfig.child(at(root, 'A2'))), ['B3=', 'B4=Ignac'])
+    assert.deepEqual(listSiblings(zconfig.child(requireItem(root, 'A2'))), ['B3=', 'B4=Ignac'])
     remove('A2/B3')
-    assert.deepEqual(row(zconfig.child(at(root, 'A2'))), ['B4=Ignac'])
+    assert.deepEqual(listSiblings(zconfig.child(requireItem(root, 'A2'))), ['B4=Ignac'])
     remove('A2')
-    assert.deepEqual(row(zconfig.child(root)), ['A1=abc', 'A3=', 'A4='])
+    assert.deepEqual(listSiblings(zconfig.child(root)), ['A1=abc', 'A3=', 'A4='])
     remove('A1')
-    assert.deepEqual(row(zconfig.child(root)), ['A3=', 'A4='])
+    assert.deepEqual(listSiblings(zconfig.child(root)), ['A3=', 'A4='])
     assert.equal(zconfig.locate(root, 'A1/x/1'), null)
     zconfig.remove(root)
     assert.equal(root.destroyed, true)
@@ -174,7 +177,7 @@ describe("zconfig, in CZMQ's self-test", () => {
 
 describe('zconfig', () => {
   it('gives each item one handle', () => {
-    using(zconfig.strLoad(QUEUE), (root) => {
+    withTree(zconfig.strLoad(QUEUE), (root) => {
       const main = zconfig.next(zconfig.child(root) as Zconfig)
       assert.equal(main, zconfig.locate(root, '/main'))
       assert.equal(main?.owner, root)
@@ -187,16 +190,20 @@ describe('zconfig', () => {
   })
 
   it('keeps the handles of remaining items valid after a removal', () => {
-    using(zconfig.strLoad(NODES), (root) => {
-      const removed = at(root, 'A2/B2')
-      const below = at(root, 'A2/B2/C1/hwm')
-      const [parent, sibling, other] = [at(root, 'A2'), at(root, 'A2/B3'), at(root, 'A1/y')]
+    withTree(zconfig.strLoad(NODES), (root) => {
+      const removed = requireItem(root, 'A2/B2')
+      const below = requireItem(root, 'A2/B2/C1/hwm')
+      const [parent, sibling, other] = [
+        requireItem(root, 'A2'),
+        requireItem(root, 'A2/B3'),
+        requireItem(root, 'A1/y'),
+      ]
       zconfig.setComment(sibling, 'kept')
       zconfig.remove(removed)
       for (const gone of [removed, below])
         assert.throws(() => zconfig.name(gone), { code: 'ERR_CZMQ_DESTROYED' })
       assert.deepEqual([parent, sibling, other].map(zconfig.name), ['A2', 'B3', 'y'])
-      assert.equal(at(root, 'A2/B3'), sibling)
+      assert.equal(requireItem(root, 'A2/B3'), sibling)
       assert.deepEqual(zconfig.comments(sibling), ['kept'])
       zconfig.setValue(other, '2')
       assert.equal(zconfig.get(root, 'A1/y'), '2')
@@ -204,11 +211,11 @@ describe('zconfig', () => {
   })
 
   it('creates missing items along a path, and updates existing ones', () => {
-    using(zconfig.new('root'), (root) => {
+    withTree(zconfig.new('root'), (root) => {
       zconfig.put(root, '/a/b/c', '1')
       zconfig.put(root, 'a/b/d', '2')
       zconfig.put(root, 'a/b', '3')
-      zconfig.put(at(root, 'a'), 'b/c', null)
+      zconfig.put(requireItem(root, 'a'), 'b/c', null)
       assert.equal(zconfig.strSave(root), 'a\n    b = "3"\n        c\n        d = "2"\n')
       assert.equal(zconfig.get(root, 'a/b/c', 'default'), null)
       assert.equal(zconfig.get(root, 'a/x', 'default'), 'default')
@@ -218,19 +225,19 @@ describe('zconfig', () => {
   })
 
   it('keeps unindented comments as comments of the root', () => {
-    using(zconfig.strLoad('# one\n\na = 1 # lost\n#two \n    # lost\n'), (root) => {
+    withTree(zconfig.strLoad('# one\n\na = 1 # lost\n#two \n    # lost\n'), (root) => {
       assert.deepEqual(zconfig.comments(root), [' one', 'two'])
       assert.equal(zconfig.strSave(root), '# one\n#two\n\na = "1"\n')
-      using(zconfig.dup(root), (copy) => assert.deepEqual(zconfig.comments(copy), [' one', 'two']))
+      withTree(zconfig.dup(root), (copy) => assert.deepEqual(zconfig.comments(copy), [' one', 'two']))
     })
     assert.throws(() => zconfig.strLoad('#\n'.repeat(20_001)), { code: 'EMSGSIZE' })
   })
 
   it('never treats text as a format string', () => {
-    using(zconfig.new('root'), (root) => {
+    withTree(zconfig.new('root'), (root) => {
       zconfig.put(root, 'a', '%s%n%s')
       zconfig.setComment(root, '%n%s')
-      zconfig.setValue(at(root, 'a'), '%n%n%n%s')
+      zconfig.setValue(requireItem(root, 'a'), '%n%n%n%s')
       assert.equal(zconfig.strSave(root), '#%n%s\n\na = "%n%n%n%s"\n')
       zconfig.setComment(root, null)
       assert.deepEqual(zconfig.comments(root), [])
@@ -239,11 +246,11 @@ describe('zconfig', () => {
   })
 
   it('walks through all items, and can stop early', () => {
-    using(zconfig.strLoad(MALAMUTE), (root) => {
+    withTree(zconfig.strLoad(MALAMUTE), (root) => {
       const seen = [...zconfig.walk(root)].map(({ item, depth }) => `${depth} ${zconfig.name(item)}`)
       assert.deepEqual(seen.slice(0, 5), ['0 root', '1 malamute', '2 endpoint', '2 producer', '2 consumer'])
       assert.deepEqual(seen.slice(5), ['3 STREAM2', '3 STREAM3', '1 server', '2 verbose'])
-      assert.equal([...zconfig.walk(at(root, 'malamute/consumer'))].length, 3)
+      assert.equal([...zconfig.walk(requireItem(root, 'malamute/consumer'))].length, 3)
       const visited: string[] = []
       const stop = (item: Zconfig) => visited.push(zconfig.name(item)) < 3
       assert.equal(zconfig.execute(root, stop), -1)
@@ -263,8 +270,9 @@ describe('zconfig', () => {
   })
 
   it('does not walk through the siblings of the item at which it starts', () => {
-    using(zconfig.strLoad(MALAMUTE), (root) => {
-      const names = (path: string) => [...zconfig.walk(at(root, path))].map(({ item }) => zconfig.name(item))
+    withTree(zconfig.strLoad(MALAMUTE), (root) => {
+      const names = (path: string) =>
+        [...zconfig.walk(requireItem(root, path))].map(({ item }) => zconfig.name(item))
       assert.deepEqual(names('malamute/endpoint'), ['endpoint'])
       assert.equal(names('malamute').at(-1), 'STREAM3')
     })
@@ -275,7 +283,7 @@ describe('zconfig', () => {
     const seen: string[] = []
     for (const { item } of zconfig.walk(root)) {
       seen.push(zconfig.name(item))
-      if (zconfig.name(item) === 'A1') zconfig.remove(at(root, 'A2/B2'))
+      if (zconfig.name(item) === 'A1') zconfig.remove(requireItem(root, 'A2/B2'))
       if (zconfig.name(item) === 'B3') zconfig.put(item, 'new', '1')
     }
     assert.deepEqual(seen.slice(6), ['A2', 'B1', 'B3', 'bind', 'new', 'B4', 'z', 'A3', 'A4'])
@@ -290,17 +298,17 @@ describe('zconfig', () => {
   })
 
   it('round-trips values with any quotes', () => {
-    using(zconfig.new('root'), (root) => {
+    withTree(zconfig.new('root'), (root) => {
       const values = ['', ' a ', "it's", 'say "hi"', `a"b'c`, '#', 'a # b', '=', '\t', 'ä€😀', '%s']
       for (const [index, each] of values.entries()) zconfig.put(root, `v${index}`, each)
-      using(zconfig.strLoad(zconfig.strSave(root)), (loaded) => {
+      withTree(zconfig.strLoad(zconfig.strSave(root)), (loaded) => {
         for (const [index, each] of values.entries()) assert.equal(zconfig.get(loaded, `v${index}`), each)
       })
     })
   })
 
   it('refuses names and values that ZPL cannot hold, and stays unchanged', () => {
-    using(zconfig.new('root'), (root) => {
+    withTree(zconfig.new('root'), (root) => {
       const wrong = { code: 'ERR_INVALID_ARG_VALUE' }
       for (const each of ['', '/', '/a', 'a/', 'a b', 'ä', 'a=b', 'a#', 'a\n', 'a:b', '"a"'])
         assert.throws(() => zconfig.new(each, root), wrong, each)
@@ -315,13 +323,13 @@ describe('zconfig', () => {
   })
 
   it('refuses lines that C would truncate, at exactly that length', () => {
-    using(zconfig.new('root'), (root) => {
+    withTree(zconfig.new('root'), (root) => {
       const room = 1024 - '    b = ""'.length
       zconfig.put(root, 'a/b', 'ä'.repeat(room / 2))
-      using(zconfig.strLoad(zconfig.strSave(root)), (loaded) =>
+      withTree(zconfig.strLoad(zconfig.strSave(root)), (loaded) =>
         assert.equal(zconfig.get(loaded, 'a/b'), 'ä'.repeat(room / 2)),
       )
-      const item = at(root, 'a/b')
+      const item = requireItem(root, 'a/b')
       assert.throws(() => zconfig.setValue(item, 'x'.repeat(room + 1)), { code: 'ERR_INVALID_ARG_VALUE' })
       assert.throws(() => zconfig.setName(item, 'bb'), { code: 'ERR_INVALID_ARG_VALUE' })
       zconfig.setName(item, 'c')
@@ -332,13 +340,13 @@ describe('zconfig', () => {
   })
 
   it('refuses trees that are too deep or too large for C', () => {
-    using(zconfig.new('root'), (root) => {
+    withTree(zconfig.new('root'), (root) => {
       let item = root
       const deepen = () => {
         for (;;) item = zconfig.new('x', item)
       }
       assert.throws(deepen, { code: 'ERR_INVALID_ARG_VALUE' })
-      using(zconfig.strLoad(zconfig.strSave(root)), (loaded) =>
+      withTree(zconfig.strLoad(zconfig.strSave(root)), (loaded) =>
         assert.equal([...zconfig.walk(loaded)].length, 257),
       )
       assert.throws(() => zconfig.put(root, 'a/'.repeat(300).slice(0, -1), '1'), {
@@ -346,11 +354,11 @@ describe('zconfig', () => {
       })
     })
     assert.throws(() => zconfig.strLoad('a\n'.repeat(20_001)), { code: 'EMSGSIZE' })
-    using(zconfig.strLoad('a\n'.repeat(20_000)), (root) => {
+    withTree(zconfig.strLoad('a\n'.repeat(20_000)), (root) => {
       assert.throws(() => zconfig.put(root, 'b', '1'), { code: 'EMSGSIZE' })
       assert.throws(() => zconfig.new('b', root), { code: 'EMSGSIZE' })
       zconfig.put(root, 'a', '1')
-      zconfig.remove(at(root, 'a'))
+      zconfig.remove(requireItem(root, 'a'))
       zconfig.put(root, 'b', '1')
     })
   })
@@ -377,6 +385,6 @@ describe('zconfig', () => {
     assert.throws(() => zconfig.chunkLoad(Buffer.from('a = 1\0')), { code: 'EBADMSG' })
     assert.throws(() => zconfig.chunkLoad(Buffer.from([0x61, 0x3d, 0xff])), { code: 'EBADMSG' })
     assert.throws(() => zconfig.strLoad('a\0'), { code: 'ERR_INVALID_ARG_VALUE' })
-    using(zconfig.chunkLoad(new Uint8Array(0)), (root) => assert.equal(zconfig.child(root), null))
+    withTree(zconfig.chunkLoad(new Uint8Array(0)), (root) => assert.equal(zconfig.child(root), null))
   })
 })

@@ -5,9 +5,9 @@ import { C } from '../../src/raw/index.ts'
 import { cast } from '../../src/raw/types.ts'
 import * as zctx from '../../src/zctx/index.ts'
 import * as zframe from '../../src/zframe/index.ts'
-import { closePair, openLonely, openPair, type Pair, setTimeouts } from '../zmsg/pair.ts'
+import { closePair, openPair, openUnconnected, type Pair, setTimeouts } from '../zmsg/pair.ts'
 
-function received(pair: Pair): zframe.Zframe {
+function receiveFrame(pair: Pair): zframe.Zframe {
   const frame = zframe.recv(pair.input)
   assert.ok(frame)
   return frame
@@ -30,7 +30,7 @@ describe('zframe', () => {
       zframe.destroy(kept)
       zframe.send(zframe.from('LAST'), pair.output)
       let count = 0
-      for (let frame = received(pair); ; frame = received(pair)) {
+      for (let frame = receiveFrame(pair); ; frame = receiveFrame(pair)) {
         const last = zframe.streq(frame, 'LAST')
         assert.equal(zframe.more(frame), !last)
         zframe.setMore(frame, false)
@@ -44,7 +44,7 @@ describe('zframe', () => {
 
     it('returns the metadata of the connection', () => {
       zframe.send(zframe.from('Hi'), pair.output)
-      using frame = received(pair)
+      using frame = receiveFrame(pair)
       assert.equal(zframe.meta(frame, 'Socket-Type'), 'PAIR')
       assert.equal(zframe.meta(frame, 'Peer-Address'), '127.0.0.1')
       assert.equal(zframe.meta(frame, 'no such property'), null)
@@ -56,7 +56,7 @@ describe('zframe', () => {
       for (const size of [0, 1, 29, 30, 33, 34, 255, 256, 70_000, 2 ** 20, 2 ** 20 + 1]) {
         const bytes = Buffer.alloc(size, Buffer.from(Array.from({ length: 256 }, (_, index) => index)))
         zframe.send(zframe.new(bytes), pair.output)
-        using frame = received(pair)
+        using frame = receiveFrame(pair)
         assert.equal(zframe.size(frame), size)
         assert.ok(zframe.data(frame).equals(bytes))
       }
@@ -69,7 +69,7 @@ describe('zframe', () => {
     it('returns a waiting frame from recvNowait', () => {
       zframe.send(zframe.from('a'), pair.output, zframe.MORE)
       zframe.send(zframe.from('b'), pair.output)
-      zframe.destroy(received(pair))
+      zframe.destroy(receiveFrame(pair))
       using frame = zframe.recvNowait(pair.input)
       assert.ok(frame)
       assert.equal(zframe.strdup(frame), 'b')
@@ -229,7 +229,7 @@ describe('zframe', () => {
 
   describe('send', () => {
     it('leaves the frame to the caller, unchanged, when it throws', () => {
-      const { context, socket } = openLonely()
+      const { context, socket } = openUnconnected()
       using frame = zframe.from('Hi')
       for (const flags of [0, zframe.DONTWAIT, zframe.MORE, zframe.REUSE + zframe.DONTWAIT]) {
         assert.throws(() => zframe.send(frame, socket, flags), {
@@ -243,8 +243,8 @@ describe('zframe', () => {
     })
 
     it('throws ENOTSUP on a socket that cannot send, and recv on one that cannot receive', () => {
-      const pull = openLonely(PULL)
-      const push = openLonely(PUSH)
+      const pull = openUnconnected(PULL)
+      const push = openUnconnected(PUSH)
       using frame = zframe.from('Hi')
       assert.throws(() => zframe.send(frame, pull.socket), { code: 'ENOTSUP', syscall: 'zframe_send' })
       assert.throws(() => zframe.recv(push.socket), { code: 'ENOTSUP', syscall: 'zframe_recv' })
@@ -254,7 +254,7 @@ describe('zframe', () => {
     })
 
     it('refuses flags that do not exist', () => {
-      const { context, socket } = openLonely()
+      const { context, socket } = openUnconnected()
       using frame = zframe.from('Hi')
       for (const flags of [-1, 8, 1.5, Number.NaN]) {
         assert.throws(() => zframe.send(frame, socket, flags), { code: 'ERR_OUT_OF_RANGE' })
@@ -263,7 +263,7 @@ describe('zframe', () => {
     })
 
     it('refuses a destroyed socket', () => {
-      const { context, socket } = openLonely(PAIR)
+      const { context, socket } = openUnconnected(PAIR)
       zctx.destroy(context)
       using frame = zframe.from('Hi')
       assert.throws(() => zframe.send(frame, socket), { code: 'ERR_CZMQ_DESTROYED' })

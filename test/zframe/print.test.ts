@@ -3,9 +3,9 @@ import { C } from '../../src/raw/index.ts'
 import { cast } from '../../src/raw/types.ts'
 import * as zframe from '../../src/zframe/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { printedByC } from '../helpers/printed-by-c.ts'
+import { captureCOutput } from '../helpers/printed-by-c.ts'
 
-function printed(frame: zframe.Zframe, prefix: string): string {
+function capturePrint(frame: zframe.Zframe, prefix: string): string {
   const written: string[] = []
   zframe.fprint(frame, prefix, { write: (text) => written.push(text) })
   assert.equal(written.length, 1)
@@ -31,8 +31,10 @@ describe('zframe.fprint', () => {
     it(`shows ${what} as C does`, () => {
       using frame = zframe.new(bytes)
       for (const prefix of ['', 'prefix ']) {
-        const expected = printedByC((file) => C.zframe_fprint(cast<'zframe_t'>(frame.pointer), prefix, file))
-        assert.equal(printed(frame, prefix), expected)
+        const expected = captureCOutput((file) =>
+          C.zframe_fprint(cast<'zframe_t'>(frame.pointer), prefix, file),
+        )
+        assert.equal(capturePrint(frame, prefix), expected)
       }
     })
   }

@@ -12,7 +12,7 @@ describe('zgossip and other peers', () => {
   })
   afterEach(() => zgossip.destroy(node))
 
-  function news(): string[] {
+  function receiveUpdate(): string[] {
     const poller = zpoller.new(node)
     assert.equal(zpoller.wait(poller, 10_000), node, 'no news')
     zpoller.destroy(poller)
@@ -20,7 +20,7 @@ describe('zgossip and other peers', () => {
   }
 
   /** Receives the next tuple from a native node. */
-  function nativeNews(actor: Pointer<'zactor_t'>): string[] {
+  function receiveNativeUpdate(actor: Pointer<'zactor_t'>): string[] {
     const poller = C.zpoller_new(actor, null)
     const found = C.zpoller_wait(poller, 10_000)
     C.zpoller_destroy([poller])
@@ -31,14 +31,14 @@ describe('zgossip and other peers', () => {
   it('exchanges tuples with a CZMQ node that connects', () => {
     const actor = C.zactor_new(C.zgossip, null)
     zgossip.publish(node, 'before', 'it came')
-    assert.deepEqual(news(), ['before', 'it came'])
+    assert.deepEqual(receiveUpdate(), ['before', 'it came'])
     C.zstr_sendx(actor, 'CONNECT', address, null)
-    assert.deepEqual(nativeNews(actor), ['before', 'it came'])
+    assert.deepEqual(receiveNativeUpdate(actor), ['before', 'it came'])
     C.zstr_sendx(actor, 'PUBLISH', 'native', 'value', null)
-    assert.deepEqual(news(), ['native', 'value'])
-    assert.deepEqual(nativeNews(actor), ['native', 'value'])
+    assert.deepEqual(receiveUpdate(), ['native', 'value'])
+    assert.deepEqual(receiveNativeUpdate(actor), ['native', 'value'])
     zgossip.publish(node, 'after', '')
-    assert.deepEqual(nativeNews(actor), ['after', ''])
+    assert.deepEqual(receiveNativeUpdate(actor), ['after', ''])
     C.zactor_destroy([actor])
   })
 
@@ -50,14 +50,14 @@ describe('zgossip and other peers', () => {
     const [, port] = [C.zstr_recv(actor), C.zstr_recv(actor)]
     zgossip.connect(node, `tcp://127.0.0.1:${port}`)
     zgossip.publish(node, 'ours', 'value')
-    assert.deepEqual(nativeNews(actor), ['ours', 'value'])
-    assert.deepEqual(news(), ['ours', 'value'])
+    assert.deepEqual(receiveNativeUpdate(actor), ['ours', 'value'])
+    assert.deepEqual(receiveUpdate(), ['ours', 'value'])
     // Wait longer than the CZMQ node's timeout
     const poller = zpoller.new(node)
     assert.equal(zpoller.wait(poller, 1800), null)
     zpoller.destroy(poller)
     C.zstr_sendx(actor, 'PUBLISH', 'theirs', 'value', null)
-    assert.deepEqual(news(), ['theirs', 'value'])
+    assert.deepEqual(receiveUpdate(), ['theirs', 'value'])
     C.zactor_destroy([actor])
   })
 
@@ -88,7 +88,7 @@ describe('zgossip and other peers', () => {
     assert.ok(identity)
     zsock.send(client, 'b', Buffer.from('aaa00101', 'hex'))
     for (let count = 0; count < 10_000; count++) {
-      const frames = hostile(random)
+      const frames = generateMalformedFrames(random)
       const socket = zsock.resolve(count % 2 ? client : server)
       const message = count % 2 ? frames : [identity, ...frames]
       message.forEach((each, index) => {
@@ -96,7 +96,7 @@ describe('zgossip and other peers', () => {
       })
     }
     zsock.send(client, 'b', Buffer.from('aaa0020104646f6e650000000000000000', 'hex'))
-    for (let [key] = news(); key !== 'done'; [key] = news());
+    for (let [key] = receiveUpdate(); key !== 'done'; [key] = receiveUpdate());
     assert.ok(zgossip.status(node) > 1, 'some of it was valid')
     zsock.destroy(client)
     zsock.destroy(server)
@@ -107,7 +107,7 @@ describe('zgossip and other peers', () => {
  * Returns a malformed message: truncated, modified, of another version, with wrong sizes, or with many
  * frames.
  */
-function hostile(random: Random): Buffer[] {
+function generateMalformedFrames(random: Random): Buffer[] {
   const kind = random.below(7)
   if (kind === 0) return [random.bytes(random.below(64))]
   const key = random.bytes(random.below(8))

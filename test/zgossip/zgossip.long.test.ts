@@ -12,7 +12,7 @@ function node(name?: string): Zgossip {
 }
 
 /** Receives the next tuple, which must arrive in time. */
-function news(self: Zgossip): [string, string] {
+function receiveUpdate(self: Zgossip): [string, string] {
   const poller = zpoller.new(self)
   const found = zpoller.wait(poller, 30_000)
   zpoller.destroy(poller)
@@ -21,8 +21,8 @@ function news(self: Zgossip): [string, string] {
   return [tuple?.key ?? '', tuple?.value ?? '']
 }
 
-function some(self: Zgossip, count: number): [string, string][] {
-  return Array.from({ length: count }, () => news(self)).sort()
+function receiveUpdates(self: Zgossip, count: number): [string, string][] {
+  return Array.from({ length: count }, () => receiveUpdate(self)).sort()
 }
 
 describe('zgossip', () => {
@@ -51,7 +51,7 @@ describe('zgossip', () => {
       ['inproc://beta-2', 'service2'],
     ]
     for (const each of [base, alpha, beta]) {
-      assert.deepEqual(some(each, 4), all)
+      assert.deepEqual(receiveUpdates(each, 4), all)
       assert.equal(zgossip.status(each), 4)
       assert.equal(zgossip.recvNowait(each), null, 'nothing is told twice')
     }
@@ -67,11 +67,11 @@ describe('zgossip', () => {
       const other = node()
       zgossip.connect(other, transport === 'tcp' ? `tcp://127.0.0.1:${port}` : `ipc://${folder}/base`)
       zgossip.publish(base, 'key', 'first')
-      assert.deepEqual(news(other), ['key', 'first'])
+      assert.deepEqual(receiveUpdate(other), ['key', 'first'])
       zgossip.publish(other, 'key', 'sécond')
       zgossip.publish(other, 'key', 'sécond')
       assert.deepEqual(
-        [news(base), news(base)],
+        [receiveUpdate(base), receiveUpdate(base)],
         [
           ['key', 'first'],
           ['key', 'sécond'],
@@ -80,7 +80,7 @@ describe('zgossip', () => {
       assert.equal(zgossip.status(base), 1)
       zgossip.publish(base, 'end', '')
       assert.deepEqual(
-        [news(other), news(other)],
+        [receiveUpdate(other), receiveUpdate(other)],
         [
           ['key', 'sécond'],
           ['end', ''],
@@ -94,7 +94,7 @@ describe('zgossip', () => {
     ring.forEach((each, index) => void zgossip.bind(each, `inproc://gossip-ring-${index}`))
     ring.forEach((each, index) => void zgossip.connect(each, `inproc://gossip-ring-${(index + 1) % 3}`))
     zgossip.publish(ring[0] as Zgossip, 'around', 'and around')
-    for (const each of ring) assert.deepEqual(news(each), ['around', 'and around'])
+    for (const each of ring) assert.deepEqual(receiveUpdate(each), ['around', 'and around'])
     for (const each of ring) assert.equal(zgossip.status(each), 1)
     for (const each of ring) assert.equal(zgossip.recvNowait(each), null)
   })
@@ -107,11 +107,11 @@ describe('zgossip', () => {
     const other = node()
     zgossip.connect(other, `tcp://127.0.0.1:${port}`)
     zgossip.publish(other, 'key', 'value')
-    assert.deepEqual(news(first), ['key', 'value'])
+    assert.deepEqual(receiveUpdate(first), ['key', 'value'])
     zgossip.destroy(first)
     const second = node()
     bindAgain(second, port)
-    assert.deepEqual(news(second), ['key', 'value'])
+    assert.deepEqual(receiveUpdate(second), ['key', 'value'])
   })
 
   it('never blocks, even if its tuples are not received', () => {
@@ -120,7 +120,7 @@ describe('zgossip', () => {
     const other = node()
     zgossip.connect(other, 'inproc://gossip-flood')
     for (let count = 0; count < 3000; count++) zgossip.publish(other, `key ${count}`, 'value')
-    assert.deepEqual(some(base, 3000).length, 3000)
+    assert.deepEqual(receiveUpdates(base, 3000).length, 3000)
     assert.equal(zgossip.status(other), 3000)
   })
 
@@ -140,7 +140,7 @@ describe('zgossip', () => {
     zgossip.setSecretkey(friend, own.secretKey)
     zgossip.connect(friend, address, keys.publicKey)
     zgossip.publish(friend, 'b', 'sealed')
-    assert.deepEqual(news(base), ['b', 'sealed'])
+    assert.deepEqual(receiveUpdate(base), ['b', 'sealed'])
     assert.equal(zgossip.status(base), 1)
   })
 
@@ -153,7 +153,7 @@ describe('zgossip', () => {
     assert.throws(() => zgossip.bind(second, `tcp://127.0.0.1:${port}`), { code: 'EADDRINUSE' })
     zgossip.connect(second, 'inproc://gossip-taken')
     zgossip.publish(second, 'key', 'value')
-    assert.deepEqual(news(first), ['key', 'value'])
+    assert.deepEqual(receiveUpdate(first), ['key', 'value'])
   })
 
   const misuse = 'ERR_INVALID_ARG_VALUE'
@@ -192,7 +192,7 @@ describe('zgossip', () => {
     assert.deepEqual(zstr.recvx(self), ['DELIVER', 'key', 'value'])
     zstr.send(self, 'nobody reads this')
     zgossip.publish(self, 'key', 'other')
-    assert.deepEqual(news(self), ['key', 'other'])
+    assert.deepEqual(receiveUpdate(self), ['key', 'other'])
   })
 
   it('logs when it is verbose', async () => {

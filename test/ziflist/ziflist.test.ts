@@ -5,7 +5,7 @@ import { type Ziflist, ziflist } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { describeNetwork, plugIn, unplug, useNetwork } from '../zbeacon/network.ts'
 
-const gone = { code: 'ERR_CZMQ_DESTROYED' }
+const destroyedError = { code: 'ERR_CZMQ_DESTROYED' }
 
 describe('ziflist', () => {
   let list: Ziflist
@@ -60,7 +60,7 @@ describe('ziflist', () => {
     ziflist.destroy(list)
     const { reload, size, first, next, address, broadcast, netmask } = ziflist
     for (const call of [reload, size, first, next, address, broadcast, netmask])
-      assert.throws(() => call(list), gone)
+      assert.throws(() => call(list), destroyedError)
   })
 
   it('is garbage-collected', async () => {

@@ -30,18 +30,18 @@ const OPERATIONS: Record<string, (scene: Scene) => unknown> = {
   timerEnd: ({ loop, timer }) => zloop.timerEnd(loop, timer),
 }
 /** Matches the operations that also take a socket. */
-const WITH_SOCKET = /^(poller|reader)/
+const SOCKET_OPERATIONS = /^(poller|reader)/
 
 const STATES: Record<string, { enter: (scene: Scene) => void; isGone: (operation: string) => boolean }> = {
   fresh: { enter: () => {}, isGone: () => false },
   started: { enter: ({ loop }) => void zloop.start(loop), isGone: (name) => name === 'ticketReset' },
   'after its socket was destroyed': {
     enter: ({ context, socket }) => zsocket.destroy(context, socket),
-    isGone: (name) => WITH_SOCKET.test(name),
+    isGone: (name) => SOCKET_OPERATIONS.test(name),
   },
   'after the context was destroyed': {
     enter: ({ context }) => zctx.destroy(context),
-    isGone: (name) => WITH_SOCKET.test(name),
+    isGone: (name) => SOCKET_OPERATIONS.test(name),
   },
   destroyed: { enter: ({ loop }) => zloop.destroy(loop), isGone: () => true },
   disposed: { enter: ({ loop }) => loop[Symbol.dispose](), isGone: () => true },
@@ -88,7 +88,7 @@ function open(): Scene {
   return { context, socket, loop, timer, ticket }
 }
 
-async function told(code: string): Promise<string> {
+async function captureOutput(code: string): Promise<string> {
   const outcome = await runCode(
     `import { liveHandles, zctx, zloop, zmq, zsocket, zstr } from '$src/index.ts'
     import { collectRepeatedly, collectUntil } from '$test/helpers/gc.ts'
@@ -103,7 +103,7 @@ async function told(code: string): Promise<string> {
 
 describe('garbage collection of zloop', () => {
   it('frees unreferenced loops with their sockets and handlers', async () => {
-    const stdout = await told(`
+    const stdout = await captureOutput(`
       const drop = () => {
         const loop = zloop.new()
         const socket = zsocket.new(context, zmq.PULL)
@@ -119,7 +119,7 @@ describe('garbage collection of zloop', () => {
   })
 
   it('keeps otherwise unreferenced sockets exactly as long as the loop', async () => {
-    const stdout = await told(`
+    const stdout = await captureOutput(`
       const loop = (() => {
         const loop = zloop.new()
         const socket = zsocket.new(context, zmq.PULL)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { type ScheduledCall, TimerHeap } from '../../src/zloop/timer-heap.ts'
 
-function scheduled(id: number, isTicket: boolean): ScheduledCall {
+function createCall(id: number, isTicket: boolean): ScheduledCall {
   return { id, isTicket, delay: 0, left: 1, order: 0, call: () => 0 }
 }
 
@@ -12,7 +12,7 @@ describe('the timer heap of a zloop', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 400 }), (steps) => {
         const heap = new TimerHeap()
-        const made = Array.from({ length: 31 }, (_, id) => scheduled(id, id % 3 === 0))
+        const made = Array.from({ length: 31 }, (_, id) => createCall(id, id % 3 === 0))
         const model = new Map<number, { id: number; when: number; order: number }>()
         for (const [order, { id, when, remove }] of steps.entries()) {
           const each = made[id] as ScheduledCall

@@ -14,7 +14,7 @@ import {
 import { runCode } from '../helpers/child.ts'
 
 /** Receives events until the wanted one arrives, with a timeout. */
-function until(monitor: Zmonitor, wanted: string): zmonitor.ZmonitorEvent {
+function receiveUntil(monitor: Zmonitor, wanted: string): zmonitor.ZmonitorEvent {
   const poller = zpoller.new(monitor)
   try {
     for (;;) {
@@ -97,10 +97,10 @@ for (const [what, open] of Object.entries(scenes)) {
       assert.deepEqual([listening?.event, listening?.address], ['LISTENING', address])
       assert.ok(Number(listening?.value) > 0, 'a descriptor')
       scene.connect(address)
-      assert.equal(until(clientMonitor, 'CONNECT_DELAYED').address, address)
-      assert.equal(until(clientMonitor, 'CONNECTED').address, address)
+      assert.equal(receiveUntil(clientMonitor, 'CONNECT_DELAYED').address, address)
+      assert.equal(receiveUntil(clientMonitor, 'CONNECTED').address, address)
       assert.equal(zmonitor.recv(monitor)?.event, 'ACCEPTED')
-      assert.equal(until(clientMonitor, 'HANDSHAKE_SUCCEEDED').address, address)
+      assert.equal(receiveUntil(clientMonitor, 'HANDSHAKE_SUCCEEDED').address, address)
       zmonitor.destroy(clientMonitor)
     })
 

@@ -8,7 +8,7 @@ import { runCode } from '../helpers/child.ts'
  * @param result - Its return value on failure.
  * @param call - An expression; it may use the namespaces and `socket`.
  */
-export async function thrownWhenFailing(name: string, result: '-1' | 'null', call: string): Promise<string> {
+export async function captureFailure(name: string, result: '-1' | 'null', call: string): Promise<string> {
   const { stdout } = await runCode(`
     import { zcert, zctx, zmq, zpoller, zsocket, zsys } from '$src/index.ts'
     import { C } from '$src/raw/index.ts'

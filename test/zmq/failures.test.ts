@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { thrownWhenFailing } from './failing.ts'
+import { captureFailure } from './failing.ts'
 
 describe('zmq, when libzmq fails', () => {
   const calls = [
@@ -11,7 +11,7 @@ describe('zmq, when libzmq fails', () => {
 
   for (const [name, result, call] of calls) {
     it(`throws the error of ${name}`, async () => {
-      assert.equal(await thrownWhenFailing(name, result, call), `CzmqError EINVAL ${name}`)
+      assert.equal(await captureFailure(name, result, call), `CzmqError EINVAL ${name}`)
     })
   }
 })

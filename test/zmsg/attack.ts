@@ -13,7 +13,7 @@ import { openPair, setTimeouts } from './pair.ts'
  * survive, every error must have a code, and nothing may leak.
  */
 
-type Make = () => unknown
+type Factory = () => unknown
 
 const pair = openPair()
 for (const each of [pair.input, pair.output]) setTimeouts(each, 0)
@@ -28,7 +28,7 @@ function message(): zmsg.Zmsg {
 }
 const lender = message()
 
-function madeAnd<Made>(make: () => Made, use: (made: Made) => unknown): () => Made {
+function createAndUse<Made>(make: () => Made, use: (made: Made) => unknown): () => Made {
   return () => {
     const made = make()
     use(made)
@@ -53,19 +53,19 @@ function trap(): never {
 }
 const traps = new Proxy({}, { get: () => trap })
 
-function revoked(): object {
+function createRevokedProxy(): object {
   const { proxy, revoke } = Proxy.revocable({}, {})
   revoke()
   return proxy
 }
 
-function detached(): Uint8Array {
+function createDetachedView(): Uint8Array {
   const bytes = new Uint8Array(4)
   structuredClone(bytes.buffer, { transfer: [bytes.buffer] })
   return bytes
 }
 
-function lying(): Uint8Array {
+function createViewWithFalseSize(): Uint8Array {
   const bytes = Buffer.from('lie')
   for (const name of ['length', 'byteLength', 'byteOffset'])
     Object.defineProperty(bytes, name, { value: 1e9 })
@@ -74,7 +74,7 @@ function lying(): Uint8Array {
 }
 
 /** Returns a factory for a handle with forged own properties. */
-function disguised<Made extends object>(make: () => Made): () => Made {
+function withFalseProperties<Made extends object>(make: () => Made): () => Made {
   return () => {
     const made = make()
     for (const name of ['pointer', 'destroyed', 'kind', 'owner'])
@@ -83,7 +83,7 @@ function disguised<Made extends object>(make: () => Made): () => Made {
   }
 }
 
-const values: Record<string, Make> = {
+const values: Record<string, Factory> = {
   undefined: () => undefined,
   null: () => null,
   true: () => true,
@@ -117,33 +117,33 @@ const values: Record<string, Make> = {
     },
   }),
   'throwing Proxy': () => new Proxy({}, traps),
-  'revoked Proxy': revoked,
+  'revoked Proxy': createRevokedProxy,
   'no prototype': () => Object.create(null) as unknown,
   bytes: () => Buffer.from('bytes'),
   'no bytes': () => new Uint8Array(),
-  'detached bytes': detached,
-  'lying bytes': lying,
+  'detached bytes': createDetachedView,
+  'lying bytes': createViewWithFalseSize,
   'Proxy of bytes': () => new Proxy(new Uint8Array(4), {}),
   'shared bytes': () => new Uint8Array(new SharedArrayBuffer(4)),
   'bytes without prototype': () => Object.setPrototypeOf(new Uint8Array(4), null) as unknown,
   ArrayBuffer: () => new ArrayBuffer(4),
   Uint16Array: () => new Uint16Array(4),
   frame,
-  'destroyed frame': madeAnd(frame, zframe.destroy),
-  'taken frame': madeAnd(frame, giveFrame),
+  'destroyed frame': createAndUse(frame, zframe.destroy),
+  'taken frame': createAndUse(frame, giveFrame),
   'lent frame': () => zmsg.first(lender),
-  'disguised frame': disguised(frame),
-  'Proxy of a frame': () => new Proxy(madeAnd(frame, zframe.destroy)(), {}),
-  'heir of a frame': () => Object.create(madeAnd(frame, zframe.destroy)()) as unknown,
+  'disguised frame': withFalseProperties(frame),
+  'Proxy of a frame': () => new Proxy(createAndUse(frame, zframe.destroy)(), {}),
+  'heir of a frame': () => Object.create(createAndUse(frame, zframe.destroy)()) as unknown,
   message,
   'empty message': () => zmsg.new(),
-  'destroyed message': madeAnd(message, zmsg.destroy),
-  'taken message': madeAnd(message, giveMessage),
-  'disguised message': disguised(message),
+  'destroyed message': createAndUse(message, zmsg.destroy),
+  'taken message': createAndUse(message, giveMessage),
+  'disguised message': withFalseProperties(message),
   socket: () => pair.output,
   'other socket': () => pair.input,
   context: () => pair.context,
-  'destroyed context': madeAnd(zctx.new, zctx.destroy),
+  'destroyed context': createAndUse(zctx.new, zctx.destroy),
 }
 const makes = Object.entries(values)
 
@@ -182,9 +182,9 @@ function arity(name: string, member: { length: number }): number {
   return ['new', 'send', 'print'].includes(name) ? Math.min(member.length + 1, 3) : member.length
 }
 
-type Chosen = [string, Make]
+type NamedFactory = [string, Factory]
 
-function* combinations(count: number, before: Chosen[] = []): Generator<Chosen[]> {
+function* combinations(count: number, before: NamedFactory[] = []): Generator<NamedFactory[]> {
   if (before.length === count) {
     yield before
     return
@@ -193,7 +193,7 @@ function* combinations(count: number, before: Chosen[] = []): Generator<Chosen[]
 }
 
 /** Returns null if the call worked, an empty string if it threw correctly, and otherwise the problem. */
-function call(name: string, member: (...args: unknown[]) => unknown, chosen: Chosen[]): string | null {
+function call(name: string, member: (...args: unknown[]) => unknown, chosen: NamedFactory[]): string | null {
   const args = chosen.map(([, make]) => make())
   try {
     const result: unknown = Reflect.apply(member, undefined, args)

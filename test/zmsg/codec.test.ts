@@ -6,7 +6,7 @@ import * as zframe from '../../src/zframe/index.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
 import { messageOf, textsOf } from './texts.ts'
 
-function ofSizes(sizes: number[]): zmsg.Zmsg {
+function createMessage(sizes: number[]): zmsg.Zmsg {
   const message = zmsg.new()
   for (const [index, size] of sizes.entries()) zmsg.addmem(message, Buffer.alloc(size, index + 1))
   return message
@@ -28,14 +28,14 @@ describe('zmsg.encode and zmsg.decode', () => {
   const sizes = [0, 1, 253, 254, 255, 256, 65_535, 65_536, 65_537]
 
   it('carry frames of all sizes', () => {
-    using message = ofSizes(sizes)
+    using message = createMessage(sizes)
     using frame = zmsg.encode(message)
     using decoded = zmsg.decode(frame)
     assert.equal(zmsg.eq(message, decoded), true)
   })
 
   it('are compatible with C in both directions', () => {
-    using message = ofSizes(sizes)
+    using message = createMessage(sizes)
     using frame = zmsg.encode(message)
     const decoded = decodeInC(frame)
     assert.equal(C.zmsg_eq(cast<'zmsg_t'>(message.pointer), decoded), true)
@@ -46,8 +46,8 @@ describe('zmsg.encode and zmsg.decode', () => {
   })
 
   it('write a length of up to 254 in one byte, and larger ones in five', () => {
-    using small = ofSizes([254])
-    using large = ofSizes([255])
+    using small = createMessage([254])
+    using large = createMessage([255])
     using smallFrame = zmsg.encode(small)
     using largeFrame = zmsg.encode(large)
     assert.deepEqual([...zframe.data(smallFrame).subarray(0, 2)], [254, 1])

@@ -5,10 +5,10 @@ import * as zctx from '../../src/zctx/index.ts'
 import * as zframe from '../../src/zframe/index.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
 import * as zsocket from '../../src/zsocket/index.ts'
-import { closePair, DEADLINE, openLonely, openPair, type Pair, setTimeouts } from './pair.ts'
+import { closePair, DEADLINE_MS, openPair, openUnconnected, type Pair, setTimeouts } from './pair.ts'
 import { messageOf, textsOf } from './texts.ts'
 
-function received(pair: Pair): zmsg.Zmsg {
+function receiveMessage(pair: Pair): zmsg.Zmsg {
   const message = zmsg.recv(pair.input)
   assert.ok(message)
   return message
@@ -32,7 +32,7 @@ describe('zmsg', () => {
       zmsg.send(message, pair.output)
       assert.equal(message.destroyed, true)
       assert.equal(frame.destroyed, true)
-      using answer = received(pair)
+      using answer = receiveMessage(pair)
       assert.deepEqual(textsOf(answer), ['alone'])
       assert.equal(zmsg.contentSize(answer), 5)
     })
@@ -43,7 +43,7 @@ describe('zmsg', () => {
       zmsg.send(zmsg.dup(message), pair.output)
       zmsg.send(message, pair.output)
       for (let count = 0; count < 2; count++) {
-        using answer = received(pair)
+        using answer = receiveMessage(pair)
         assert.equal(zmsg.size(answer), 10)
         assert.equal(zmsg.contentSize(answer), 60)
         assert.deepEqual(textsOf(answer), texts)
@@ -55,15 +55,15 @@ describe('zmsg', () => {
     it('sends a message in two halves', () => {
       zmsg.sendm(messageOf('a', 'b'), pair.output)
       zmsg.send(messageOf('c'), pair.output)
-      using answer = received(pair)
+      using answer = receiveMessage(pair)
       assert.deepEqual(textsOf(answer), ['a', 'b', 'c'])
     })
 
     it('returns a waiting message from recvNowait', () => {
       zframe.send(zframe.from('first'), pair.output)
       zmsg.send(messageOf('a', 'b'), pair.output)
-      using _first = received(pair)
-      assert.ok(zsocket.poll(pair.input, DEADLINE))
+      using _first = receiveMessage(pair)
+      assert.ok(zsocket.poll(pair.input, DEADLINE_MS))
       using answer = zmsg.recvNowait(pair.input)
       assert.ok(answer)
       assert.deepEqual(textsOf(answer), ['a', 'b'])
@@ -87,14 +87,14 @@ describe('zmsg', () => {
       zmsg.send(zmsg.newSignal(3), pair.output)
       assert.equal(C.zsock_wait(pair.input.pointer), 3)
       C.zsock_signal(pair.output.pointer, 4)
-      using answer = received(pair)
+      using answer = receiveMessage(pair)
       assert.equal(zmsg.signal(answer), 4)
     })
   })
 
   describe('that cannot be sent', () => {
     it('stays the caller’s, unchanged', () => {
-      const { context, socket } = openLonely()
+      const { context, socket } = openUnconnected()
       using message = messageOf('a', 'b')
       const first = zmsg.first(message)
       for (const [send, syscall] of [
@@ -112,7 +112,7 @@ describe('zmsg', () => {
     })
 
     it('loses the frames that libzmq had accepted, and their handles', () => {
-      const { context } = openLonely()
+      const { context } = openUnconnected()
       const underlying = zctx.underlying(context)
       assert.ok(underlying)
       const pointer = C.zmq_socket(underlying, DGRAM)
@@ -130,8 +130,8 @@ describe('zmsg', () => {
     })
 
     it('throws ENOTSUP on sockets that cannot send, and recv on those that cannot receive', () => {
-      const pull = openLonely(PULL)
-      const push = openLonely(PUSH)
+      const pull = openUnconnected(PULL)
+      const push = openUnconnected(PUSH)
       using message = messageOf('a')
       assert.throws(() => zmsg.send(message, pull.socket), { code: 'ENOTSUP' })
       assert.throws(() => zmsg.recv(push.socket), { code: 'ENOTSUP', syscall: 'zmsg_recv' })
@@ -141,7 +141,7 @@ describe('zmsg', () => {
     })
 
     it('refuses a destroyed socket', () => {
-      const { context, socket } = openLonely(PAIR)
+      const { context, socket } = openUnconnected(PAIR)
       zctx.destroy(context)
       using message = messageOf('a')
       assert.throws(() => zmsg.send(message, socket), { code: 'ERR_CZMQ_DESTROYED' })

@@ -9,9 +9,9 @@ const program = `
   import { spawn } from 'node:child_process'
   import * as zframe from '$src/zframe/index.ts'
   import * as zmsg from '$src/zmsg/index.ts'
-  import { openLonely, setTimeouts } from '$src/../test/zmsg/pair.ts'
+  import { openUnconnected, setTimeouts } from '$src/../test/zmsg/pair.ts'
   import { messageOf } from '$src/../test/zmsg/texts.ts'
-  const { socket } = openLonely()
+  const { socket } = openUnconnected()
   setTimeouts(socket, 60_000)
   const answers = []
   process.on('SIGINT', () => {

@@ -7,11 +7,11 @@ import { closePair, openPair } from './pair.ts'
 const ROUNDS = 5_000
 const SAMPLES = 6
 /** The heaps of C and V8 vary by up to 30 MB. Leaking one frame per round would add 80 MB. */
-const ALLOWED = 48 * 2 ** 20
+const MAX_GROWTH_BYTES = 48 * 2 ** 20
 const payload = Buffer.alloc(4_096, 'x')
 
 /** Returns the growth of C's memory over many rounds. */
-function growth(round: () => void): number {
+function measureGrowth(round: () => void): number {
   const samples = Array.from({ length: SAMPLES }, () => sampleAfter(round))
   return Math.min(...samples.slice(-2)) - Math.min(...samples.slice(0, 2))
 }
@@ -39,10 +39,10 @@ describe('30 000 messages', function () {
       assert.ok(popped)
       assert.equal(zframe.size(popped), payload.length)
     }
-    const grown = growth(round)
+    const grown = measureGrowth(round)
     closePair(pair)
     assert.equal(liveHandles(), 0)
-    assert.ok(grown < ALLOWED, `${grown} bytes more`)
+    assert.ok(grown < MAX_GROWTH_BYTES, `${grown} bytes more`)
   })
 
   it('leak nothing when they are copied, encoded and decoded', () => {
@@ -61,8 +61,8 @@ describe('30 000 messages', function () {
       zframe.reset(text, payload)
       zframe.strhex(text)
     }
-    const grown = growth(round)
+    const grown = measureGrowth(round)
     assert.equal(liveHandles(), 0)
-    assert.ok(grown < ALLOWED, `${grown} bytes more`)
+    assert.ok(grown < MAX_GROWTH_BYTES, `${grown} bytes more`)
   })
 })

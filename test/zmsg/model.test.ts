@@ -33,7 +33,7 @@ function step(name: string, model: (frames: Buffer[]) => unknown, real: (real: R
 }
 
 /** Returns the data of a frame that an operation has returned, and destroys the frame. */
-function taken(frame: zframe.Zframe | null): Buffer | null {
+function consumeFrame(frame: zframe.Zframe | null): Buffer | null {
   if (frame === null) return null
   const data = zframe.data(frame)
   zframe.destroy(frame)
@@ -109,7 +109,7 @@ const steps: fc.Arbitrary<Step>[] = [
     step(
       'pop',
       (frames) => frames.shift() ?? null,
-      ({ message }) => taken(zmsg.pop(message)),
+      ({ message }) => consumeFrame(zmsg.pop(message)),
     ),
   ),
   fc.constant(
@@ -119,7 +119,7 @@ const steps: fc.Arbitrary<Step>[] = [
       ({ message }) => zmsg.popstr(message),
     ),
   ),
-  fc.constant(step('unwrap', unwrapModel, ({ message }) => taken(zmsg.unwrap(message)))),
+  fc.constant(step('unwrap', unwrapModel, ({ message }) => consumeFrame(zmsg.unwrap(message)))),
   position.map((at) =>
     step(
       `remove ${at}`,
@@ -145,7 +145,7 @@ const steps: fc.Arbitrary<Step>[] = [
     step(
       'encode and decode',
       () => undefined,
-      (real) => replace(real, recoded(real.message)),
+      (real) => replace(real, encodeAndDecode(real.message)),
     ),
   ),
   fc.constant(step('addmsg and popmsg', () => undefined, nest)),
@@ -160,7 +160,7 @@ function unwrapModel(frames: Buffer[]): Buffer | null {
 
 function removeAt(message: zmsg.Zmsg, at: number): Buffer | null {
   const frame = zmsg.frames(message)[at]
-  return frame ? taken(zmsg.remove(message, frame)) : null
+  return frame ? consumeFrame(zmsg.remove(message, frame)) : null
 }
 
 function rotate(message: zmsg.Zmsg, at: number): void {
@@ -169,7 +169,7 @@ function rotate(message: zmsg.Zmsg, at: number): void {
   if (removed) zmsg.append(message, removed)
 }
 
-function recoded(message: zmsg.Zmsg): zmsg.Zmsg | null {
+function encodeAndDecode(message: zmsg.Zmsg): zmsg.Zmsg | null {
   using frame = zmsg.encode(message)
   return zmsg.decode(frame)
 }

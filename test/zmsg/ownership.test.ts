@@ -10,10 +10,10 @@ type Outcome = 'works' | 'ERR_CZMQ_TAKEN' | 'ERR_CZMQ_BORROWED' | 'ERR_CZMQ_DEST
 
 let pair: Pair
 /** The other objects that a test has created, which are destroyed afterwards. */
-let litter: { destroy(): void }[]
+let objectsToDestroy: { destroy(): void }[]
 
 function keep<Kept extends { destroy(): void }>(object: Kept): Kept {
-  litter.push(object)
+  objectsToDestroy.push(object)
   return object
 }
 
@@ -22,7 +22,7 @@ function check(expected: Outcome, call: () => unknown): void {
   else assert.throws(call, { name: 'CzmqError', code: expected })
 }
 
-function lentBy(message: zmsg.Zmsg): zframe.Zframe {
+function borrowFirstFrame(message: zmsg.Zmsg): zframe.Zframe {
   const frame = zmsg.first(message)
   assert.ok(frame)
   return frame
@@ -31,10 +31,10 @@ function lentBy(message: zmsg.Zmsg): zframe.Zframe {
 describe('Ownership', () => {
   beforeEach(() => {
     pair = openPair()
-    litter = []
+    objectsToDestroy = []
   })
   afterEach(() => {
-    for (const each of litter) each.destroy()
+    for (const each of objectsToDestroy) each.destroy()
     closePair(pair)
   })
 
@@ -59,7 +59,7 @@ describe('Ownership', () => {
   function lentAfter(use: (message: zmsg.Zmsg, frame: zframe.Zframe) => unknown): () => zframe.Zframe {
     return () => {
       const message = keep(messageOf('text', 'rest'))
-      const frame = lentBy(message)
+      const frame = borrowFirstFrame(message)
       use(message, frame)
       return frame
     }
@@ -187,18 +187,21 @@ describe('Ownership', () => {
         return zmsg.recv(pair.input) ?? assert.fail()
       },
     },
-    sent: { outcome: 'ERR_CZMQ_TAKEN', make: () => afterwards((message) => zmsg.send(message, pair.output)) },
+    sent: {
+      outcome: 'ERR_CZMQ_TAKEN',
+      make: () => messageAfter((message) => zmsg.send(message, pair.output)),
+    },
     'half-sent': {
       outcome: 'ERR_CZMQ_TAKEN',
-      make: () => afterwards((message) => zmsg.sendm(message, pair.output)),
+      make: () => messageAfter((message) => zmsg.sendm(message, pair.output)),
     },
     'put into another': {
       outcome: 'ERR_CZMQ_TAKEN',
-      make: () => afterwards((message) => zmsg.addmsg(keep(zmsg.new()), message)),
+      make: () => messageAfter((message) => zmsg.addmsg(keep(zmsg.new()), message)),
     },
-    destroyed: { outcome: 'ERR_CZMQ_DESTROYED', make: () => afterwards(zmsg.destroy) },
+    destroyed: { outcome: 'ERR_CZMQ_DESTROYED', make: () => messageAfter(zmsg.destroy) },
   }
-  function afterwards(use: (message: zmsg.Zmsg) => unknown): zmsg.Zmsg {
+  function messageAfter(use: (message: zmsg.Zmsg) => unknown): zmsg.Zmsg {
     const message = messageOf('a', 'b')
     use(message)
     return message
@@ -264,7 +267,7 @@ describe('Ownership', () => {
   describe('of borrowed frames', () => {
     it('is tracked with one handle per frame', () => {
       using message = messageOf('a', 'b')
-      const first = lentBy(message)
+      const first = borrowFirstFrame(message)
       assert.equal(zmsg.first(message), first)
       assert.equal(zmsg.last(message), zmsg.frames(message)[1])
       assert.notEqual(zmsg.first(message), zmsg.last(message))
@@ -274,7 +277,7 @@ describe('Ownership', () => {
 
     it('moves to the caller with pop, and back with append', () => {
       using message = messageOf('a', 'b')
-      const first = lentBy(message)
+      const first = borrowFirstFrame(message)
       zmsg.pop(message)
       assert.equal(first.owner, null)
       assert.equal(liveHandles('zframe'), 1)
@@ -288,7 +291,7 @@ describe('Ownership', () => {
     it('does not pass to another message, nor to the same one', () => {
       using message = messageOf('a')
       using other = zmsg.new()
-      const frame = lentBy(message)
+      const frame = borrowFirstFrame(message)
       for (const into of [message, other]) {
         assert.throws(() => zmsg.append(into, frame), { code: 'ERR_CZMQ_BORROWED' })
       }
@@ -299,7 +302,7 @@ describe('Ownership', () => {
     it('stays correct when C reuses the address of a dropped frame', () => {
       using message = messageOf('a')
       for (let count = 0; count < 1_000; count++) {
-        const frame = lentBy(message)
+        const frame = borrowFirstFrame(message)
         assert.equal(zmsg.popstr(message), 'a')
         zmsg.addstr(message, 'a')
         assert.notEqual(zmsg.first(message), frame)

@@ -11,14 +11,14 @@ export interface Pair {
 }
 
 /** The socket timeout in milliseconds, so that a failing test does not hang. */
-export const DEADLINE = 30_000
+export const DEADLINE_MS = 30_000
 
 /** Opens a pair of sockets. It uses TCP, so that received frames have connection metadata. */
 export function openPair(outputType: number = PAIR, inputType: number = PAIR): Pair {
   const context = zctx.new()
   const output = zsocket.new(context, outputType)
   const input = zsocket.new(context, inputType)
-  for (const each of [output, input]) setTimeouts(each, DEADLINE)
+  for (const each of [output, input]) setTimeouts(each, DEADLINE_MS)
   zsocket.connect(input, `tcp://127.0.0.1:${zsocket.bind(output, 'tcp://127.0.0.1:*')}`)
   return { context, output, input }
 }
@@ -35,7 +35,7 @@ export function closePair(pair: Pair): void {
 }
 
 /** Opens a socket without a peer, whose sends fail at once. */
-export function openLonely(type: number = PAIR): { context: zctx.Zctx; socket: zsocket.Zsocket } {
+export function openUnconnected(type: number = PAIR): { context: zctx.Zctx; socket: zsocket.Zsocket } {
   const context = zctx.new()
   const socket = zsocket.new(context, type)
   setTimeouts(socket, 0)

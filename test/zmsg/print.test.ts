@@ -3,11 +3,11 @@ import { C } from '../../src/raw/index.ts'
 import { cast } from '../../src/raw/types.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { printedByC } from '../helpers/printed-by-c.ts'
+import { captureCOutput } from '../helpers/printed-by-c.ts'
 import { messageOf } from './texts.ts'
 
 function referenceText(message: zmsg.Zmsg): string {
-  return printedByC((file) => C.zmsg_fprint(cast<'zmsg_t'>(message.pointer), file))
+  return captureCOutput((file) => C.zmsg_fprint(cast<'zmsg_t'>(message.pointer), file))
 }
 
 describe('zmsg.fprint', () => {

@@ -12,7 +12,7 @@ const pull = (address) => {
 }
 `
 
-async function told(code: string): Promise<string> {
+async function captureOutput(code: string): Promise<string> {
   const outcome = await runCode(PRELUDE + code, { execArgv: ['--expose-gc'] })
   assert.equal(outcome.stderr, '')
   assert.equal(outcome.code, 0)
@@ -21,7 +21,7 @@ async function told(code: string): Promise<string> {
 
 describe('garbage collection of zpoller', () => {
   it('frees unreferenced pollers with their readers', async () => {
-    const stdout = await told(`
+    const stdout = await captureOutput(`
       const drop = (each) => {
         const readers = [pull('inproc://a' + each), pull('inproc://b' + each)]
         const poller = zpoller.new(...readers)
@@ -35,7 +35,7 @@ describe('garbage collection of zpoller', () => {
   })
 
   it('frees a poller whose reader is still in use', async () => {
-    const stdout = await told(`
+    const stdout = await captureOutput(`
       const reader = pull('inproc://reader')
       ;(() => { zpoller.new(reader) })()
       await collectUntil(() => liveHandles('zpoller') === 0)
@@ -46,7 +46,7 @@ describe('garbage collection of zpoller', () => {
   })
 
   it('keeps otherwise unreferenced readers exactly as long as the poller', async () => {
-    const stdout = await told(`
+    const stdout = await captureOutput(`
       let poller = (() => zpoller.new(pull('inproc://reader')))()
       await collectRepeatedly(50)
       const sender = zsocket.new(context, zmq.PUSH)

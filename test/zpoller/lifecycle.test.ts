@@ -20,33 +20,46 @@ const OPERATIONS: Record<string, (scene: Scene) => unknown> = {
   destroy: ({ poller }) => zpoller.destroy(poller),
 }
 
-const gone = { code: 'ERR_CZMQ_DESTROYED' }
+const destroyedError = { code: 'ERR_CZMQ_DESTROYED' }
 const misuse = { code: 'ERR_INVALID_ARG_VALUE' }
 const nothing = { value: undefined }
-const living = {
+const whileAlive = {
   wait: { value: null },
   expired: { value: false },
   terminated: { value: false },
   setNonstop: nothing,
 }
-const dead = { wait: gone, expired: gone, terminated: gone, setNonstop: gone, add: gone, remove: gone }
+const afterDestroy = {
+  wait: destroyedError,
+  expired: destroyedError,
+  terminated: destroyedError,
+  setNonstop: destroyedError,
+  add: destroyedError,
+  remove: destroyedError,
+}
 
 const STATES: Record<string, { enter: (scene: Scene) => void; expected: Record<string, Expected> }> = {
-  fresh: { enter: () => {}, expected: { ...living, add: misuse, remove: nothing, destroy: nothing } },
+  fresh: { enter: () => {}, expected: { ...whileAlive, add: misuse, remove: nothing, destroy: nothing } },
   'without its reader': {
     enter: ({ poller, reader }) => zpoller.remove(poller, reader),
-    expected: { ...living, add: nothing, remove: misuse, destroy: nothing },
+    expected: { ...whileAlive, add: nothing, remove: misuse, destroy: nothing },
   },
   'after its reader was destroyed': {
     enter: ({ context, reader }) => zsocket.destroy(context, reader),
-    expected: { ...living, add: gone, remove: gone, destroy: nothing },
+    expected: { ...whileAlive, add: destroyedError, remove: destroyedError, destroy: nothing },
   },
   'after the context was destroyed': {
     enter: ({ context }) => zctx.destroy(context),
-    expected: { ...living, add: gone, remove: gone, destroy: nothing },
+    expected: { ...whileAlive, add: destroyedError, remove: destroyedError, destroy: nothing },
   },
-  destroyed: { enter: ({ poller }) => zpoller.destroy(poller), expected: { ...dead, destroy: nothing } },
-  disposed: { enter: ({ poller }) => poller[Symbol.dispose](), expected: { ...dead, destroy: nothing } },
+  destroyed: {
+    enter: ({ poller }) => zpoller.destroy(poller),
+    expected: { ...afterDestroy, destroy: nothing },
+  },
+  disposed: {
+    enter: ({ poller }) => poller[Symbol.dispose](),
+    expected: { ...afterDestroy, destroy: nothing },
+  },
 }
 
 describe('zpoller in all its states', () => {
@@ -54,7 +67,7 @@ describe('zpoller in all its states', () => {
     for (const [name, operation] of Object.entries(OPERATIONS)) {
       it(`${name}, ${state}`, () =>
         inScene((scene) =>
-          meets(
+          assertOutcome(
             expected[name],
             () => operation(scene),
             () => enter(scene),
@@ -99,7 +112,7 @@ function inScene(use: (scene: Scene) => void): void {
   }
 }
 
-function meets(expected: Expected | undefined, operation: () => unknown, enter: () => void): void {
+function assertOutcome(expected: Expected | undefined, operation: () => unknown, enter: () => void): void {
   enter()
   assert.ok(expected, 'the table says nothing about this')
   if ('code' in expected) assert.throws(operation, { code: expected.code })

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { type Outcome, runCode } from '../helpers/child.ts'
 
-function signalled(code: string): Promise<Outcome> {
+function runAndSignal(code: string): Promise<Outcome> {
   return runCode(code, { interrupt: 'SIGTERM' })
 }
 
 describe('a wait for sockets that a signal interrupts', () => {
   it('returns null, so that the listener can run', async () => {
-    const { stdout, code } = await signalled(`
+    const { stdout, code } = await runAndSignal(`
       import { writeSync } from 'node:fs'
       import { zctx, zmq, zpoller, zsocket } from '$src/index.ts'
       const poller = zpoller.new(zsocket.new(zctx.new(), zmq.PULL))
@@ -20,7 +20,7 @@ describe('a wait for sockets that a signal interrupts', () => {
   })
 
   it('returns 0 from zmq.poll', async () => {
-    const { stdout, code } = await signalled(`
+    const { stdout, code } = await runAndSignal(`
       import { writeSync } from 'node:fs'
       import { zctx, zmq, zsocket } from '$src/index.ts'
       const item = zmq.pollitem({ socket: zsocket.new(zctx.new(), zmq.PULL) })
@@ -33,7 +33,7 @@ describe('a wait for sockets that a signal interrupts', () => {
   })
 
   it('is killed with the process if there is no listener', async () => {
-    const { stdout, signal } = await signalled(`
+    const { stdout, signal } = await runAndSignal(`
       import { writeSync } from 'node:fs'
       import { zctx, zmq, zpoller, zsocket } from '$src/index.ts'
       const poller = zpoller.new(zsocket.new(zctx.new(), zmq.PULL))

@@ -34,7 +34,7 @@ describe('zpoller', () => {
     return [receiver, sender]
   }
 
-  function polling(readers: Zsocket[], use: (poller: Zpoller) => void): void {
+  function withPoller(readers: Zsocket[], use: (poller: Zpoller) => void): void {
     const poller = zpoller.new(...readers)
     try {
       use(poller)
@@ -44,7 +44,7 @@ describe('zpoller', () => {
   }
 
   it('returns the first reader that has a message, and the next one after a read', () => {
-    polling([first, second], (poller) => {
+    withPoller([first, second], (poller) => {
       zstr.send(toSecond, 'two')
       assert.equal(zpoller.wait(poller, 1000), second)
       zstr.send(toFirst, 'one')
@@ -55,7 +55,7 @@ describe('zpoller', () => {
   })
 
   it('returns null on timeout, and sets expired', () => {
-    polling([first], (poller) => {
+    withPoller([first], (poller) => {
       assert.equal(zpoller.wait(poller, 0), null)
       assert.equal(zpoller.expired(poller), true)
       assert.equal(zpoller.terminated(poller), false)
@@ -69,7 +69,7 @@ describe('zpoller', () => {
     const port = zsocket.bind(first, 'tcp://127.0.0.1:*')
     const sender = zsocket.new(context, zmq.PUSH)
     zsocket.connect(sender, `tcp://127.0.0.1:${port}`)
-    polling([second, first], (poller) => {
+    withPoller([second, first], (poller) => {
       zstr.send(sender, 'hello')
       assert.equal(zpoller.wait(poller, 5000), first)
       assert.equal(zstr.recv(first), 'hello')
@@ -77,7 +77,7 @@ describe('zpoller', () => {
   })
 
   it('starts without readers, and accepts them later', () => {
-    polling([], (poller) => {
+    withPoller([], (poller) => {
       zstr.send(toFirst, 'one')
       assert.equal(zpoller.wait(poller, 0), null)
       assert.equal(zpoller.expired(poller), true)
@@ -87,7 +87,7 @@ describe('zpoller', () => {
   })
 
   it('does not poll a reader that was removed, until it is added again', () => {
-    polling([first, second], (poller) => {
+    withPoller([first, second], (poller) => {
       zstr.send(toFirst, 'one')
       zpoller.remove(poller, first)
       assert.equal(zpoller.wait(poller, 0), null)
@@ -97,20 +97,20 @@ describe('zpoller', () => {
   })
 
   it('refuses a duplicate reader', () => {
-    polling([first], (poller) => {
+    withPoller([first], (poller) => {
       assert.throws(() => zpoller.add(poller, first), { code: 'ERR_INVALID_ARG_VALUE' })
     })
     assert.throws(() => zpoller.new(first, first), { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
   it('refuses to remove a reader that it does not have', () => {
-    polling([first], (poller) => {
+    withPoller([first], (poller) => {
       assert.throws(() => zpoller.remove(poller, second), { code: 'ERR_INVALID_ARG_VALUE' })
     })
   })
 
   it('refuses to wait indefinitely without readers', () => {
-    polling([], (poller) => {
+    withPoller([], (poller) => {
       assert.throws(() => zpoller.wait(poller, -1), { code: 'ERR_INVALID_ARG_VALUE' })
     })
   })
@@ -121,13 +121,15 @@ describe('zpoller', () => {
     const pointer = C.zmq_socket(underlying, zmq.SERVER)
     const draft = zsocket.wrap(pointer)
     assert.throws(() => zpoller.new(draft), { code: 'ERR_CZMQ_SOCKET_TYPE', message: /SERVER/ })
-    polling([], (poller) => assert.throws(() => zpoller.add(poller, draft), { code: 'ERR_CZMQ_SOCKET_TYPE' }))
+    withPoller([], (poller) =>
+      assert.throws(() => zpoller.add(poller, draft), { code: 'ERR_CZMQ_SOCKET_TYPE' }),
+    )
     C.zmq_close(pointer)
   })
 
   it('lets several pollers share a reader', () => {
-    polling([first], (one) => {
-      polling([first], (other) => {
+    withPoller([first], (one) => {
+      withPoller([first], (other) => {
         zstr.send(toFirst, 'one')
         assert.equal(zpoller.wait(one, 1000), first)
         assert.equal(zpoller.wait(other, 1000), first)
@@ -139,7 +141,7 @@ describe('zpoller', () => {
   it('stops waiting when the context of a reader is shut down', () => {
     const other = zctx.new()
     const reader = zsocket.new(other, zmq.PULL)
-    polling([reader], (poller) => {
+    withPoller([reader], (poller) => {
       const underlying = zctx.underlying(other)
       assert.ok(underlying)
       C.zmq_ctx_shutdown(underlying)
@@ -155,7 +157,7 @@ describe('zpoller', () => {
     afterEach(() => zsys.setInterrupted(false))
 
     it('returns without waiting', () => {
-      polling([first], (poller) => {
+      withPoller([first], (poller) => {
         zstr.send(toFirst, 'one')
         assert.equal(zpoller.wait(poller, 1000), null)
         assert.equal(zpoller.terminated(poller), true)
@@ -167,7 +169,7 @@ describe('zpoller', () => {
     })
 
     it('waits as usual with nonstop', () => {
-      polling([first], (poller) => {
+      withPoller([first], (poller) => {
         zpoller.setNonstop(poller, true)
         zstr.send(toFirst, 'one')
         assert.equal(zpoller.wait(poller, 1000), first)

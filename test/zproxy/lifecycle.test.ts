@@ -16,26 +16,26 @@ const OPERATIONS: Record<string, Operation> = {
   destroy: zproxy.destroy,
 }
 
-const gone = Object.fromEntries(Object.keys(OPERATIONS).map((name) => [name, 'ERR_CZMQ_DESTROYED']))
-const works = Object.fromEntries(Object.keys(OPERATIONS).map((name) => [name, null]))
+const allDestroyed = Object.fromEntries(Object.keys(OPERATIONS).map((name) => [name, 'ERR_CZMQ_DESTROYED']))
+const allSucceed = Object.fromEntries(Object.keys(OPERATIONS).map((name) => [name, null]))
 
 /** The error code of each operation in each state, or null if it works. */
 const STATES: Record<string, { enter: Operation; expected: Record<string, string | null> }> = {
-  fresh: { enter: () => undefined, expected: works },
+  fresh: { enter: () => undefined, expected: allSucceed },
   'with both ends': {
-    enter: both,
-    expected: { ...works, frontend: 'EADDRINUSE', backend: 'EADDRINUSE' },
+    enter: configureBothSides,
+    expected: { ...allSucceed, frontend: 'EADDRINUSE', backend: 'EADDRINUSE' },
   },
   'with one end': {
     enter: (proxy) => OPERATIONS.frontend?.(proxy),
-    expected: { ...works, frontend: 'EADDRINUSE' },
+    expected: { ...allSucceed, frontend: 'EADDRINUSE' },
   },
-  paused: { enter: (proxy) => zproxy.pause(proxy), expected: works },
-  destroyed: { enter: (proxy) => zproxy.destroy(proxy), expected: { ...gone, destroy: null } },
-  disposed: { enter: (proxy) => proxy[Symbol.dispose](), expected: { ...gone, destroy: null } },
+  paused: { enter: (proxy) => zproxy.pause(proxy), expected: allSucceed },
+  destroyed: { enter: (proxy) => zproxy.destroy(proxy), expected: { ...allDestroyed, destroy: null } },
+  disposed: { enter: (proxy) => proxy[Symbol.dispose](), expected: { ...allDestroyed, destroy: null } },
 }
 
-function both(proxy: Zproxy): void {
+function configureBothSides(proxy: Zproxy): void {
   OPERATIONS.frontend?.(proxy)
   OPERATIONS.backend?.(proxy)
 }
@@ -59,7 +59,7 @@ describe('zproxy in all its states', () => {
 
   it('loses nothing and keeps the order when a socket is replaced under traffic', () => {
     const proxy = zproxy.new()
-    both(proxy)
+    configureBothSides(proxy)
     const faucet = zsock.newPush('>inproc://lifecycle-front')
     const sink = zsock.newPull()
     zsock.setRcvtimeo(sink, 30_000)
@@ -76,7 +76,7 @@ describe('zproxy in all its states', () => {
 
   it('forwards queued messages to a sink that connects late', () => {
     const proxy = zproxy.new()
-    both(proxy)
+    configureBothSides(proxy)
     const faucet = zsock.newPush('>inproc://lifecycle-front')
     for (let count = 0; count < 500; count++) zstr.send(faucet, String(count))
     const sink = zsock.newPull('>inproc://lifecycle-back')
@@ -87,7 +87,7 @@ describe('zproxy in all its states', () => {
 
   it('waits for a full capture socket, and then continues', () => {
     const proxy = zproxy.new()
-    both(proxy)
+    configureBothSides(proxy)
     const capture = zsock.new(zmq.PULL)
     zsock.setRcvhwm(capture, 1)
     zsock.setRcvtimeo(capture, 30_000)

@@ -16,8 +16,8 @@ import {
 import { temporaryFolder } from '../helpers/folder.ts'
 
 /** Milliseconds to wait for a message that should pass, and for one that should not. */
-const DEADLINE = 30_000
-const REFUSAL = 250
+const DEADLINE_MS = 30_000
+const REJECTION_WAIT_MS = 250
 
 /** Follows the authentication part of CZMQ 4's self-test of zproxy. The rest is in zproxy.test.ts. */
 describe('zproxy, as in the self-test of CZMQ 4:', () => {
@@ -50,7 +50,7 @@ describe('zproxy, as in the self-test of CZMQ 4:', () => {
     using poller = zpoller.new(sink)
     setUpFaucet(faucet)
     setUpSink(sink)
-    zsock.setSndtimeo(faucet, expected ? DEADLINE : REFUSAL)
+    zsock.setSndtimeo(faucet, expected ? DEADLINE_MS : REJECTION_WAIT_MS)
     zsock.connect(faucet, `tcp://127.0.0.1:${front}`)
     zsock.connect(sink, `tcp://127.0.0.1:${back}`)
     try {
@@ -60,7 +60,9 @@ describe('zproxy, as in the self-test of CZMQ 4:', () => {
       if ((error as { code?: string }).code === 'EAGAIN') return false
       throw error
     }
-    return zpoller.wait(poller, expected ? DEADLINE : REFUSAL) === sink && zstr.recv(sink) === 'Hello'
+    return (
+      zpoller.wait(poller, expected ? DEADLINE_MS : REJECTION_WAIT_MS) === sink && zstr.recv(sink) === 'Hello'
+    )
   }
 
   function authenticate(): Zauth {

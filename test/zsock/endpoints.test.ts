@@ -5,8 +5,8 @@ import { PAIR, PULL, PUSH, REP } from '../../src/raw/generated/constants.ts'
 import { runCode } from '../helpers/child.ts'
 import { closeSockets, openSockets, setTimeouts } from './sockets.ts'
 
-const FIRST = 49152
-const LAST = 65535
+const FIRST_DYNAMIC_PORT = 49152
+const LAST_DYNAMIC_PORT = 65535
 
 describe('zsock.bind', () => {
   let self: Zsock
@@ -17,15 +17,15 @@ describe('zsock.bind', () => {
   afterEach(() => zsock.destroy(self))
 
   for (const [ports, first, last] of [
-    ['*', FIRST, LAST],
-    ['!', FIRST, LAST],
-    ['*[50000-]', 50000, LAST],
-    ['![50000-]', 50000, LAST],
-    ['*[-50001]', FIRST, 50001],
-    ['![-50001]', FIRST, 50001],
+    ['*', FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT],
+    ['!', FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT],
+    ['*[50000-]', 50000, LAST_DYNAMIC_PORT],
+    ['![50000-]', 50000, LAST_DYNAMIC_PORT],
+    ['*[-50001]', FIRST_DYNAMIC_PORT, 50001],
+    ['![-50001]', FIRST_DYNAMIC_PORT, 50001],
     ['*[60000-60500]', 60000, 60500],
     ['![60000-60500]', 60000, 60500],
-    ['*[-]', FIRST, LAST],
+    ['*[-]', FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT],
   ] as const) {
     it(`finds a port for ${ports}, and endpoint returns it`, () => {
       const port = zsock.bind(self, `tcp://127.0.0.1:${ports}`)
@@ -36,7 +36,7 @@ describe('zsock.bind', () => {
 
   it('returns the port that the system chose for 0', () => {
     const port = zsock.bind(self, 'tcp://127.0.0.1:0')
-    assert.ok(port > 0 && port <= LAST)
+    assert.ok(port > 0 && port <= LAST_DYNAMIC_PORT)
     using peer = zsock.new(PULL)
     setTimeouts(peer, 30_000)
     zsock.connect(peer, `tcp://127.0.0.1:${port}`)

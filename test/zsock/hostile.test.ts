@@ -9,14 +9,14 @@ const FUNCTIONS = Object.entries(zsock).filter(([, value]) => typeof value === '
   string,
   (...args: unknown[]) => unknown,
 ][]
-const MISUSE = ['ERR_INVALID_ARG_TYPE', 'ERR_INVALID_ARG_VALUE', 'ERR_OUT_OF_RANGE', 'ERR_CZMQ_SYMBOL']
+const MISUSE_CODES = ['ERR_INVALID_ARG_TYPE', 'ERR_INVALID_ARG_VALUE', 'ERR_OUT_OF_RANGE', 'ERR_CZMQ_SYMBOL']
 /**
  * Functions that are skipped: `is` returns false instead of throwing, and `wrap` takes an address that cannot
  * be validated.
  */
 const NO_SOCKET = ['is', 'wrap']
 
-function throwing(): object {
+function createThrowingProxy(): object {
   return new Proxy(
     {},
     {
@@ -60,14 +60,14 @@ function hostileValues(): unknown[] {
     () => 1,
     {},
     [],
-    throwing(),
+    createThrowingProxy(),
     new Proxy([], {}),
     detached,
     lying,
     resizable,
     new DataView(new ArrayBuffer(4)),
     new Date(Number.NaN),
-    new Map([[throwing(), throwing()]]),
+    new Map([[createThrowingProxy(), createThrowingProxy()]]),
     {
       toString: () => {
         throw new Error('was called')
@@ -86,7 +86,7 @@ function codeOf(call: () => unknown): unknown {
 }
 
 /** Calls a function, and destroys the handles that it returns. */
-function ended(call: () => unknown): unknown {
+function callAndDestroy(call: () => unknown): unknown {
   return codeOf(() => {
     const made = call()
     if (zsock.is(made)) zsock.destroy(made)
@@ -105,7 +105,10 @@ describe('zsock with hostile arguments', () => {
         if (makes && (value === undefined || value === '' || (name === 'new' && Object.is(value, 0))))
           continue
         if ((makes && Object.is(value, -0)) || (name === 'destroy' && value === null)) continue
-        assert.ok(MISUSE.includes(String(ended(() => call(value)))), `${name}(${typeof value})`)
+        assert.ok(
+          MISUSE_CODES.includes(String(callAndDestroy(() => call(value)))),
+          `${name}(${typeof value})`,
+        )
       }
     })
 
@@ -141,7 +144,10 @@ describe('zsock with hostile arguments', () => {
       for (const letter of picture) {
         for (const value of hostileValues()) {
           const code = codeOf(() => call(self, letter, value))
-          assert.ok([...MISUSE, 'EAGAIN', undefined].includes(code as string), `${letter} ${String(code)}`)
+          assert.ok(
+            [...MISUSE_CODES, 'EAGAIN', undefined].includes(code as string),
+            `${letter} ${String(code)}`,
+          )
         }
       }
     })

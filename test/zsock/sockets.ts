@@ -3,7 +3,7 @@ import { zsock } from '../../src/index.ts'
 import { C } from '../../src/raw/index.ts'
 
 /** The socket timeout in milliseconds, so that a failing test does not hang. */
-export const DEADLINE = 30_000
+export const DEADLINE_MS = 30_000
 
 /** Two connected sockets. */
 export interface Sockets {
@@ -15,7 +15,7 @@ export interface Sockets {
 export function openSockets(makeOutput = zsock.newPush, makeInput = zsock.newPull): Sockets {
   const input = makeInput('@tcp://127.0.0.1:*')
   const output = makeOutput(`>${zsock.endpoint(input)}`)
-  for (const each of [output, input]) setTimeouts(each, DEADLINE)
+  for (const each of [output, input]) setTimeouts(each, DEADLINE_MS)
   return { output, input }
 }
 

@@ -7,12 +7,12 @@ import type { Pointer } from '../../src/raw/types.ts'
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false
 
 /** Compiles only if both types are the same. */
-function same<A, B>(..._proof: Same<A, B> extends true ? [] : [never]): void {}
+function assertSameType<A, B>(..._proof: Same<A, B> extends true ? [] : [never]): void {}
 
 /** Checks the value types that a picture implies. It is compiled, but never called. */
-function compiled(self: Zsock, anyPicture: string): void {
+function checkPictureTypes(self: Zsock, anyPicture: string): void {
   const all = zsock.recv(self, 'i1248usbcUhpz')
-  same<
+  assertSameType<
     typeof all,
     | [
         number,
@@ -31,16 +31,16 @@ function compiled(self: Zsock, anyPicture: string): void {
     | null
   >()
   const handles = zsock.recv(self, 'zfm')
-  same<typeof handles, [Zframe, Zmsg] | null>()
+  assertSameType<typeof handles, [Zframe, Zmsg] | null>()
   const packed = zsock.brecv(self, '1248sSpcufm')
-  same<
+  assertSameType<
     typeof packed,
     [number, number, number, bigint, string, string, Pointer | null, Buffer, string, Zframe, Zmsg] | null
   >()
   const unknown = zsock.recv(self, anyPicture)
-  same<typeof unknown, unknown[] | null>()
+  assertSameType<typeof unknown, unknown[] | null>()
   const either = zsock.recv(self, anyPicture === '' ? 's' : 'i')
-  same<typeof either, [string] | [number] | null>()
+  assertSameType<typeof either, [string] | [number] | null>()
 
   zsock.send(self, 'si8b', 'text', 7, 123n, Buffer.alloc(1))
   zsock.send(self, 'zz')
@@ -76,6 +76,6 @@ function compiled(self: Zsock, anyPicture: string): void {
 
 describe('the types of pictures', () => {
   it('are checked at compile time', () => {
-    assert.equal(typeof compiled, 'function')
+    assert.equal(typeof checkPictureTypes, 'function')
   })
 })

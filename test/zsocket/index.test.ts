@@ -9,7 +9,7 @@ type Zctx = ReturnType<typeof zctx.new>
 type Zsocket = ReturnType<typeof zsocket.new>
 
 /** The range that contains the first free dynamic port, even if other programs use some ports. */
-const LOW = { from: 49152, below: 50_000 }
+const LOW_DYNAMIC_PORTS = { from: 49152, below: 50_000 }
 
 /**
  * Binds a socket until it gets a port above this one. Other programs may free lower ports at any time, and
@@ -18,7 +18,10 @@ const LOW = { from: 49152, below: 50_000 }
 function bindAbove(socket: Zsocket, port: number): number {
   for (;;) {
     const found = zsocket.bind(socket, 'tcp://127.0.0.1:*')
-    assert.ok(found >= LOW.from && found < LOW.below && found !== port, `${found}`)
+    assert.ok(
+      found >= LOW_DYNAMIC_PORTS.from && found < LOW_DYNAMIC_PORTS.below && found !== port,
+      `${found}`,
+    )
     if (found > port) return found
   }
 }

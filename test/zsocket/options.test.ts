@@ -9,7 +9,7 @@ import * as zsockOptions from '../../src/zsock/options.ts'
 import * as zsocketOptions from '../../src/zsocket/options.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import { SOCKET_TYPE_NAMES } from '../helpers/socket-types.ts'
-import { camel, find, setterName, spaces } from './option-spaces.ts'
+import { findAccessor, optionNamespaces, setterName, toCamelCase } from './option-spaces.ts'
 
 const names = Object.keys(socketOptions) as OptionName[]
 const option = (name: OptionName): SocketOption => socketOptions[name]
@@ -39,16 +39,16 @@ describe('the index of a namespace', () => {
   })
 })
 
-for (const space of spaces) {
+for (const space of optionNamespaces) {
   const withSocket = space.withSocket
-  const get = (name: OptionName, socket: unknown) => find(space, camel(name))(socket)
+  const get = (name: OptionName, socket: unknown) => findAccessor(space, toCamelCase(name))(socket)
   const set = (name: OptionName, socket: unknown, value: unknown) =>
-    find(space, setterName(name))(socket, value)
+    findAccessor(space, setterName(name))(socket, value)
 
   describe(`options of ${space.name}`, () => {
     it('have getters and setters only as the option table allows', () => {
       for (const name of names) {
-        assert.equal(camel(name) in space.functions, option(name).access.includes('r'), name)
+        assert.equal(toCamelCase(name) in space.functions, option(name).access.includes('r'), name)
         assert.equal(setterName(name) in space.functions, option(name).access.includes('w'), `set ${name}`)
       }
     })
@@ -227,7 +227,7 @@ for (const space of spaces) {
     it('takes keys as Z85, or as 32 bytes', () => {
       withSocket(zmq.DEALER, (socket) => {
         for (const name of ['curve_publickey', 'curve_secretkey', 'curve_serverkey'] as const) {
-          find(space, `${setterName(name)}Bin`)(socket, Buffer.alloc(32))
+          findAccessor(space, `${setterName(name)}Bin`)(socket, Buffer.alloc(32))
           assert.equal(get(name, socket), '0'.repeat(40))
           set(name, socket, '%nSc0'.repeat(8))
           assert.equal(get(name, socket), '%nSc0'.repeat(8))
@@ -242,7 +242,7 @@ for (const space of spaces) {
             assert.throws(() => set(name, socket, key), { code: 'ERR_INVALID_ARG_VALUE' })
           }
           assert.throws(() => set(name, socket, '#'.repeat(40)), { code: 'EINVAL' })
-          const bin = find(space, `${setterName(name)}Bin`)
+          const bin = findAccessor(space, `${setterName(name)}Bin`)
           for (const size of [0, 31, 33, 40]) {
             assert.throws(() => bin(socket, Buffer.alloc(size)), { code: 'ERR_INVALID_ARG_VALUE' })
           }
@@ -253,7 +253,7 @@ for (const space of spaces) {
 
     it('refuses a connect routing id that is in use or reserved by libzmq', () => {
       withSocket(zmq.ROUTER, (socket) => {
-        const bin = find(space, 'setConnectRidBin')
+        const bin = findAccessor(space, 'setConnectRidBin')
         set('connect_rid', socket, 'peer')
         bin(socket, Buffer.from([1, 0, 2]))
         assert.throws(() => set('connect_rid', socket, 'peer'), { name: 'CzmqError', code: 'EADDRINUSE' })
@@ -285,7 +285,10 @@ for (const space of spaces) {
       withSocket(zmq.PUSH, (socket) => {
         for (const [fd, code] of [[0x7fffffff, 'EBADF'] as const, [get('fd', socket), 'ENOTSOCK'] as const]) {
           set('use_fd', socket, fd)
-          assert.throws(() => find(space, 'bind')(socket, 'tcp://127.0.0.1:*'), { name: 'CzmqError', code })
+          assert.throws(() => findAccessor(space, 'bind')(socket, 'tcp://127.0.0.1:*'), {
+            name: 'CzmqError',
+            code,
+          })
         }
       })
     })
@@ -373,12 +376,12 @@ describe('useFd', () => {
     server.close(() => done())
   })
 
-  for (const { name, withSocket, functions } of spaces) {
+  for (const { name, withSocket, functions } of optionNamespaces) {
     it(`of ${name} takes a listening socket`, () => {
       withSocket(zmq.PULL, (socket) => {
-        find({ name, withSocket, functions }, 'setUseFd')(socket, descriptor(server))
+        findAccessor({ name, withSocket, functions }, 'setUseFd')(socket, descriptor(server))
         // inproc does not take the descriptor over, so that the server can close it
-        find({ name, withSocket, functions }, 'bind')(socket, 'inproc://with-descriptor')
+        findAccessor({ name, withSocket, functions }, 'bind')(socket, 'inproc://with-descriptor')
       })
     })
 
@@ -386,8 +389,8 @@ describe('useFd', () => {
       const client = connect((server.address() as AddressInfo).port, '127.0.0.1')
       await once(client, 'connect')
       withSocket(zmq.PULL, (socket) => {
-        find({ name, withSocket, functions }, 'setUseFd')(socket, descriptor(client))
-        const bind = find({ name, withSocket, functions }, 'bind')
+        findAccessor({ name, withSocket, functions }, 'setUseFd')(socket, descriptor(client))
+        const bind = findAccessor({ name, withSocket, functions }, 'bind')
         assert.throws(() => bind(socket, 'tcp://127.0.0.1:*'), { name: 'CzmqError', code: 'EINVAL' })
       })
       client.destroy()

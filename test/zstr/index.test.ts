@@ -4,7 +4,7 @@ import { C, type CzmqError, zctx, zmq, zsock, zsocket, zstr } from '../../src/in
 import { sendBytes } from '../../src/raw/io/messages.ts'
 import { runCode } from '../helpers/child.ts'
 
-const DEADLINE = 30_000
+const DEADLINE_MS = 30_000
 
 function setTimeouts(socket: AnySocket, milliseconds: number): void {
   C.zsock_set_rcvtimeo(socket.pointer, milliseconds)
@@ -38,8 +38,8 @@ for (const [kind, open] of Object.entries(PAIRS)) {
 
     beforeEach(() => {
       pair = open()
-      setTimeouts(pair.output, DEADLINE)
-      setTimeouts(pair.input, DEADLINE)
+      setTimeouts(pair.output, DEADLINE_MS)
+      setTimeouts(pair.input, DEADLINE_MS)
     })
     afterEach(() => pair.end())
 

@@ -5,7 +5,7 @@ import { type Zsocket, zctx, zmq, zsocket, zstr, zsys } from '../../src/index.ts
 import { runCode } from '../helpers/child.ts'
 
 /** Removes the timestamps from log output. */
-function untimed(log: string): string {
+function stripTimestamps(log: string): string {
   return log.replace(/\d\d-\d\d-\d\d \d\d:\d\d:\d\d /g, '')
 }
 
@@ -25,10 +25,10 @@ describe('the log of zsys', () => {
       zsys.setLogstream(null)
       zsys.error('nobody reads this')`)
     assert.equal(
-      untimed(stderr),
+      stripTimestamps(stderr),
       `${['error', 'warning', 'notice', 'info', 'debug'].map((each) => `${each[0]?.toUpperCase()}: ${each} é %s%n %d\n`).join('')}I: (program %s) with a name\nI: (program %s) again\n`,
     )
-    assert.equal(untimed(stdout), 'I: (program %s) on stdout\n')
+    assert.equal(stripTimestamps(stdout), 'I: (program %s) on stdout\n')
   })
 
   it('truncates lines after 1023 bytes, as C does', async () => {
@@ -69,7 +69,7 @@ describe('the log of zsys', () => {
       zsys.debug('again')
       zsys.setLogsystem(false)
       zsys.info('here')`)
-    assert.equal(untimed(stderr), 'I: (other) here\n')
+    assert.equal(stripTimestamps(stderr), 'I: (other) here\n')
     assert.equal(code, 0)
   })
 })

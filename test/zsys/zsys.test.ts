@@ -5,7 +5,7 @@ import { runCode } from '../helpers/child.ts'
 import { SOCKET_TYPE_NAMES } from '../helpers/socket-types.ts'
 
 /** Creates a zsock, and returns the value of one of its integer options. */
-function madeWith(option: number): number {
+function readDefaultOption(option: number): number {
   const self = C.zsock_new(zmq.PUSH)
   const socket = C.zsock_resolve(self)
   const value = Buffer.alloc(4)
@@ -83,16 +83,16 @@ describe('zsys', () => {
       zsys.setLinger(-1)
       zsys.setSndhwm(11)
       zsys.setRcvhwm(12)
-      assert.equal(madeWith(zmq.LINGER), -1)
-      assert.equal(madeWith(zmq.SNDHWM), 11)
-      assert.equal(madeWith(zmq.RCVHWM), 12)
+      assert.equal(readDefaultOption(zmq.LINGER), -1)
+      assert.equal(readDefaultOption(zmq.SNDHWM), 11)
+      assert.equal(readDefaultOption(zmq.RCVHWM), 12)
     } finally {
       zsys.setLinger(0)
       zsys.setSndhwm(1000)
       zsys.setRcvhwm(1000)
     }
-    assert.equal(madeWith(zmq.LINGER), 0)
-    assert.equal(madeWith(zmq.SNDHWM), 1000)
+    assert.equal(readDefaultOption(zmq.LINGER), 0)
+    assert.equal(readDefaultOption(zmq.SNDHWM), 1000)
   })
 
   it('remembers pipehwm, ipv6 and autoUseFd', () => {

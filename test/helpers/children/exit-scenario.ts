@@ -9,8 +9,8 @@ export type Library = typeof import('../../../src/index.ts')
 export type Situations = Record<string, (library: Library) => unknown>
 
 const [situation = '', ending = '', place = ''] = process.argv.slice(2)
-let kept: unknown
-const keepAlive = setInterval(() => kept, 2 ** 30)
+let retainedObjects: unknown
+const keepAlive = setInterval(() => retainedObjects, 2 ** 30)
 
 const endings: Record<string, () => void> = {
   'a normal end': () => clearInterval(keepAlive),
@@ -21,7 +21,7 @@ const endings: Record<string, () => void> = {
 }
 
 /** Reports that the objects exist. A situation whose name begins with "blocked" must call this itself. */
-export function announce(): void {
+export function announceReady(): void {
   if (isMainThread) writeSync(1, 'ready\n')
   else parentPort?.postMessage('ready')
 }
@@ -30,8 +30,8 @@ export function announce(): void {
 export async function runExitScenario(programUrl: string, situations: Situations): Promise<void> {
   if (process.env.LISTENER) process.on('SIGINT', () => process.exit(5))
   if (isMainThread && place !== 'the main thread') return runInWorker(programUrl)
-  kept = situations[situation]?.(await import('../../../src/index.ts'))
-  if (!situation.startsWith('blocked')) announce()
+  retainedObjects = situations[situation]?.(await import('../../../src/index.ts'))
+  if (!situation.startsWith('blocked')) announceReady()
   if (isMainThread) end()
 }
 
@@ -39,7 +39,7 @@ export async function runExitScenario(programUrl: string, situations: Situations
 function runInWorker(programUrl: string): void {
   const worker = new Worker(new URL(programUrl), { argv: process.argv.slice(2) })
   const proceed = () => {
-    announce()
+    announceReady()
     end()
   }
   worker.once('message', () => {

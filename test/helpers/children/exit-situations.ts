@@ -16,12 +16,12 @@ type Situation = (library: Library) => unknown
 const PUSH = 8
 const PULL = 7
 /** An address at which nothing listens. */
-const ABSENT = absentPeer()
+const ABSENT_ENDPOINT = absentPeer()
 
 /** The address of a peer that receives lingering messages. */
-const PEER = process.env.PEER ?? ABSENT
+const PEER_ENDPOINT = process.env.PEER ?? ABSENT_ENDPOINT
 
-function pending(endpoint: string, linger: number): Situation {
+function withPendingMessage(endpoint: string, linger: number): Situation {
   return ({ zctx, zsocket, zstr }) => {
     const context = zctx.new()
     zctx.setLinger(context, linger)
@@ -38,7 +38,7 @@ type Wait = (library: Library, socket: Zsocket, milliseconds: number) => unknown
  * Returns a situation that prints `ready` and blocks, and prints `returned` if it is interrupted. A first
  * call binds the C functions that the wait needs, so that a Worker is terminated only during the wait itself.
  */
-function blocked(type: number, wait: Wait): Situation {
+function withBlockedCall(type: number, wait: Wait): Situation {
   return (library) => {
     const socket = library.zsocket.new(library.zctx.new(), type)
     attempt(library, socket, wait, 0)
@@ -66,7 +66,7 @@ function oneFrame(zmsg: Library['zmsg']): ReturnType<Library['zmsg']['new']> {
 }
 
 /** Returns a situation with an authenticated client, its server and their context. */
-function authenticated(linger: number): Situation {
+function withAuthenticatedClient(linger: number): Situation {
   return ({ zauth, zctx, zsocket, zstr }) => {
     const context = zctx.new()
     const auth = zauth.new(context)
@@ -106,37 +106,37 @@ export const situations: Record<string, Situation> = {
     return [context, zsocket.new(zctx.shadow(context), PUSH)]
   },
   'a socket in the global context': ({ zctx, zsocket }) => zsocket.new(zctx.global(), PUSH),
-  'a message to be dropped': pending(PEER, 0),
-  'a message for an absent peer': pending(ABSENT, 300),
-  'a message that lingers': pending(PEER, 30_000),
-  'a message that lingers for ever': pending(PEER, -1),
+  'a message to be dropped': withPendingMessage(PEER_ENDPOINT, 0),
+  'a message for an absent peer': withPendingMessage(ABSENT_ENDPOINT, 300),
+  'a message that lingers': withPendingMessage(PEER_ENDPOINT, 30_000),
+  'a message that lingers for ever': withPendingMessage(PEER_ENDPOINT, -1),
   'a raw zsock': ({ C }) => C.zsock_new(PUSH),
   'a raw actor': ({ C }) => C.zactor_new(C.zproxy, null),
-  'a zsock': ({ zsock }) => zsock.newPush(`>${ABSENT}`),
+  'a zsock': ({ zsock }) => zsock.newPush(`>${ABSENT_ENDPOINT}`),
   'an authentication': ({ zauth, zctx }) => zauth.new(zctx.new()),
-  'an authentication that was asked': authenticated(0),
-  'an authentication of a context that lingers': authenticated(-1),
+  'an authentication that was asked': withAuthenticatedClient(0),
+  'an authentication of a context that lingers': withAuthenticatedClient(-1),
   'an authentication of the global context': ({ zauth, zctx }) => zauth.new(zctx.global()),
   'a poller': ({ zctx, zsocket, zpoller }) => zpoller.new(zsocket.new(zctx.new(), PULL)),
   everything,
-  'blocked in zstr.recv': blocked(PULL, ({ zstr }, socket) => zstr.recv(socket)),
-  'blocked in zmsg.recv': blocked(PULL, ({ zmsg }, socket) => zmsg.recv(socket)),
-  'blocked in zsocket.poll': blocked(PULL, ({ zsocket }, socket, time) => zsocket.poll(socket, time)),
-  'blocked in zsocket.wait': blocked(PULL, ({ zsocket }, socket) => zsocket.wait(socket)),
-  'blocked in zpoller.wait': blocked(PULL, ({ zpoller }, socket, time) =>
+  'blocked in zstr.recv': withBlockedCall(PULL, ({ zstr }, socket) => zstr.recv(socket)),
+  'blocked in zmsg.recv': withBlockedCall(PULL, ({ zmsg }, socket) => zmsg.recv(socket)),
+  'blocked in zsocket.poll': withBlockedCall(PULL, ({ zsocket }, socket, time) => zsocket.poll(socket, time)),
+  'blocked in zsocket.wait': withBlockedCall(PULL, ({ zsocket }, socket) => zsocket.wait(socket)),
+  'blocked in zpoller.wait': withBlockedCall(PULL, ({ zpoller }, socket, time) =>
     zpoller.wait(zpoller.new(socket), time),
   ),
-  'blocked in zmq.poll': blocked(PULL, ({ zmq }, socket, time) =>
+  'blocked in zmq.poll': withBlockedCall(PULL, ({ zmq }, socket, time) =>
     zmq.poll([zmq.pollitem({ socket, events: zmq.POLLIN })], time),
   ),
-  'blocked in zstr.send': blocked(PUSH, ({ zstr }, socket) => zstr.send(socket, 'to nobody')),
-  'blocked in zmsg.send': blocked(PUSH, ({ zmsg }, socket) => zmsg.send(oneFrame(zmsg), socket)),
-  'blocked in zsocket.sendmem': blocked(PUSH, ({ zsocket }, socket) =>
+  'blocked in zstr.send': withBlockedCall(PUSH, ({ zstr }, socket) => zstr.send(socket, 'to nobody')),
+  'blocked in zmsg.send': withBlockedCall(PUSH, ({ zmsg }, socket) => zmsg.send(oneFrame(zmsg), socket)),
+  'blocked in zsocket.sendmem': withBlockedCall(PUSH, ({ zsocket }, socket) =>
     zsocket.sendmem(socket, Buffer.from('to nobody')),
   ),
   'blocked in zctx.destroy': (library) => {
-    library.zctx.destroy((pending(ABSENT, 0)(library) as Zsocket).owner as Zctx)
-    const socket = pending(ABSENT, -1)(library) as Zsocket
+    library.zctx.destroy((withPendingMessage(ABSENT_ENDPOINT, 0)(library) as Zsocket).owner as Zctx)
+    const socket = withPendingMessage(ABSENT_ENDPOINT, -1)(library) as Zsocket
     // If the process exited before this call blocks, exit would wait for the message
     announce(threadIds())
     library.zctx.destroy(socket.owner as Zctx)

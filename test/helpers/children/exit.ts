@@ -10,11 +10,12 @@ import { threadIds } from '../system.ts'
 import { announce, situations } from './exit-situations.ts'
 
 const [situation = '', ending = '', place = ''] = process.argv.slice(2)
-let kept: unknown
-const keepAlive = setInterval(() => kept, 2 ** 30)
+let retainedObjects: unknown
+const keepAlive = setInterval(() => retainedObjects, 2 ** 30)
 
 async function leaveBehind(): Promise<void> {
-  if (situation !== 'nothing') kept = situations[situation]?.(await import('../../../src/index.ts'))
+  if (situation !== 'nothing')
+    retainedObjects = situations[situation]?.(await import('../../../src/index.ts'))
   if (!situation.startsWith('blocked')) announce()
 }
 
@@ -32,14 +33,14 @@ function end(): void {
   setImmediate(endings[ending] ?? (() => {}))
 }
 
-async function inWorker(): Promise<void> {
+async function runWorker(): Promise<void> {
   await leaveBehind()
   if (place === 'a worker that exits') process.exit(3)
   if (ending === 'a normal end') clearInterval(keepAlive)
 }
 
 /** Ends the main thread when its worker is ready, has been terminated, or has exited. */
-function inMainThread(): void {
+function runMainThread(): void {
   const worker = new Worker(new URL(import.meta.url), { argv: process.argv.slice(2) })
   const proceed = () => {
     announce()
@@ -67,9 +68,9 @@ function listen(): void {
 }
 
 if (!isMainThread) {
-  await inWorker()
+  await runWorker()
 } else {
   if (process.env.LISTENER) listen()
   if (place === 'the main thread') await leaveBehind().then(end)
-  else inMainThread()
+  else runMainThread()
 }

@@ -16,7 +16,7 @@ function upTo(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index)
 }
 
-function turn(): Promise<void> {
+function nextIteration(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
 }
 
@@ -161,7 +161,7 @@ const programs: Record<string, () => Promise<unknown>> = {
         once(heard, `${round}-${index}`),
       ])
       await Promise.all(begun)
-      for (const _ of upTo(round)) await turn()
+      for (const _ of upTo(round)) await nextIteration()
       await Promise.all(workers.map((each) => each.terminate()))
     }
     const { maxSockets } = context

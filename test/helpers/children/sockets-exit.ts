@@ -8,7 +8,7 @@ import { isMainThread, parentPort, Worker } from 'node:worker_threads'
 import { situations } from './sockets-situations.ts'
 
 const [situation = '', ending = '', place = ''] = process.argv.slice(2)
-let kept: unknown
+let retainedObjects: unknown
 
 const endings: Record<string, () => void> = {
   'process.exit': () => process.exit(7),
@@ -19,7 +19,7 @@ const endings: Record<string, () => void> = {
 
 async function leaveBehind(): Promise<void> {
   const library = await import('../../../src/index.ts')
-  kept = await situations[situation]?.(library)
+  retainedObjects = await situations[situation]?.(library)
 }
 
 function announce(): void {
@@ -29,11 +29,11 @@ function announce(): void {
 
 function end(): void {
   announce()
-  setImmediate(endings[ending] ?? (() => kept))
+  setImmediate(endings[ending] ?? (() => retainedObjects))
 }
 
 /** Ends the main thread when its worker is ready, has been terminated, or has exited. */
-async function inMainThread(): Promise<void> {
+async function runMainThread(): Promise<void> {
   if (place !== 'a worker of a main thread without sockets') await import('../../../src/index.ts')
   const worker = new Worker(new URL(import.meta.url), { argv: process.argv.slice(2) })
   worker.on('error', (error) => writeSync(2, `worker: ${String(error)}\n`))
@@ -58,5 +58,5 @@ if (!isMainThread) {
 } else {
   if (process.env.LISTENER) listen()
   if (place === 'the main thread') await leaveBehind().then(end)
-  else await inMainThread()
+  else await runMainThread()
 }

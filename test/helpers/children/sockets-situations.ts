@@ -11,22 +11,22 @@ type Library = typeof import('../../../src/index.ts')
 type Situation = (library: Library) => Promise<unknown>
 
 /** An address at which nothing listens. */
-const ABSENT = absentPeer()
+const ABSENT_ENDPOINT = absentPeer()
 /** The address of a peer that receives. */
-const PEER = process.env.PEER ?? ABSENT
+const PEER_ENDPOINT = process.env.PEER ?? ABSENT_ENDPOINT
 /** The address of a peer that sends endlessly. */
-const SOURCE = process.env.SOURCE ?? ABSENT
+const SOURCE_ENDPOINT = process.env.SOURCE ?? ABSENT_ENDPOINT
 /** The number of messages that are sent to the peer. */
-export const MESSAGES = 500
+export const MESSAGE_COUNT = 500
 
 async function sendAll(
   library: Library,
   options: object,
-  address = PEER,
+  address = PEER_ENDPOINT,
 ): Promise<InstanceType<Library['Push']>> {
   const push = new library.Push({ sendHighWaterMark: 0, ...options })
   push.connect(address)
-  for (let index = 0; index < MESSAGES; index++) await push.send(String(index))
+  for (let index = 0; index < MESSAGE_COUNT; index++) await push.send(String(index))
   return push
 }
 
@@ -61,16 +61,17 @@ export const idleSituations: Record<string, Situation> = {
   'closed sockets': async (library) => {
     for (const each of (await idle(library)) as { close: () => void }[]) each.close()
   },
-  'a dropped message': (library) => sendAll(library, { linger: 0 }, ABSENT),
-  'a message that lingers for an absent peer': (library) => sendAll(library, { linger: 200 }, ABSENT),
+  'a dropped message': (library) => sendAll(library, { linger: 0 }, ABSENT_ENDPOINT),
+  'a message that lingers for an absent peer': (library) =>
+    sendAll(library, { linger: 200 }, ABSENT_ENDPOINT),
   'a context that is not blocky': async (library) => {
     library.context.blocky = false
-    return sendAll(library, {}, ABSENT)
+    return sendAll(library, {}, ABSENT_ENDPOINT)
   },
 }
 
 /** Situations with an authenticator, which does not keep the process alive. */
-const authenticating: Record<string, Situation> = {
+const authenticatingSituations: Record<string, Situation> = {
   'an authenticator': async ({ Authenticator }) => new Authenticator(),
   'a client that was let in': async (library) => {
     const certificate = library.Certificate.generate()
@@ -101,10 +102,10 @@ const authenticating: Record<string, Situation> = {
     return authenticator
   },
 }
-Object.assign(idleSituations, authenticating)
+Object.assign(idleSituations, authenticatingSituations)
 
 /** Situations whose messages must be delivered. */
-export const lingering: Record<string, Situation> = {
+export const lingeringSituations: Record<string, Situation> = {
   'messages of an open socket': (library) => sendAll(library, {}),
   'messages of a closed socket': async (library) => (await sendAll(library, {})).close(),
   'messages of a context of its own': (library) => sendAll(library, { context: new library.Context() }),
@@ -112,7 +113,7 @@ export const lingering: Record<string, Situation> = {
 }
 
 /** Situations that keep their thread alive. */
-export const waiting: Record<string, Situation> = {
+export const waitingSituations: Record<string, Situation> = {
   'a pending receive': async ({ Pull }) => {
     const pull = new Pull()
     await pull.bind('tcp://127.0.0.1:*')
@@ -134,7 +135,7 @@ export const waiting: Record<string, Situation> = {
   'a pending send': async ({ Push }) => ignore(new Push({ linger: 0 }).send('to nobody')),
   'a flood that comes in': async ({ Pull }) => {
     const pull = new Pull()
-    pull.connect(SOURCE)
+    pull.connect(SOURCE_ENDPOINT)
     const iterate = async () => {
       for await (const message of pull) if (!message) break
     }
@@ -142,7 +143,7 @@ export const waiting: Record<string, Situation> = {
   },
   'a flood that goes out': async ({ Push }) => {
     const push = new Push({ linger: 0 })
-    push.connect(PEER)
+    push.connect(PEER_ENDPOINT)
     const flood = async () => {
       for (;;) await push.send('flood')
     }
@@ -191,9 +192,9 @@ export const situations: Record<string, Situation> = {
   ...idleSituations,
   'everything else, idle': everything,
   'everything else, busy': everythingBusy,
-  ...lingering,
-  ...waiting,
-  'a message that lingers for ever': (library) => sendAll(library, {}, ABSENT),
+  ...lingeringSituations,
+  ...waitingSituations,
+  'a message that lingers for ever': (library) => sendAll(library, {}, ABSENT_ENDPOINT),
   'a socket made while the process ends': async ({ Push }) => {
     const push = new Push()
     process.on('exit', () => {

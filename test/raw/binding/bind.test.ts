@@ -30,7 +30,7 @@ function withPair(use: (one: Pointer<'void'>, other: Pointer<'void'>) => void): 
 }
 
 /** Returns a view of a detached buffer. */
-function detached(): DataView {
+function createDetachedView(): DataView {
   const view = new DataView(new ArrayBuffer(8))
   structuredClone(view.buffer, { transfer: [view.buffer] })
   return view
@@ -65,7 +65,7 @@ describe('C', () => {
         Object.defineProperty(new Uint8Array(3), 'byteLength', { value: 9 }),
         4,
       ],
-      ['zframe_new', 'ERR_OUT_OF_RANGE', detached(), 1],
+      ['zframe_new', 'ERR_OUT_OF_RANGE', createDetachedView(), 1],
       ['zframe_new', 'ERR_INVALID_ARG_TYPE', Buffer.alloc(3), Symbol('size')],
       ['zmq_poll', 'ERR_OUT_OF_RANGE', [], 1, 0],
       ['zmq_poll', 'ERR_OUT_OF_RANGE', { socket: null, fd: 0, events: 1, revents: 0 }, 2, 0],

@@ -9,7 +9,7 @@ const POLLIN = 1
 const POLLOUT = 2
 
 /** Returns an opaque pointer that C never dereferences. */
-function tag(value: bigint): Pointer {
+function toOpaquePointer(value: bigint): Pointer {
   return readPointer(BigUint64Array.of(value)) as Pointer
 }
 
@@ -57,7 +57,7 @@ describe('JavaScript functions that C calls', () => {
         1,
         3,
         (...args: unknown[]) => (calls.push(args) === 3 ? -1 : 0),
-        tag(77n),
+        toOpaquePointer(77n),
       )
       assert.equal(C.zloop_start(loop), -1)
       assert.deepEqual(calls, [
@@ -144,7 +144,7 @@ describe('JavaScript functions that C calls', () => {
   it('may call functions that use callbacks themselves', () => {
     withLoop((loop) => {
       const list = C.zlist_new()
-      for (const each of [3n, 1n, 2n]) C.zlist_append(list, tag(each))
+      for (const each of [3n, 1n, 2n]) C.zlist_append(list, toOpaquePointer(each))
       const sort = () => {
         C.zlist_sort(list, (one: bigint, other: bigint) => (one > other ? 1 : -1))
         return -1
@@ -159,7 +159,7 @@ describe('JavaScript functions that C calls', () => {
   it('throw from the innermost of nested calls', () => {
     withLoop((loop) => {
       const list = C.zlist_new()
-      for (const each of [2n, 1n]) C.zlist_append(list, tag(each))
+      for (const each of [2n, 1n]) C.zlist_append(list, toOpaquePointer(each))
       const heard: string[] = []
       const sort = () => {
         try {
@@ -180,7 +180,7 @@ describe('JavaScript functions that C calls', () => {
 
   it('compare the items of a list', () => {
     const list = C.zlist_new()
-    for (const each of [5n, 3n, 9n, 1n]) C.zlist_append(list, tag(each))
+    for (const each of [5n, 3n, 9n, 1n]) C.zlist_append(list, toOpaquePointer(each))
     C.zlist_sort(list, (one: bigint, other: bigint) => Number(one - other))
     assert.deepEqual(itemsOf(list), [1n, 3n, 5n, 9n])
     C.zlist_destroy([list])
@@ -204,8 +204,8 @@ describe('JavaScript functions that C calls', () => {
     C.zhashx_set_destructor(hash, (item: Pointer) => {
       destroyed.push(koffi.decode(item, 'void *') as bigint)
     })
-    C.zhashx_insert(hash, Buffer.from('one\0'), tag(1n))
-    C.zhashx_insert(hash, Buffer.from('two\0'), tag(2n))
+    C.zhashx_insert(hash, Buffer.from('one\0'), toOpaquePointer(1n))
+    C.zhashx_insert(hash, Buffer.from('two\0'), toOpaquePointer(2n))
     C.zhashx_delete(hash, Buffer.from('one\0'))
     assert.deepEqual(destroyed, [1n])
     C.zhashx_destroy([hash])
@@ -218,7 +218,7 @@ describe('JavaScript functions that C calls', () => {
       throw new Error('from the destructor')
     }
     C.zhashx_set_destructor(hash, fail)
-    C.zhashx_insert(hash, Buffer.from('one\0'), tag(1n))
+    C.zhashx_insert(hash, Buffer.from('one\0'), toOpaquePointer(1n))
     const ref: [Pointer<'zhashx_t'> | null] = [hash]
     assert.throws(() => C.zhashx_destroy(ref), /from the destructor/)
     assert.deepEqual(ref, [null])
@@ -242,7 +242,10 @@ describe('JavaScript functions that C calls', () => {
     const refused = { name: 'TypeError', code: 'ERR_INVALID_ARG_TYPE' }
     assert.throws(() => C.zmq_threadstart(callback, null), refused)
     assert.throws(() => C.zsys_handler_set(callback), refused)
-    assert.throws(() => C.zmq_msg_init_data(Buffer.alloc(64), tag(8n), 1, callback, null), refused)
+    assert.throws(
+      () => C.zmq_msg_init_data(Buffer.alloc(64), toOpaquePointer(8n), 1, callback, null),
+      refused,
+    )
   })
 })
 

@@ -125,31 +125,32 @@ function steerProxy(): unknown[] {
 }
 
 /** Calls that never return. */
-const ENDLESS: readonly ((context: Pointer<'zctx_t'>, announce: () => void) => unknown)[] = [
-  (context, announce) => C.zstr_recv(before(announce, C.zsocket_new(context, zmq.PULL))),
-  (context, announce) => C.zstr_send(before(announce, C.zsocket_new(context, zmq.PUSH)), 'text'),
-  (context, announce) => C.zsock_recv(before(announce, C.zsocket_new(context, zmq.PULL)), 'i', [0]),
-  (_, announce) => C.zclock_sleep(before(announce, 1e9)),
+const ENDLESS_CALLS: readonly ((context: Pointer<'zctx_t'>, announce: () => void) => unknown)[] = [
+  (context, announce) => C.zstr_recv(announceAndReturn(announce, C.zsocket_new(context, zmq.PULL))),
+  (context, announce) => C.zstr_send(announceAndReturn(announce, C.zsocket_new(context, zmq.PUSH)), 'text'),
+  (context, announce) =>
+    C.zsock_recv(announceAndReturn(announce, C.zsocket_new(context, zmq.PULL)), 'i', [0]),
+  (_, announce) => C.zclock_sleep(announceAndReturn(announce, 1e9)),
   (context, announce) =>
     C.zmq_proxy(
       C.zsocket_new(context, zmq.ROUTER),
-      before(announce, C.zsocket_new(context, zmq.DEALER)),
+      announceAndReturn(announce, C.zsocket_new(context, zmq.DEALER)),
       null,
     ),
   (_, announce) => {
     const loop = C.zloop_new()
-    C.zloop_timer(loop, 1, 1, () => before(announce, 0), null)
+    C.zloop_timer(loop, 1, 1, () => announceAndReturn(announce, 0), null)
     C.zloop_start(loop)
   },
   (_, announce) => {
     const loop = C.zloop_new()
-    C.zloop_timer(loop, 1, 1, () => before(announce, 0), null)
+    C.zloop_timer(loop, 1, 1, () => announceAndReturn(announce, 0), null)
     C.zloop_timer(loop, 2, 0, () => C.zclock_sleep(1e9), null)
     C.zloop_start(loop)
   },
 ]
 
-function before<Value>(announce: () => void, value: Value): Value {
+function announceAndReturn<Value>(announce: () => void, value: Value): Value {
   announce()
   return value
 }
@@ -177,11 +178,11 @@ if (isMainThread) {
   const [inWorker] = await measured
   const ended = once(worker, 'message')
   const proxy = [...steerProxy(), ...(await ended)]
-  const terminated = (await Promise.all(ENDLESS.map(terminateWaiting))).length
+  const terminated = (await Promise.all(ENDLESS_CALLS.map(terminateWaiting))).length
   console.log(JSON.stringify({ main, worker: inWorker, proxy, terminated }))
 } else if (workerData === 'measure') {
   parentPort?.postMessage(measure())
   parentPort?.postMessage(runProxy())
 } else {
-  ENDLESS[workerData]?.(C.zctx_new(), () => parentPort?.postMessage('waiting'))
+  ENDLESS_CALLS[workerData]?.(C.zctx_new(), () => parentPort?.postMessage('waiting'))
 }

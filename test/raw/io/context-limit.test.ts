@@ -3,7 +3,7 @@ import { C, Context, Dealer, Pull, type Socket, zctx, zmq, zsocket } from '../..
 import { runCode } from '../../helpers/child.ts'
 
 /** Waits for the first disconnect. */
-async function disconnected(socket: Socket): Promise<void> {
+async function waitForDisconnect(socket: Socket): Promise<void> {
   for await (const { type } of socket.events) if (type === 'disconnect') return
 }
 
@@ -15,7 +15,7 @@ describe('the maxMessageSize of a context', () => {
     sender.connect(await receiver.bind('tcp://127.0.0.1:*'))
     await sender.send('x'.repeat(1000))
     assert.equal((await receiver.receive({ timeout: 30_000 }))[0]?.length, 1000)
-    const end = disconnected(sender)
+    const end = waitForDisconnect(sender)
     await sender.send('x'.repeat(1001))
     await end
     assert.equal(receiver.readable, false)

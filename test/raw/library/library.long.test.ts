@@ -8,7 +8,7 @@ import { type Outcome, type RunOptions, runCode } from '../../helpers/child.ts'
 import { temporaryFolder } from '../../helpers/folder.ts'
 import { itWithC } from '../../helpers/tools.ts'
 
-const FAILING = `import { C } from '$src/raw/index.ts'
+const FAILING_PROGRAM = `import { C } from '$src/raw/index.ts'
   try { C.zsys_init() } catch (error) { console.log(error.code, error.message) }`
 const HIDE_LIBRARIES = `import koffi from 'koffi'
   const load = koffi.load
@@ -83,7 +83,7 @@ describe('the library', () => {
 
   it('is not searched for elsewhere if CZMQ_LIBRARY is wrong', async () => {
     const wrong = join(folder, 'absent.so')
-    const text = await print(FAILING, { env: { CZMQ_LIBRARY: wrong } })
+    const text = await print(FAILING_PROGRAM, { env: { CZMQ_LIBRARY: wrong } })
     assert.match(text, /^ERR_CZMQ_LIBRARY /)
     assert.ok(text.includes(wrong))
     assert.match(text, /nothing else was tried/)
@@ -93,7 +93,10 @@ describe('the library', () => {
   it('is refused if the file is not a library', async () => {
     const text = join(folder, 'text.so')
     writeFileSync(text, 'this is no library')
-    assert.match(await print(FAILING, { env: { CZMQ_LIBRARY: text } }), /^ERR_CZMQ_LIBRARY .*\n.*text\.so/)
+    assert.match(
+      await print(FAILING_PROGRAM, { env: { CZMQ_LIBRARY: text } }),
+      /^ERR_CZMQ_LIBRARY .*\n.*text\.so/,
+    )
   })
 
   it('is refused if the file is a different library', async () => {
@@ -101,7 +104,10 @@ describe('the library', () => {
       .split('\n')
       .find((each) => /\/libm\.so/.test(each))
     const path = libc?.slice(libc.indexOf('/')) ?? ''
-    assert.match(await print(FAILING, { env: { CZMQ_LIBRARY: path } }), /^ERR_CZMQ_LIBRARY .*\n.*libm\.so/)
+    assert.match(
+      await print(FAILING_PROGRAM, { env: { CZMQ_LIBRARY: path } }),
+      /^ERR_CZMQ_LIBRARY .*\n.*libm\.so/,
+    )
   })
 
   it('is reported as missing with every path tried and the install command', async () => {

@@ -10,14 +10,14 @@ import { describeWithC } from '../../helpers/tools.ts'
 
 const PROJECT = join(import.meta.dirname, '../../..')
 const PACKAGE = `@czmq/native-${process.platform}-${process.arch}`
-const MUSL = process.arch === 'arm64' ? 'aarch64' : 'x86_64'
-const REPORT = `import { library, Pair } from '$src/index.ts'
+const MUSL_ARCHITECTURE = process.arch === 'arm64' ? 'aarch64' : 'x86_64'
+const REPORT_PROGRAM = `import { library, Pair } from '$src/index.ts'
   const [one, other] = [new Pair(), new Pair()]
   await one.bind('inproc://a')
   other.connect('inproc://a')
   await other.send('arrived')
   console.log(String(await one.receive()), library.origin, library.path, library.addon?.origin, library.addon?.path)`
-const FAILING = `import { C } from '$src/raw/index.ts'
+const FAILING_PROGRAM = `import { C } from '$src/raw/index.ts'
   try { C.zsys_init() } catch (error) { console.log(error.code, error.message) }`
 
 let folder = ''
@@ -62,7 +62,7 @@ async function print(code: string, env: Record<string, string>, options: RunOpti
 }
 
 async function failure(path: string): Promise<string> {
-  const text = await print(FAILING, { CZMQ_LIBRARY: path })
+  const text = await print(FAILING_PROGRAM, { CZMQ_LIBRARY: path })
   assert.match(text, /^ERR_CZMQ_LIBRARY /)
   return text
 }
@@ -76,26 +76,26 @@ describeWithC('the package for the platform', () => {
   })
 
   it('is searched first for the library and the addon', async () => {
-    const text = await print(REPORT, { NODE_PATH: join(folder, 'good') })
+    const text = await print(REPORT_PROGRAM, { NODE_PATH: join(folder, 'good') })
     // The reported library is the one that contains the functions, which the stand-in links to.
     assert.equal(text, `arrived package ${libraryFile()} package ${file}\n`)
   })
 
   it('provides the addon for the library that CZMQ_LIBRARY names', async () => {
     const env = { NODE_PATH: join(folder, 'good'), CZMQ_LIBRARY: libraryFile() }
-    assert.equal(await print(REPORT, env), `arrived CZMQ_LIBRARY ${libraryFile()} package ${file}\n`)
+    assert.equal(await print(REPORT_PROGRAM, env), `arrived CZMQ_LIBRARY ${libraryFile()} package ${file}\n`)
   })
 
   it('is skipped if it is damaged', async () => {
     writeFileSync(install('damaged'), 'this is no library')
-    const text = await print(REPORT, { NODE_PATH: join(folder, 'damaged') })
+    const text = await print(REPORT_PROGRAM, { NODE_PATH: join(folder, 'damaged') })
     assert.ok(text.startsWith(`arrived system ${libraryFile()} `), text)
     assert.doesNotMatch(text, / package /)
   })
 
   it('does not provide an addon with a different interface version', async () => {
     install('other', (source) => source.replace(/INTERFACE_VERSION = \d+ /, 'INTERFACE_VERSION = 999 '))
-    const text = await print(REPORT, { NODE_PATH: join(folder, 'other') })
+    const text = await print(REPORT_PROGRAM, { NODE_PATH: join(folder, 'other') })
     assert.ok(text.startsWith(`arrived package ${libraryFile()} `), text)
     assert.doesNotMatch(text, / package .* package /)
   })
@@ -137,7 +137,7 @@ describeWithC('the error without a library', () => {
       fs.existsSync = (path) => String(path).startsWith('/lib/ld-musl-') || existsSync(path)
       fs.realpathSync = Object.assign((path) => path, fs.realpathSync)
       fs.readFileSync = (path, ...rest) =>
-        path === '/proc/self/maps' ? \`7f00 r-xp /lib/ld-musl-${MUSL}.so.1\\n\` : readFileSync(path, ...rest)
+        path === '/proc/self/maps' ? \`7f00 r-xp /lib/ld-musl-${MUSL_ARCHITECTURE}.so.1\\n\` : readFileSync(path, ...rest)
       syncBuiltinESMExports()
       console.log((await import('$src/raw/library/platform-package.ts')).packageName)
       const { C } = await import('$src/raw/index.ts')

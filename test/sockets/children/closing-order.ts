@@ -6,13 +6,13 @@ import { liveHandles, Pull, Push, zctx, zmonitor, zmq, zsock, zsocket, zstr } fr
 import { addonOrigin } from '../../../src/raw/library/addon.ts'
 import { collectUntil } from '../../helpers/gc.ts'
 
-const ANY = 'tcp://127.0.0.1:*'
-const ABSENT = process.env.CZMQ_TEST_ABSENT ?? ''
+const ANY_ENDPOINT = 'tcp://127.0.0.1:*'
+const ABSENT_ENDPOINT = process.env.CZMQ_TEST_ABSENT ?? ''
 
 async function closeObservedSocket(ending: string): Promise<void> {
   const socket = new Push({ linger: 300, reconnectInterval: 1 })
   socket.events.on('handshake', () => undefined)
-  socket.connect(ABSENT)
+  socket.connect(ABSENT_ENDPOINT)
   await socket.send('never delivered')
   socket.close()
   if (ending === 'exit') process.exit(0)
@@ -24,7 +24,7 @@ async function closeObservedSocket(ending: string): Promise<void> {
 async function endWorkers(): Promise<void> {
   using push = new Push({ linger: 0 })
   using pull = new Pull({ receiveTimeout: 30_000 })
-  push.connect(await pull.bind(ANY))
+  push.connect(await pull.bind(ANY_ENDPOINT))
   for (const ending of ['exit', 'close', ...(addonOrigin() ? ['terminate'] : [])]) {
     const worker = new Worker(String(process.argv[1]), { workerData: ending })
     if (ending === 'terminate') worker.once('message', () => void worker.terminate())
@@ -36,7 +36,7 @@ async function endWorkers(): Promise<void> {
 
 async function destroyMonitors(): Promise<void> {
   const [push, pull] = [zsock.new(zmq.PUSH), zsock.new(zmq.PULL)]
-  zsock.connect(push, `tcp://127.0.0.1:${zsock.bind(pull, ANY)}`)
+  zsock.connect(push, `tcp://127.0.0.1:${zsock.bind(pull, ANY_ENDPOINT)}`)
   zsock.setRcvtimeo(pull, 30_000)
   for (const isCollected of [false, true]) {
     monitorLingeringSocket(isCollected)
@@ -56,7 +56,7 @@ function monitorLingeringSocket(isCollected: boolean): void {
   zmonitor.start(monitor)
   zsock.setLinger(socket, 300)
   zsock.setReconnectIvl(socket, 1)
-  zsock.connect(socket, ABSENT)
+  zsock.connect(socket, ABSENT_ENDPOINT)
   zstr.send(socket, 'never delivered')
   zsock.destroy(socket)
   if (!isCollected) zmonitor.destroy(monitor)
@@ -68,7 +68,7 @@ function destroyContext(): void {
   const monitor = zmonitor.new(socket)
   zmonitor.listen(monitor, 'ALL')
   zmonitor.start(monitor)
-  zsocket.bind(socket, ANY)
+  zsocket.bind(socket, ANY_ENDPOINT)
   zsocket.destroy(context, socket)
   zctx.destroy(context)
   console.log('context')
@@ -77,7 +77,7 @@ function destroyContext(): void {
 async function observeAndDrop(closesObserver: boolean): Promise<void> {
   const socket = new Pull()
   const { events } = socket
-  await socket.bind(ANY)
+  await socket.bind(ANY_ENDPOINT)
   await events.receive()
   if (closesObserver) events.close()
 }

@@ -6,9 +6,9 @@ import { descriptorCount } from '../../helpers/system.ts'
 
 const ROUNDS = 10
 /** A worker's sockets are closed in a background thread, which a busy machine delays. */
-const DEADLINE = 60_000
+const DEADLINE_MS = 60_000
 
-async function receiveForEver(): Promise<void> {
+async function receiveForever(): Promise<void> {
   const server = new Server()
   const client = new Client()
   client.connect(await server.bind('tcp://127.0.0.1:*'))
@@ -22,7 +22,7 @@ async function receiveForEver(): Promise<void> {
   await waiting
 }
 
-async function terminated(): Promise<void> {
+async function terminateWorker(): Promise<void> {
   const worker = new Worker(new URL(import.meta.url))
   await new Promise((resolve) => worker.once('message', resolve))
   await worker.terminate()
@@ -33,7 +33,7 @@ function descriptors(): number {
 }
 
 async function atMost(count: number): Promise<boolean> {
-  const end = performance.now() + DEADLINE
+  const end = performance.now() + DEADLINE_MS
   while (descriptors() > count && performance.now() < end)
     await new Promise((resolve) => setTimeout(resolve, 20))
   return descriptors() <= count
@@ -42,10 +42,10 @@ async function atMost(count: number): Promise<boolean> {
 async function main(): Promise<void> {
   context.ioThreads = 1
   new Server().close()
-  await terminated()
+  await terminateWorker()
   const first = descriptors()
-  for (let round = 1; round < ROUNDS; round++) await terminated()
+  for (let round = 1; round < ROUNDS; round++) await terminateWorker()
   console.log(await atMost(first + ROUNDS - 1))
 }
 
-await (isMainThread ? main() : receiveForEver())
+await (isMainThread ? main() : receiveForever())

@@ -12,19 +12,19 @@ import {
   XPublisher,
 } from '../../../src/index.ts'
 
-const LIMIT = { timeout: 60_000 }
+const WAIT_OPTIONS = { timeout: 60_000 }
 
 function delay(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds))
 }
 
 /** Waits for three round trips through the I/O thread, and for the timer that checks idle sockets. */
-async function settled(): Promise<void> {
+async function settle(): Promise<void> {
   const [pull, push] = [new Pull(), new Push()]
   push.connect(await pull.bind('tcp://127.0.0.1:*'))
   for (let count = 0; count < 3; count++) {
     await push.send('')
-    await pull.receive(LIMIT)
+    await pull.receive(WAIT_OPTIONS)
     await delay(60)
   }
   pull.close()
@@ -33,7 +33,7 @@ async function settled(): Promise<void> {
 
 /** Retries the bind, because a port is released some time after its socket was closed. */
 async function bindAgain(socket: Socket, address: string): Promise<void> {
-  for (const end = Date.now() + LIMIT.timeout; ; await delay(5)) {
+  for (const end = Date.now() + WAIT_OPTIONS.timeout; ; await delay(5)) {
     try {
       return void (await socket.bind(address))
     } catch (error) {
@@ -43,7 +43,7 @@ async function bindAgain(socket: Socket, address: string): Promise<void> {
 }
 
 /** Returns the bytes in Buffers and in total, after a full garbage collection. */
-async function used(): Promise<[buffers: number, all: number]> {
+async function measureMemory(): Promise<[buffers: number, all: number]> {
   for (let count = 0; count < 5; count++) {
     globalThis.gc?.()
     await delay(20)
@@ -55,10 +55,10 @@ async function used(): Promise<[buffers: number, all: number]> {
 /** Ways to receive `count` messages and drop them. */
 const drops: ((pull: Pull, count: number) => Promise<unknown>)[] = [
   async (pull, count) => {
-    for (let received = 0; received < count; received++) await pull.receive(LIMIT)
+    for (let received = 0; received < count; received++) await pull.receive(WAIT_OPTIONS)
   },
   async (pull, count) => {
-    for (let received = 0; received < count; ) received += (await pull.receiveMany(100, LIMIT)).length
+    for (let received = 0; received < count; ) received += (await pull.receiveMany(100, WAIT_OPTIONS)).length
   },
   (pull, count) => {
     const ending = new AbortController()
@@ -76,7 +76,7 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     subscriber.subscribe('news')
     using publisher = new XPublisher()
     publisher.connect(await subscriber.bind('tcp://127.0.0.1:*'))
-    return String(await publisher.receive(LIMIT))
+    return String(await publisher.receive(WAIT_OPTIONS))
   },
 
   async 'a restarted publisher'() {
@@ -85,11 +85,11 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     const before = new XPublisher()
     const address = await before.bind('tcp://127.0.0.1:*')
     subscriber.connect(address)
-    await before.receive(LIMIT)
+    await before.receive(WAIT_OPTIONS)
     before.close()
     using after = new XPublisher()
     await bindAgain(after, address)
-    return String(await after.receive(LIMIT))
+    return String(await after.receive(WAIT_OPTIONS))
   },
 
   async 'a restarted client with a name'() {
@@ -100,9 +100,9 @@ const scenarios: Record<string, () => Promise<unknown>> = {
       using client = new Dealer({ routingId: 'ada' })
       client.connect(address)
       await client.send(text)
-      answers.push(String(await router.receive(LIMIT)))
+      answers.push(String(await router.receive(WAIT_OPTIONS)))
       client.close()
-      await settled()
+      await settle()
     }
     return answers.join(' ')
   },
@@ -129,7 +129,7 @@ const scenarios: Record<string, () => Promise<unknown>> = {
       await push.sendMany(['one', 'two', 'three'])
       sockets.push(pull, push)
     }
-    await settled()
+    await settle()
     const before = process.cpuUsage()
     await delay(1000)
     const { user, system } = process.cpuUsage(before)
@@ -147,10 +147,10 @@ const scenarios: Record<string, () => Promise<unknown>> = {
       using push = new Push()
       push.connect(await pull.bind('tcp://127.0.0.1:*'))
       for (const size of [8_000_000, 2_000_000, 4000]) {
-        const [before] = await used()
+        const [before] = await measureMemory()
         const count = 8_000_000 / size
         await Promise.all([drop(pull, count), push.sendMany(Array(count).fill(Buffer.alloc(size)))])
-        results.push((await used())[0] - before < 1_000_000)
+        results.push((await measureMemory())[0] - before < 1_000_000)
       }
     }
     return results.join(' ')
@@ -166,10 +166,10 @@ const scenarios: Record<string, () => Promise<unknown>> = {
       each.subscribe('')
     }
     const message = Buffer.alloc(50_000_000, 1)
-    const [, before] = await used()
+    const [, before] = await measureMemory()
     await publisher.send(message)
-    for (const each of subscribers) await each.receive(LIMIT)
-    const [, after] = await used()
+    for (const each of subscribers) await each.receive(WAIT_OPTIONS)
+    const [, after] = await measureMemory()
     for (const each of subscribers) each.close()
     return after - before < message.length / 2
   },

@@ -7,8 +7,8 @@ import { Proxy, Pull, Push, pollOnce } from '../../../src/index.ts'
 import { koffi } from '../../../src/raw/library/koffi.ts'
 
 const SIGALRM = constants.signals.SIGALRM
-const FRAMES = 10
-const LIMIT = { timeout: 60_000 }
+const FRAME_COUNT = 10
+const WAIT_OPTIONS = { timeout: 60_000 }
 
 /** Starts a timer that sends a signal without a listener every `microseconds`. 0 stops it. */
 function interrupt(microseconds: bigint): void {
@@ -43,10 +43,10 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     interrupt(30n)
     let whole = 0
     for (let round = 0; round < 20; round++) {
-      const frames = Array.from({ length: FRAMES }, (_, index) => `${round}.${index}`)
+      const frames = Array.from({ length: FRAME_COUNT }, (_, index) => `${round}.${index}`)
       for (let count = 0; count < 100; count++) await source.send(frames)
       for (let count = 0; count < 100; count++) {
-        const received = await sink.receive(LIMIT)
+        const received = await sink.receive(WAIT_OPTIONS)
         if (received.join() === frames.join()) whole++
       }
     }
@@ -66,7 +66,7 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     interrupt(30n)
     let received = 0
     for (let count = 0; count < 300; count++) {
-      const waiting = pull.receive(LIMIT)
+      const waiting = pull.receive(WAIT_OPTIONS)
       await push.send(String(count))
       if (String(await waiting) === String(count)) received++
     }

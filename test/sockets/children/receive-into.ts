@@ -18,19 +18,19 @@ async function failure(call: Promise<unknown>): Promise<[string, (string | numbe
   ]
 }
 
-async function filled(message: string): Promise<[number, string]> {
+async function sendAndReceiveInto(message: string): Promise<[number, string]> {
   await push.send(message)
   return [await pull.receiveInto(room), Buffer.from(room).toString()]
 }
 
-async function refused(message: string | Buffer | (string | Buffer)[]): Promise<unknown> {
+async function sendAndExpectFailure(message: string | Buffer | (string | Buffer)[]): Promise<unknown> {
   await push.send(message)
   return failure(pull.receiveInto(room))
 }
 
-const whole = await filled('hello')
-const exact = await filled('12345678')
-const empty = await filled('')
+const whole = await sendAndReceiveInto('hello')
+const exact = await sendAndReceiveInto('12345678')
+const empty = await sendAndReceiveInto('')
 
 const megabyte = new Uint8Array(1 << 20)
 const sent = Buffer.alloc(1 << 20, 'megabyte')
@@ -41,10 +41,10 @@ const waiting = pull.receiveInto(room)
 await push.send('later')
 const waited = [await waiting, Buffer.from(room).toString('utf8', 0, 5)]
 
-const tooLong = await refused('123456789')
-const tooLarge = await refused(Buffer.alloc(100_000))
-const parts = await refused(['a', 'b', ''])
-const largeParts = await refused([Buffer.alloc(100_000), 'abc'])
+const tooLong = await sendAndExpectFailure('123456789')
+const tooLarge = await sendAndExpectFailure(Buffer.alloc(100_000))
+const parts = await sendAndExpectFailure(['a', 'b', ''])
+const largeParts = await sendAndExpectFailure([Buffer.alloc(100_000), 'abc'])
 
 // Once the last message has arrived, all have, so the first receive prefetches them all
 await push.sendMany(['one', 'two', ['three parts', '', 'x'], 'it fits!'])

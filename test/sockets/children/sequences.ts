@@ -12,8 +12,8 @@ type Method = (...values: unknown[]) => unknown
 type Target = czmq.Socket & Record<string, Method | undefined>
 type Step = (socket: Target, random: Random) => unknown
 
-const MOST = 10
-const MISUSE = [
+const MAX_SOCKETS = 10
+const MISUSE_CODES = [
   'ERR_INVALID_ARG_TYPE',
   'ERR_INVALID_ARG_VALUE',
   'ERR_OUT_OF_RANGE',
@@ -37,7 +37,7 @@ function check(name: string, error: unknown): void {
   if (error instanceof czmq.CzmqError && error.code !== 'UNKNOWN') return
   if (error instanceof Error && (error.name === 'TimeoutError' || error.name === 'AbortError')) return
   if (error === 'given up') return
-  if (error instanceof Error && MISUSE.includes((error as { code?: string }).code ?? '')) return
+  if (error instanceof Error && MISUSE_CODES.includes((error as { code?: string }).code ?? '')) return
   fail(`${name} made an error that is not ours`, error)
 }
 
@@ -77,7 +77,7 @@ function waiting(random: Random): object {
 }
 
 /** Returns a routing id or group option if the socket's class needs one. */
-function labelled(socket: Target, random: Random): object {
+function pickLabel(socket: Target, random: Random): object {
   const { type } = socket
   const { Server, Peer, Radio } = { Server: 12, Peer: 19, Radio: 14 }
   if (type === Radio) return { group: random.pick('one', 'two') }
@@ -88,7 +88,7 @@ let known = 1
 let received = 0
 
 /** Records a received message and its sender. */
-function note(message: unknown): void {
+function recordReceived(message: unknown): void {
   if (!Array.isArray(message)) return
   received++
   const label = message.at(-1) as { routingId?: number } | undefined
@@ -97,7 +97,7 @@ function note(message: unknown): void {
 
 async function iterate(messages: AsyncIterable<unknown>, most: number): Promise<void> {
   for await (const each of messages) {
-    note(each)
+    recordReceived(each)
     if (--most <= 0) return
   }
 }
@@ -146,26 +146,26 @@ const actions: Record<string, Step> = {
       random.pick('tcp://127.0.0.1:*', 'ipc://*', ...insideFor(socket), 'udp://127.0.0.1:*'),
     ).then((endpoint) => endpoints.push(endpoint)),
   connect: (socket, random) => socket.connect(anEndpoint(random)),
-  join: joined,
-  'join again': joined,
+  join: connectPeer,
+  'join again': connectPeer,
   unbind: (socket, random) => socket.unbind(anEndpoint(random)),
   disconnect: (socket, random) => socket.disconnect(anEndpoint(random)),
   send: (socket, random) =>
-    socket.send?.(message(random), { ...waiting(random), ...labelled(socket, random) }),
+    socket.send?.(message(random), { ...waiting(random), ...pickLabel(socket, random) }),
   'send again': (socket, random) =>
-    socket.send?.('again', { ...waiting(random), ...labelled(socket, random) }),
-  trySend: (socket, random) => socket.trySend?.(message(random), labelled(socket, random)),
+    socket.send?.('again', { ...waiting(random), ...pickLabel(socket, random) }),
+  trySend: (socket, random) => socket.trySend?.(message(random), pickLabel(socket, random)),
   sendMany: (socket, random) =>
     socket.sendMany?.(
       Array.from({ length: random.below(50) }, () => message(random)),
-      { ...waiting(random), ...labelled(socket, random) },
+      { ...waiting(random), ...pickLabel(socket, random) },
     ),
   sendJson: (socket, random) =>
-    socket.sendJson?.({ a: [1] }, { ...waiting(random), ...labelled(socket, random) }),
+    socket.sendJson?.({ a: [1] }, { ...waiting(random), ...pickLabel(socket, random) }),
   receive: (socket, random) =>
-    (socket.receive?.(waiting(random)) as Promise<unknown> | undefined)?.then(note),
+    (socket.receive?.(waiting(random)) as Promise<unknown> | undefined)?.then(recordReceived),
   'receive again': (socket, random) => socket.receive?.(waiting(random)),
-  tryReceive: (socket) => note(socket.tryReceive?.()),
+  tryReceive: (socket) => recordReceived(socket.tryReceive?.()),
   receiveMany: (socket, random) => socket.receiveMany?.(1 + random.below(300), waiting(random)),
   receiveInto: (socket, random) => socket.receiveInto?.(Buffer.alloc(random.below(5000)), waiting(random)),
   receiveJson: (socket, random) => socket.receiveJson?.(waiting(random)),
@@ -247,11 +247,11 @@ function make(type: number): Target {
   return socket
 }
 
-const MATES = [0, 2, 1, 4, 3, 6, 5, 8, 7, 10, 9, 11, 13, 12, 15, 14, 17, 16, 18, 19, 20]
+const PEER_TYPES = [0, 2, 1, 4, 3, 6, 5, 8, 7, 10, 9, 11, 13, 12, 15, 14, 17, 16, 18, 19, 20]
 
 /** Connects a compatible peer, so that there is something to receive. */
-async function joined(socket: Target, random: Random): Promise<void> {
-  const mate = make(MATES[socket.type] ?? 0)
+async function connectPeer(socket: Target, random: Random): Promise<void> {
+  const mate = make(PEER_TYPES[socket.type] ?? 0)
   const inside =
     socket instanceof czmq.Pair ? `inproc://pair.${random.next()}` : `inproc://${random.below(20)}`
   const place = random.pick(
@@ -278,7 +278,7 @@ function step(): void {
   const names = Object.keys(actions)
   const open = sockets.filter((each) => !each.closed).length
   try {
-    if (open < 2 || (open < MOST && random.chance(10))) create(random)
+    if (open < 2 || (open < MAX_SOCKETS && random.chance(10))) create(random)
   } catch (error) {
     // libzmq's reaper thread lags on a busy machine
     check('create', error)
@@ -295,7 +295,7 @@ function step(): void {
   }
   if (steps % 200 === 0) release()
   if (endpoints.length > 30) endpoints.splice(3, 10)
-  if (sockets.length > 3 * MOST) for (const each of sockets.splice(0, MOST)) each.close()
+  if (sockets.length > 3 * MAX_SOCKETS) for (const each of sockets.splice(0, MAX_SOCKETS)) each.close()
 }
 
 /**

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { runChild, runCode } from '../../helpers/child.ts'
 
-const CODES = { 'a normal end': 0, 'process.exit': 7, 'an uncaught exception': 1 }
+const EXIT_CODES = { 'a normal end': 0, 'process.exit': 7, 'an uncaught exception': 1 }
 const PLACES = ['the main thread', 'a worker', 'a terminated worker']
 const SITUATIONS = ['a proxy', 'a gossip node', 'a monitor']
 const WAITS = ['blocked in zgossip.recv', 'blocked in zmonitor.recv']
 
 async function assertEnds(situation: string, place: string): Promise<void> {
-  for (const [ending, expected] of Object.entries(CODES)) {
+  for (const [ending, expected] of Object.entries(EXIT_CODES)) {
     const { code, signal, stdout, stderr } = await runChild('test/system/agents/children/agent-exit.ts', {
       args: [situation, ending, place],
     })

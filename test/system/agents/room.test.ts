@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { runCode } from '../../helpers/child.ts'
 
 /** A prelude that lowers the descriptor limit, and can use up all descriptors. */
-const SCARCE = `
+const EXHAUST_DESCRIPTORS = `
   import { closeSync, openSync } from 'node:fs'
   import koffi from 'koffi'
   const RLIMIT_NOFILE = 7
@@ -16,7 +16,7 @@ describe('zproxy and zgossip without enough descriptors', () => {
   it('throw EMFILE for any shortage, and work again afterwards', async () => {
     const { stdout, stderr, code } = await runCode(
       `
-      ${SCARCE}
+      ${EXHAUST_DESCRIPTORS}
       import { zgossip, zmq, zproxy, zsock } from '$src/index.ts'
       zproxy.destroy(zproxy.new())
       takeAll()
@@ -37,7 +37,7 @@ describe('zproxy and zgossip without enough descriptors', () => {
 
   it('throw EMFILE if a socket cannot be created, and remain usable', async () => {
     const { stdout, stderr, code } = await runCode(`
-      ${SCARCE}
+      ${EXHAUST_DESCRIPTORS}
       import { zgossip, zmq, zproxy } from '$src/index.ts'
       const proxy = zproxy.new()
       const node = zgossip.new()

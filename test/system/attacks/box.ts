@@ -5,10 +5,10 @@ import { createHash, createPrivateKey, createPublicKey, diffieHellman, type KeyO
  * CURVE peer can put anything into its boxes.
  */
 
-const PRIVATE = Buffer.from('302e020100300506032b656e04220420', 'hex')
-const PUBLIC = Buffer.from('302a300506032b656e032100', 'hex')
+const PRIVATE_KEY_PREFIX = Buffer.from('302e020100300506032b656e04220420', 'hex')
+const PUBLIC_KEY_PREFIX = Buffer.from('302a300506032b656e032100', 'hex')
 const CONSTANTS = words(Buffer.from('expand 32-byte k'))
-const TAG = 16
+const TAG_BYTES = 16
 /** The indices of the state words that each quarter round mixes, by columns and then by rows. */
 const QUARTERS = [
   [0, 4, 8, 12],
@@ -31,16 +31,24 @@ export interface BoxKeys {
 export function keysFrom(seed: Uint8Array): BoxKeys {
   const secretKey = createHash('sha256').update(seed).digest()
   const exported = createPublicKey(privateKey(secretKey)).export({ format: 'der', type: 'spki' })
-  return { publicKey: exported.subarray(PUBLIC.length), secretKey }
+  return { publicKey: exported.subarray(PUBLIC_KEY_PREFIX.length), secretKey }
 }
 
 function privateKey(secretKey: Uint8Array): KeyObject {
-  return createPrivateKey({ key: Buffer.concat([PRIVATE, secretKey]), format: 'der', type: 'pkcs8' })
+  return createPrivateKey({
+    key: Buffer.concat([PRIVATE_KEY_PREFIX, secretKey]),
+    format: 'der',
+    type: 'pkcs8',
+  })
 }
 
 /** Computes the key that both sides share. */
 export function sharedKey(publicKey: Uint8Array, secretKey: Uint8Array): Buffer {
-  const other = createPublicKey({ key: Buffer.concat([PUBLIC, publicKey]), format: 'der', type: 'spki' })
+  const other = createPublicKey({
+    key: Buffer.concat([PUBLIC_KEY_PREFIX, publicKey]),
+    format: 'der',
+    type: 'spki',
+  })
   return hsalsa(diffieHellman({ privateKey: privateKey(secretKey), publicKey: other }), Buffer.alloc(16))
 }
 
@@ -53,9 +61,9 @@ export function seal(plain: Uint8Array, nonce: Buffer, key: Buffer): Buffer {
 
 /** Decrypts a box. Returns null if it was sealed with another key, or modified. */
 export function unseal(box: Uint8Array, nonce: Buffer, key: Buffer): Buffer | null {
-  const secret = box.subarray(TAG)
+  const secret = box.subarray(TAG_BYTES)
   const stream = keystream(32 + secret.length, nonce, key)
-  if (!poly1305(secret, stream).equals(box.subarray(0, TAG))) return null
+  if (!poly1305(secret, stream).equals(box.subarray(0, TAG_BYTES))) return null
   return Buffer.from(secret.map((byte, index) => byte ^ (stream[32 + index] ?? 0)))
 }
 
@@ -113,16 +121,16 @@ function keystream(size: number, nonce: Buffer, key: Buffer): Buffer {
 
 function poly1305(message: Uint8Array, key: Buffer): Buffer {
   const prime = (1n << 130n) - 5n
-  const r = little(key.subarray(0, 16)) & 0x0ffffffc0ffffffc0ffffffc0fffffffn
+  const r = readLittleEndian(key.subarray(0, 16)) & 0x0ffffffc0ffffffc0ffffffc0fffffffn
   let sum = 0n
   for (let at = 0; at < message.length; at += 16) {
     const block = message.subarray(at, at + 16)
-    sum = ((sum + little(block) + (1n << BigInt(8 * block.length))) * r) % prime
+    sum = ((sum + readLittleEndian(block) + (1n << BigInt(8 * block.length))) * r) % prime
   }
-  const tag = (sum + little(key.subarray(16, 32))) & ((1n << 128n) - 1n)
+  const tag = (sum + readLittleEndian(key.subarray(16, 32))) & ((1n << 128n) - 1n)
   return Buffer.from(tag.toString(16).padStart(32, '0'), 'hex').reverse()
 }
 
-function little(bytes: Uint8Array): bigint {
+function readLittleEndian(bytes: Uint8Array): bigint {
   return bytes.length === 0 ? 0n : BigInt(`0x${Buffer.from(bytes).reverse().toString('hex')}`)
 }

@@ -1,20 +1,20 @@
 import { Random } from '../../helpers/random.ts'
 import { type BoxKeys, keysFrom } from './box.ts'
-import { boxed, dialogue, hostile, type Input } from './inputs.ts'
+import { dialogue, generateHostileInput, generateSealedInput, type Input } from './inputs.ts'
 import { Peer } from './peer.ts'
 import { SECRET, type Target } from './victims/report.ts'
 
 /** The number of concurrent attackers, and the number that only hold idle connections. */
-const CROWD = 96
-const IDLE = 100
+const CONCURRENT_ATTACKERS = 96
+const IDLE_CONNECTIONS = 100
 
 /** A connection counts as leaked this many milliseconds after its client has closed it. */
-const KEPT = 30_000
+const LEAK_TIMEOUT_MS = 30_000
 /**
  * The number of leaked connections that is tolerated. libzmq 4.3.4 occasionally leaks one for a REP's client
  * that sends invalid data.
  */
-const MOST_KEPT = 5
+const MAX_LEAKED_CONNECTIONS = 5
 
 /** The keys of the insider, which the victims know. */
 export const INSIDER_KEYS: BoxKeys = keysFrom(Buffer.from('insider'))
@@ -77,14 +77,14 @@ export class Campaign {
   /** Connects, sends half a greeting or nothing, and waits to be disconnected. */
   async idle(): Promise<void> {
     const targets = this.#targets.filter(({ type }) => type !== 'Stream')
-    const waiting = Array.from({ length: IDLE }, async (_, index) => {
+    const waiting = Array.from({ length: IDLE_CONNECTIONS }, async (_, index) => {
       const target = targets[index % targets.length] ?? this.#targets[0]
       const peer = new Peer(target.address)
       peer.write(Buffer.from([0xff, 0, 0, 0, 0, 0, 0, 0, 0, 0x7f, 3]).subarray(0, index % 12))
       await peer.gone()
     })
     await Promise.all(waiting)
-    this.#count('idle', IDLE)
+    this.#count('idle', IDLE_CONNECTIONS)
   }
 
   /** Stops delivering. */
@@ -97,10 +97,10 @@ export class Campaign {
     const target = random.pick(...this.#targets)
     const insider = random.chance(60) ? INSIDER_KEYS : null
     const farewell = random.pick('end', 'end', 'end', 'end', 'reset', 'destroy')
-    if (random.chance(50)) return { target, input: hostile(target, random), farewell }
+    if (random.chance(50)) return { target, input: generateHostileInput(target, random), farewell }
     if (target.mechanism === 'CURVE' && random.chance(50))
-      return { target, input: boxed(target, random, insider), farewell }
-    return { target, input: dialogue(target, random, insider), spoil: spoiler(random), farewell }
+      return { target, input: generateSealedInput(target, random, insider), farewell }
+    return { target, input: dialogue(target, random, insider), spoil: createMutator(random), farewell }
   }
 
   async #deliver(deliveries: Iterable<Delivery>): Promise<void> {
@@ -109,7 +109,7 @@ export class Campaign {
       for (let each = iterator.next(); !each.done && !this.#stopped; each = iterator.next())
         await this.#one(each.value)
     }
-    await Promise.all(Array.from({ length: CROWD }, worker))
+    await Promise.all(Array.from({ length: CONCURRENT_ATTACKERS }, worker))
   }
 
   async #one({ target, input, limit, spoil, farewell }: Delivery): Promise<void> {
@@ -118,7 +118,7 @@ export class Campaign {
     if (spoil) peer.spoil = spoil
     await input.run(peer)
     if (farewell === 'end')
-      await peer.end(KEPT).catch((error: Error) => this.#keep(peer, error, target, input))
+      await peer.end(LEAK_TIMEOUT_MS).catch((error: Error) => this.#keep(peer, error, target, input))
     else peer[farewell]()
     if (!input.insider && target.mechanism !== 'NULL' && peer.received.includes(SECRET))
       this.leaks.push(input.name)
@@ -129,7 +129,7 @@ export class Campaign {
   #keep(peer: Peer, { message }: Error, { address }: Target, { name }: Input): void {
     this.kept.push(`${message}: ${name}, ${address}`)
     peer.destroy()
-    if (this.kept.length > MOST_KEPT) throw new Error(this.kept.join('; '))
+    if (this.kept.length > MAX_LEAKED_CONNECTIONS) throw new Error(this.kept.join('; '))
   }
 
   #count(what: string, number: number): void {
@@ -138,7 +138,7 @@ export class Campaign {
 }
 
 /** Returns a function that changes, inserts or removes a few bytes of the output. */
-function spoiler(random: Random): Peer['spoil'] {
+function createMutator(random: Random): Peer['spoil'] {
   const at = random.below(random.pick(70, 300, 600))
   const change = random.pick('flip', 'flip', 'insert', 'remove', 'repeat')
   const extra = random.bytes(1 + random.below(10))

@@ -14,7 +14,7 @@ export interface Deviations {
 }
 
 /** The offset at which WELCOME ends, counted from the start of the server's greeting. */
-const WELCOME = 64 + 2 + 168
+const WELCOME_END = 64 + 2 + 168
 
 /** A handcrafted CURVE client. */
 export class CurvePeer {
@@ -38,7 +38,7 @@ export class CurvePeer {
   async shake(metadata: Uint8Array, deviations: Deviations = {}): Promise<boolean> {
     this.#peer.write(greeting('CURVE'))
     this.hello(deviations)
-    if (!(await this.#peer.has(WELCOME))) return false
+    if (!(await this.#peer.has(WELCOME_END))) return false
     return this.initiate(metadata, deviations)
   }
 
@@ -52,9 +52,9 @@ export class CurvePeer {
 
   /** Sends INITIATE. Returns whether the server's WELCOME was valid. */
   initiate(metadata: Uint8Array, { vouch, cookie, claims }: Deviations = {}): boolean {
-    const welcome = this.#peer.received.subarray(WELCOME - 160, WELCOME)
+    const welcome = this.#peer.received.subarray(WELCOME_END - 160, WELCOME_END)
     const key = sharedKey(this.#serverKey, this.#transient.secretKey)
-    const opened = unseal(welcome.subarray(16), long('WELCOME-', welcome.subarray(0, 16)), key)
+    const opened = unseal(welcome.subarray(16), buildNonce('WELCOME-', welcome.subarray(0, 16)), key)
     if (!opened) return false
     const transient = opened.subarray(0, 32)
     this.#shared = sharedKey(transient, this.#transient.secretKey)
@@ -69,7 +69,7 @@ export class CurvePeer {
   #vouch(transient: Buffer): Buffer {
     const nonce = this.#random.bytes(16)
     const plain = Buffer.concat([this.#transient.publicKey, this.#serverKey])
-    const box = seal(plain, long('VOUCH---', nonce), sharedKey(transient, this.#keys.secretKey))
+    const box = seal(plain, buildNonce('VOUCH---', nonce), sharedKey(transient, this.#keys.secretKey))
     return Buffer.concat([nonce, box])
   }
 
@@ -87,6 +87,6 @@ export class CurvePeer {
   }
 }
 
-function long(prefix: string, nonce: Uint8Array): Buffer {
+function buildNonce(prefix: string, nonce: Uint8Array): Buffer {
   return Buffer.concat([Buffer.from(prefix), nonce])
 }

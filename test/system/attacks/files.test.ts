@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { decodeKey } from '../../../src/certificates/curve-keys.ts'
 import { Certificate, type Zauth, type Zctx, type Zsocket, zauth, zcert, zctx } from '../../../src/index.ts'
 import { freshFolder } from '../../helpers/folder.ts'
-import { answer, ask, askerOf } from '../../zauth/client.ts'
+import { askerOf, receiveReply, sendRequest } from '../../zauth/client.ts'
 
 describe('hostile files', () => {
   const folder = freshFolder()
@@ -23,8 +23,8 @@ describe('hostile files', () => {
 
   /** Returns whether a client is accepted. A thread that blocks on a file would not reply at all. */
   const comesIn = (...credentials: (string | Uint8Array)[]) => {
-    ask(asker, '1.0', 'id', '', '127.0.0.1', '', ...credentials)
-    const [, , status] = answer(asker) ?? []
+    sendRequest(asker, '1.0', 'id', '', '127.0.0.1', '', ...credentials)
+    const [, , status] = receiveReply(asker) ?? []
     assert.ok(status, 'no answer')
     return String(status) === '200'
   }

@@ -13,7 +13,7 @@ import { until } from '../../helpers/until.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
 
-const CROWD = 400
+const CLIENT_COUNT = 400
 
 describe('an honest client is served', () => {
   let context: Context
@@ -32,7 +32,7 @@ describe('an honest client is served', () => {
 
   const serve = async (options: object = {}) => {
     // If the backlog overflows, TCP retries only after seconds
-    const server = new Reply({ context, linger: 0, backlog: 2 * CROWD, ...options })
+    const server = new Reply({ context, linger: 0, backlog: 2 * CLIENT_COUNT, ...options })
     const authenticator = curveServer(server, { certificate, allow: '*' })
     const address = await server.bind('tcp://127.0.0.1:*')
     void (async () => {
@@ -55,9 +55,9 @@ describe('an honest client is served', () => {
   it('while hundreds of peers stall mid-greeting until they time out', async () => {
     const { server, address } = await serve({ handshakeInterval: 2000 })
     const before = descriptors()
-    peers = Array.from({ length: CROWD }, () => new Peer(address))
+    peers = Array.from({ length: CLIENT_COUNT }, () => new Peer(address))
     for (const [index, peer] of peers.entries()) peer.write(zmtp.greeting('CURVE').subarray(0, index % 64))
-    await until(() => descriptors() >= before + CROWD)
+    await until(() => descriptors() >= before + CLIENT_COUNT)
     await asks(address)
     await Promise.all(peers.map((each) => each.gone(20_000)))
     await until(() => descriptors() <= before)
@@ -67,7 +67,7 @@ describe('an honest client is served', () => {
 
   it('while hundreds of peers start a CURVE handshake with garbage', async () => {
     const { server, address, authenticator } = await serve()
-    peers = Array.from({ length: CROWD }, () => new Peer(address))
+    peers = Array.from({ length: CLIENT_COUNT }, () => new Peer(address))
     const noise = Buffer.alloc(194, 7)
     noise.writeUInt16BE(0x0100)
     for (const peer of peers)
@@ -85,10 +85,10 @@ describe('an honest client is served', () => {
       limits: { rate: 50 },
       plain: new Map([['user', 'password']]),
     })
-    using server = new Reply({ context, linger: 0, backlog: 2 * CROWD, plainServer: true })
+    using server = new Reply({ context, linger: 0, backlog: 2 * CLIENT_COUNT, plainServer: true })
     const address = await server.bind('tcp://127.0.0.1:*')
     const hello = zmtp.command('HELLO', zmtp.credentials('user', 'guessed'))
-    peers = Array.from({ length: CROWD }, () => new Peer(address))
+    peers = Array.from({ length: CLIENT_COUNT }, () => new Peer(address))
     for (const peer of peers) peer.write(Buffer.concat([zmtp.greeting('PLAIN'), hello]))
     await until(() => authenticator.counters.limited > 0)
     for (const peer of peers) peer.destroy()

@@ -3,7 +3,7 @@ import { zmq } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
 import { freshFolder } from '../../helpers/folder.ts'
 import { Campaign, INSIDER_KEYS } from './campaign.ts'
-import { Honest } from './honest.ts'
+import { HonestClients } from './honest.ts'
 import { Victim } from './victim.ts'
 import type { Health } from './victims/report.ts'
 
@@ -11,37 +11,37 @@ import type { Health } from './victims/report.ts'
  * The number of leaked descriptors that is tolerated. libzmq 4.3.4 occasionally leaks a connection; a leak
  * per input would be thousands.
  */
-const FORGOTTEN = 4
+const MAX_LEAKED_DESCRIPTORS = 4
 
 /**
  * The number of random inputs, in addition to 3960 systematic ones. `CZMQ_ATTACKS` sets it, and
  * `CZMQ_ATTACK_SEED` sets the seed.
  */
-const COUNT = Number(process.env.CZMQ_ATTACKS ?? 9000)
+const ATTACK_COUNT = Number(process.env.CZMQ_ATTACKS ?? 9000)
 const SEED = Number(process.env.CZMQ_ATTACK_SEED ?? 20_240_229)
 /** The number of inputs for sockets that are created for a single input. */
-const SINGLE = Math.ceil(COUNT / 15)
+const SINGLE_SOCKET_ATTACKS = Math.ceil(ATTACK_COUNT / 15)
 /** The number of inputs before memory is measured, so that caches are full. */
-const WARM_UP = 2000
+const WARM_UP_ATTACKS = 2000
 /**
  * The tolerated memory growth. Allocators keep up to 30 MB on a busy machine. More inputs (`CZMQ_ATTACKS`)
  * reveal smaller leaks.
  */
-const GROWTH = 48 * 1024 * 1024
+const MAX_GROWTH_BYTES = 48 * 1024 * 1024
 /** Milliseconds to wait for closed connections to be released. */
-const SETTLING = 15_000
+const SETTLE_TIMEOUT_MS = 15_000
 /** The remaining connections count as leaked if none is released for this many milliseconds. */
-const QUIET = 3000
+const QUIET_PERIOD_MS = 3000
 
 describe(`hostile bytes (seed ${SEED}) on bound sockets`, function () {
-  this.timeout(180_000 + COUNT * 20)
+  this.timeout(180_000 + ATTACK_COUNT * 20)
   const folder = freshFolder()
-  let honest: Honest
+  let honest: HonestClients
   let victim: Victim | undefined
   let campaign: Campaign | undefined
 
   beforeEach(() => {
-    honest = new Honest()
+    honest = new HonestClients()
   })
 
   afterEach(async () => {
@@ -55,35 +55,38 @@ describe(`hostile bytes (seed ${SEED}) on bound sockets`, function () {
     ['of the namespaces', 'namespaces.ts', 0.3],
   ] as const)
     it(`${what} accept no attacker, leak nothing, and keep serving honest clients`, async () => {
-      const count = Math.ceil(COUNT * share)
+      const count = Math.ceil(ATTACK_COUNT * share)
       victim = await Victim.start(program, folder(), honest.publicKey, zmq.z85Encode(INSIDER_KEYS.publicKey))
       const { descriptors } = await victim.health()
       campaign = new Campaign(victim.targets, SEED)
-      await victim.watch(campaign.attack(WARM_UP * share))
-      const before = await settled(victim, descriptors)
+      await victim.watch(campaign.attack(WARM_UP_ATTACKS * share))
+      const before = await waitUntilSettled(victim, descriptors)
       honest.begin(victim.targets)
       const attacks = [campaign.attack(count), campaign.truncate(), campaign.idle()]
       await victim.watch(Promise.all(attacks))
       await victim.watch(honest.end())
-      const after = await settled(victim, descriptors)
+      const after = await waitUntilSettled(victim, descriptors)
       assert.deepEqual([campaign.leaks, after.breaches, honest.complaints], [[], [], []])
       assert.ok(campaign.total >= count + 1980, `${campaign.total} inputs`)
       assert.equal(honest.answers.size, victim.targets.filter(({ type }) => /Reply|Router/.test(type)).length)
-      const most = descriptors + campaign.kept.length + FORGOTTEN
+      const most = descriptors + campaign.kept.length + MAX_LEAKED_DESCRIPTORS
       assert.ok(after.descriptors <= most, `${after.descriptors} descriptors, ${descriptors} at first`)
-      assert.ok(after.rss - before.rss < GROWTH, `${after.rss} bytes, ${before.rss} after warming up`)
+      assert.ok(
+        after.rss - before.rss < MAX_GROWTH_BYTES,
+        `${after.rss} bytes, ${before.rss} after warming up`,
+      )
       // The insiders were accepted, which proves that the inputs were well-formed enough to be parsed
       assert.ok((after.insiders.PLAIN ?? 0) > 0 && (after.insiders.CURVE ?? 0) > 0)
       assert.deepEqual(await victim.end(), { code: 0, signal: null, printed: '' })
     })
 
   it('of single-peer types accept no attacker, and other sockets of that type keep working', async () => {
-    const env = { SINGLE: JSON.stringify({ seed: SEED, count: SINGLE, kinds: ['Pair'] }) }
+    const env = { SINGLE: JSON.stringify({ seed: SEED, count: SINGLE_SOCKET_ATTACKS, kinds: ['Pair'] }) }
     const outcome = await runCode("import '$test/system/attacks/victims/single.ts'", { env })
     const { stdout, ...end } = outcome
     assert.deepEqual(end, { code: 0, signal: null, stderr: '' })
     const { done, ...seen } = JSON.parse(stdout)
-    assert.ok(done >= SINGLE, `${done} inputs`)
+    assert.ok(done >= SINGLE_SOCKET_ATTACKS, `${done} inputs`)
     assert.deepEqual(seen, {
       leaks: [],
       breaches: [],
@@ -93,15 +96,19 @@ describe(`hostile bytes (seed ${SEED}) on bound sockets`, function () {
   })
 })
 
-async function settled(victim: Victim, descriptors: number): Promise<Health> {
+async function waitUntilSettled(victim: Victim, descriptors: number): Promise<Health> {
   const start = performance.now()
   let [health, changed] = [await victim.health(), start]
-  while (health.descriptors > descriptors && performance.now() < start + SETTLING) {
+  while (health.descriptors > descriptors && performance.now() < start + SETTLE_TIMEOUT_MS) {
     await new Promise((resolve) => setTimeout(resolve, 50))
     const before = health.descriptors
     health = await victim.health()
     if (health.descriptors !== before) changed = performance.now()
-    else if (health.descriptors <= descriptors + FORGOTTEN && performance.now() > changed + QUIET) break
+    else if (
+      health.descriptors <= descriptors + MAX_LEAKED_DESCRIPTORS &&
+      performance.now() > changed + QUIET_PERIOD_MS
+    )
+      break
   }
   return health
 }

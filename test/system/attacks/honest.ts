@@ -2,13 +2,13 @@ import { Context, Dealer, Request, zmq } from '../../../src/index.ts'
 import { HONEST, PASSWORDS, type Target } from './victims/report.ts'
 
 /** Milliseconds for which an honest client waits for a reply, and before it first resends to a REP. */
-const PATIENCE = 90_000
-const AGAIN = 3000
+const REPLY_TIMEOUT_MS = 90_000
+const RETRY_INTERVAL_MS = 3000
 
 type Exchange = (target: Target) => Promise<void>
 
 /** Honest clients that keep sending requests to every replying server during the attack. */
-export class Honest {
+export class HonestClients {
   readonly #context = new Context()
   readonly #keys = zmq.curveKeypair()
   readonly #running: Promise<void>[] = []
@@ -60,7 +60,8 @@ export class Honest {
   async #byDealer(target: Target): Promise<void> {
     using socket = new Dealer({ context: this.#context, linger: 0, ...this.#credentials(target) })
     socket.connect(target.address)
-    for (let count = 0; count < 10 && !this.#stopped; count++) await this.#exchange(socket, target, PATIENCE)
+    for (let count = 0; count < 10 && !this.#stopped; count++)
+      await this.#exchange(socket, target, REPLY_TIMEOUT_MS)
   }
 
   /**
@@ -68,8 +69,8 @@ export class Honest {
    * envelope and disconnects.
    */
   async #byRequest(target: Target): Promise<void> {
-    const end = performance.now() + PATIENCE
-    for (let patience = AGAIN; ; patience *= 2) {
+    const end = performance.now() + REPLY_TIMEOUT_MS
+    for (let patience = RETRY_INTERVAL_MS; ; patience *= 2) {
       const signal = this.#stopped ? undefined : this.#over.signal
       using socket = new Request({ context: this.#context, linger: 0, ...this.#credentials(target) })
       socket.connect(target.address)

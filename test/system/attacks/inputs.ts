@@ -30,7 +30,7 @@ const STABLE: Record<string, string> = {
 }
 const TYPES = Object.values(STABLE) as [string, ...string[]]
 /** The compatible peer type for each socket type. */
-const PARTNERS: Record<string, string> = {
+const PEER_TYPES: Record<string, string> = {
   ...STABLE,
   Server: 'CLIENT',
   Client: 'SERVER',
@@ -46,7 +46,7 @@ const { MORE, LONG, COMMAND } = zmtp
 /** Returns a well-formed dialogue, with the credentials of an insider or with invalid ones. */
 export function dialogue(target: Target, random: Random, insider: BoxKeys | null): Input {
   const name = `${insider ? 'insider' : 'stranger'} ${target.mechanism} ${target.type}`
-  const metadata = zmtp.metadata(PARTNERS[target.type] ?? 'DEALER', random.bytes(random.below(4)))
+  const metadata = zmtp.metadata(PEER_TYPES[target.type] ?? 'DEALER', random.bytes(random.below(4)))
   const run = {
     NULL: async (peer: Peer) => shakeNull(peer, metadata, random),
     PLAIN: async (peer: Peer) => shakePlain(peer, metadata, random, insider !== null),
@@ -109,8 +109,8 @@ function traffic(random: Random): Buffer[] {
 }
 
 /** Returns an input that no honest peer would send. */
-export function hostile(target: Target, random: Random): Input {
-  const kinds = { noise, greetings, lies, commands, storms, older, errors }
+export function generateHostileInput(target: Target, random: Random): Input {
+  const kinds = { noise, greetings, lies: wrongSizes, commands, storms, older: legacyGreetings, errors }
   const kind = random.pick('noise', 'greetings', 'lies', 'commands', 'storms', 'older', 'errors')
   return {
     name: `${kind} to ${target.mechanism} ${target.type}`,
@@ -149,7 +149,7 @@ function greetingOf({ mechanism }: Target): Buffer {
 }
 
 /** Returns frames whose declared sizes are wrong. */
-function lies(random: Random, target: Target): Buffer[] {
+function wrongSizes(random: Random, target: Target): Buffer[] {
   const size = random.pick(
     0n,
     1n,
@@ -175,7 +175,7 @@ function lies(random: Random, target: Target): Buffer[] {
     zmtp.command('HELLO', Buffer.concat([Buffer.from([random.below(256)]), body])),
   )
   const ready =
-    target.mechanism === 'NULL' ? [zmtp.command('READY', zmtp.metadata(PARTNERS[target.type] ?? ''))] : []
+    target.mechanism === 'NULL' ? [zmtp.command('READY', zmtp.metadata(PEER_TYPES[target.type] ?? ''))] : []
   return [greetingOf(target), ...(random.chance(50) ? ready : []), lying, body]
 }
 
@@ -217,12 +217,12 @@ function storms(random: Random, target: Target): Buffer[] {
     zmtp.command('SUBSCRIBE', random.bytes(3)),
     zmtp.frame(Buffer.concat([Buffer.from([random.below(2)]), random.bytes(4)])),
   )
-  const ready = zmtp.command('READY', zmtp.metadata(PARTNERS[target.type] ?? ''))
+  const ready = zmtp.command('READY', zmtp.metadata(PEER_TYPES[target.type] ?? ''))
   return [greetingOf(target), ready, Buffer.concat(Array.from({ length: 200 }, () => one))]
 }
 
 /** Returns ZMTP 1.0 and 2.0 input, which has no security mechanism. */
-function older(random: Random): Buffer[] {
+function legacyGreetings(random: Random): Buffer[] {
   const identity = random.bytes(random.pick(0, 1, 5, 255, 256, 300))
   const body = random.bytes(random.below(300))
   if (random.chance(50)) return [zmtp.frame1(identity), zmtp.frame1(body, random.below(4)), random.bytes(20)]
@@ -244,10 +244,10 @@ function errors(random: Random, target: Target): Buffer[] {
 }
 
 /** Returns correctly sealed boxes with invalid content, from an insider or an unknown client. */
-export function boxed(target: Target, random: Random, insider: BoxKeys | null): Input {
+export function generateSealedInput(target: Target, random: Random, insider: BoxKeys | null): Input {
   const keys = insider ?? keysFrom(random.bytes(32))
   const metadata = random.pick(
-    zmtp.metadata(PARTNERS[target.type] ?? ''),
+    zmtp.metadata(PEER_TYPES[target.type] ?? ''),
     zmtp.metadata(random.pick(...TYPES), random.bytes(random.pick(255, 256, 300))),
     Buffer.alloc(0),
     zmtp.property('Socket-Type', 'DEALER', random.next()),

@@ -19,10 +19,10 @@ import { until } from '../../helpers/until.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
 
-const KNOWN = Object.values(zmq.version()).join('.') === '4.3.4'
+const IS_LIBZMQ_4_3_4 = Object.values(zmq.version()).join('.') === '4.3.4'
 /** Whether libzmq is from a native package, where packages/native/patches fixes some of these defects. */
-const PATCHED = library.path.endsWith('czmq.node')
-const ABORTED = {
+const IS_PATCHED = library.path.endsWith('czmq.node')
+const ABORT_OUTCOME = {
   code: null,
   signal: 'SIGABRT',
   stdout: '',
@@ -52,8 +52,8 @@ async function afterFlood(flood: Flood) {
   return { code, signal, stdout, stderr }
 }
 
-const ALIVE = { code: 0, signal: null, stdout: 'alive\n', stderr: '' }
-const FULL = { receiveHighWaterMark: 8 }
+const ALIVE_OUTCOME = { code: 0, signal: null, stdout: 'alive\n', stderr: '' }
+const SMALL_QUEUE = { receiveHighWaterMark: 8 }
 
 /**
  * Defects of libzmq 4.3.4 that a peer can exploit and this package cannot fix. docs/guide/security-attacks.md
@@ -82,7 +82,7 @@ describe('libzmq', () => {
   }
 
   it('4.3.4 aborts if a peer has taken the next routing id that a ROUTER generates', async function () {
-    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const { signal, stderr } = await runCode(`
       import { C, Dealer, Router, zmq } from '$src/index.ts'
       const router = new Router()
@@ -103,7 +103,7 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 aborts on a multipart message with conflate', async function () {
-    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const { signal, stderr } = await runCode(`
       import { Pull, Push } from '$src/index.ts'
       const pull = new Pull({ conflate: true, linger: 0 })
@@ -117,21 +117,21 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 aborts on a PING after a full queue if the peer has reset', async function () {
-    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
-    const outcome = await afterFlood({ pings: 50, full: true, reads: true, options: FULL })
-    assert.deepEqual(outcome, PATCHED ? ALIVE : ABORTED)
+    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    const outcome = await afterFlood({ pings: 50, full: true, reads: true, options: SMALL_QUEUE })
+    assert.deepEqual(outcome, IS_PATCHED ? ALIVE_OUTCOME : ABORT_OUTCOME)
   })
 
   it('4.3.4 aborts on its own heartbeat if the queue is full and the peer has reset', async function () {
-    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
-    const options = { ...FULL, heartbeatInterval: 500, heartbeatTimeout: 30_000 }
-    const outcome = await afterFlood({ pings: 0, full: true, reads: PATCHED, options })
-    assert.deepEqual(outcome, PATCHED ? ALIVE : ABORTED)
+    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    const options = { ...SMALL_QUEUE, heartbeatInterval: 500, heartbeatTimeout: 30_000 }
+    const outcome = await afterFlood({ pings: 0, full: true, reads: IS_PATCHED, options })
+    assert.deepEqual(outcome, IS_PATCHED ? ALIVE_OUTCOME : ABORT_OUTCOME)
   })
 
   it('of the native packages terminates if a bound socket and its peer close at the same time', async function () {
     // An unpatched libzmq hangs in about one round in fifty
-    if (!PATCHED) return skipWithout(this, 'the native package')
+    if (!IS_PATCHED) return skipWithout(this, 'the native package')
     const { code, stderr } = await runCode(`
       import { Context, Dealer, Router } from '$src/index.ts'
       for (let round = 0; round < 500; round++) {
@@ -151,12 +151,15 @@ describe('libzmq', () => {
   })
 
   it('survives a reset without PINGs and heartbeats', async () => {
-    assert.deepEqual(await afterFlood({ pings: 0, full: true, reads: true, options: FULL }), ALIVE)
+    assert.deepEqual(
+      await afterFlood({ pings: 0, full: true, reads: true, options: SMALL_QUEUE }),
+      ALIVE_OUTCOME,
+    )
   })
 
   it('survives a reset without a high-water mark', async () => {
     const options = { receiveHighWaterMark: 0, heartbeatInterval: 500 }
-    assert.deepEqual(await afterFlood({ pings: 50, full: false, reads: true, options }), ALIVE)
+    assert.deepEqual(await afterFlood({ pings: 50, full: false, reads: true, options }), ALIVE_OUTCOME)
   })
 
   it('survives clients that reset during authentication, whatever the decision', async () => {
@@ -203,7 +206,7 @@ describe('libzmq', () => {
   })
 
   it("4.3.4 loses a REP's reply after a request without an envelope from a disconnected peer", async function () {
-    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     using server = new Reply({ context, linger: 0 })
     const { events } = server
     const address = await server.bind('tcp://127.0.0.1:*')
@@ -241,7 +244,7 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 keeps surplus connections to a PAIR that have sent data until the socket is closed', async function () {
-    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const first = new Pair({ context, linger: 0 })
     using server = new Pair({ context, linger: 0 })
     const address = await server.bind('tcp://127.0.0.1:*')
@@ -278,7 +281,7 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 leaks earlier message bytes in its reply to a PING without a TTL', async function () {
-    if (!KNOWN) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     using server = new Pull({ context, linger: 0 })
     const peer = await peerTo(await server.bind('tcp://127.0.0.1:*'), 'PUSH')
     peer.write(zmtp.frame('a message of 24 letters.'))

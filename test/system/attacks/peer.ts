@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net'
 
 /** The longest time for which a server may keep a connection that its client has closed. */
-const DEADLINE = 90_000
+const DEADLINE_MS = 90_000
 
 /** A raw TCP or IPC connection to a ZeroMQ socket, over which any bytes can be written. */
 export class Peer {
@@ -69,7 +69,7 @@ export class Peer {
   }
 
   /** Closes this side, and waits until the server closes its side. */
-  async end(deadline = DEADLINE): Promise<void> {
+  async end(deadline = DEADLINE_MS): Promise<void> {
     this.#socket.end()
     await this.gone(deadline)
   }
@@ -85,7 +85,7 @@ export class Peer {
   }
 
   /** Waits until the connection is closed. */
-  async gone(deadline = DEADLINE): Promise<void> {
+  async gone(deadline = DEADLINE_MS): Promise<void> {
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<never>((_, reject) => {
       timer = setTimeout(

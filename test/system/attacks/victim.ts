@@ -2,9 +2,9 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { compiledPath } from '../../helpers/compiled.ts'
-import type { Health, News, Order, Target } from './victims/report.ts'
+import type { Health, Order, Target, VictimReport } from './victims/report.ts'
 
-const DEADLINE = 90_000
+const DEADLINE_MS = 90_000
 
 /** The process under attack. It is separate, so that a crash is detected and does not end the tests. */
 export class Victim {
@@ -30,7 +30,7 @@ export class Victim {
   static async start(program: string, ...args: string[]): Promise<Victim> {
     const victim = new Victim(program, args)
     await victim.#within('be ready', (resolve) => {
-      victim.#child.on('message', (news: News) => {
+      victim.#child.on('message', (news: VictimReport) => {
         if ('health' in news) victim.#health(news.health)
         else {
           victim.targets = news.targets
@@ -51,7 +51,7 @@ export class Victim {
   /** Ends the process. Resolves to its exit code, signal and output. */
   async end(): Promise<unknown> {
     if (this.#child.connected) this.#child.send('end' satisfies Order)
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), DEADLINE)
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), DEADLINE_MS)
     const [code, signal] = await this.#ending
     clearTimeout(timer)
     return { code, signal, printed: this.#stderr }
@@ -73,7 +73,7 @@ export class Victim {
   async #within<Result>(what: string, begin: (resolve: (value: Result) => void) => void): Promise<Result> {
     let timer: NodeJS.Timeout | undefined
     const work = new Promise<Result>((resolve, reject) => {
-      timer = setTimeout(() => reject(new Error(`the victim does not ${what}: ${this.#stderr}`)), DEADLINE)
+      timer = setTimeout(() => reject(new Error(`the victim does not ${what}: ${this.#stderr}`)), DEADLINE_MS)
       begin(resolve)
     })
     return this.watch(work).finally(() => clearTimeout(timer))

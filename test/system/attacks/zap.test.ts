@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { Authenticator, Context, Pull, Push } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
 
-const DEADLINE = { timeout: 30_000 }
+const WAIT_OPTIONS = { timeout: 30_000 }
 const PASSWORD = { plainUsername: 'user', plainPassword: 'password' }
 
 describe('authentication', () => {
@@ -21,7 +21,7 @@ describe('authentication', () => {
     const { events } = server
     client.connect(await server.bind('tcp://127.0.0.1:*'))
     for (;;) {
-      const { type } = await events.receive(DEADLINE)
+      const { type } = await events.receive(WAIT_OPTIONS)
       if (type.startsWith('handshake')) return type
     }
   }

@@ -16,7 +16,7 @@ interface Case {
   long?: true
 }
 
-const LONG = process.env.CZMQ_TEST_EXITS !== undefined
+const IS_FULL_RUN = process.env.CZMQ_TEST_EXITS !== undefined
 
 const idle = 'everything else, idle'
 const busy = 'everything else, busy'
@@ -50,7 +50,7 @@ async function assertEnds({ situation, place, ending, listener, code }: Case): P
 
 describe('a process that uses every asynchronous class', function () {
   this.timeout(180_000)
-  for (const each of cases.filter(({ long }) => LONG || !long)) {
+  for (const each of cases.filter(({ long }) => IS_FULL_RUN || !long)) {
     const how = `${each.ending}${each.listener ? ' that is listened to' : ''}`
     it(`exits normally: ${each.situation}, in ${each.place}, by ${how}`, () => assertEnds(each))
   }

@@ -1,16 +1,16 @@
-import { clocks } from './clocks.ts'
+import { clockFaults } from './clocks.ts'
 import { dyingClients } from './dying-clients.ts'
 import { dyingServers } from './dying-servers.ts'
 import type { Fault } from './fault.ts'
-import { loads } from './loads.ts'
-import { network } from './network.ts'
-import { resources } from './resources.ts'
+import { loadFaults } from './loads.ts'
+import { networkFaults } from './network.ts'
+import { resourceFaults } from './resources.ts'
 
 export const faults: Fault[] = [
   ...dyingClients,
   ...dyingServers,
-  ...resources,
-  ...loads,
-  ...network,
-  ...clocks,
+  ...resourceFaults,
+  ...loadFaults,
+  ...networkFaults,
+  ...clockFaults,
 ]

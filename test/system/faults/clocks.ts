@@ -3,22 +3,22 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Fault, Impossible } from './fault.ts'
+import { type Fault, UnsupportedFault } from './fault.ts'
 import { Peer } from './peer.ts'
 
 /** Jumps of one process's wall clock. A preloaded library fakes them, because the system clock is shared. */
 
 const SOURCE = join(import.meta.dirname, 'clock.c')
-const DAY = 86_400
+const DAY_SECONDS = 86_400
 
 function compile(folder: string): string {
   const library = join(folder, 'clock.so')
-  if (process.platform !== 'linux') throw new Impossible('libraries are preloaded on Linux only')
+  if (process.platform !== 'linux') throw new UnsupportedFault('libraries are preloaded on Linux only')
   try {
     execFileSync('cc', ['-shared', '-fPIC', '-O2', '-o', library, SOURCE, '-ldl'], { stdio: 'pipe' })
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
-    throw new Impossible('there is no C compiler')
+    throw new UnsupportedFault('there is no C compiler')
   }
   return library
 }
@@ -60,7 +60,7 @@ async function run(): Promise<string> {
     })
     assert.equal(await peer.end(), 0)
     const seen = readings(peer.lines)
-    assert.deepEqual(seen.get('the clock')?.map(Number), [DAY, -DAY])
+    assert.deepEqual(seen.get('the clock')?.map(Number), [DAY_SECONDS, -DAY_SECONDS])
     for (const [what, holds] of Object.entries(expected)) {
       const values = seen.get(what)?.map(Number) ?? []
       assert.ok(values.length === 2 && values.every(holds), `${what}: ${values.join()}`)
@@ -76,7 +76,7 @@ async function run(): Promise<string> {
 }
 
 /** The clock faults, which run in a child process. */
-export const clocks: Fault[] = [
+export const clockFaults: Fault[] = [
   {
     name: 'the clock jumps a day ahead, and a day back',
     promised:

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict'
 import { Publisher, Pull, Reply, Router } from '../../../src/index.ts'
 import { until } from '../../helpers/until.ts'
-import { closeAll, codeOf, open, turn, upTo } from '../../sockets/ends.ts'
-import { type Fault, settled } from './fault.ts'
+import { closeAll, codeOf, nextIteration, open, upTo } from '../../sockets/ends.ts'
+import { type Fault, withDeadline } from './fault.ts'
 import { Ledger } from './ledger.ts'
 import { Peer } from './peer.ts'
 
 /** Peers that connect to this process, and are then stopped, resumed and killed. */
 
-const ANY = 'tcp://127.0.0.1:*'
+const ANY_ENDPOINT = 'tcp://127.0.0.1:*'
 const PADDING = ' '.repeat(20_000)
 
 /** Receives until nothing arrives for a while. A peer that was stopped or killed sends no more. */
@@ -26,15 +26,15 @@ const pull: Fault = {
     'what it sent comes once, in order, without gaps; the call that waits gets what the next one sends',
   run: async ({ long }) => {
     const socket = open(new Pull({ receiveHighWaterMark: 10 }))
-    const [address, ledger] = [await socket.bind(ANY), new Ledger()]
+    const [address, ledger] = [await socket.bind(ANY_ENDPOINT), new Ledger()]
     for (const _ of upTo(long ? 20 : 1)) {
       const peer = new Peer({ args: ['push', address] })
-      const take = async () => ledger.next(String(await settled('a message', socket.receive())))
+      const take = async () => ledger.next(String(await withDeadline('a message', socket.receive())))
       while ((await take()) < 500);
       await peer.stop()
       await drain(socket, (text) => ledger.next(text))
       const waiting = take()
-      peer.goOn()
+      peer.resume()
       await waiting
       while ((await take()) < 2000);
       await peer.kill()
@@ -50,8 +50,8 @@ const reply: Fault = {
     'a stopped one gets its answer later; that of a killed one is dropped, and the next client is served',
   run: async ({ long }) => {
     const socket = open(new Reply())
-    const address = await socket.bind(ANY)
-    const ask = () => settled('a question', socket.receive())
+    const address = await socket.bind(ANY_ENDPOINT)
+    const ask = () => withDeadline('a question', socket.receive())
     let served = 0
     for (const _ of upTo(long ? 20 : 1)) {
       const peer = new Peer({ args: ['req', address] })
@@ -59,11 +59,11 @@ const reply: Fault = {
       await peer.stop()
       await socket.send(question)
       assert.equal(await codeOf(socket.receive({ timeout: 50 })), 'EAGAIN')
-      peer.goOn()
+      peer.resume()
       assert.equal(await peer.line(), String(question))
       const last = await ask()
       await peer.kill()
-      await settled('an answer to nobody', socket.send(last))
+      await withDeadline('an answer to nobody', socket.send(last))
       assert.deepEqual(peer.lines, [String(question)])
       served++
     }
@@ -77,7 +77,7 @@ const router: Fault = {
     'all that was sent to a stopped one comes when it goes on; a dead one is EHOSTUNREACH; the other is served',
   run: async ({ long }) => {
     const socket = open(new Router({ mandatory: true, sendHighWaterMark: 10, sendTimeout: 30_000 }))
-    const address = await socket.bind(ANY)
+    const address = await socket.bind(ANY_ENDPOINT)
     const [peer, other] = [new Peer({ args: ['dealer', address] }), new Peer({ args: ['dealer', address] })]
     const ids = [(await socket.receive())[0], (await socket.receive())[0]] as Buffer[]
     for (const [index, id] of ids.entries()) await socket.send([id, `which ${index}`])
@@ -87,15 +87,15 @@ const router: Fault = {
     const count = long ? 5000 : 300
     await peer.stop()
     const sent = upTo(count).map((index) => socket.send([id, `to-peer ${index}${PADDING}`]))
-    peer.goOn()
+    peer.resume()
     for (const index of upTo(count)) assert.equal(await peer.line(), `to-peer ${index}`)
-    await settled('all sends', Promise.all(sent))
+    await withDeadline('all sends', Promise.all(sent))
     await peer.kill()
     await until(() => codeOfTry(socket, id) === 'EHOSTUNREACH', {
       description: 'the dead peer is unreachable',
     })
     for (const index of upTo(100)) {
-      await settled('a send', socket.send([another, `other ${index}`]))
+      await withDeadline('a send', socket.send([another, `other ${index}`]))
       assert.equal(await other.line(), `other ${index}`)
     }
     await other.kill()
@@ -118,7 +118,7 @@ const publisher: Fault = {
     'publishing never waits; who keeps up gets everything in order; who was stopped may miss, but gets nothing twice',
   run: async ({ long }) => {
     const socket = open(new Publisher({ sendHighWaterMark: 100 }))
-    const address = await socket.bind(ANY)
+    const address = await socket.bind(ANY_ENDPOINT)
     const [peer, other] = [new Peer({ args: ['sub', address] }), new Peer({ args: ['sub', address] })]
     for (let index = 0; !(peer.lines.length && other.lines.length); index++) {
       await socket.send(`start ${index}`)
@@ -126,15 +126,15 @@ const publisher: Fault = {
     }
     const publish = async (what: string, count: number) => {
       for (const index of upTo(count)) {
-        await settled('publishing', socket.send(`${what} ${index}${PADDING}`))
+        await withDeadline('publishing', socket.send(`${what} ${index}${PADDING}`))
         // Keep at most twenty messages in transit to the healthy peer
-        if (index % 20 === 19) await other.says(`${what} ${index}`)
+        if (index % 20 === 19) await other.waitForLine(`${what} ${index}`)
       }
     }
     const count = long ? 20_000 : 600
     await peer.stop()
     await publish('stopped', count)
-    peer.goOn()
+    peer.resume()
     await publish('running', 100)
     await peer.kill()
     await publish('killed', 100)
@@ -143,7 +143,7 @@ const publisher: Fault = {
     for (const line of peer.lines) missed.note(line)
     assert.equal(ledger.count, count + 200)
     await other.kill()
-    await turn()
+    await nextIteration()
     return `${ledger.count} to the one that kept up; the other missed ${count + 100 - (missed.count - countOf(peer, 'start'))}`
   },
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Dealer, Push, Request, Subscriber } from '../../../src/index.ts'
-import { closeAll, codeOf, open, turn, upTo } from '../../sockets/ends.ts'
-import { type Fault, settled } from './fault.ts'
+import { closeAll, codeOf, nextIteration, open, upTo } from '../../sockets/ends.ts'
+import { type Fault, withDeadline } from './fault.ts'
 import { Ledger } from './ledger.ts'
 import { Peer } from './peer.ts'
 
@@ -29,22 +29,22 @@ const push: Fault = {
     const ledger = new Ledger()
     let [next, lost] = [0, 0]
     const send = (count: number) =>
-      upTo(count).map(() => settled('a send', socket.send(`us ${next++}${PADDING}`)))
+      upTo(count).map(() => withDeadline('a send', socket.send(`us ${next++}${PADDING}`)))
     await Promise.all(send(20))
     for (const _ of upTo(long ? 20 : 1)) {
       await peer.stop()
       const waiting = send(700)
       assert.equal(await codeOf(socket.send('late', { timeout: 50 })), 'EAGAIN')
-      peer.goOn()
-      await settled('all sends', Promise.all(waiting))
-      await peer.says(`us ${next - 1}`)
+      peer.resume()
+      await withDeadline('all sends', Promise.all(waiting))
+      await peer.waitForLine(`us ${next - 1}`)
       for (const line of takeFrom(peer)) ledger.note(line)
       assert.equal(ledger.lost, lost, 'nothing is lost by a stop')
       await peer.kill()
       const meanwhile = send(100)
       ;({ peer } = await serve('pull', address))
-      await settled('sends while it was away', Promise.all(meanwhile))
-      await peer.says(`us ${next - 1}`)
+      await withDeadline('sends while it was away', Promise.all(meanwhile))
+      await peer.waitForLine(`us ${next - 1}`)
       for (const line of takeFrom(peer)) ledger.note(line)
       lost = ledger.lost
     }
@@ -67,17 +67,17 @@ const request: Fault = {
     const socket = open(new Request({ linger: 0, relaxed: true, correlate: true, reconnectInterval: 10 }))
     socket.connect(address)
     const answer = async (question: string) =>
-      assert.equal(String(await settled('an answer', socket.receive())), `answer to ${question}`)
+      assert.equal(String(await withDeadline('an answer', socket.receive())), `answer to ${question}`)
     for (const index of upTo(long ? 20 : 1)) {
       await socket.send(`first ${index}`)
       await answer(`first ${index}`)
       await peer.stop()
       await socket.send(`stopped ${index}`)
       assert.equal(await codeOf(socket.receive({ timeout: 50 })), 'EAGAIN')
-      peer.goOn()
+      peer.resume()
       await answer(`stopped ${index}`)
       await socket.send(`never ${index}`)
-      await peer.says(`never ${index}`)
+      await peer.waitForLine(`never ${index}`)
       await peer.kill()
       assert.equal(await codeOf(socket.receive({ timeout: 50 })), 'EAGAIN')
       await socket.send(`again ${index}`)
@@ -98,12 +98,12 @@ const dealer: Fault = {
     socket.connect(address)
     const ledger = new Ledger()
     let next = 0
-    const answer = async () => ledger.note(String(await settled('an answer', socket.receive())))
+    const answer = async () => ledger.note(String(await withDeadline('an answer', socket.receive())))
     for (const _ of upTo(long ? 20 : 1)) {
       for (const _ of upTo(50)) await socket.send(`us ${next++}`)
       await peer.stop()
       for (const _ of upTo(50)) await socket.send(`us ${next++}`)
-      peer.goOn()
+      peer.resume()
       while ((await answer()) < next - 1);
       await peer.kill()
       const waiting = answer()
@@ -135,14 +135,14 @@ const subscriber: Fault = {
     socket.connect(address)
     const ledger = new Ledger()
     const take = async (count: number) => {
-      for (const _ of upTo(count)) ledger.note(String(await settled('a message', socket.receive())))
+      for (const _ of upTo(count)) ledger.note(String(await withDeadline('a message', socket.receive())))
     }
     for (const _ of upTo(long ? 20 : 1)) {
       await take(500)
       await peer.stop()
-      while (socket.tryReceive()) await turn()
+      while (socket.tryReceive()) await nextIteration()
       const waiting = take(1)
-      peer.goOn()
+      peer.resume()
       await waiting
       await take(500)
       await peer.kill()

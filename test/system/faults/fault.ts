@@ -3,7 +3,7 @@ export interface Fault {
   readonly name: string
   readonly promised: string
   /**
-   * Resolves to the observations. Throws if the guarantee was broken, or {@link Impossible} if the fault
+   * Resolves to the observations. Throws if the guarantee was broken, or {@link UnsupportedFault} if the fault
    * cannot be injected here.
    */
   readonly run: (extent: Extent) => Promise<string>
@@ -15,21 +15,21 @@ export interface Extent {
 }
 
 /** The error for a fault that cannot be injected on this machine. */
-export class Impossible extends Error {}
+export class UnsupportedFault extends Error {}
 
 /** Milliseconds after which a step counts as hung, even on a busy machine. */
-export const DEADLINE = 60_000
+export const DEADLINE_MS = 60_000
 
 /**
  * Rejects if a promise is not settled by the deadline. `what` describes it in the error, and is called only
  * then.
  */
-export async function settled<T>(what: string | (() => string), promise: Promise<T>): Promise<T> {
+export async function withDeadline<T>(what: string | (() => string), promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
     const fail = () =>
-      reject(new Error(`pending for ${DEADLINE} ms: ${typeof what === 'string' ? what : what()}`))
-    timer = setTimeout(fail, DEADLINE)
+      reject(new Error(`pending for ${DEADLINE_MS} ms: ${typeof what === 'string' ? what : what()}`))
+    timer = setTimeout(fail, DEADLINE_MS)
   })
   return Promise.race([promise, late]).finally(() => clearTimeout(timer))
 }

@@ -1,6 +1,6 @@
 import { skipWithout } from '../../helpers/skip.ts'
 import { faults } from './all.ts'
-import { Impossible } from './fault.ts'
+import { UnsupportedFault } from './fault.ts'
 import { endPeers } from './peer.ts'
 
 describe('the guarantees hold when', function () {
@@ -12,7 +12,7 @@ describe('the guarantees hold when', function () {
       try {
         await run({ long: false })
       } catch (error) {
-        if (!(error instanceof Impossible)) throw error
+        if (!(error instanceof UnsupportedFault)) throw error
         skipWithout(this, `a way to cause the fault (${error.message})`)
       }
     })

@@ -5,7 +5,7 @@
  */
 import { parseArgs } from 'node:util'
 import { faults } from './all.ts'
-import { type Fault, Impossible } from './fault.ts'
+import { type Fault, UnsupportedFault } from './fault.ts'
 import { endPeers } from './peer.ts'
 
 const { values } = parseArgs({
@@ -30,7 +30,7 @@ async function attempt(row: Row): Promise<void> {
     row.seen = await row.fault.run({ long: true })
     row.times++
   } catch (error) {
-    row.verdict = error instanceof Impossible ? 'not made' : 'broken'
+    row.verdict = error instanceof UnsupportedFault ? 'not made' : 'broken'
     row.seen = error instanceof Error ? error.message : String(error)
   }
   await endPeers()

@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { compiledPath } from '../../helpers/compiled.ts'
 import { until } from '../../helpers/until.ts'
-import { settled } from './fault.ts'
+import { withDeadline } from './fault.ts'
 
-const running = new Set<Peer>()
+const runningPeers = new Set<Peer>()
 
 /** Options for starting a peer process. */
 export interface PeerOptions {
@@ -43,7 +43,7 @@ export class Peer {
     this.#child.stdin?.on('error', () => undefined)
     this.#child.stdout?.setEncoding('utf8').on('data', (text: string) => this.#take(text))
     this.#child.once('close', () => this.#wake())
-    running.add(this)
+    runningPeers.add(this)
   }
 
   #take(text: string): void {
@@ -65,7 +65,7 @@ export class Peer {
   async line(): Promise<string> {
     while (this.#read >= this.lines.length) {
       if (this.ended) throw new Error(`${this.#child.spawnargs.join(' ')} ended: ${this.#child.exitCode}`)
-      await settled(
+      await withDeadline(
         `a line of ${this.#child.spawnargs.join(' ')}`,
         new Promise<void>((resolve) => {
           this.#wake = resolve
@@ -76,13 +76,13 @@ export class Peer {
   }
 
   /** Waits until it has printed a line. */
-  async says(line: string): Promise<void> {
+  async waitForLine(line: string): Promise<void> {
     await until(() => this.lines.includes(line) || this.ended, { description: `${this.pid} prints ${line}` })
     if (!this.lines.includes(line))
       throw new Error(`it ended before it said ${line}: ${this.lines.join(' ')}`)
   }
 
-  tell(line: string): void {
+  sendLine(line: string): void {
     this.#child.stdin?.write(`${line}\n`)
   }
 
@@ -95,7 +95,7 @@ export class Peer {
   }
 
   /** Sends SIGCONT. */
-  goOn(): void {
+  resume(): void {
     this.#child.kill('SIGCONT')
   }
 
@@ -108,13 +108,13 @@ export class Peer {
   /** Waits until the process exits. */
   async end(): Promise<number | null> {
     if (!this.ended || !this.#child.stdout?.destroyed)
-      await settled(() => `its end; it has said: ${this.lines.join(', ')}`, once(this.#child, 'close'))
-    running.delete(this)
+      await withDeadline(() => `its end; it has said: ${this.lines.join(', ')}`, once(this.#child, 'close'))
+    runningPeers.delete(this)
     return this.#child.exitCode
   }
 }
 
 /** Kills all peers that are still running. */
 export async function endPeers(): Promise<void> {
-  for (const each of running) await each.kill()
+  for (const each of runningPeers) await each.kill()
 }

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Context, Dealer, Pull, Push, Router } from '../../../src/index.ts'
-import { closeAll, codeOf, open, turn, upTo } from '../../sockets/ends.ts'
-import { type Fault, Impossible, settled } from './fault.ts'
+import { closeAll, codeOf, nextIteration, open, upTo } from '../../sockets/ends.ts'
+import { type Fault, UnsupportedFault, withDeadline } from './fault.ts'
 import { Peer } from './peer.ts'
 
 /** Faults that exhaust a resource: disk space, descriptors, sockets or ports. */
@@ -17,12 +17,12 @@ function onSmallDisk(folder: string): string[] {
   try {
     execFileSync('unshare', [...by.slice(1), 'true'], { stdio: 'pipe' })
   } catch {
-    throw new Impossible('no file system can be mounted')
+    throw new UnsupportedFault('no file system can be mounted')
   }
   return by
 }
 
-interface Saved {
+interface DiskReport {
   codes: Record<string, string>
   lost: Record<string, string>
   again: Record<string, string>
@@ -42,7 +42,7 @@ const disk: Fault = {
         args: [folder],
         by: onSmallDisk(folder),
       })
-      const { codes, lost, again, whole, same } = JSON.parse(await peer.line()) as Saved
+      const { codes, lost, again, whole, same } = JSON.parse(await peer.line()) as DiskReport
       assert.equal(await peer.end(), 0)
       for (const [name, code] of Object.entries({ ...codes, ...lost })) assert.equal(code, 'ENOSPC', name)
       for (const [name, code] of Object.entries(again)) assert.equal(code, 'saved', name)
@@ -57,7 +57,7 @@ const disk: Fault = {
 
 async function ask(socket: Dealer, question: string): Promise<void> {
   await socket.send(question)
-  assert.equal(String(await settled(`an answer to ${question}`, socket.receive())), question)
+  assert.equal(String(await withDeadline(`an answer to ${question}`, socket.receive())), question)
 }
 
 const descriptors: Fault = {
@@ -72,29 +72,29 @@ const descriptors: Fault = {
     const [known, late] = [open(new Dealer({ linger: 0 })), open(new Dealer({ linger: 0 }))]
     known.connect(at)
     await ask(known, 'before')
-    await settled('the hello', elsewhere.receive())
-    peer.tell('exhaust')
-    await peer.says('exhausted')
-    peer.tell('want')
-    await peer.says('wanted')
+    await withDeadline('the hello', elsewhere.receive())
+    peer.sendLine('exhaust')
+    await peer.waitForLine('exhausted')
+    peer.sendLine('want')
+    await peer.waitForLine('wanted')
     const refused = peer.lines.filter((each) => each.endsWith(' EMFILE') && !each.startsWith('accept:error'))
     assert.deepEqual([refused.length, peer.lines.filter((each) => each.startsWith('done'))], [17, []])
     late.connect(at)
     const waiting = ask(late, 'late')
-    await peer.says('accept:error EMFILE')
+    await peer.waitForLine('accept:error EMFILE')
     elsewhere.close()
-    await peer.says('disconnected')
+    await peer.waitForLine('disconnected')
     // The descriptor of that connection is taken as well
-    peer.tell('exhaust')
+    peer.sendLine('exhaust')
     for (const index of upTo(long ? 2000 : 50)) await ask(known, String(index))
     elsewhere = open(new Router())
-    while ((await codeOf(elsewhere.bind(address))) === 'EADDRINUSE') await turn()
-    peer.tell('say hello')
-    peer.tell('release')
-    await settled('the client that waited', waiting)
-    const [, hello] = await settled('the hello of a server that reconnected', elsewhere.receive())
+    while ((await codeOf(elsewhere.bind(address))) === 'EADDRINUSE') await nextIteration()
+    peer.sendLine('say hello')
+    peer.sendLine('release')
+    await withDeadline('the client that waited', waiting)
+    const [, hello] = await withDeadline('the hello of a server that reconnected', elsewhere.receive())
     assert.equal(String(hello), 'hello again')
-    peer.tell('end')
+    peer.sendLine('end')
     assert.equal(await lineOf(peer, 'bind tcp'), 'bind tcp://127.0.0.1:port')
     assert.equal(await peer.end(), 0)
     return 'EMFILE for 17 wishes, the connected one served, the waiting one let in, the broken connection made again'
@@ -137,10 +137,10 @@ const sockets: Fault = {
         )
         assert.ok(one.includes('EMFILE'), one.join())
         await push.send(`round ${round}`)
-        assert.equal(String(await settled('a message', pull.receive())), `round ${round}`)
+        assert.equal(String(await withDeadline('a message', pull.receive())), `round ${round}`)
         for (const each of made) each.close()
         others.pop()?.close()
-        await settled(
+        await withDeadline(
           'room for another',
           roomFor(context).then((each) => others.push(each)),
         )
@@ -161,7 +161,7 @@ async function roomFor(context: Context): Promise<Push> {
     try {
       return new Push({ context })
     } catch {
-      await turn()
+      await nextIteration()
     }
   }
 }
@@ -178,18 +178,18 @@ const ports: Fault = {
     assert.throws(() => pull.bindSync(address), { code: 'EADDRINUSE', address })
     push.connect(await pull.bind('tcp://127.0.0.1:*'))
     await push.send('elsewhere')
-    assert.equal(String(await settled('a message', pull.receive())), 'elsewhere')
+    assert.equal(String(await withDeadline('a message', pull.receive())), 'elsewhere')
     await peer.kill()
     await pull.bind(address)
     push.connect(address)
     for (const index of upTo(10)) await push.send(index)
-    for (const _ of upTo(10)) await settled('a message', pull.receive())
+    for (const _ of upTo(10)) await withDeadline('a message', pull.receive())
     return 'EADDRINUSE twice, then bound at once'
   },
 }
 
 /** Each fault closes its sockets afterwards. */
-export const resources: Fault[] = [disk, descriptors, sockets, ports].map((each) => ({
+export const resourceFaults: Fault[] = [disk, descriptors, sockets, ports].map((each) => ({
   ...each,
   run: (extent) => each.run(extent).finally(closeAll),
 }))

@@ -37,7 +37,7 @@ export interface Step {
 }
 
 /** The number of fast-check values to choose from. */
-export const ANYTHING = 1500
+export const ARBITRARY_VALUE_COUNT = 1500
 
 const plain = (...values: (string | number | boolean | null)[]): Spec[] =>
   values.map((each) => ({ plain: each }))
@@ -254,51 +254,54 @@ const KINDS = [
   'Subscriber',
   'XPublisher',
 ]
-const PLAUSIBLE = [...NUMBERS, ...TEXTS, ...ENDPOINTS, ...BYTES, ...FLAGS, ...FILES]
+const PLAUSIBLE_SPECS = [...NUMBERS, ...TEXTS, ...ENDPOINTS, ...BYTES, ...FLAGS, ...FILES]
 
-function any<T>(random: Random, values: readonly T[]): T {
+function pickOne<T>(random: Random, values: readonly T[]): T {
   return values[random.below(values.length)] as T
 }
 
 export function object(random: Random, kind: string, state?: State): Spec {
-  const chosen = state ?? (random.chance(75) ? any(random, ['fresh', 'used'] as const) : any(random, STATES))
+  const chosen =
+    state ?? (random.chance(75) ? pickOne(random, ['fresh', 'used'] as const) : pickOne(random, STATES))
   return { object: kind, state: chosen, n: random.below(60), again: random.chance(60) }
 }
 
 export function hostileSpec(random: Random): Spec {
-  return { hostile: any(random, hostileNames) }
+  return { hostile: pickOne(random, hostileNames) }
 }
 
 /** Returns a plausible value for a parameter. */
-export function fitting(random: Random, operation: Operation, parameter: string): Spec {
+export function pickPlausibleSpec(random: Random, operation: Operation, parameter: string): Spec {
   const { group, way } = operation
   const name = parameter.replace('...', '')
   const specific = BY_OPERATION[operation.name]?.[name]
-  if (specific && random.chance(70)) return any(random, specific)
+  if (specific && random.chance(70)) return pickOne(random, specific)
   if (name === 'self' || (name === 'socket' && group === 'zsocket'))
-    return object(random, any(random, SELF[group] ?? [group]))
+    return object(random, pickOne(random, SELF[group] ?? [group]))
   if (name === 'options') return options(random)
   const kinds = KINDS_BY_NAME[name] ?? []
   const values = BY_NAME[name] ?? []
   if (kinds.length > 0 && random.chance(values.length > 0 ? 40 : 95))
-    return object(random, any(random, kinds))
-  if (values.length > 0) return any(random, values)
-  return any(
+    return object(random, pickOne(random, kinds))
+  if (values.length > 0) return pickOne(random, values)
+  return pickOne(
     random,
-    way === 'set' || random.chance(70) ? PLAUSIBLE : [...CALLS, { list: TEXTS }, { list: [] }],
+    way === 'set' || random.chance(70) ? PLAUSIBLE_SPECS : [...CALLS, { list: TEXTS }, { list: [] }],
   )
 }
 
 function options(random: Random): Spec {
   const record: Record<string, Spec> = {}
   for (let count = random.below(4); count > 0; count--) {
-    const key = any(random, OPTION_NAMES)
-    record[key] = random.chance(60) ? fitting(random, NOTHING, key) : unfitting(random)
+    const key = pickOne(random, OPTION_NAMES)
+    record[key] = random.chance(60)
+      ? pickPlausibleSpec(random, EMPTY_OPERATION, key)
+      : pickImplausibleSpec(random)
   }
   return { record }
 }
 
-const NOTHING: Operation = {
+const EMPTY_OPERATION: Operation = {
   name: '',
   group: '',
   way: 'function',
@@ -307,12 +310,13 @@ const NOTHING: Operation = {
   run: () => undefined,
 }
 
-export function unfitting(random: Random): Spec {
+export function pickImplausibleSpec(random: Random): Spec {
   if (random.chance(45)) return hostileSpec(random)
-  if (random.chance(40)) return { anything: random.below(ANYTHING) }
-  if (random.chance(50)) return object(random, any(random, KINDS))
-  if (random.chance(50)) return { list: Array.from({ length: random.below(4) }, () => unfitting(random)) }
-  return any(random, PLAUSIBLE)
+  if (random.chance(40)) return { anything: random.below(ARBITRARY_VALUE_COUNT) }
+  if (random.chance(50)) return object(random, pickOne(random, KINDS))
+  if (random.chance(50))
+    return { list: Array.from({ length: random.below(4) }, () => pickImplausibleSpec(random)) }
+  return pickOne(random, PLAUSIBLE_SPECS)
 }
 
 /** Returns the arguments of one call. Most are plausible, so that the call gets past the first check. */
@@ -321,14 +325,14 @@ export function argumentsFor(random: Random, operation: Operation): Spec[] {
   const count = random.chance(6) ? random.below(parameters.length + 3) : parameters.length
   return Array.from({ length: count }, (_, index) => {
     const parameter = parameters[Math.min(index, parameters.length - 1)] ?? 'unknown'
-    return random.chance(72) ? fitting(random, operation, parameter) : unfitting(random)
+    return random.chance(72) ? pickPlausibleSpec(random, operation, parameter) : pickImplausibleSpec(random)
   })
 }
 
 /** The receiver of a method. */
 export function receiverFor(random: Random, operation: Operation): Spec | null {
   if (!hasReceiver(operation)) return null
-  return random.chance(97) ? object(random, operation.group) : unfitting(random)
+  return random.chance(97) ? object(random, operation.group) : pickImplausibleSpec(random)
 }
 
 export function hasReceiver({ way }: Operation): boolean {

@@ -17,9 +17,9 @@ export interface Report {
 }
 
 /** The time that a process gets to finish its last case and exit. */
-const GRACE_MILLISECONDS = 30_000
+const GRACE_MS = 30_000
 const NO_TALLY: Tally = { calls: 0, cases: 0, situations: 0, outcomes: {} }
-const MOST_OUTPUT = 4000
+const MAX_OUTPUT_LENGTH = 4000
 
 /** Runs one task in an empty directory and, if possible, in a network of its own, because beacons broadcast. */
 export async function runTask(task: Omit<Task, 'trace'>): Promise<Report> {
@@ -34,7 +34,7 @@ export async function runTask(task: Omit<Task, 'trace'>): Promise<Report> {
     const ending = await runToEnd(args, {
       cwd: folder,
       host: network?.hosts[0],
-      deadline: task.milliseconds + GRACE_MILLISECONDS,
+      deadline: task.milliseconds + GRACE_MS,
     })
     return reportOf(ending, readFileSync(trace, 'utf8'))
   } finally {
@@ -72,7 +72,7 @@ function runToEnd(args: string[], { cwd, host, deadline }: RunOptions): Promise<
       stdout += chunk
     })
     child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-      stderr = (stderr + chunk).slice(-MOST_OUTPUT)
+      stderr = (stderr + chunk).slice(-MAX_OUTPUT_LENGTH)
     })
     const timer = setTimeout(() => {
       late = true
@@ -88,14 +88,14 @@ function runToEnd(args: string[], { cwd, host, deadline }: RunOptions): Promise<
 
 function reportOf({ code, signal, late, stdout, stderr }: Ending, trace: string): Report {
   const last = stdout.trimEnd().split('\n').at(-1) ?? ''
-  const told = parsed(last)
+  const told = parseResultLine(last)
   if (told && (code === 0 || told.findings.length > 0) && !late) return { ...told, end: null }
   const how = late ? 'it hangs' : signal === null ? `it ended with exit code ${code}` : `it died of ${signal}`
   const end = `${how}; the last calls:\n${trace}\n${stderr.trim()}`
   return { findings: told?.findings ?? [], tally: told?.tally ?? NO_TALLY, end }
 }
 
-function parsed(line: string): { findings: Finding[]; tally: Tally } | null {
+function parseResultLine(line: string): { findings: Finding[]; tally: Tally } | null {
   try {
     return JSON.parse(line)
   } catch {
@@ -104,14 +104,14 @@ function parsed(line: string): { findings: Finding[]; tally: Tally } | null {
 }
 
 /** Returns each problem with a command that reproduces it. The list is empty if there are none. */
-export function complaints(task: Omit<Task, 'trace'>, { findings, end }: Report): string[] {
-  const found = findings.map(({ index, complaint }) => `${complaint}\n${howToRepeat(task, index)}`)
+export function listProblems(task: Omit<Task, 'trace'>, { findings, end }: Report): string[] {
+  const found = findings.map(({ index, complaint }) => `${complaint}\n${formatReproduction(task, index)}`)
   if (end === null) return found
   const index = /^\w+ (-?\d+)$/m.exec(end)?.[1]
-  return [...found, `${end}\n${howToRepeat(task, Number(index ?? -1))}`]
+  return [...found, `${end}\n${formatReproduction(task, Number(index ?? -1))}`]
 }
 
-function howToRepeat({ plan, seed, only }: Omit<Task, 'trace'>, index: number): string {
+function formatReproduction({ plan, seed, only }: Omit<Task, 'trace'>, index: number): string {
   const which = index < 0 ? '' : ` --case ${index}`
   return `to repeat: npm run fuzz -- --plan ${plan} --seed ${seed}${only ? ` --only ${only}` : ''}${which}`
 }

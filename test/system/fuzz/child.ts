@@ -8,20 +8,20 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { liveHandles, zmq, zsock, zsys } from '../../../src/index.ts'
 import { freePort } from '../../helpers/port.ts'
 import { Random } from '../../helpers/random.ts'
-import { ANYTHING, type Step } from './arguments.ts'
-import { anything, CallersError } from './hostile.ts'
+import { ARBITRARY_VALUE_COUNT, type Step } from './arguments.ts'
+import { CallersError, sampleArbitraryValues } from './hostile.ts'
 import { calls } from './lifecycle.ts'
 import { createFiles, useUdpPort } from './objects.ts'
-import { complaint } from './oracle.ts'
-import { hostileCalls, isKnown, plausibleCalls, randomCase, stepOf, tried } from './plan.ts'
+import { findErrorProblem } from './oracle.ts'
+import { hostileCalls, isKnown, plausibleCalls, randomCase, selectOperations, stepOf } from './plan.ts'
 import { endCostly, Scene } from './scene.ts'
 import type { Operation } from './surface.ts'
 import type { Finding, Tally, Task } from './task.ts'
 import { OtherThread } from './threads.ts'
 
 const task: Task = JSON.parse(process.argv[2] ?? '{}')
-const all = tried(task.only)
-const values = anything(task.seed, ANYTHING)
+const all = selectOperations(task.only)
+const values = sampleArbitraryValues(task.seed, ARBITRARY_VALUE_COUNT)
 const trace = openSync(task.trace, 'w')
 const findings: Finding[] = []
 const tally: Tally = { calls: 0, cases: 0, situations: 0, outcomes: {} }
@@ -95,7 +95,7 @@ async function runStates(index: number): Promise<void> {
   const operation = all[index] as Operation
   if (isKnown(index, all)) return
   for (const [what, run] of calls(index, operation, otherThread)) {
-    if (task.some !== undefined && !sampled(tally.situations, index, task.some)) {
+    if (task.some !== undefined && !isSampled(tally.situations, index, task.some)) {
       tally.situations++
       continue
     }
@@ -105,7 +105,7 @@ async function runStates(index: number): Promise<void> {
     try {
       if (run(scene)) tally.situations++
     } catch (error) {
-      const wrong = complaint(error)
+      const wrong = findErrorProblem(error)
       if (wrong !== null) complaints.push(wrong)
     }
     complaints.push(...(await scene.end()))
@@ -124,7 +124,7 @@ function otherThread(): OtherThread {
 }
 
 /** Selects one in `some` cases, with an offset that rotates. */
-function sampled(count: number, index: number, some: number): boolean {
+function isSampled(count: number, index: number, some: number): boolean {
   return (count + index) % some === 0
 }
 

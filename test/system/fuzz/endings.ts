@@ -6,7 +6,7 @@ import * as czmq from '../../../src/index.ts'
 /** Destroys or closes an object, which settles its pending promises. */
 export function endObject(value: unknown): void {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return
-  calm(value)
+  preventBlocking(value)
   if (value instanceof czmq.Handle) value.destroy()
   else closeObject(value)
 }
@@ -24,33 +24,33 @@ function closeObject(value: object): void {
 
 function closeEnds(proxy: czmq.Proxy<czmq.Socket, czmq.Socket>): void {
   for (const end of [proxy.frontEnd, proxy.backEnd]) {
-    calm(end)
+    preventBlocking(end)
     end.close()
   }
 }
 
 /** Sets a socket's timeouts and linger, so that neither its calls nor its closing block. */
-export function calm(value: unknown): void {
+export function preventBlocking(value: unknown): void {
   if (typeof value !== 'object' || value === null || types.isProxy(value)) return
   try {
-    if (Array.isArray(value)) for (const each of value.slice(0, 5)) calm(each)
+    if (Array.isArray(value)) for (const each of value.slice(0, 5)) preventBlocking(each)
     else if (value instanceof czmq.Socket) value.linger = 0
-    else if (value instanceof czmq.Handle && !value.destroyed) CALMING[value.kind]?.(value)
+    else if (value instanceof czmq.Handle && !value.destroyed) TIMEOUT_SETTERS[value.kind]?.(value)
   } catch {
     // The socket's context is terminating
   }
 }
 
-const CALMING: Record<string, (value: czmq.Handle) => void> = {
+const TIMEOUT_SETTERS: Record<string, (value: czmq.Handle) => void> = {
   zctx: (value) => czmq.zctx.setLinger(value as czmq.Zctx, 0),
-  zsocket: (value) => patience(czmq.zsocket, value as never),
-  zsock: (value) => patience(czmq.zsock, value as never),
-  zbeacon: (value) => patience(czmq.zsocket, czmq.zbeacon.socket(value as czmq.Zbeacon) as never),
-  zgossip: (value) => patience(czmq.zsocket, czmq.zactor.sock(value as czmq.Zgossip) as never),
-  zmonitor: (value) => patience(czmq.zsocket, czmq.zactor.sock(value as czmq.Zmonitor) as never),
+  zsocket: (value) => setShortTimeouts(czmq.zsocket, value as never),
+  zsock: (value) => setShortTimeouts(czmq.zsock, value as never),
+  zbeacon: (value) => setShortTimeouts(czmq.zsocket, czmq.zbeacon.socket(value as czmq.Zbeacon) as never),
+  zgossip: (value) => setShortTimeouts(czmq.zsocket, czmq.zactor.sock(value as czmq.Zgossip) as never),
+  zmonitor: (value) => setShortTimeouts(czmq.zsocket, czmq.zactor.sock(value as czmq.Zmonitor) as never),
 }
 
-function patience(namespace: typeof czmq.zsocket | typeof czmq.zsock, socket: never): void {
+function setShortTimeouts(namespace: typeof czmq.zsocket | typeof czmq.zsock, socket: never): void {
   namespace.setLinger(socket, 0)
   namespace.setRcvtimeo(socket, 3)
   namespace.setSndtimeo(socket, 3)

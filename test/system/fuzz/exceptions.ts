@@ -4,7 +4,7 @@
  */
 
 /** Not called at all. */
-export const LEFT_OUT: Readonly<Record<string, string>> = {
+export const SKIPPED_OPERATIONS: Readonly<Record<string, string>> = {
   'zactor.new': 'starts a thread that runs any function it is given',
   'zthread.new': 'starts a thread that runs any function it is given',
   'zthread.fork': 'starts a thread that runs any function it is given',
@@ -14,7 +14,7 @@ export const LEFT_OUT: Readonly<Record<string, string>> = {
 }
 
 /** Parameters that get no bigint, because an address cannot be validated. */
-export const ADDRESSES: Readonly<Record<string, string>> = {
+export const ADDRESS_OPERATIONS: Readonly<Record<string, string>> = {
   'zactor.wrap': 'pointer',
   'zsock.wrap': 'pointer',
   'zsocket.wrap': 'pointer',
@@ -22,18 +22,18 @@ export const ADDRESSES: Readonly<Record<string, string>> = {
 }
 
 /** Timeout parameters, which get only short values. */
-export const WAITING: Readonly<Record<string, string>> = {
+export const BLOCKING_OPERATIONS: Readonly<Record<string, string>> = {
   'zmq.poll': 'timeout',
   'zpoller.wait': 'timeout',
   'zsocket.poll': 'msecs',
 }
 
 /** Promises that may stay pending until a signal aborts them. */
-export const WITHOUT_END: Readonly<Record<string, string>> = {
+export const ENDLESS_OPERATIONS: Readonly<Record<string, string>> = {
   'CertificateStore#changes, next': 'it watches a directory',
 }
 
 /** Not tried in every state. */
-export const LASTING: Readonly<Record<string, string>> = {
+export const COSTLY_OPERATIONS: Readonly<Record<string, string>> = {
   'zauth.new': 'it starts a thread',
 }

@@ -1,34 +1,34 @@
 import assert from 'node:assert/strict'
 import { itIf } from '../../helpers/skip.ts'
 import { canMakeNetworks } from '../../zbeacon/network.ts'
-import { complaints, type Report, runTask } from './campaign.ts'
-import { ADDRESSES, LEFT_OUT, WAITING } from './exceptions.ts'
+import { listProblems, type Report, runTask } from './campaign.ts'
+import { ADDRESS_OPERATIONS, BLOCKING_OPERATIONS, SKIPPED_OPERATIONS } from './exceptions.ts'
 import { handles, objects } from './objects.ts'
-import { CLASSES, namespaceNames, tried } from './plan.ts'
+import { CLASSES, namespaceNames, selectOperations } from './plan.ts'
 import { classes, namespaces, operations } from './surface.ts'
 import type { Task } from './task.ts'
 
 /** Milliseconds after which a run counts as hung, even on a busy machine. */
-const DEADLINE = 120_000
+const DEADLINE_MS = 120_000
 const SEED = 20_260
 /** The share of operations that must accept a call. The others need draft sockets, or very specific arguments. */
 const MIN_ACCEPTED_PERCENT = 60
 
-async function survives(task: Omit<Task, 'trace'>): Promise<Report> {
+async function assertSurvives(task: Omit<Task, 'trace'>): Promise<Report> {
   const report = await runTask(task)
-  assert.deepEqual(complaints(task, report), [])
+  assert.deepEqual(listProblems(task, report), [])
   return report
 }
 
 async function tryEachArgument(selection: Pick<Task, 'only' | 'some'>): Promise<void> {
-  const names = tried(selection.only).map(({ name }) => name)
-  const { tally } = await survives({
+  const names = selectOperations(selection.only).map(({ name }) => name)
+  const { tally } = await assertSurvives({
     plan: 'each',
     seed: SEED,
     first: 0,
     last: names.length,
     stride: 1,
-    milliseconds: DEADLINE,
+    milliseconds: DEADLINE_MS,
     ...selection,
   })
   assert.deepEqual(
@@ -44,7 +44,7 @@ async function tryEachArgument(selection: Pick<Task, 'only' | 'some'>): Promise<
 }
 
 describe('every export, with hostile arguments,', function () {
-  this.timeout(2 * DEADLINE)
+  this.timeout(2 * DEADLINE_MS)
 
   for (const name of [...namespaceNames(), 'Beacon']) {
     const define = itIf('network namespaces', name !== 'zbeacon' || canMakeNetworks)
@@ -65,9 +65,9 @@ describe('every export, with hostile arguments,', function () {
       first: 0,
       last: 10_000,
       stride: 1,
-      milliseconds: DEADLINE,
+      milliseconds: DEADLINE_MS,
     } as const
-    const { tally } = await survives(task)
+    const { tally } = await assertSurvives(task)
     assert.ok(tally.cases > 1000, `${tally.cases} functions`)
   })
 
@@ -78,9 +78,9 @@ describe('every export, with hostile arguments,', function () {
       first: 0,
       last: 300,
       stride: 1,
-      milliseconds: DEADLINE,
+      milliseconds: DEADLINE_MS,
     } as const
-    const { tally } = await survives(task)
+    const { tally } = await assertSurvives(task)
     assert.equal(tally.cases, 300)
   })
 })
@@ -88,11 +88,11 @@ describe('every export, with hostile arguments,', function () {
 describe('the fuzzer', () => {
   it('covers every operation except the listed ones, which all exist', () => {
     const known = new Map(operations().map((each) => [each.name, each]))
-    for (const name of Object.keys(LEFT_OUT)) assert.ok(known.has(name), name)
-    for (const [name, parameter] of Object.entries({ ...ADDRESSES, ...WAITING })) {
+    for (const name of Object.keys(SKIPPED_OPERATIONS)) assert.ok(known.has(name), name)
+    for (const [name, parameter] of Object.entries({ ...ADDRESS_OPERATIONS, ...BLOCKING_OPERATIONS })) {
       assert.ok(known.get(name)?.parameters.includes(parameter), `${name}, ${parameter}`)
     }
-    assert.equal(tried().length, known.size - Object.keys(LEFT_OUT).length)
+    assert.equal(selectOperations().length, known.size - Object.keys(SKIPPED_OPERATIONS).length)
     assert.equal(known.size, operations().length, 'names are unique')
   })
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { zarmour, zmq, zsock } from '../../../src/index.ts'
-import { detached, lyingAboutItsSize, outOfBounds } from './views.ts'
+import { createDetachedView, createOutOfBoundsView, createViewWithFalseSize } from './views.ts'
 
 /** Hostile argument values. Each is created anew for every use, so that calls cannot affect each other. */
 
@@ -9,14 +9,19 @@ export class CallersError extends Error {
   readonly code = 'CALLERS'
 }
 
-function throwing(): never {
+function throwCallersError(): never {
   throw new CallersError('thrown by something of the caller')
 }
 
-const traps = { get: throwing, has: throwing, getPrototypeOf: throwing, ownKeys: throwing } as const
+const traps = {
+  get: throwCallersError,
+  has: throwCallersError,
+  getPrototypeOf: throwCallersError,
+  ownKeys: throwCallersError,
+} as const
 
 /** Returns a view whose buffer is resized when a property is read. */
-function resizable(): Uint8Array {
+function createResizableView(): Uint8Array {
   const buffer: ArrayBuffer = Reflect.construct(ArrayBuffer, [16, { maxByteLength: 4096 }])
   return Object.defineProperty(new Uint8Array(buffer), 'length', {
     get: () => Reflect.apply(Reflect.get(buffer, 'resize'), buffer, [0]),
@@ -29,14 +34,14 @@ function withHoles(): unknown[] {
   return holes
 }
 
-function cyclic(): unknown[] {
+function createCyclicArray(): unknown[] {
   const list: unknown[] = []
   list.push(list)
   return list
 }
 
 /** An array whose length changes while it is read. */
-function shrinking(): unknown[] {
+function createShrinkingArray(): unknown[] {
   const list: unknown[] = ['a', 'b', 'c']
   Object.defineProperty(list, 0, {
     get: () => {
@@ -54,7 +59,7 @@ function destroyedSocket(): object {
 }
 
 function endless(): Iterable<string> {
-  return { [Symbol.iterator]: () => ({ next: throwing }) }
+  return { [Symbol.iterator]: () => ({ next: throwCallersError }) }
 }
 
 /** Numbers that are invalid almost everywhere. None of them is a long timeout. */
@@ -97,7 +102,7 @@ const TEXTS: Record<string, string> = {
 }
 
 /** The values by name, so that a call can be printed and reproduced. */
-export const hostile: Readonly<Record<string, () => unknown>> = {
+export const hostileValues: Readonly<Record<string, () => unknown>> = {
   undefined: () => undefined,
   null: () => null,
   true: () => true,
@@ -107,7 +112,7 @@ export const hostile: Readonly<Record<string, () => unknown>> = {
   ...Object.fromEntries(Object.entries(TEXTS).map(([name, each]) => [name, () => each])),
   'a symbol': () => Symbol('fuzz'),
   'a function': () => () => undefined,
-  'a function that throws': () => throwing,
+  'a function that throws': () => throwCallersError,
   'a class': () => class {},
   'an object': () => ({}),
   'an object without prototype': () => Object.create(null),
@@ -122,9 +127,9 @@ export const hostile: Readonly<Record<string, () => unknown>> = {
   'a proxy of a function': () => new Proxy(() => undefined, traps),
   'a proxy of bytes': () => new Proxy(new Uint8Array(4), {}),
   'an object that cannot be text': () => ({
-    toString: throwing,
-    valueOf: throwing,
-    [Symbol.toPrimitive]: throwing,
+    toString: throwCallersError,
+    valueOf: throwCallersError,
+    [Symbol.toPrimitive]: throwCallersError,
   }),
   'options that throw': () =>
     Object.defineProperties(
@@ -141,13 +146,13 @@ export const hostile: Readonly<Record<string, () => unknown>> = {
           'interface',
           'then',
           'length',
-        ].map((key) => [key, { get: throwing, enumerable: true }]),
+        ].map((key) => [key, { get: throwCallersError, enumerable: true }]),
       ),
     ),
   // biome-ignore lint/suspicious/noThenProperty: that is what is tried
   'a thenable': () => ({ then: (use: (value: unknown) => void) => use('a') }),
   // biome-ignore lint/suspicious/noThenProperty: that is what is tried
-  'a thenable that throws': () => ({ then: throwing }),
+  'a thenable that throws': () => ({ then: throwCallersError }),
   'a handle of another class': () => zarmour.new(),
   'a proxy of a handle': () => new Proxy(zarmour.new(), {}),
   'an heir of a handle': () => Object.create(zarmour.new()),
@@ -160,8 +165,8 @@ export const hostile: Readonly<Record<string, () => unknown>> = {
   'an array with null': () => [null],
   'an empty array': () => [],
   'an array with holes': withHoles,
-  'an array in itself': cyclic,
-  'an array that shrinks': shrinking,
+  'an array in itself': createCyclicArray,
+  'an array that shrinks': createShrinkingArray,
   'a huge empty array': () => Reflect.construct(Array, [2 ** 32 - 1]),
   'arrays in arrays': () => [[['a']], null],
   'something endless': endless,
@@ -172,10 +177,10 @@ export const hostile: Readonly<Record<string, () => unknown>> = {
   'an error': () => new Error('a'),
   'no bytes': () => new Uint8Array(0),
   '7 bytes': () => new Uint8Array(7),
-  'detached bytes': detached,
-  'bytes out of bounds': outOfBounds,
-  'bytes that shrink': resizable,
-  'bytes that lie': lyingAboutItsSize,
+  'detached bytes': createDetachedView,
+  'bytes out of bounds': createOutOfBoundsView,
+  'bytes that shrink': createResizableView,
+  'bytes that lie': createViewWithFalseSize,
   'bytes that lie a little': () =>
     Object.defineProperties(new Uint8Array(4), { byteLength: { value: 5000 }, length: { value: 5000 } }),
   'shared bytes': () => new Uint8Array(new SharedArrayBuffer(8)),
@@ -184,13 +189,13 @@ export const hostile: Readonly<Record<string, () => unknown>> = {
   'pairs of bytes': () => new Uint16Array(3),
   'a view': () => new DataView(new ArrayBuffer(4)),
   'a signal that has come': () => AbortSignal.abort(new CallersError('aborted')),
-  'a false signal': () => ({ aborted: false, addEventListener: throwing }),
+  'a false signal': () => ({ aborted: false, addEventListener: throwCallersError }),
 }
 
-export const hostileNames: readonly string[] = Object.keys(hostile)
+export const hostileNames: readonly string[] = Object.keys(hostileValues)
 
 /** Returns arbitrary values from fast-check, which depend only on the seed. */
-export function anything(seed: number, count: number): readonly unknown[] {
+export function sampleArbitraryValues(seed: number, count: number): readonly unknown[] {
   const arbitrary = fc.anything({
     maxDepth: 2,
     maxKeys: 5,

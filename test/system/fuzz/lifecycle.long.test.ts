@@ -1,39 +1,42 @@
 import assert from 'node:assert/strict'
-import { complaints, runTask } from './campaign.ts'
-import { LASTING } from './exceptions.ts'
+import { listProblems, runTask } from './campaign.ts'
+import { COSTLY_OPERATIONS } from './exceptions.ts'
 import { calls, situations } from './lifecycle.ts'
-import { isKnown, tried } from './plan.ts'
+import { isKnown, selectOperations } from './plan.ts'
 
-const DEADLINE = 120_000
+const DEADLINE_MS = 120_000
 function notStarted(): never {
   throw new Error('nothing is called')
 }
 
 /** Only one in this many calls is made. `npm run fuzz -- --plan lifecycle` makes all. */
-const EVERY = 11
+const SAMPLING_INTERVAL = 11
 
 describe('every operation on objects in every state', function () {
-  this.timeout(2 * DEADLINE)
+  this.timeout(2 * DEADLINE_MS)
 
   it('returns, or throws an error with a code', async () => {
-    const { length } = tried()
+    const { length } = selectOperations()
     const task = {
       plan: 'lifecycle',
       seed: 1,
-      some: EVERY,
+      some: SAMPLING_INTERVAL,
       first: 0,
       last: length,
       stride: 1,
-      milliseconds: DEADLINE,
+      milliseconds: DEADLINE_MS,
     } as const
     const report = await runTask(task)
-    assert.deepEqual(complaints(task, report), [])
-    assert.equal(report.tally.cases, tried().filter((_, index, all) => !isKnown(index, all)).length)
+    assert.deepEqual(listProblems(task, report), [])
+    assert.equal(
+      report.tally.cases,
+      selectOperations().filter((_, index, all) => !isKnown(index, all)).length,
+    )
     assert.ok(report.tally.calls > 1000, `${report.tally.calls} calls`)
   })
 
   it('covers all classes, and excludes only operations that exist', () => {
-    const all = tried()
+    const all = selectOperations()
     const planned = all.flatMap((operation, index) =>
       [...calls(index, operation, notStarted)].map(([name]) => name),
     )
@@ -45,7 +48,7 @@ describe('every operation on objects in every state', function () {
         )
       }
     }
-    for (const name of Object.keys(LASTING))
+    for (const name of Object.keys(COSTLY_OPERATIONS))
       assert.ok(
         all.some((each) => each.name === name),
         name,

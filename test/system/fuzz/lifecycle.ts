@@ -1,8 +1,8 @@
 import * as czmq from '../../../src/index.ts'
 import { Random } from '../../helpers/random.ts'
-import { fitting, kindsOf } from './arguments.ts'
+import { kindsOf, pickPlausibleSpec } from './arguments.ts'
 import { endObject } from './endings.ts'
-import { LASTING } from './exceptions.ts'
+import { COSTLY_OPERATIONS } from './exceptions.ts'
 import { endShared, handles, objects } from './objects.ts'
 import type { Scene } from './scene.ts'
 import type { Operation } from './surface.ts'
@@ -25,15 +25,15 @@ type Situation = (kind: string, scene: Scene, call: Call, callElsewhere: CallEls
 const { zctx, zsocket, zmq, zframe, zmsg, zloop, zcert, zcertstore, zconfig, zpoller } = czmq
 
 /** Destroyed objects, which are cached because any number of calls can share them. */
-const gone = new Map<string, unknown>()
+const deadObjects = new Map<string, unknown>()
 
-function onceGone(name: string, make: () => unknown): unknown {
-  if (!gone.has(name)) gone.set(name, make())
-  return gone.get(name)
+function getDeadObject(name: string, make: () => unknown): unknown {
+  if (!deadObjects.has(name)) deadObjects.set(name, make())
+  return deadObjects.get(name)
 }
 
 function destroyed(kind: string, scene: Scene): unknown {
-  return onceGone(`${kind} destroyed`, () => {
+  return getDeadObject(`${kind} destroyed`, () => {
     const made = scene.object(kind, 'destroyed', 1)
     endObject(made)
     return made
@@ -41,7 +41,7 @@ function destroyed(kind: string, scene: Scene): unknown {
 }
 
 /** For each kind, a function that returns an object whose ownership was taken. */
-const TAKING: Record<string, () => unknown> = {
+const OWNERSHIP_TRANSFERS: Record<string, () => unknown> = {
   zframe: () => {
     const frame = zframe.from('taken')
     using message = zmsg.new()
@@ -145,7 +145,7 @@ export const situations: Readonly<Record<string, Situation>> = {
   },
   'after the end of its owner': (kind, scene, call) => {
     if (!handles[kind]?.owned) return false
-    call(onceGone(`${kind} orphaned`, () => scene.object(kind, 'orphaned', 2)))
+    call(getDeadObject(`${kind} orphaned`, () => scene.object(kind, 'orphaned', 2)))
     return true
   },
   'after the end of the context': (kind, scene, call) => {
@@ -159,8 +159,8 @@ export const situations: Readonly<Record<string, Situation>> = {
     return true
   },
   'after it was taken': (kind, _, call) => {
-    const take = TAKING[kind]
-    if (take) call(onceGone(`${kind} taken`, take))
+    const take = OWNERSHIP_TRANSFERS[kind]
+    if (take) call(getDeadObject(`${kind} taken`, take))
     return take !== undefined
   },
   'inside a callback of its own': (kind, scene, call) => {
@@ -231,7 +231,7 @@ function withoutContext(kind: string, scene: Scene): unknown {
 export function onObject(scene: Scene, index: number, operation: Operation, position: number): Call {
   const random = new Random(index + 1)
   return (object) => {
-    const values = operation.parameters.map((each) => scene.value(fitting(random, operation, each)))
+    const values = operation.parameters.map((each) => scene.value(pickPlausibleSpec(random, operation, each)))
     if (position < 0) scene.invoke(operation, object, values)
     else scene.invoke(operation, undefined, values.toSpliced(position, 1, object))
   }
@@ -244,7 +244,7 @@ export function* calls(
   other: () => OtherThread,
 ): Generator<[string, (scene: Scene) => boolean]> {
   for (const [name, situation] of Object.entries(situations)) {
-    for (const [position, kind] of places(operation)) {
+    for (const [position, kind] of findObjectParameters(operation)) {
       const run = (scene: Scene) =>
         situation(kind, scene, onObject(scene, index, operation, position), (object, polled) => {
           const answer = other().call({ index, position, object }, polled)
@@ -257,9 +257,9 @@ export function* calls(
 }
 
 /** Returns the positions at which an operation takes objects. -1 is the receiver. */
-function places(operation: Operation): [number, string][] {
+function findObjectParameters(operation: Operation): [number, string][] {
   const { way, group, parameters, name } = operation
-  if (name in LASTING) return []
+  if (name in COSTLY_OPERATIONS) return []
   const receivers: [number, string][] =
     way === 'function' || way === 'construct' || way === 'static' ? [] : [[-1, group]]
   return [

@@ -4,7 +4,7 @@
  */
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'
-import { complaints, runTask } from './campaign.ts'
+import { listProblems, runTask } from './campaign.ts'
 import type { Task } from './task.ts'
 
 const { values } = parseArgs({
@@ -18,9 +18,9 @@ const { values } = parseArgs({
 })
 
 /** The lifetime of one process, which is limited so that corrupted state does not affect the whole run. */
-const ROUND_MILLISECONDS = 15_000
+const ROUND_MS = 15_000
 /** The limit of reported findings. Further ones are usually repetitions. */
-const MOST_COMPLAINTS = 20
+const MAX_PROBLEMS = 20
 const seed = Number(values.seed ?? randomInt(2 ** 31))
 const until = performance.now() + Number(values.seconds) * 1000
 const plans =
@@ -35,10 +35,10 @@ let calls = 0
 async function round(plan: Task['plan'], from: number): Promise<number> {
   const [first, last] =
     values.case === undefined ? [from, 2 ** 31] : [Number(values.case), Number(values.case) + 1]
-  const milliseconds = Math.max(1000, Math.min(ROUND_MILLISECONDS, until - performance.now()))
+  const milliseconds = Math.max(1000, Math.min(ROUND_MS, until - performance.now()))
   const task = { plan, seed, first, last, stride: 1, milliseconds, only: values.only }
   const report = await runTask(task)
-  for (const each of complaints(task, report)) {
+  for (const each of listProblems(task, report)) {
     // Findings that differ only in their stack are reported once
     const key = each.split('\n')[0] ?? ''
     if (!found.has(key)) console.log(`\n${each}`)
@@ -55,7 +55,7 @@ async function round(plan: Task['plan'], from: number): Promise<number> {
 console.log(`seed ${seed}`)
 const next = new Map<Task['plan'], number>()
 let turn = 0
-while (performance.now() < until && found.size < MOST_COMPLAINTS) {
+while (performance.now() < until && found.size < MAX_PROBLEMS) {
   const plan = plans[turn++ % plans.length] ?? 'random'
   const before = next.get(plan) ?? 0
   next.set(plan, await round(plan, before))

@@ -34,7 +34,7 @@ const TYPES = [
 ] as const
 const KEY = 'x'.repeat(40)
 let names = 0
-let shared: czmq.Zctx | undefined
+let sharedContext: czmq.Zctx | undefined
 
 export function freshName(): string {
   return `inproc://fuzz-${names++}`
@@ -42,35 +42,35 @@ export function freshName(): string {
 
 /** Returns a context that is destroyed at the end of the case. */
 function contextOfCase(): czmq.Zctx {
-  if (!shared || shared.destroyed) shared = zctx.new()
-  return shared
+  if (!sharedContext || sharedContext.destroyed) sharedContext = zctx.new()
+  return sharedContext
 }
 
 /** Destroys the remaining sockets of a case. */
 export function endShared(): void {
-  shared?.destroy()
-  shared = undefined
+  sharedContext?.destroy()
+  sharedContext = undefined
 }
 
 function typesOf(n: number): readonly [number, number] {
   return TYPES[n % TYPES.length] ?? TYPES[0]
 }
 
-function patient<S extends czmq.Zsocket>(socket: S): S {
+function withShortTimeouts<S extends czmq.Zsocket>(socket: S): S {
   zsocket.setRcvtimeo(socket, 5)
   zsocket.setSndtimeo(socket, 5)
   return socket
 }
 
 function freshSocket(n: number): czmq.Zsocket {
-  return patient(zsocket.new(contextOfCase(), typesOf(n)[0]))
+  return withShortTimeouts(zsocket.new(contextOfCase(), typesOf(n)[0]))
 }
 
 /** Returns a socket with a peer, and with a waiting message if it can receive. */
 function usedSocket(n: number): czmq.Zsocket {
   const [type, mate] = typesOf(n)
-  const socket = patient(zsocket.new(contextOfCase(), type))
-  const peer = patient(zsocket.new(contextOfCase(), mate))
+  const socket = withShortTimeouts(zsocket.new(contextOfCase(), type))
+  const peer = withShortTimeouts(zsocket.new(contextOfCase(), mate))
   const name = type === zmq.STREAM ? 'tcp://127.0.0.1:*' : freshName()
   zsocket.bind(socket, name)
   zsocket.connect(peer, zsocket.lastEndpoint(socket) ?? name)

@@ -11,7 +11,7 @@ const OWN =
 /**
  * Returns null if a thrown value or rejection reason is identifiable, and otherwise describes the problem.
  */
-export function complaint(error: unknown): string | null {
+export function findErrorProblem(error: unknown): string | null {
   if (error instanceof CallersError) return null
   if (!(error instanceof Error)) return `threw no Error but a ${typeof error}`
   if (error instanceof CzmqError)

@@ -4,15 +4,15 @@
  */
 import { type MessagePort, workerData } from 'node:worker_threads'
 import { type Pointer, zctx, zmq, zsocket, zstr } from '../../../src/index.ts'
-import { ANYTHING } from './arguments.ts'
-import { anything } from './hostile.ts'
+import { ARBITRARY_VALUE_COUNT } from './arguments.ts'
+import { sampleArbitraryValues } from './hostile.ts'
 import { onObject } from './lifecycle.ts'
 import { useUdpPort } from './objects.ts'
-import { tried } from './plan.ts'
+import { selectOperations } from './plan.ts'
 import { endCostly, Scene } from './scene.ts'
 
 /** The worker's initial data. */
-export interface Beginning {
+export interface WorkerSetup {
   readonly seed: number
   readonly only: string | undefined
   readonly udpPort: number
@@ -35,10 +35,10 @@ export interface Answer {
   readonly outcome: Scene['outcome']
 }
 
-const { seed, only, udpPort, port, context, endpoint } = workerData as Beginning
+const { seed, only, udpPort, port, context, endpoint } = workerData as WorkerSetup
 useUdpPort(udpPort)
-const all = tried(only)
-const values = anything(seed, ANYTHING)
+const all = selectOperations(only)
+const values = sampleArbitraryValues(seed, ARBITRARY_VALUE_COUNT)
 const shared = zctx.shadowZmqCtx(context)
 const done = zsocket.new(shared, zmq.PUSH)
 zsocket.connect(done, endpoint)

@@ -1,13 +1,21 @@
 import { Socket } from '../../../src/index.ts'
 import { Random } from '../../helpers/random.ts'
-import { argumentsFor, fitting, hasReceiver, object, receiverFor, type Spec, type Step } from './arguments.ts'
-import { LEFT_OUT } from './exceptions.ts'
+import {
+  argumentsFor,
+  hasReceiver,
+  object,
+  pickPlausibleSpec,
+  receiverFor,
+  type Spec,
+  type Step,
+} from './arguments.ts'
+import { SKIPPED_OPERATIONS } from './exceptions.ts'
 import { hostileNames } from './hostile.ts'
 import { classes, type Operation, operations } from './surface.ts'
 
 /** Plans the calls. Each case depends only on the seed and its index. */
 
-const MOST_STEPS = 10
+const MAX_STEPS = 10
 const PLAUSIBLE_CALL_COUNT = 60
 
 /** The value of `only` that selects the classes, and the functions that are not in a namespace of CZMQ. */
@@ -15,7 +23,7 @@ export const CLASSES = 'classes'
 
 /** Returns the names of CZMQ's namespaces that have operations to try. */
 export function namespaceNames(): string[] {
-  return [...new Set(tried().map(({ group }) => group))].filter(isNamespaceName)
+  return [...new Set(selectOperations().map(({ group }) => group))].filter(isNamespaceName)
 }
 
 function isNamespaceName(group: string): boolean {
@@ -23,8 +31,8 @@ function isNamespaceName(group: string): boolean {
 }
 
 /** Returns the operations to try, in a fixed order. `only` selects them by name prefix or group. */
-export function tried(only = ''): Operation[] {
-  const wanted = operations().filter(({ name }) => !(name in LEFT_OUT))
+export function selectOperations(only = ''): Operation[] {
+  const wanted = operations().filter(({ name }) => !(name in SKIPPED_OPERATIONS))
   // Shared methods are tried with the first class, so that class must be constructible
   const missing = missingClasses()
   const all = [
@@ -56,7 +64,7 @@ export function randomCase(seed: number, index: number, all: readonly Operation[
   const random = new Random(Math.imul(seed ^ 0x9e3779b9, index + 1) ^ index)
   const group = all[random.below(all.length)]?.group
   const near = all.flatMap((each, at) => (each.group === group ? [at] : []))
-  return Array.from({ length: 1 + random.below(MOST_STEPS) }, () => {
+  return Array.from({ length: 1 + random.below(MAX_STEPS) }, () => {
     const operation = random.chance(60) ? (near[random.below(near.length)] ?? 0) : random.below(all.length)
     return stepOf(random, all, operation)
   })
@@ -74,7 +82,7 @@ export function plausibleCalls(index: number, all: readonly Operation[]): Step[]
   return Array.from({ length: PLAUSIBLE_CALL_COUNT }, () => ({
     operation: index,
     self: hasReceiver(operation) ? alive(object(random, operation.group)) : null,
-    args: operation.parameters.map((each) => alive(fitting(random, operation, each))),
+    args: operation.parameters.map((each) => alive(pickPlausibleSpec(random, operation, each))),
   }))
 }
 

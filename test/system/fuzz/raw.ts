@@ -6,9 +6,9 @@ import { ftruncateSync, openSync, writeSync } from 'node:fs'
 import { types } from 'node:util'
 import { C } from '../../../src/index.ts'
 import { MSG_T_SIZE } from '../../../src/raw/types.ts'
-import { ANYTHING } from './arguments.ts'
-import { anything, CallersError, hostile } from './hostile.ts'
-import { complaint } from './oracle.ts'
+import { ARBITRARY_VALUE_COUNT } from './arguments.ts'
+import { CallersError, hostileValues, sampleArbitraryValues } from './hostile.ts'
+import { findErrorProblem } from './oracle.ts'
 import type { Finding, Tally, Task } from './task.ts'
 
 type Callable = (...args: unknown[]) => unknown
@@ -19,9 +19,9 @@ const findings: Finding[] = []
 const tally: Tally = { calls: 0, cases: 0, situations: 0, outcomes: {} }
 const stopAt = performance.now() + task.milliseconds
 /** A value that no parameter accepts. */
-const NEVER = Symbol('never')
+const INVALID_ARGUMENT = Symbol('never')
 /** More arguments than any function has. */
-const MANY = 12
+const EXCESS_ARGUMENT_COUNT = 12
 
 /**
  * The parameter types as error messages name them, each with a valid value, and a test for other acceptable
@@ -53,8 +53,11 @@ function isList(value: unknown): boolean {
 }
 
 const values: [string, unknown][] = [
-  ...Object.entries(hostile).map(([name, make]): [string, unknown] => [name, make()]),
-  ...anything(task.seed, ANYTHING).map((value, index): [string, unknown] => [`anything ${index}`, value]),
+  ...Object.entries(hostileValues).map(([name, make]): [string, unknown] => [name, make()]),
+  ...sampleArbitraryValues(task.seed, ARBITRARY_VALUE_COUNT).map((value, index): [string, unknown] => [
+    `anything ${index}`,
+    value,
+  ]),
 ]
 
 /** Returns the error of a call that must not reach C. */
@@ -72,7 +75,7 @@ function refusal(call: Callable, args: readonly unknown[]): Error & { code?: unk
 function countOf(call: Callable): number | null {
   const { message } = refusal(
     call,
-    Array.from({ length: MANY }, () => NEVER),
+    Array.from({ length: EXCESS_ARGUMENT_COUNT }, () => INVALID_ARGUMENT),
   )
   const [, count] = /"arguments\[(\d+)\]" argument is one too many/.exec(message) ?? []
   return count === undefined ? null : Number(count)
@@ -84,8 +87,11 @@ function tryFunction(name: string, index: number): void {
   const count = countOf(call)
   const fitting: unknown[] = []
   while (count === null || fitting.length < count) {
-    const rest = Array.from({ length: (count ?? MANY) - fitting.length - 1 }, () => NEVER)
-    const { message } = refusal(call, [...fitting, NEVER, ...rest])
+    const rest = Array.from(
+      { length: (count ?? EXCESS_ARGUMENT_COUNT) - fitting.length - 1 },
+      () => INVALID_ARGUMENT,
+    )
+    const { message } = refusal(call, [...fitting, INVALID_ARGUMENT, ...rest])
     const [, parameter = ''] = /^The "([^"]+)" argument/.exec(message) ?? []
     const type = TYPES.find(([expected]) => expected.test(message))
     // Variable arguments have their types from the format
@@ -100,7 +106,7 @@ function tryFunction(name: string, index: number): void {
       if (type[2](value) || (isNull && message.includes('or null'))) continue
       note(index, `${name}, ${parameter}: ${what}`)
       const error = refusal(call, [...fitting, value, ...rest])
-      const wrong = complaint(error)
+      const wrong = findErrorProblem(error)
       if (wrong !== null)
         findings.push({ plan: task.plan, index, complaint: `${name}, ${parameter}, ${what}: ${wrong}` })
     }

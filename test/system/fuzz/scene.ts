@@ -1,11 +1,11 @@
 import { types } from 'node:util'
 import * as czmq from '../../../src/index.ts'
 import { hasReceiver, type Spec, type Step } from './arguments.ts'
-import { calm, endObject, endSoon } from './endings.ts'
-import { ADDRESSES, WAITING, WITHOUT_END } from './exceptions.ts'
-import { CallersError, hostile } from './hostile.ts'
+import { endObject, endSoon, preventBlocking } from './endings.ts'
+import { ADDRESS_OPERATIONS, BLOCKING_OPERATIONS, ENDLESS_OPERATIONS } from './exceptions.ts'
+import { CallersError, hostileValues } from './hostile.ts'
 import { endShared, handles, objects, type State, socketFactory } from './objects.ts'
-import { complaint } from './oracle.ts'
+import { findErrorProblem } from './oracle.ts'
 import { classes, type Operation } from './surface.ts'
 
 /** The objects of a sequence of calls. The result of one call may be an argument of the next. */
@@ -14,11 +14,11 @@ import { classes, type Operation } from './surface.ts'
  * The number of objects with a thread that one process creates. After that, the last one is reused in any
  * state.
  */
-const MOST_COSTLY = 6
+const MAX_COSTLY_OBJECTS = 6
 /** The time in which pending calls must settle after everything is closed. */
-const SETTLE_MILLISECONDS = 5000
+const SETTLE_MS = 5000
 const costly = new Map<string, object[]>()
-const COSTLY = Object.entries({ ...handles, ...objects }).flatMap(([name, each]) =>
+const COSTLY_KINDS = Object.entries({ ...handles, ...objects }).flatMap(([name, each]) =>
   each.costly ? [name] : [],
 )
 const exported = [...classes()].reverse()
@@ -57,7 +57,7 @@ export class Scene {
   /** Makes a call with existing values. */
   invoke(operation: Operation, receiver: unknown, values: unknown[]): void {
     this.#restrict(operation, values)
-    for (const each of [receiver, ...values]) calm(each)
+    for (const each of [receiver, ...values]) preventBlocking(each)
     if (operation.name === 'zloop.start') endSoon(values[0])
     try {
       const answer = operation.run(receiver, values)
@@ -85,7 +85,7 @@ export class Scene {
   async #settle(): Promise<void> {
     let timer: NodeJS.Timeout | undefined
     const late = new Promise((resolve) => {
-      timer = setTimeout(resolve, SETTLE_MILLISECONDS)
+      timer = setTimeout(resolve, SETTLE_MS)
     })
     await Promise.race([late, Promise.allSettled(this.#pending.keys())])
     clearTimeout(timer)
@@ -93,7 +93,7 @@ export class Scene {
   }
 
   #judge(name: string, error: unknown): void {
-    const wrong = complaint(error)
+    const wrong = findErrorProblem(error)
     if (wrong !== null) this.#complaints.push(`${name} ${wrong}`)
   }
 
@@ -135,7 +135,7 @@ export class Scene {
 
   #value(spec: Spec): unknown {
     if ('plain' in spec) return spec.plain
-    if ('hostile' in spec) return hostile[spec.hostile]?.()
+    if ('hostile' in spec) return hostileValues[spec.hostile]?.()
     if ('anything' in spec) return this.#anything[spec.anything]
     if ('bytes' in spec) return Buffer.alloc(spec.bytes, 7)
     if ('list' in spec) return spec.list.map((each) => this.#value(each))
@@ -156,7 +156,8 @@ export class Scene {
 
   #object(kind: string, state: State, n: number, again: boolean): object | undefined {
     const known = this.#latest.get(kind)
-    if (known && (again || (isCostly(known) && (costly.get(kind)?.length ?? 0) >= MOST_COSTLY))) return known
+    if (known && (again || (isCostly(known) && (costly.get(kind)?.length ?? 0) >= MAX_COSTLY_OBJECTS)))
+      return known
     const made = this.#make(kind, state, n)
     if (made) this.#remember(kind, made)
     return made
@@ -181,7 +182,7 @@ export class Scene {
     const made = costly.get(kind) ?? []
     costly.set(kind, made)
     const last = made.at(-1)
-    if (last && (!isGone(last) || made.length >= MOST_COSTLY)) return last
+    if (last && (!isGone(last) || made.length >= MAX_COSTLY_OBJECTS)) return last
     const another = make(n)
     made.push(another)
     return another
@@ -207,7 +208,7 @@ export class Scene {
       (error: unknown) => this.#judge(name, error),
     )
     // A pending call on a shared object outlives the case
-    if (COSTLY.some((each) => name.startsWith(each)) || name in WITHOUT_END) return
+    if (COSTLY_KINDS.some((each) => name.startsWith(each)) || name in ENDLESS_OPERATIONS) return
     this.#pending.set(followed, name)
     void followed.then(() => this.#pending.delete(followed))
   }
@@ -239,9 +240,9 @@ export class Scene {
 
   /** Replaces bogus addresses and long timeouts. */
   #restrict({ name, parameters }: Operation, values: unknown[]): void {
-    const pointer = parameters.indexOf(ADDRESSES[name] ?? '')
+    const pointer = parameters.indexOf(ADDRESS_OPERATIONS[name] ?? '')
     if (pointer >= 0 && typeof values[pointer] === 'bigint') values[pointer] = 0n
-    const time = parameters.indexOf(WAITING[name] ?? '')
+    const time = parameters.indexOf(BLOCKING_OPERATIONS[name] ?? '')
     const value = values[time]
     if (typeof value === 'number' && (value === -1 || value > 20)) values[time] = 5
   }

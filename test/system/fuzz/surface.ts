@@ -25,12 +25,12 @@ export type Constructor = new (...args: never[]) => object
  * responsibility. The API of version 5 only calls the sockets, and reports failures as `error` events, which
  * throw without a listener.
  */
-const NOT_WALKED = ['C', 'cast', 'readBytes', 'readPointer', 'readString', 'v5']
+const SKIPPED_EXPORTS = ['C', 'cast', 'readBytes', 'readPointer', 'readString', 'v5']
 
 /** Returns all operations, in a fixed order. */
 export function operations(): Operation[] {
   return Object.entries(czmq).flatMap(([name, value]) =>
-    NOT_WALKED.includes(name) ? [] : operationsOf(name, value),
+    SKIPPED_EXPORTS.includes(name) ? [] : operationsOf(name, value),
   )
 }
 
@@ -39,7 +39,7 @@ export function classes(): Map<string, Constructor> {
   const found = new Map<string, Constructor>()
   for (const [name, value] of Object.entries(czmq)) {
     if (isClass(value)) found.set(name, value)
-    else if (isNamespace(value) && !NOT_WALKED.includes(name)) {
+    else if (isNamespace(value) && !SKIPPED_EXPORTS.includes(name)) {
       for (const [inner, each] of Object.entries(value))
         if (isClass(each)) found.set(`${name}.${inner}`, each)
     }
@@ -51,28 +51,28 @@ export function classes(): Map<string, Constructor> {
 export function namespaces(): Map<string, Record<string, unknown>> {
   const found = Object.entries(czmq).filter(
     ([name, value]) =>
-      !NOT_WALKED.includes(name) && isNamespace(value) && isFunction(Reflect.get(value, 'new')),
+      !SKIPPED_EXPORTS.includes(name) && isNamespace(value) && isFunction(Reflect.get(value, 'new')),
   )
   return new Map(found) as Map<string, Record<string, unknown>>
 }
 
 function operationsOf(name: string, value: unknown): Operation[] {
-  if (isClass(value)) return ofClass(name, value)
-  if (isFunction(value)) return [ofFunction(name, name, value)]
+  if (isClass(value)) return listClassOperations(name, value)
+  if (isFunction(value)) return [describeFunction(name, name, value)]
   if (!isNamespace(value)) return []
   if (isInstance(value)) return []
   return Object.entries(value).flatMap(([inner, each]) => {
-    if (isClass(each)) return ofClass(`${name}.${inner}`, each)
-    return isFunction(each) ? [ofFunction(`${name}.${inner}`, name, each)] : []
+    if (isClass(each)) return listClassOperations(`${name}.${inner}`, each)
+    return isFunction(each) ? [describeFunction(`${name}.${inner}`, name, each)] : []
   })
 }
 
-function ofFunction(name: string, group: string, call: Callable): Operation {
+function describeFunction(name: string, group: string, call: Callable): Operation {
   const run = (_: unknown, args: readonly unknown[]) => Reflect.apply(call, undefined, args)
   return { name, group, way: 'function', parameters: parametersOf(call), call, run }
 }
 
-function ofClass(name: string, value: Constructor): Operation[] {
+function listClassOperations(name: string, value: Constructor): Operation[] {
   const construct: Operation = {
     name: `new ${name}`,
     group: name,
@@ -85,7 +85,11 @@ function ofClass(name: string, value: Constructor): Operation[] {
     const run = (_: unknown, args: readonly unknown[]) => Reflect.apply(call, value, args)
     return { name: `${name}.${key}`, group: name, way: 'static', parameters: parametersOf(call), call, run }
   })
-  return [construct, ...statics, ...prototypesOf(value).flatMap((each) => ofPrototype(name, each))]
+  return [
+    construct,
+    ...statics,
+    ...prototypesOf(value).flatMap((each) => listPrototypeOperations(name, each)),
+  ]
 }
 
 /** Returns the class's prototype, and the inherited ones that no other exported class has. */
@@ -101,7 +105,7 @@ function prototypesOf(value: Constructor): object[] {
   return found
 }
 
-function ofPrototype(group: string, prototype: object): Operation[] {
+function listPrototypeOperations(group: string, prototype: object): Operation[] {
   const found: Operation[] = []
   for (const key of Reflect.ownKeys(prototype)) {
     const { get, set, value } = Object.getOwnPropertyDescriptor(prototype, key) ?? {}

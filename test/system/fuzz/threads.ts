@@ -1,12 +1,12 @@
 import { once } from 'node:events'
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads'
 import { type AnySocket, type Pointer, zctx, zmq, zpoller, zsocket, zstr } from '../../../src/index.ts'
-import type { Answer, Beginning, Request } from './other-thread.ts'
+import type { Answer, Request, WorkerSetup } from './other-thread.ts'
 
 /** A second thread that receives objects from this one while this one waits. */
 
 /** Milliseconds after which a call in the other thread counts as hung. */
-const DEADLINE = 30_000
+const DEADLINE_MS = 30_000
 
 export class OtherThread {
   readonly #port
@@ -15,13 +15,13 @@ export class OtherThread {
   /** Receives a message when the other thread is done. */
   readonly #done = zsocket.new(this.#context, zmq.PULL)
 
-  constructor(given: Pick<Beginning, 'seed' | 'only' | 'udpPort'>) {
+  constructor(given: Pick<WorkerSetup, 'seed' | 'only' | 'udpPort'>) {
     const { port1, port2 } = new MessageChannel()
     this.#port = port1
     const endpoint = 'inproc://other-thread'
     zsocket.bind(this.#done, endpoint)
     const context = zctx.underlying(this.#context) as Pointer
-    const workerData: Beginning = { ...given, port: port2, context, endpoint }
+    const workerData: WorkerSetup = { ...given, port: port2, context, endpoint }
     const worker = new Worker(new URL('./other-thread.js', import.meta.url), {
       workerData,
       transferList: [port2],
@@ -42,7 +42,8 @@ export class OtherThread {
     const poller = zpoller.new(this.#done)
     if (polled) zpoller.add(poller, polled)
     try {
-      if (zpoller.wait(poller, DEADLINE) !== this.#done) throw new Error('the other thread does not answer')
+      if (zpoller.wait(poller, DEADLINE_MS) !== this.#done)
+        throw new Error('the other thread does not answer')
       zstr.recv(this.#done)
     } finally {
       zpoller.destroy(poller)

@@ -21,9 +21,9 @@ import {
 import { freshFolder } from '../../helpers/folder.ts'
 import { describeWithC } from '../../helpers/tools.ts'
 import { saveInC } from '../../zcert/peer.ts'
-import { compiled, Program } from './program.ts'
+import { compilePeer, Program } from './program.ts'
 
-const DEADLINE = { timeout: 60_000 }
+const WAIT_OPTIONS = { timeout: 60_000 }
 
 describeWithC('C programs that use CZMQ', () => {
   const folder = freshFolder()
@@ -39,7 +39,7 @@ describeWithC('C programs that use CZMQ', () => {
   const path = (...names: string[]) => join(folder(), ...names)
 
   const start = (...args: string[]) => {
-    const peer = new Program(compiled(), args)
+    const peer = new Program(compilePeer(), args)
     peers.push(peer)
     return peer
   }
@@ -60,14 +60,14 @@ describeWithC('C programs that use CZMQ', () => {
       curveServer(socket, { certificate: path('server'), allow: path('clients') })
       const peer = start('client', await socket.bind('tcp://127.0.0.1:*'), path('client'), path('server'))
       {
-        using message = await types.Message.recv(socket, DEADLINE)
+        using message = await types.Message.recv(socket, WAIT_OPTIONS)
         assert.deepEqual(
           ['User-Id', 'name'].map((each) => message.metadata(each)),
           [client.publicKey, 'client'],
         )
       }
       await socket.send('answer')
-      assert.equal(await peer.says(), 'answer')
+      assert.equal(await peer.waitForLine(), 'answer')
       context.close()
     })
 
@@ -76,10 +76,10 @@ describeWithC('C programs that use CZMQ', () => {
       const peer = start('server', path('server'), path('clients'))
       const socket = new Request({ context, linger: 0 })
       curveClient(socket, { serverKey: path('server'), certificate: path('client') })
-      socket.connect(await peer.says())
+      socket.connect(await peer.waitForLine())
       await socket.send('question')
-      assert.equal(String(await socket.receive(DEADLINE)), 'answer of C')
-      assert.equal(await peer.says(), `${client.publicKey} client`)
+      assert.equal(String(await socket.receive(WAIT_OPTIONS)), 'answer of C')
+      assert.equal(await peer.waitForLine(), `${client.publicKey} client`)
       context.close()
     })
 
@@ -89,9 +89,9 @@ describeWithC('C programs that use CZMQ', () => {
       const socket = new Request({ context, linger: 0 })
       curveClient(socket, { serverKey: path('server') })
       const { events } = socket
-      socket.connect(await peer.says())
+      socket.connect(await peer.waitForLine())
       for (let type = ''; type !== 'handshake:error:auth'; ) {
-        ;({ type } = await events.receive(DEADLINE))
+        ;({ type } = await events.receive(WAIT_OPTIONS))
         assert.notEqual(type, 'handshake')
       }
       context.close()
@@ -109,7 +109,7 @@ describeWithC('C programs that use CZMQ', () => {
       zauth.configureCurve(auth, '*', path())
       using own = zcert.load(path('server'))
       using socket = zsock.new(zmq.REP)
-      zsock.setRcvtimeo(socket, DEADLINE.timeout)
+      zsock.setRcvtimeo(socket, WAIT_OPTIONS.timeout)
       zcert.apply(own, socket)
       zsock.setCurveServer(socket, 1)
       const port = zsock.bind(socket, 'tcp://127.0.0.1:*')
@@ -125,7 +125,7 @@ describeWithC('C programs that use CZMQ', () => {
       )
       zmsg.destroy(message)
       zstr.send(socket, 'answer')
-      assert.equal(await peer.says(), 'answer')
+      assert.equal(await peer.waitForLine(), 'answer')
     })
 
     it('work as servers for zsock sockets', async () => {
@@ -134,13 +134,13 @@ describeWithC('C programs that use CZMQ', () => {
       const peer = start('server', path('server'), path('clients'))
       using server = zcert.load(path('server'))
       using socket = zsock.new(zmq.REQ)
-      zsock.setRcvtimeo(socket, DEADLINE.timeout)
+      zsock.setRcvtimeo(socket, WAIT_OPTIONS.timeout)
       zcert.apply(client, socket)
       zsock.setCurveServerkey(socket, zcert.publicTxt(server))
-      zsock.connect(socket, await peer.says())
+      zsock.connect(socket, await peer.waitForLine())
       zstr.send(socket, 'question')
       assert.equal(zstr.recv(socket), 'answer of C')
-      assert.equal(await peer.says(), `${zcert.publicTxt(client)} client of C`)
+      assert.equal(await peer.waitForLine(), `${zcert.publicTxt(client)} client of C`)
     })
   })
 })

@@ -6,7 +6,7 @@ import { temporaryFolder } from '../../helpers/folder.ts'
 
 /** Runs ZeroMQ programs in other languages, which print their observations line by line. */
 
-const DEADLINE = 90_000
+const DEADLINE_MS = 90_000
 
 /** A peer in a process of its own. */
 export class Program {
@@ -22,10 +22,10 @@ export class Program {
   }
 
   /** The next line. */
-  async says(): Promise<string> {
+  async waitForLine(): Promise<string> {
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(new Error(`nothing within ${DEADLINE} ms`)), DEADLINE)
+      timer = setTimeout(() => reject(new Error(`nothing within ${DEADLINE_MS} ms`)), DEADLINE_MS)
     })
     const { value, done } = await Promise.race([this.#lines.next(), late]).finally(() => clearTimeout(timer))
     if (done) throw new Error('the peer has ended')
@@ -36,14 +36,14 @@ export class Program {
   async end(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
     this.#child.stdin?.end()
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), DEADLINE)
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), DEADLINE_MS)
     await this.#ended
     clearTimeout(timer)
   }
 }
 
 /** Returns the Python interpreter that has the package zmq, or null if there is none. */
-export function python(): string | null {
+export function findPython(): string | null {
   const candidates = ['python3', '/usr/bin/python3']
   return candidates.find((each) => spawnSync(each, ['-c', 'import zmq']).status === 0) ?? null
 }
@@ -51,7 +51,7 @@ export function python(): string | null {
 let program = ''
 
 /** Returns the path of the executable for peer.c, which is compiled on first use. */
-export function compiled(): string {
+export function compilePeer(): string {
   if (program) return program
   const folder = temporaryFolder()
   program = join(folder, 'peer')

@@ -18,10 +18,10 @@ import {
 import { describeWith } from '../../helpers/describe-with.ts'
 import { freshFolder } from '../../helpers/folder.ts'
 import { until } from '../../helpers/until.ts'
-import { Program, python } from './program.ts'
+import { findPython, Program } from './program.ts'
 
-const DEADLINE = { timeout: 60_000 }
-const interpreter = python()
+const WAIT_OPTIONS = { timeout: 60_000 }
+const interpreter = findPython()
 
 describeWith('Python with the package zmq', interpreter !== null, "programs with Python's zmq", () => {
   const folder = freshFolder()
@@ -55,7 +55,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
 
   /** Replies to one request, and returns the sender's metadata. */
   const answerOne = async (socket: Reply, ...names: string[]) => {
-    using message = await types.Message.recv(socket, DEADLINE)
+    using message = await types.Message.recv(socket, WAIT_OPTIONS)
     await socket.send(`answer to ${message.frames[0]?.data}`)
     return names.map((each) => message.metadata(each))
   }
@@ -63,7 +63,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
   const asks = async (socket: Request, address: string) => {
     socket.connect(address)
     await socket.send('question')
-    return String(await socket.receive(DEADLINE))
+    return String(await socket.receive(WAIT_OPTIONS))
   }
 
   const bound = async <S extends Socket & { bind(address: string): Promise<string> }>(socket: S) =>
@@ -75,15 +75,15 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     const peer = start('client', 'curve', await bound(socket), path('client_secret'), path('server'))
     const told = await answerOne(socket, 'User-Id', 'name', 'email', 'Peer-Address', 'Socket-Type')
     assert.deepEqual(told, [client.publicKey, 'Jürgen', 'j@example.com', '127.0.0.1', 'REQ'])
-    assert.equal(await peer.says(), 'answer to question')
+    assert.equal(await peer.waitForLine(), 'answer to question')
   })
 
   it("work as CURVE servers, and see the client's identity", async () => {
     const peer = start('server', 'curve', path('server_secret'), path('clients'))
     using socket = new Request({ context, linger: 0 })
     curveClient(socket, { serverKey: path('server'), certificate: path('client') })
-    assert.equal(await asks(socket, await peer.says()), 'answer to question')
-    assert.equal(await peer.says(), `${client.publicKey} 127.0.0.1 REQ`)
+    assert.equal(await asks(socket, await peer.waitForLine()), 'answer to question')
+    assert.equal(await peer.waitForLine(), `${client.publicKey} 127.0.0.1 REQ`)
   })
 
   it('reject unknown clients as CURVE servers', async () => {
@@ -91,9 +91,9 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     using socket = new Request({ context, linger: 0 })
     curveClient(socket, { serverKey: server.publicKey })
     const { events } = socket
-    socket.connect(await peer.says())
+    socket.connect(await peer.waitForLine())
     for (let type = ''; type !== 'handshake:error:auth'; ) {
-      ;({ type } = await events.receive(DEADLINE))
+      ;({ type } = await events.receive(WAIT_OPTIONS))
       assert.notEqual(type, 'handshake')
     }
   })
@@ -103,14 +103,14 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     using socket = new Reply({ context, linger: 0, plainServer: true })
     const peer = start('client', 'plain', await bound(socket), 'Jürgen', 'pass wörd')
     assert.deepEqual(await answerOne(socket, 'User-Id'), ['Jürgen'])
-    assert.equal(await peer.says(), 'answer to question')
+    assert.equal(await peer.waitForLine(), 'answer to question')
   })
 
   it("work as PLAIN servers, and see the client's identity", async () => {
     const peer = start('server', 'plain', 'admin', 'secret')
     using socket = new Request({ context, linger: 0, plainUsername: 'admin', plainPassword: 'secret' })
-    assert.equal(await asks(socket, await peer.says()), 'answer to question')
-    assert.match(await peer.says(), / 127\.0\.0\.1 REQ$/)
+    assert.equal(await asks(socket, await peer.waitForLine()), 'answer to question')
+    assert.match(await peer.waitForLine(), / 127\.0\.0\.1 REQ$/)
   })
 
   it('see their handshakes succeed and fail', async () => {
@@ -120,7 +120,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     const events = async (secretFile: string) => {
       const peer = start('monitor', 'curve', address, secretFile, path('server'))
       const seen: string[] = []
-      while (!seen.at(-1)?.includes('HANDSHAKE')) seen.push(await peer.says())
+      while (!seen.at(-1)?.includes('HANDSHAKE')) seen.push(await peer.waitForLine())
       return seen
     }
     const begin = ['EVENT_CONNECT_DELAYED', 'EVENT_CONNECTED']
@@ -135,9 +135,9 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     const authenticator = curveServer(socket, { certificate: server, allow: [client] })
     const address = await bound(socket)
     start('monitor', 'curve', address, path('client_secret'), path('server'))
-    for (let type = ''; type !== 'handshake'; ) ({ type } = await events.receive(DEADLINE))
+    for (let type = ''; type !== 'handshake'; ) ({ type } = await events.receive(WAIT_OPTIONS))
     start('monitor', 'null', address)
-    for (let type = ''; !type.startsWith('handshake:error'); ) ({ type } = await events.receive(DEADLINE))
+    for (let type = ''; !type.startsWith('handshake:error'); ) ({ type } = await events.receive(WAIT_OPTIONS))
     await until(() => authenticator.counters.accepted === 1)
   })
 
@@ -146,22 +146,22 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
   it('work as DEALERs with binary identities for our ROUTER', async () => {
     using router = new Router({ context, linger: 0, mandatory: true })
     const peer = start('dealer', await bound(router), IDENTITY.toString('hex'))
-    const [identity, ...frames] = await router.receive(DEADLINE)
+    const [identity, ...frames] = await router.receive(WAIT_OPTIONS)
     assert.deepEqual(identity, IDENTITY)
     assert.deepEqual(frames.map(String), ['hello', '', Buffer.from([0, 255]).toString()])
     await router.send([IDENTITY, 'back', Buffer.from([0, 255])])
-    assert.equal(await peer.says(), Buffer.from('back|\0\xff', 'latin1').toString('hex'))
+    assert.equal(await peer.waitForLine(), Buffer.from('back|\0\xff', 'latin1').toString('hex'))
   })
 
   it('work as ROUTERs for our DEALER with a binary identity', async () => {
     const peer = start('router')
     using dealer = new Dealer({ context, linger: 0 })
     dealer.routingId = IDENTITY
-    dealer.connect(await peer.says())
+    dealer.connect(await peer.waitForLine())
     await dealer.send(['hello', Buffer.from([0, 255])])
     const expected = Buffer.concat([IDENTITY, Buffer.from('|hello|\0\xff', 'latin1')])
-    assert.equal(await peer.says(), expected.toString('hex'))
-    assert.deepEqual(await dealer.receive(DEADLINE), [
+    assert.equal(await peer.waitForLine(), expected.toString('hex'))
+    assert.deepEqual(await dealer.receive(WAIT_OPTIONS), [
       Buffer.from('back'),
       Buffer.alloc(0),
       Buffer.from([0, 255]),
@@ -170,19 +170,19 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
 
   it('read certificates from both API levels', async () => {
     assert.equal(
-      await start('certificate', path('client_secret')).says(),
+      await start('certificate', path('client_secret')).waitForLine(),
       `${client.publicKey} ${client.secretKey}`,
     )
-    assert.equal(await start('certificate', path('client')).says(), `${client.publicKey} none`)
+    assert.equal(await start('certificate', path('client')).waitForLine(), `${client.publicKey} none`)
     using certificate = zcert.new()
     zcert.setMeta(certificate, 'name', 'a "value" = %s')
     zcert.save(certificate, path('own'))
     const expected = `${zcert.publicTxt(certificate)} ${zcert.secretTxt(certificate)}`
-    assert.equal(await start('certificate', path('own_secret')).says(), expected)
+    assert.equal(await start('certificate', path('own_secret')).waitForLine(), expected)
   })
 
   it('write certificates that JavaScript can read', async () => {
-    assert.equal(await start('create', folder(), 'theirs', 'name', 'value').says(), 'done')
+    assert.equal(await start('create', folder(), 'theirs', 'name', 'value').waitForLine(), 'done')
     // Python leaves the permissions of a secret key to the umask
     chmodSync(path('theirs.key_secret'), 0o644)
     await assert.rejects(Certificate.load(path('theirs.key')), { code: 'ERR_CZMQ_EXPOSED' })
@@ -191,7 +191,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     using certificate = zcert.load(path('theirs.key'))
     assert.equal(zcert.publicTxt(certificate), loaded.publicKey)
     assert.deepEqual([loaded.metadata.get('name'), zcert.meta(certificate, 'name')], ['value', 'value'])
-    const told = await start('certificate', path('theirs.key_secret')).says()
+    const told = await start('certificate', path('theirs.key_secret')).waitForLine()
     assert.equal(told, `${loaded.publicKey} ${loaded.secretKey}`)
   })
 })

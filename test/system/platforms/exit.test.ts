@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { Pull } from '../../../src/index.ts'
 import { runChild, runCode } from '../../helpers/child.ts'
-import { MESSAGES } from '../../helpers/children/sockets-situations.ts'
+import { MESSAGE_COUNT } from '../../helpers/children/sockets-situations.ts'
 
 describe('on every platform, process exit', () => {
   for (const place of ['the main thread', 'a worker', 'a worker of a main thread without sockets'])
@@ -14,7 +14,8 @@ describe('on every platform, process exit', () => {
         env: { PEER: await peer.bind('tcp://127.0.0.1:*') },
       })
       assert.deepEqual(outcome, { code: 7, signal: null, stdout: 'ready\n', stderr: '' })
-      for (let index = 0; index < MESSAGES; index++) assert.equal(String(await peer.receive()), String(index))
+      for (let index = 0; index < MESSAGE_COUNT; index++)
+        assert.equal(String(await peer.receive()), String(index))
     })
 
   it("delivers a message that lingers in CZMQ's own context", async () => {

@@ -27,13 +27,13 @@ export const COLUMNS = {
 export const columnNames = /** @type {Column[]} */ (Object.keys(COLUMNS))
 
 /** The share of the rounds that counts as warm-up, for compilation, caches and malloc's pools. */
-export const WARM_UP = 0.4
+export const WARM_UP_FRACTION = 0.4
 
 /**
  * @param {number} value
  * @param {'bytes' | 'count'} unit
  */
-export function amount(value, unit) {
+export function formatAmount(value, unit) {
   if (unit === 'count') return Number.isInteger(value) ? String(value) : value.toFixed(3)
   if (Math.abs(value) >= 10 * 2 ** 20) return `${(value / 2 ** 20).toFixed(1)} MiB`
   return `${(value / 1024).toFixed(1)} KiB`
@@ -46,7 +46,7 @@ export function amount(value, unit) {
  * @param {readonly Sample[]} samples
  * @returns {{ at: number, sample: Sample }[]} in seconds
  */
-export function paced(samples) {
+export function normalisePace(samples) {
   const last = samples.at(-1)
   const pace = last ? last.seconds / last.rounds : 0
   return samples.map((sample) => ({ at: sample.rounds * pace, sample }))

@@ -10,9 +10,9 @@
 /** The normal quantile for a two-sided 99% interval, because a run judges a hundred columns. */
 const QUANTILE = 2.576
 /** More points would give millions of pairs, so they are merged. */
-const MOST_POINTS = 400
+const MAX_POINTS = 400
 /** Fewer points give no meaningful bound. */
-const LEAST_POINTS = 6
+const MIN_POINTS = 6
 
 /**
  * @param {readonly Point[]} samples the samples after the warm-up
@@ -20,8 +20,8 @@ const LEAST_POINTS = 6
  * @returns {Trend}
  */
 export function trendOf(samples, allowed) {
-  const points = thinned(samples)
-  if (points.length < LEAST_POINTS) {
+  const points = downsample(samples)
+  if (points.length < MIN_POINTS) {
     const level = median(points.map(({ y }) => y))
     return { slope: Number.NaN, lower: -Infinity, upper: Infinity, level, verdict: 'unclear' }
   }
@@ -83,12 +83,12 @@ function inflation(residuals) {
 }
 
 /**
- * Reduces the samples to at most {@link MOST_POINTS} medians of neighbours.
+ * Reduces the samples to at most {@link MAX_POINTS} medians of neighbours.
  *
  * @param {readonly Point[]} samples
  */
-function thinned(samples) {
-  const size = Math.ceil(samples.length / MOST_POINTS)
+function downsample(samples) {
+  const size = Math.ceil(samples.length / MAX_POINTS)
   if (size <= 1) return samples
   return Array.from({ length: Math.floor(samples.length / size) }, (_, index) => {
     const part = samples.slice(index * size, (index + 1) * size)

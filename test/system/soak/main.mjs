@@ -5,7 +5,7 @@
 
 import { parseArgs } from 'node:util'
 import { soak } from './run.mjs'
-import { ordinary, scenarios } from './scenarios.mjs'
+import { defaultScenarios, scenarios } from './scenarios.mjs'
 
 const { values } = parseArgs({
   options: {
@@ -17,12 +17,12 @@ const { values } = parseArgs({
     samples: { type: 'string', default: '20' },
   },
 })
-const names = values.only?.split(',') ?? ordinary
+const names = values.only?.split(',') ?? defaultScenarios
 const [minutes, jobs, interval, samples] = [values.minutes, values.jobs, values.interval, values.samples].map(
   Number,
 )
 if (!(minutes && jobs && interval && samples) || names.some((each) => !Object.hasOwn(scenarios, each))) {
-  console.error(`usage: npm run soak -- [--minutes N] [--only ${ordinary.join(',')}] [--jobs N]`)
+  console.error(`usage: npm run soak -- [--minutes N] [--only ${defaultScenarios.join(',')}] [--jobs N]`)
   process.exit(2)
 }
 process.exitCode = await soak(names, { seconds: minutes * 60, jobs, interval, samples, folder: values.out })

@@ -1,6 +1,6 @@
 // Plots a scenario as SVG: a small diagram for each column, with its trend line.
 
-import { amount, COLUMNS, columnNames, paced, WARM_UP } from './columns.mjs'
+import { COLUMNS, columnNames, formatAmount, normalisePace, WARM_UP_FRACTION } from './columns.mjs'
 
 /** @typedef {import('./run.mjs').Result} Result */
 /** @typedef {import('./columns.mjs').Column} Column */
@@ -18,7 +18,7 @@ export function plot(result) {
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH + LEFT + 20}" height="${height}" font-family="sans-serif" font-size="11">`,
     '<rect width="100%" height="100%" fill="white"/>',
-    `<text x="8" y="16" font-size="13" font-weight="bold">${escaped(result.name)}</text>`,
+    `<text x="8" y="16" font-size="13" font-weight="bold">${escapeXml(result.name)}</text>`,
     ...parts,
     '</svg>\n',
   ].join('\n')
@@ -37,28 +37,28 @@ function diagram({ samples, trends }, column, top) {
   const x = (/** @type {number} */ seconds) => (LEFT + (seconds / end) * WIDTH).toFixed(1)
   const y = (/** @type {number} */ value) =>
     (top + HEIGHT - 6 - ((value - low) / (high - low || 1)) * (HEIGHT - 24)).toFixed(1)
-  const points = paced(samples)
+  const points = normalisePace(samples)
     .map(({ at, sample }) => `${x(at)},${y(sample[column])}`)
     .join(' ')
   const { unit } = COLUMNS[column]
   const verdict = trend?.verdict ?? 'unclear'
   const line =
     trend && Number.isFinite(trend.slope)
-      ? [end * WARM_UP, end].map((at) => [at, trend.level + trend.slope * at])
+      ? [end * WARM_UP_FRACTION, end].map((at) => [at, trend.level + trend.slope * at])
       : []
   const ends = line.map(([at = 0, value = 0]) => `${x(at)},${y(value)}`).join(' ')
   return [
     `<rect x="${LEFT}" y="${top}" width="${WIDTH}" height="${HEIGHT}" fill="#f6f6f6"/>`,
-    `<rect x="${LEFT}" y="${top}" width="${(WIDTH * WARM_UP).toFixed(1)}" height="${HEIGHT}" fill="#ececec"/>`,
-    `<text x="${LEFT + 6}" y="${top + 13}" fill="${COLOURS[verdict]}">${column}: ${verdict}${trend ? `, ${amount(trend.slope, unit)}/s` : ''}</text>`,
-    `<text x="${LEFT - 6}" y="${top + 24}" text-anchor="end">${amount(high, unit)}</text>`,
-    `<text x="${LEFT - 6}" y="${top + HEIGHT - 4}" text-anchor="end">${amount(low, unit)}</text>`,
+    `<rect x="${LEFT}" y="${top}" width="${(WIDTH * WARM_UP_FRACTION).toFixed(1)}" height="${HEIGHT}" fill="#ececec"/>`,
+    `<text x="${LEFT + 6}" y="${top + 13}" fill="${COLOURS[verdict]}">${column}: ${verdict}${trend ? `, ${formatAmount(trend.slope, unit)}/s` : ''}</text>`,
+    `<text x="${LEFT - 6}" y="${top + 24}" text-anchor="end">${formatAmount(high, unit)}</text>`,
+    `<text x="${LEFT - 6}" y="${top + HEIGHT - 4}" text-anchor="end">${formatAmount(low, unit)}</text>`,
     `<polyline points="${points}" fill="none" stroke="#3465a4"/>`,
     ends && `<polyline points="${ends}" fill="none" stroke="${COLOURS[verdict]}" stroke-dasharray="4 3"/>`,
   ].join('\n')
 }
 
 /** @param {string} text */
-function escaped(text) {
+function escapeXml(text) {
   return text.replace(/[<>&]/g, (each) => `&#${each.charCodeAt(0)};`)
 }

@@ -3,10 +3,10 @@
 import { spawn } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { amount, COLUMNS, columnNames, paced, WARM_UP } from './columns.mjs'
+import { COLUMNS, columnNames, formatAmount, normalisePace, WARM_UP_FRACTION } from './columns.mjs'
 import { trendOf } from './judge.mjs'
 import { plot } from './plot.mjs'
-import { BASELINE, broadcasting, threads } from './scenarios.mjs'
+import { BASELINE, broadcastScenarios, threads } from './scenarios.mjs'
 
 /** @typedef {import('./columns.mjs').Sample} Sample */
 /** @typedef {import('./columns.mjs').Column} Column */
@@ -16,7 +16,7 @@ import { BASELINE, broadcasting, threads } from './scenarios.mjs'
 
 const PROGRAM = join(import.meta.dirname, 'process.mjs')
 /** Extra milliseconds for starting and ending a scenario, after which it counts as hung. */
-const PATIENCE = 60_000
+const GRACE_MS = 60_000
 
 /**
  * @param {readonly string[]} names
@@ -29,11 +29,11 @@ export async function soak(names, options) {
   /** @type {number[]} */
   const codes = []
   // The baseline runs first, because others are compared with it. Its own growth is expected
-  const baseline = names.some((name) => name in threads) ? judged(await run(BASELINE, options)) : null
+  const baseline = names.some((name) => name in threads) ? judgeResult(await run(BASELINE, options)) : null
   if (baseline) publish(baseline, options)
   const work = async () => {
     for (let name = left.shift(); name !== undefined; name = left.shift()) {
-      const result = judged(await run(name, options), baseline)
+      const result = judgeResult(await run(name, options), baseline)
       publish(result, options)
       codes.push(codeOf(result))
     }
@@ -77,7 +77,7 @@ function inOwnNetwork(command) {
 function run(name, { seconds, interval, samples }) {
   const args = [name, seconds, interval, samples].map(String)
   const node = [process.execPath, '--expose-gc', PROGRAM, ...args]
-  const [command = '', ...words] = broadcasting.includes(name) ? inOwnNetwork(node) : node
+  const [command = '', ...words] = broadcastScenarios.includes(name) ? inOwnNetwork(node) : node
   const child = spawn(command, words, { stdio: ['ignore', 'pipe', 'pipe'] })
   let [out, errors] = ['', '']
   child.stdout.setEncoding('utf8').on('data', (text) => {
@@ -91,7 +91,7 @@ function run(name, { seconds, interval, samples }) {
       errors += 'it did not end in time'
       child.kill('SIGKILL')
     },
-    seconds * 2000 + PATIENCE,
+    seconds * 2000 + GRACE_MS,
   )
   return new Promise((resolve, reject) => {
     child.once('error', reject)
@@ -109,10 +109,10 @@ function run(name, { seconds, interval, samples }) {
  * @param {Result | null} [baseline] of the same run, for scenarios that start worker threads
  * @returns {Result}
  */
-export function judged(result, baseline = null) {
-  const points = paced(result.samples)
+export function judgeResult(result, baseline = null) {
+  const points = normalisePace(result.samples)
   const end = points.at(-1)?.at ?? 0
-  const rest = points.filter(({ at }) => at >= end * WARM_UP)
+  const rest = points.filter(({ at }) => at >= end * WARM_UP_FRACTION)
   const trends = columnNames.map((name) => [
     name,
     trendOf(
@@ -165,7 +165,7 @@ function report({ name, samples, failure, trends }) {
     const trend = trends[column]
     const { unit } = COLUMNS[column]
     return trend
-      ? `  ${column.padEnd(12)}${trend.verdict.padEnd(8)}${amount(last?.[column] ?? 0, unit).padStart(11)}  ${amount(trend.slope, unit)}/s  (${amount(trend.lower, unit)} to ${amount(trend.upper, unit)})`
+      ? `  ${column.padEnd(12)}${trend.verdict.padEnd(8)}${formatAmount(last?.[column] ?? 0, unit).padStart(11)}  ${formatAmount(trend.slope, unit)}/s  (${formatAmount(trend.lower, unit)} to ${formatAmount(trend.upper, unit)})`
       : ''
   })
   return [head, ...rows].join('\n')

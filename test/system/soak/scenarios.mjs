@@ -33,9 +33,9 @@ export const threads = { workers: 1, 'terminated-workers': 1, agents: 1, gossip:
 export const BASELINE = 'bare-workers'
 
 /** The scenarios of a normal run, without the planted leaks that test the trend analysis. */
-export const ordinary = Object.keys(scenarios).filter(
+export const defaultScenarios = Object.keys(scenarios).filter(
   (name) => name !== BASELINE && !name.startsWith('planted-'),
 )
 
 /** The scenarios that need their own network, because zbeacon cannot use the loopback interface. */
-export const broadcasting = ['actor-beacons']
+export const broadcastScenarios = ['actor-beacons']

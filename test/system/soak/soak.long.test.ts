@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { temporaryFolder } from '../../helpers/folder.ts'
 import { Random } from '../../helpers/random.ts'
 import { trendOf } from './judge.mjs'
-import { judged, type Result } from './run.mjs'
+import { judgeResult, type Result } from './run.mjs'
 
 /** Returns a seeded source of numbers from -1 to 1. */
 function noise(seed: number): () => number {
@@ -92,7 +92,7 @@ describe('the baseline of worker threads', function () {
   }
 
   function verdict(result: Result, baseline?: Result): string | undefined {
-    return judged(result, baseline && judged(baseline)).trends.native?.verdict
+    return judgeResult(result, baseline && judgeResult(baseline)).trends.native?.verdict
   }
 
   it('allows the growth per thread that bare workers have, and no more', () => {

@@ -5,18 +5,18 @@ import { EVENT_LOOPS } from '../../helpers/tools.ts'
 /**
  * With STRESS in the environment (`npm run stress`), the run is fifty times as long and prints its results.
  */
-const LONG = process.env.STRESS !== undefined
+const IS_FULL_RUN = process.env.STRESS !== undefined
 
 /**
  * The runs. `most` is the tolerated growth in bytes per message or socket, which is less than any real leak.
  */
 const runs = [
-  { what: 'messages', count: LONG ? 10_000_000 : 200_000, most: LONG ? 1 : 50 },
-  { what: 'sockets', count: LONG ? 100_000 : 5_000, most: LONG ? 300 : 1_500 },
+  { what: 'messages', count: IS_FULL_RUN ? 10_000_000 : 200_000, most: IS_FULL_RUN ? 1 : 50 },
+  { what: 'sockets', count: IS_FULL_RUN ? 100_000 : 5_000, most: IS_FULL_RUN ? 300 : 1_500 },
 ]
 
 describe('the memory of asynchronous sockets does not grow', function () {
-  this.timeout(LONG ? 900_000 : 180_000)
+  this.timeout(IS_FULL_RUN ? 900_000 : 180_000)
 
   for (const way of EVENT_LOOPS) {
     for (const { what, count, most } of runs) {
@@ -25,10 +25,10 @@ describe('the memory of asynchronous sockets does not grow', function () {
           args: [what, String(count)],
           env: { CZMQ_EVENT_LOOP: way },
           execArgv: ['--expose-gc'],
-          deadline: LONG ? 800_000 : 170_000,
+          deadline: IS_FULL_RUN ? 800_000 : 170_000,
         })
         assert.deepEqual([outcome.code, outcome.stderr], [0, ''])
-        if (LONG) process.stdout.write(`      ${way}: ${outcome.stdout}`)
+        if (IS_FULL_RUN) process.stdout.write(`      ${way}: ${outcome.stdout}`)
         const { growth } = JSON.parse(outcome.stdout) as { growth: number }
         assert.ok(growth < most, outcome.stdout)
       })
@@ -37,7 +37,7 @@ describe('the memory of asynchronous sockets does not grow', function () {
 })
 
 /** This test needs 5 GiB of memory. */
-if (LONG) {
+if (IS_FULL_RUN) {
   describe('a frame of more than 2 GiB', function () {
     this.timeout(300_000)
 

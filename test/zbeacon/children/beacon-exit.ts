@@ -1,5 +1,5 @@
 import { writeSync } from 'node:fs'
-import { announce, runExitScenario, type Situations } from '../../helpers/children/exit-scenario.ts'
+import { announceReady, runExitScenario, type Situations } from '../../helpers/children/exit-scenario.ts'
 
 const PORT = 9999
 
@@ -23,7 +23,7 @@ const situations: Situations = {
     zsocket.setRcvtimeo(zbeacon.socket(beacon), 0)
     zbeacon.recv(beacon)
     zsocket.setRcvtimeo(zbeacon.socket(beacon), -1)
-    announce()
+    announceReady()
     zbeacon.recv(beacon)
     writeSync(1, 'returned\n')
     return beacon

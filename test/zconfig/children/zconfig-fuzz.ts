@@ -18,14 +18,14 @@ const PIECES = [
   '# c', '\n', '\n', '\n', '\n    ', '\r\n', '1', 'ä', '%s%n', ':', '!', '\v', '\f', 'x'.repeat(300), '\na = 1\n',
 ]
 
-function generated(): string {
+function generateText(): string {
   let text = ''
   for (let left = random.below(30); left > 0; left--) text += PIECES[random.below(PIECES.length)]
   return text
 }
 
 /** Parses text with C, and returns the tree with one line per item. */
-function seenByC(text: string): string | null {
+function parseInC(text: string): string | null {
   const root = C.zconfig_str_load(text)
   if (root === null) return null
   const lines = commentsByC(root)
@@ -48,7 +48,7 @@ function commentsByC(item: Pointer<'zconfig_t'>): string[] {
   return comments
 }
 
-function seenHere(text: string): string | null {
+function parseInJavaScript(text: string): string | null {
   try {
     const root = zconfig.strLoad(text)
     const [, ...items] = zconfig.walk(root)
@@ -67,17 +67,17 @@ function checkRoundTrip(root: zconfig.Zconfig): void {
   const saved = zconfig.strSave(root)
   const again = zconfig.strLoad(saved)
   if (zconfig.strSave(again) !== saved) throw new Error(`what was saved reads differently: ${saved}`)
-  if (seenByC(saved) === null) throw new Error(`C cannot read what was saved: ${saved}`)
+  if (parseInC(saved) === null) throw new Error(`C cannot read what was saved: ${saved}`)
   zconfig.destroy(again)
 }
 
 let [agreed, valid] = [0, 0]
 for (let each = 0; each < COUNT; each++) {
-  const text = generated()
-  const here = seenHere(text)
+  const text = generateText()
+  const here = parseInJavaScript(text)
   if (text.split('\n').some((line) => Buffer.byteLength(line) > 1024)) continue
-  if (here !== seenByC(text)) {
-    writeSync(2, `${JSON.stringify(text)}: ${JSON.stringify(here)}, by C ${JSON.stringify(seenByC(text))}`)
+  if (here !== parseInC(text)) {
+    writeSync(2, `${JSON.stringify(text)}: ${JSON.stringify(here)}, by C ${JSON.stringify(parseInC(text))}`)
     process.exit(1)
   }
   agreed += 1

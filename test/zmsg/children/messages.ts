@@ -12,7 +12,7 @@ import * as zmsg from '../../../src/zmsg/index.ts'
 import * as zsocket from '../../../src/zsocket/index.ts'
 
 const PAIR = 0
-const TIMEOUT = 120
+const TIMEOUT_MS = 120
 
 type Call = (socket: zsocket.Zsocket) => unknown
 
@@ -41,7 +41,7 @@ function block(): void {
   parentPort?.postMessage('blocks')
   const before = performance.now()
   const answer = attempt(() => calls[name]?.(socket))
-  const waited = performance.now() - before >= TIMEOUT - 1
+  const waited = performance.now() - before >= TIMEOUT_MS - 1
   parentPort?.postMessage([
     answer,
     waited,
@@ -76,5 +76,5 @@ async function run(timeout: number): Promise<unknown> {
   return found
 }
 
-if (isMainThread) console.log(JSON.stringify(await run(process.argv[2] === 'timeout' ? TIMEOUT : -1)))
+if (isMainThread) console.log(JSON.stringify(await run(process.argv[2] === 'timeout' ? TIMEOUT_MS : -1)))
 else block()

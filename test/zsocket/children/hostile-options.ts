@@ -5,11 +5,11 @@
 import { CzmqError, zctx, zframe, zsock, zsocket } from '../../../src/index.ts'
 import * as zsockOptions from '../../../src/zsock/options.ts'
 
-const MISUSE = ['ERR_INVALID_ARG_TYPE', 'ERR_INVALID_ARG_VALUE', 'ERR_OUT_OF_RANGE', 'ERR_MISSING_ARGS']
+const MISUSE_CODES = ['ERR_INVALID_ARG_TYPE', 'ERR_INVALID_ARG_VALUE', 'ERR_OUT_OF_RANGE', 'ERR_MISSING_ARGS']
 /** Functions that can block indefinitely. */
-const BLOCKING = ['wait', 'poll']
+const BLOCKING_FUNCTIONS = ['wait', 'poll']
 /** Functions that trust their caller, as documented. */
-const UNSAFE = ['wrap', 'shadowZmqCtx']
+const UNCHECKED_FUNCTIONS = ['wrap', 'shadowZmqCtx']
 
 const context = zctx.new()
 const socket = zsocket.new(context, 6)
@@ -80,7 +80,7 @@ function attempt(name: string, call: (...args: unknown[]) => unknown, args: unkn
   } catch (error) {
     if (error instanceof CzmqError) return
     const code = (error as { code?: string }).code ?? ''
-    if (!MISUSE.includes(code)) throw new Error(`${name} threw ${String(error)}`, { cause: error })
+    if (!MISUSE_CODES.includes(code)) throw new Error(`${name} threw ${String(error)}`, { cause: error })
   }
 }
 
@@ -88,7 +88,7 @@ let calls = 0
 const spaces = { zctx, zsocket, zsock: zsockOptions }
 for (const [space, functions] of Object.entries(spaces)) {
   for (const [name, value] of Object.entries(functions)) {
-    if (typeof value !== 'function' || UNSAFE.includes(name)) continue
+    if (typeof value !== 'function' || UNCHECKED_FUNCTIONS.includes(name)) continue
     const call = value as (...args: unknown[]) => unknown
     for (const first of hostile) {
       for (const second of [undefined, 1, 'x']) {
@@ -96,7 +96,7 @@ for (const [space, functions] of Object.entries(spaces)) {
         calls++
       }
     }
-    if (name === 'destroy' || BLOCKING.includes(name) || name === 'new') continue
+    if (name === 'destroy' || BLOCKING_FUNCTIONS.includes(name) || name === 'new') continue
     const self = space === 'zctx' ? context : space === 'zsock' ? other : socket
     for (const second of hostile) {
       // No setting may remain that blocks a later call or process exit

@@ -11,7 +11,7 @@ type Step = [name: string, value: unknown]
 
 const setters = Object.keys(options).filter((each) => each.startsWith('set') && each !== 'setSocksProxy')
 const getters = Object.keys(options).filter((each) => !each.startsWith('set'))
-const MISUSE = ['ERR_INVALID_ARG_TYPE', 'ERR_INVALID_ARG_VALUE', 'ERR_OUT_OF_RANGE']
+const MISUSE_CODES = ['ERR_INVALID_ARG_TYPE', 'ERR_INVALID_ARG_VALUE', 'ERR_OUT_OF_RANGE']
 
 const value = fc.oneof(
   { weight: 3, arbitrary: fc.constantFrom(0, 1, 2, -1, 3, 100, 255, 1000, 65_535, 6_553_599, 2 ** 31 - 1) },
@@ -38,11 +38,11 @@ const step = fc.oneof(
   { weight: 2, arbitrary: talk },
 )
 
-function guarded(act: () => unknown): void {
+function runGuarded(act: () => unknown): void {
   try {
     act()
   } catch (error) {
-    if (error instanceof CzmqError || MISUSE.includes((error as { code: string }).code)) return
+    if (error instanceof CzmqError || MISUSE_CODES.includes((error as { code: string }).code)) return
     throw error
   }
 }
@@ -64,7 +64,7 @@ function run(type: number, steps: Step[]): void {
     }
     for (const [name, argument] of steps) {
       const act = acts[name] ?? ((each) => Reflect.get(options, name)(socket, each))
-      guarded(() => act(argument))
+      runGuarded(() => act(argument))
     }
   } finally {
     zctx.destroy(context)

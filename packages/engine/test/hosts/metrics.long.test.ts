@@ -3,7 +3,7 @@ import { Context } from '@czmq/remote'
 import { HttpGateway } from '@czmq/remote/http'
 import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
-import { checkAccessible, shows } from '../../../../test/helpers/tab.ts'
+import { checkAccessible, waitForText } from '../../../../test/helpers/tab.ts'
 import { type Engines, task } from '../../src/index.ts'
 import { all, numbers } from '../items.ts'
 import { machines } from './machines.ts'
@@ -94,16 +94,16 @@ describe('the tasks of a host', () => {
       await engines.map(download, [0, 2]).toArray()
       const cancel = await computing(engines)
       await page.goto(url)
-      await shows(page, 'tr.up [data-label="In flight"]', /^1$/)
+      await waitForText(page, 'tr.up [data-label="In flight"]', /^1$/)
       await page.goto(`${url}#/table?title=Engines`)
-      await shows(page, 'tr', /busycompute[\d.]+ m?s\d+/)
+      await waitForText(page, 'tr', /busycompute[\d.]+ m?s\d+/)
       await cancel()
 
       await all(engines.map(download, [1, 3, 5]).settled())
       await page.goto(`${url}#/`)
-      await shows(page, 'tr', /^Failing\/host.*3 of \d calls failed.*TypeError ECONNREFUSED/)
+      await waitForText(page, 'tr', /^Failing\/host.*3 of \d calls failed.*TypeError ECONNREFUSED/)
       await page.goto(`${url}#/instance?name=/host`)
-      await shows(page, '.errors tr', /^task download.*TypeError ECONNREFUSED360/)
+      await waitForText(page, '.errors tr', /^task download.*TypeError ECONNREFUSED360/)
       await checkAccessible(page)
       deepEqual(errors, [])
     })

@@ -8,7 +8,7 @@ import type { Browser, Page } from 'puppeteer-core'
 import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
-import { checkAccessible, shows, textsOf } from '../../../../test/helpers/tab.ts'
+import { checkAccessible, textsOf, waitForText } from '../../../../test/helpers/tab.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import { current, type Daemon, type DaemonOptions, METRICS, Nameserver, TABLES } from '../../src/index.ts'
@@ -58,12 +58,12 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     const { address } = await start('/failing', { run: () => Promise.reject(new TypeError('no')) })
     await killed.says()
     const gateway = await open()
-    await shows(page, '.tile', /3 of 3/)
-    await shows(page, 'tr', /\/a-good.*metrics: true/)
+    await waitForText(page, '.tile', /3 of 3/)
+    await waitForText(page, 'tr', /\/a-good.*metrics: true/)
     await killed.close()
     const failing = context().connect<{ run(): void }>(address, 'com.foo.x')
     await Promise.allSettled(Array.from({ length: 96 }, () => failing.run()))
-    await shows(
+    await waitForText(
       page,
       'tbody',
       /^Down\/killed.*Since [\d:]+, for \d+ s.*Failing\/failing.*96 of 96 calls failed.*Up\/a-good/,
@@ -72,15 +72,15 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
 
     await page.focus('.filter')
     await page.keyboard.type('failing')
-    await shows(page, 'tbody', /^Failing(?!.*a-good)/)
+    await waitForText(page, 'tbody', /^Failing(?!.*a-good)/)
     assert.match(page.url(), /#\/\?filter=failing$/)
     while (!(await page.evaluate('document.activeElement.matches("tbody a")')))
       await page.keyboard.press('Tab')
     await page.keyboard.press('Enter')
-    await shows(page, '.errors tr', /run.*TypeError 96100%/)
+    await waitForText(page, '.errors tr', /run.*TypeError 96100%/)
     assert.deepEqual(errors, [])
     await gateway.close()
-    await shows(page, '[role=alert]', /The gateway does not respond/)
+    await waitForText(page, '[role=alert]', /The gateway does not respond/)
   })
 
   it('shows the interfaces of an unnamed instance, groups by interface, and keeps legends and tiles consistent', async () => {
@@ -88,13 +88,13 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     const work = unnamed.workMetrics('com.foo.x', 'job')
     unnamed.provide('com.foo.x', { run: () => 1 })
     await open()
-    await shows(page, '.nameservers tr', /^Uptcp:\/\/127\.0\.0\.1/)
+    await waitForText(page, '.nameservers tr', /^Uptcp:\/\/127\.0\.0\.1/)
     await page.locator('[name=group]').click()
-    await shows(page, '.group', /^com\.foo\.x 1 of 1 healthy/)
+    await waitForText(page, '.group', /^com\.foo\.x 1 of 1 healthy/)
     await checkAccessible(page)
-    await shows(page, 'tbody a', /^com\.foo\.x$/)
+    await waitForText(page, 'tbody a', /^com\.foo\.x$/)
     await page.locator('tbody a').click()
-    await shows(page, '.u-legend', /In flight0$/)
+    await waitForText(page, '.u-legend', /In flight0$/)
     // The page polls only once more after it is paused, so the legend cannot catch up later
     work.addInFlight(5)
     await until(async () =>
@@ -103,8 +103,8 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
       ),
     )
     await page.locator('.live button').click()
-    await shows(page, '.tile', /^Calls in flight5/)
-    await shows(page, '.u-legend', /In flight5$/)
+    await waitForText(page, '.tile', /^Calls in flight5/)
+    await waitForText(page, '.u-legend', /In flight5$/)
   })
 
   it('renders names, tags, tables and results as text, not HTML', async () => {
@@ -114,7 +114,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await open()
     const shown = /"><img src=x onerror=alert\(1\)><\/script>&amp;#\?\\u2069\\u202e/
     const check = async (selector: string): Promise<void> => {
-      await shows(page, selector, shown)
+      await waitForText(page, selector, shown)
       assert.deepEqual(await textsOf(page, 'img, #app script'), [])
       assert.doesNotMatch((await textsOf(page, '#app')).join(), /[\u2069\u202e]/)
     }
@@ -142,16 +142,16 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await open('#/calls', { key })
     await page.locator('[name=key]').fill('wrong')
     await submit()
-    await shows(page, '[role=alert]', /The key is wrong/)
+    await waitForText(page, '[role=alert]', /The key is wrong/)
     await checkAccessible(page)
     await page.locator('[name=key]').fill(key)
     await submit()
-    await shows(page, '[role=alert]', /needs a token/)
+    await waitForText(page, '[role=alert]', /needs a token/)
     await page.select('[name=instance]', "/it's 2")
     await page.type('[name=token]', 'ada\n')
     await page.locator('[data-argument=id]').fill("12E3 '$HOME'")
     await submit()
-    await shows(page, '.result .bar', /Done200 OK[\d.]+ m?s/)
+    await waitForText(page, '.result .bar', /Done200 OK[\d.]+ m?s/)
     const result = { id: "12E3 '$HOME'", service: "/it's 2", user: 'ada' }
     assert.deepEqual(await textsOf(page, '.result pre'), [JSON.stringify(result, null, 2)])
     const [command = ''] = await textsOf(page, '.curl pre')
@@ -188,9 +188,9 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     })
     await open('#/calls')
     await submit()
-    await shows(page, '.items', /\d\d,\d{3} items, the last 100 shown/)
+    await waitForText(page, '.items', /\d\d,\d{3} items, the last 100 shown/)
     await page.locator('.actions [type=button]').click()
-    await shows(page, '.result .badge', /Stopped/)
+    await waitForText(page, '.result .badge', /Stopped/)
     const lines = (await textsOf(page, '.result pre')).join().split('\n')
     assert.deepEqual([lines.length, Math.max(...lines.map(({ length }) => length))], [100, 2001])
     await until(() => hasEnded)
@@ -206,7 +206,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await page.goto('about:blank')
     await until(() => watched.statistics.sessions === 0)
     await page.goto(url)
-    await shows(page, 'tbody', /^Up\/1/)
+    await waitForText(page, 'tbody', /^Up\/1/)
   })
 
   it('is included when the gateway is bundled', async () => {
@@ -235,7 +235,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     for (const [fragment, selector, pattern] of views) {
       await page.goto(`${url}#/${fragment}`)
       if (fragment.startsWith('calls')) await submit()
-      await shows(page, selector, pattern)
+      await waitForText(page, selector, pattern)
       await checkAccessible(page)
     }
     assert.deepEqual(errors, [])

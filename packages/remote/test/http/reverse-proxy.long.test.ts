@@ -4,7 +4,7 @@ import { createServer, request, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
-import { shows } from '../../../../test/helpers/tab.ts'
+import { waitForText } from '../../../../test/helpers/tab.ts'
 import { gatewayTo } from './gateway.ts'
 
 /** Serves a gateway below `/czmq`, and replaces the Host header, as nginx does by default. */
@@ -35,9 +35,9 @@ describeWith('chromium', hasBrowser, 'the dashboard behind a reverse proxy', fun
       await page.goto(`${root}#/calls?interface=com.foo.x`)
       await page.locator('[name=key]').fill(key)
       await page.locator('button[type=submit]').click()
-      await shows(page, '.curl pre', /call.com.foo.x.answer/)
+      await waitForText(page, '.curl pre', /call.com.foo.x.answer/)
       await page.locator('button[type=submit]').click()
-      await shows(page, '.result pre', /^42$/)
+      await waitForText(page, '.result pre', /^42$/)
       assert.ok((await page.content()).includes(`${root}/call/com.foo.x/answer`))
     } finally {
       await browser.close()

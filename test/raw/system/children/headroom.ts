@@ -11,11 +11,11 @@ const PUSH = 8
 const PULL = 7
 const RLIMIT_NPROC = 6
 const RLIMIT_NOFILE = 7
-const NOBODY = 65534
+const NOBODY_UID = 65534
 const codes = new Set<string>()
 const setrlimit = koffi.load(null).func('int setrlimit(int, void *)')
 
-function limit(resource: number, to: number): void {
+function setLimit(resource: number, to: number): void {
   if (setrlimit(resource, BigUint64Array.of(BigInt(to), BigInt(to))) !== 0)
     throw new Error('setrlimit failed')
 }
@@ -43,7 +43,7 @@ function makeUntilFailure(): number {
 }
 
 /** Opens files until only `free` descriptors are left. Returns the descriptors to close. */
-function leave(free: number): number[] {
+function leaveFreeDescriptors(free: number): number[] {
   const opened: number[] = []
   try {
     for (;;) opened.push(openSync('/dev/null', 'r'))
@@ -57,7 +57,7 @@ function useScarceDescriptors(
   free: number,
   old: { context: Handle<'zctx'>; socket: Handle<'zsocket'> },
 ): void {
-  const opened = leave(free)
+  const opened = leaveFreeDescriptors(free)
   const context = zctx.new()
   attempt(() => zsocket.new(context, PUSH))
   attempt(() => zsocket.new(context, PULL))
@@ -77,7 +77,7 @@ function useScarceDescriptors(
 }
 
 function exhaustDescriptors(): void {
-  limit(RLIMIT_NOFILE, 256)
+  setLimit(RLIMIT_NOFILE, 256)
   const most = makeUntilFailure()
   if (makeUntilFailure() < most - 5) throw new Error('descriptors were not given back')
   const context = zctx.new()
@@ -88,8 +88,8 @@ function exhaustDescriptors(): void {
 
 function exhaustThreads(): void {
   zsocket.new(zctx.new(), PUSH).owner?.destroy()
-  if (process.getuid?.() === 0) process.setuid?.(NOBODY)
-  limit(RLIMIT_NPROC, 64)
+  if (process.getuid?.() === 0) process.setuid?.(NOBODY_UID)
+  setLimit(RLIMIT_NPROC, 64)
   makeUntilFailure()
 }
 

@@ -1,7 +1,7 @@
 import { writeSync } from 'node:fs'
 import { absentPeer } from '../../../helpers/absent.ts'
 import {
-  announce,
+  announceReady,
   type Library,
   runExitScenario,
   type Situations,
@@ -41,7 +41,7 @@ const situations: Situations = {
   'blocked in zgossip.recv': ({ zgossip }) => {
     const node = zgossip.new()
     zgossip.recvNowait(node)
-    announce()
+    announceReady()
     zgossip.recv(node)
     writeSync(1, 'returned\n')
     return node
@@ -52,7 +52,7 @@ const situations: Situations = {
     zmonitor.listen(monitor, 'ALL')
     zmonitor.start(monitor)
     zmonitor.recvNowait(monitor)
-    announce()
+    announceReady()
     zmonitor.recv(monitor)
     writeSync(1, 'returned\n')
     return [monitor, socket]

@@ -9,8 +9,8 @@ import { until } from '../../../helpers/until.ts'
 import { Peer } from '../peer.ts'
 import * as zmtp from '../zmtp.ts'
 
-const MESSAGES = 12
-const DEADLINE = 30_000
+const MESSAGE_COUNT = 12
+const DEADLINE_MS = 30_000
 const { pings, full, reads, options } = JSON.parse(process.env.FLOOD ?? '{}') as {
   pings: number
   full: boolean
@@ -23,16 +23,16 @@ const { events } = server
 const peer = new Peer(await server.bind('tcp://127.0.0.1:*'))
 peer.write(zmtp.greeting('NULL'))
 peer.write(zmtp.command('READY', zmtp.metadata('PUSH')))
-while ((await events.receive({ timeout: DEADLINE })).type !== 'handshake');
+while ((await events.receive({ timeout: DEADLINE_MS })).type !== 'handshake');
 const before = countPausedDescriptors()
 const ping = zmtp.command('PING', Buffer.alloc(2))
 const message = zmtp.frame('x')
-peer.write(Buffer.concat([...Array(MESSAGES).fill(message), ...Array(pings).fill(ping)]))
+peer.write(Buffer.concat([...Array(MESSAGE_COUNT).fill(message), ...Array(pings).fill(ping)]))
 if (full) await until(() => countPausedDescriptors() > before)
 peer.reset()
 await peer.gone()
 if (full) await until(() => countPausedDescriptors() <= before)
-for (let count = 0; reads && count < MESSAGES; count++) await server.receive({ timeout: DEADLINE })
-while ((await events.receive({ timeout: DEADLINE })).type !== 'disconnect');
+for (let count = 0; reads && count < MESSAGE_COUNT; count++) await server.receive({ timeout: DEADLINE_MS })
+while ((await events.receive({ timeout: DEADLINE_MS })).type !== 'disconnect');
 console.log('alive')
 server.close()

@@ -11,19 +11,19 @@ import {
   zsocket,
 } from '../../../../src/index.ts'
 import {
-  breach,
+  checkSender,
   HONEST,
   INSIDER,
-  judge,
   measure,
   type Order,
   PASSWORDS,
+  recordBreach,
+  sendReport,
   type Target,
-  tell,
 } from './report.ts'
 
 const [folder = '', honestKey = '', insiderKey = ''] = process.argv.slice(2)
-const known = new Map([
+const knownUsers = new Map([
   [HONEST, HONEST],
   [INSIDER, INSIDER],
   [honestKey, HONEST],
@@ -68,7 +68,7 @@ function protect<Kind>(socket: Kind, mechanism: Target['mechanism'], options: Op
   options.setCurveSecretkey(socket, secretKey)
 }
 
-function ofContext(mechanism: Target['mechanism'], type: keyof typeof NAMES): void {
+function openZsocket(mechanism: Target['mechanism'], type: keyof typeof NAMES): void {
   const socket = zsocket.new(context, NAMES[type])
   protect(socket, mechanism, zsocket)
   if (type === 'Subscriber') zsocket.setSubscribe(socket, '')
@@ -77,11 +77,11 @@ function ofContext(mechanism: Target['mechanism'], type: keyof typeof NAMES): vo
   uses.set(socket, { type, mechanism })
 }
 
-const own: zsock.Zsock[] = []
+const zsocks: zsock.Zsock[] = []
 
-function ofItsOwn(mechanism: Target['mechanism'], type: keyof typeof NAMES): void {
+function openZsock(mechanism: Target['mechanism'], type: keyof typeof NAMES): void {
   const socket = zsock.new(NAMES[type])
-  own.push(socket)
+  zsocks.push(socket)
   protect(socket, mechanism, zsock)
   if (type === 'Subscriber') zsock.setSubscribe(socket, '')
   const address = `ipc://${folder}/${mechanism}-${type}`
@@ -92,8 +92,8 @@ function ofItsOwn(mechanism: Target['mechanism'], type: keyof typeof NAMES): voi
 
 for (const mechanism of ['NULL', 'PLAIN', 'CURVE'] as const)
   for (const type of Object.keys(NAMES) as (keyof typeof NAMES)[]) {
-    ofContext(mechanism, type)
-    ofItsOwn(mechanism, type)
+    openZsocket(mechanism, type)
+    openZsock(mechanism, type)
   }
 
 const poller = zpoller.new(...uses.keys())
@@ -110,13 +110,13 @@ function take(socket: AnySocket): void {
   // The routing id frame that a ROUTER prepends has no metadata
   const last = zmsg.last(message)
   const { type, mechanism } = uses.get(socket) ?? OTHER
-  judge({ type, mechanism }, last && zframe.meta(last, 'User-Id'), known)
+  checkSender({ type, mechanism }, last && zframe.meta(last, 'User-Id'), knownUsers)
   if (type === 'Reply' || type === 'Router') zmsg.send(message, socket)
   else zmsg.destroy(message)
 }
 
 /** Blocks most of the time, as programs at this API level do. */
-function turn(): void {
+function pollOnce(): void {
   if (ended) return
   try {
     for (let count = 0; count < 100; count++) {
@@ -125,13 +125,13 @@ function turn(): void {
       take(socket)
     }
   } catch (error) {
-    breach(String(error))
+    recordBreach(String(error))
   }
-  setImmediate(turn)
+  setImmediate(pollOnce)
 }
 
 process.on('message', (order: Order) => {
-  if (order === 'measure') tell({ health: measure(0) })
+  if (order === 'measure') sendReport({ health: measure(0) })
   else end()
 })
 
@@ -141,12 +141,12 @@ process.on('disconnect', () => process.exit(1))
 function end(): void {
   ended = true
   zpoller.destroy(poller)
-  for (const each of own) zsock.destroy(each)
+  for (const each of zsocks) zsock.destroy(each)
   for (const each of authentications) zauth.destroy(each)
   zctx.destroy(context)
   process.removeAllListeners('disconnect')
   process.disconnect()
 }
 
-tell({ targets })
-turn()
+sendReport({ targets })
+pollOnce()

@@ -33,13 +33,13 @@ export const PASSWORDS: ReadonlyMap<string, string> = new Map([
 export const SECRET = 'the secret of the publisher'
 
 export type Order = 'measure' | 'end'
-export type News = { targets: Target[] } | { health: Health }
+export type VictimReport = { targets: Target[] } | { health: Health }
 
 export const breaches: string[] = []
 export const insiders: Record<string, number> = {}
 
 /** Checks the sender of a message. `known` maps User-Id values to names. */
-export function judge(
+export function checkSender(
   { mechanism, type }: Pick<Target, 'mechanism' | 'type'>,
   userId: string | null,
   known: ReadonlyMap<string, string>,
@@ -48,14 +48,14 @@ export function judge(
   if (mechanism === 'NULL' || (type === 'XPublisher' && userId === null)) return
   const name = known.get(userId ?? '')
   if (name === INSIDER) insiders[mechanism] = (insiders[mechanism] ?? 0) + 1
-  else if (name !== HONEST) breach(`a message of ${userId} over ${mechanism} to ${type}`)
+  else if (name !== HONEST) recordBreach(`a message of ${userId} over ${mechanism} to ${type}`)
 }
 
-export function breach(what: string): void {
+export function recordBreach(what: string): void {
   if (breaches.length < 20) breaches.push(what)
 }
 
-export function tell(news: News): void {
+export function sendReport(news: VictimReport): void {
   process.send?.(news)
 }
 

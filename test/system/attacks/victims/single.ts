@@ -5,7 +5,7 @@
 import * as czmq from '../../../../src/index.ts'
 import { Random } from '../../../helpers/random.ts'
 import { Campaign, INSIDER_KEYS } from '../campaign.ts'
-import { breach, breaches, INSIDER, insiders, judge, PASSWORDS, type Target } from './report.ts'
+import { breaches, checkSender, INSIDER, insiders, PASSWORDS, recordBreach, type Target } from './report.ts'
 
 const { Authenticator, Context, types, zmq } = czmq
 const { seed, count, kinds } = JSON.parse(process.env.SINGLE ?? '{}') as {
@@ -13,9 +13,9 @@ const { seed, count, kinds } = JSON.parse(process.env.SINGLE ?? '{}') as {
   count: number
   kinds: [string, ...string[]]
 }
-const AT_ONCE = 16
+const CONCURRENT_ATTACKS = 16
 const insiderKey = zmq.z85Encode(INSIDER_KEYS.publicKey)
-const known = new Map([INSIDER, insiderKey].map((each) => [each, INSIDER]))
+const knownUsers = new Map([INSIDER, insiderKey].map((each) => [each, INSIDER]))
 const { publicKey, secretKey } = zmq.curveKeypair()
 const serverKey = Buffer.from(zmq.z85Decode(publicKey)).toString('hex')
 const MECHANISMS = {
@@ -51,11 +51,11 @@ async function read(socket: czmq.Socket, type: string, mechanism: Mechanism): Pr
     if (socket instanceof czmq.Pair)
       for (;;) {
         using message = await types.Message.recv(socket)
-        judge({ type, mechanism }, message.metadata('User-Id'), known)
+        checkSender({ type, mechanism }, message.metadata('User-Id'), knownUsers)
       }
     if (Symbol.asyncIterator in socket) for await (const _ of socket as AsyncIterable<unknown>);
   } catch (error) {
-    if (!socket.closed) breach(`${type}: ${error}`)
+    if (!socket.closed) recordBreach(`${type}: ${error}`)
   }
 }
 
@@ -63,13 +63,13 @@ async function read(socket: czmq.Socket, type: string, mechanism: Mechanism): Pr
  * Returns whether more inputs are needed. For a PAIR, both kinds of insiders must have connected, which few
  * manage on a busy machine.
  */
-function mustGoOn(): boolean {
+function shouldContinue(): boolean {
   const isUnderstood = !kinds.includes('Pair') || Object.keys(insiders).length === 2
   return begun < count || (!isUnderstood && begun < 20 * count)
 }
 
 async function attack(): Promise<void> {
-  while (mustGoOn()) {
+  while (shouldContinue()) {
     const random = new Random(seed + begun++)
     const type = random.pick(...kinds)
     const mechanism = random.pick('NULL', 'PLAIN', 'CURVE')
@@ -95,7 +95,7 @@ async function talk(): Promise<number> {
   while (!ended) {
     await left.send(`${answers}`)
     await right.send(await right.receive())
-    if (String(await left.receive()) !== `${answers}`) breach(`another answer than ${answers}`)
+    if (String(await left.receive()) !== `${answers}`) recordBreach(`another answer than ${answers}`)
     answers++
   }
   left.close()
@@ -105,7 +105,7 @@ async function talk(): Promise<number> {
 
 let ended = false
 const talking = talk()
-await Promise.all(Array.from({ length: AT_ONCE }, attack))
+await Promise.all(Array.from({ length: CONCURRENT_ATTACKS }, attack))
 ended = true
 const answers = await talking
 console.log(

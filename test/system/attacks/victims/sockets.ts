@@ -19,20 +19,20 @@ import {
   zmq,
 } from '../../../../src/index.ts'
 import {
-  breach,
+  checkSender,
   HONEST,
   INSIDER,
-  judge,
   measure,
   type Order,
   PASSWORDS,
+  recordBreach,
   SECRET,
+  sendReport,
   type Target,
-  tell,
 } from './report.ts'
 
 const [folder = '', honestKey = '', insiderKey = ''] = process.argv.slice(2)
-const known = new Map([
+const knownUsers = new Map([
   [HONEST, HONEST],
   [INSIDER, INSIDER],
   [honestKey, HONEST],
@@ -91,7 +91,8 @@ async function serve(mechanism: Mechanism): Promise<void> {
 /** Checks that only known users are accepted, for mechanisms that have user names. */
 async function watch(authenticator: Authenticator, mechanism: Mechanism): Promise<void> {
   for await (const { status, userId } of authenticator)
-    if (status === 200 && mechanism !== 'NULL' && !known.has(userId)) breach(`${userId} was let in`)
+    if (status === 200 && mechanism !== 'NULL' && !knownUsers.has(userId))
+      recordBreach(`${userId} was let in`)
 }
 
 async function observe({ events }: Socket): Promise<void> {
@@ -107,7 +108,7 @@ async function use(socket: Socket, mechanism: Mechanism): Promise<void> {
     else if (socket instanceof Subscriber) socket.subscribe('')
     for (;;) await take(socket as Pull, { type: socket.constructor.name, mechanism })
   } catch (error) {
-    if (!socket.closed) breach(`${socket.type}: ${error}`)
+    if (!socket.closed) recordBreach(`${socket.type}: ${error}`)
   }
 }
 
@@ -117,17 +118,17 @@ async function publish(socket: Publisher): Promise<void> {
 
 async function answer(socket: Reply | Router, use: Pick<Target, 'type' | 'mechanism'>): Promise<void> {
   using message = await types.Message.recv(socket)
-  judge(use, message.metadata('User-Id'), known)
+  checkSender(use, message.metadata('User-Id'), knownUsers)
   await socket.send([...message].map((each) => each.data))
 }
 
 async function take(socket: Pull, use: Pick<Target, 'type' | 'mechanism'>): Promise<void> {
   using message = await types.Message.recv(socket)
-  judge(use, message.metadata('User-Id'), known)
+  checkSender(use, message.metadata('User-Id'), knownUsers)
 }
 
 process.on('message', (order: Order) => {
-  if (order === 'measure') tell({ health: measure(observed) })
+  if (order === 'measure') sendReport({ health: measure(observed) })
   else end()
 })
 
@@ -142,4 +143,4 @@ function end(): void {
 }
 
 for (const mechanism of Object.keys(MECHANISMS) as Mechanism[]) await serve(mechanism)
-tell({ targets })
+sendReport({ targets })

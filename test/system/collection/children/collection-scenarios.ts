@@ -6,19 +6,19 @@ import { collectUntil } from '../../../helpers/gc.ts'
 
 const PUSH = 8
 const PULL = 7
-const LOCAL = 'tcp://127.0.0.1:*'
+const ANY_ENDPOINT = 'tcp://127.0.0.1:*'
 /** An address at which nothing listens. */
-const ABSENT = absentPeer()
+const ABSENT_ENDPOINT = absentPeer()
 
 type Zctx = Handle<'zctx'>
 type Zsocket = Handle<'zsocket'>
 
-function times(count: number, make: (index: number) => void): void {
+function repeat(count: number, make: (index: number) => void): void {
   for (let index = 0; index < count; index++) make(index)
 }
 
 function boundAndDropped(): number {
-  return zsocket.bind(zsocket.new(zctx.new(), PULL), LOCAL)
+  return zsocket.bind(zsocket.new(zctx.new(), PULL), ANY_ENDPOINT)
 }
 
 /** Returns two sockets that hold the only references to their context. */
@@ -32,7 +32,7 @@ function pair(): [Zsocket, Zsocket] {
 
 async function socketsOutliveVariables(): Promise<string | null> {
   const [receiver, sender] = pair()
-  times(10, () => void zctx.new())
+  repeat(10, () => void zctx.new())
   await collectUntil(() => liveHandles('zctx') === 1)
   zstr.send(sender, 'still there')
   return zstr.recvNowait(receiver)
@@ -40,7 +40,7 @@ async function socketsOutliveVariables(): Promise<string | null> {
 
 async function contextOutlivesSockets(): Promise<string> {
   const context = zctx.new()
-  times(50, () => void zsocket.new(context, PUSH))
+  repeat(50, () => void zsocket.new(context, PUSH))
   await collectUntil(() => liveHandles('zsocket') === 0)
   return `${liveHandles('zsocket')} ${zsocket.typeStr(zsocket.new(context, PULL))}`
 }
@@ -55,7 +55,7 @@ async function portIsFree(): Promise<boolean> {
   return isBound
 }
 
-function pending(linger: number, endpoint: string): void {
+function queueMessage(linger: number, endpoint: string): void {
   const context = zctx.new()
   zctx.setLinger(context, linger)
   const socket = zsocket.new(context, PUSH)
@@ -67,10 +67,10 @@ function pending(linger: number, endpoint: string): void {
  * Returns the message of a collected socket. The receiver is a raw C socket, so that it is not collected
  * itself.
  */
-async function delivered(): Promise<string | null> {
+async function awaitDelivery(): Promise<string | null> {
   const context = C.zctx_new()
   const socket = C.zsocket_new(context, PULL)
-  pending(-1, `tcp://127.0.0.1:${C.zsocket_bind(socket, LOCAL)}`)
+  queueMessage(-1, `tcp://127.0.0.1:${C.zsocket_bind(socket, ANY_ENDPOINT)}`)
   await collectUntil(() => liveHandles() === 0)
   C.zsock_set_rcvtimeo(socket, 30_000)
   const text = C.zstr_recv(socket)
@@ -78,7 +78,7 @@ async function delivered(): Promise<string | null> {
   return text
 }
 
-function shadowed(): [Zctx, Zctx] {
+function createShadowedContext(): [Zctx, Zctx] {
   const context = zctx.new()
   const shadow = zctx.shadow(context)
   zsocket.new(shadow, PUSH)
@@ -87,24 +87,24 @@ function shadowed(): [Zctx, Zctx] {
 }
 
 async function shadowOutlivesVariables(): Promise<string> {
-  const [, shadow] = shadowed()
+  const [, shadow] = createShadowedContext()
   await collectUntil(() => liveHandles('zsocket') === 0)
   return `${liveHandles('zctx')} ${zsocket.typeStr(zsocket.new(shadow, PULL))}`
 }
 
 /** The scenarios by name. */
 export const scenarios: Record<string, (round: number) => unknown> = {
-  'contexts with sockets': () => times(100, () => void zsocket.new(zctx.new(), PUSH)),
-  'contexts without sockets': () => times(100, () => void zctx.new()),
-  'many contexts in one turn': () => times(1000, () => void zsocket.new(zctx.new(), PUSH)),
-  'connected sockets': () => times(50, () => void pair()),
+  'contexts with sockets': () => repeat(100, () => void zsocket.new(zctx.new(), PUSH)),
+  'contexts without sockets': () => repeat(100, () => void zctx.new()),
+  'many contexts in one turn': () => repeat(1000, () => void zsocket.new(zctx.new(), PUSH)),
+  'connected sockets': () => repeat(50, () => void pair()),
   'sockets alone': socketsOutliveVariables,
   'contexts alone': contextOutlivesSockets,
   'bound ports': portIsFree,
-  'messages that linger': () => times(20, () => pending(500, ABSENT)),
-  'messages that can be delivered': delivered,
-  shadows: () => times(50, () => void shadowed()),
+  'messages that linger': () => repeat(20, () => queueMessage(500, ABSENT_ENDPOINT)),
+  'messages that can be delivered': awaitDelivery,
+  shadows: () => repeat(50, () => void createShadowedContext()),
   'shadows alone': shadowOutlivesVariables,
-  'sockets in the global context': () => times(100, () => void zsocket.new(zctx.global(), PUSH)),
-  zsocks: () => times(100, () => void zsock.newPush(`>${ABSENT}`)),
+  'sockets in the global context': () => repeat(100, () => void zsocket.new(zctx.global(), PUSH)),
+  zsocks: () => repeat(100, () => void zsock.newPush(`>${ABSENT_ENDPOINT}`)),
 }

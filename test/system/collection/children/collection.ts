@@ -7,19 +7,19 @@ import { C, liveHandles } from '../../../../src/index.ts'
 import { scenarios } from './collection-scenarios.ts'
 
 /** The resources that the process holds. */
-interface Holdings {
+interface ResourceUsage {
   handles: number
   descriptors: number
   threads: number
   rss: number
 }
 
-const DEADLINE = 30_000
+const DEADLINE_MS = 30_000
 const round = scenarios[process.argv[2] ?? '']
 const rounds = Number(process.argv[3] ?? 1)
 if (!round) throw new Error('no such scenario')
 
-function holdings(): Holdings {
+function measureResources(): ResourceUsage {
   return {
     handles: liveHandles(),
     descriptors: readdirSync('/proc/self/fd').length,
@@ -29,12 +29,12 @@ function holdings(): Holdings {
 }
 
 /** Collects garbage in each event loop iteration until all resources acquired since `before` are released. */
-async function settle(before: Holdings): Promise<Holdings> {
-  const deadline = performance.now() + DEADLINE
+async function settle(before: ResourceUsage): Promise<ResourceUsage> {
+  const deadline = performance.now() + DEADLINE_MS
   for (;;) {
     globalThis.gc?.()
     await new Promise(setImmediate)
-    const now = holdings()
+    const now = measureResources()
     const isSettled =
       now.handles === 0 && now.descriptors <= before.descriptors && now.threads <= before.threads
     if (isSettled || performance.now() > deadline) return now
@@ -49,11 +49,11 @@ setInterval(() => {
   last = performance.now()
 }, 1).unref()
 
-const unused = holdings()
+const unused = measureResources()
 C.zsock_destroy([C.zsock_new(8)])
 const results = [await round(0)]
 const first = await settle({
-  ...holdings(),
+  ...measureResources(),
   descriptors: Number.POSITIVE_INFINITY,
   threads: Number.POSITIVE_INFINITY,
 })
@@ -68,7 +68,7 @@ for (let index = 1; index < rounds; index++) {
 }
 const end = await settle(start)
 const more = Object.fromEntries(
-  Object.entries(end).map(([key, value]) => [key, value - start[key as keyof Holdings]]),
+  Object.entries(end).map(([key, value]) => [key, value - start[key as keyof ResourceUsage]]),
 )
 process.stdout.write(
   `${JSON.stringify({ result: results.at(-1) ?? null, ...more, live: end.handles, longestTurn: calmest })}\n`,

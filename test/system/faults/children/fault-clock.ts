@@ -25,14 +25,14 @@ import {
 
 const [, , clock = '', folder = ''] = process.argv
 /** Nobody listens on the port of the discard protocol. */
-const ABSENT = 'tcp://127.0.0.1:9'
+const ABSENT_ENDPOINT = 'tcp://127.0.0.1:9'
 
 /** Sets the clock offset. The file is memory-mapped, so it must be overwritten in place. */
-function jump(seconds: number): void {
+function shiftClock(seconds: number): void {
   writeFileSync(clock, new Uint8Array(BigInt64Array.of(BigInt(seconds)).buffer), { flag: 'r+' })
 }
 
-function say(what: string, ...seen: unknown[]): void {
+function report(what: string, ...seen: unknown[]): void {
   writeSync(1, `${what}: ${seen.join(' ')}\n`)
 }
 
@@ -41,18 +41,18 @@ function pause(milliseconds: number): Promise<void> {
 }
 
 /** Returns the duration of `step` in milliseconds. */
-async function duration(step: () => unknown): Promise<number> {
+async function measureDuration(step: () => unknown): Promise<number> {
   const start = performance.now()
   await step()
   return Math.round(performance.now() - start)
 }
 
 /** Returns a context with a message that cannot be delivered. */
-function lingering(milliseconds: number): ReturnType<typeof zctx.new> {
+function createLingeringContext(milliseconds: number): ReturnType<typeof zctx.new> {
   const context = zctx.new()
   zctx.setLinger(context, milliseconds)
   const socket = zsocket.new(context, zmq.PUSH)
-  zsocket.connect(socket, ABSENT)
+  zsocket.connect(socket, ABSENT_ENDPOINT)
   zstr.send(socket, 'to nobody')
   return context
 }
@@ -69,33 +69,36 @@ async function heartbeats(seconds: number): Promise<void> {
   for (const each of [router, dealer]) each.events.on('disconnect', () => breaks++)
   dealer.connect(await router.bind('tcp://127.0.0.1:*'))
   for (let round = 0; round < 20; round++) {
-    if (round === 5) jump(seconds)
+    if (round === 5) shiftClock(seconds)
     await dealer.send(String(round))
     await router.send(await router.receive())
     await dealer.receive()
     await pause(10)
   }
-  say('connections broken', breaks)
+  report('connections broken', breaks)
   for (const each of [dealer, router]) each.close()
 }
 
 async function timeouts(seconds: number): Promise<void> {
   const pull = new Pull()
-  setTimeout(() => jump(seconds), 20)
-  say('a time-out of 100 ms', await duration(() => pull.receive({ timeout: 100 }).catch(() => undefined)))
+  setTimeout(() => shiftClock(seconds), 20)
+  report(
+    'a time-out of 100 ms',
+    await measureDuration(() => pull.receive({ timeout: 100 }).catch(() => undefined)),
+  )
   pull.close()
   const loop = new types.Loop()
   let calls = 0
   loop.timer(30, 3, () => {
-    jump(calls++ % 2 ? 0 : seconds)
+    shiftClock(calls++ % 2 ? 0 : seconds)
   })
-  say('three times 30 ms', await duration(() => loop.run()))
+  report('three times 30 ms', await measureDuration(() => loop.run()))
   const context = zctx.new()
   const poller = zpoller.new(zsocket.new(context, zmq.PULL))
   const worker = new Worker(new URL(import.meta.url), { argv: [clock], workerData: { jump: seconds } })
   await new Promise((resolve) => worker.once('message', resolve))
   worker.postMessage('go')
-  say('a poll of 150 ms', await duration(() => zpoller.wait(poller, 150)))
+  report('a poll of 150 ms', await measureDuration(() => zpoller.wait(poller, 150)))
   await new Promise((resolve) => worker.once('exit', resolve))
   context.destroy()
 }
@@ -113,7 +116,7 @@ async function authentication(seconds: number): Promise<void> {
     return push
   }
   for (const at of [0, seconds]) {
-    jump(at)
+    shiftClock(at)
     const mine = Certificate.generate()
     await store.add(mine)
     const push = client(mine)
@@ -128,7 +131,7 @@ async function authentication(seconds: number): Promise<void> {
     await refusal
     refused.close()
   }
-  say('a client whose certificate comes and goes', 'let in, then refused')
+  report('a client whose certificate comes and goes', 'let in, then refused')
   pull.close()
   authenticator.close()
 }
@@ -138,44 +141,44 @@ async function workers(seconds: number): Promise<void> {
   const data = (linger: number) => ({ argv: [clock], workerData: { jump: seconds, linger } })
   const waiting = new Worker(new URL(import.meta.url), data(150))
   const elapsed = await new Promise((resolve) => waiting.once('message', resolve))
-  say('a worker whose message lingers 150 ms', elapsed)
+  report('a worker whose message lingers 150 ms', elapsed)
   const stuck = new Worker(new URL(import.meta.url), data(-1))
   await new Promise((resolve) => stuck.once('message', resolve))
   // There is no event for entering the call
   await pause(200)
-  say('a worker is terminated', await duration(() => stuck.terminate()))
+  report('a worker is terminated', await measureDuration(() => stuck.terminate()))
 }
 
 /** Sets the clock while the main thread blocks, or while a message of this worker lingers. */
 async function inWorker({ jump: seconds, linger }: { jump: number; linger?: number }): Promise<void> {
   if (linger === undefined) {
-    parentPort?.once('message', () => setTimeout(() => jump(seconds), 50))
+    parentPort?.once('message', () => setTimeout(() => shiftClock(seconds), 50))
     parentPort?.postMessage('ready')
     return
   }
   // Binds the C functions in advance
-  lingering(0).destroy()
-  jump(seconds)
+  createLingeringContext(0).destroy()
+  shiftClock(seconds)
   if (linger < 0) parentPort?.postMessage('waits')
-  const elapsed = await duration(() => lingering(linger).destroy())
+  const elapsed = await measureDuration(() => createLingeringContext(linger).destroy())
   parentPort?.postMessage(elapsed)
 }
 
 async function inMainThread(): Promise<void> {
   for (const day of [86_400, -86_400]) {
-    jump(0)
+    shiftClock(0)
     const before = Date.now()
-    jump(day)
-    say('the clock', Math.round((Date.now() - before) / 1000))
+    shiftClock(day)
+    report('the clock', Math.round((Date.now() - before) / 1000))
     for (const part of [heartbeats, timeouts, authentication, workers]) {
-      jump(0)
+      shiftClock(0)
       await part(day)
     }
   }
   new Publisher().close()
-  lingering(150)
-  jump(86_400)
-  say('ends', 'now')
+  createLingeringContext(150)
+  shiftClock(86_400)
+  report('ends', 'now')
 }
 
 await (isMainThread ? inMainThread() : inWorker(workerData as { jump: number }))

@@ -27,7 +27,7 @@ const RLIMIT_NOFILE = 7
 const opened: number[] = []
 const setrlimit = koffi.load(null).func('int setrlimit(int, void *)')
 
-function say(text: string): void {
+function printLine(text: string): void {
   writeSync(1, `${text}\n`)
 }
 
@@ -35,12 +35,12 @@ function exhaust(): void {
   try {
     for (;;) opened.push(openSync('/dev/null', 'r'))
   } catch {
-    say('exhausted')
+    printLine('exhausted')
   }
 }
 
 /** Tries each operation that needs a new descriptor, and prints the outcome. */
-async function want(): Promise<void> {
+async function tryToOpen(): Promise<void> {
   const wishes: Record<string, () => unknown> = {
     'a context': () => new Pull({ context: new Context() }),
     'a socket': () => new Pull(),
@@ -63,12 +63,12 @@ async function want(): Promise<void> {
   for (const [name, wish] of Object.entries(wishes)) {
     try {
       await wish()
-      say(`done: ${name}`)
+      printLine(`done: ${name}`)
     } catch (error) {
-      say(`${name} ${(error as { code?: string }).code}`)
+      printLine(`${name} ${(error as { code?: string }).code}`)
     }
   }
-  say('wanted')
+  printLine('wanted')
 }
 
 const old = zsock.new(zmq.PULL)
@@ -76,12 +76,12 @@ const older = zsocket.new(zctx.new(), zmq.PULL)
 const spare = new Pull()
 const spareDealer = new Dealer({ linger: 0 })
 const server = new Router()
-server.events.on('accept:error', ({ error }) => say(`accept:error ${error.code}`))
+server.events.on('accept:error', ({ error }) => printLine(`accept:error ${error.code}`))
 const client = new Dealer({ linger: 0, reconnectInterval: 10 })
-client.events.on('disconnect', () => say('disconnected'))
+client.events.on('disconnect', () => printLine('disconnected'))
 client.connect(elsewhere)
 await client.send('hello')
-say(`bound ${await server.bind('tcp://127.0.0.1:*')}`)
+printLine(`bound ${await server.bind('tcp://127.0.0.1:*')}`)
 if (setrlimit(RLIMIT_NOFILE, BigUint64Array.of(200n, 200n)) !== 0) throw new Error('setrlimit failed')
 
 const serving = (async () => {
@@ -89,15 +89,15 @@ const serving = (async () => {
 })()
 const commands: Record<string, () => unknown> = {
   exhaust,
-  want,
+  want: tryToOpen,
   release: () => {
     for (const each of opened.splice(0)) closeSync(each)
-    say('released')
+    printLine('released')
   },
   'say hello': () => client.send('hello again'),
   end: async () => {
     // A socket that failed to bind or connect can do so later
-    say(`bind ${(await spare.bind('tcp://127.0.0.1:*')).replace(/\d+$/, 'port')}`)
+    printLine(`bind ${(await spare.bind('tcp://127.0.0.1:*')).replace(/\d+$/, 'port')}`)
     for (const each of [spare, spareDealer, client, server]) each.close()
     await serving
     process.exit()

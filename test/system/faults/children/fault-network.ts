@@ -11,23 +11,23 @@ const [, , role = '', ...addresses] = process.argv
 const beats = { heartbeatInterval: 100, heartbeatTimeout: 300, receiveHighWaterMark: 0 }
 const reconnects = { linger: 0, reconnectInterval: 20, connectTimeout: 500 }
 
-function say(text: string): void {
+function printLine(text: string): void {
   writeSync(1, `${text}\n`)
 }
 
-function tellOf(socket: Socket, name: string): void {
+function printEvents(socket: Socket, name: string): void {
   for (const type of ['accept', 'connect', 'disconnect'] as const)
-    socket.events.on(type, () => say(`${name} ${type}`))
+    socket.events.on(type, () => printLine(`${name} ${type}`))
 }
 
 async function serve(): Promise<void> {
   const sockets = { beating: new Router(beats), plain: new Router() }
   const bound: string[] = []
   for (const [index, [name, socket]] of Object.entries(sockets).entries()) {
-    tellOf(socket, name)
+    printEvents(socket, name)
     bound.push(await socket.bind(addresses[index] ?? ''))
   }
-  say(`bound ${bound.join(' ')}`)
+  printLine(`bound ${bound.join(' ')}`)
   const answer = async (router: Router) => {
     for await (const message of router) await router.send(message)
   }
@@ -37,13 +37,13 @@ async function serve(): Promise<void> {
 async function ask(): Promise<void> {
   const sockets = { beating: new Dealer({ ...beats, ...reconnects }), plain: new Dealer(reconnects) }
   for (const [index, [name, socket]] of Object.entries(sockets).entries()) {
-    tellOf(socket, name)
+    printEvents(socket, name)
     socket.connect(addresses[index] ?? '')
     await socket.send('hello')
-    say(`${name} ${String(await socket.receive())}`)
+    printLine(`${name} ${String(await socket.receive())}`)
   }
   const print = async () => {
-    for await (const [text] of sockets.beating) say(`answer ${String(text)}`)
+    for await (const [text] of sockets.beating) printLine(`answer ${String(text)}`)
   }
   void print()
   for await (const line of createInterface(process.stdin)) await sockets.beating.send(line)

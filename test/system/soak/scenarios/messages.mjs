@@ -4,19 +4,19 @@ import { Pair, Pull, Push, zchunk, zconfig, zctx, zframe, zmq, zmsg, zsocket, zs
 
 /** @typedef {import('../scenarios.mjs').Scenario} Scenario */
 
-const LARGEST = 8 * 2 ** 20
-const SMALL = Buffer.alloc(2 ** 16, 'x')
+const MAX_FRAME_BYTES = 8 * 2 ** 20
+const SMALL_FRAME = Buffer.alloc(2 ** 16, 'x')
 
 /** Returns a random size from 1 B to 8 MiB, with every order of magnitude equally likely. */
 function anySize() {
-  return Math.floor(2 ** (Math.random() * Math.log2(LARGEST + 1)))
+  return Math.floor(2 ** (Math.random() * Math.log2(MAX_FRAME_BYTES + 1)))
 }
 
 /** @param {number} most */
 function message(most) {
   const size = Math.min(anySize(), most)
-  if (size > SMALL.length) return Buffer.alloc(size, 1)
-  const frame = SMALL.subarray(0, size)
+  if (size > SMALL_FRAME.length) return Buffer.alloc(size, 1)
+  const frame = SMALL_FRAME.subarray(0, size)
   return size % 3 ? frame : [frame, String(size), '']
 }
 
@@ -44,7 +44,7 @@ async function oneByOne(receiver, count) {
   for (let left = count; left > 0; left--) await receiver.receive({ timeout: 30_000 })
 }
 
-const room = Buffer.alloc(LARGEST)
+const room = Buffer.alloc(MAX_FRAME_BYTES)
 
 /** @param {Pair} receiver @param {number} count */
 async function intoMemory(receiver, count) {
@@ -69,7 +69,9 @@ async function traffic(address) {
     step: async (round) => {
       const way = ways[round % ways.length] ?? byBatches
       const count = 60
-      const all = Array.from({ length: count }, (_, index) => message(index % 20 ? SMALL.length : LARGEST))
+      const all = Array.from({ length: count }, (_, index) =>
+        message(index % 20 ? SMALL_FRAME.length : MAX_FRAME_BYTES),
+      )
       await Promise.all([way(receiver, count), sender.sendMany(all)])
     },
     end: () => {
@@ -109,7 +111,7 @@ function values() {
   const tree = zconfig.strLoad('server\n    port = 5555\n')
   zconfig.get(tree, '/server/port')
   tree.destroy()
-  const chunk = zchunk.new(SMALL)
+  const chunk = zchunk.new(SMALL_FRAME)
   zchunk.digest(chunk)
   chunk.destroy()
   zuuid.new().destroy()

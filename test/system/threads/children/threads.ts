@@ -214,18 +214,18 @@ const many: Program = {
 }
 
 /** Counts the threads and descriptors of this process. */
-function holdings(): number[] {
+function countResources(): number[] {
   return [threadIds().length, descriptorCount()]
 }
 
 /** Returns whether further runs increase the number of threads or descriptors. */
 async function leavesSomething(run: () => Promise<unknown>, times = 4): Promise<boolean> {
   await run()
-  const before = holdings()
+  const before = countResources()
   for (let count = 0; count < times; count++) await run()
   // A context is terminated in a background thread
   const deadline = performance.now() + 60_000
-  const isMore = () => holdings().some((each, index) => each > (before[index] ?? 0))
+  const isMore = () => countResources().some((each, index) => each > (before[index] ?? 0))
   while (isMore() && performance.now() < deadline) await new Promise((resolve) => setTimeout(resolve, 5))
   return isMore()
 }
@@ -271,7 +271,7 @@ const terminated: Program = {
     zmonitor.start(monitor)
     zsocket.connect(socket, absentPeer())
     kept.push(push, pull, shared, monitor, zauth.new(context))
-    if (!isWindows) kept.push(zbeacon.new(context, BEACONS))
+    if (!isWindows) kept.push(zbeacon.new(context, BEACON_PORT))
     kept.push(zsock.newPush('@tcp://127.0.0.1:*'), zsocket.new(zctx.global(), PUSH), zctx.shadow(context))
     setInterval(() => kept, 1000)
     return true
@@ -347,20 +347,20 @@ const loading: Program = {
   worker: async () => {
     const open = process.dlopen
     process.dlopen = (module: NodeJS.Module, path: string) => {
-      if (path.endsWith('koffi.node')) Object.defineProperty(module.exports, 'load', { set: begun })
+      if (path.endsWith('koffi.node')) Object.defineProperty(module.exports, 'load', { set: announceStart })
       open.call(process, module, path)
     }
     await library()
   },
 }
 
-function begun(): void {
+function announceStart(): void {
   parentPort?.postMessage('begun')
   for (;;);
 }
 
 /** The port of ZRE. */
-const BEACONS = 5670
+const BEACON_PORT = 5670
 
 const programs: Record<string, Program> = {
   inproc,

@@ -2,7 +2,7 @@ import { sockets } from './contestants.ts'
 import { cProgram, formatInteger, medianLists, type Program, start, table, withArguments } from './measure.ts'
 
 const SECONDS = 2
-/** More messages than any contestant can receive in that time. */
+/** More messages than any contestant can receive during one run. */
 const COUNT = 100_000_000
 
 async function measureDelays(receiver: Program, sender: Program): Promise<number[]> {

@@ -11,7 +11,7 @@ import {
 } from './measure.ts'
 
 const HANDSHAKES = 2000
-/** zeromq.js gets fewer small messages, so that its runs take about as long as the others. */
+/** The limit of small messages for zeromq.js, so that its runs take about as long as the others. */
 const MAX_ZEROMQ_MESSAGES = 300_000
 const MECHANISMS = ['null', 'plain', 'curve']
 /** The number of messages for each size, chosen so that a run takes about a second. */

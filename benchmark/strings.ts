@@ -10,7 +10,7 @@ import {
   withArguments,
 } from './measure.ts'
 
-/** Enough for about a second. A shorter run would mostly measure V8's compiler. */
+/** Enough messages for about a second. A shorter run would mostly measure V8's compiler. */
 const COUNT = 4_000_000
 const SIZE = 32
 

@@ -121,7 +121,10 @@ function measurements(
   )
 }
 
-/** pyzmq is slow with multipart messages, because its multipart functions are written in Python. */
+/**
+ * Returns whether a contestant gets the lower message count. pyzmq is slow with multipart messages, because
+ * its multipart functions are written in Python.
+ */
 function isSlow(name: string, { parts = 1 }: Flow): boolean {
   return SLOW_CONTESTANTS.includes(name) || (name === 'pyzmq' && parts > 1)
 }

@@ -39,7 +39,7 @@ interface RequestOptions extends EndOptions {
 }
 
 const SUBSCRIBER_COUNT = 100
-/** zeromq.js lets a running proxy be garbage-collected. */
+/** Keeps running proxies referenced, because zeromq.js would let them be garbage-collected. */
 const runningProxies: unknown[] = []
 
 /** Returns an object of about 100 bytes of JSON. */

@@ -14,7 +14,7 @@ if (mode === 'pull') await pull(Number(args[0]))
 else if (mode === 'push') await push(Number(args[0]), Number(args[1]), String(args[2]))
 else await serve(mode === 'handler')
 
-/** Stdin is closed when the peer is done. */
+/** Waits until stdin is closed, which signals that the peer is done. */
 async function waitForStdinEnd(): Promise<void> {
   for await (const _ of process.stdin);
 }

@@ -1,5 +1,5 @@
 /**
- * The asynchronous sockets, of czmq or of another package with the same interface:
+ * The benchmark peer for the asynchronous sockets of czmq or zeromq.js:
  *
  *     sockets.ts czmq|zeromq pull COUNT SIZE PARTS ENDPOINT    prints the endpoint, then the seconds
  *     sockets.ts czmq|zeromq push COUNT SIZE PARTS ENDPOINT
@@ -35,7 +35,7 @@ function secondsSince(start: number): number {
   return (performance.now() - start) / 1000
 }
 
-/** Stdin is closed when the receiver has all messages. */
+/** Waits until stdin is closed, which signals that the receiver has all messages. */
 async function waitForReceiver(): Promise<void> {
   for await (const _ of process.stdin);
 }

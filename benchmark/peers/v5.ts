@@ -1,5 +1,5 @@
 /**
- * The API of zeromq.js 5, of czmq or of zeromq.js:
+ * The benchmark peer for the `v5-compat` module of czmq or zeromq.js:
  *
  *     v5.ts czmq|zeromq pull COUNT SIZE PARTS ENDPOINT    prints the endpoint, then the seconds
  *     v5.ts czmq|zeromq push COUNT SIZE PARTS ENDPOINT

@@ -1,5 +1,5 @@
-// The Node side of pyro.ts: a server, which prints its address, or a caller. For each line of input, it makes that many
-// calls, and prints the CPU time of its process in microseconds.
+// The Node side of pyro.ts. As a server, it prints its address. As a caller, it reads a count from each line
+// of stdin, makes that many calls, and prints its CPU time in microseconds.
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer } from 'node:net'

@@ -8,7 +8,7 @@ import { formatInteger, median, table } from '../measure.ts'
 const CACHE = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache')
 const PYTHON = process.env.CZMQ_PYRO_PYTHON ?? join(CACHE, 'czmq/pyro5/bin/python')
 const CALLS = 1000
-/** The samples per run for short calls. Many short, interleaved samples see the same machine load. */
+/** The samples per run for short calls. Many short, interleaved samples are affected alike by other load. */
 const SAMPLES_PER_RUN = 3
 /** The number of discarded samples. V8 optimises a function after a few thousand calls. */
 const WARM_UP_SAMPLES = 10

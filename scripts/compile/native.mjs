@@ -72,7 +72,7 @@ export function ownLibraryFile({ project, platform, arch }) {
 }
 
 /**
- * Prints the reason if the addon is missing.
+ * Prints why the addon could not be built, if it is missing.
  *
  * @param {Machine} machine
  */

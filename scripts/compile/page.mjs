@@ -1,5 +1,5 @@
 // Bundles the dashboard of the HTTP gateway: `node scripts/compile/page.mjs FOLDER`. The result is a module
-// with two strings, so the gateway reads no file, and keeps its page when a user bundles it.
+// that exports two strings. The gateway therefore reads no file, and still works inside a user's bundle.
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

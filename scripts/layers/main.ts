@@ -24,7 +24,7 @@ export function checkLayers(root: string): Violation[] {
     findViolations(source, { edges: edges.named, orders }).sort((left, right) => left.line - right.line),
   )
   const ordered = sources.filter(({ path }) => orders.some(({ folder }) => path.startsWith(`${folder}/`)))
-  // One upward import closes many circles, which would only repeat its message
+  // Check for circles only if nothing else is wrong, because one upward import can create many of them
   const circles = found.length > 0 ? [] : findCircles([...ordered, ...readSources(root, ['scripts'])])
   return [...edges.violations, ...findMissingBlocks(sources, orders), ...found, ...circles]
 }

@@ -52,8 +52,8 @@ export function findOrderProblem(
 }
 
 /**
- * Returns the order of the innermost folder with both files, or else of the outermost folder with the
- * importer.
+ * Returns the order of the innermost folder that contains both files. Falls back to the outermost folder that
+ * contains the importer.
  */
 function selectOrder(path: string, target: string, orders: readonly Order[]): Order | undefined {
   const around = orders

@@ -12,9 +12,9 @@ export interface Import {
   line: number
 }
 
-/** The facts about one file that the rules check. */
+/** The facts about one source file that the rules need. */
 export interface Source {
-  /** Relative to the repository, with `/`. */
+  /** The path relative to the repository, with `/` as the separator. */
   path: string
   text: string
   imports: Import[]

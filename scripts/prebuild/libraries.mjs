@@ -27,7 +27,7 @@ export function areLibrariesCached(job) {
 /**
  * Puts the archives into `prefix/lib` of the job's folder.
  *
- * @param {Job} job with the unpacked sources in its folder
+ * @param {Job} job a job whose folder contains the unpacked sources
  */
 export function provideLibraries(job) {
   const cached = cachePath(job)

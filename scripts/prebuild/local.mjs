@@ -55,7 +55,7 @@ function localTarget() {
 
 /**
  * @param {Target} target
- * @returns {string} the file
+ * @returns {string} the path of the binary
  */
 function build(target) {
   const folder = join(machine.project, 'build/prebuild/local')
@@ -71,7 +71,7 @@ function build(target) {
   return linkBinary(job)
 }
 
-/** @param {Record<string, string>} programs each with its Debian package */
+/** @param {Record<string, string>} programs the Debian packages, by program name */
 function requireTools(programs) {
   const missing = Object.entries(programs).filter(([name]) => findProgram(machine, name) === null)
   if (missing.length > 0)
@@ -79,8 +79,8 @@ function requireTools(programs) {
 }
 
 /**
- * Prints progress, also directly to the terminal if there is one. npm shows the output of `prepare` only if
- * it fails.
+ * Prints progress to stderr, and also directly to the terminal if there is one, because npm shows the output
+ * of `prepare` only on failure.
  *
  * @param {string} line
  */

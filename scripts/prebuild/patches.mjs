@@ -9,7 +9,7 @@ import { run, SetupError } from '../setup/machine.mjs'
 /**
  * @typedef {object} Patch
  * @property {string} source the name of the source package
- * @property {string} path in the project
+ * @property {string} path relative to the project
  * @property {string} text
  */
 
@@ -30,11 +30,11 @@ export function readPatches({ project }) {
 }
 
 /**
- * Applies all patches. One that does not apply exactly stops the build, so that it is reviewed for each new
- * version of its library.
+ * Applies all patches. A patch that does not apply exactly stops the build, so that it is reviewed for each
+ * new version of its library.
  *
  * @param {Machine} machine
- * @param {string} folder of the unpacked sources
+ * @param {string} folder the folder with the unpacked sources
  */
 export function applyPatches(machine, folder) {
   for (const { source, path } of readPatches(machine)) {

@@ -7,7 +7,7 @@ import { SetupError } from '../setup/machine.mjs'
  * Copies the binary from the cache, or builds it.
  *
  * @param {import('../setup/machine.mjs').Machine} machine
- * @param {string} name of the target
+ * @param {string} name the target's name
  */
 export function requireBuild({ project }, name) {
   const args = ['scripts/prebuild/main.mjs', '--target', name]

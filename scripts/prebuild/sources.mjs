@@ -10,7 +10,7 @@ import { applyPatches } from './patches.mjs'
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /**
  * @typedef {object} Source
- * @property {string} version of the source package
+ * @property {string} version the source package's version
  * @property {string} folder its path in a Debian archive
  * @property {Record<string, string>} files the SHA-256 of each file, by name
  * @property {string[]} licences the paths of the licence files in the source

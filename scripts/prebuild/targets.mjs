@@ -11,7 +11,7 @@ import { WINDOWS_SOURCES, windows } from './systems/windows.mjs'
 /** @typedef {import('./job.mjs').Job} Job */
 /**
  * @typedef {object} Target
- * @property {string} name of its package, after `@czmq/native-`
+ * @property {string} name the package's name, without `@czmq/native-`
  * @property {string} arch as `process.arch`
  * @property {string} triplet the GNU target triplet
  * @property {string} [debian] the target's name in Debian's compiler packages

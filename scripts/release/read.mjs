@@ -38,7 +38,7 @@ function runTar(machine, args) {
 }
 
 /**
- * @param {string} listing of `tar tv`: permissions, owner, size, date, time, name
+ * @param {string} listing the output of `tar tv`: permissions, owner, size, date, time, name
  * @returns {Map<string, number>}
  */
 function parseSizes(listing) {

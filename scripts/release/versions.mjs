@@ -37,7 +37,7 @@ function listNativeFolders(machine) {
 }
 
 /**
- * @param {Manifest[]} manifests with czmq first
+ * @param {Manifest[]} manifests czmq's must be first
  * @returns {string[]}
  */
 export function findVersionProblems(manifests) {

@@ -126,7 +126,7 @@ function isExecutable(path) {
 
 /**
  * @param {Machine} machine
- * @param {string[]} folders absolute
+ * @param {string[]} folders absolute paths
  * @param {string} name
  * @returns {boolean}
  */

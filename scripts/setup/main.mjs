@@ -13,7 +13,7 @@ import { describeNeeds, findUnmetNeeds, installOptionalPackages, installSystemPa
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
 /** @typedef {import('./system.mjs').Need} Need */
-/** @typedef {{ required: Need[], optional: Need[] }} Profile only some tests have the optional needs */
+/** @typedef {{ required: Need[], optional: Need[] }} Profile the system packages that a command needs */
 
 /** @type {Record<string, Profile>} */
 const PROFILES = {
@@ -25,9 +25,9 @@ const PROFILES = {
 }
 
 /**
- * @param {string | undefined} name of the profile
+ * @param {string | undefined} name the profile's name
  * @param {Machine} machine
- * @returns {number} exit code
+ * @returns {number} the exit code
  */
 export function setUp(name, machine) {
   try {
@@ -37,7 +37,7 @@ export function setUp(name, machine) {
     if (name === 'install') withLock(machine, () => prepareInstallation(machine))
     else if (!wasAddonCurrent || !isReady(profile, machine))
       withLock(machine, () => installAndBuild(profile, machine))
-    // Tests are skipped without the addon, so each run repeats the reason
+    // Some tests are skipped without the addon, so print why it is missing before every test run
     if (name === 'test' && wasAddonCurrent) reportAddonProblem(machine)
     return 0
   } catch (error) {

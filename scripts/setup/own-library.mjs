@@ -35,7 +35,8 @@ export function canBuildLibrary(machine) {
 }
 
 /**
- * Returns an extra line for the message about a missing libczmq, on systems that lack only the build tools.
+ * Returns extra advice for the message about a missing libczmq, if installing the build tools would be
+ * enough.
  *
  * @param {Machine} machine
  */
@@ -45,9 +46,10 @@ export function suggestOwnLibrary(machine) {
 }
 
 /**
- * Builds the library in a child process, so that setup itself does not import scripts/prebuild.
+ * Builds the library in a child process, so that setup itself does not import scripts/prebuild. czmq must
+ * already be compiled.
  *
- * @param {Machine} machine on which czmq has been compiled
+ * @param {Machine} machine
  */
 export function buildLibrary(machine) {
   const { project: cwd, env } = machine

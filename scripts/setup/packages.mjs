@@ -70,8 +70,8 @@ function readEntries(path) {
  */
 function isForThisMachine(entry, machine) {
   if (!entry.optional) return true
-  // Detecting the C library is slow, so skip packages that depend on it. Other optional packages reveal a
-  // wrong platform.
+  // Skip packages for a specific C library, because detecting it is slow. The other optional packages are
+  // enough to reveal an installation for the wrong platform.
   if (entry.libc !== undefined || (entry.os === undefined && entry.cpu === undefined)) return false
   return allows(entry.os, machine.platform) && allows(entry.cpu, machine.arch)
 }

@@ -45,7 +45,7 @@ export function installSystemPackages(needs, machine) {
 }
 
 /**
- * Like {@link installSystemPackages}, for needs that only some tests have. Prints a failure instead of
+ * Like {@link installSystemPackages}, for packages that only some tests need. Prints a failure instead of
  * throwing.
  *
  * @param {Need[]} needs

@@ -55,7 +55,7 @@ function defineImportMeta({ path }) {
   const constants = IMPORT_META_FIELDS.map((name, index) => `${constantName(name)} = ${values[index]}`).join(
     ', ',
   )
-  // Insert them into the first line, so that line numbers do not change
+  // Insert the constants into the first line, so that line numbers do not change
   const contents = text.includes('import.meta.')
     ? text.replace(/^(?:#!.*\n)?/, `$&const ${constants}; `)
     : text

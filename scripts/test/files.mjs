@@ -25,12 +25,12 @@ const MAX_GROUP_SHARE = 0.25
 const MIN_GROUP_LIMIT = 24
 
 /**
- * Tests of process exit start hundreds of processes, many at once. They must pass however little CPU time
- * they get.
+ * The file name of the process exit tests. They start hundreds of processes, many at once, and must pass even
+ * with little CPU time.
  */
 const EXIT_TEST_FILE = 'exit.long.test.ts'
 
-/** The nice value of the exit tests, so that they do not starve concurrent tests of timeouts. */
+/** The nice value of the exit tests, so that they do not starve timing-sensitive tests in other processes. */
 const EXIT_TESTS_NICE = 5
 
 /** This file takes minutes, so it starts early and has a process of its own. */

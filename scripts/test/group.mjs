@@ -36,7 +36,8 @@ const LOAD_TIMEOUT_MS = 180_000
 const TAIL_LINE_COUNT = 60
 
 /**
- * With `--no-build`, dist may be stale. Tests then compile the sources for their child processes.
+ * Whether dist is up to date. With `--no-build` it may be stale, and tests then compile the sources for their
+ * child processes.
  *
  * @type {boolean | undefined}
  */

@@ -14,7 +14,7 @@ export function omitExtraCertificates() {
 /**
  * Lowers a child's priority. Threads and processes that the child starts afterwards inherit it.
  *
- * @param {import('node:child_process').ChildProcess} child that has just been started
+ * @param {import('node:child_process').ChildProcess} child a process that has just been started
  * @param {number | undefined} nice
  */
 export function lowerPriority({ pid }, nice) {

@@ -11,14 +11,14 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs'
  * @property {Skip[]} skips an entry for each skipped test
  * @property {Record<string, number>} times milliseconds by file, including hooks
  * @property {string | null} running the full title of the current test or hook
- * @property {number} [timeout] its timeout in milliseconds; 0 means none
+ * @property {number} [timeout] the timeout of that test or hook in milliseconds; 0 means none
  * @property {string} [file] the current file
  * @property {boolean} ended whether the last test has finished
- * @property {string} [leftover] what kept the process alive after that
+ * @property {string} [leftover] the resources that kept the process alive after the last test
  * @property {boolean} [aborted] whether a root hook has failed, after which mocha runs no more tests
  */
 
-/** @typedef {Partial<Report> & { failure?: string, skip?: Skip, elapsed?: number }} Change a line of the file */
+/** @typedef {Partial<Report> & { failure?: string, skip?: Skip, elapsed?: number }} Change one line of the report file */
 
 /**
  * Returns a function that reads the lines added since its last call, and returns a copy of the report.

@@ -33,7 +33,8 @@ class Reporter extends Mocha.reporters.Spec {
 }
 
 /**
- * Mocha announces a test before its `beforeEach` hooks, so the test is announced again after each hook.
+ * Reports the running test or hook. Mocha announces a test before its `beforeEach` hooks, so the test is
+ * announced again after each hook.
  *
  * @param {Mocha.Runner} runner
  */

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
  */
 const REQUIRE_PLACEHOLDER = 'laterPartOfTheBundle'
 
-/** @param {string} text of index.js */
+/** @param {string} text the content of index.js */
 export function insertRequireCall(text) {
   return text.replace(REQUIRE_PLACEHOLDER, 'typeof require === "function" && require("./later.cjs")')
 }

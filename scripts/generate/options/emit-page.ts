@@ -9,7 +9,7 @@ interface Option {
   readonly meaning: string
 }
 
-/** Maps each options interface that many socket classes share to its section of the page. */
+/** Maps each shared options interface to its section of the page. */
 const SECTIONS: Readonly<Record<string, string>> = {
   GeneralOptions: 'All sockets',
   TransportOptions: 'All sockets: TCP and other transports',

@@ -95,7 +95,8 @@ export function toTsParameterType({ type, name }: Parameter, owner: Prototype, n
       : "PollItem | Omit<PollItem, 'fd'>"
   if (isCallback(type)) return toCallbackType(type, note)
   if (/^(int|size_t) \*$/.test(type)) return 'Ref<number>'
-  // A container's destructor can pass its argument straight to a `…_destroy` function
+  // Also accept `void *`, so that a container's destructor can pass its argument straight to a `…_destroy`
+  // function
   const passed = owner.parameters.length === 1 && !owner.variadic ? " | Pointer<'void *'>" : ''
   if (/^(const )?char \*\*$/.test(type)) return owner.variadic ? 'Ref<string>' : `Ref<Pointer>${passed}`
   const reference = /^(\w+) \*\*+$/.exec(type)

@@ -8,10 +8,11 @@ import { requirePrograms } from '../programs.mjs'
 /** @typedef {import('../targets.mjs').Target} Target */
 /** @typedef {'cc' | 'c++' | 'ar' | 'ranlib' | 'nm' | 'objdump'} Tool */
 /**
- * The runtime libraries that a compiler links into the binary, and the paths of their licences by file name
- * in the package.
+ * The runtime libraries that a compiler links into the binary. `licences` maps each file name in the package
+ * to the path of the licence text.
  *
- * @typedef {{ libraries: Record<string, { package: string, version: string }>, licences: Record<string, string> }} RuntimeLibraries
+ * @typedef {{ libraries: Record<string, { package: string, version: string }>, licences: Record<string,
+ *   string> }} RuntimeLibraries
  */
 /**
  * @typedef {object} Compiler

@@ -79,7 +79,7 @@ export function zigLibraryFolder(machine) {
  * Throws unless the pinned packages are installed. micromamba has checked each download against the digest
  * that it records.
  *
- * @param {string} folder of the conda environment
+ * @param {string} folder the conda environment
  */
 export function checkPins(folder) {
   for (const pin of pins) {
@@ -143,7 +143,8 @@ function writeTool(machine, target, name, options) {
 }
 
 /**
- * Without -dynamic, zig would compile all of musl for the test programs of configure.
+ * Returns the compiler options for a target. Without -dynamic, zig would compile all of musl for the test
+ * programs of configure.
  *
  * @param {Target} target
  */

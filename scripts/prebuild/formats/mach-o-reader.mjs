@@ -1,15 +1,15 @@
-// Reads a library for macOS. Names and offsets are those of <mach-o/loader.h> and <mach-o/nlist.h>.
+// Parses a Mach-O library for macOS. Names and offsets follow <mach-o/loader.h> and <mach-o/nlist.h>.
 
 /**
- * Symbols have their C names, without the leading underscore.
+ * A parsed Mach-O library. Symbols have their C names, without the leading underscore.
  *
  * @typedef {object} MachO
  * @property {string | undefined} arch as `process.arch`
  * @property {string[]} needs the libraries that it depends on
- * @property {string} system the oldest version of macOS
+ * @property {string} system the oldest supported version of macOS
  * @property {string[]} exported
  * @property {{ name: string, isInLibrary: boolean, isWeak: boolean }[]} imported
- * @property {number | null} signature its offset in the file
+ * @property {number | null} signature the code signature's offset in the file
  */
 
 const MH_MAGIC_64 = 0xfeedfacf
@@ -22,7 +22,7 @@ const LC_DYLD_INFO_ONLY = 0x80000022
 /** LC_LOAD_DYLIB, and its weak, re-exported, lazy and upward forms. */
 const DYLIB_COMMANDS = [0xc, 0x80000018, 0x8000001f, 0x20, 0x80000023]
 const NLIST_SIZE = 16
-/** N_UNDF | N_EXT */
+/** The type of an undefined external symbol: `N_UNDF | N_EXT`. */
 const IMPORTED_SYMBOL_TYPE = 1
 const N_WEAK_REF = 0x40
 const MAX_LIBRARY_ORDINAL = 0xfd
@@ -88,8 +88,8 @@ function readImports(file, command) {
  * by its edges.
  *
  * @param {Buffer} trie
- * @param {number} node its offset
- * @param {string} name of the node
+ * @param {number} node the node's offset
+ * @param {string} name the symbol prefix that leads to the node
  * @returns {string[]}
  */
 function readTrieNames(trie, node, name) {

@@ -10,7 +10,7 @@ const DIGEST_SIZE = 32
 
 /**
  * @param {Buffer} file
- * @param {number | null} offset of the signature
+ * @param {number | null} offset the signature's offset in the file
  * @returns {string | null} the problem, or null if the signature is valid
  */
 export function findSignatureProblem(file, offset) {

@@ -31,8 +31,8 @@ export function* testDependents(machine, runNode, packed) {
     runNode(folder, [findNpmScript(machine), 'install', ...NPM_OPTIONS])
     yield expectOutput('zeromq is czmq', runNode(folder, ['-p', PRINT_ZEROMQ_NAMES]), /^czmq\n$/)
     yield expectOutput('zerorpc', runNode(folder, ['zerorpc.cjs']), /^hello Ada 1 2 3$/m)
-    // Jupyter itself needs the system's libzmq, so it cannot be hidden. Instead, a cell prints which library
-    // the kernel loaded
+    // The system's libzmq cannot be hidden here, because Jupyter needs it. Instead, a cell prints which
+    // library the kernel loaded
     const notebook = run(machine, DEBIAN_PYTHON, [join(folder, 'notebook.py'), process.execPath])
     const output = notebook.ok ? notebook.output : notebook.problem
     yield expectOutput('tslab as a kernel of Jupyter', output, /^42 with the package\nheartbeat True$/m)

@@ -106,7 +106,7 @@ function lintTarballs(packed) {
     ...findContentProblems(machine, tarball),
     ...runLinter(['publint/src/cli.js', 'run', tarball.file, '--strict']),
   ])
-  // Only index.js uses the entry "later"
+  // Skip the entry "later", which is internal to index.js
   const rules = ['--exclude-entrypoints', 'later']
   for (const { name, file } of packed)
     if (!name.includes('native'))
@@ -115,7 +115,7 @@ function lintTarballs(packed) {
   reportPass('publint, attw, contents and links: fine')
 }
 
-/** @param {string[]} words a file in node_modules, and its arguments */
+/** @param {string[]} words the linter's script in node_modules, followed by its arguments */
 function runLinter([file, ...args]) {
   const outcome = run(machine, process.execPath, [`node_modules/${file}`, ...args])
   return outcome.ok ? [] : [`${file}:\n${outcome.problem}`]

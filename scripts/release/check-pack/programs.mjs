@@ -38,7 +38,7 @@ await client.send('by a draft socket')
 const [message] = await server.receive()
 console.log(String(message))`
 // The addon patches koffi in workers, differently on each processor. Some of these workers are terminated
-// while they load it
+// while they load koffi
 const WORKERS_PROGRAM = `import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 const program = "import('czmq').then(({ zframe }) => zframe.destroy(zframe.from('a frame')))"
@@ -80,7 +80,7 @@ const README_OUTPUTS = {
 /**
  * Returns the name, source and expected output of each test program, including those in the README.
  *
- * @param {string} arch of Node
+ * @param {string} arch Node's architecture
  * @returns {[string, string, RegExp][]}
  */
 function listPrograms(arch) {
@@ -169,7 +169,7 @@ export function testOtherPackages(runNode, folder, arch = machine.arch) {
   return [
     expectOutput('installed: require', runNode(folder, ['required.cjs']), /^true true true true true\n$/),
     expectOutput('installed: @czmq/remote', runNode(folder, ['remote.mjs']), /^hello Ada\n$/),
-    // These start Node again, which an emulated Node cannot do
+    // These programs start Node again, which an emulated Node cannot do
     ...(arch === machine.arch
       ? [
           expectOutput('installed: @czmq/engine', runNode(folder, ['engine.mjs']), /^1 4 9\n$/),

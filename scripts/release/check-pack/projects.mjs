@@ -43,7 +43,8 @@ export function* testProjects(machine, packed, installed, wanted) {
     [join(tools.modules, '.bin'), '/usr/bin', '/bin'],
   )
   try {
-    // The tools are one folder above the packages, so that a tool's dependency cannot replace one of theirs
+    // Put the tools one folder above the packages, so that a tool's dependency cannot shadow a package's
+    // dependency
     symlinkSync(tools.modules, join(folder, 'node_modules'))
     copyTarballs(packed, join(folder, 'tarballs'))
     cpSync(sources, join(folder, 'packed'), { recursive: true })

@@ -32,7 +32,7 @@ export function* testRemoteTools(machine, runNode, packed) {
     runNode(folder, [findNpmScript(machine), 'install', ...NPM_OPTIONS, ...files])
     runNode(folder, ['node_modules/typescript/bin/tsc', '-p', 'nestjs'])
     for (const program of programs) {
-      // Each prints a line after its last assertion
+      // Each program prints a line after its last assertion
       const output = runNode(folder, [program]).trim()
       if (output === '') throw new SetupError(`${program} exited before its last assertion`)
       yield `${output}: fine`

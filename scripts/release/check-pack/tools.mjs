@@ -11,7 +11,7 @@ import { selectRuntimes } from '../../test/runtimes/list.mjs'
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ modules: string, node: string }} Tools the tools' `node_modules`, and the Node to run them */
 
-/** The number of installations of earlier tool lists that are kept. Each takes half a gigabyte. */
+/** The number of outdated tool installations to keep. Each takes half a gigabyte. */
 const MAX_OLD_INSTALLATIONS = 2
 const NPM_OPTIONS = ['--ignore-scripts', '--no-package-lock', '--no-audit', '--no-fund', '--loglevel=error']
 

@@ -82,7 +82,7 @@ function findDeadLinks(path, text, entries) {
 }
 
 /**
- * @param {string} path of a file or a folder
+ * @param {string} path a file or a folder
  * @param {string[]} entries
  */
 function isPacked(path, entries) {

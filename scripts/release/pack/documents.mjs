@@ -8,8 +8,8 @@ const REPOSITORY_PASSAGE = /<!-- repository -->\n.*?<!-- \/repository -->\n/gs
 const LINK_PATTERN = /(?<!!)\[([^\]]+)\]\(([^)\s#:]+)(?:#[^)\s]*)?\)/g
 
 /**
- * Removes repository-only passages, and turns links to unpacked files into plain text. Links that are broken
- * in the repository, too, are kept so that the link check finds them.
+ * Removes repository-only passages, and turns links to files outside the package into plain text. Links that
+ * are also broken in the repository are kept, so that the link check finds them.
  *
  * @param {string} folder the staged package, with all its files
  * @param {string} origin the package's folder in the repository

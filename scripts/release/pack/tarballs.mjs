@@ -91,8 +91,8 @@ function stageWorkspace(machine, other, parent) {
 }
 
 /**
- * Returns the native packages that have been built, and prints a line for each that has not. Throws if one is
- * stale.
+ * Returns the native packages that have been built, and prints a line for each missing one. Throws if a
+ * binary is stale.
  *
  * @param {Machine} machine
  * @param {typeof targets} [chosen]

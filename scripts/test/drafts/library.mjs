@@ -97,7 +97,7 @@ function generateSourceList(machine) {
 
 /**
  * @param {Machine} machine
- * @param {string} name of the source package
+ * @param {string} name the source package's name
  */
 function unpack(machine, name) {
   const found = readdirSync(join(machine.project, BUILD_FOLDER)).find(
@@ -111,7 +111,7 @@ function unpack(machine, name) {
 
 /**
  * @param {Machine} machine
- * @param {string} name of the source package
+ * @param {string} name the source package's name
  * @param {string[]} flags
  */
 function compile(machine, name, flags) {

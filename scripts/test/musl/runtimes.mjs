@@ -42,8 +42,8 @@ export async function provideMuslRuntime(machine, runtime) {
 }
 
 /**
- * Returns a folder with the system's C++ libraries. They link against glibc's loader, so the library with the
- * missing symbols gets the loader's file name.
+ * Returns a folder with the system's C++ libraries. They depend on glibc's loader, so our library of missing
+ * glibc symbols is stored there under the loader's file name.
  *
  * @param {Machine} machine
  */

@@ -4,7 +4,7 @@
  * @typedef {object} Runtime
  * @property {string} name its name on the command line
  * @property {'node' | 'bun' | 'deno'} kind
- * @property {string} package for Linux on x64 with glibc
+ * @property {string} package the npm package for Linux on x64 with glibc
  * @property {string} version
  * @property {string} program path within the package
  */

@@ -79,7 +79,7 @@ export function selectTestFiles(backend, extent) {
   return [...new Set(places.filter((place) => existsSync(place)).flatMap(listTestsIn))]
 }
 
-/** @param {string} folder or file */
+/** @param {string} folder a folder, or a single test file */
 function listTestsIn(folder) {
   if (folder.endsWith('.ts')) return [folder]
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' })
@@ -95,7 +95,7 @@ function listTestsIn(folder) {
  * @param {string} program
  * @param {string[]} args
  * @param {NodeJS.ProcessEnv} env
- * @param {number} [deadline] milliseconds after which it is killed
+ * @param {number} [deadline] milliseconds after which the program is killed
  * @returns {Promise<Counts>}
  */
 export function runAndCount(program, args, env, deadline) {

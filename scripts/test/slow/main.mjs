@@ -9,8 +9,8 @@ import { runMocha } from '../mocha.mjs'
 import { formatSummary, showFailures } from '../output.mjs'
 
 /**
- * For each kind of thread, the variable with its maximum delay, and a default in ms that lets the tests
- * finish in time.
+ * Maps each kind of thread to the environment variable for its maximum delay, and to a default in
+ * milliseconds that lets the tests finish in time.
  */
 const THREAD_DELAYS = { reaper: ['SLOW_REAPER', '40'], io: ['SLOW_IO', '4'] }
 

@@ -14,7 +14,7 @@ import { planGroups } from './suite.mjs'
 /** @typedef {import('../runtimes/table.mjs').Row} Row */
 
 /**
- * Replaces Wine, and runs every program with the current Node.
+ * A stand-in for Wine that runs every program with the current Node.
  *
  * @type {Wine}
  */

@@ -64,7 +64,7 @@ function runNpm(machine, args) {
 
 /**
  * @param {Machine} machine
- * @param {string[]} files the tarballs of czmq and of its native file
+ * @param {string[]} files the tarballs of czmq and of its native package
  * @param {Task} task
  * @returns {Promise<Result>}
  */

@@ -82,7 +82,7 @@ async function testAll(chosen, { groups, isInstalled, only }) {
 }
 
 /**
- * @param {string} name of the runtime
+ * @param {string} name the runtime's name
  * @param {Part} part
  * @param {Task} task
  * @returns {Promise<Row>}

@@ -21,7 +21,7 @@ import { toWindowsPath } from './wine.mjs'
  * @property {number} [deadline] in milliseconds
  */
 
-/** The times after which a process is killed. Most bugs in process exit appear as a hang. */
+/** The time limit of a mocha process for each suite. Most bugs in process exit appear as a hang. */
 const TIMEOUTS_MS = { brief: 15 * 60_000, full: 60 * 60_000 }
 
 /**

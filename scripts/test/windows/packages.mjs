@@ -9,7 +9,7 @@ import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 /** @typedef {{ name: string, version: string }} WindowsNode */
 
 /**
- * Later versions of Node do not start in Debian's Wine.
+ * The Node versions to test. Later versions do not start in Debian's Wine.
  *
  * @type {WindowsNode[]}
  */

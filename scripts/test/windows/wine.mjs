@@ -20,7 +20,7 @@ import { installWithApt } from '../../setup/package-managers.mjs'
 /**
  * @typedef {object} Options
  * @property {string} log the output file; under Wine, Node's standard streams must be files
- * @property {number} deadline milliseconds after which it is killed
+ * @property {number} deadline milliseconds after which the program is killed
  * @property {Record<string, string>} [env]
  * @property {string} [cwd] the project by default
  */

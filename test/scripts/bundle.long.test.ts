@@ -221,7 +221,7 @@ describe('a program that was bundled', function () {
     folder = temporaryFolder()
     mkdirSync(join(folder, 'node_modules'))
     install('koffi', join(PROJECT, 'node_modules/koffi'))
-    // As npm init writes it: what is beside the bundle is taken for CommonJS
+    // As written by npm init. Node then loads the files beside the bundle as CommonJS
     writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }')
   })
 

@@ -22,7 +22,7 @@ const ENTRIES = [
 ]
 const require = createRequire(import.meta.url)
 
-/** What a CommonJS program and an ES module with the same name find, in one process of Node. */
+/** Compares the exports that `require` and `import` return for a module, in one Node process. */
 function compare(name: string): unknown {
   const code = `const all = require('${name}')
     import('${name}').then((same) => {
@@ -34,7 +34,7 @@ function compare(name: string): unknown {
   return JSON.parse(execFileSync(process.execPath, args, { cwd: PROJECT, encoding: 'utf8' }))
 }
 
-/** Node's modules as jest has them: nothing that makes a `require` makes one that loads ES modules. */
+/** Mimics `process` under jest, where `createRequire` returns a `require` that cannot load ES modules. */
 const ownProcess = {
   getBuiltinModule: (name: string) =>
     name === 'node:module'
@@ -46,7 +46,7 @@ function requireAsJest(file: string): (name: string) => unknown {
   return (name) => loadAsJest(createRequire(file).resolve(name))
 }
 
-/** Loads a file as jest does, which compiles all that it requires as CommonJS, in a realm of its own. */
+/** Loads a file as jest does: it compiles every required file as CommonJS, in a separate realm. */
 function loadAsJest(file: string): Record<string, unknown> {
   const module = { exports: {} }
   const text = `(function (module, exports, require, __filename, __dirname) {${readFileSync(file, 'utf8')}\n})`
@@ -88,7 +88,7 @@ export const wrong: number = socket
 export const all = [${ENTRIES.map((_, index) => `all${index}`).join(', ')}]
 `
   const { ModuleKind, ModuleResolutionKind } = ts
-  /** How TypeScript can be told to make modules, and in which kind of package. */
+  /** The module settings of TypeScript, each with the type of the package that uses it. */
   const settings: Record<string, [string, ts.CompilerOptions]> = {
     'commonjs and node10': [
       'commonjs',

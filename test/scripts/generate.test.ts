@@ -21,7 +21,7 @@ typedef struct _zthing_t zthing_t;
 typedef unsigned char byte;
 `
 
-/** What the generator reads in a header of the class `zthing`. */
+/** Parses `text` as the header of the class `zthing`. */
 function read(text: string): Headers {
   const folder = temporaryFolder()
   writeFileSync(join(folder, 'czmq.h'), `${MACROS}#include "zthing.h"\n#include "system.h"\n`)
@@ -30,7 +30,7 @@ function read(text: string): Headers {
   return readHeaders(folder)
 }
 
-/** The one function that a header declares. */
+/** Returns the only function that a header declares. */
 function readOne(text: string): Headers['prototypes'][number] {
   const [prototype, ...others] = read(text).prototypes
   assert.ok(prototype)

@@ -19,7 +19,7 @@ describe('scripts/install.mjs', function () {
   before(() => {
     project = realpathSync(temporaryFolder())
     run(process.execPath, [SCRIPT, ...NPM_OPTIONS])
-    // The remaining tests use what the lock file and the tarballs alone restore
+    // The remaining tests use an installation restored from only the lock file and the tarballs
     rmSync(join(project, 'node_modules'), { recursive: true })
     run('npm', ['ci', ...NPM_OPTIONS])
   })

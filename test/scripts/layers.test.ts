@@ -69,7 +69,7 @@ describe('layer check', () => {
     root = temporaryFolder()
   })
 
-  /** What the check says of the good tree with these files in addition. */
+  /** Returns the violations after adding these files to the valid tree. */
   function check(files: Record<string, string>): string[] {
     for (const [path, text] of Object.entries({ ...good, ...files })) {
       mkdirSync(dirname(join(root, path)), { recursive: true })

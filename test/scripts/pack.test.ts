@@ -21,7 +21,7 @@ const ROOT = join(import.meta.dirname, '../..')
 
 let folder = ''
 
-/** A project with a package that was built and one that was not. */
+/** Creates a project with one built and one unbuilt native package. */
 function project(): {
   machine: ReturnType<typeof thisMachine>
   said: string[]

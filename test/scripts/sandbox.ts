@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Machine } from '../../scripts/setup/machine.mjs'
 
-/** A computer made of folders: a project, a system root, and a PATH with shell scripts in it. */
+/** A fake machine in temporary folders: a project, a system root, and a PATH with shell scripts. */
 export interface Sandbox {
   machine: Machine
-  /** What setup has said. */
+  /** The lines that setup has printed. */
   said: string[]
   /** Writes a file of the project. */
   write(path: string, text: string): void
@@ -14,7 +14,7 @@ export interface Sandbox {
   writeSystem(path: string, text?: string): void
   /** Puts a shell script into PATH; every call of it is logged. */
   program(name: string, body?: string): void
-  /** The calls of programs, as `apt-get update`. */
+  /** Returns the logged program calls, such as `apt-get update`. */
   calls(): string[]
   has(path: string): boolean
   read(path: string): string
@@ -23,7 +23,7 @@ export interface Sandbox {
 
 const lockEntry = { version: '6.0.0', integrity: 'sha512-a' }
 
-/** A machine on which nothing is installed, and a project that is neither installed nor built. */
+/** Creates a machine with nothing installed, and a project that is neither installed nor built. */
 export function makeSandbox(overrides: Partial<Machine> = {}): Sandbox {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-setup-'))
   const path = (...parts: string[]): string => join(folder, ...parts)
@@ -64,7 +64,7 @@ function writeProject({ write }: Sandbox): void {
   write('examples/pipeline/main.ts', 'main')
 }
 
-/** Everything that `npm ci` would bring: a compiler that copies, logs, and refuses the word BROKEN. */
+/** Simulates `npm ci`. The fake compiler copies files, logs its calls, and fails on the word BROKEN. */
 export function installPackages({ write }: Sandbox): void {
   write('node_modules/typescript/package.json', '{}')
   write('node_modules/typescript-7/bin/tsc', compiler)
@@ -97,7 +97,7 @@ export function lockFile(packages: Record<string, object>): string {
   return JSON.stringify({ lockfileVersion: 3, packages })
 }
 
-/** Installs what the system packages would: library, headers, compiler, Python's zmq. */
+/** Simulates the system packages: the library, its headers, a compiler and Python's zmq. */
 export function installSystem({ writeSystem, program }: Sandbox): void {
   writeSystem('usr/lib/x86_64-linux-gnu/libczmq.so.4')
   for (const header of ['czmq.h', 'zmq.h', 'stdio.h']) writeSystem(`usr/include/${header}`)

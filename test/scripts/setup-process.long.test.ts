@@ -6,7 +6,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { installPackages, makeSandbox, type Sandbox } from './sandbox.ts'
 
-/** Setup as a program of its own, in a project of its own. */
+/** Runs setup as a child process, in a temporary project. */
 describe('node scripts/setup.mjs', () => {
   let sandbox: Sandbox
 
@@ -44,7 +44,7 @@ describe('node scripts/setup.mjs', () => {
     writeFileSync(join(lock, 'owner.json'), JSON.stringify({ token: 'x', since: Date.now(), ...owner }))
   }
 
-  /** The number of a process that existed. */
+  /** Returns the pid of a process that has exited. */
   const deadProcess = (): number => spawnSync(process.execPath, ['-e', '']).pid
 
   it('prints one line per action to stderr, and nothing on a second run', () => {
@@ -65,7 +65,7 @@ describe('node scripts/setup.mjs', () => {
 
   it('is fast when there is nothing to do', () => {
     finish('build')
-    // In processor time: other processes may hold up this one for any time
+    // Measure CPU time, because other processes can delay this one indefinitely
     const meter =
       "data:text/javascript,process.on('exit', () => console.error(process.cpuUsage().user / 1000))"
     const args = ['--import', meter, command(), 'build']

@@ -22,7 +22,7 @@ describe('setup', () => {
   beforeEach(() => use())
   afterEach(() => sandbox.remove())
 
-  /** The text of everything setup said. */
+  /** Returns everything that setup has printed. */
   const report = (): string => sandbox.said.join('\n')
 
   /** A script for apt-get whose `install` puts the library into the system. */
@@ -456,7 +456,7 @@ describe('setup', () => {
   describe('build', () => {
     beforeEach(() => installPackages(sandbox))
 
-    /** Builds once more and tells what was compiled. */
+    /** Builds again, and returns what was compiled. */
     const rebuild = (): string[] => {
       const before = sandbox.calls().length
       assert.equal(setUp('build', sandbox.machine), 0)

@@ -7,7 +7,7 @@ import { EMPTY_RESULT, evaluateRun } from '../../scripts/test/judge.mjs'
 import { compiledPath } from '../helpers/compiled.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 
-/** `npm test` without its checks, on a test file of its own. */
+/** Runs `npm test` on a temporary test file, without the static checks. */
 describe('node scripts/test.mjs', () => {
   let folder: string
 

@@ -5,7 +5,7 @@ const ADDON = '/x/build/Release/czmq.node'
 const NODE = '/usr/bin/node'
 const ALLOCATOR = '/usr/libexec/valgrind/vgpreload_memcheck-amd64-linux.so'
 
-/** An error as valgrind writes it. */
+/** Returns an error in valgrind's XML format. */
 function error(kind: string, ...frames: [object: string, name: string][]): string {
   const stack = frames.map(
     ([object, name]) => `<frame><ip>0x1</ip><obj>${object}</obj><fn>${name}</fn></frame>`,

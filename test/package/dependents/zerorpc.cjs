@@ -1,4 +1,4 @@
-// A call and a stream between a server and a client of zerorpc.
+// Tests a call and a stream between a zerorpc server and client.
 const { Client, Server } = require('zerorpc')
 
 // zerorpc reads the parameters from the source, and understands only the keyword `function`

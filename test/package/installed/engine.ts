@@ -18,7 +18,10 @@ const BUSY = `import('@czmq/engine').then(async ({ Engines }) => {
   }, Number(process.argv[1]))
 })`
 
-/** Its connection cannot show this: Wine sometimes keeps the sockets of a killed process open. */
+/**
+ * Returns whether a process is running. A closed connection would be unreliable, because Wine sometimes keeps
+ * the sockets of a killed process open.
+ */
 function isRunning(pid: number): boolean {
   try {
     return process.kill(pid, 0)

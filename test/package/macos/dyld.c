@@ -1,4 +1,5 @@
-//  Runs native/system/imports-mach-o.c on Linux: takes the place of dyld, with one file that the test has laid out in memory.
+//  A stand-in for dyld, so that native/system/imports-mach-o.c runs on Linux. It provides one file, which the
+//  test has laid out in memory.
 
 #include "../../../native/system/imports-mach-o.c"
 

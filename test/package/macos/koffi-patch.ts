@@ -10,7 +10,7 @@ import { headers, machine, macs } from './sdk.ts'
 const LC_SEGMENT_64 = 0x19
 const MARK = 0x1122334455667788n
 
-/** The segments of a file at their addresses, as dyld maps them. */
+/** Copies a file's segments to their addresses, as dyld would map them. */
 function mapped(file: Buffer): Buffer {
   const memory = Buffer.alloc(16 << 20)
   for (const segment of findLoadCommands(file, LC_SEGMENT_64)) {

@@ -1,4 +1,5 @@
-// What the tests of `npm run test:macos` share. They run on Linux, with the headers and the symbol list of macOS that zig includes.
+// Helpers for `npm run test:macos`. The tests run on Linux, with the macOS headers and symbol list that zig
+// includes.
 
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,13 +11,13 @@ export const machine = thisMachine()
 export const macs = targets.filter(({ name }) => name.startsWith('darwin-'))
 export const headers = join(zigLibraryFolder(machine), 'libc/include/any-macos-any')
 
-/** The C names of what libSystem exports. */
+/** Returns the C names of libSystem's exports. */
 export function systemSymbols(): Set<string> {
   const list = readFileSync(join(zigLibraryFolder(machine), 'libc/darwin/libSystem.tbd'), 'utf8')
   return new Set(list.match(/(?<=\s_)\w+/g))
 }
 
-/** The first group of each match in the files of `src`. */
+/** Returns the first capture group of each match in the files of `src`. */
 export function inSources(pattern: RegExp): string[] {
   const folder = join(machine.project, 'src')
   const found = readdirSync(folder, { recursive: true, encoding: 'utf8' })

@@ -9,7 +9,7 @@ import { freshFolder } from '../../helpers/folder.ts'
 import { inSources, machine, systemSymbols } from './sdk.ts'
 
 const HEADERS = ['dlfcn', 'errno', 'fcntl', 'poll', 'pthread', 'signal', 'sys/resource', 'sys/socket']
-/** Bound only on Linux or only on Windows; or part of libzmq and libczmq. */
+/** Matches functions that are bound only on Linux or Windows, or that belong to libzmq or libczmq. */
 const ELSEWHERE = /^(sched_[gs]etaffinity|pthread_\w+join_np|closesocket|_[a-z]\w+|[A-Z]\w+|c?z\w+)$/
 
 describe('the sources on macOS', () => {

@@ -1,4 +1,4 @@
-// The program that bundlers make one file of.
+// The program that each bundler turns into one file.
 
 import { overTcp, withCurve } from './messages'
 

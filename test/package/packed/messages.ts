@@ -1,13 +1,13 @@
-// What every project of this folder does with czmq.
+// The czmq calls that every project in this folder makes.
 
 import { Certificate, curveClient, curveServer, Pull, Push } from 'czmq'
 
-/** Sends a text from a PUSH socket to a PULL socket, and returns what arrived. */
+/** Sends a string from a PUSH socket to a PULL socket, and returns the received string. */
 export async function overTcp(text: string): Promise<string> {
   return await transfer(new Push(), new Pull(), text)
 }
 
-/** The same, encrypted, to a server that accepts this client alone. */
+/** Like `overTcp`, but encrypted, and the server accepts only this client. */
 export async function withCurve(text: string): Promise<string> {
   const [server, client] = [Certificate.generate(), Certificate.generate()]
   const [sender, receiver] = [new Push(), new Pull()]

@@ -1,4 +1,5 @@
-// With the recipe of packages/remote/docs/tracing.md, each kind of call gives one trace, with its baggage and the peer's address.
+// Checks the recipe in packages/remote/docs/tracing.md. Each kind of call must produce one trace, with its
+// baggage and the peer's address.
 import assert from 'node:assert/strict'
 import { tracingChannel } from 'node:diagnostics_channel'
 import { EventEmitter, once } from 'node:events'
@@ -76,7 +77,7 @@ const KINDS = [
   [() => batch(python, (each) => [each.work()]), 'batch > batch > serve work', pyroAddress],
 ]
 
-/** A span and its ancestors, the root first; null until all have ended. */
+/** Returns a span and its ancestors, starting with the root, or null until all have ended. */
 function pathTo(spanId) {
   const span = exporter.getFinishedSpans().find((each) => each.spanContext().spanId === spanId)
   const above = span?.parentSpanContext ? pathTo(span.parentSpanContext.spanId) : []

@@ -1,5 +1,5 @@
-// How a process ends that uses sockets. Run with the name of an ending it is that process; imported it tells what is
-// expected: `node test/package/runtimes/endings.mjs "while a receive waits"`.
+// The ways in which a process with sockets can exit. Importing this file provides the expected results.
+// Running it performs one case: `node test/package/runtimes/endings.mjs "while a receive waits"`.
 
 import { fileURLToPath } from 'node:url'
 import { Pull, Push } from '../../../dist/index.js'

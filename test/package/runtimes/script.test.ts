@@ -9,7 +9,7 @@ import { createMissingRow, printTable } from '../../../scripts/test/runtimes/tab
 import { temporaryFolder } from '../../helpers/folder.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 
-/** `npm run test:runtimes`, but for its runs. */
+/** Tests the script behind `npm run test:runtimes`, without running any suite. */
 describe('node scripts/test/runtimes/main.mjs', () => {
   const runtime: Runtime = { name: 'bun', kind: 'bun', package: 'none', version: '0.0.0', program: 'none' }
 
@@ -70,7 +70,7 @@ describe('node scripts/test/runtimes/main.mjs', () => {
       process.env.PATH = path
     })
 
-    /** Has `npm` be a script of the shell. */
+    /** Replaces `npm` with a shell script. */
     function fakeNpm(script: string): void {
       writeFileSync(join(folder, 'npm'), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
     }
@@ -129,7 +129,7 @@ describe('node scripts/test/runtimes/main.mjs', () => {
     })
   })
 
-  /** What a function prints goes to the result instead. */
+  /** Calls `action`, and captures its console output. */
   function quietly<T>(action: () => T): { result: T; lines: string[]; problems: string[] } {
     const { log, error } = console
     const lines: string[] = []

@@ -1,5 +1,6 @@
-// What must work on every runtime, tried on the built package as its users get it. Plain JavaScript without a test
-// framework, because Bun and Deno run it, too: `node test/package/runtimes/smoke.mjs`. The last line is "N passed, N failed".
+// The smoke test of the built package for every runtime: `node test/package/runtimes/smoke.mjs`. It is plain
+// JavaScript without a test framework, because Bun and Deno run it, too. The last line is "N passed, N
+// failed".
 
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
@@ -166,7 +167,7 @@ async function sendNumbers(sender, count) {
 /**
  * @param {Pull} receiver
  * @param {number} count
- * @returns {Promise<number>} the sum of what came
+ * @returns {Promise<number>} the sum of the received numbers
  */
 async function receiveNumbers(receiver, count) {
   let sum = 0

@@ -1,4 +1,5 @@
-// The traces that sockets publish are those that `SocketChannels` describes. Nothing here runs: `tsc` is the test.
+// Checks that `SocketChannels` describes the traces that sockets publish. Nothing here runs: `tsc` is the
+// test.
 
 import type { SocketChannels, SocketTrace } from '../../../src/index.ts'
 import type { ChannelName, SocketIdentity, TraceDetails } from '../../../src/sockets/io/diagnostics.ts'

@@ -5,22 +5,25 @@ import type * as classes from '../../../src/sockets/classes/index.ts'
 import type * as draft from '../../../src/sockets/draft/index.ts'
 
 /**
- * Proves at compile time that what a program written for zeromq.js calls is here, takes the same arguments and gives
- * what it expects. Nothing of this runs: `tsc` is the test.
+ * Checks that czmq has the API of zeromq.js, with compatible parameters and results. "Ours" is czmq, and
+ * "theirs" is zeromq.js. Nothing here runs: `tsc` is the test.
  */
 
-/** Compiles only for `true`, and names what is wrong otherwise. */
+/** Compiles only for `true`. Otherwise the compiler's error shows the mismatch. */
 type Expect<_Holds extends true> = never
 type Extends<Left, Right> = [Left] extends [Right] ? true : { expected: Right; found: Left }
 
-/** What is about other classes of the two packages, which cannot be the same, and is compared on its own. */
+/**
+ * Members whose types are other classes of each package. They cannot be identical, so they are compared
+ * separately.
+ */
 type Elsewhere = 'context' | 'events'
 
 type Call = (...values: never) => unknown
 type Names<T> = Exclude<keyof T, Elsewhere>
 type Missing<Theirs, Ours> = Exclude<keyof Theirs, keyof Ours>
 
-/** What a call gives; where theirs gives nothing, ours may give something, but not later. */
+/** Compares return types. If theirs returns nothing, ours may return a value, but not a promise. */
 type Gives<Given, Expected> =
   Extends<Expected, void> extends true
     ? Given extends Promise<unknown>
@@ -31,8 +34,8 @@ type Gives<Given, Expected> =
       : Extends<Given, Expected>
 
 /**
- * Whether one function can stand for another. TypeScript compares methods both ways, so that one which takes less would
- * pass; lists of parameters it compares as all other values.
+ * Whether our function can replace theirs. TypeScript compares methods bivariantly, so a method with narrower
+ * parameters would pass. Parameter lists are therefore compared as tuples.
  */
 type CanStandFor<Ours, Theirs> = [Ours, Theirs] extends [
   (...values: infer Taken) => infer Given,
@@ -43,7 +46,7 @@ type CanStandFor<Ours, Theirs> = [Ours, Theirs] extends [
     : { expected: Taken; found: Values }
   : { expected: Theirs; found: Ours }
 
-/** Methods whose arguments ours does not take, or whose result is something else. */
+/** The methods whose parameters or results are incompatible. */
 type WrongMethods<Theirs, Ours> = {
   [Name in Names<Theirs>]: Theirs[Name] extends Call
     ? Name extends keyof Ours
@@ -54,7 +57,7 @@ type WrongMethods<Theirs, Ours> = {
     : never
 }[Names<Theirs>]
 
-/** Properties whose value is something else, or that do not take the value. */
+/** The properties whose types differ, for reading or for writing. */
 type WrongProperties<Theirs, Ours> = {
   [Name in Names<Theirs>]: Theirs[Name] extends Call
     ? never
@@ -82,7 +85,10 @@ type Mismatches<Theirs, Ours> = {
 }
 
 type OptionsOf<T> = T extends new (options?: infer O) => object ? NonNullable<O> : never
-/** Options that ours does not know, or not with these values: an object may have more properties than its type. */
+/**
+ * The options that ours lacks, or whose values it rejects. Missing options need their own check, because an
+ * object may have more properties than its type.
+ */
 type WrongOptions<Theirs, Ours> =
   | Missing<Theirs, Ours>
   | (Extends<Omit<Theirs, 'context'>, Ours> extends true ? never : 'values')
@@ -111,7 +117,7 @@ type TheirSocketNames =
   | 'Stream'
 type Their = Pick<typeof zeromq, TheirSocketNames>
 
-/** That the comparison sees what it is for. */
+/** Sample types that prove that the comparison detects mismatches. */
 interface Example {
   take(value: string | number, options?: { id?: string }): void
   give(): string
@@ -125,9 +131,9 @@ interface Vague {
   give(): string | null
 }
 
-/** Ours tells of more protocol errors than theirs lists: those of WebSockets, and what only a later libzmq knows. */
+/** The event for which czmq has more error codes: those of WebSockets, and those of later libzmq versions. */
 type MoreCodes = 'handshake:error:protocol'
-/** Events that are not what listeners written for zeromq.js take. */
+/** The events that a listener written for zeromq.js would not accept. */
 type WrongEvents = {
   [Type in zeromq.EventType]: ours.EventOfType<Type> extends zeromq.EventOfType<Type> ? never : Type
 }[zeromq.EventType]
@@ -136,9 +142,9 @@ export type Checks = [
   Expect<Extends<Mismatch<Example, Example>, never>>,
   Expect<Extends<'take', Mismatch<Example, Narrow>>>,
   Expect<Extends<'give', Mismatch<Example, Vague>>>,
-  // Everything that can be imported by name is there; of the types those that are named here.
+  // Every named value export exists. Types are checked individually below.
   Expect<Extends<Exclude<keyof typeof zeromq, 'default'>, keyof typeof ours>>,
-  // Every class is there, every member fits, and every option that a constructor takes is taken.
+  // Every class exists, with compatible members and constructor options.
   Expect<Extends<TheirSocketNames, keyof typeof classes>>,
   Expect<Extends<Exclude<keyof typeof zeromqDraft, 'default'>, keyof typeof draft>>,
   Expect<Extends<Nothing, Mismatches<Their, typeof classes>>>,
@@ -148,7 +154,7 @@ export type Checks = [
   Expect<Extends<ours.SocketOptions<classes.Dealer>['context'], ours.Context | undefined>>,
   Expect<Extends<keyof zeromq.RouterConnectOptions, keyof ours.RouterConnectOptions>>,
   Expect<Extends<keyof zeromq.StreamConnectOptions, keyof ours.StreamConnectOptions>>,
-  // What only subclasses can call.
+  // The protected methods.
   Expect<CanStandFor<ours.Dealer['getBoolOption'], zeromq.Dealer['getBoolOption']>>,
   Expect<CanStandFor<ours.Dealer['setBoolOption'], zeromq.Dealer['setBoolOption']>>,
   Expect<CanStandFor<ours.Dealer['getInt32Option'], zeromq.Dealer['getInt32Option']>>,
@@ -161,7 +167,7 @@ export type Checks = [
   Expect<CanStandFor<ours.Dealer['setUint64Option'], zeromq.Dealer['setUint64Option']>>,
   Expect<CanStandFor<ours.Dealer['getStringOption'], zeromq.Dealer['getStringOption']>>,
   Expect<CanStandFor<ours.Dealer['setStringOption'], zeromq.Dealer['setStringOption']>>,
-  // What is bound can be awaited, and connected to.
+  // `bind` resolves to the endpoint.
   Expect<Extends<Awaited<ReturnType<classes.Pull['bind']>>, string>>,
   // The named types.
   Expect<Extends<ours.Message, zeromq.Message>>,
@@ -177,7 +183,7 @@ export type Checks = [
       zeromq.Writable<ours.MessageLike, [{ group: string }]>
     >
   >,
-  // What a loop over a socket gives.
+  // The values of `for await`.
   Expect<Extends<IteratedBy<classes.Pull>, IteratedBy<zeromq.Pull>>>,
   Expect<Extends<IteratedBy<classes.Stream>, IteratedBy<zeromq.Stream>>>,
   // The context and its options.

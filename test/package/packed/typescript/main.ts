@@ -1,4 +1,5 @@
-// A module of CommonJS, except with "bundler". It is compiled with types from every package; none of them may be `any`.
+// A CommonJS module, except under the "bundler" setting. It uses types from every package, and none of them
+// may be `any`.
 
 import * as device from '@czmq/device'
 import * as agent from '@czmq/device/agent'

@@ -1,4 +1,4 @@
-// The same, as an ES module.
+// The same as main.ts, as an ES module.
 
 import * as device from '@czmq/device'
 import * as agent from '@czmq/device/agent'

@@ -1,4 +1,4 @@
-// Compiles with each version of TypeScript, and runs what the last one made.
+// Compiles with each version of TypeScript, and runs the output of the last one.
 
 import { spawnSync } from 'node:child_process'
 
@@ -11,7 +11,8 @@ const programs = [
   'bundler/typescript/module.mjs',
 ]
 
-// The declarations of the packages are checked themselves by the oldest compiler, which accepts least, and the newest, which is fast
+// Only two compilers check the packages' own declarations: the oldest, which accepts the least, and the
+// newest, which is fast
 compile('typescript-5.7', 'declarations.json')
 for (const version of ['typescript-5.7', 'typescript-5.8', 'typescript-5.9', 'typescript', 'typescript-7'])
   compile(version, ...settings)

@@ -1,6 +1,6 @@
 import { defineConfig, type UserConfig } from 'vite'
 
-/** One for each value of `--mode`. */
+/** The configuration for each value of `--mode`. */
 const settings: Record<string, UserConfig> = {
   bundle: { ssr: { noExternal: true } },
   library: {

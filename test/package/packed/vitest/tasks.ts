@@ -1,4 +1,4 @@
-// Functions that vitest rewrites: their imports, and to measure their coverage.
+// Functions that vitest rewrites, to redirect their imports and to measure their coverage.
 
 import { Table, task } from '@czmq/engine'
 

@@ -44,7 +44,7 @@ describe('loading @czmq/remote', () => {
   const listPackages = (entry: string): string[] =>
     [...listImports(entry)].filter((each) => !each.endsWith('.js')).sort()
 
-  it('loads re2js only for a regular expression, and czmq only for a command that runs', () => {
+  it('loads re2js and czmq only when they are needed', () => {
     assert.ok(listPackages('index.js').includes('czmq'))
     assert.ok(!listPackages('index.js').includes('re2js'))
     assert.deepEqual(listPackages('cli/main.js'), ['commander', 'czmq/text'])

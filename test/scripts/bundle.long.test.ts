@@ -196,7 +196,7 @@ describe('the bundle', function () {
   })
 })
 
-describe('a program that was bundled', function () {
+describe('a bundled program', function () {
   this.timeout(180_000)
   const program = `import { Certificate, curveClient, curveServer, Proxy, Pull, Push } from 'czmq'
     import { Daemon } from '@czmq/remote'
@@ -256,13 +256,13 @@ describe('a program that was bundled', function () {
       assert.equal(output(bundled(gossip, format)), 'it runs\n')
     })
 
-    it(`runs as ${format} without files beside it, if czmq is installed`, () => {
+    it(`runs as ${format} without companion files if czmq is installed`, () => {
       install('czmq', PROJECT)
       assert.equal(output(bundled(program, format)), 'hello function function\n')
       assert.equal(output(bundled(gossip, format)), 'it runs\n')
     })
 
-    it(`names a missing companion file and the relevant guide page, as ${format}`, () => {
+    it(`reports a missing file beside the ${format} bundle, and names the guide page`, () => {
       const told = (name: string) =>
         new RegExp(
           `^ERR_CZMQ_BUNDLE ${name} is missing .*${folder}/${name}\\. .*"Bundlers" of .*installing\\.md`,

@@ -222,7 +222,7 @@ describeWithC('the TypeScript declarations', () => {
   })
 })
 
-describeWithC('the review of the notes', () => {
+describeWithC('the check of the function notes', () => {
   const review = (text: string, reviewed: Parameters<typeof reviewNotes>[1]) =>
     reviewNotes(read(text), reviewed)
 
@@ -261,7 +261,7 @@ describeWithC('the review of the notes', () => {
     ])
   })
 
-  it('reports a callback without a note on when it is called', () => {
+  it('reports a callback whose note does not say when it runs', () => {
     assert.deepEqual(
       review(
         'typedef void (zthing_free_fn) (void *data);\nCZMQ_EXPORT int zthing_free (zthing_free_fn handler);',

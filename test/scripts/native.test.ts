@@ -55,7 +55,7 @@ describe('setup of the addon', () => {
     assert.equal(isAddonBuildCurrent(sandbox.machine), true)
   })
 
-  it('repeats the reason on request, until the addon has been built', () => {
+  it('prints why the addon is missing again, until it has been built', () => {
     tryBuildAddon(sandbox.machine)
     reportAddonProblem(sandbox.machine)
     sandbox.program('cc')

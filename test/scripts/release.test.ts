@@ -27,7 +27,7 @@ describe('the release check', () => {
     machine = { ...thisMachine(), project: folder }
   })
 
-  it('requires one version for all packages and their mutual dependencies', () => {
+  it('requires the same version in all packages, and in their dependencies on each other', () => {
     assert.deepEqual(findVersionProblems([czmq, remote, native]), [])
     const old = { ...remote, version: '1.1.0', peerDependencies: { czmq: '1.1.0', '@czmq/engine': '1.2.0' } }
     assert.deepEqual(findVersionProblems([czmq, old]), [

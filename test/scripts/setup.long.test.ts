@@ -286,7 +286,7 @@ describe('setup', () => {
         assert.deepEqual([report(), sandbox.calls()], [`setup: libczmq missing. Run: ${command}`, []])
       })
 
-    it('names CZMQ_LIBRARY if the package manager is unknown', () => {
+    it('suggests CZMQ_LIBRARY if the package manager is unknown', () => {
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /libczmq missing\. Use your system's package manager, or set CZMQ_LIBRARY=/)
     })
@@ -491,7 +491,7 @@ describe('setup', () => {
       })
     }
 
-    it('bundles again when the bundling changes', () => {
+    it('bundles again when a bundling script changes', () => {
       rebuild()
       sandbox.write('scripts/compile/bundle/main.mjs', `${sandbox.read('scripts/compile/bundle/main.mjs')}\n`)
       assert.deepEqual(rebuild(), ['tsc src'])

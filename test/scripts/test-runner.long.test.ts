@@ -171,7 +171,7 @@ describe('node scripts/test.mjs', () => {
 })
 
 describe('test files', () => {
-  it('are each either quick or long', () => {
+  it('belong to either the quick or the long suite', () => {
     const [quick, long] = [listTestFiles('quick'), listTestFiles('long')]
     assert.deepEqual([...quick, ...long].sort(), listTestFiles('all').sort())
     assert.ok(quick.includes('test/zstr/index.test.ts'))
@@ -198,7 +198,7 @@ describe('the jobs of a test run', () => {
     assert.deepEqual(run.sort(), files.sort())
   })
 
-  it('start with the exit tests at low priority, and contain only a few other long files each', () => {
+  it('start with the exit tests at low priority, and have only a few long test files each', () => {
     const [exits, ...others] = planJobs(listTestFiles('long'))
     assert.ok(exits?.nice && exits.files.includes('test/sockets/exit.long.test.ts'))
     assert.ok(others.every(({ files, nice }) => files.length <= 4 && nice === undefined))
@@ -208,7 +208,7 @@ describe('the jobs of a test run', () => {
 describe('a child program of a test', () => {
   const folderOf = (...files: string[]): string => dirname(compiledPath('src/index.ts', files))
 
-  it('uses the built package, or the smallest bundle with all sources that it imports', () => {
+  it('uses dist, or else the smallest bundle that contains its imports', () => {
     const [built, small] = [folderOf('src/index.ts'), folderOf('src/index.ts', 'src/raw/index.ts')]
     const large = folderOf('src/index.ts', 'src/zmsg/index.ts')
     assert.equal(new Set([built, small, large]).size, 3)

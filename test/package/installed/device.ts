@@ -11,7 +11,7 @@ const telnet = `telnet://ada:lovelace@127.0.0.1:${process.env.CZMQ_TEST_TELNET}`
 describe('the installed @czmq/device', () => {
   const folder = freshFolder()
 
-  it('runs a command over ssh, with a password from a command, and remembers the host key', async () => {
+  it('runs a command over ssh, with a password from a helper command, and remembers the host key', async () => {
     const knownHosts = join(folder(), 'known_hosts')
     await using host = device({ url: ssh, password: secret.command('echo lovelace'), knownHosts })
     assert.equal(await host('uname'), 'Linux')

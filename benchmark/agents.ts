@@ -1,14 +1,14 @@
 import { Authenticator, Context, zgossip, zproxy } from 'czmq'
-import { median, table } from './measure.ts'
+import { formatTable, median } from './measure.ts'
 
 const AGENT_COUNT = 20
 const MIB = 1 << 20
 
 /** Measures the start time and memory of the worker threads of `zproxy`, `zgossip` and authentication. */
-export function agents(): string {
+export function measureAgents(): string {
   const first = measureAuthenticator(new Context())
   const later = Array.from({ length: AGENT_COUNT }, () => measureAuthenticator(new Context()))
-  return table(
+  return formatTable(
     ['agent', 'milliseconds to start, median', 'slowest', 'MiB each'],
     [
       measureAgent('`zproxy.new`', zproxy.new),

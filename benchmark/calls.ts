@@ -1,5 +1,5 @@
 import { C, zctx, zframe, zmq, zsocket } from 'czmq'
-import { median, table } from './measure.ts'
+import { formatTable, median } from './measure.ts'
 
 const CALL_COUNT = 200_000
 
@@ -11,7 +11,7 @@ function measureCall(call: () => unknown): number {
 }
 
 /** Measures the cost of calls from JavaScript to C. */
-export function calls(runs: number): string {
+export function measureCalls(runs: number): string {
   const context = zctx.new()
   const socket = zsocket.new(context, zmq.PUSH)
   const frame = zframe.new(Buffer.alloc(32))
@@ -35,5 +35,5 @@ export function calls(runs: number): string {
   })
   frame.destroy()
   zctx.destroy(context)
-  return table(['one call', 'nanoseconds'], rows)
+  return formatTable(['one call', 'nanoseconds'], rows)
 }

@@ -1,4 +1,4 @@
-import { medianLists, nodeProgram, start, table, withArguments } from './measure.ts'
+import { formatTable, measureMedianLists, nodeProgram, start, withArguments } from './measure.ts'
 
 const COUNT = 250_000
 /** The channels that have a subscriber, by row title. */
@@ -16,11 +16,11 @@ async function measureOverhead(names: string[]): Promise<number[]> {
 }
 
 /** Measures the overhead of `node:diagnostics_channel` per message. */
-export async function channels(runs: number): Promise<string> {
+export async function measureChannels(runs: number): Promise<string> {
   const measurements = Object.entries(LISTENERS).map(
     ([title, names]) => [title, () => measureOverhead(names)] as const,
   )
-  const times = await medianLists(runs, Object.fromEntries(measurements))
+  const times = await measureMedianLists(runs, Object.fromEntries(measurements))
   const rows = Object.entries(times).map(([title, spent]) => [title, ...spent.map((each) => each.toFixed(0))])
-  return table(['nanoseconds per 32 B message, inproc, one thread', 'sends', 'receives'], rows)
+  return formatTable(['nanoseconds per 32 B message, inproc, one thread', 'sends', 'receives'], rows)
 }

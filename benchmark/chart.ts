@@ -37,7 +37,7 @@ const STYLE = `
     }`
 
 /** Returns the SVG chart of the current results in README.md. */
-export function chart(): string {
+export function drawChart(): string {
   const results = parseTable(readFileSync(README_PATH, 'utf8'))
   let y = 8
   const groups = PANELS.flatMap((rows) => {
@@ -60,7 +60,7 @@ ${groups.join('\n')}
 }
 
 export function writeChart(): void {
-  writeFileSync(CHART_PATH, chart())
+  writeFileSync(CHART_PATH, drawChart())
 }
 
 /** Parses the throughput table into a map from row title to column title to cell. */

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { resolve } from 'node:path'
 import { cProgram, nodeProgram, type Program, pythonProgram, withArguments } from './measure.ts'
-import { DEFAULT_LIBRARY, nativeFile } from './native-package.ts'
+import { DEFAULT_LIBRARY_ENV, nativeFile } from './native-package.ts'
 
 /** Programs that do the same work, by name. */
 export type Contestants = Record<string, Program>
@@ -35,23 +35,25 @@ function filterSelected(all: Contestants): Contestants {
 }
 
 /** Returns the asynchronous sockets of czmq, with each event loop backend, and of zeromq.js. */
-export function sockets(): Contestants {
+export function asyncSocketContestants(): Contestants {
   const sockets = nodeProgram('sockets.ts')
   const czmq = withArguments(sockets, 'czmq')
   const base = baseEntry()
   return filterSelected({
     'czmq sockets, addon': { ...czmq, env: { CZMQ_EVENT_LOOP: 'addon' } },
     'czmq sockets, poll(2)': { ...czmq, env: { CZMQ_EVENT_LOOP: 'poll' } },
-    ...(process.env.CZMQ_LIBRARY && { "czmq sockets, system's library": { ...czmq, env: DEFAULT_LIBRARY } }),
+    ...(process.env.CZMQ_LIBRARY && {
+      "czmq sockets, system's library": { ...czmq, env: DEFAULT_LIBRARY_ENV },
+    }),
     'zeromq.js': withArguments(sockets, 'zeromq'),
-    ...(base && { base: { ...withArguments(sockets, base), env: DEFAULT_LIBRARY } }),
+    ...(base && { base: { ...withArguments(sockets, base), env: DEFAULT_LIBRARY_ENV } }),
   })
 }
 
 /** Returns the same program with the namespaces of the base checkout, if one was selected. */
 export function withBase(name: string, program: Program): Contestants {
   const base = baseEntry()
-  return base ? { [name]: { ...program, env: { ...DEFAULT_LIBRARY, CZMQ_ENTRY: base } } } : {}
+  return base ? { [name]: { ...program, env: { ...DEFAULT_LIBRARY_ENV, CZMQ_ENTRY: base } } } : {}
 }
 
 /** Returns the `v5-compat` modules of czmq and zeromq.js 6. */
@@ -85,16 +87,16 @@ export function throughputContestants(): Contestants {
   return filterSelected({
     ...cVariants(cThroughputPeer()),
     'C, CZMQ': withArguments(cProgram('throughput'), 'zframe'),
-    ...sockets(),
+    ...asyncSocketContestants(),
     'czmq namespaces': namespaces,
     ...withBase('base namespaces', namespaces),
-    ...python('peer.py'),
+    ...pythonContestants('peer.py'),
   })
 }
 
 /** Returns the C program `cName`, the asynchronous sockets and pyzmq. */
 export function socketContestants(cName: string): Contestants {
-  return { ...cVariants(cProgram(cName)), ...sockets(), ...python('peer.py') }
+  return { ...cVariants(cProgram(cName)), ...asyncSocketContestants(), ...pythonContestants('peer.py') }
 }
 
 /** Returns czmq's sockets with busy-waiting enabled. */
@@ -133,7 +135,7 @@ const PYTHONS = ['python3', '/usr/bin/python3']
 let pythonCommand: string | null | undefined
 
 /** Returns pyzmq running `peers/<name>`, if pyzmq is installed. */
-export function python(name: string): Contestants {
+export function pythonContestants(name: string): Contestants {
   if (pythonCommand === undefined)
     pythonCommand = PYTHONS.find((each) => canRun(each, ['-c', 'import zmq'])) ?? null
   return pythonCommand ? filterSelected({ pyzmq: pythonProgram(pythonCommand, name) }) : {}

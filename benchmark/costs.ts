@@ -16,11 +16,11 @@ import {
   BUILD_FOLDER,
   cProgram,
   type Flow,
-  medianLists,
+  formatTable,
+  measureMedianLists,
   type Program,
-  type Running,
+  type RunningProgram,
   start,
-  table,
 } from './measure.ts'
 
 /** One value for the measured program, and one for its peer. */
@@ -34,7 +34,7 @@ interface Job {
   /** The peer, a C program. */
   peer: Program
   /** Transfers `count` messages. Resolves when only the last output line of each program is unread. */
-  run: (programs: Ends<Program>, count: number) => Promise<Ends<Running>>
+  run: (programs: Ends<Program>, count: number) => Promise<Ends<RunningProgram>>
 }
 
 const ANY_PORT = 'tcp://127.0.0.1:*'
@@ -47,7 +47,7 @@ const MESSAGES: Record<string, Required<Flow>> = {
 }
 
 /** Measures CPU time, page faults, context switches and system calls. */
-export async function costs(runs: number): Promise<string> {
+export async function measureCosts(runs: number): Promise<string> {
   const tables: string[] = []
   for (const [name, message] of Object.entries(MESSAGES)) {
     tables.push(
@@ -57,9 +57,9 @@ export async function costs(runs: number): Promise<string> {
       message.parts === 1 ? { ...throughputContestants(), ...largeReceivers() } : throughputContestants()
     tables.push(await usageTable(`receiving ${name}`, runs, receivers, throughputJob('pull', message)))
   }
-  const trips = { count: 10_000, peer: cProgram('requests'), run: roundTrips }
+  const trips = { count: 10_000, peer: cProgram('requests'), run: runRoundTrips }
   tables.push(await usageTable('a round trip', runs, socketContestants('requests'), trips))
-  if (canRun('strace', ['-V'])) tables.push(await systemCalls())
+  if (canRun('strace', ['-V'])) tables.push(await measureSystemCalls())
   return tables.join('\n\n')
 }
 
@@ -75,7 +75,7 @@ function throughputJob(measured: 'push' | 'pull', message: Required<Flow>): Job 
   return { count: message.count, peer: cThroughputPeer(), run }
 }
 
-async function roundTrips(programs: Ends<Program>, count: number): Promise<Ends<Running>> {
+async function runRoundTrips(programs: Ends<Program>, count: number): Promise<Ends<RunningProgram>> {
   const peer = start(programs.peer, 'echo', ANY_PORT)
   const own = start(programs.own, 'request', count, 32, await peer.line())
   await own.line()
@@ -86,10 +86,10 @@ async function roundTrips(programs: Ends<Program>, count: number): Promise<Ends<
 async function usageTable(title: string, runs: number, all: Contestants, job: Job): Promise<string> {
   const measurements = Object.entries(all).map(
     ([name, program]) =>
-      [name, () => perMessage((count) => measureUsage(job, program, count), job.count)] as const,
+      [name, () => measurePerMessage((count) => measureUsage(job, program, count), job.count)] as const,
   )
-  const results = await medianLists(runs, Object.fromEntries(measurements))
-  return table([title, ...COLUMNS], Object.entries(results).map(formatRow))
+  const results = await measureMedianLists(runs, Object.fromEntries(measurements))
+  return formatTable([title, ...COLUMNS], Object.entries(results).map(formatRow))
 }
 
 async function measureUsage(job: Job, program: Program, count: number): Promise<number[]> {
@@ -98,34 +98,37 @@ async function measureUsage(job: Job, program: Program, count: number): Promise<
     { own: wrapProgram(counter, program), peer: wrapProgram(counter, job.peer) },
     count,
   )
-  const numbers = async (running: Running) => (await running.line()).split(' ').map(Number)
+  const numbers = async (running: RunningProgram) => (await running.line()).split(' ').map(Number)
   const [user = Number.NaN, system = Number.NaN] = await numbers(peer)
   return [...(await numbers(own)), user + system]
 }
 
-async function systemCalls(): Promise<string> {
+async function measureSystemCalls(): Promise<string> {
   const file = join(BUILD_FOLDER, 'system-calls.txt')
   const strace = { command: 'strace', args: ['-f', '-c', '-U', 'calls', '-o', file] }
   const rows: string[][] = []
   for (const [name, program] of Object.entries(socketContestants('requests'))) {
     const calls = async (count: number) => {
-      const { own } = await roundTrips(
+      const { own } = await runRoundTrips(
         { own: wrapProgram(strace, program), peer: cProgram('requests') },
         count,
       )
       await own.ended
       return [Number(/(\d+) total/.exec(readFileSync(file, 'utf8'))?.[1])]
     }
-    rows.push(formatRow([name, await perMessage(calls, 1000)]))
+    rows.push(formatRow([name, await measurePerMessage(calls, 1000)]))
   }
-  return table(['a round trip', 'system calls'], rows)
+  return formatTable(['a round trip', 'system calls'], rows)
 }
 
 function wrapProgram(wrapper: Program, program: Program): Program {
   return { ...program, command: wrapper.command, args: [...wrapper.args, program.command, ...program.args] }
 }
 
-async function perMessage(measure: (count: number) => Promise<number[]>, count: number): Promise<number[]> {
+async function measurePerMessage(
+  measure: (count: number) => Promise<number[]>,
+  count: number,
+): Promise<number[]> {
   const warmUp = count / 4
   const [short, long] = [await measure(warmUp), await measure(warmUp + count)]
   return long.map((value, index) => (value - (short[index] ?? 0)) / count)

@@ -1,13 +1,21 @@
-import { sockets } from './contestants.ts'
-import { cProgram, formatInteger, medianLists, type Program, start, table, withArguments } from './measure.ts'
+import { asyncSocketContestants } from './contestants.ts'
+import {
+  cProgram,
+  formatInteger,
+  formatTable,
+  measureMedianLists,
+  type Program,
+  start,
+  withArguments,
+} from './measure.ts'
 
-const SECONDS = 2
+const FLOOD_SECONDS = 2
 /** More messages than any contestant can receive during one run. */
-const COUNT = 100_000_000
+const MESSAGE_COUNT = 100_000_000
 
 async function measureDelays(receiver: Program, sender: Program): Promise<number[]> {
-  const pull = start(receiver, 'flood', SECONDS, 'tcp://127.0.0.1:*')
-  const push = start(sender, 'push', COUNT, 32, 1, await pull.line())
+  const pull = start(receiver, 'flood', FLOOD_SECONDS, 'tcp://127.0.0.1:*')
+  const push = start(sender, 'push', MESSAGE_COUNT, 32, 1, await pull.line())
   const values = (await pull.line()).split(' ').map(Number)
   await pull.ended
   push.stop()
@@ -16,12 +24,12 @@ async function measureDelays(receiver: Program, sender: Program): Promise<number
 }
 
 /** Measures how late timers fire while C sends as fast as it can. */
-export async function flood(runs: number): Promise<string> {
+export async function measureFlood(runs: number): Promise<string> {
   const sender = withArguments(cProgram('throughput'), 'zmq')
-  const all = Object.entries(sockets()).map(
+  const all = Object.entries(asyncSocketContestants()).map(
     ([name, program]) => [name, () => measureDelays(program, sender)] as const,
   )
-  const results = await medianLists(runs, Object.fromEntries(all))
+  const results = await measureMedianLists(runs, Object.fromEntries(all))
   const rows = Object.entries(results).map(([name, [median = 0, p99 = 0, max = 0, rate = 0]]) => [
     name,
     median.toFixed(2),
@@ -29,7 +37,7 @@ export async function flood(runs: number): Promise<string> {
     max.toFixed(2),
     formatInteger(rate),
   ])
-  return table(
+  return formatTable(
     ['a timer of 1 ms during a flood of 32 B', 'median, ms', '99th percentile', 'longest', 'messages/s'],
     rows,
   )

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { baseEntry } from './contestants.ts'
-import { BUILD_FOLDER, medians, table } from './measure.ts'
-import { DEFAULT_LIBRARY, NATIVE, nativeFile } from './native-package.ts'
+import { BUILD_FOLDER, formatTable, measureMedians } from './measure.ts'
+import { DEFAULT_LIBRARY_ENV, NATIVE_FOLDER, nativeFile } from './native-package.ts'
 
 const PROJECT = join(import.meta.dirname, '..')
 const BARE_NODE_TITLE = '`node` with an empty module'
@@ -21,7 +21,7 @@ function createRunner(code: string, folder: string, extension: string): () => Bu
   mkdirSync(folder, { recursive: true })
   writeFileSync(file, code)
   // Node would read the extra certificates at start-up, which only adds noise
-  const env = { ...process.env, ...DEFAULT_LIBRARY, NODE_EXTRA_CA_CERTS: undefined }
+  const env = { ...process.env, ...DEFAULT_LIBRARY_ENV, NODE_EXTRA_CA_CERTS: undefined }
   return () => execFileSync(process.execPath, [file], { env })
 }
 
@@ -46,7 +46,7 @@ function createInstalledProject(): string | null {
     cpSync(join(PROJECT, from), join(folder, 'node_modules', to), { recursive: true })
   rmSync(folder, { recursive: true, force: true })
   for (const name of ['dist', 'package.json']) copy(name, `czmq/${name}`)
-  copy(`packages/${NATIVE}`, `@czmq/${NATIVE}`)
+  copy(`packages/${NATIVE_FOLDER}`, `@czmq/${NATIVE_FOLDER}`)
   writeFileSync(join(folder, 'package.json'), '{}')
   return folder
 }
@@ -79,13 +79,13 @@ function compileTime(): () => number {
 }
 
 /** Measures the start-up time that czmq adds to a program, and the first use of `socket.events`. */
-export async function importTime(runs: number): Promise<string> {
+export async function measureImportTime(runs: number): Promise<string> {
   const project = createInstalledProject()
   const count = runs * 7
   const tables = [
-    await overBareNode(count, 'process run time', importMeasurements(project)),
-    await overBareNode(count, 'process run time, CommonJS', requireMeasurements(project), 'cjs'),
-    await firstEvents(count, project ?? BUILD_FOLDER),
+    await compareWithBareNode(count, 'process run time', importMeasurements(project)),
+    await compareWithBareNode(count, 'process run time, CommonJS', requireMeasurements(project), 'cjs'),
+    await measureFirstEvents(count, project ?? BUILD_FOLDER),
   ]
   return tables.join('\n\n')
 }
@@ -118,13 +118,13 @@ function requireMeasurements(project: string | null): Measurements {
 }
 
 /** Returns a table of process run times, with their difference from an empty module. */
-export async function overBareNode(
+export async function compareWithBareNode(
   runs: number,
   title: string,
   measurements: Measurements,
   extension = 'mjs',
 ): Promise<string> {
-  const times = await medians<string>(runs, {
+  const times = await measureMedians<string>(runs, {
     [BARE_NODE_TITLE]: processTime('', BUILD_FOLDER, extension),
     ...measurements,
   })
@@ -133,7 +133,7 @@ export async function overBareNode(
     time.toFixed(1),
     (time - (times[BARE_NODE_TITLE] ?? 0)).toFixed(1),
   ])
-  return table([title, 'milliseconds', 'over bare Node'], rows)
+  return formatTable([title, 'milliseconds', 'over bare Node'], rows)
 }
 
 /**
@@ -154,18 +154,18 @@ const SETUPS = {
   'after `connect`': "await peer.bind('tcp://127.0.0.1:*'); socket.connect(peer.lastEndpoint)",
 }
 
-async function firstEvents(runs: number, project: string): Promise<string> {
+async function measureFirstEvents(runs: number, project: string): Promise<string> {
   const measure = (code: string, folder: string) => {
     const run = createRunner(code, folder, 'mjs')
     return () => Number(String(run()))
   }
   const rows: string[][] = []
   for (const [moment, before] of Object.entries(SETUPS)) {
-    const { czmq, zeromq } = await medians(runs, {
+    const { czmq, zeromq } = await measureMedians(runs, {
       czmq: measure(listenerProgram('czmq', before), project),
       zeromq: measure(listenerProgram('zeromq', before), BUILD_FOLDER),
     })
     rows.push([moment, czmq.toFixed(1), zeromq.toFixed(1)])
   }
-  return table(['the first `socket.events.on`, milliseconds', 'czmq', 'zeromq.js'], rows)
+  return formatTable(['the first `socket.events.on`, milliseconds', 'czmq', 'zeromq.js'], rows)
 }

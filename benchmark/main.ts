@@ -8,48 +8,54 @@
 import { cpus, loadavg } from 'node:os'
 import { parseArgs } from 'node:util'
 import { library, zmq, zsys } from 'czmq'
-import { agents } from './agents.ts'
-import { calls } from './calls.ts'
-import { channels } from './channels.ts'
+import { measureAgents } from './agents.ts'
+import { measureCalls } from './calls.ts'
+import { measureChannels } from './channels.ts'
 import { writeChart } from './chart.ts'
 import { select } from './contestants.ts'
-import { costs } from './costs.ts'
-import { flood } from './flood.ts'
-import { frames } from './frames.ts'
-import { importTime } from './import-time.ts'
+import { measureCosts } from './costs.ts'
+import { measureFlood } from './flood.ts'
+import { measureFrames } from './frames.ts'
+import { measureImportTime } from './import-time.ts'
 import { preferNativePackage } from './native-package.ts'
-import { inproc } from './one-thread.ts'
-import { ordinary, warmUp } from './ordinary/index.ts'
-import { packageStart } from './package-start.ts'
-import { publish } from './publish.ts'
-import { manySockets, roundTrip } from './requests.ts'
-import { curve, handshakes } from './security.ts'
-import { strings } from './strings.ts'
-import { bothEnds, multipart, receiving, sending, v5 } from './throughput.ts'
+import { measureInproc } from './one-thread.ts'
+import { measureOrdinaryUse, measureWarmUp } from './ordinary/index.ts'
+import { measurePackageStart } from './package-start.ts'
+import { measurePublishing } from './publish.ts'
+import { measureManySockets, measureRoundTrip } from './requests.ts'
+import { compareHandshakes, measureCurve } from './security.ts'
+import { measureStrings } from './strings.ts'
+import {
+  measureBothEnds,
+  measureMultipart,
+  measureReceiving,
+  measureSending,
+  measureV5,
+} from './throughput.ts'
 
 const suites: Record<string, (runs: number) => Promise<string> | string> = {
-  ordinary,
-  'warm-up': warmUp,
-  'both-ends': bothEnds,
-  receiving,
-  sending,
-  inproc,
-  multipart,
-  v5,
-  publish,
-  'round-trip': roundTrip,
-  'many-sockets': manySockets,
-  flood,
-  handshakes,
-  curve,
-  agents,
-  strings,
-  frames,
-  calls,
-  channels,
-  import: importTime,
-  packages: packageStart,
-  costs,
+  ordinary: measureOrdinaryUse,
+  'warm-up': measureWarmUp,
+  'both-ends': measureBothEnds,
+  receiving: measureReceiving,
+  sending: measureSending,
+  inproc: measureInproc,
+  multipart: measureMultipart,
+  v5: measureV5,
+  publish: measurePublishing,
+  'round-trip': measureRoundTrip,
+  'many-sockets': measureManySockets,
+  flood: measureFlood,
+  handshakes: compareHandshakes,
+  curve: measureCurve,
+  agents: measureAgents,
+  strings: measureStrings,
+  frames: measureFrames,
+  calls: measureCalls,
+  channels: measureChannels,
+  import: measureImportTime,
+  packages: measurePackageStart,
+  costs: measureCosts,
 }
 
 const { values, positionals } = parseArgs({

@@ -64,7 +64,7 @@ export function withArguments(program: Program, ...more: string[]): Program {
 }
 
 /** A running program. */
-export interface Running {
+export interface RunningProgram {
   /** Resolves to the next line of its output. Rejects if the output has ended. */
   line: () => Promise<string>
   /** Writes a line to its stdin. */
@@ -78,7 +78,7 @@ export interface Running {
 }
 
 /** Starts a program in the build folder, where leftover IPC socket files do no harm. */
-export function start(program: Program, ...more: (string | number)[]): Running {
+export function start(program: Program, ...more: (string | number)[]): RunningProgram {
   mkdirSync(BUILD_FOLDER, { recursive: true })
   const child = spawn(program.command, [...program.args, ...more.map(String)], {
     stdio: ['pipe', 'pipe', 'inherit'],
@@ -117,7 +117,7 @@ export interface Flow {
 }
 
 /** Returns the messages per second, timed by the receiver from the first message to the last. */
-export async function throughput(receiver: Program, sender: Program, flow: Flow): Promise<number> {
+export async function measureThroughput(receiver: Program, sender: Program, flow: Flow): Promise<number> {
   const { count, size, parts = 1, endpoint = 'tcp://127.0.0.1:*' } = flow
   const pull = start(receiver, 'pull', count, size, parts, endpoint)
   const push = start(sender, 'push', count, size, parts, await pull.line())
@@ -131,7 +131,7 @@ export async function throughput(receiver: Program, sender: Program, flow: Flow)
  * Runs each measurement `runs` times and returns the medians. The runs are interleaved, so that noise affects
  * all measurements alike.
  */
-export async function medians<Name extends string>(
+export async function measureMedians<Name extends string>(
   runs: number,
   measurements: Record<Name, () => Promise<number> | number>,
 ): Promise<Record<Name, number>> {
@@ -146,8 +146,10 @@ export async function medians<Name extends string>(
   >
 }
 
-/** Like {@link medians}, for measurements that return several values. Returns the median of each value. */
-export async function medianLists<Name extends string>(
+/**
+ * Like {@link measureMedians}, for measurements that return several values. Returns the median of each value.
+ */
+export async function measureMedianLists<Name extends string>(
   runs: number,
   measurements: Record<Name, () => Promise<number[]>>,
 ): Promise<Record<Name, number[]>> {
@@ -171,7 +173,7 @@ export function median(values: number[]): number {
 }
 
 /** Formats a Markdown table. */
-export function table(head: string[], rows: string[][]): string {
+export function formatTable(head: string[], rows: string[][]): string {
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
 }
 
@@ -181,6 +183,6 @@ export function formatInteger(value: number): string {
 }
 
 /** Formats a ratio with two decimal places. */
-export function ratio(value: number, to: number | undefined): string {
+export function formatRatio(value: number, to: number | undefined): string {
   return to === undefined ? '' : (value / to).toFixed(2)
 }

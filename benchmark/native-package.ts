@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** The folder in `packages` with the native package for this machine. */
-export const NATIVE = `native-${process.platform}-${process.arch}`
+export const NATIVE_FOLDER = `native-${process.platform}-${process.arch}`
 
-const file = join(import.meta.dirname, '../packages', NATIVE, 'czmq.node')
+const file = join(import.meta.dirname, '../packages', NATIVE_FOLDER, 'czmq.node')
 
 /**
  * The native package's library, with the patched libzmq that users get. Null unless `npm run build:prebuilt`
@@ -18,4 +18,4 @@ export function preferNativePackage(): void {
 }
 
 /** The environment that makes czmq search for a library. In a checkout, it finds the system's. */
-export const DEFAULT_LIBRARY = { CZMQ_LIBRARY: '' }
+export const DEFAULT_LIBRARY_ENV = { CZMQ_LIBRARY: '' }

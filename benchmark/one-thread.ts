@@ -1,6 +1,6 @@
-import { sockets } from './contestants.ts'
-import { cProgram, medians, type Program, start } from './measure.ts'
-import { rateTable } from './throughput.ts'
+import { asyncSocketContestants } from './contestants.ts'
+import { cProgram, measureMedians, type Program, start } from './measure.ts'
+import { formatRateTable } from './throughput.ts'
 
 const SIZES: Record<string, { size: number; count: number; batch: number }> = {
   '32 B': { size: 32, count: 200_000, batch: 100 },
@@ -9,7 +9,10 @@ const SIZES: Record<string, { size: number; count: number; batch: number }> = {
   '1 MiB': { size: 1_048_576, count: 1000, batch: 4 },
 }
 
-async function rate(program: Program, { size, count, batch }: (typeof SIZES)[string]): Promise<number> {
+async function measureRate(
+  program: Program,
+  { size, count, batch }: (typeof SIZES)[string],
+): Promise<number> {
   const running = start(program, 'inproc', count, size, batch)
   const seconds = Number(await running.line())
   await running.ended
@@ -17,15 +20,15 @@ async function rate(program: Program, { size, count, batch }: (typeof SIZES)[str
 }
 
 /** Measures an inproc pair in one thread, which alternately sends and receives a batch of messages. */
-export async function inproc(runs: number): Promise<string> {
-  const all = { 'C, libzmq': cProgram('one-thread'), ...sockets() }
+export async function measureInproc(runs: number): Promise<string> {
+  const all = { 'C, libzmq': cProgram('one-thread'), ...asyncSocketContestants() }
   const tables: string[] = []
   for (const [name, work] of Object.entries(SIZES)) {
     const measurements = Object.entries(all).map(
-      ([who, program]) => [who, () => rate(program, work)] as const,
+      ([who, program]) => [who, () => measureRate(program, work)] as const,
     )
-    const rates = await medians(runs, Object.fromEntries(measurements))
-    tables.push(rateTable(`sends and receives ${name}, inproc, one thread`, rates, work.size / 2 ** 20))
+    const rates = await measureMedians(runs, Object.fromEntries(measurements))
+    tables.push(formatRateTable(`sends and receives ${name}, inproc, one thread`, rates, work.size / 2 ** 20))
   }
   return tables.join('\n\n')
 }

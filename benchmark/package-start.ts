@@ -1,7 +1,7 @@
 // Compares the start-up time of the three packages and their commands with that of similar packages.
 
 import { join } from 'node:path'
-import { overBareNode, processTime } from './import-time.ts'
+import { compareWithBareNode, processTime } from './import-time.ts'
 import { installPeers } from './measure.ts'
 
 const PROJECT = join(import.meta.dirname, '..')
@@ -21,11 +21,11 @@ function showHelp(file: string): string {
 }
 
 /** Returns a table of process run times. */
-export function packageStart(runs: number): Promise<string> {
+export function measurePackageStart(runs: number): Promise<string> {
   const [remotePeers, enginePeers] = ['remote', 'engine'].map((name) =>
     installPeers(join(import.meta.dirname, name)),
   )
-  return overBareNode(runs * 7, 'process run time', {
+  return compareWithBareNode(runs * 7, 'process run time', {
     'import `@czmq/remote`': processTime("import '@czmq/remote'"),
     'import `@grpc/grpc-js`': processTime("import '@grpc/grpc-js'", remotePeers),
     'import `@czmq/device`': processTime("import '@czmq/device'"),

@@ -1,32 +1,32 @@
 import { socketContestants } from './contestants.ts'
-import { cProgram, medians, type Program, start } from './measure.ts'
-import { rateTable } from './throughput.ts'
+import { cProgram, measureMedians, type Program, start } from './measure.ts'
+import { formatRateTable } from './throughput.ts'
 
-const COUNT = 100_000
-const SIZE = 32
-const SUBSCRIBERS = 10
+const MESSAGE_COUNT = 100_000
+const MESSAGE_BYTES = 32
+const SUBSCRIBER_COUNT = 10
 
-async function rate(publisher: Program, subscribers: Program): Promise<number> {
-  const publishing = start(publisher, 'publish', COUNT, SIZE, SUBSCRIBERS)
-  const receiving = start(subscribers, 'subscribe', COUNT, SUBSCRIBERS, await publishing.line())
+async function measureRate(publisher: Program, subscribers: Program): Promise<number> {
+  const publishing = start(publisher, 'publish', MESSAGE_COUNT, MESSAGE_BYTES, SUBSCRIBER_COUNT)
+  const receiving = start(subscribers, 'subscribe', MESSAGE_COUNT, SUBSCRIBER_COUNT, await publishing.line())
   const seconds = Number(await receiving.line())
   publishing.finish()
   await Promise.all([publishing.ended, receiving.ended])
-  return COUNT / seconds
+  return MESSAGE_COUNT / seconds
 }
 
 /**
  * Measures publishing to ten subscribers in one C process, until the last subscriber has received everything.
  */
-export async function publish(runs: number): Promise<string> {
+export async function measurePublishing(runs: number): Promise<string> {
   const subscribers = cProgram('publish')
   const measurements = Object.entries(socketContestants('publish')).map(
-    ([name, program]) => [name, () => rate(program, subscribers)] as const,
+    ([name, program]) => [name, () => measureRate(program, subscribers)] as const,
   )
-  const rates = await medians(runs, Object.fromEntries(measurements))
-  return rateTable(
-    `publishes ${SIZE} B to ${SUBSCRIBERS} subscribers, tcp`,
+  const rates = await measureMedians(runs, Object.fromEntries(measurements))
+  return formatRateTable(
+    `publishes ${MESSAGE_BYTES} B to ${SUBSCRIBER_COUNT} subscribers, tcp`,
     rates,
-    (SIZE * SUBSCRIBERS) / 2 ** 20,
+    (MESSAGE_BYTES * SUBSCRIBER_COUNT) / 2 ** 20,
   )
 }

@@ -1,13 +1,13 @@
-import { C_NAME, type Contestants, python } from './contestants.ts'
+import { C_NAME, type Contestants, pythonContestants } from './contestants.ts'
 import {
   cProgram,
   formatInteger,
-  medians,
+  formatRatio,
+  formatTable,
+  measureMedians,
   nodeProgram,
   type Program,
-  ratio,
   start,
-  table,
 } from './measure.ts'
 
 const HANDSHAKES = 2000
@@ -21,23 +21,23 @@ type Measurements = Record<string, () => Promise<number>>
 
 function contestants(): Contestants {
   const czmq = nodeProgram('secure.ts')
-  return { [C_NAME]: cProgram('secure'), czmq, ...python('secure.py') }
+  return { [C_NAME]: cProgram('secure'), czmq, ...pythonContestants('secure.py') }
 }
 
 /**
  * Measures how many clients per second each server accepts. The clients run in a C process, 50 at a time;
  * each connects, makes one request and disconnects.
  */
-export async function handshakes(runs: number): Promise<string> {
+export async function compareHandshakes(runs: number): Promise<string> {
   const tables: string[] = []
   for (const mechanism of MECHANISMS) {
-    const rates = await medians(runs, servers(mechanism))
+    const rates = await measureMedians(runs, servers(mechanism))
     const rows = Object.entries(rates).map(([name, rate]) => [
       name,
       formatInteger(rate),
-      ratio(rate, rates[C_NAME]),
+      formatRatio(rate, rates[C_NAME]),
     ])
-    tables.push(table([`${mechanism.toUpperCase()}, handshakes`, 'clients/s', '÷ C'], rows))
+    tables.push(formatTable([`${mechanism.toUpperCase()}, handshakes`, 'clients/s', '÷ C'], rows))
   }
   return tables.join('\n\n')
 }
@@ -63,7 +63,7 @@ async function measureHandshakes(program: Program, mode: string, mechanism: stri
 }
 
 /** Measures the throughput from and to C, with and without CURVE. */
-export async function curve(runs: number): Promise<string> {
+export async function measureCurve(runs: number): Promise<string> {
   const tables: string[] = []
   for (const [size, flow] of Object.entries(FLOWS)) {
     for (const direction of ['receives', 'sends'] as const)
@@ -91,24 +91,27 @@ async function flowTable(
           const own =
             name === 'zeromq.js' ? { ...flow, count: Math.min(flow.count, MAX_ZEROMQ_MESSAGES) } : flow
           const [receiver, sender] = direction === 'receives' ? [program, c] : [c, program]
-          return [name, () => rate(receiver, sender, mechanism, own)]
+          return [name, () => measureRate(receiver, sender, mechanism, own)]
         },
       ),
     )
-  const plain = await medians(runs, measure('null'))
-  const secure = await medians(runs, measure('curve'))
+  const plain = await measureMedians(runs, measure('null'))
+  const secure = await measureMedians(runs, measure('curve'))
   const rows = Object.entries(secure).map(([name, value]) => [
     name,
     formatInteger(value),
-    ratio(value, secure[C_NAME]),
-    ratio(value, secure['zeromq.js']),
+    formatRatio(value, secure[C_NAME]),
+    formatRatio(value, secure['zeromq.js']),
     formatInteger(plain[name] ?? Number.NaN),
-    ratio(value, plain[name]),
+    formatRatio(value, plain[name]),
   ])
-  return table([title, 'CURVE, messages/s', '÷ C', '÷ zeromq.js', 'NULL, messages/s', 'CURVE ÷ NULL'], rows)
+  return formatTable(
+    [title, 'CURVE, messages/s', '÷ C', '÷ zeromq.js', 'NULL, messages/s', 'CURVE ÷ NULL'],
+    rows,
+  )
 }
 
-async function rate(
+async function measureRate(
   receiver: Program,
   sender: Program,
   mechanism: string,

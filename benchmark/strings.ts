@@ -1,35 +1,35 @@
 import {
   cProgram,
   formatInteger,
-  medians,
+  formatRatio,
+  formatTable,
+  measureMedians,
+  measureThroughput,
   nodeProgram,
   type Program,
-  ratio,
-  table,
-  throughput,
   withArguments,
 } from './measure.ts'
 
 /** Enough messages for about a second. A shorter run would mostly measure V8's compiler. */
-const COUNT = 4_000_000
-const SIZE = 32
+const MESSAGE_COUNT = 4_000_000
+const MESSAGE_BYTES = 32
 
 /** Measures `zstr` loops over TCP between two processes, with C, the namespaces and the raw functions. */
-export async function strings(runs: number): Promise<string> {
+export async function measureStrings(runs: number): Promise<string> {
   const c = withArguments(cProgram('throughput'), 'zstr')
   const namespace = withArguments(nodeProgram('namespaces.ts'), 'zstr')
   const raw = withArguments(nodeProgram('namespaces.ts'), 'raw')
   const run = (receiver: Program, sender: Program) => () =>
-    throughput(receiver, sender, { count: COUNT, size: SIZE })
-  const rates = await medians(runs, {
+    measureThroughput(receiver, sender, { count: MESSAGE_COUNT, size: MESSAGE_BYTES })
+  const rates = await measureMedians(runs, {
     c: run(c, c),
     namespaceReceives: run(namespace, c),
     rawReceives: run(raw, c),
     namespaceSends: run(c, namespace),
     rawSends: run(c, raw),
   })
-  const row = (name: string, rate: number) => [name, formatInteger(rate), ratio(rate, rates.c)]
-  return table(
+  const row = (name: string, rate: number) => [name, formatInteger(rate), formatRatio(rate, rates.c)]
+  return formatTable(
     ['32-byte strings over tcp, two processes', 'messages/s', 'ratio to C'],
     [
       row('C `zstr_send` → C `zstr_recv`', rates.c),

@@ -1,14 +1,21 @@
 import {
+  asyncSocketContestants,
   C_NAME,
   type Contestants,
   cThroughputPeer,
   largeReceivers,
   largeSenders,
-  sockets,
   throughputContestants,
   v5Contestants,
 } from './contestants.ts'
-import { type Flow, formatInteger, medians, ratio, table, throughput } from './measure.ts'
+import {
+  type Flow,
+  formatInteger,
+  formatRatio,
+  formatTable,
+  measureMedians,
+  measureThroughput,
+} from './measure.ts'
 
 /** A flow with an optional lower message count, `slow`, for contestants that take ten times as long. */
 interface Work extends Flow {
@@ -39,22 +46,22 @@ const ENDPOINTS = { tcp: 'tcp://127.0.0.1:*', ipc: 'ipc://*' }
 type Direction = 'receives' | 'sends' | 'sends to itself'
 
 /** Measures receiving from C, for each size over TCP and IPC. Sockets use `for await`. */
-export function receiving(runs: number): Promise<string> {
+export function measureReceiving(runs: number): Promise<string> {
   return measureAllSizes(runs, 'receives')
 }
 
 /** Measures sending to C, for each size over TCP and IPC. Sockets use `await send`. */
-export function sending(runs: number): Promise<string> {
+export function measureSending(runs: number): Promise<string> {
   return measureAllSizes(runs, 'sends')
 }
 
 /** Measures two processes of the same contestant, for each size over TCP. */
-export async function bothEnds(runs: number): Promise<string> {
-  const all = { [C_NAME]: cThroughputPeer(), ...sockets() }
+export async function measureBothEnds(runs: number): Promise<string> {
+  const all = { [C_NAME]: cThroughputPeer(), ...asyncSocketContestants() }
   const tables: string[] = []
   for (const [size, flow] of Object.entries(SIZES)) {
-    const rates = await medians(runs, measurements(all, 'sends to itself', flow))
-    tables.push(rateTable(`both ends, ${size}, tcp`, rates, flow.size / 2 ** 20))
+    const rates = await measureMedians(runs, measurements(all, 'sends to itself', flow))
+    tables.push(formatRateTable(`both ends, ${size}, tcp`, rates, flow.size / 2 ** 20))
   }
   return tables.join('\n\n')
 }
@@ -75,22 +82,22 @@ async function measureAllSizes(runs: number, direction: Direction): Promise<stri
 }
 
 /** Measures receiving and sending messages of three frames. */
-export async function multipart(runs: number): Promise<string> {
+export async function measureMultipart(runs: number): Promise<string> {
   const flow = { size: 32, count: 1_500_000, slow: 200_000, parts: 3 }
   const received = await compareContestants('receives 3 × 32 B, tcp', runs, 'receives', flow)
   return `${received}\n\n${await compareContestants('sends 3 × 32 B, tcp', runs, 'sends', flow)}`
 }
 
 /** Measures receiving and sending small messages with the API of zeromq.js 5. */
-export async function v5(runs: number): Promise<string> {
+export async function measureV5(runs: number): Promise<string> {
   const flow = { size: 32, count: 2_000_000, slow: 200_000 }
   const rows: string[][] = []
   for (const direction of ['receives', 'sends'] as const) {
-    const rates = await medians(runs, measurements(v5Contestants(), direction, flow))
+    const rates = await measureMedians(runs, measurements(v5Contestants(), direction, flow))
     for (const [name, rate] of Object.entries(rates))
-      rows.push([`${name} ${direction}`, formatInteger(rate), ratio(rate, rates['zeromq/v5-compat'])])
+      rows.push([`${name} ${direction}`, formatInteger(rate), formatRatio(rate, rates['zeromq/v5-compat'])])
   }
-  return table(['32 B, tcp', 'messages/s', '÷ zeromq/v5-compat'], rows)
+  return formatTable(['32 B, tcp', 'messages/s', '÷ zeromq/v5-compat'], rows)
 }
 
 async function compareContestants(
@@ -102,8 +109,8 @@ async function compareContestants(
   const more = direction === 'receives' ? largeReceivers : largeSenders
   const all =
     flow.size >= LARGE_MESSAGE_BYTES ? { ...throughputContestants(), ...more() } : throughputContestants()
-  const rates = await medians(runs, measurements(all, direction, flow))
-  return rateTable(title, rates, (flow.size * (flow.parts ?? 1)) / 2 ** 20)
+  const rates = await measureMedians(runs, measurements(all, direction, flow))
+  return formatRateTable(title, rates, (flow.size * (flow.parts ?? 1)) / 2 ** 20)
 }
 
 function measurements(
@@ -116,7 +123,7 @@ function measurements(
     Object.entries(all).map(([name, program]) => {
       const own = slow !== undefined && isSlow(name, flow) ? { ...flow, count: slow } : flow
       const [receiver, sender] = [direction === 'sends' ? c : program, direction === 'receives' ? c : program]
-      return [name, () => throughput(receiver, sender, own)]
+      return [name, () => measureThroughput(receiver, sender, own)]
     }),
   )
 }
@@ -130,13 +137,13 @@ function isSlow(name: string, { parts = 1 }: Flow): boolean {
 }
 
 /** Returns a table of each contestant's messages and MiB per second, with ratios to C and zeromq.js. */
-export function rateTable(title: string, rates: Record<string, number>, mebibytes: number): string {
+export function formatRateTable(title: string, rates: Record<string, number>, mebibytes: number): string {
   const rows = Object.entries(rates).map(([name, rate]) => [
     name,
     formatInteger(rate),
     (rate * mebibytes).toFixed(mebibytes * rate < 100 ? 1 : 0),
-    ratio(rate, rates[C_NAME]),
-    ratio(rate, rates['zeromq.js']),
+    formatRatio(rate, rates[C_NAME]),
+    formatRatio(rate, rates['zeromq.js']),
   ])
-  return table([title, 'messages/s', 'MiB/s', '÷ C', '÷ zeromq.js'], rows)
+  return formatTable([title, 'messages/s', 'MiB/s', '÷ C', '÷ zeromq.js'], rows)
 }

@@ -4,7 +4,7 @@ import { loadavg } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { launchBrowser, openPage } from '../../test/helpers/browser.ts'
-import { formatInteger, table } from '../measure.ts'
+import { formatInteger, formatTable } from '../measure.ts'
 import { type Program, sendAll, start } from './programs.ts'
 import { step } from './steps.ts'
 
@@ -163,5 +163,7 @@ const rows = [
   ['the gateway without viewers', unviewed],
 ]
 for (const each of [names, gateway, ...services]) each.kill()
-console.log(table([`${formatInteger(count)} instances${values.curve ? ' with CURVE' : ''}`, 'Result'], rows))
+console.log(
+  formatTable([`${formatInteger(count)} instances${values.curve ? ' with CURVE' : ''}`, 'Result'], rows),
+)
 console.log(`\nLoad average: ${loadavg()[0]?.toFixed(1)}`)

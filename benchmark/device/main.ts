@@ -8,8 +8,8 @@ import { availableParallelism, loadavg } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
-import { formatInteger, median, table } from '../measure.ts'
-import { transfers } from './transfer.ts'
+import { formatInteger, formatTable, median } from '../measure.ts'
+import { measureTransfers } from './transfer.ts'
 
 /** The elapsed time and the CPU time in milliseconds, and the peak memory in MiB. */
 type Sample = readonly [time: number, processor: number, memory: number]
@@ -116,7 +116,7 @@ function formatRow(row: Row, measurements: Measurements): string[] {
 }
 
 async function main(): Promise<void> {
-  if (values.files) return console.log(await transfers(Number(values.runs)))
+  if (values.files) return console.log(await measureTransfers(Number(values.runs)))
   const { child, port } = await startRouter()
   try {
     const measurements = new Measurements(port, Number(values.runs))
@@ -128,7 +128,7 @@ async function main(): Promise<void> {
     const load = loadavg()[0]?.toFixed(1)
     console.log(`${availableParallelism()} cores, load ${load}, medians of ${values.runs} runs`)
     console.log(
-      table(
+      formatTable(
         ['measurement', '@czmq/device', ...OTHER_CLIENTS.flatMap((name) => [name, 'times as fast'])],
         lines,
       ),
@@ -144,7 +144,7 @@ async function main(): Promise<void> {
   } finally {
     child.kill()
   }
-  console.log(await transfers(Number(values.runs)))
+  console.log(await measureTransfers(Number(values.runs)))
 }
 
 await main()

@@ -7,7 +7,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { formatInteger, median, table } from '../measure.ts'
+import { formatInteger, formatTable, median } from '../measure.ts'
 
 const MEGABYTES = 1000
 const CLIENTS = ['sftp', 'openssh', 'ssh2'] as const
@@ -82,7 +82,7 @@ function measureDirection(direction: string, runs: number, pathTo: (name: string
 }
 
 /** Measures the transfers and returns their table. */
-export async function transfers(runs: number): Promise<string> {
+export async function measureTransfers(runs: number): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'device-benchmark-'))
   const pathTo = (name: string) => join(folder, name)
   const stop = await startSshd(pathTo)
@@ -90,7 +90,7 @@ export async function transfers(runs: number): Promise<string> {
     const block = randomBytes(1e6)
     for (let count = 0; count < MEGABYTES; count++) appendFileSync(pathTo('image'), block)
     const rows = ['upload', 'download'].flatMap((direction) => measureDirection(direction, runs, pathTo))
-    return table(['measurement', '@czmq/device', 'sftp', 'times as fast', 'memory'], rows)
+    return formatTable(['measurement', '@czmq/device', 'sftp', 'times as fast', 'memory'], rows)
   } finally {
     stop()
     rmSync(folder, { recursive: true })

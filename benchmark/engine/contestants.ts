@@ -86,15 +86,15 @@ export async function engineContestants(base?: string): Promise<Contestants> {
   await Promise.all(numbers(15_000).map((each) => spinning.node.run(twice, each)))
 
   const measurements = new Map<string, Measurement>([
-    ['node runs', () => allAtOnce(15_000, (each) => node.run(twice, each))],
-    ['python runs', () => allAtOnce(15_000, (each) => pythons.run(twicePython, each))],
+    ['node runs', () => measureConcurrent(15_000, (each) => node.run(twice, each))],
+    ['python runs', () => measureConcurrent(15_000, (each) => pythons.run(twicePython, each))],
     ['node map', () => measureRate(300_000, () => node.map(twice, numbers(300_000)).toArray())],
     ['python map', () => measureRate(300_000, () => pythons.map(twicePython, numbers(300_000)).toArray())],
-    ['node calls', () => oneByOne(500, (each) => node.run(twice, each))],
-    ['node spin', () => oneByOne(500, (each) => spinning.node.run(twice, each))],
-    ['python calls', () => oneByOne(500, (each) => one.run(sqrt, each))],
-    ['python spin', () => oneByOne(500, (each) => spinning.python.run(sqrt, each))],
-    ['python together', () => allAtOnce(1500, (each) => one.run(sqrt, each))],
+    ['node calls', () => measureSequential(500, (each) => node.run(twice, each))],
+    ['node spin', () => measureSequential(500, (each) => spinning.node.run(twice, each))],
+    ['python calls', () => measureSequential(500, (each) => one.run(sqrt, each))],
+    ['python spin', () => measureSequential(500, (each) => spinning.python.run(sqrt, each))],
+    ['python together', () => measureConcurrent(1500, (each) => one.run(sqrt, each))],
     ['array', () => measureTime(() => one.run(sum, ARRAY_OF_32_MB))],
     ['interrupt', () => measureInterrupt(node)],
     ...tableMeasurements(one, chosen),
@@ -116,10 +116,10 @@ export async function otherContestants(): Promise<Contestants> {
   const { python: load } = await importUntyped<{ python: PythonOfPythonia }>('pythonia')
   const theirs = (await load('math')) as { sqrt(value: number): Promise<number> }
   const measurements = new Map<string, Measurement>([
-    ['piscina', () => allAtOnce(15_000, (each) => pool.run(each))],
-    ['piscina calls', () => oneByOne(500, (each) => pool.run(each))],
-    ['pythonia calls', () => oneByOne(500, (each) => theirs.sqrt(each))],
-    ['pythonia together', () => allAtOnce(1500, (each) => theirs.sqrt(each))],
+    ['piscina', () => measureConcurrent(15_000, (each) => pool.run(each))],
+    ['piscina calls', () => measureSequential(500, (each) => pool.run(each))],
+    ['pythonia calls', () => measureSequential(500, (each) => theirs.sqrt(each))],
+    ['pythonia together', () => measureConcurrent(1500, (each) => theirs.sqrt(each))],
     ['json', () => measureTime(() => JSON.parse(JSON.stringify(Array.from(ARRAY_OF_32_MB))))],
   ])
   if (peers.executor) measurements.set('executor', () => executor.run(4000))
@@ -171,13 +171,13 @@ interface PythonOfPythonia {
   exit(): void
 }
 
-function oneByOne(count: number, call: (value: number) => unknown): Promise<number> {
+function measureSequential(count: number, call: (value: number) => unknown): Promise<number> {
   return measureRate(count, async () => {
     for (const each of numbers(count)) await call(each)
   })
 }
 
-function allAtOnce(count: number, call: (value: number) => unknown): Promise<number> {
+function measureConcurrent(count: number, call: (value: number) => unknown): Promise<number> {
   return measureRate(count, () => Promise.all(numbers(count).map((each) => call(each))))
 }
 

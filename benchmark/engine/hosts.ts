@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { Engines } from '@czmq/engine'
 import { Nameserver } from '@czmq/remote'
-import { formatInteger, median, table } from '../measure.ts'
+import { formatInteger, formatTable, median } from '../measure.ts'
 
 const TASKS = 15_000
 const COMMAND = new URL('../../packages/engine/dist/cli/main.js', import.meta.url)
@@ -66,7 +66,7 @@ async function main(runs: number): Promise<void> {
     const counted = [formatInteger(median(tasks)), ratio(tasks, direct?.tasks)]
     return [route, ...counted, formatInteger(median(bytes)), ratio(bytes, direct?.bytes)]
   })
-  console.log(table(['route', 'tasks/s', '÷ direct', 'MB/s', '÷ direct'], rows))
+  console.log(formatTable(['route', 'tasks/s', '÷ direct', 'MB/s', '÷ direct'], rows))
   for (const engines of routes.values()) await engines.close()
   for (const host of hosts) host.kill()
   await Promise.all(hosts.map((host) => once(host, 'exit')))

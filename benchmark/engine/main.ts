@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { formatInteger, installPeers, median, table } from '../measure.ts'
+import { formatInteger, formatTable, installPeers, median } from '../measure.ts'
 import { engineContestants, type Measurement, otherContestants } from './contestants.ts'
 import { ROWS, type Row } from './rows.ts'
 
@@ -65,7 +65,7 @@ async function main(): Promise<void> {
   )
   const rows = base ? ROWS.map((row) => ({ ...row, title: row.ours, other: `base ${row.ours}` })) : ROWS
   console.log(
-    table(
+    formatTable(
       base ? BASE_HEAD : HEAD,
       rows.map((row) => formatRow(row, samples)),
     ),

@@ -3,14 +3,14 @@
 import { baseEntry } from '../contestants.ts'
 import {
   formatInteger,
-  medianLists,
-  medians,
+  formatRatio,
+  formatTable,
+  measureMedianLists,
+  measureMedians,
   nodeProgram,
   type Program,
-  type Running,
-  ratio,
+  type RunningProgram,
   start,
-  table,
   withArguments,
 } from '../measure.ts'
 import { ROWS } from './rows.ts'
@@ -32,7 +32,7 @@ function listLibraries(): Record<string, string> {
 }
 
 /** Returns a table of all rows, or of those whose titles contain the environment variable `ROW`. */
-export async function ordinary(runs: number): Promise<string> {
+export async function measureOrdinaryUse(runs: number): Promise<string> {
   const program = nodeProgram('ordinary.ts')
   const rows: string[][] = []
   for (const title of Object.keys(ROWS).filter((each) => each.includes(process.env.ROW ?? ''))) {
@@ -41,13 +41,13 @@ export async function ordinary(runs: number): Promise<string> {
     const cells = [
       formatInteger(rate),
       formatInteger(peerRate),
-      ratio(rate, peerRate),
-      ratio(cpuTime, peerCpuTime),
+      formatRatio(rate, peerRate),
+      formatRatio(cpuTime, peerCpuTime),
     ]
-    rows.push([title, ...cells, ...(base ? [ratio(rate, base[1]), ratio(cpuTime, base[2])] : [])])
+    rows.push([title, ...cells, ...(base ? [formatRatio(rate, base[1]), formatRatio(cpuTime, base[2])] : [])])
   }
   const head = ['messages per second', 'czmq', 'zeromq.js', 'rate ÷ zeromq.js', 'CPU time ÷ zeromq.js']
-  return table([...head, ...(baseEntry() ? ['rate ÷ base', 'CPU time ÷ base'] : [])], rows)
+  return formatTable([...head, ...(baseEntry() ? ['rate ÷ base', 'CPU time ÷ base'] : [])], rows)
 }
 
 async function measureRow(program: Program, title: string, turns: number): Promise<Record<string, number[]>> {
@@ -62,7 +62,7 @@ async function measureRow(program: Program, title: string, turns: number): Promi
         turn++
       )
         count += (await runTurn())[0]
-    return await medianLists(
+    return await measureMedianLists(
       turns,
       Object.fromEntries([...pairs].map(([name, pair]) => [name, pair.runTurn])),
     )
@@ -92,13 +92,13 @@ async function startPair(program: Program, title: string): Promise<Pair> {
   }
 }
 
-async function ask(peer: Running, command: string): Promise<number> {
+async function ask(peer: RunningProgram, command: string): Promise<number> {
   peer.write(command)
   return Number(await peer.line())
 }
 
 /** Returns a table of a process's first round trips, also without V8's optimising compiler. */
-export async function warmUp(runs: number): Promise<string> {
+export async function measureWarmUp(runs: number): Promise<string> {
   const program = nodeProgram('warm-up.ts')
   const unoptimised = { ...program, args: ['--no-opt', ...program.args, 'czmq'] }
   const programs = Object.entries(listLibraries())
@@ -107,15 +107,15 @@ export async function warmUp(runs: number): Promise<string> {
   const rows: string[][] = []
   for (const endpoint of ['inproc://warm-up', 'tcp://127.0.0.1:*']) {
     const measurements = programs.map(([name, each]) => [name, () => measureSeconds(each, endpoint)] as const)
-    const times = await medians(3 * runs, Object.fromEntries(measurements))
+    const times = await measureMedians(3 * runs, Object.fromEntries(measurements))
     for (const [name, seconds] of Object.entries(times))
       rows.push([
         `${name}, ${endpoint.split(':')[0]}`,
         formatInteger(seconds * 1000),
-        ratio(times.zeromq ?? 0, seconds),
+        formatRatio(times.zeromq ?? 0, seconds),
       ])
   }
-  return table(['the first 1,000 round trips', 'milliseconds', 'rate ÷ zeromq.js'], rows)
+  return formatTable(['the first 1,000 round trips', 'milliseconds', 'rate ÷ zeromq.js'], rows)
 }
 
 async function measureSeconds(program: Program, endpoint: string): Promise<number> {

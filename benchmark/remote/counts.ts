@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { start, table } from '../measure.ts'
+import { formatTable, start } from '../measure.ts'
 import { preferNativePackage } from '../native-package.ts'
 import { type Contestant, load } from './contestant.ts'
 
@@ -28,7 +28,7 @@ function readUsage(pids: string[]): { time: number; switches: number } {
   return sum
 }
 
-async function systemCalls(pids: string[], work: Work): Promise<number> {
+async function countSystemCalls(pids: string[], work: Work): Promise<number> {
   const strace = spawn('strace', ['-c', '-f', '-U', 'calls', '-p', pids.join()])
   let attached = 0
   for await (const line of createInterface({ input: strace.stderr })) {
@@ -48,7 +48,7 @@ async function measureCosts(pids: string[], work: Work, count: number): Promise<
   const before = readUsage(pids)
   await repeat(work, count)
   const after = readUsage(pids)
-  const calls = 10 * (await systemCalls(pids, () => repeat(work, count / 10)))
+  const calls = 10 * (await countSystemCalls(pids, () => repeat(work, count / 10)))
   return [calls, after.switches - before.switches, after.time - before.time].map((each) =>
     (each / count).toFixed(1),
   )
@@ -82,4 +82,4 @@ const names =
 const rows: string[][] = []
 for (const name of names) rows.push(await measureContestant(name))
 const columns = (what: string): string[] => [`${what}: system calls`, 'context switches', 'µs of CPU time']
-console.log(table(['', ...columns('a call'), ...columns('connecting')], rows))
+console.log(formatTable(['', ...columns('a call'), ...columns('connecting')], rows))

@@ -5,7 +5,7 @@ import { loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { keepAwake } from '../keep-awake.ts'
-import { formatInteger, installPeers, median, type Program, start, table } from '../measure.ts'
+import { formatInteger, formatTable, installPeers, median, type Program, start } from '../measure.ts'
 import { preferNativePackage } from '../native-package.ts'
 import { BASELINES, contestants, type Entry } from './contestants.ts'
 import { readCpuTime } from './cpu-time.ts'
@@ -27,7 +27,7 @@ interface Sample {
 /** Samples, keyed by the names of the measurement and the contestant. */
 type Samples = Map<string, Sample[]>
 
-function peer({ file, env }: Entry, ...args: string[]): Program {
+function peerProgram({ file, env }: Entry, ...args: string[]): Program {
   const program = join(import.meta.dirname, 'peer.ts')
   return {
     command: process.execPath,
@@ -43,10 +43,10 @@ async function sample(contestant: Entry, name: string, measurement: Measurement)
   const { transport } = measurement
   const count = measurement.count * contestant.share
   const local = transport === 'tcp' ? 'tcp://127.0.0.1:*' : `ipc://${folder}/${endpoints++}`
-  const server = start(peer(contestant, 'serve', local))
+  const server = start(peerProgram(contestant, 'serve', local))
   const [pid = '', address = ''] = (await server.line()).split(' ')
   const before = readCpuTime(pid)
-  const client = start(peer(contestant, name, address, String(count)))
+  const client = start(peerProgram(contestant, name, address, String(count)))
   const [time, cpuTime] = JSON.parse(await client.line()) as [number | null, number]
   const after = readCpuTime(pid)
   await client.ended
@@ -149,8 +149,8 @@ function print(names: string[], columns: [string, Entry][], reference: string, s
       rate(name, each) === null ? '—' : `${time(name, each, 'client')} + ${time(name, each, 'server')}`,
     ),
   ])
-  console.log(`\n${table(['in brackets: ÷ @czmq/remote', ...titles], rates)}`)
-  console.log(`\n${table(['CPU µs per operation, client + server', ...titles], times)}`)
+  console.log(`\n${formatTable(['in brackets: ÷ @czmq/remote', ...titles], rates)}`)
+  console.log(`\n${formatTable(['CPU µs per operation, client + server', ...titles], times)}`)
 }
 
 try {

@@ -1,7 +1,13 @@
 import { median } from '../measure.ts'
 import type { Client, Contestant } from './contestant.ts'
 import { PROXY_COUNT } from './contestant.ts'
-import { CAPACITY_PER_SECOND, DEADLINE_MS, type Outcome, OVERLOAD_FACTOR, overload } from './overload.ts'
+import {
+  CAPACITY_PER_SECOND,
+  DEADLINE_MS,
+  measureOverload,
+  type Outcome,
+  OVERLOAD_FACTOR,
+} from './overload.ts'
 
 /**
  * A row of the tables. `run` resolves to the seconds taken, or to null if the contestant lacks the feature.
@@ -93,7 +99,7 @@ const overloadRow = (title: string, unit: string, select: (outcome: Outcome) => 
   transport: 'tcp',
   async run(contestant, address, count) {
     const client = await contestant.connect(address)
-    const outcome = client.work && (await overload(client.work.bind(client), count))
+    const outcome = client.work && (await measureOverload(client.work.bind(client), count))
     await client.close()
     return outcome ? count / Math.max(select(outcome), 1e-6) : null
   },

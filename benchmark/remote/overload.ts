@@ -19,7 +19,7 @@ export interface Outcome {
  * Makes `count` calls at a fixed rate, without waiting for replies. The first third of the time is not
  * measured.
  */
-export async function overload(work: NonNullable<Client['work']>, count: number): Promise<Outcome> {
+export async function measureOverload(work: NonNullable<Client['work']>, count: number): Promise<Outcome> {
   await work(60_000)
   const rate = OVERLOAD_FACTOR * CAPACITY_PER_SECOND
   const start = performance.now()

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { formatInteger, median, table } from '../measure.ts'
+import { formatInteger, formatTable, median } from '../measure.ts'
 
 const CACHE = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache')
 const PYTHON = process.env.CZMQ_PYRO_PYTHON ?? join(CACHE, 'czmq/pyro5/bin/python')
@@ -139,7 +139,7 @@ function print(rows: readonly Row[]): void {
     ...times(each).map((time, index) => (each.peers[index] ? formatInteger(time) : '—')),
     formatInteger(times(each).reduce((sum, time) => sum + time)),
   ])
-  console.log(`\n${table(['CPU µs per call', 'caller', 'gateway', 'service', 'sum'], lines)}`)
+  console.log(`\n${formatTable(['CPU µs per call', 'caller', 'gateway', 'service', 'sum'], lines)}`)
   const [[caller = 0, , daemon = 0] = [], [client = 0] = [], [, gateway = 0] = []] = rows.map(times)
   const goal = (title: string, ratio: number, maxRatio: number): string[] => [
     title,
@@ -150,7 +150,7 @@ function print(rows: readonly Row[]): void {
     goal("PyroClient: no more than Pyro5's caller", client / caller, 1),
     goal('the gateway: at most 1.25 times a Pyro5 daemon', gateway / daemon, 1.25),
   ]
-  console.log(`\n${table(['goal, with serpent', 'CPU time', ''], goals)}`)
+  console.log(`\n${formatTable(['goal, with serpent', 'CPU time', ''], goals)}`)
 }
 
 /** Measures all rows in turn, after warming them up, and prints their medians. */

@@ -42,7 +42,7 @@ export function listNativeSources(machine) {
  */
 export function isAddonBuildCurrent(machine) {
   if (listNativeSources(machine).length === 0) return true
-  const state = read(machine, STAMP_FILE)
+  const state = readProjectFile(machine, STAMP_FILE)
   if (findMissingTool(machine) !== null) return state === 'missing'
   return (
     state === `failed ${digestSources(machine)}` ||
@@ -57,8 +57,8 @@ export function isAddonBuildCurrent(machine) {
  */
 export function tryBuildAddon(machine) {
   const { state, problem } = attemptBuild(machine)
-  write(machine, PROBLEM_FILE, problem)
-  write(machine, STAMP_FILE, state)
+  writeProjectFile(machine, PROBLEM_FILE, problem)
+  writeProjectFile(machine, STAMP_FILE, state)
   reportAddonProblem(machine)
 }
 
@@ -77,7 +77,7 @@ export function ownLibraryFile({ project, platform, arch }) {
  * @param {Machine} machine
  */
 export function reportAddonProblem(machine) {
-  const problem = read(machine, PROBLEM_FILE)
+  const problem = readProjectFile(machine, PROBLEM_FILE)
   if (problem !== '' && !existsSync(ownLibraryFile(machine))) machine.say(problem)
 }
 
@@ -135,7 +135,7 @@ function digestSources(machine) {
  * @param {Machine} machine
  * @param {string} file
  */
-function read(machine, file) {
+function readProjectFile(machine, file) {
   const path = join(machine.project, file)
   return existsSync(path) ? readFileSync(path, 'utf8') : ''
 }
@@ -145,7 +145,7 @@ function read(machine, file) {
  * @param {string} file
  * @param {string} text
  */
-function write(machine, file, text) {
+function writeProjectFile(machine, file, text) {
   const path = join(machine.project, file)
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(path, text)

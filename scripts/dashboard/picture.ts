@@ -19,7 +19,7 @@ const browser = await launchBrowser()
 const example = spawn(process.execPath, ['--import', 'tsx', EXAMPLE], {
   stdio: ['ignore', 'pipe', 'inherit'],
 })
-const ended = once(example, 'exit')
+const exampleExit = once(example, 'exit')
 try {
   const { value: line = '' } = await createInterface({ input: example.stdout })[Symbol.asyncIterator]().next()
   const [url] = /http:\S+/.exec(line) ?? []
@@ -36,5 +36,5 @@ try {
   console.log(`${PICTURE} has ${picture.length} bytes`)
 } finally {
   example.kill()
-  await Promise.all([ended, browser.close()])
+  await Promise.all([exampleExit, browser.close()])
 }

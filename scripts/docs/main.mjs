@@ -11,7 +11,7 @@ import { join, normalize } from 'node:path'
 import { hasBrowser, launchBrowser, openPage } from '../../test/helpers/browser.ts'
 import { checkLinks } from './links.mjs'
 
-const FOLDER = 'build/docs'
+const DOCS_FOLDER = 'build/docs'
 const CONTENT_TYPES = { html: 'text/html', css: 'text/css', js: 'text/javascript', svg: 'image/svg+xml' }
 /** One page of each kind, and a text that it must show. */
 const SAMPLE_PAGES = [
@@ -50,9 +50,9 @@ const SEARCHES = [
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
-let passed = 0
-let failed = 0
-let skipped = 0
+let passedCount = 0
+let failedCount = 0
+let skippedCount = 0
 
 /**
  * @param {string} name
@@ -61,10 +61,10 @@ let skipped = 0
 async function test(name, check) {
   try {
     await check()
-    passed++
+    passedCount++
     console.log(`✔ ${name}`)
   } catch (error) {
-    failed++
+    failedCount++
     console.log(`✖ ${name}\n${error instanceof Error ? error.message : error}`)
   }
 }
@@ -72,7 +72,7 @@ async function test(name, check) {
 /** Serves the reference over HTTP. */
 async function serve() {
   const server = createServer(({ url = '/' }, response) => {
-    const path = join(FOLDER, normalize(decodeURIComponent(url.replace(/[?#].*/, ''))))
+    const path = join(DOCS_FOLDER, normalize(decodeURIComponent(url.replace(/[?#].*/, ''))))
     if (!existsSync(path)) return void response.writeHead(url === '/favicon.ico' ? 204 : 404).end()
     const extension = /** @type {keyof typeof CONTENT_TYPES} */ (path.split('.').at(-1))
     response
@@ -151,7 +151,7 @@ async function runBrowserTests() {
   if (!hasBrowser && process.env.CI === 'true')
     return test('Chromium is installed', () => assert.fail('the browser tests need Chromium'))
   if (!hasBrowser) {
-    skipped += SAMPLE_PAGES.length + SEARCHES.length
+    skippedCount += SAMPLE_PAGES.length + SEARCHES.length
     return console.log('- Chromium is not installed, so the browser tests are skipped')
   }
   const browser = await launchBrowser()
@@ -166,25 +166,28 @@ async function runBrowserTests() {
   }
 }
 
-if (existsSync(join(FOLDER, 'index.html'))) {
+if (existsSync(join(DOCS_FOLDER, 'index.html'))) {
   await test('no link is broken', () => {
-    const { pages, links, problems } = checkLinks(FOLDER)
+    const { pages, links, problems } = checkLinks(DOCS_FOLDER)
     console.log(`  ${links} links on ${pages} pages`)
     assert.deepEqual(problems, [])
   })
   await test('no name begins with index.', () => {
-    const names = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
+    const names = readdirSync(DOCS_FOLDER, { recursive: true, encoding: 'utf8' })
     assert.deepEqual(
       names.filter((name) => /[\\/]index\./.test(name)),
       [],
     )
   })
   await test('methods come before options', () => {
-    const html = readFileSync(join(FOLDER, 'classes/czmq.Push.html'), 'utf8')
+    const html = readFileSync(join(DOCS_FOLDER, 'classes/czmq.Push.html'), 'utf8')
     assert.deepEqual(html.match(/(?<= id=")(send|linger)(?=")/g), ['send', 'linger'])
   })
   await runBrowserTests()
 } else
-  await test('the reference has been built', () => assert.fail(`${FOLDER} is missing. Run: npm run docs`))
-console.log(`${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`)
-process.exitCode = failed === 0 ? 0 : 1
+  await test('the reference has been built', () =>
+    assert.fail(`${DOCS_FOLDER} is missing. Run: npm run docs`))
+console.log(
+  `${passedCount} passed, ${failedCount} failed${skippedCount > 0 ? `, ${skippedCount} skipped` : ''}`,
+)
+process.exitCode = failedCount === 0 ? 0 : 1

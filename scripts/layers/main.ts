@@ -12,14 +12,14 @@ import { type Order, readOrders } from './order.ts'
 import { findViolations } from './rules.ts'
 import { readSource, type Source, type Violation } from './source.ts'
 
-const roots = ['src', 'packages', 'examples', 'benchmark']
-const ignored = /(^|\/)(node_modules|dist|build|coverage)\//
+const SOURCE_ROOTS = ['src', 'packages', 'examples', 'benchmark']
+const IGNORED_PATHS = /(^|\/)(node_modules|dist|build|coverage)\//
 
 /** Returns every violation in the repository at `root`, ordered by file and line. */
 export function checkLayers(root: string): Violation[] {
   const map = join(root, 'ARCHITECTURE.md')
   const [edges, orders] = [readEdges(map), readOrders(map)]
-  const sources = readSources(root, roots)
+  const sources = readSources(root, SOURCE_ROOTS)
   const found = sources.flatMap((source) =>
     findViolations(source, { edges: edges.named, orders }).sort((left, right) => left.line - right.line),
   )
@@ -42,7 +42,7 @@ function readSources(root: string, folders: readonly string[]): Source[] {
     .map((folder) => join(root, folder))
     .filter((folder) => existsSync(folder))
     .flatMap((folder) => listFiles(folder).map((file) => relative(root, join(folder, file))))
-    .filter((path) => /\.[cm]?[jt]sx?$/.test(path) && !ignored.test(path))
+    .filter((path) => /\.[cm]?[jt]sx?$/.test(path) && !IGNORED_PATHS.test(path))
     .sort()
     .map((path) => readSource(path, readFileSync(join(root, path), 'utf8')))
 }

@@ -76,7 +76,7 @@ function isGenerated(path: string): boolean {
  * Returns whether an `export *` must be a list instead. Only a file of public constants may be exported
  * whole.
  */
-function needsList(source: Source, line: number): boolean {
+function mustListExports(source: Source, line: number): boolean {
   return !source.imports.some((each) => each.line === line && each.specifier.endsWith('/constants.ts'))
 }
 
@@ -84,7 +84,7 @@ function checkExports(source: Source): Violation[] {
   return [
     ...source.defaultExports.map((line) => createViolation(source, line, 'default export')),
     ...source.starExports
-      .filter((line) => needsList(source, line))
+      .filter((line) => mustListExports(source, line))
       .map((line) => createViolation(source, line, 'export * instead of a list')),
   ]
 }

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { cpSync, existsSync, rmSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder, keepNewest, packageFolder, writeFolderAtomically } from './folders.mjs'
+import { cacheFolder, packageFolder, pruneOldFolders, writeFolderAtomically } from './folders.mjs'
 import { computeRecipe, findStaleReason } from './recipe.mjs'
 import { readSources } from './sources.mjs'
 
@@ -45,7 +45,7 @@ export function restoreFromCache(machine, target) {
 export function saveToCache(machine, target) {
   const to = cacheEntry(machine, target)
   writeFolderAtomically(to, (fresh) => copyOutputs(packageFolder(machine, target), fresh))
-  keepNewest(to, MAX_CACHED_BUILDS)
+  pruneOldFolders(to, MAX_CACHED_BUILDS)
 }
 
 /**

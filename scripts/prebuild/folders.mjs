@@ -50,7 +50,7 @@ export function writeFolderAtomically(to, fill) {
  * @param {string} path
  * @param {number} keptCount
  */
-export function keepNewest(path, keptCount) {
+export function pruneOldFolders(path, keptCount) {
   const age = (/** @type {string} */ each) => -statSync(each).mtimeMs
   const all = readdirSync(dirname(path)).map((name) => join(dirname(path), name))
   for (const old of all.sort((one, other) => age(one) - age(other)).slice(keptCount))

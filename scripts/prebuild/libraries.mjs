@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { compileLibraries } from './compile.mjs'
-import { cacheFolder, keepNewest, writeFolderAtomically } from './folders.mjs'
+import { cacheFolder, pruneOldFolders, writeFolderAtomically } from './folders.mjs'
 import { readPatches } from './patches.mjs'
 import { readSources } from './sources.mjs'
 
@@ -35,7 +35,7 @@ export function provideLibraries(job) {
   if (!existsSync(cached)) {
     compileLibraries(job)
     writeFolderAtomically(cached, (fresh) => copyArchives(destination, fresh))
-    keepNewest(cached, MAX_CACHED_BUILDS)
+    pruneOldFolders(cached, MAX_CACHED_BUILDS)
     return
   }
   job.machine.say(`Using the cached libraries in ${cached}`)

@@ -17,7 +17,7 @@ import { targetOf } from './targets.mjs'
 
 /** @typedef {import('./targets.mjs').Target} Target */
 
-const machine = { ...thisMachine(), say }
+const machine = { ...thisMachine(), say: printProgress }
 runScript('czmq', main)
 
 function main() {
@@ -64,7 +64,9 @@ function build(target) {
   const job = { machine, target, folder, date: readSources(machine).date }
   if (!areLibrariesCached(job)) {
     requireTools(BUILD_PROGRAMS)
-    say('libczmq is not installed, so it is built from its sources. This takes a few minutes, once.')
+    printProgress(
+      'libczmq is not installed, so it is built from its sources. This takes a few minutes, once.',
+    )
     unpackSources(machine, folder)
   }
   provideLibraries(job)
@@ -84,7 +86,7 @@ function requireTools(programs) {
  *
  * @param {string} line
  */
-function say(line) {
+function printProgress(line) {
   process.stderr.write(`czmq: ${line}\n`)
   if (process.stderr.isTTY) return
   try {

@@ -50,8 +50,9 @@ function build(target, shouldBuildTwice) {
   target.compiler.require(machine, target)
   if (!shouldBuildTwice && restoreFromCache(machine, target)) return
   requirePrograms(machine, BUILD_PROGRAMS)
-  const file = buildIn(target, 'first', provideLibraries)
-  if (shouldBuildTwice) assertIdentical(file, buildIn(target, 'second-in-a-longer-path', compileLibraries))
+  const file = buildInFolder(target, 'first', provideLibraries)
+  if (shouldBuildTwice)
+    assertIdentical(file, buildInFolder(target, 'second-in-a-longer-path', compileLibraries))
   const facts = inspect(machine, target, file)
   fillPackage(machine, target, file, facts)
   saveToCache(machine, target)
@@ -63,7 +64,7 @@ function build(target, shouldBuildTwice) {
  * @param {string} name
  * @param {(job: import('./job.mjs').Job) => void} provide compiles or copies the static libraries
  */
-function buildIn(target, name, provide) {
+function buildInFolder(target, name, provide) {
   const folder = join(machine.project, 'build/prebuild', `${target.name}-${name}`)
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })

@@ -11,7 +11,7 @@ import { readSources } from './sources.mjs'
 /** @typedef {import('./targets.mjs').Target} Target */
 
 /** The build scripts that all targets use. */
-const files = ['scripts/prebuild/compile.mjs', 'scripts/prebuild/link.mjs']
+const SHARED_BUILD_SCRIPTS = ['scripts/prebuild/compile.mjs', 'scripts/prebuild/link.mjs']
 
 /**
  * Returns the SHA-256 of each input, by path.
@@ -22,7 +22,7 @@ const files = ['scripts/prebuild/compile.mjs', 'scripts/prebuild/link.mjs']
  */
 export function computeRecipe(machine, target) {
   const patches = readPatches(machine).map(({ path }) => path)
-  const paths = [...listNativeFiles(machine), ...patches, ...files, ...target.recipe]
+  const paths = [...listNativeFiles(machine), ...patches, ...SHARED_BUILD_SCRIPTS, ...target.recipe]
   return Object.fromEntries(paths.map((path) => [path, digestFile(join(machine.project, path))]))
 }
 

@@ -22,7 +22,7 @@ export function findChangelogProblems(machine, version) {
  * @param {Machine} machine
  * @param {string} version
  */
-export function isDated(machine, version) {
+export function hasReleaseDate(machine, version) {
   return /\(\d{4}-\d\d-\d\d\)/.test(readEntry(machine, version)?.heading ?? '')
 }
 

@@ -16,7 +16,7 @@ import { packLocalTarballs } from './pack/tarballs.mjs'
 /** The tarballs stay in the project, because its package.json and lock file refer to them. */
 const TARBALL_FOLDER = 'czmq-tarballs'
 
-const PRINT_LOADED = `const { path, addon } = require('czmq').library
+const PRINT_LOADED_PATHS = `const { path, addon } = require('czmq').library
 JSON.stringify({ library: path, addon: addon?.path })`
 
 /**
@@ -63,7 +63,7 @@ function findNativeFiles(machine) {
  * @returns {{ library: string, addon?: string }}
  */
 function findLoadedFiles(machine) {
-  const outcome = run(machine, process.execPath, ['-p', PRINT_LOADED])
+  const outcome = run(machine, process.execPath, ['-p', PRINT_LOADED_PATHS])
   if (!outcome.ok)
     throw new SetupError(`czmq does not load in ${machine.project}:\n${shortenOutput(outcome.problem)}`)
   return JSON.parse(outcome.output)

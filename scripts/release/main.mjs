@@ -4,7 +4,7 @@
 
 import { parseArgs } from 'node:util'
 import { runScript, SetupError, thisMachine } from '../setup/machine.mjs'
-import { findChangelogProblems, isDated } from './changelog.mjs'
+import { findChangelogProblems, hasReleaseDate } from './changelog.mjs'
 import { findLicenceProblems } from './licences.mjs'
 import { sortForPublishing } from './order.mjs'
 import { findContentProblems } from './pack/contents.mjs'
@@ -26,14 +26,14 @@ runScript('release', () => {
     throw new SetupError(`this script does not publish. Run npm run release -- --dry-run, and then these commands:
 ${listPublishCommands(names, version).join('\n')}`)
   }
-  check(manifests, version)
+  checkRelease(manifests, version)
 })
 
 /**
  * @param {import('./versions.mjs').Manifest[]} manifests
  * @param {string} version
  */
-function check(manifests, version) {
+function checkRelease(manifests, version) {
   const early = printResults({
     'branch and files': findGitProblems(machine),
     versions: findVersionProblems(manifests),
@@ -54,7 +54,7 @@ function check(manifests, version) {
     if (found) console.log(`  ${(found.bytes / 1e6).toFixed(2)} MB  ${found.file}`)
   }
   console.log('\nManual steps:')
-  for (const each of listManualSteps(version, isDated(machine, version))) console.log(`  * ${each}`)
+  for (const each of listManualSteps(version, hasReleaseDate(machine, version))) console.log(`  * ${each}`)
   const count = early + late
   if (count > 0)
     throw new SetupError(`${count} problem${count > 1 ? 's' : ''} to solve before anything is published`)

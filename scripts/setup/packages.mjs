@@ -73,14 +73,14 @@ function isForThisMachine(entry, machine) {
   // Skip packages for a specific C library, because detecting it is slow. The other optional packages are
   // enough to reveal an installation for the wrong platform.
   if (entry.libc !== undefined || (entry.os === undefined && entry.cpu === undefined)) return false
-  return allows(entry.os, machine.platform) && allows(entry.cpu, machine.arch)
+  return isAllowed(entry.os, machine.platform) && isAllowed(entry.cpu, machine.arch)
 }
 
 /**
  * @param {string[] | undefined} list allowed values, and excluded values with the prefix `!`
  * @param {string} value
  */
-function allows(list, value) {
+function isAllowed(list, value) {
   if (list === undefined || list.includes(value)) return true
   return list.every((item) => item.startsWith('!') && item !== `!${value}`)
 }

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSyn
 import { join } from 'node:path'
 
 /** Bundles are inside the repository, so that they find its packages. */
-const FOLDER = join(import.meta.dirname, '../../build/test-programs')
+const BUNDLE_FOLDER = join(import.meta.dirname, '../../build/test-programs')
 const COMPILER = join(import.meta.dirname, 'compile.mjs')
 
 /**
@@ -14,10 +14,10 @@ const COMPILER = join(import.meta.dirname, 'compile.mjs')
  */
 export async function bundleProgram(entry) {
   const key = `${entry} ${readFileStamp(COMPILER)}`
-  const name = join(FOLDER, createHash('sha256').update(key).digest('hex').slice(0, 16))
+  const name = join(BUNDLE_FOLDER, createHash('sha256').update(key).digest('hex').slice(0, 16))
   const [output, list] = [`${name}.mjs`, `${name}.json`]
   if (isUpToDate(output, list)) return output
-  mkdirSync(FOLDER, { recursive: true })
+  mkdirSync(BUNDLE_FOLDER, { recursive: true })
   const { compile } = await import('./compile.mjs')
   const temporary = `${name}.${process.pid}`
   const { inputs } = await compile({ entryPoints: [entry], outfile: `${temporary}.mjs` })

@@ -9,7 +9,7 @@ import { lowerPriority } from './processes.mjs'
 /** @typedef {{ name: string, command: string[], needs?: import('../setup/system.mjs').Need[] }} Check */
 
 /** The checks run beside the tests. With this nice value, they use the CPU mostly while tests wait. */
-const CHECKS_NICE = 10
+const CHECKS_NICE_VALUE = 10
 
 const BUILD_INFO_FILE = 'build/types.tsbuildinfo'
 /** The native compiler checks all sources in a tenth of the time. Typedoc and ESLint use TypeScript 6. */
@@ -85,7 +85,7 @@ async function runCheck({ name, command, needs = [] }) {
 function execute(command) {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, command, { stdio: ['ignore', 'pipe', 'pipe'] })
-    lowerPriority(child, CHECKS_NICE)
+    lowerPriority(child, CHECKS_NICE_VALUE)
     let output = ''
     for (const stream of [child.stdout, child.stderr]) {
       stream.setEncoding('utf8').on('data', (chunk) => {

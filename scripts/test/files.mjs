@@ -31,7 +31,7 @@ const MIN_GROUP_LIMIT = 24
 const EXIT_TEST_FILE = 'exit.long.test.ts'
 
 /** The nice value of the exit tests, so that they do not starve timing-sensitive tests in other processes. */
-const EXIT_TESTS_NICE = 5
+const EXIT_TESTS_NICE_VALUE = 5
 
 /** This file takes minutes, so it starts early and has a process of its own. */
 const FUZZ_TEST_FILE = 'fuzz.long.test.ts'
@@ -80,7 +80,7 @@ export function planJobs(files) {
     ...splitIntoGroups(quick),
   ]
   const others = groups.map((group) => ({ files: group }))
-  return exits.length > 0 ? [{ files: exits, nice: EXIT_TESTS_NICE }, ...others] : others
+  return exits.length > 0 ? [{ files: exits, nice: EXIT_TESTS_NICE_VALUE }, ...others] : others
 }
 
 /**

@@ -24,7 +24,7 @@ import { followReport } from './report.mjs'
  */
 
 /** Compiled tests are inside the repository, so that they find its packages. */
-const FOLDER = join(ROOT, 'build/tests')
+const COMPILED_TESTS_FOLDER = join(ROOT, 'build/tests')
 const LOADER = pathToFileURL(join(import.meta.dirname, 'loader.mjs')).href
 const HOOKS = join(ROOT, 'test/helpers/hooks.ts')
 const CHECK_INTERVAL_MS = 2000
@@ -63,8 +63,8 @@ export async function runGroup(job, settings) {
  * @returns {Promise<{ result: Result, remaining: string[] }>}
  */
 async function runProcess({ files, nice }, settings) {
-  mkdirSync(FOLDER, { recursive: true })
-  const folder = mkdtempSync(join(FOLDER, 'run-'))
+  mkdirSync(COMPILED_TESTS_FOLDER, { recursive: true })
+  const folder = mkdtempSync(join(COMPILED_TESTS_FOLDER, 'run-'))
   try {
     const tests = await compileTests(files, folder)
     const reportFile = join(folder, 'report.jsonl')

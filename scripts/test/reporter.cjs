@@ -13,7 +13,7 @@ const EXIT_TIMEOUT_MS = 15_000
 
 const MAX_ERROR_CHARACTERS = 4000
 
-const descriptor = process.env.CZMQ_TEST_REPORT ? openSync(process.env.CZMQ_TEST_REPORT, 'a') : null
+const reportDescriptor = process.env.CZMQ_TEST_REPORT ? openSync(process.env.CZMQ_TEST_REPORT, 'a') : null
 
 class Reporter extends Mocha.reporters.Spec {
   /**
@@ -26,7 +26,7 @@ class Reporter extends Mocha.reporters.Spec {
     reportResults(runner)
     reportTimes(runner)
     runner.on(constants.EVENT_RUN_END, () => {
-      save({ ended: true, running: null })
+      appendChange({ ended: true, running: null })
       expectExit()
     })
   }
@@ -43,42 +43,42 @@ function reportRunning(runner) {
   let test = null
   runner.on(constants.EVENT_TEST_BEGIN, (next) => {
     test = next
-    announce(test)
+    reportRunnable(test)
   })
   runner.on(constants.EVENT_TEST_END, () => {
     test = null
-    announce(test)
+    reportRunnable(test)
   })
-  runner.on(constants.EVENT_HOOK_BEGIN, announce)
-  runner.on(constants.EVENT_HOOK_END, () => announce(test))
+  runner.on(constants.EVENT_HOOK_BEGIN, reportRunnable)
+  runner.on(constants.EVENT_HOOK_END, () => reportRunnable(test))
   // A test may raise its timeout and then block, so each change is saved at once
   const { timeout } = Mocha.Runnable.prototype
   Object.assign(Mocha.Runnable.prototype, {
     /** @this {Mocha.Runnable} @param {unknown[]} args */
     timeout(...args) {
       const result = Reflect.apply(timeout, this, args)
-      if (args.length > 0 && this === runner.currentRunnable) announce(this)
+      if (args.length > 0 && this === runner.currentRunnable) reportRunnable(this)
       return result
     },
   })
 }
 
 /** @param {Mocha.Runnable | null} runnable */
-function announce(runnable) {
-  if (runnable === null) save({ running: null })
-  else save({ running: runnable.fullTitle(), timeout: runnable.timeout() })
+function reportRunnable(runnable) {
+  if (runnable === null) appendChange({ running: null })
+  else appendChange({ running: runnable.fullTitle(), timeout: runnable.timeout() })
 }
 
 /** @param {Mocha.Runner} runner */
 function reportResults(runner) {
   let passed = 0
-  runner.on(constants.EVENT_TEST_PASS, () => save({ passed: ++passed }))
+  runner.on(constants.EVENT_TEST_PASS, () => appendChange({ passed: ++passed }))
   runner.on(constants.EVENT_TEST_FAIL, (test, error) => {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
-    save({ failure: `${test.fullTitle()}\n${text.slice(0, MAX_ERROR_CHARACTERS)}` })
-    if (String(test.type) === 'hook' && test.parent?.root) save({ aborted: true })
+    appendChange({ failure: `${test.fullTitle()}\n${text.slice(0, MAX_ERROR_CHARACTERS)}` })
+    if (String(test.type) === 'hook' && test.parent?.root) appendChange({ aborted: true })
   })
-  runner.on(constants.EVENT_TEST_PENDING, (test) => save({ skip: describeSkip(test) }))
+  runner.on(constants.EVENT_TEST_PENDING, (test) => appendChange({ skip: describeSkip(test) }))
 }
 
 /**
@@ -101,10 +101,10 @@ function reportTimes(runner) {
   runner.on(constants.EVENT_SUITE_BEGIN, ({ parent, file = '' }) => {
     if (!parent?.root) return
     start = performance.now()
-    save({ file })
+    appendChange({ file })
   })
   runner.on(constants.EVENT_SUITE_END, ({ parent }) => {
-    if (parent?.root) save({ elapsed: performance.now() - start })
+    if (parent?.root) appendChange({ elapsed: performance.now() - start })
   })
 }
 
@@ -113,8 +113,8 @@ function reportTimes(runner) {
  *
  * @param {Change} change
  */
-function save(change) {
-  if (descriptor !== null) appendFileSync(descriptor, `${JSON.stringify(change)}\n`)
+function appendChange(change) {
+  if (reportDescriptor !== null) appendFileSync(reportDescriptor, `${JSON.stringify(change)}\n`)
 }
 
 /**
@@ -123,7 +123,7 @@ function save(change) {
  */
 function expectExit() {
   setTimeout(() => {
-    save({ leftover: process.getActiveResourcesInfo().join(', ') })
+    appendChange({ leftover: process.getActiveResourcesInfo().join(', ') })
     process.exit(1)
   }, EXIT_TIMEOUT_MS).unref()
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { unbound } from '../../scripts/generate/raw/unbound.ts'
+import { unboundSymbols } from '../../scripts/generate/raw/unbound.ts'
 import { C } from '../../src/raw/checked.ts'
 import { classes } from '../../src/raw/generated/index.ts'
 import { dataSymbols } from '../../src/raw/library/data-symbols.ts'
@@ -34,7 +34,7 @@ describeWithC('the functions of C', () => {
   it('cover all exports of libczmq, except those listed with a reason', () => {
     const exported = exportsOf('libczmq', 'TW')
     assert.ok(exported.length > 700, `${exported.length}`)
-    assert.deepEqual(exported.filter((each) => !isCallable(each)).sort(), Object.keys(unbound).sort())
+    assert.deepEqual(exported.filter((each) => !isCallable(each)).sort(), Object.keys(unboundSymbols).sort())
   })
 
   it('cover all zmq_ functions that libzmq exports', () => {
@@ -53,7 +53,7 @@ describeWithC('the functions of C', () => {
 
   it('are listed as unbound only if they are exported and not bound', () => {
     const exported = new Set(exportsOf('libczmq', 'TW'))
-    for (const [name, reason] of Object.entries(unbound)) {
+    for (const [name, reason] of Object.entries(unboundSymbols)) {
       assert.ok(exported.has(name), `${name} is not exported any more`)
       assert.ok(!(name in C), `${name} is bound`)
       assert.ok(reason.length > 20, name)

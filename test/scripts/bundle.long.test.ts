@@ -229,7 +229,7 @@ describe('a bundled program', function () {
     symlinkSync(target, join(folder, 'node_modules', name))
   }
 
-  function bundled(contents: string, format: 'cjs' | 'esm'): string {
+  function bundleProgram(contents: string, format: 'cjs' | 'esm'): string {
     const outfile = join(folder, format === 'cjs' ? 'program.cjs' : 'program.mjs')
     buildSync({
       ...{
@@ -244,7 +244,7 @@ describe('a bundled program', function () {
     return outfile
   }
 
-  function output(file: string): string {
+  function runProgram(file: string): string {
     return execFileSync(process.execPath, [file], { encoding: 'utf8' })
   }
 
@@ -252,14 +252,14 @@ describe('a bundled program', function () {
     it(`runs as ${format}, with a CURVE server and agents`, () => {
       for (const name of ['zap-agent.js', 'agent-program.js'])
         copyFileSync(join(PROJECT, 'dist', name), join(folder, name))
-      assert.equal(output(bundled(program, format)), 'hello function function\n')
-      assert.equal(output(bundled(gossip, format)), 'it runs\n')
+      assert.equal(runProgram(bundleProgram(program, format)), 'hello function function\n')
+      assert.equal(runProgram(bundleProgram(gossip, format)), 'it runs\n')
     })
 
     it(`runs as ${format} without companion files if czmq is installed`, () => {
       install('czmq', PROJECT)
-      assert.equal(output(bundled(program, format)), 'hello function function\n')
-      assert.equal(output(bundled(gossip, format)), 'it runs\n')
+      assert.equal(runProgram(bundleProgram(program, format)), 'hello function function\n')
+      assert.equal(runProgram(bundleProgram(gossip, format)), 'it runs\n')
     })
 
     it(`reports a missing file beside the ${format} bundle, and names the guide page`, () => {
@@ -267,22 +267,22 @@ describe('a bundled program', function () {
         new RegExp(
           `^ERR_CZMQ_BUNDLE ${name} is missing .*${folder}/${name}\\. .*"Bundlers" of .*installing\\.md`,
         )
-      assert.match(output(bundled(program, format)), told('zap-agent.js'))
-      assert.match(output(bundled(gossip, format)), told('agent-program.js'))
+      assert.match(runProgram(bundleProgram(program, format)), told('zap-agent.js'))
+      assert.match(runProgram(bundleProgram(gossip, format)), told('agent-program.js'))
     })
   }
 
   it('reports that koffi is not installed', () => {
     const elsewhere = temporaryFolder()
     const file = join(elsewhere, 'program.cjs')
-    copyFileSync(bundled(gossip, 'cjs'), file)
+    copyFileSync(bundleProgram(gossip, 'cjs'), file)
     const { stderr } = spawnSync(process.execPath, [file], { encoding: 'utf8' })
     assert.ok(stderr.includes(`CzmqError: The package koffi is missing. Install it for ${file}. `), stderr)
   })
 
   it('gets the same classes from require and import', () => {
     const both = `import { Push } from 'czmq'; console.log(Push === require('czmq').Push)`
-    assert.equal(output(bundled(both, 'cjs')), 'true\n')
+    assert.equal(runProgram(bundleProgram(both, 'cjs')), 'true\n')
   })
 })
 
@@ -292,10 +292,10 @@ describe('the split of the bundle', function () {
     assert.throws(() => checkExports(['Push'], ['Push', 'LIMIT']), /index\.js would not export LIMIT\./)
   })
 
-  it('fails if an entry of LATE matches no module', () => {
+  it('fails if an entry of LATER_MODULES matches no module', () => {
     assert.throws(
       () => checkPatterns([/^src\/a/, /gossip/], ['src/a.ts']),
-      /No module matches \/gossip\/ of LATE/,
+      /No module matches \/gossip\/ of LATER_MODULES/,
     )
   })
 

@@ -23,7 +23,7 @@ const ENTRIES = [
 const require = createRequire(import.meta.url)
 
 /** Compares the exports that `require` and `import` return for a module, in one Node process. */
-function compare(name: string): unknown {
+function compareExports(name: string): unknown {
   const code = `const all = require('${name}')
     import('${name}').then((same) => {
       const names = Object.keys(same)
@@ -35,7 +35,7 @@ function compare(name: string): unknown {
 }
 
 /** Mimics `process` under jest, where `createRequire` returns a `require` that cannot load ES modules. */
-const ownProcess = {
+const jestProcess = {
   getBuiltinModule: (name: string) =>
     name === 'node:module'
       ? { Module: class extends Module {}, createRequire: (file: string) => requireAsJest(file) }
@@ -50,7 +50,7 @@ function requireAsJest(file: string): (name: string) => unknown {
 function loadAsJest(file: string): Record<string, unknown> {
   const module = { exports: {} }
   const text = `(function (module, exports, require, __filename, __dirname) {${readFileSync(file, 'utf8')}\n})`
-  const run = new Script(text, { filename: file }).runInNewContext({ process: ownProcess }) as (
+  const run = new Script(text, { filename: file }).runInNewContext({ process: jestProcess }) as (
     ...args: unknown[]
   ) => void
   run(module, module.exports, requireAsJest(file), file, dirname(file))
@@ -60,7 +60,7 @@ function loadAsJest(file: string): Record<string, unknown> {
 describe('CommonJS programs', () => {
   for (const name of ENTRIES)
     it(`get the same exports from ${name} as ES modules`, () => {
-      assert.deepEqual(compare(name), [true, true, []])
+      assert.deepEqual(compareExports(name), [true, true, []])
     })
 
   it('print nothing to stderr when they require the packages', () => {

@@ -6,7 +6,7 @@ import { checkLayers } from '../../scripts/layers/main.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 
 /** A tree in which every import is allowed. */
-const good: Record<string, string> = {
+const VALID_TREE: Record<string, string> = {
   'src/raw/types.ts': 'export type Pointer = bigint',
   'src/raw/generated/index.ts': "import { a } from './zsock.ts'\nexport const all = [a]",
   'src/raw/generated/zsock.ts': "import type { Pointer } from '../types.ts'\nexport const a: Pointer = 1n",
@@ -71,7 +71,7 @@ describe('layer check', () => {
 
   /** Returns the violations after adding these files to the valid tree. */
   function check(files: Record<string, string>): string[] {
-    for (const [path, text] of Object.entries({ ...good, ...files })) {
+    for (const [path, text] of Object.entries({ ...VALID_TREE, ...files })) {
       mkdirSync(dirname(join(root, path)), { recursive: true })
       writeFileSync(join(root, path), text)
     }
@@ -324,7 +324,7 @@ describe('layer check', () => {
     [
       'an edge that cannot be read',
       'ARCHITECTURE.md',
-      ['```edges\nzsocket -> zctx\nzsocket, zctx\n```', good['ARCHITECTURE.md']].join('\n'),
+      ['```edges\nzsocket -> zctx\nzsocket, zctx\n```', VALID_TREE['ARCHITECTURE.md']].join('\n'),
       'ARCHITECTURE.md:3: not of the form "a -> b": zsocket, zctx',
     ],
   ]

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { findChangelogProblems, isDated } from '../../scripts/release/changelog.mjs'
+import { findChangelogProblems, hasReleaseDate } from '../../scripts/release/changelog.mjs'
 import { findLicenceProblems } from '../../scripts/release/licences.mjs'
 import { sortForPublishing } from '../../scripts/release/order.mjs'
 import { listManualSteps, listPublishCommands } from '../../scripts/release/person.mjs'
@@ -46,8 +46,8 @@ describe('the release check', () => {
       writeFileSync(join(folder, 'CHANGELOG.md'), `# Changelog\n\n${text}`)
     write('## 1.2.0 (unreleased)\n\nNew sockets.\n\n## 1.1.0 (2026-01-02)\n\n## 1.0.0\n\nThe first.\n')
     assert.deepEqual(findChangelogProblems(machine, '1.2.0'), [])
-    assert.equal(isDated(machine, '1.2.0'), false)
-    assert.equal(isDated(machine, '1.1.0'), true)
+    assert.equal(hasReleaseDate(machine, '1.2.0'), false)
+    assert.equal(hasReleaseDate(machine, '1.1.0'), true)
     assert.deepEqual(findChangelogProblems(machine, '1.1.0'), [
       'the entry "## 1.1.0" of CHANGELOG.md is empty',
     ])

@@ -23,22 +23,22 @@ describe('node scripts/setup.mjs', () => {
   const command = (): string => join(sandbox.machine.project, 'scripts/setup.mjs')
   const environment = (): NodeJS.ProcessEnv => ({ ...process.env, LOG: sandbox.machine.env.LOG })
 
-  function finish(...args: string[]): { status: number | null; stderr: string; stdout: string } {
+  function runSetup(...args: string[]): { status: number | null; stderr: string; stdout: string } {
     return spawnSync(process.execPath, [command(), ...args], { encoding: 'utf8', env: environment() })
   }
 
-  function begin(env: NodeJS.ProcessEnv): ChildProcess {
+  function startSetup(env: NodeJS.ProcessEnv): ChildProcess {
     return spawn(process.execPath, [command(), 'build'], { env, stdio: ['ignore', 'ignore', 'pipe'] })
   }
 
   /** Resolves when the program has printed the text on stderr. */
-  async function printed(child: ChildProcess, text: string): Promise<void> {
+  async function waitForOutput(child: ChildProcess, text: string): Promise<void> {
     let seen = ''
     child.stderr?.setEncoding('utf8')
     while (!seen.includes(text)) seen += (await once(child.stderr as NodeJS.EventEmitter, 'data'))[0]
   }
 
-  function lockedBy(owner: object): void {
+  function createLock(owner: object): void {
     const lock = join(sandbox.machine.project, 'build/setup/lock')
     mkdirSync(lock, { recursive: true })
     writeFileSync(join(lock, 'owner.json'), JSON.stringify({ token: 'x', since: Date.now(), ...owner }))
@@ -48,23 +48,23 @@ describe('node scripts/setup.mjs', () => {
   const deadProcess = (): number => spawnSync(process.execPath, ['-e', '']).pid
 
   it('prints one line per action to stderr, and nothing on a second run', () => {
-    const first = finish('build')
+    const first = runSetup('build')
     assert.deepEqual(
       [first.status, first.stdout, first.stderr],
       [0, '', 'Building czmq\nBuilding the examples\n'],
     )
-    const second = finish('build')
+    const second = runSetup('build')
     assert.deepEqual([second.status, second.stdout, second.stderr], [0, '', ''])
   })
 
   it('exits with 1 after an error', () => {
-    const { status, stderr } = finish('dance')
+    const { status, stderr } = runSetup('dance')
     assert.equal(status, 1)
     assert.match(stderr, /^setup: unknown profile "dance"/)
   })
 
   it('is fast when there is nothing to do', () => {
-    finish('build')
+    runSetup('build')
     // Measure CPU time, because other processes can delay this one indefinitely
     const meter =
       "data:text/javascript,process.on('exit', () => console.error(process.cpuUsage().user / 1000))"
@@ -76,10 +76,10 @@ describe('node scripts/setup.mjs', () => {
   it('makes a second setup wait for the first, without repeating its work', async () => {
     const gate = join(sandbox.machine.root, 'gate')
     const env = { ...environment(), GATE: gate }
-    const first = begin(env)
-    await printed(first, 'Building czmq')
-    const second = begin(env)
-    await printed(second, `Waiting for another setup (process ${first.pid})`)
+    const first = startSetup(env)
+    await waitForOutput(first, 'Building czmq')
+    const second = startSetup(env)
+    await waitForOutput(second, `Waiting for another setup (process ${first.pid})`)
     mkdirSync(gate, { recursive: true })
     const codes = await Promise.all([once(first, 'exit'), once(second, 'exit')])
     assert.deepEqual(
@@ -90,7 +90,7 @@ describe('node scripts/setup.mjs', () => {
   })
 
   it('builds only once when several setups run concurrently', async () => {
-    const children = Array.from({ length: 6 }, () => begin(environment()))
+    const children = Array.from({ length: 6 }, () => startSetup(environment()))
     const codes = await Promise.all(children.map((child) => once(child, 'exit')))
     assert.deepEqual(
       codes.map(([code]) => code),
@@ -101,32 +101,32 @@ describe('node scripts/setup.mjs', () => {
   })
 
   it('takes over the lock of a dead process', () => {
-    lockedBy({ pid: deadProcess(), host: hostname(), started: '' })
-    const { status, stderr } = finish('build')
+    createLock({ pid: deadProcess(), host: hostname(), started: '' })
+    const { status, stderr } = runSetup('build')
     assert.deepEqual([status, stderr], [0, 'Building czmq\nBuilding the examples\n'])
   })
 
   it('takes over the lock of a process whose pid has been reused', () => {
-    lockedBy({ pid: process.pid, host: hostname(), started: 'before' })
-    assert.equal(finish('build').status, 0)
+    createLock({ pid: process.pid, host: hostname(), started: 'before' })
+    assert.equal(runSetup('build').status, 0)
   })
 
   it('takes over an old lock from another machine', () => {
-    lockedBy({ pid: process.pid, host: 'elsewhere', started: '', since: Date.now() - 11 * 60 * 1000 })
-    assert.equal(finish('build').status, 0)
+    createLock({ pid: process.pid, host: 'elsewhere', started: '', since: Date.now() - 11 * 60 * 1000 })
+    assert.equal(runSetup('build').status, 0)
   })
 
   it('lets only one of several setups take over a stale lock', async () => {
-    lockedBy({ pid: deadProcess(), host: hostname(), started: '' })
-    const children = Array.from({ length: 6 }, () => begin(environment()))
+    createLock({ pid: deadProcess(), host: hostname(), started: '' })
+    const children = Array.from({ length: 6 }, () => startSetup(environment()))
     await Promise.all(children.map((child) => once(child, 'exit')))
     assert.deepEqual(sandbox.calls(), ['tsc src', 'tsc examples'])
   })
 
   it('respects a fresh lock from another machine', async () => {
-    lockedBy({ pid: 1, host: 'elsewhere', started: '' })
-    const child = begin(environment())
-    await printed(child, 'Waiting for another setup (process 1)')
+    createLock({ pid: 1, host: 'elsewhere', started: '' })
+    const child = startSetup(environment())
+    await waitForOutput(child, 'Waiting for another setup (process 1)')
     child.kill()
     await once(child, 'exit')
     assert.deepEqual(sandbox.calls(), [])
@@ -134,7 +134,7 @@ describe('node scripts/setup.mjs', () => {
 
   it('releases the lock after an error', () => {
     sandbox.write('src/index.ts', 'BROKEN')
-    assert.equal(finish('build').status, 1)
+    assert.equal(runSetup('build').status, 1)
     assert.equal(sandbox.has('build/setup/lock'), false)
   })
 })

@@ -13,13 +13,13 @@ const libraryFolder = '/usr/lib/x86_64-linux-gnu'
 describe('setup', () => {
   let sandbox: Sandbox
 
-  function use(overrides: Partial<Machine> = {}): Sandbox {
+  function resetSandbox(overrides: Partial<Machine> = {}): Sandbox {
     sandbox?.remove()
     sandbox = makeSandbox(overrides)
     return sandbox
   }
 
-  beforeEach(() => use())
+  beforeEach(() => resetSandbox())
   afterEach(() => sandbox.remove())
 
   /** Returns everything that setup has printed. */
@@ -39,7 +39,7 @@ describe('setup', () => {
     }
 
     it('names the required version', () => {
-      use({ nodeVersion: '18.20.0' })
+      resetSandbox({ nodeVersion: '18.20.0' })
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.equal(report(), 'setup: this is Node 18.20.0, and czmq needs Node ^20.19.0 || >=22.12.0')
     })
@@ -88,7 +88,7 @@ describe('setup', () => {
         [0, []],
         [0, ['apt-get', 'ip']],
       ] as const) {
-        use({ uid })
+        resetSandbox({ uid })
         installPackages(sandbox)
         installSystem(sandbox)
         for (const each of programs) sandbox.program(each)
@@ -113,7 +113,7 @@ describe('setup', () => {
       )
       sandbox.program('python3')
       assert.equal(setUp('test', sandbox.machine), 0)
-      use({ uid: 1000 })
+      resetSandbox({ uid: 1000 })
       complete()
       sandbox.program('apt-get')
       sandbox.program('sudo', 'exit 1')
@@ -230,7 +230,7 @@ describe('setup', () => {
     })
 
     it('only prints the command if sudo needs a password', () => {
-      use({ uid: 1000 })
+      resetSandbox({ uid: 1000 })
       installPackages(sandbox)
       sandbox.program('apt-get')
       sandbox.program('sudo', 'exit 1')
@@ -249,14 +249,14 @@ describe('setup', () => {
     })
 
     it('prints the command if sudo is missing', () => {
-      use({ uid: 1000 })
+      resetSandbox({ uid: 1000 })
       sandbox.program('apt-get')
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /libczmq missing\. Run: sudo apt-get update && sudo apt-get install/)
     })
 
     it('uses sudo if it needs no password', () => {
-      use({ uid: 1000 })
+      resetSandbox({ uid: 1000 })
       installPackages(sandbox)
       sandbox.program('apt-get')
       sandbox.program('sudo', aptInstalls())
@@ -272,7 +272,7 @@ describe('setup', () => {
   describe('without permission to install', () => {
     const OWN_LIBRARY = 'native/prebuilds/linux-x64/czmq.node'
 
-    beforeEach(() => installPackages(use({ uid: 1000 })))
+    beforeEach(() => installPackages(resetSandbox({ uid: 1000 })))
 
     for (const [manager, command] of Object.entries({
       dnf: 'sudo dnf install czmq',
@@ -292,7 +292,7 @@ describe('setup', () => {
     })
 
     it('recommends WSL or the tarballs on Windows', () => {
-      use({ platform: 'win32', uid: -1 })
+      resetSandbox({ platform: 'win32', uid: -1 })
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /^setup: libczmq missing\. .* WSL, or install the tarballs/)
     })
@@ -334,7 +334,7 @@ describe('setup', () => {
 
   describe('installing with brew', () => {
     beforeEach(() => {
-      use({ platform: 'darwin', arch: 'arm64', uid: 501 })
+      resetSandbox({ platform: 'darwin', arch: 'arm64', uid: 501 })
       installPackages(sandbox)
     })
 

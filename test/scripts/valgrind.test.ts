@@ -6,7 +6,7 @@ const NODE = '/usr/bin/node'
 const ALLOCATOR = '/usr/libexec/valgrind/vgpreload_memcheck-amd64-linux.so'
 
 /** Returns an error in valgrind's XML format. */
-function error(kind: string, ...frames: [object: string, name: string][]): string {
+function formatError(kind: string, ...frames: [object: string, name: string][]): string {
   const stack = frames.map(
     ([object, name]) => `<frame><ip>0x1</ip><obj>${object}</obj><fn>${name}</fn></frame>`,
   )
@@ -15,7 +15,7 @@ function error(kind: string, ...frames: [object: string, name: string][]): strin
 
 describe('valgrind findings', () => {
   it('are parsed from XML', () => {
-    const xml = `<valgrindoutput>${error('InvalidRead', [ADDON, 's_drain'])}\n${error('Leak_DefinitelyLost')}</valgrindoutput>`
+    const xml = `<valgrindoutput>${formatError('InvalidRead', [ADDON, 's_drain'])}\n${formatError('Leak_DefinitelyLost')}</valgrindoutput>`
     assert.deepEqual(parseFindings(xml), [
       { kind: 'InvalidRead', text: 'something', frames: [{ object: ADDON, name: 's_drain' }] },
       { kind: 'Leak_DefinitelyLost', text: 'something', frames: [] },
@@ -26,12 +26,12 @@ describe('valgrind findings', () => {
     [
       'memory of the addon that is lost',
       true,
-      error('Leak_DefinitelyLost', [ALLOCATOR, 'malloc'], [ADDON, 's_watch']),
+      formatError('Leak_DefinitelyLost', [ALLOCATOR, 'malloc'], [ADDON, 's_watch']),
     ],
     [
       'a reference that the addon made',
       true,
-      error(
+      formatError(
         'Leak_DefinitelyLost',
         [ALLOCATOR, 'operator new(unsigned long)'],
         [NODE, 'napi_create_reference'],
@@ -41,7 +41,7 @@ describe('valgrind findings', () => {
     [
       'an external that still exists at exit',
       false,
-      error(
+      formatError(
         'Leak_DefinitelyLost',
         [ALLOCATOR, 'operator new(unsigned long)'],
         [NODE, 'napi_create_external'],
@@ -51,24 +51,28 @@ describe('valgrind findings', () => {
     [
       'memory that Node allocates internally during an addon call',
       false,
-      error('Leak_DefinitelyLost', [ALLOCATOR, 'malloc'], [NODE, 'uv_run']),
+      formatError('Leak_DefinitelyLost', [ALLOCATOR, 'malloc'], [NODE, 'uv_run']),
     ],
     [
       'an out-of-bounds write by the addon',
       true,
-      error('InvalidWrite', [ALLOCATOR, 'memcpy'], [ADDON, 's_drain']),
+      formatError('InvalidWrite', [ALLOCATOR, 'memcpy'], [ADDON, 's_drain']),
     ],
     [
       'a read of memory that libzmq has freed',
       true,
-      error('InvalidRead', ['/lib/x86_64-linux-gnu/libzmq.so.5', '?']),
+      formatError('InvalidRead', ['/lib/x86_64-linux-gnu/libzmq.so.5', '?']),
     ],
     [
       "the collector's look at the stack",
       false,
-      error('UninitCondition', [NODE, 'heap::base::Stack'], [ADDON, 's_drain']),
+      formatError('UninitCondition', [NODE, 'heap::base::Stack'], [ADDON, 's_drain']),
     ],
-    ['a branch on uninitialised memory in the addon', true, error('UninitCondition', [ADDON, 's_drain'])],
+    [
+      'a branch on uninitialised memory in the addon',
+      true,
+      formatError('UninitCondition', [ADDON, 's_drain']),
+    ],
   ]
   for (const [what, ours, xml] of cases) {
     it(`${what} is ${ours ? 'reported' : 'ignored'}`, () => {

@@ -9,17 +9,17 @@ export function checkExports(split, whole) {
   const lost = whole.filter((name) => !split.includes(name))
   if (lost.length === 0) return
   throw new Error(
-    `index.js would not export ${lost.join(', ')}. Only functions, classes and namespaces can be exported from a module in LATE; ` +
+    `index.js would not export ${lost.join(', ')}. Only functions, classes and namespaces can be exported from a module in LATER_MODULES; ` +
       'move other values to a module that is not late.',
   )
 }
 
 /**
- * @param {readonly RegExp[]} patterns the entries of LATE
+ * @param {readonly RegExp[]} patterns the entries of LATER_MODULES
  * @param {readonly string[]} paths all modules of the bundle
  */
 export function checkPatterns(patterns, paths) {
   const unused = patterns.filter((pattern) => !paths.some((path) => pattern.test(path)))
   if (unused.length > 0)
-    throw new Error(`No module matches ${unused.join(', ')} of LATE. Was it moved or renamed?`)
+    throw new Error(`No module matches ${unused.join(', ')} of LATER_MODULES. Was it moved or renamed?`)
 }

@@ -22,7 +22,7 @@ export function insertRequireCall(text) {
  * A lazy class forwards `new`, `extends`, `instanceof` and static members to the real class, which the
  * bundler may have renamed. The code says `globalThis.Proxy` because czmq has its own class `Proxy`.
  */
-const contents = `
+const LAZY_LOADER_SOURCE = `
 import { ownRequire } from './raw/library/own-file.ts'
 import { missingFileError } from './raw/library/missing-file.ts'
 
@@ -109,7 +109,10 @@ export const lazyLoadingPlugin = {
   name: 'lazy-loading',
   setup(build) {
     build.onResolve({ filter: /^lazy-loading$/ }, ({ path }) => ({ path, namespace: 'bundle' }))
-    build.onLoad({ filter: /./, namespace: 'bundle' }, () => ({ contents, resolveDir: 'src' }))
+    build.onLoad({ filter: /./, namespace: 'bundle' }, () => ({
+      contents: LAZY_LOADER_SOURCE,
+      resolveDir: 'src',
+    }))
   },
 }
 

@@ -42,7 +42,7 @@ const { outputFiles, metafile } = await build({
 
 for (const input of Object.keys(metafile.inputs)) checkDepth(input)
 for (const { path, text } of outputFiles)
-  write(path, path.endsWith('.js') ? restoreClassNames(dropBareImports(text)) : text)
+  writeOutput(path, path.endsWith('.js') ? restoreClassNames(dropBareImports(text)) : text)
 for (const path of libraries) writeEntry(path, (file) => `export * from '${file}'\n`)
 for (const path of commands) writeEntry(path, (file) => `#!/usr/bin/env node\nimport '${file}'\n`)
 
@@ -92,14 +92,14 @@ function isClassInSource(name) {
 function writeEntry(path, textOf) {
   const entry = join(folder, relative('dist', path))
   const code = relative(dirname(entry), join(folder, CODE_FOLDER, basename(path))).replaceAll(sep, '/')
-  write(entry, textOf(code.startsWith('.') ? code : `./${code}`))
+  writeOutput(entry, textOf(code.startsWith('.') ? code : `./${code}`))
 }
 
 /**
  * @param {string} path
  * @param {string} text
  */
-function write(path, text) {
+function writeOutput(path, text) {
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(path, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 })
 }

@@ -1,6 +1,6 @@
 /** Symbols that the libraries export but no header declares, each with the reason why `C` omits it. */
 const INTERNAL_REASON = 'an internal function that libczmq exports by mistake'
-export const unbound: Readonly<Record<string, string>> = {
+export const unboundSymbols: Readonly<Record<string, string>> = {
   sha1_init: INTERNAL_REASON,
   sha1_loop: INTERNAL_REASON,
   sha1_pad: INTERNAL_REASON,

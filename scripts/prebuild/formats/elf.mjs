@@ -22,7 +22,7 @@ const PROCESSOR_NAMES = { x64: 'Advanced Micro Devices X86-64', arm64: 'AArch64'
 export function inspectGlibc(machine, target, file) {
   const found = inspectElf(machine, target, file, GLIBC_LIBRARIES)
   const glibc = findHighestGlibc(readelf(machine, '-V', file))
-  if (isLater(glibc, MAX_GLIBC_VERSION))
+  if (isNewerVersion(glibc, MAX_GLIBC_VERSION))
     throw new SetupError(
       `${file} needs glibc ${glibc}, but must load with ${MAX_GLIBC_VERSION}, as Node does`,
     )
@@ -73,13 +73,13 @@ function readelf(machine, option, file) {
 /** @param {string} versions */
 function findHighestGlibc(versions) {
   const found = [...versions.matchAll(/GLIBC_(\d+(?:\.\d+)+)/g)].map(([, version = '']) => version)
-  return found.reduce((highest, each) => (isLater(each, highest) ? each : highest), '0')
+  return found.reduce((highest, each) => (isNewerVersion(each, highest) ? each : highest), '0')
 }
 
 /**
  * @param {string} version
  * @param {string} other
  */
-function isLater(version, other) {
+function isNewerVersion(version, other) {
   return version.localeCompare(other, 'en', { numeric: true }) > 0
 }

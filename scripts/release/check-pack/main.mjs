@@ -25,20 +25,20 @@ const options = /** @type {const} */ ({
   arch: { type: 'string', default: machine.arch },
   'remote-tools': { type: 'boolean' },
 })
-let passed = 0
+let passedCount = 0
 runScript('pack:check', () => {
   let failed = 1
   try {
     main()
     failed = 0
   } finally {
-    console.log(formatSummary({ passed, failed, skipped: 0 }))
+    console.log(formatSummary({ passed: passedCount, failed, skipped: 0 }))
   }
 })
 
 /** @param {string} what */
 function reportPass(what) {
-  passed++
+  passedCount++
   console.log(what)
 }
 

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder, keepNewest } from '../../prebuild/folders.mjs'
+import { cacheFolder, pruneOldFolders } from '../../prebuild/folders.mjs'
 import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
 import { selectRuntimes } from '../../test/runtimes/list.mjs'
 
@@ -52,6 +52,6 @@ function install(machine, folder, manifest, program) {
     rmSync(fresh, { recursive: true })
     throw new SetupError(`npm install failed:\n${shortenOutput(outcome.problem)}`)
   }
-  keepNewest(folder, MAX_OLD_INSTALLATIONS)
+  pruneOldFolders(folder, MAX_OLD_INSTALLATIONS)
   renameSync(fresh, folder)
 }

@@ -30,7 +30,7 @@ process.exitCode = await main(process.argv.slice(2))
 async function main(args) {
   try {
     const { values, positionals } = parseArgs({ args, options, allowPositionals: true })
-    const rows = await testAll(selectRuntimes(positionals), extentOf(values))
+    const rows = await testRuntimes(selectRuntimes(positionals), extentOf(values))
     return printTable(rows, values['skip-missing'] ? 'is skipped' : 'counts')
   } catch (error) {
     return printTable(
@@ -54,7 +54,7 @@ function extentOf({ brief, exits }) {
  * @param {Extent} extent
  * @returns {Promise<Row[]>}
  */
-async function testAll(runtimes, extent) {
+async function testRuntimes(runtimes, extent) {
   const setup = spawnSync(process.execPath, ['scripts/setup.mjs', 'test'], { stdio: 'inherit' })
   if (setup.status !== 0) throw new Error('setup failed')
   // Download in parallel, but run one at a time, because some tests measure time
@@ -65,7 +65,7 @@ async function testAll(runtimes, extent) {
     const place = places[index]
     if (place === undefined) continue
     if ('problem' in place) rows.push(createMissingRow(describeRuntime(runtime), place.problem))
-    else rows.push(...(await runAll(runtime, place.program, extent)))
+    else rows.push(...(await runBackends(runtime, place.program, extent)))
   }
   return rows
 }
@@ -76,7 +76,7 @@ async function testAll(runtimes, extent) {
  * @param {Extent} extent
  * @returns {Promise<Row[]>}
  */
-async function runAll(runtime, program, extent) {
+async function runBackends(runtime, program, extent) {
   /** @type {Row[]} */
   const rows = []
   for (const way of listBackends(runtime, extent)) {

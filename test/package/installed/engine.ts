@@ -9,7 +9,7 @@ import { Engines, module } from '@czmq/engine'
 import { freshFolder } from '../../helpers/folder.ts'
 
 /** A program whose engine sends its pid to a port, and then computes forever. */
-const BUSY = `import('@czmq/engine').then(async ({ Engines }) => {
+const BUSY_ENGINE_PROGRAM = `import('@czmq/engine').then(async ({ Engines }) => {
   const engines = await Engines.start({ count: 1 })
   await engines.run(async (port) => {
     const { connect } = await import('node:net')
@@ -57,7 +57,9 @@ describe('the installed @czmq/engine', () => {
     const server = createServer().listen(0, '127.0.0.1').unref()
     await once(server, 'listening')
     const { port } = server.address() as AddressInfo
-    const program = spawn(process.execPath, ['-e', BUSY, String(port)], { cwd: import.meta.dirname })
+    const program = spawn(process.execPath, ['-e', BUSY_ENGINE_PROGRAM, String(port)], {
+      cwd: import.meta.dirname,
+    })
     const [engine] = (await once(server, 'connection')) as [Socket]
     const pid = Number(String(await once(engine, 'data')))
     engine.on('error', () => {}).unref()

@@ -6,7 +6,7 @@ import { findLoadCommands } from '../../../scripts/prebuild/formats/mach-o-reade
 import { inspect } from '../../../scripts/prebuild/inspect.mjs'
 import { library } from '../../../src/raw/library/library.ts'
 import { freshFolder } from '../../helpers/folder.ts'
-import { inSources, machine, macs } from './sdk.ts'
+import { findInSources, machine, macosTargets } from './sdk.ts'
 
 const LC_CODE_SIGNATURE = 0x1d
 const LC_BUILD_VERSION = 0x32
@@ -32,12 +32,12 @@ const damages: Damage[] = [
     /needs xy_poll_start/,
   ],
 ]
-const ofSignature: Damage[] = [
+const signatureDamages: Damage[] = [
   ['is not signed', (file) => findLoadCommands(file, LC_CODE_SIGNATURE)[0]?.writeUInt8(0), /is not signed/],
   ['was changed after signing', (file) => file.write('changed', 100_000), /was changed after/],
 ]
 
-for (const target of macs)
+for (const target of macosTargets)
   describe(`the binary for ${target.name}`, () => {
     const folder = freshFolder()
     const path = join(packageFolder(machine, target), 'czmq.node')
@@ -48,7 +48,7 @@ for (const target of macs)
     })
 
     it('exports every function that czmq uses on Linux, and the draft functions', () => {
-      const used = [...inSources(/\b(z[a-z]\w+)/g).filter(library().has), 'zmq_poller_fd', 'zmq_join']
+      const used = [...findInSources(/\b(z[a-z]\w+)/g).filter(library().has), 'zmq_poller_fd', 'zmq_join']
       const { exported } = inspect(machine, target, path)
       assert(used.length > 500)
       assert.deepEqual(
@@ -57,7 +57,7 @@ for (const target of macs)
       )
     })
 
-    for (const [what, change, problem] of [...damages, ...(target.arch === 'arm64' ? ofSignature : [])])
+    for (const [what, change, problem] of [...damages, ...(target.arch === 'arm64' ? signatureDamages : [])])
       it(`is rejected if it ${what}`, () => {
         const [content, copy] = [readFileSync(path), join(folder(), 'czmq.node')]
         change(content)

@@ -5,13 +5,13 @@ import { join } from 'node:path'
 import { findLoadCommands } from '../../../scripts/prebuild/formats/mach-o-reader.mjs'
 import { koffi } from '../../../src/raw/library/koffi.ts'
 import { freshFolder } from '../../helpers/folder.ts'
-import { headers, machine, macs } from './sdk.ts'
+import { headers, machine, macosTargets } from './sdk.ts'
 
 const LC_SEGMENT_64 = 0x19
 const MARK = 0x1122334455667788n
 
 /** Copies a file's segments to their addresses, as dyld would map them. */
-function mapped(file: Buffer): Buffer {
+function mapSegments(file: Buffer): Buffer {
   const memory = Buffer.alloc(16 << 20)
   for (const segment of findLoadCommands(file, LC_SEGMENT_64)) {
     const offset = segment.readUInt32LE(40)
@@ -47,11 +47,11 @@ describe("the patch of koffi's macOS binary", () => {
   const source = readFileSync(join(machine.project, 'native/threads/koffi-patch.c'), 'utf8')
   const names = source.match(/(?<=\{ ")(napi_\w+|mmap|munmap)(?=")/g) ?? []
 
-  for (const { arch } of macs)
+  for (const { arch } of macosTargets)
     it(`replaces the pointers that llvm-objdump lists, and nothing else, on ${arch}`, () => {
       const [path, replace] = [fetchKoffi(arch, folder()), compilePatch(folder())]
       const table = execFileSync('llvm-objdump', ['--macho', '--lazy-bind', path], { encoding: 'utf8' })
-      const [actual, expected] = [mapped(readFileSync(path)), mapped(readFileSync(path))]
+      const [actual, expected] = [mapSegments(readFileSync(path)), mapSegments(readFileSync(path))]
       assert(names.length >= 10)
       for (const name of names) {
         const [, address] = new RegExp(`(0x\\w+) +\\S+ +_${name}$`, 'm').exec(table) ?? []

@@ -8,17 +8,17 @@ import { targets } from '../../../scripts/prebuild/targets.mjs'
 import { thisMachine } from '../../../scripts/setup/machine.mjs'
 
 export const machine = thisMachine()
-export const macs = targets.filter(({ name }) => name.startsWith('darwin-'))
+export const macosTargets = targets.filter(({ name }) => name.startsWith('darwin-'))
 export const headers = join(zigLibraryFolder(machine), 'libc/include/any-macos-any')
 
 /** Returns the C names of libSystem's exports. */
-export function systemSymbols(): Set<string> {
+export function readSystemSymbols(): Set<string> {
   const list = readFileSync(join(zigLibraryFolder(machine), 'libc/darwin/libSystem.tbd'), 'utf8')
   return new Set(list.match(/(?<=\s_)\w+/g))
 }
 
 /** Returns the first capture group of each match in the files of `src`. */
-export function inSources(pattern: RegExp): string[] {
+export function findInSources(pattern: RegExp): string[] {
   const folder = join(machine.project, 'src')
   const found = readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.ts'))

@@ -6,11 +6,12 @@ import { join } from 'node:path'
 import { targetOf } from '../../../scripts/prebuild/targets.mjs'
 import { MACOS } from '../../../src/common/platform.ts'
 import { freshFolder } from '../../helpers/folder.ts'
-import { inSources, machine, systemSymbols } from './sdk.ts'
+import { findInSources, machine, readSystemSymbols } from './sdk.ts'
 
 const HEADERS = ['dlfcn', 'errno', 'fcntl', 'poll', 'pthread', 'signal', 'sys/resource', 'sys/socket']
 /** Matches functions that are bound only on Linux or Windows, or that belong to libzmq or libczmq. */
-const ELSEWHERE = /^(sched_[gs]etaffinity|pthread_\w+join_np|closesocket|_[a-z]\w+|[A-Z]\w+|c?z\w+)$/
+const NON_MACOS_FUNCTIONS =
+  /^(sched_[gs]etaffinity|pthread_\w+join_np|closesocket|_[a-z]\w+|[A-Z]\w+|c?z\w+)$/
 
 describe('the sources on macOS', () => {
   const folder = freshFolder()
@@ -35,8 +36,8 @@ describe('the sources on macOS', () => {
   })
 
   it('hard-code only errno values that are the same on macOS', () => {
-    const numbers = inSources(/\berrno: (\d+)/g)
-    const named = inSources(/const (E[A-Z]+) = \d+$/gm)
+    const numbers = findInSources(/\berrno: (\d+)/g)
+    const named = findInSources(/const (E[A-Z]+) = \d+$/gm)
     const used = Object.entries(constants.errno).filter(
       ([name, value]) => named.includes(name) || numbers.includes(String(value)),
     )
@@ -44,8 +45,8 @@ describe('the sources on macOS', () => {
   })
 
   it('bind only functions that libSystem has', () => {
-    const bound = inSources(/\.func\('[^'(]*?(\w+)\(/g).filter((name) => !ELSEWHERE.test(name))
-    const known = systemSymbols()
+    const bound = findInSources(/\.func\('[^'(]*?(\w+)\(/g).filter((name) => !NON_MACOS_FUNCTIONS.test(name))
+    const known = readSystemSymbols()
     assert(bound.includes('pthread_create'))
     assert.deepEqual(
       bound.filter((name) => !known.has(name)),
@@ -54,8 +55,8 @@ describe('the sources on macOS', () => {
   })
 
   it('declare variadic functions as such, because arm64 passes their arguments on the stack', () => {
-    const variadic = inSources(/(\w+)\([^()]*, \.\.\.\)'/g)
-    const fixed = inSources(/\.func\('[^'(]*?(\w+)\([^.']*'/g)
+    const variadic = findInSources(/(\w+)\([^()]*, \.\.\.\)'/g)
+    const fixed = findInSources(/\.func\('[^'(]*?(\w+)\([^.']*'/g)
     assert(variadic.includes('zsock_bind'))
     assert.deepEqual(
       fixed.filter((name) => variadic.includes(name) || /^(fcntl|ioctl|open|syscall|\w*printf)$/.test(name)),

@@ -103,7 +103,7 @@ describe('node scripts/test/runtimes/main.mjs', () => {
     })
 
     it('a crash or a contradicting exit code as a failure', () => {
-      const { problems, result } = quietly(() => [
+      const { problems, result } = captureOutput(() => [
         parseCounts('half a line', null, 'SIGSEGV'),
         parseCounts('3 passed, 0 failed\n', 1, null),
         parseCounts('0 passed, 0 failed\n', 0, null),
@@ -120,17 +120,17 @@ describe('node scripts/test/runtimes/main.mjs', () => {
         { name: 'node 20', way: 'addon', counts: { passed: 2, failed: 0, skipped: 0 }, seconds: 1 },
         createMissingRow('bun 0.0.0', 'no network'),
       ]
-      const strict = quietly(() => printTable(rows, 'counts'))
+      const strict = captureOutput(() => printTable(rows, 'counts'))
       assert.deepEqual([strict.result, strict.lines.at(-1)], [1, '2 passed, 1 failed'])
       assert.match(strict.lines.at(-2) ?? '', /^bun 0\.0\.0 +MISSING: no network$/)
-      const lenient = quietly(() => printTable(rows, 'is skipped'))
+      const lenient = captureOutput(() => printTable(rows, 'is skipped'))
       assert.deepEqual([lenient.result, lenient.lines.at(-1)], [0, '2 passed, 0 failed'])
       assert.match(lenient.lines.at(-2) ?? '', /skipped: no network$/)
     })
   })
 
   /** Calls `action`, and captures its console output. */
-  function quietly<T>(action: () => T): { result: T; lines: string[]; problems: string[] } {
+  function captureOutput<T>(action: () => T): { result: T; lines: string[]; problems: string[] } {
     const { log, error } = console
     const lines: string[] = []
     const problems: string[] = []

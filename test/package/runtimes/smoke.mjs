@@ -9,8 +9,8 @@ import { fileURLToPath } from 'node:url'
 import { C, liveHandles, Pull, Push, Reply, Request, zctx, zmq, zsocket, zstr } from '../../../dist/index.js'
 import { endings } from './endings.mjs'
 
-const deadline = 10_000
-const wait = { timeout: 5000 }
+const CHECK_TIMEOUT_MS = 10_000
+const WAIT_OPTIONS = { timeout: 5000 }
 
 /** @type {Record<string, () => unknown>} */
 const checks = {
@@ -41,7 +41,7 @@ const checks = {
   },
 
   'passes many messages from Push to Pull with for await': async () => {
-    const [sender, receiver] = await pair(new Push({ sendHighWaterMark: 100 }), new Pull())
+    const [sender, receiver] = await connectPair(new Push({ sendHighWaterMark: 100 }), new Pull())
     const count = 20_000
     const sending = sendNumbers(sender, count)
     assert.equal(await receiveNumbers(receiver, count), (count * (count - 1)) / 2)
@@ -50,19 +50,19 @@ const checks = {
   },
 
   'passes frames of all sizes unchanged': async () => {
-    const [sender, receiver] = await pair(new Push(), new Pull())
+    const [sender, receiver] = await connectPair(new Push(), new Pull())
     const frames = [0, 1, 4096, 4097, 1_000_000].map((size) => Buffer.alloc(size, size % 251))
-    await sender.send(frames, wait)
-    assert.deepEqual(await receiver.receive(wait), frames)
+    await sender.send(frames, WAIT_OPTIONS)
+    assert.deepEqual(await receiver.receive(WAIT_OPTIONS), frames)
     close(sender, receiver)
   },
 
   'answers requests': async () => {
-    const [client, server] = await pair(new Request(), new Reply())
+    const [client, server] = await connectPair(new Request(), new Reply())
     const serving = serve(server)
     for (const text of ['one', 'two', 'three']) {
-      await client.send(text, wait)
-      assert.equal(String(await client.receive(wait)), text.toUpperCase())
+      await client.send(text, WAIT_OPTIONS)
+      assert.equal(String(await client.receive(WAIT_OPTIONS)), text.toUpperCase())
     }
     close(client, server)
     await serving
@@ -85,10 +85,10 @@ const checks = {
   },
 
   'goes on receiving after a time-out': async () => {
-    const [sender, receiver] = await pair(new Push(), new Pull())
+    const [sender, receiver] = await connectPair(new Push(), new Pull())
     await assert.rejects(receiver.receive({ timeout: 20 }), { code: 'EAGAIN' })
-    await sender.send('later', wait)
-    assert.equal(String(await receiver.receive(wait)), 'later')
+    await sender.send('later', WAIT_OPTIONS)
+    assert.equal(String(await receiver.receive(WAIT_OPTIONS)), 'later')
     close(sender, receiver)
   },
 
@@ -103,7 +103,7 @@ const checks = {
   },
 
   'leaves timers their turn in a flood': async () => {
-    const [sender, receiver] = await pair(new Push(), new Pull())
+    const [sender, receiver] = await connectPair(new Push(), new Pull())
     let ticks = 0
     const timer = setInterval(() => ticks++, 1)
     const sending = sendNumbers(sender, 20_000)
@@ -146,7 +146,7 @@ if ('bun' in process.versions || 'deno' in process.versions) {
  * @param {B} binding
  * @returns {Promise<[A, B]>}
  */
-async function pair(connecting, binding) {
+async function connectPair(connecting, binding) {
   connecting.connect(await binding.bind('tcp://127.0.0.1:*'))
   return [connecting, binding]
 }
@@ -161,7 +161,7 @@ function close(...sockets) {
  * @param {number} count
  */
 async function sendNumbers(sender, count) {
-  for (let number = 0; number < count; number++) await sender.send(String(number), wait)
+  for (let number = 0; number < count; number++) await sender.send(String(number), WAIT_OPTIONS)
 }
 
 /**
@@ -205,7 +205,7 @@ function runEnding(name, env) {
   child.stderr.setEncoding('utf8').on('data', (chunk) => {
     result.stderr += chunk
   })
-  const timer = setTimeout(() => child.kill('SIGKILL'), deadline - 1000)
+  const timer = setTimeout(() => child.kill('SIGKILL'), CHECK_TIMEOUT_MS - 1000)
   return new Promise((resolve, reject) => {
     child.once('error', reject)
     child.once('close', (code) => {
@@ -220,11 +220,11 @@ function runEnding(name, env) {
  * @param {() => unknown} check
  * @returns {Promise<boolean>} whether it passed
  */
-async function attempt(name, check) {
+async function runCheck(name, check) {
   /** @type {NodeJS.Timeout | undefined} */
   let timer
   const late = new Promise((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`not done within ${deadline} ms`)), deadline)
+    timer = setTimeout(() => reject(new Error(`not done within ${CHECK_TIMEOUT_MS} ms`)), CHECK_TIMEOUT_MS)
   })
   try {
     await Promise.race([check(), late])
@@ -240,7 +240,7 @@ async function attempt(name, check) {
 }
 
 let passed = 0
-for (const [name, check] of Object.entries(checks)) if (await attempt(name, check)) passed++
+for (const [name, check] of Object.entries(checks)) if (await runCheck(name, check)) passed++
 const failed = Object.keys(checks).length - passed
 console.log(`${passed} passed, ${failed} failed`)
 // A check that failed may have left something running

@@ -17,14 +17,14 @@ type Extends<Left, Right> = [Left] extends [Right] ? true : { expected: Right; f
  * Members whose types are other classes of each package. They cannot be identical, so they are compared
  * separately.
  */
-type Elsewhere = 'context' | 'events'
+type SeparatelyCompared = 'context' | 'events'
 
 type Call = (...values: never) => unknown
-type Names<T> = Exclude<keyof T, Elsewhere>
+type Names<T> = Exclude<keyof T, SeparatelyCompared>
 type Missing<Theirs, Ours> = Exclude<keyof Theirs, keyof Ours>
 
 /** Compares return types. If theirs returns nothing, ours may return a value, but not a promise. */
-type Gives<Given, Expected> =
+type IsCompatibleResult<Given, Expected> =
   Extends<Expected, void> extends true
     ? Given extends Promise<unknown>
       ? { expected: Expected; found: Given }
@@ -42,7 +42,7 @@ type CanStandFor<Ours, Theirs> = [Ours, Theirs] extends [
   (...values: infer Values) => infer Expected,
 ]
   ? Extends<Values, Taken> extends true
-    ? Gives<Given, Expected>
+    ? IsCompatibleResult<Given, Expected>
     : { expected: Taken; found: Values }
   : { expected: Theirs; found: Ours }
 
@@ -101,7 +101,7 @@ type OptionsMismatches<Theirs, Ours> = {
     : Name]: WrongOptions<OptionsOf<Theirs[Name]>, OptionsOf<Ours[Name]>>
 }
 
-type Nothing = Record<never, never>
+type EmptyObject = Record<never, never>
 type TheirSocketNames =
   | 'Pair'
   | 'Publisher'
@@ -115,24 +115,24 @@ type TheirSocketNames =
   | 'XPublisher'
   | 'XSubscriber'
   | 'Stream'
-type Their = Pick<typeof zeromq, TheirSocketNames>
+type TheirSockets = Pick<typeof zeromq, TheirSocketNames>
 
 /** Sample types that prove that the comparison detects mismatches. */
 interface Example {
   take(value: string | number, options?: { id?: string }): void
   give(): string
 }
-interface Narrow {
+interface NarrowParameter {
   take(value: string, options?: { id?: string }): void
   give(): string
 }
-interface Vague {
+interface WideResult {
   take(value: string | number, options?: { id?: string }): void
   give(): string | null
 }
 
 /** The event for which czmq has more error codes: those of WebSockets, and those of later libzmq versions. */
-type MoreCodes = 'handshake:error:protocol'
+type EventWithMoreCodes = 'handshake:error:protocol'
 /** The events that a listener written for zeromq.js would not accept. */
 type WrongEvents = {
   [Type in zeromq.EventType]: ours.EventOfType<Type> extends zeromq.EventOfType<Type> ? never : Type
@@ -140,17 +140,17 @@ type WrongEvents = {
 
 export type Checks = [
   Expect<Extends<Mismatch<Example, Example>, never>>,
-  Expect<Extends<'take', Mismatch<Example, Narrow>>>,
-  Expect<Extends<'give', Mismatch<Example, Vague>>>,
+  Expect<Extends<'take', Mismatch<Example, NarrowParameter>>>,
+  Expect<Extends<'give', Mismatch<Example, WideResult>>>,
   // Every named value export exists. Types are checked individually below.
   Expect<Extends<Exclude<keyof typeof zeromq, 'default'>, keyof typeof ours>>,
   // Every class exists, with compatible members and constructor options.
   Expect<Extends<TheirSocketNames, keyof typeof classes>>,
   Expect<Extends<Exclude<keyof typeof zeromqDraft, 'default'>, keyof typeof draft>>,
-  Expect<Extends<Nothing, Mismatches<Their, typeof classes>>>,
-  Expect<Extends<Nothing, Mismatches<typeof zeromqDraft, typeof draft>>>,
-  Expect<Extends<Nothing, OptionsMismatches<Their, typeof classes>>>,
-  Expect<Extends<Nothing, OptionsMismatches<typeof zeromqDraft, typeof draft>>>,
+  Expect<Extends<EmptyObject, Mismatches<TheirSockets, typeof classes>>>,
+  Expect<Extends<EmptyObject, Mismatches<typeof zeromqDraft, typeof draft>>>,
+  Expect<Extends<EmptyObject, OptionsMismatches<TheirSockets, typeof classes>>>,
+  Expect<Extends<EmptyObject, OptionsMismatches<typeof zeromqDraft, typeof draft>>>,
   Expect<Extends<ours.SocketOptions<classes.Dealer>['context'], ours.Context | undefined>>,
   Expect<Extends<keyof zeromq.RouterConnectOptions, keyof ours.RouterConnectOptions>>,
   Expect<Extends<keyof zeromq.StreamConnectOptions, keyof ours.StreamConnectOptions>>,
@@ -200,9 +200,12 @@ export type Checks = [
   Expect<Extends<[classes.Pull], ConstructorParameters<typeof ours.Observer>>>,
   Expect<Extends<zeromq.EventType, ours.EventType>>,
   Expect<Extends<ours.EventType, zeromq.EventType>>,
-  Expect<Extends<WrongEvents, MoreCodes>>,
+  Expect<Extends<WrongEvents, EventWithMoreCodes>>,
   Expect<
-    Extends<zeromq.EventOfType<MoreCodes>['error']['code'], ours.EventOfType<MoreCodes>['error']['code']>
+    Extends<
+      zeromq.EventOfType<EventWithMoreCodes>['error']['code'],
+      ours.EventOfType<EventWithMoreCodes>['error']['code']
+    >
   >,
   Expect<Extends<[zeromq.EventType, (event: ours.Event) => void], Parameters<ours.Observer['on']>>>,
   Expect<Extends<[zeromq.EventType, (event: ours.Event) => void], Parameters<ours.Observer['off']>>>,

@@ -12,5 +12,5 @@ import { SetupError } from '../setup/machine.mjs'
 export function requireBuild({ project }, name) {
   const args = ['scripts/prebuild/main.mjs', '--target', name]
   if (spawnSync(process.execPath, args, { cwd: project, stdio: 'inherit' }).status !== 0)
-    throw new SetupError(`the file for ${name} could not be built`)
+    throw new SetupError(`the native binary for ${name} could not be built`)
 }

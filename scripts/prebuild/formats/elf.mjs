@@ -48,12 +48,13 @@ export function inspectMusl(machine, target, file) {
  */
 function inspectElf(machine, target, file, allowed) {
   if (!readelf(machine, '-h', file).includes(String(PROCESSOR_NAMES[target.arch])))
-    throw new SetupError(`${file} is not for ${target.arch}`)
+    throw new SetupError(`${file} was not built for ${target.arch}`)
   const needs = [...readelf(machine, '-d', file).matchAll(/\(NEEDED\).*\[(.+)\]/g)].map(
     ([, name = '']) => name,
   )
   const foreign = needs.filter((name) => !allowed.test(name))
-  if (foreign.length > 0) throw new SetupError(`${file} needs ${foreign.join(', ')}`)
+  if (foreign.length > 0)
+    throw new SetupError(`${file} depends on libraries that users may not have: ${foreign.join(', ')}`)
   const symbols = readelf(machine, '--dyn-syms', file)
   const exported = [...symbols.matchAll(/ (?:GLOBAL|WEAK) +DEFAULT +\d+ (\w+)/g)].map(([, name = '']) => name)
   return { needs, requires: {}, exported }

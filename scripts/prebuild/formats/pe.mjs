@@ -24,10 +24,12 @@ export function inspectWindows(machine, target, file) {
     LC_ALL: 'C',
   })
   if (!outcome.ok) throw new SetupError(`objdump failed:\n${shortenOutput(outcome.problem)}`)
-  if (!outcome.output.includes('file format pei-x86-64')) throw new SetupError(`${file} is not for x64`)
+  if (!outcome.output.includes('file format pei-x86-64'))
+    throw new SetupError(`${file} was not built for x64`)
   const needs = [...outcome.output.matchAll(/DLL Name: (\S+)/g)].map(([, name = '']) => name)
   const foreign = needs.filter((name) => !SYSTEM_DLLS.includes(name))
-  if (foreign.length > 0) throw new SetupError(`${file} needs ${foreign.join(', ')}`)
+  if (foreign.length > 0)
+    throw new SetupError(`${file} depends on libraries that users may not have: ${foreign.join(', ')}`)
   const [, names = ''] = outcome.output.split('[Ordinal/Name Pointer] Table')
   const exported = [...names.matchAll(/^\s+\[ *\d+\] (?:\+base\[ *\d+\] +\w+ )?(\w+)$/gm)].map(
     ([, name = '']) => name,

@@ -59,6 +59,6 @@ function replaceZeromq(manifest, packed) {
  * @param {RegExp} printed
  */
 function expectOutput(what, output, printed) {
-  if (!printed.test(output)) throw new SetupError(`${what} printed:\n${output}`)
+  if (!printed.test(output)) throw new SetupError(`${what} printed unexpected output:\n${output}`)
   return `in place of zeromq.js: ${what}: fine`
 }

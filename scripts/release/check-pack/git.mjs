@@ -33,7 +33,9 @@ export function testGitInstallation(machine) {
     testFirstProgram(withoutTools, folder)
     const files = withoutTools(folder, ['-p', PRINT_LOADED_PATHS]).split('\n', 2)
     if (!files.every((file) => file.includes('/node_modules/czmq/native/prebuilds/')))
-      throw new SetupError(`installed from git, the library and the addon are: ${files.join(', ')}`)
+      throw new SetupError(
+        `the installation from git loaded an unexpected library or addon: ${files.join(', ')}`,
+      )
     return 'installed from a git URL without libczmq: fine'
   } finally {
     rmSync(folder, { recursive: true })

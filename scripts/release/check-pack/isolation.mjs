@@ -42,7 +42,7 @@ env -i "\${settings[@]}" "$@" || exit
  */
 export function createIsolatedRunner(machine, node, path = [], env = {}) {
   const problem = run(machine, 'unshare', ['-m', 'true'])
-  if (!problem.ok) throw new SetupError(`the libraries of the system cannot be hidden: ${problem.problem}`)
+  if (!problem.ok) throw new SetupError(`cannot hide the system's libraries: ${problem.problem}`)
   const files = findLibraryFiles(machine)
   const own = mkdtempSync(join(machine.project, 'build/pack/world-'))
   const programs = join(own, 'programs')

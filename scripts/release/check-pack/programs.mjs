@@ -246,7 +246,7 @@ export function testBundles(runNode, folder, arch) {
  * @param {RegExp} printed
  */
 function expectOutput(what, output, printed) {
-  if (!printed.test(output)) throw new SetupError(`${what} printed:\n${output}`)
+  if (!printed.test(output)) throw new SetupError(`${what} printed unexpected output:\n${output}`)
   return `${what}: fine`
 }
 

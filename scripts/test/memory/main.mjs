@@ -43,7 +43,8 @@ function main(args) {
 /** @param {string} name */
 function check(name) {
   const found = checks[name]
-  if (found === undefined) throw new SetupError(`${name} is neither ${Object.keys(checks).join(' nor ')}`)
+  if (found === undefined)
+    throw new SetupError(`unknown check "${name}"; the checks are ${Object.keys(checks).join(', ')}`)
   const machine = thisMachine()
   const folder = join(machine.project, 'build/memory', name)
   mkdirSync(join(folder, 'build/Release'), { recursive: true })

@@ -29,7 +29,7 @@ export const runtimeNames = PINNED_RUNTIMES.map(({ name }) => name)
 export function selectRuntimes(wanted) {
   const unknown = wanted.filter((name) => !runtimeNames.includes(name))
   if (unknown.length > 0)
-    throw new Error(`unknown: ${unknown.join(', ')}; there are ${runtimeNames.join(', ')}`)
+    throw new Error(`unknown runtime ${unknown.join(', ')}; the runtimes are ${runtimeNames.join(', ')}`)
   return PINNED_RUNTIMES.filter(({ name }) => wanted.length === 0 || wanted.includes(name))
 }
 

@@ -20,7 +20,7 @@ describe('node scripts/test/runtimes/main.mjs', () => {
     assert.equal(status, 1)
     assert.match(
       stdout,
-      /unknown: node1; there are node20, node22, node24, node26, bun, deno\n0 passed, 1 failed\n$/,
+      /unknown runtime node1; the runtimes are node20, node22, node24, node26, bun, deno\n0 passed, 1 failed\n$/,
     )
   })
 

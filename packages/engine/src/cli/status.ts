@@ -52,7 +52,8 @@ export async function printStatus({ json, ...flags }: ClientFlags & { json?: tru
 function formatStatus({ service, tags, languages, count, engines }: HostStatus): string {
   const offered = Object.entries(languages).map(([language, version]) => `${language} ${version}`)
   const tagList = tags.length > 0 ? ` [${tags.join(', ')}]` : ''
-  const head = `${service}${tagList}: ${count} engines for each program, ${offered.join(' or ')}`
+  const engineCount = count === 1 ? '1 engine' : `${count} engines`
+  const head = `${service}${tagList}: ${engineCount} for each program, ${offered.join(' or ')}`
   if (process.stdout.isTTY) return [escapeControls(head), ...formatEngineTable(engines)].join('\n')
   const lines = engines.map(({ language, version, pid, done, failed, waiting, memory, session }) => {
     const name = `${language} ${version}`.padEnd(16)

@@ -80,7 +80,7 @@ export class ProgramConnection {
   #start(programNumber: number, options: EngineOptions): void {
     const { maxEngines } = this.#group
     if (this.#engines.size >= maxEngines * (options.isSuccessor ? 1 + MAX_RETIRED_PROCESSES : 1)) {
-      const problem = `Each program can have at most ${maxEngines} engines of this host`
+      const problem = `Each program can have at most ${maxEngines} of this host's engines`
       this.reportDeath(programNumber, {
         signal: null,
         exitCode: null,

@@ -40,7 +40,7 @@ describe('The command czmq-engine', () => {
       run('status', '--nameserver', names.address),
       run('status', '--json', '--at', `ipc://${folder()}/nobody`),
     ])
-    match(status.out, /^\/lab\/1 \[gpu\]: 1 engines for each program, node \d/)
+    match(status.out, /^\/lab\/1 \[gpu\]: 1 engine for each program, node \d/)
     match(status.out, /\n {2}node \d+\.\S+ +pid \d+ +1 tasks done {2}idle +\d+ MiB {2}session lab\n$/)
     const script = `${folder()}/terminal.mjs`
     writeFileSync(

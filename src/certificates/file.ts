@@ -89,7 +89,7 @@ export function parseCertificateFile(
   return certificate
 }
 
-/** Options of {@link loadCertificate}. */
+/** Options for loading a certificate from its files. */
 export interface LoadOptions extends ReadOptions {
   /** If `false`, only the public file is read. Default: true. */
   readonly secret?: boolean

@@ -8,7 +8,8 @@ import { readableOptionNames, writableOptionNames } from '../options/directions.
 import { SocketType } from '../socket-types.ts'
 
 /**
- * Sends messages round-robin to the connected {@link Pull} sockets. Sending waits while there is no peer.
+ * Sends messages round-robin to the connected {@link Pull} sockets. A socket that only binds waits in `send`
+ * until it has a peer. After `connect`, messages are queued even without a peer, unless `immediate` is set.
  *
  * @example
  * ```ts

@@ -40,8 +40,9 @@ Object.assign(Gather.prototype, readable)
 defineOptions(Gather.prototype, ...readableOptionNames, 'conflate')
 
 /**
- * Sends messages round-robin to the connected {@link Gather} sockets. Sending waits while there is no peer.
- * Draft.
+ * Sends messages round-robin to the connected {@link Gather} sockets. A socket that only binds waits in
+ * `send` until it has a peer. After `connect`, messages are queued even without a peer, unless `immediate` is
+ * set. Draft.
  */
 export class Scatter extends Socket {
   /**

@@ -156,6 +156,7 @@ export interface LocateOptions {
   service?: string
   /** Use only services that have all these tags. */
   tags?: readonly string[]
+  /** How to choose an instance for each call. Default: the context's `balance`. */
   balance?: Balance
   /** The required version of the interface, such as `1` or `1.4`. Calls are refused if it does not match. */
   wants?: string

@@ -5,9 +5,13 @@ import type { Outbox } from './outbox.ts'
 
 /** A call of an interface, as a client's hooks see it. */
 export interface OutgoingCall {
+  /** The name of the interface. */
   readonly interface: string
+  /** The name of the method. */
   readonly method: string
+  /** The arguments, by position or by name. */
   readonly args: Arguments
+  /** The options of this call, such as its timeout. */
   readonly options: CallOptions
 }
 

@@ -28,7 +28,9 @@ export interface Caller {
  * certificate.
  */
 export interface User {
+  /** The user name; empty if the certificate has only roles. */
   readonly name: string
+  /** The roles, which a daemon's rules can match. */
   readonly roles: readonly string[]
 }
 
@@ -50,6 +52,7 @@ export function createEarlyTimeout(): Timeout {
 
 /** Information about the running call. {@link current} returns it. */
 export class CallContext {
+  /** The peer that made the call. */
   readonly caller: Caller
   /** Named values that the caller sent with the call. */
   readonly annotations: Readonly<Record<string, unknown>>

@@ -5,19 +5,25 @@ import { describeValues, findOptionalArguments } from './value-description.ts'
 
 /** The description of an interface that `introspect` returns. */
 export interface Introspection {
+  /** The name of the interface, such as `com.foo.stock`. */
   name: string
   /** Null if the interface has no version. */
   version: string | null
+  /** Always empty. Each method has its own `docstring`. */
   docstring: string
   /** Further data that the interface declares. */
   data: Readonly<Record<string, unknown>>
+  /** The methods, by name. */
   methods: Record<string, MethodDescription>
+  /** The names of the attributes. */
   attributes: string[]
 }
 
 /** The description of a method in an {@link Introspection}. */
 export interface MethodDescription {
+  /** The names of the required arguments, in order. */
   required_arguments: string[]
+  /** The names of the optional arguments, in order. */
   optional_arguments: string[]
   /** All arguments in their order. Present only if an optional argument comes before a required one. */
   order?: string[]
@@ -25,10 +31,15 @@ export interface MethodDescription {
   rest?: string
   /** Present if the method takes any arguments as one value, and does not declare their names. */
   raw?: true
+  /** The names from the method's option `results`. */
   results: string[]
+  /** The text of the method's option `doc`. */
   docstring: string
+  /** For ZeroJSON 1.0: the names of the argument and the result that are sent as attachments. */
   attachments: { incoming: string | null; outgoing: string | null }
+  /** Whether the method is declared as one-way, so that callers get no result. */
   oneway: boolean
+  /** Whether the method is declared as safe to repeat. */
   idempotent: boolean
   /** The schemas of the arguments and the result; null if the method has none. */
   schema: ValueDescription | null

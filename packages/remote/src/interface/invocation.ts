@@ -5,8 +5,11 @@ import type { Arguments } from './invoke.ts'
 export interface Invocation {
   /** The interface that is called; null for an object or function by reference. */
   readonly interface: string | null
+  /** The name of the method. */
   readonly method: string
+  /** The arguments, by position or by name. */
   readonly args: Arguments
+  /** The call's caller, signal and annotations. */
   readonly context: CallContext
   /** The version of the interface that the caller wants. */
   readonly wants?: string | undefined

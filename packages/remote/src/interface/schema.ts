@@ -7,8 +7,11 @@ import type { Argument } from './signature.ts'
 
 /** The part of Standard Schema (version 1) that is needed to validate a value. */
 export interface Schema<Value = unknown> {
+  /** The property through which validation libraries implement Standard Schema. */
   readonly '~standard': {
+    /** The version of Standard Schema. */
     readonly version: 1
+    /** The name of the validation library. */
     readonly vendor: string
     /** Returns the validated value, or its issues. */
     validate(value: unknown): SchemaResult<Value> | Promise<SchemaResult<Value>>
@@ -27,7 +30,9 @@ export type SchemaResult<Value> =
 
 /** A validation error. */
 export interface SchemaIssue {
+  /** The description of the problem. */
   readonly message: string
+  /** The keys that lead to the invalid part of the value. */
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined
 }
 
@@ -38,6 +43,7 @@ export interface MethodSchema {
    * each of its items.
    */
   args?: readonly (Schema | null)[]
+  /** The schema of the result. */
   result?: Schema
 }
 

@@ -21,7 +21,9 @@ export interface CallEvent {
   address: string | undefined
   /** The trace that is sent with the call. A subscriber of `start` may set it. */
   trace: TraceContext | undefined
+  /** The result, once the call has succeeded. */
   result?: unknown
+  /** The error, once the call has failed. */
   error?: unknown
 }
 
@@ -29,12 +31,17 @@ export interface CallEvent {
 export interface ServeEvent {
   /** Null for an object or function by reference. */
   readonly interface: string | null
+  /** The name of the method. */
   readonly method: string
+  /** The arguments, by position or by name. */
   readonly args: Arguments
+  /** The call's caller, signal and annotations. */
   readonly context: CallContext
   /** The trace that has arrived with the call. */
   readonly trace: TraceContext | undefined
+  /** The result, once the method has returned. */
   result?: unknown
+  /** The error, once the call has failed. */
   error?: unknown
 }
 

@@ -7,6 +7,7 @@ import type { References } from './type-codecs.ts'
 
 /** The location of a service. */
 export interface ServicePlace {
+  /** The address without the key, such as `tcp://10.0.0.2:2013`. */
   readonly endpoint: string
   /** The service's public key, if it has one. */
   readonly key: string | undefined

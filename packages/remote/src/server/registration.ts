@@ -55,6 +55,7 @@ export interface RegistrationOptions {
   lease?: number
   /** The daemon's certificate, which is also used for the connection to the nameserver. */
   certificate?: Identity | undefined
+  /** The czmq context in which sockets are created. Default: the global context. */
   context?: SocketContext
 }
 

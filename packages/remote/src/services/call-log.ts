@@ -12,9 +12,11 @@ export interface CallLogEntry {
   readonly trace?: string
   /** Null if the target is an object or function that was passed by reference. */
   readonly interface: string | null
+  /** The name of the method. */
   readonly method: string
   /** The user name of the caller's token, or else its public key. */
   readonly caller: string | null
+  /** The duration of the call. */
   readonly milliseconds: number
   /** The error, if the call failed. */
   readonly error?: string

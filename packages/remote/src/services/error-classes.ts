@@ -12,6 +12,7 @@ export interface ErrorClassCount {
   name: string
   /** The code of the error or else of its cause, such as `ECONNREFUSED`; empty if there is none. */
   code: string
+  /** The number of such errors since the daemon started. */
   count: number
 }
 

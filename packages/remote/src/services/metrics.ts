@@ -17,7 +17,9 @@ export const LATENCY_BUCKETS: readonly number[] = [
 
 /** The metrics of a method since the daemon started. */
 export interface MethodMetrics {
+  /** The name of the interface. */
   interface: string
+  /** The name of the method. */
   method: string
   /** Completed calls, including failed ones and those that were refused for overload. */
   calls: number

@@ -10,11 +10,13 @@ export type NameData = Readonly<Record<string, unknown>>
 
 /** A nameserver's record of a service. */
 export interface NameRecord {
+  /** The unique name of the service, such as `/com/foo/stock/1`. */
   service: string
   /** The addresses of the service, in order of preference. */
   address: string[]
   /** The address for ZeroJSON 1.0 clients, if it differs. */
   legacyAddress?: string
+  /** The names of the interfaces that the service provides. */
   interfaces: string[]
   /** Tags by which clients can find the service. */
   metadata: string[]
@@ -38,11 +40,13 @@ export interface NameRecord {
 export interface Registering {
   /** The address for ZeroJSON 1.0 clients, if it differs. */
   legacyAddress?: string | undefined
+  /** Tags by which clients can find the service. */
   metadata?: string[]
   /** At most 16 KiB of JSON. */
   data?: NameData
   /** The public key of the service. With CURVE, the caller's key is used instead. */
   key?: string | null
+  /** An id that differs for each start of the service. */
   boot?: string
   /** How long the record lasts, in milliseconds. Default: 60 000. */
   lease?: number
@@ -57,7 +61,9 @@ export interface Registering {
 
 /** A change at a nameserver. */
 export interface NameChange {
+  /** The kind of change. A renewal that changes nothing else is not reported. */
   type: 'registered' | 'changed' | 'gone'
+  /** The new record; for `gone`, the last one. */
   record: NameRecord
 }
 
@@ -80,8 +86,8 @@ export interface NameFilter {
 /** The methods of a nameserver. Those with `_` in their names are PyCOM's. */
 export interface NameserverApi {
   /**
-   * Returns statistics. `peers` is the number of other nameservers, and `heard` is how many of them are
-   * connected.
+   * Returns the numbers of services and interfaces, and the uptime in milliseconds. `peers` is the number of
+   * other nameservers, and `heard` is how many of them are connected.
    */
   stat(): { services: number; interfaces: number; uptime: number; peers: number; heard: number }
   /** Stores the addresses and interfaces of a service under its name. */

@@ -2,7 +2,9 @@ import { LATENCY_BUCKETS, type MethodMetrics } from './metrics.ts'
 
 /** The metrics of a service, with its name. */
 export interface ServiceMetrics {
+  /** The name of the service. */
   readonly service: string
+  /** The metrics of each of its methods. */
   readonly methods: readonly MethodMetrics[]
   /** Whether the service has replied. It is exported as `czmq_remote_up`. */
   readonly up?: boolean

@@ -25,12 +25,15 @@ const EMBEDDED_KEY_PATTERN = /(?:^|[\s"'=])[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{
 const LONG_DIGIT_RUN = /[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40,}/g
 /** Z85 digits that are rare in paths. A random key contains about 9 of them. */
 const RARE_IN_PATHS = /[:+=^!*?&<>()[\]{}@%$#]/g
+/** Matches an ordinary path with at least two slashes. About three in a million random keys match it. */
+const ORDINARY_PATH_PATTERN = /^[\w.-]*(?:\/[\w.-]+){2,}$/
 
 /**
  * Whether a string that should be a path may be or contain a key: quoted, in hexadecimal, or as part of a
  * whole certificate.
  */
 export function mayHoldKey(value: string): boolean {
+  if (ORDINARY_PATH_PATTERN.test(value)) return false
   if (
     [KEY_LIKE_PATTERN, HEX_KEY_PATTERN, EMBEDDED_KEY_PATTERN].some((each) => each.test(value)) ||
     value.includes('\n')

@@ -161,6 +161,14 @@ describe('Certificate', () => {
       assert.deepEqual(readdirSync(folder()).length, 4)
     })
 
+    it('names a missing file whose path is as long as a key', async () => {
+      for (const start of ['/run/credentials/absent.service/', 'absent/secret/'])
+        for (const length of [36, 40, 44]) {
+          const missing = start.padEnd(length, 'x')
+          await assert.rejects(Certificate.load(missing), ({ message }: Error) => message.includes(missing))
+        }
+    })
+
     itWithC('is read by C', async () => {
       const certificate = Certificate.generate({ metadata })
       await certificate.save(path())

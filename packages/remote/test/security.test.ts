@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { Certificate, Context, curveClient, Dealer } from 'czmq'
 import { AccessDenied, ConfigurationError, current, Daemon, Nameserver, RemoteError } from '../src/index.ts'
 import { isLocal, splitKey } from '../src/transport/curve.ts'
@@ -53,6 +54,17 @@ describe('security', () => {
   it('requires advertise to register a wildcard address', async () => {
     const options = { address: 'tcp://0.0.0.0:*', insecure: true, nameserver: 'tcp://127.0.0.1:1' }
     await assert.rejects(Daemon.start(options), /Set advertise to an address that they can reach/)
+  })
+
+  it('warns about an advertised address without a host', async () => {
+    const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
+    for (const advertise of ['tcp://:2013', 'tcp://0.0.0.0:2013', 'tcp://*:2013']) {
+      const warned = once(process, 'warning')
+      await start({ nameserver, advertise })
+      const [{ name, message }] = (await warned) as [Error]
+      assert.equal(name, 'RegistrationWarning')
+      assert.ok(message.includes(`${advertise} names no host`), message)
+    }
   })
 
   it('recognises local addresses', () => {

@@ -41,12 +41,21 @@ function createWildcardError(wildcard: string): ConfigurationError {
   )
 }
 
-/** Throws if the daemon would register an address that clients cannot connect to. */
+/** Warns about an advertised address without a host. The daemon can still be reached directly. */
+function warnIfHostIsMissing(advertised: string): void {
+  if (!advertised.startsWith('tcp://:') && !isWildcard(advertised)) return
+  process.emitWarning(
+    `The advertised address ${advertised} names no host. Set advertise to an address that clients can reach`,
+    { type: 'RegistrationWarning' },
+  )
+}
+
+/** Throws or warns if the daemon would register an address that clients cannot connect to. */
 function checkAdvertised(addresses: readonly string[], options: DaemonOptions): void {
   const { advertise, legacyAddress, legacyAdvertise } = options
   const wildcard = listAllAddresses({ addresses, legacyAddress }).find(isWildcard)
   if (wildcard !== undefined && advertise === undefined) throw createWildcardError(wildcard)
-  for (const each of [advertise ?? []].flat()) resolveWildcardPort(addresses, each)
+  for (const each of [advertise ?? []].flat()) warnIfHostIsMissing(resolveWildcardPort(addresses, each))
   if (legacyAddress !== undefined && legacyAdvertise !== undefined)
     resolveWildcardPort([legacyAddress], legacyAdvertise)
 }

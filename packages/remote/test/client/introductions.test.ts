@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { networkInterfaces } from 'node:os'
 import { Certificate, Dealer } from 'czmq'
 import { collectGarbage } from '../../../../test/helpers/gc.ts'
+import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import {
   assign,
@@ -164,12 +165,11 @@ describe('a proxy that is passed to another peer', () => {
     assert.equal(one.statistics.sessions, 1)
   })
 
-  it('cannot reach a local address through a remote nameserver', async () => {
+  it('cannot reach a local address through a remote nameserver', async function () {
     const [{ address } = { address: undefined }] = Object.values(networkInterfaces())
       .flatMap((each) => each ?? [])
       .filter(({ internal, family }) => !internal && family === 'IPv4')
-    // Without a network interface, there can be no remote peer
-    if (address === undefined) return
+    if (address === undefined) return skipWithout(this, 'an external IPv4 address')
     const open = { address: 'tcp://0.0.0.0:*', insecure: true }
     const outside = (each: { address: string }): string => each.address.replace('0.0.0.0', address)
     const [one, names] = [await stock(open), also(await Nameserver.start(open))]

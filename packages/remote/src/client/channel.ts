@@ -122,8 +122,8 @@ export class Channel {
 
   #createSession(): ClientSession {
     const session: ClientSession = new ClientSession(this.#options, {
-      // Only a first connection to a fixed address saves the round trip. With CURVE, a daemon that shuts down
-      // cannot stop listening
+      // Calls skip the wait for the welcome only on a first connection to a fixed address without CURVE. A
+      // daemon with CURVE cannot stop listening while it shuts down
       mustAwaitWelcome: () =>
         this.#isFailing ||
         this.session > 0 ||

@@ -20,8 +20,8 @@ import { ConnectionWait } from './connection-wait.ts'
 /** The callbacks from a {@link ClientSession} to its channel. */
 export interface SessionOwner {
   /**
-   * Whether no call may be sent before the daemon's welcome. That applies if the daemon may be shutting down,
-   * because the client could not find out whether the call was executed.
+   * Whether calls must wait for the daemon's welcome. They must if the daemon may be shutting down, because
+   * the client could not find out whether a call was executed.
    */
   mustAwaitWelcome(): boolean
   /** Whether an earlier daemon at this address is still finishing calls. */
@@ -40,7 +40,7 @@ export interface SessionOwner {
   onEnd(): void
 }
 
-/** Uses `randomUUID`, for which Node caches random data. `randomBytes` takes 70 µs. */
+/** Generates a session id with `randomUUID`, for which Node caches random data. `randomBytes` takes 70 µs. */
 const newSessionId = (): string => randomUUID().replaceAll('-', '')
 
 /**

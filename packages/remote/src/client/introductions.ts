@@ -13,8 +13,8 @@ interface Client {
 const MAX_URI_LENGTH = 4096
 
 /**
- * Shorter than a caller's default timeout of 5000 ms, so that the caller learns that the service is not
- * available.
+ * The connect timeout for introduced services. It is shorter than a caller's default timeout of 5000 ms, so
+ * that the caller learns that the service is not available.
  */
 export const INTRODUCTION_CONNECT_TIMEOUT_MS = 2000
 

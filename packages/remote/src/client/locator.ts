@@ -104,7 +104,7 @@ export class Locator {
   async #createNotFoundError(name: string, isProvidedByOthers: boolean): Promise<ServiceNotFound> {
     if (isProvidedByOthers)
       return new ServiceNotFound(`${name} is provided, but not by a service that matches the options`)
-    // PyCOM's nameserver, and some of earlier versions, have no such method
+    // PyCOM's nameserver and some earlier versions of ours lack this method
     const near = await this.nameservers.ask((nameserver) => nameserver.nearest(name)).catch(() => null)
     const hint = near === null || near === name ? '' : `; did you mean ${near}?`
     return new ServiceNotFound(`No service provides ${name}${hint}`)

@@ -30,8 +30,8 @@ const describeRoute = (route: Route): string => `Remote { ${route.label} }`
 const routesOfTargets = new WeakMap<object, Route>()
 
 /**
- * Node's `inspect` reads this method from the target, bypassing the proxy. `this` is the proxy, or with
- * `showProxy` the target.
+ * The prototype of proxy targets. Node's `inspect` reads its custom method from the target, bypassing the
+ * proxy. In that method, `this` is the proxy, or the target if `showProxy` is set.
  */
 const TARGET_PROTOTYPE: object = {
   __proto__: null,

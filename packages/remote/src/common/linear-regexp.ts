@@ -2,22 +2,25 @@ import type { RE2JS } from 're2js'
 import { BadRequest } from './errors.ts'
 
 const LONGEST = 200
-/** Instructions of RE2: an expression of some thirty characters with counts can have thousands. */
+/**
+ * The maximum number of RE2 instructions. With counted repetition, 30 characters can compile to thousands.
+ */
 const LARGEST = 1000
-/** Milliseconds in one turn of the event loop, for all the texts of one expression. */
+/** The matching time that one expression may use in one event loop iteration. */
 const MOST_TIME = 500
 
 /**
- * A regular expression of a peer. Those of JavaScript can take forever: `(a|a)(a|a)…` and `a?a?…aa` pass any simple limit. RE2 follows all
- * states at once, so its time grows only with the text. Its syntax has no backreferences and no lookaround. Tests compare the results with
- * those of JavaScript. It matches somewhere in a text, as
- * those of JavaScript do, unless it has `^` and `$`.
+ * A regular expression that is safe to accept from a peer. JavaScript's `RegExp` backtracks, so short
+ * patterns such as `(a|a)(a|a)…` and `a?a?…aa` take exponential time. RE2 runs in time linear in the input,
+ * but supports neither backreferences nor lookaround.
+ *
+ * Like `RegExp`, it matches anywhere in a string unless it is anchored. Tests compare the results of both.
  */
 export class LinearRegExp {
   readonly #compiled: RE2JS
   #spent = 0
 
-  /** @throws {@link BadRequest} for what is no expression, too large, or not known to RE2. */
+  /** @throws {@link BadRequest} if the pattern is invalid, too large, or not supported by RE2. */
   static async compile(source: string): Promise<LinearRegExp> {
     if (source.length > LONGEST) fail(`is longer than ${LONGEST} characters`)
     const compiled = await compile(source)
@@ -29,7 +32,9 @@ export class LinearRegExp {
     this.#compiled = compiled
   }
 
-  /** @throws {@link BadRequest} when it has taken too much time, for many texts in one turn of the event loop. */
+  /**
+   * @throws {@link BadRequest} if earlier matches in this event loop iteration have used up the time limit.
+   */
   test(text: string): boolean {
     if (this.#spent > MOST_TIME) fail('takes too much time')
     const start = performance.now()

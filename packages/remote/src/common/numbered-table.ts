@@ -9,9 +9,9 @@ const INITIAL_SLOTS = 4
 const MAX_IDLE_SLOTS = 4096
 
 /**
- * A map for ids that mostly count up, such as call ids. A `Map` would work, but its garbage costs a third of
- * a call. When a `Map` is rehashed, its old table references the new one, so V8 keeps all entries until it
- * has marked the whole heap.
+ * A map for ids that mostly count up, such as call ids. With a `Map`, garbage collection would take a third
+ * of the time of a call: when a `Map` is rehashed, its old table references the new one, so V8 keeps all
+ * entries until it has marked the whole heap.
  */
 export class NumberedTable<Item extends NumberedItem> {
   /** An item's slot is given by the low bits of its id. */

@@ -31,7 +31,7 @@ export const BOOLEAN_OPTION: OptionType = {
   accepts: (value) => typeof value === 'boolean',
 }
 export const STRING_OPTION: OptionType = { is: 'a string', accepts: isString }
-/** A string, or null for none, such as a token. */
+/** A string such as a token, or null for none. */
 export const STRING_OR_NULL_OPTION: OptionType = {
   is: 'a string',
   accepts: (value) => value === null || isString(value),

@@ -10,7 +10,7 @@ export interface Token {
 }
 
 const SPACE = /(?:\s|\/\/[^\n\r\u2028\u2029]*|\/\*[\s\S]*?\*\/)+/y
-/** Compilers may write letters as `\u00F6` or `\u{F6}`. */
+/** Matches an identifier. Compilers may escape its letters as `\u00F6` or `\u{F6}`. */
 const NAME = /#?(?:[\p{ID_Continue}$\u200c\u200d]|\\u[\da-fA-F]{4}|\\u\{[\da-fA-F]+\})+/uy
 const STRING = /'(?:\\[\s\S]|[^'\\])*'|"(?:\\[\s\S]|[^"\\])*"/y
 const REGEXP_LITERAL = /\/(?:\\.|\[(?:\\.|[^\]\\])*\]|[^/\\[])+\/\p{ID_Continue}*/uy

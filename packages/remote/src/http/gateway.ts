@@ -76,7 +76,7 @@ const COMMON_HEADERS = {
  * @example
  * ```ts
  * const gateway = await HttpGateway.start({ context: new Context({ nameserver }), port: 8080 })
- * // What is not idempotent wants a POST
+ * // Methods that are not idempotent require POST
  * const answer = await fetch(`${gateway.url}call/com.foo.stock/price?symbol=ZMQ`)
  * ```
  */

@@ -213,8 +213,8 @@ export class CallContext {
    * that never end by themselves, because the shutdown waits for them.
    */
   get ending(): AbortSignal {
-    // Keep this separate from `signal`. A stream that obeys `signal` would otherwise stop early, and look
-    // complete
+    // Use a separate controller. If the shutdown aborted `signal`, a stream that obeys it would stop early
+    // and look complete
     if (this.#endingController) return this.#endingController.signal
     this.#endingController = new AbortController()
     if (this.signal.aborted) this.#endingController.abort(this.signal.reason)

@@ -110,8 +110,8 @@ export async function checkArguments(
 }
 
 /**
- * Only warns, because earlier versions checked just the first item, so programs may pass further items of
- * another type.
+ * Warns of an invalid item of a rest parameter. It does not throw, because earlier versions checked only the
+ * first item, so existing programs may pass later items of another type.
  */
 function warnOfInvalidRestItem({ name, args }: Signature): void {
   warnOfOption(
@@ -125,8 +125,8 @@ const acceptsMissingCache = new WeakMap<Schema, boolean | Promise<void>>()
 const PROBE_TIMEOUT_MS = 1000
 
 /**
- * Whether a schema accepts a missing argument. JSON Schema cannot express that, so this calls `validate`. If
- * that is asynchronous, this returns a promise until the result is known.
+ * Whether a schema accepts a missing argument. JSON Schema cannot express that, so the schema is probed with
+ * `validate`. While an asynchronous probe is pending, a promise is returned.
  */
 export function acceptsMissing(schema: Schema): boolean | Promise<void> {
   if (!acceptsMissingCache.has(schema)) acceptsMissingCache.set(schema, probeMissing(schema))

@@ -19,7 +19,10 @@ interface ZodPart {
   readonly jsonSchema: object
 }
 
-/** The options, by vendor, that keep one such type from making the description of the whole schema fail. */
+/**
+ * The conversion options for each schema library, so that a type that JSON lacks does not make the whole
+ * conversion fail.
+ */
 const LIBRARY_OPTIONS: ReadonlyMap<unknown, object> = new Map([
   [
     'zod',

@@ -5,9 +5,9 @@ import type { NameVersion } from '../services/nameserver-api.ts'
  * is older, and 0 if they are equal. The order is total, so replicas converge regardless of the order in
  * which records arrive.
  *
- * The nameserver sets the epoch, because otherwise one owner's clock could override the names of others.
- * Letting the first owner win would seem fairer, but is not transitive when combined with an owner's latest
- * update winning.
+ * The nameserver sets the epoch, because otherwise one owner's clock could override the names of others. It
+ * would seem fairer if the first owner won. But an owner's latest update must also win, and the two rules
+ * together are not transitive.
  */
 export function compareVersions(one: NameVersion, other: NameVersion): number {
   if (one.epoch !== other.epoch) return one.epoch - other.epoch

@@ -79,8 +79,8 @@ export function isRefusal(error: unknown): boolean {
 }
 
 /**
- * Marks an error as that of a nested call, so that our own caller does not conclude that its call was not
- * executed.
+ * Marks an error as raised by a nested call, so that the outer caller does not conclude that its own call was
+ * not executed.
  */
 export function markAsNested<Failure extends RemoteError>(error: Failure): Failure {
   receivedErrors.add(error)
@@ -238,9 +238,9 @@ export function errorFromJson(
 }
 
 /**
- * Creates the error with which a call rejects. If the error's class is registered at both ends, that is an
- * instance of the class, with the result of {@link errorFromJson} as its default cause. Otherwise it is that
- * result itself.
+ * Creates the error with which a call rejects. If the error's class is registered at both ends, it returns an
+ * instance of that class, whose default cause is the result of {@link errorFromJson}. Otherwise it returns
+ * the result of {@link errorFromJson}.
  */
 export function thrownFromJson(json: { own?: unknown }, decode: (data: unknown) => unknown): Error {
   const created = errorFromJson(json, decode)

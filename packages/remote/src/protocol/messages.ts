@@ -135,7 +135,8 @@ export function unpack(body: Buffer[]): Packet {
   const attachments = body.length > 2 ? body.slice(2) : []
   if (attachments.length > MAX_ATTACHMENTS)
     throw new TooLarge(`More than ${MAX_ATTACHMENTS} attachments in one message`)
-  // HELLO is too rare for V8 to optimise our parser, and its session id would evict a cached string
+  // Skip the fast parser for HELLO. HELLO is too rare for V8 to optimise the parser, and its session id would
+  // evict a cached string
   return {
     command,
     header: parseHeader(body[1], command === 'HELLO' ? 0 : MAX_SMALL_JSON_BYTES),

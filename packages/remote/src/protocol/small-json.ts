@@ -126,8 +126,8 @@ function readObject(depth: number): Record<string, unknown> | undefined {
 }
 
 /**
- * Sets a property. V8 is faster if the code names the property, which saves a quarter of the time for a
- * call's header.
+ * Sets a property. Common keys are spelt out, because V8 assigns literal keys faster. That saves a quarter of
+ * the time for a call's header.
  */
 function assign(object: Record<string, unknown>, key: string, value: unknown): void {
   if (key === 'id') object.id = value

@@ -7,7 +7,7 @@ export interface References {
   send(value: object): unknown
   /** Returns the local value for a peer's reference. */
   receive(reference: unknown): unknown
-  /** Which end has asked for the values of `python-types.ts`. */
+  /** Whether each end has asked to receive the marked values of `python-types.ts`. */
   readonly pythonTypes?: { readonly here: boolean; readonly peer: boolean }
 }
 
@@ -64,7 +64,7 @@ const codecsByPrototype = new Map<object, AnyCodec>()
  *   decode: ([x, y]: number[]) => new Point(x, y),
  * })
  * ```
- * @throws TypeError when the name is taken.
+ * @throws TypeError if the name is taken.
  */
 export function registerType<T, Plain>(codec: TypeCodec<T, Plain>): void {
   if (codecsByName.has(codec.name)) throw new TypeError(`The type "${codec.name}" is already registered`)

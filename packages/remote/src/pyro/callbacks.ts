@@ -33,7 +33,9 @@ interface CallbacksOptions extends PyroCallbackOptions {
   readonly importerFor: (caller: Pick<Caller, 'isRemote'>) => Importer
 }
 
-/** A Pyro daemon has 80 threads, but a client may give its callbacks to many daemons. */
+/**
+ * The limit is high because a client may pass callbacks to many Pyro daemons, each of which has 80 threads.
+ */
 const MAX_CONNECTIONS = 10_000
 
 /**

@@ -1,4 +1,4 @@
-// Decides what a connection to the gateway may use.
+// Authorises connections to the gateway, and opens their targets.
 import { randomUUID } from 'node:crypto'
 import type { Context } from '../client/context.ts'
 import { introspect } from '../client/proxy.ts'

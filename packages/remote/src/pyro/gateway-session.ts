@@ -20,13 +20,16 @@ export interface SharedSessionState {
 }
 
 /**
- * How long references outlive the last connection. Python often closes a proxy before it uses one that it
- * returned.
+ * How long references outlive the last connection. Python often closes a proxy before it uses another proxy
+ * that the first one returned.
  */
 const LINGER_MS = 30_000
 /** The limit is needed because each lingering session holds connections to services. */
 const MAX_LINGERING_SESSIONS = 1000
-/** A Pyro daemon has 80 threads, and a program may pass a new callback with each call. */
+/**
+ * The maximum number of idle connections to callbacks. Each occupies one of a Pyro daemon's 80 threads, and a
+ * program may pass a new callback with each call.
+ */
 const MAX_IDLE_CALLBACKS = 16
 
 /**

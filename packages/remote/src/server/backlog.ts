@@ -8,8 +8,8 @@ import { ConnectionQueues } from './connection-queues.ts'
 /** The duration of work after which the sockets are read again, so that arrival times are known. */
 const SLICE_MS = 10
 /**
- * The number of messages in the first slice. Methods may do their work after an `await`, so only a whole
- * slice shows their cost.
+ * The number of messages in the first slice. Slices are limited by count as well as by time, because a method
+ * may do its work after an `await`, so its cost is known only after the slice.
  */
 const FIRST_SLICE_MESSAGES = 16
 /**
@@ -18,8 +18,8 @@ const FIRST_SLICE_MESSAGES = 16
  */
 const CALL_PACING = { stride: 1, slice: SLICE_MS }
 /**
- * The same for other messages. One-way calls have no deadline, and the clock and the queues would slow down
- * the fastest of them.
+ * The pacing of messages other than calls. One-way calls have no deadline, and reading the clock or queuing
+ * would slow down the fastest of them.
  */
 const NON_CALL_PACING = { stride: 16, slice: 5 * SLICE_MS }
 /** How long calls wait while more messages are read, which may include their CANCEL. */
@@ -82,8 +82,8 @@ export class Backlog {
   }
 
   /**
-   * Handles up to `count` queued messages, none of which is a call. The queues shrink if that is more than
-   * were just read.
+   * Handles up to `count` queued messages, none of which is a call. The queues shrink if `count` exceeds the
+   * number of messages that were just read.
    */
   #catchUp(count: number): void {
     for (let left = count; left > 0; left--) {

@@ -5,7 +5,7 @@ import { current } from '../interface/call-context.ts'
 import { method, provides } from '../interface/expose.ts'
 
 /**
- * The demonstration that PyCOM has: `org.pycom.demo`.
+ * PyCOM's demo service, `org.pycom.demo`.
  *
  * @example
  * ```ts

@@ -3,7 +3,8 @@ import { hasFrameLargerThan } from '../transport/fragments.ts'
 import { MIN_FRAME_BYTES } from '../transport/line-speed.ts'
 
 /**
- * The first match is the call's own field, because it precedes the values, and quotes in names are escaped.
+ * Matches the `ttl` of a call's header. The first match is never part of a value or a name, because the field
+ * precedes the values, and quotes in names are escaped.
  */
 const TTL_FIELD = /,"ttl":\d+/
 

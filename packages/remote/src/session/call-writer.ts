@@ -9,7 +9,7 @@ import type { Batch, CallTarget, LinkCall } from './outgoing-call.ts'
 import type { PendingCalls } from './pending-calls.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 
-/** The number of calls after which the peer is informed which responses have arrived. */
+/** The number of calls between two acknowledgements of received responses. */
 const CALLS_PER_ACK = 64
 
 /** The parts of a link that a {@link CallWriter} uses. */
@@ -72,8 +72,8 @@ export class CallWriter {
   }
 
   /**
-   * Returns the id of the peer's call during which its function or object is called. Several calls may have
-   * passed the same reference.
+   * Returns the id of the peer's running call that has passed the target of this callback. The reference
+   * alone is ambiguous, because several calls may have passed it.
    */
   #getEnclosingCallId({ target }: LinkCall): number | undefined {
     return 'object' in target ? currentOrNone()?.idIn(this.#options.store) : undefined

@@ -33,8 +33,8 @@ export class EarlierWork {
   }
 
   /**
-   * Whether a call with this correlation id may belong to the earlier work. A call that closes the daemon
-   * waits for all unrelated calls, so it does not justify admitting more of those.
+   * Whether a call with this correlation id may belong to work that began before the shutdown. Calls that
+   * close the daemon are not counted as such work, because they themselves wait for all unrelated calls.
    */
   mayInclude(correlationId: unknown): boolean {
     const { running, streams, lastCall, lastCast, closing } = this.#options

@@ -69,8 +69,7 @@ export interface LinkOptions {
 }
 
 /**
- * Returns the error for a full send window. It is marked as nested, because our own caller's call was
- * executed.
+ * Returns the error for a full send window. It is marked as nested, because the enclosing call was executed.
  */
 const createWindowFullError = (): RemoteError =>
   markAsNested(new Busy('Too much data is waiting for the peer to read it'))
@@ -193,7 +192,7 @@ export class Link implements ReferencePort {
     }
   }
 
-  /** Like {@link call}, but throws synchronously for arguments that cannot be sent. */
+  /** Like {@link startCall}, but throws synchronously for arguments that cannot be sent. */
   startCallOrThrow(call: LinkCall, batch?: Batch): StartedCall {
     const id = this.pendingCalls.newId()
     return { id, result: this.#sendOrHold(id, this.#encodeCall(id, call, batch), call) }
@@ -246,7 +245,8 @@ export class Link implements ReferencePort {
   /** Resolves when the peer has read everything sent so far. */
   waitUntilRead(): Promise<unknown> {
     const id = this.pendingCalls.newId()
-    // Not idempotent, so it fails if the connection stays lost. The result is no longer needed then
+    // The PING is not idempotent, so it fails if the connection stays lost. Its result is no longer needed
+    // then
     const limits = { timeout: Number.POSITIVE_INFINITY, idempotent: false }
     const answer = this.pendingCalls.sendAndTrack(id, pack('PING', { id, last: true }), limits)
     return answer.then(() => this.#releases.confirmBefore(id))

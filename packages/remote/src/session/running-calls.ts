@@ -172,9 +172,9 @@ export class RunningCalls {
   }
 
   /**
-   * Whether a call is accepted although the daemon is draining, because it may belong to an earlier call, and
-   * no successor has its target. That applies to a call on a pending result, and to a call of an object while
-   * a call or stream from before the shutdown is running.
+   * Whether a call is accepted while the daemon drains, because it may continue an earlier call, and its
+   * target exists only in this daemon. That applies to a call on a pending result. It also applies to a call
+   * of an object while a call or stream from before the shutdown is running.
    */
   #isFollowUp({ on, object, extensions }: Header): boolean {
     if (on !== undefined) return true

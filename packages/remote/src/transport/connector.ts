@@ -174,7 +174,7 @@ export class Connector {
     } catch (error) {
       const { code, syscall } = error as NodeJS.ErrnoException
       if (syscall === 'connect' && !SOCKET_LIMIT_CODES.has(code)) {
-        // The call that needs this connection is not pending yet
+        // Report the failure later, because the call that needs this connection is not pending yet
         this.#schedule(0, () => this.#handleEnd(socket, error as Error))
         return
       }

@@ -39,7 +39,7 @@ export class FragmentSender {
   readonly #waiting: Frame[][] = []
   /** The ordering keys of the current and the waiting messages. */
   readonly #orderKeys = new Set<string>()
-  /** Whether one of these messages makes all later ones wait. */
+  /** Whether the current message or a waiting one blocks all later messages. */
   #isOrdered = false
   readonly line: LineSpeed = new LineSpeed()
   readonly #idleCallbacks: (() => void)[] = []

@@ -58,8 +58,8 @@ export function orderKeyOf(frames: readonly Frame[]): string | undefined {
 }
 
 /**
- * Returns the {@link orderKeyOf} the message that this one must not overtake: earlier items of its stream, or
- * the call that it cancels or whose result it calls.
+ * Returns the ordering key of the messages that this one must not overtake: earlier items of its stream, the
+ * call that it cancels, or the call whose result is its target. See {@link orderKeyOf}.
  */
 export function predecessorOf(frames: readonly Frame[]): string {
   const [, command] = frames

@@ -27,7 +27,7 @@ const SLOW_PART_MS = 400
  * therefore begin small on each connection, and grow with the measured speed.
  */
 export class LineSpeed {
-  /** Whether the peer also accepts parts of frames that are not large. */
+  /** Whether the peer accepts parts of frames below `LARGE_FRAME_BYTES`. */
   takesSmallParts = true
   #frameBytes = MIN_FRAME_BYTES
   /** The unconfirmed parts, each with the total of confirmed bytes at the time it was sent. */

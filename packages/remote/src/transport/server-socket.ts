@@ -114,8 +114,7 @@ export abstract class ServerSocket {
   abstract sendMarked(address: readonly Buffer[], frames: readonly Frame[]): FlushMarker | null
 
   /**
-   * Whether a client is known to be connected. If the result is false, only sending to the client can settle
-   * that.
+   * Whether a client is known to be connected. False means unknown; only sending to the client can find out.
    */
   abstract isConnected(address: readonly Buffer[]): boolean
 

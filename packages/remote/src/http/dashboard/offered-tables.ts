@@ -1,4 +1,4 @@
-// Checks the tables that a service offers, and reduces their values to what the page can show.
+// Validates the tables that a service offers, and converts their values for display.
 
 import type { Table } from '../../services/tables.ts'
 import { toPlainJson } from '../plain-json.ts'

@@ -31,8 +31,8 @@ export interface QueueOptions {
 }
 
 /**
- * How long `close` keeps sending one-way calls. A running call gets half of this time; then they use a new
- * connection.
+ * How long `close` keeps sending one-way calls. A running call gets half of this time. After that, the
+ * one-way calls use a new connection.
  */
 const FLUSH_TIMEOUT_MS = 1000
 /** Timers are kept short, because a pending timer keeps its queue from being garbage-collected. */

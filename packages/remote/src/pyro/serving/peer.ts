@@ -30,7 +30,8 @@ export interface PeerOptions extends Pick<DispatcherOptions, 'streams' | 'timeou
 
 export const HANDSHAKE_TIMEOUT_MS = 5000
 /**
- * How long a large call or its reply may stall. The limit is needed because it holds a share of the budget.
+ * How long a large call or its reply may stall. A stalled call would otherwise keep its share of the memory
+ * budget.
  */
 const STALL_TIMEOUT_MS = 30_000
 

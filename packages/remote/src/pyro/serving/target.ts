@@ -60,8 +60,8 @@ export function createProxyTarget(proxy: object, about: Introspection, name: str
     // In Node 20, two spreads make an object that is slow to create and to read
     const send = (): Promise<unknown> => sendCall(route, method, args, Object.assign({}, own, options)).result
     if (!member.oneway && !options.oneway) return send()
-    // A daemon acknowledges both forms immediately. This gives backpressure, and no call is lost when the
-    // session ends
+    // The daemon acknowledges a declared one-way method and a one-way batch immediately. Awaiting that gives
+    // backpressure, and no call is lost when the session ends
     const isDeclared = member.oneway && route.uri !== undefined
     return isDeclared ? retryWhileBusy(send) : batch([made], { ...options, oneway: true })
   }

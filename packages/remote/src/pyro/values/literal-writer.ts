@@ -61,7 +61,10 @@ const BYTE_LITERALS = Uint32Array.from({ length: 256 }, (_, byte) => {
   return isPlain ? byte : Buffer.from(`\\x${byte.toString(16).padStart(2, '0')}`).readUInt32LE()
 })
 
-/** A lookup takes half the time of a branch, which random bytes make unpredictable. */
+/**
+ * The length of each byte's literal. A table lookup takes half the time of a branch, which is unpredictable
+ * for random bytes.
+ */
 const BYTE_LITERAL_WIDTHS = Uint8Array.from(BYTE_LITERALS, (each) => (each > 0xff ? 4 : 1))
 
 /**

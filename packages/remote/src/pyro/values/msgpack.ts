@@ -1,7 +1,7 @@
-// MessagePack with Pyro's extensions, whose numbers are little-endian on all platforms that we support.
-// @msgpack/msgpack does not fit: it allocates what a header announces, reads `{1: 2}` as `{'1': 2}`, accepts
-//   invalid UTF-8, and refuses the keys `None` and `__proto__`. The checks and conversions around it would be
-//   as long as this file.
+// Reads and writes MessagePack with Pyro's extensions, whose numbers are little-endian on all supported
+// platforms. @msgpack/msgpack is unsuitable: it allocates the size that a header announces, reads `{1: 2}` as
+// `{'1': 2}`, accepts invalid UTF-8, and refuses the keys `None` and `__proto__`. The checks and conversions
+// around it would be as long as this file.
 import { createMalformedError, decodeUtf8, type ValueBuilder } from './builder.ts'
 import { Complex, Float, isInt, type PythonValue, Tuple } from './python.ts'
 

@@ -1,5 +1,5 @@
-// Decides which values are sent by reference. That is the same for all connections; `reference-table.ts` has
-// the references of one.
+// Decides which values are sent by reference, independently of any connection. `reference-table.ts` holds the
+// references of one connection.
 
 import { membersOf } from '../../interface/expose.ts'
 import { Encoder } from '../../protocol/encoder.ts'

@@ -43,8 +43,8 @@ export class ReleaseSender {
   }
 
   /**
-   * Forgets the messages that were sent before a call to which the peer has replied. That call must not have
-   * overtaken them.
+   * Discards the messages that were sent before the call `id`, to which the peer has replied. The call must
+   * not have overtaken these messages.
    */
   confirmBefore(id: number): void {
     let known = 0

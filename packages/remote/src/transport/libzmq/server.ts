@@ -22,7 +22,7 @@ const COMMAND_INDEX = 2
 /** The libzmq properties that identify the sender of a message. */
 const METADATA_PROPERTIES = ['User-Id', 'Peer-Address']
 
-/** A daemon's ROUTER of libzmq. */
+/** A daemon's socket on a libzmq ROUTER. */
 export class LibzmqServerSocket extends ServerSocket {
   readonly transport = 'libzmq'
   readonly #router: Router

@@ -1,13 +1,13 @@
 import type { RE2JS } from 're2js'
 import { BadRequest } from './errors.ts'
 
-const LONGEST = 200
+const MAX_PATTERN_LENGTH = 200
 /**
  * The maximum number of RE2 instructions. With counted repetition, 30 characters can compile to thousands.
  */
-const LARGEST = 1000
+const MAX_INSTRUCTIONS = 1000
 /** The matching time that one expression may use in one event loop iteration. */
-const MOST_TIME = 500
+const MAX_MATCH_TIME_MS = 500
 
 /**
  * A regular expression that is safe to accept from a peer. JavaScript's `RegExp` backtracks, so short
@@ -18,13 +18,13 @@ const MOST_TIME = 500
  */
 export class LinearRegExp {
   readonly #compiled: RE2JS
-  #spent = 0
+  #spentMs = 0
 
   /** @throws {@link BadRequest} if the pattern is invalid, too large, or not supported by RE2. */
   static async compile(source: string): Promise<LinearRegExp> {
-    if (source.length > LONGEST) fail(`is longer than ${LONGEST} characters`)
+    if (source.length > MAX_PATTERN_LENGTH) fail(`is longer than ${MAX_PATTERN_LENGTH} characters`)
     const compiled = await compile(source)
-    if (compiled.programSize() > LARGEST) fail('is too large')
+    if (compiled.programSize() > MAX_INSTRUCTIONS) fail('is too large')
     return new LinearRegExp(compiled)
   }
 
@@ -36,14 +36,14 @@ export class LinearRegExp {
    * @throws {@link BadRequest} if earlier matches in this event loop iteration have used up the time limit.
    */
   test(text: string): boolean {
-    if (this.#spent > MOST_TIME) fail('takes too much time')
+    if (this.#spentMs > MAX_MATCH_TIME_MS) fail('takes too much time')
     const start = performance.now()
     const matches = this.#compiled.test(text)
-    if (this.#spent === 0)
+    if (this.#spentMs === 0)
       setImmediate(() => {
-        this.#spent = 0
+        this.#spentMs = 0
       })
-    this.#spent += performance.now() - start
+    this.#spentMs += performance.now() - start
     return matches
   }
 }

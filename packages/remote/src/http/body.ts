@@ -78,13 +78,13 @@ export class BodyReader {
 
 /** Fails a request whose body pauses for too long or arrives too slowly. */
 class BodyTimer {
-  readonly #timeout: number
+  readonly #timeoutMs: number
   readonly #startedAt = performance.now()
   readonly #onTimeout: () => void
   #timer: NodeJS.Timeout
 
   constructor(timeout: number, end: (error: Error) => void) {
-    this.#timeout = timeout
+    this.#timeoutMs = timeout
     this.#onTimeout = () =>
       end(new HttpFailure(408, 'The body did not arrive in time', { connection: 'close' }))
     this.#timer = setLongTimeout(timeout, this.#onTimeout)
@@ -92,9 +92,9 @@ class BodyTimer {
 
   /** Restarts the timer. `size` is the number of bytes received so far. */
   extend(size: number): void {
-    const left = this.#startedAt + this.#timeout + (size / MIN_BYTES_PER_SECOND) * 1000 - performance.now()
+    const left = this.#startedAt + this.#timeoutMs + (size / MIN_BYTES_PER_SECOND) * 1000 - performance.now()
     clearTimeout(this.#timer)
-    this.#timer = setLongTimeout(Math.max(0, Math.min(this.#timeout, left)), this.#onTimeout)
+    this.#timer = setLongTimeout(Math.max(0, Math.min(this.#timeoutMs, left)), this.#onTimeout)
   }
 
   end(): void {

@@ -85,9 +85,9 @@ export class HttpGateway {
   readonly #routes: Routes
   readonly #requests: RequestTracker
   readonly #dashboard: Dashboard
-  readonly #grace: number
+  readonly #graceMs: number
   readonly #statusCounts = new Map<number, number>()
-  #closed: Promise<void> | undefined
+  #closing: Promise<void> | undefined
 
   private constructor(permit: typeof FROM_FACTORY, options: HttpGatewayOptions) {
     checkFactory(permit, 'HttpGateway', 'start')
@@ -100,7 +100,7 @@ export class HttpGateway {
       maxConcurrent = 100,
     } = options
     this.#requests = new RequestTracker(maxConcurrent)
-    this.#grace = grace
+    this.#graceMs = grace
     const services = new InterfaceLocator(context, names)
     const health = new HealthCheck(context)
     this.#dashboard = new Dashboard(context, services.exposure, health)
@@ -191,14 +191,14 @@ export class HttpGateway {
    * them. Further calls wait for the same shutdown.
    */
   close(): Promise<void> {
-    this.#closed ??= this.#close()
-    return this.#closed
+    this.#closing ??= this.#close()
+    return this.#closing
   }
 
   async #close(): Promise<void> {
     const closed = once(this.#server, 'close')
     this.#server.close()
-    await this.#requests.drain(this.#grace)
+    await this.#requests.drain(this.#graceMs)
     this.#server.closeAllConnections()
     await Promise.all([closed, this.#dashboard.close()])
   }

@@ -28,7 +28,7 @@ export function toPlainJson(value: unknown): string {
  * `toJSON`.
  */
 function replaceValue(value: unknown, plain: unknown): unknown {
-  if (value instanceof Sealed) return replaceValue(plain, applyToJson(plain))
+  if (value instanceof Sealed) return replaceValue(plain, callToJson(plain))
   if (typeof value === 'bigint') return value.toString()
   if (typeof value === 'function' || isProxy(value) || isStream(value))
     throw new NotPlain('The result is an object passed by reference, which JSON cannot represent')
@@ -42,7 +42,7 @@ function replaceValue(value: unknown, plain: unknown): unknown {
 }
 
 /** Applies `toJSON` to the content of a sealed value, which `JSON.stringify` does not do itself. */
-function applyToJson(value: unknown): unknown {
+function callToJson(value: unknown): unknown {
   const { toJSON } = (value ?? {}) as { toJSON?: unknown }
   return typeof toJSON === 'function' ? Reflect.apply(toJSON, value, []) : value
 }

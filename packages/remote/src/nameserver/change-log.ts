@@ -4,7 +4,7 @@ export class ChangeLog<Item> {
   #items: Item[] = []
   #end = 0
   readonly #waiting = new Set<() => void>()
-  #closed = false
+  #isClosed = false
 
   /** @param limit - The minimum number of recent items to keep. */
   constructor(limit: number) {
@@ -16,13 +16,13 @@ export class ChangeLog<Item> {
     return this.#end
   }
 
-  get closed(): boolean {
-    return this.#closed
+  get isClosed(): boolean {
+    return this.#isClosed
   }
 
   /** Ends all readers once they have read the remaining items. */
   close(): void {
-    this.#closed = true
+    this.#isClosed = true
     for (const each of [...this.#waiting]) each()
   }
 
@@ -66,7 +66,7 @@ export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
   #buffered: Out[]
   readonly #waiting: ((result: IteratorResult<Out>) => void)[] = []
   #unlisten: (() => void) | null = null
-  #ended = false
+  #hasEnded = false
 
   /** @param first - The values to yield before the items of the log. */
   constructor(log: ChangeLog<Item>, position: number, translate: Translate<Item, Out>, first: Out[] = []) {
@@ -81,11 +81,11 @@ export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
   }
 
   async next(): Promise<IteratorResult<Out>> {
-    if (this.#ended) return { value: undefined, done: true }
+    if (this.#hasEnded) return { value: undefined, done: true }
     this.#fill()
     const value = this.#buffered.shift()
     if (value !== undefined) return { value, done: false }
-    if (this.#log.closed) return this.return()
+    if (this.#log.isClosed) return this.return()
     this.#unlisten ??= this.#log.listen(() => this.#wake())
     return new Promise((resolve) => this.#waiting.push(resolve))
   }
@@ -102,7 +102,7 @@ export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
       this.#fill()
       const value = this.#buffered.shift()
       if (value === undefined) {
-        if (this.#log.closed) void this.return()
+        if (this.#log.isClosed) void this.return()
         return
       }
       this.#waiting.shift()?.({ value, done: false })
@@ -110,7 +110,7 @@ export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
   }
 
   async return(): Promise<IteratorResult<Out>> {
-    this.#ended = true
+    this.#hasEnded = true
     this.#unlisten?.()
     this.#buffered = []
     for (const each of this.#waiting.splice(0)) each({ value: undefined, done: true })

@@ -128,7 +128,7 @@ class Peer {
   readonly initialSync: Promise<void>
   readonly ended: Promise<void>
   #resolveInitialSync: () => void = () => undefined
-  #closed = false
+  #isClosed = false
   #wake: () => void = () => undefined
   isConnected = false
 
@@ -145,7 +145,7 @@ class Peer {
   /** Reads until closed. Starts again with a snapshot whenever the session is lost. */
   async #run(): Promise<void> {
     let pause = MIN_RETRY_DELAY_MS
-    while (!this.#closed) {
+    while (!this.#isClosed) {
       try {
         await this.#read(() => {
           pause = MIN_RETRY_DELAY_MS
@@ -155,7 +155,7 @@ class Peer {
       }
       this.isConnected = false
       this.#resolveInitialSync()
-      if (!this.#closed) await this.#sleep(pause)
+      if (!this.#isClosed) await this.#sleep(pause)
       pause = Math.min(2 * pause, MAX_RETRY_DELAY_MS)
     }
   }
@@ -166,7 +166,7 @@ class Peer {
       retries: 0,
     })
     for await (const entries of await peer.read()) {
-      if (this.#closed) return
+      if (this.#isClosed) return
       for (const each of entries) await this.#registry.merge(each).catch(() => false)
       if (entries.length > 0) continue
       onSynced()
@@ -186,7 +186,7 @@ class Peer {
   }
 
   close(): void {
-    this.#closed = true
+    this.#isClosed = true
     this.#wake()
   }
 }

@@ -16,7 +16,7 @@ import type { ClientHandshake } from '../protocol/handshake.ts'
 import { Callbacks, type PyroCallbackOptions } from './callbacks.ts'
 import { ProxyFactory } from './calling/proxies.ts'
 import { NAMESERVER } from './message.ts'
-import { ADDRESS, LIMIT } from './options.ts'
+import { ADDRESS_OPTION, LIMIT_OPTION } from './options.ts'
 import { formatUri, NAMESERVER_PORT, parseLocation } from './uri.ts'
 import { SERIALIZERS } from './values/serializers.ts'
 
@@ -80,10 +80,15 @@ export interface PyroNameserver {
 }
 
 const OPTIONS: OptionSchema<PyroClientOptions> = {
-  callbacks: withFields({ host: STRING_OPTION, port: NUMBER_OPTION, advertise: ADDRESS, tls: OBJECT_OPTION }),
+  callbacks: withFields({
+    host: STRING_OPTION,
+    port: NUMBER_OPTION,
+    advertise: ADDRESS_OPTION,
+    tls: OBJECT_OPTION,
+  }),
   connectTimeout: TIME_OPTION,
   handshake: withFields({ data: true, check: FUNCTION_OPTION }),
-  maxMessageSize: LIMIT,
+  maxMessageSize: LIMIT_OPTION,
   nameserver: STRING_OPTION,
   serializer: oneOf(...Object.keys(SERIALIZERS)),
   timeout: TIME_OPTION,
@@ -103,7 +108,7 @@ export class PyroClient {
   readonly #nameserver: string
   readonly #proxies: ProxyFactory
   readonly #callbacks: Callbacks
-  #closed: Promise<void> | undefined
+  #closing: Promise<void> | undefined
 
   /** @throws `ConfigurationError` for an invalid or unknown option. */
   constructor(given: PyroClientOptions = {}) {
@@ -147,8 +152,8 @@ export class PyroClient {
 
   /** Sends queued one-way calls for at most 1 s, and then closes all connections. All other calls fail. */
   close(): Promise<void> {
-    this.#closed ??= this.#proxies.close().then(() => this.#callbacks.close())
-    return this.#closed
+    this.#closing ??= this.#proxies.close().then(() => this.#callbacks.close())
+    return this.#closing
   }
 
   /** Calls {@link close}, for `await using`. */

@@ -48,9 +48,9 @@ function buildMessage(type: string, args: readonly unknown[], trace: readonly st
 }
 
 /** Converts a Python exception to the input of `errorFromJson`. */
-export function exceptionToJson(createException: unknown): ErrorJson {
-  const { __class__: name = 'Exception', args, attributes } = isRecord(createException) ? createException : {}
-  const data: unknown[] = Array.isArray(args) ? args : [createException]
+export function exceptionToJson(exception: unknown): ErrorJson {
+  const { __class__: name = 'Exception', args, attributes } = isRecord(exception) ? exception : {}
+  const data: unknown[] = Array.isArray(args) ? args : [exception]
   const named =
     attributes instanceof Map ? [...attributes] : Object.entries(isRecord(attributes) ? attributes : {})
   const { _pyroTraceback: lines, ...fields } = Object.fromEntries<unknown>(

@@ -43,7 +43,7 @@ export class GatewaySession {
   readonly #proxies: ProxyFactory
   #connectionCount = 0
   #timer: NodeJS.Timeout | undefined
-  #closed: Promise<void> | undefined
+  #closing: Promise<void> | undefined
 
   constructor(sessions: SharedSessionState, { serializer, location }: Greeting) {
     const { context, references, maxMessageSize, tls } = sessions
@@ -63,7 +63,7 @@ export class GatewaySession {
   }
 
   #export(value: object, location: Location): Dict {
-    if (this.#closed) throw new TypeError('The session has ended')
+    if (this.#closing) throw new TypeError('The session has ended')
     return this.#references.export(value, location)
   }
 
@@ -81,7 +81,7 @@ export class GatewaySession {
   }
 
   #release(): void {
-    if (--this.#connectionCount > 0 || this.#closed) return
+    if (--this.#connectionCount > 0 || this.#closing) return
     if (this.#references.size === 0) return void this.close()
     this.#timer = setTimeout(() => void this.close(), LINGER_MS)
     const { lingering } = this.#sessions
@@ -92,9 +92,9 @@ export class GatewaySession {
     clearTimeout(this.#timer)
     this.#sessions.lingering.delete(this)
     this.#references.clear()
-    this.#closed ??= Promise.all([this.context.close(), this.#proxies.close()]).then(
+    this.#closing ??= Promise.all([this.context.close(), this.#proxies.close()]).then(
       () => void this.#sessions.all.delete(this),
     )
-    return this.#closed
+    return this.#closing
   }
 }

@@ -16,7 +16,7 @@ import { InterfaceLocator } from '../gateway/services.ts'
 import { checkInterfaceName } from '../interface/expose.ts'
 import { admit } from './gateway-access.ts'
 import type { SharedSessionState } from './gateway-session.ts'
-import { ADDRESS, LIMIT } from './options.ts'
+import { ADDRESS_OPTION, LIMIT_OPTION } from './options.ts'
 import { Listener } from './serving/listener.ts'
 import { formatUri, isWildcard, type Location, resolveAdvertised, stripBrackets } from './uri.ts'
 
@@ -58,13 +58,13 @@ export interface PyroGatewayOptions {
 }
 
 const OPTIONS: OptionSchema<PyroGatewayOptions> = {
-  advertise: ADDRESS,
+  advertise: ADDRESS_OPTION,
   context: OBJECT_OPTION,
   grace: TIME_OPTION,
   host: STRING_OPTION,
   key: STRING_OPTION,
-  maxConnections: LIMIT,
-  maxMessageSize: LIMIT,
+  maxConnections: LIMIT_OPTION,
+  maxMessageSize: LIMIT_OPTION,
   names: OBJECT_OPTION,
   port: NUMBER_OPTION,
   timeout: TIME_OPTION,
@@ -88,8 +88,8 @@ export class PyroGateway {
   readonly #listener: Listener
   readonly #sessions: SharedSessionState
   readonly #location: Location
-  readonly #grace: number
-  #closed: Promise<void> | undefined
+  readonly #graceMs: number
+  #closing: Promise<void> | undefined
 
   private constructor(
     permit: typeof FROM_FACTORY,
@@ -105,7 +105,7 @@ export class PyroGateway {
       host: isWildcard(host) ? hostname() : host,
       port: listener.port,
     })
-    this.#grace = options.grace ?? 5000
+    this.#graceMs = options.grace ?? 5000
   }
 
   /**
@@ -154,10 +154,10 @@ export class PyroGateway {
    * sessions.
    */
   close(): Promise<void> {
-    this.#closed ??= this.#listener.close(this.#grace).then(async () => {
+    this.#closing ??= this.#listener.close(this.#graceMs).then(async () => {
       await Promise.all([...this.#sessions.all].map((each) => each.close()))
     })
-    return this.#closed
+    return this.#closing
   }
 
   /** Calls {@link close}, for `await using`. */

@@ -4,7 +4,7 @@ import { inflateSync } from 'node:zlib'
 import { BadRequest, TooLarge } from '../common/errors.ts'
 import { isBytes } from '../common/realms.ts'
 
-export const TYPE = { CONNECT: 1, ACCEPTED: 2, REFUSED: 3, CALL: 4, RESULT: 5, PING: 6 } as const
+export const MESSAGE_TYPE = { CONNECT: 1, ACCEPTED: 2, REFUSED: 3, CALL: 4, RESULT: 5, PING: 6 } as const
 export const FLAG = { EXCEPTION: 1, ZLIB: 2, ONEWAY: 4, BATCH: 8, STREAM: 16, BLOB: 32, UUID: 64 } as const
 
 /** The ids of the objects that Pyro itself defines. */
@@ -12,13 +12,13 @@ export const DAEMON = 'Pyro.Daemon'
 export const NAMESERVER = 'Pyro.NameServer'
 
 const HEADER_BYTES = 40
-const TAG = 0x5059524f
+const PROTOCOL_TAG = 0x5059524f
 const VERSION = 502
 const MAGIC = 0x4dc5
 const MAX_ANNOTATIONS = 1000
-const EMPTY = Buffer.alloc(0)
+const EMPTY_BUFFER = Buffer.alloc(0)
 const ZEROS = new Uint8Array(HEADER_BYTES)
-const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
+const UUID_PATTERN = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 export interface Header {
   readonly type: number
@@ -41,14 +41,14 @@ export class Pyro4PeerError extends BadRequest {}
 
 /** Builds a message. Omits annotations that Pyro cannot carry, and a correlation id that is not a UUID. */
 export function pack(header: Header, data: string | Uint8Array): Buffer {
-  const annotations = header.annotations ? packAnnotations(header.annotations) : EMPTY
+  const annotations = header.annotations ? packAnnotations(header.annotations) : EMPTY_BUFFER
   const { correlationId = '' } = header
-  const hasId = correlationId !== '' && UUID.test(correlationId)
+  const hasId = correlationId !== '' && UUID_PATTERN.test(correlationId)
   const length = Buffer.byteLength(data)
   const start = HEADER_BYTES + annotations.length
   const bytes = Buffer.allocUnsafe(start + length)
   bytes.set(ZEROS)
-  bytes.writeUInt32BE(TAG, 0)
+  bytes.writeUInt32BE(PROTOCOL_TAG, 0)
   bytes.writeUInt16BE(VERSION, 4)
   bytes[6] = header.type
   bytes[7] = header.serializer
@@ -78,7 +78,7 @@ function packAnnotations(annotations: Readonly<Record<string, unknown>>): Buffer
 /** Builds a refusal in Pyro4's format: the tag, then ten 16-bit numbers, the last of which is a checksum. */
 export function packPyro4Refusal(): Buffer {
   const data = Buffer.from('"This is a Pyro5 daemon. Pyro4 is not supported"')
-  const fields = [48, TYPE.REFUSED, 0, 0, 0, data.length, 1, 0, 0]
+  const fields = [48, MESSAGE_TYPE.REFUSED, 0, 0, 0, data.length, 1, 0, 0]
   const header = Buffer.alloc(24, 'PYRO')
   for (const [index, each] of [...fields, fields.reduce((sum, one) => sum + one, 0x34e9)].entries())
     header.writeUInt16BE(each, 4 + 2 * index)
@@ -112,10 +112,10 @@ function createTooLargeError(what: string, limit: number): TooLarge {
  */
 export class MessageReader {
   readonly #checkSize: (size: number) => Error | undefined
-  #buffer: Buffer = EMPTY
+  #buffer: Buffer = EMPTY_BUFFER
   #start = 0
   #end = 0
-  #toDiscard = 0
+  #bytesToDiscard = 0
 
   /** `checkSize` is called with the size from the header on each `next()`, until the message is complete. */
   constructor(checkSize: (size: number) => Error | undefined) {
@@ -129,8 +129,8 @@ export class MessageReader {
 
   /** Appends a chunk, and takes ownership of it. */
   push(given: Buffer): void {
-    const chunk = this.#toDiscard === 0 ? given : given.subarray(this.#toDiscard)
-    this.#toDiscard -= given.length - chunk.length
+    const chunk = this.#bytesToDiscard === 0 ? given : given.subarray(this.#bytesToDiscard)
+    this.#bytesToDiscard -= given.length - chunk.length
     const { bufferedBytes } = this
     if (bufferedBytes > 0 && this.#end + chunk.length <= this.#buffer.length) {
       this.#end += chunk.copy(this.#buffer, this.#end)
@@ -151,7 +151,7 @@ export class MessageReader {
     const at = this.#start
     const bufferedBytes = this.#end - at
     if (bufferedBytes < 6) return null
-    const version = bytes.readUInt32BE(at) === TAG ? bytes.readUInt16BE(at + 4) : 0
+    const version = bytes.readUInt32BE(at) === PROTOCOL_TAG ? bytes.readUInt16BE(at + 4) : 0
     if (version >= 44 && version <= 48)
       throw new Pyro4PeerError('The peer speaks Pyro4. Only Pyro5 is supported')
     if (version !== VERSION || (bufferedBytes >= HEADER_BYTES && bytes.readUInt16BE(at + 38) !== MAGIC))
@@ -160,9 +160,9 @@ export class MessageReader {
     const size = bytes.readUInt32BE(at + 12) + bytes.readUInt32BE(at + 16)
     const refusal = this.#checkSize(size)
     if (!refusal && bufferedBytes < HEADER_BYTES + size) return null
-    this.#toDiscard = Math.max(0, HEADER_BYTES + size - bufferedBytes)
+    this.#bytesToDiscard = Math.max(0, HEADER_BYTES + size - bufferedBytes)
     this.#start = Math.min(this.#end, at + HEADER_BYTES + size)
-    if (this.#start === this.#end) this.#buffer = EMPTY
+    if (this.#start === this.#end) this.#buffer = EMPTY_BUFFER
     return parseMessage(bytes, at, refusal)
   }
 }
@@ -173,7 +173,8 @@ function parseMessage(bytes: Buffer, at: number, refusal: Error | undefined): Me
   const end = start + bytes.readUInt32BE(at + 12)
   const type = bytes.readUInt8(at + 6)
   // Read the id only for calls. Daemons send one with every reply, but it is unused
-  const id = type === TYPE.CALL && flags & FLAG.UUID ? bytes.toString('hex', at + 20, at + 36) : undefined
+  const id =
+    type === MESSAGE_TYPE.CALL && flags & FLAG.UUID ? bytes.toString('hex', at + 20, at + 36) : undefined
   return {
     type,
     serializer: bytes.readUInt8(at + 7),

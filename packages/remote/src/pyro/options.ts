@@ -2,12 +2,12 @@ import type { OptionType } from '../common/options.ts'
 import { parseTcpLocation } from './uri.ts'
 
 /** A size or a count; `Infinity` means no limit. */
-export const LIMIT: OptionType = {
+export const LIMIT_OPTION: OptionType = {
   is: 'a number, 1 or more',
   accepts: (value) => typeof value === 'number' && value >= 1,
 }
 
-export const ADDRESS: OptionType = {
+export const ADDRESS_OPTION: OptionType = {
   is: 'host or host:port',
   accepts: (value) => typeof value === 'string' && parseTcpLocation(value, 1) !== null,
 }

@@ -95,11 +95,11 @@ export class SessionTable {
   readonly #byId = new Map<string, Session>()
   readonly #byAddress = new Map<string | number, Session>()
   readonly #probe: (session: Session) => boolean
-  readonly #linger: number
+  readonly #lingerMs: number
 
   /** @param probe - Returns whether a session can be reached. */
   constructor(linger: number, probe: (session: Session) => boolean) {
-    this.#linger = linger
+    this.#lingerMs = linger
     this.#probe = probe
   }
 
@@ -174,7 +174,7 @@ export class SessionTable {
     this.loads.sweep()
     for (const session of [...this.#byId.values()]) {
       if (session.address && !session.wasActive && !this.#probe(session)) this.markDisconnected(session)
-      if (!session.address && performance.now() - session.lostAt >= this.#linger) this.end(session)
+      if (!session.address && performance.now() - session.lostAt >= this.#lingerMs) this.end(session)
       session.wasActive = false
     }
   }
@@ -199,11 +199,11 @@ const MAX_SESSIONS = 20_000
 export class SessionTable10 {
   /** The sessions, least recently used first. */
   readonly #sessions = new Map<string, Session10>()
-  readonly #idleTimeout: number
+  readonly #idleTimeoutMs: number
   readonly #maxSessions: number
 
   constructor(idleTimeout: number = IDLE_TIMEOUT_MS, maxSessions: number = MAX_SESSIONS) {
-    this.#idleTimeout = idleTimeout
+    this.#idleTimeoutMs = idleTimeout
     this.#maxSessions = maxSessions
   }
 
@@ -233,7 +233,7 @@ export class SessionTable10 {
   }
 
   #isExpired({ usedAt }: Session10): boolean {
-    return performance.now() - usedAt > this.#idleTimeout
+    return performance.now() - usedAt > this.#idleTimeoutMs
   }
 
   sweep(): void {

@@ -89,13 +89,13 @@ export class Registration {
   readonly #daemon: RegisteredDaemon
   readonly #options: RegistrationOptions
   readonly #context: Context
-  readonly #lease: number
+  readonly #leaseMs: number
   readonly #renewTimer: NodeJS.Timeout
   #isScheduled = false
-  #retryDelay = FIRST_RETRY_MS
+  #retryDelayMs = FIRST_RETRY_MS
   #retryTimer: NodeJS.Timeout | undefined
   /** The failures that have been reported in warnings since the last success. */
-  readonly #warned = new Set<string>()
+  readonly #reportedFailures = new Set<string>()
   #lastAttempt: Promise<void> = Promise.resolve()
   /** The callbacks that wait for the next attempt, or for the shutdown. */
   readonly #waiting: (() => void)[] = []
@@ -106,7 +106,7 @@ export class Registration {
     this.#options = options
     const { certificate, context, nameserver = [], discovery, lease: wanted = DEFAULT_LEASE_MS } = options
     const lease = Math.min(wanted, MAX_LEASE_MS)
-    this.#lease = lease
+    this.#leaseMs = lease
     const interval = Math.max(DEFAULT_HEARTBEAT.interval, Math.min(MAX_HEARTBEAT_INTERVAL_MS, lease / 3))
     this.#context = new Context({
       nameserver,
@@ -176,17 +176,17 @@ export class Registration {
     if (this.#shutdownController.signal.aborted) return
     for (const each of problems) if (haveAllFailed || !isUnreachable(each)) this.#warn(each)
     clearTimeout(this.#retryTimer)
-    this.#retryTimer = setTimeout(() => this.schedule(), this.#retryDelay).unref()
+    this.#retryTimer = setTimeout(() => this.schedule(), this.#retryDelayMs).unref()
     const longest = problems.some((each) => each instanceof NameTaken)
       ? MAX_NAME_TAKEN_RETRY_MS
       : Number.POSITIVE_INFINITY
-    this.#retryDelay = Math.min(2 * this.#retryDelay, longest, this.#lease / 3)
+    this.#retryDelayMs = Math.min(2 * this.#retryDelayMs, longest, this.#leaseMs / 3)
   }
 
   #warn(problem: unknown): void {
     const reason = problem instanceof Error ? `${problem.name}: ${problem.message}` : String(problem)
-    if (this.#warned.has(reason)) return
-    this.#warned.add(reason)
+    if (this.#reportedFailures.has(reason)) return
+    this.#reportedFailures.add(reason)
     process.emitWarning(`${this.#daemon.service} could not be registered, and will try again: ${reason}`, {
       type: 'RegistrationWarning',
     })
@@ -194,8 +194,8 @@ export class Registration {
 
   #handleSuccess(): void {
     clearTimeout(this.#retryTimer)
-    this.#retryDelay = FIRST_RETRY_MS
-    this.#warned.clear()
+    this.#retryDelayMs = FIRST_RETRY_MS
+    this.#reportedFailures.clear()
   }
 
   async #register(): Promise<void> {
@@ -206,7 +206,14 @@ export class Registration {
     const legacy =
       legacyAddress === null ? {} : { legacyAddress: getLegacyAddress(legacyAddress, this.#options) }
     const key = await loadPublicKey(this.#options.certificate)
-    const about = { boot, metadata: [...metadata], key, lease: this.#lease, ...(data && { data }), ...legacy }
+    const about = {
+      boot,
+      metadata: [...metadata],
+      key,
+      lease: this.#leaseMs,
+      ...(data && { data }),
+      ...legacy,
+    }
     // A shutdown does not wait for a nameserver whose connection is lost
     const results = await this.#context.tellAll((each, isLost) =>
       call(each, { idempotent: true, signal: isLost ? this.#shutdownController.signal : undefined }).register(

@@ -43,7 +43,7 @@ const MAX_TOKENS = 100_000
 @provides(AUTHENTICATOR, { authentication: 'never' })
 export class TokenAuthenticator implements AuthenticatorApi {
   readonly #verify: TokenAuthenticatorOptions['verify']
-  readonly #lifetime: number
+  readonly #lifetimeMs: number
   readonly #tokens = new Map<string, { user: User; until: number }>()
 
   constructor(options: TokenAuthenticatorOptions) {
@@ -53,7 +53,7 @@ export class TokenAuthenticator implements AuthenticatorApi {
       OPTIONS,
     )
     this.#verify = verify
-    this.#lifetime = lifetime
+    this.#lifetimeMs = lifetime
   }
 
   /**
@@ -67,7 +67,7 @@ export class TokenAuthenticator implements AuthenticatorApi {
     if (!found) throw new AccessDenied('The user or the credentials are wrong')
     this.#evictTokens()
     const token = randomBytes(32).toString('base64url')
-    this.#tokens.set(hashToken(token), { user: found, until: Date.now() + this.#lifetime })
+    this.#tokens.set(hashToken(token), { user: found, until: Date.now() + this.#lifetimeMs })
     return { token }
   }
 

@@ -175,7 +175,7 @@ export class Link implements ReferencePort {
   /** Reads the peer's features from its HELLO, or from its reply to ours. */
   readPeerFeatures({ smallParts, pythonTypes }: Header): void {
     this.table.pythonTypes.peer = pythonTypes === true
-    this.#fragmentSender.line.takesSmallParts = smallParts === true
+    this.#fragmentSender.line.acceptsSmallParts = smallParts === true
   }
 
   get hasEnded(): boolean {
@@ -249,7 +249,7 @@ export class Link implements ReferencePort {
     // then
     const limits = { timeout: Number.POSITIVE_INFINITY, idempotent: false }
     const answer = this.pendingCalls.sendAndTrack(id, pack('PING', { id, last: true }), limits)
-    return answer.then(() => this.#releases.confirmBefore(id))
+    return answer.then(() => this.#releases.discardSentBefore(id))
   }
 
   /** Sends a one-way call. Returns false if there is no connection. */

@@ -10,10 +10,10 @@ import { Decoder } from '../protocol/decoder.ts'
 import type { Header, Packet, QueueDelay, Send } from '../protocol/messages.ts'
 import { executeBatch } from './batch.ts'
 import type { ConnectionLoad } from './connection-load.ts'
-import { EarlierWork } from './earlier-work.ts'
 import type { CallHost, MethodTraits, ReceivedCall } from './incoming-call.ts'
 import { Invoker, type InvokerOptions } from './invoker.ts'
 import { refuseIfLate } from './overload.ts'
+import { PreShutdownWork } from './pre-shutdown-work.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 import { hasRemoteMethods, Responder } from './responder.ts'
 import type { SendWindow } from './send-window.ts'
@@ -57,7 +57,7 @@ export class RunningCalls {
   /** The highest call id received, even if that call was refused. */
   #latestId = 0
   /** Undefined until the daemon drains. */
-  #earlierWork: EarlierWork | undefined
+  #preShutdownWork: PreShutdownWork | undefined
   readonly #responder: Responder
   readonly #invoker: Invoker
 
@@ -103,7 +103,7 @@ export class RunningCalls {
 
   /** Records which calls and streams are running when the daemon begins to drain. */
   drain(): void {
-    this.#earlierWork ??= new EarlierWork({
+    this.#preShutdownWork ??= new PreShutdownWork({
       running: () => this.#running.items(),
       streams: this.#table.outflows,
       lastCall: this.#latestId,
@@ -179,7 +179,7 @@ export class RunningCalls {
   #isFollowUp({ on, object, extensions }: Header): boolean {
     if (on !== undefined) return true
     const { trace } = (extensions ?? {}) as Header
-    return object !== undefined && this.#earlierWork?.mayInclude(trace) === true
+    return object !== undefined && this.#preShutdownWork?.mayInclude(trace) === true
   }
 
   /**

@@ -28,7 +28,7 @@ const SLOW_PART_MS = 400
  */
 export class LineSpeed {
   /** Whether the peer accepts parts of frames below `LARGE_FRAME_BYTES`. */
-  takesSmallParts = true
+  acceptsSmallParts = true
   #frameBytes = MIN_FRAME_BYTES
   /** The unconfirmed parts, each with the total of confirmed bytes at the time it was sent. */
   readonly #inFlight: { at: number; size: number; confirmed: number }[] = []
@@ -37,7 +37,7 @@ export class LineSpeed {
 
   /** The size in bytes above which frames are sent in parts. */
   get frameBytes(): number {
-    return this.takesSmallParts ? this.#frameBytes : LARGE_FRAME_BYTES
+    return this.acceptsSmallParts ? this.#frameBytes : LARGE_FRAME_BYTES
   }
 
   /** The size of a part in bytes. */

@@ -15,7 +15,7 @@ export class ListenerSearch {
   reason: Error | undefined
   readonly #endpoint: string
   readonly #probes = new Set<Socket>()
-  readonly #stopped = new AbortController()
+  readonly #stopController = new AbortController()
 
   constructor(endpoint: string) {
     this.#endpoint = endpoint
@@ -26,7 +26,7 @@ export class ListenerSearch {
    * {@link stop}.
    */
   async find(): Promise<string | null> {
-    const { signal } = this.#stopped
+    const { signal } = this.#stopController
     for (let failures = 1; !signal.aborted; failures++) {
       const found = await Promise.race([this.#runRound(), pause(ROUND_MS, signal)])
       if (found) return found
@@ -38,7 +38,7 @@ export class ListenerSearch {
   async #runRound(): Promise<string | null> {
     try {
       const targets = await resolveEndpoint(this.#endpoint, 'process')
-      if (this.#stopped.signal.aborted) return null
+      if (this.#stopController.signal.aborted) return null
       const found = await Promise.any(targets.map((each) => this.#probe(each)))
       this.reason = undefined
       // libzmq picks the first IPv4 address itself, and looks the name up again when it reconnects
@@ -58,7 +58,7 @@ export class ListenerSearch {
   }
 
   stop(): void {
-    this.#stopped.abort()
+    this.#stopController.abort()
     for (const each of this.#probes) each.destroy()
   }
 }

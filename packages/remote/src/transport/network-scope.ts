@@ -39,13 +39,13 @@ export function isLoopback(address: string): boolean {
   return isIP(address) !== 0 && loopbackAddresses.check(address, isIP(address) === 6 ? 'ipv6' : 'ipv4')
 }
 
-const TCP = /^tcp:\/\/(?:\[([^\]]+)\]|([^[\]:]+)):(\d+)$/
+const TCP_ENDPOINT = /^tcp:\/\/(?:\[([^\]]+)\]|([^[\]:]+)):(\d+)$/
 
 /**
  * Whether {@link resolveEndpoint} would return the endpoint as it is. libzmq interprets unusual forms itself.
  */
 export function isResolved(endpoint: string, reach: NetworkScope): boolean {
-  const [, , name] = TCP.exec(endpoint) ?? []
+  const [, , name] = TCP_ENDPOINT.exec(endpoint) ?? []
   return reach !== 'anywhere' && (name === undefined || isIP(name) !== 0 || !/^[a-z\d][\w.-]*$/i.test(name))
 }
 
@@ -59,7 +59,7 @@ export function isResolved(endpoint: string, reach: NetworkScope): boolean {
  */
 export async function resolveEndpoint(endpoint: string, reach: NetworkScope): Promise<string[]> {
   if (isResolved(endpoint, reach)) return [endpoint]
-  const [, ipv6Host, name = ipv6Host, port] = TCP.exec(endpoint) ?? []
+  const [, ipv6Host, name = ipv6Host, port] = TCP_ENDPOINT.exec(endpoint) ?? []
   const found = name === undefined ? [] : await lookup(name, { all: true })
   if (name === undefined || (reach === 'anywhere' && found.some(({ address }) => isLoopback(address))))
     throw new AccessDenied(

@@ -1,13 +1,13 @@
 import { connect, type Socket } from 'node:net'
 import { createConnectError } from './client-socket.ts'
 
-const TCP = /^tcp:\/\/(?:\[([^\]]+)\]|([\d.]+)):(\d+)$/
+const TCP_ENDPOINT = /^tcp:\/\/(?:\[([^\]]+)\]|([\d.]+)):(\d+)$/
 /** Matches IPC endpoints, except abstract names and wildcards. */
-const IPC = /^ipc:\/\/([^@*].*)$/s
+const IPC_ENDPOINT = /^ipc:\/\/([^@*].*)$/s
 
 /** Returns the path of an `ipc://` endpoint, if it names a file. */
 export function getIpcPath(endpoint: string): string | undefined {
-  return process.platform === 'win32' ? undefined : IPC.exec(endpoint)?.[1]
+  return process.platform === 'win32' ? undefined : IPC_ENDPOINT.exec(endpoint)?.[1]
 }
 
 /**
@@ -18,7 +18,7 @@ export function getIpcPath(endpoint: string): string | undefined {
  * @returns The socket, to abort the probe; null if Node cannot connect to this kind of endpoint.
  */
 export function probe(endpoint: string, done: (reason: NodeJS.ErrnoException | null) => void): Socket | null {
-  const [, ipv6Host, host = ipv6Host, port] = TCP.exec(endpoint) ?? []
+  const [, ipv6Host, host = ipv6Host, port] = TCP_ENDPOINT.exec(endpoint) ?? []
   const path = getIpcPath(endpoint)
   const place = host === undefined ? path !== undefined && { path } : { host, port: Number(port) }
   if (!place || Number(port) > 0xffff) return null

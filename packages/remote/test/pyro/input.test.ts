@@ -8,7 +8,7 @@ import { BadRequest, Nameserver } from '../../src/index.ts'
 import { Callbacks } from '../../src/pyro/callbacks.ts'
 import type { Connection } from '../../src/pyro/calling/connection.ts'
 import { checkNotLoopback, dial } from '../../src/pyro/calling/dial.ts'
-import { checkSize, MessageReader, pack, TYPE } from '../../src/pyro/message.ts'
+import { checkSize, MESSAGE_TYPE, MessageReader, pack } from '../../src/pyro/message.ts'
 import { ValueBuilder } from '../../src/pyro/values/builder.ts'
 import { Converter } from '../../src/pyro/values/converter.ts'
 import { SERIALIZERS, type Serializer } from '../../src/pyro/values/serializers.ts'
@@ -131,7 +131,7 @@ describe('the Pyro parsers', () => {
   it('refuse more than 1,000 annotations', () => {
     const annotations = Object.fromEntries(Array.from({ length: 1001 }, (_, index) => [1000 + index, '']))
     const reader = new MessageReader(() => undefined)
-    reader.push(pack({ type: TYPE.CALL, serializer: 1, flags: 0, sequence: 1, annotations }, ''))
+    reader.push(pack({ type: MESSAGE_TYPE.CALL, serializer: 1, flags: 0, sequence: 1, annotations }, ''))
     assert.throws(() => reader.next(), /more than 1000/)
   })
 
@@ -141,7 +141,7 @@ describe('the Pyro parsers', () => {
       fc.integer({ min: 1, max: 99 }),
       (texts, step) => {
         const bytes = Buffer.concat(
-          texts.map((each) => pack({ type: TYPE.CALL, serializer: 1, flags: 0, sequence: 1 }, each)),
+          texts.map((each) => pack({ type: MESSAGE_TYPE.CALL, serializer: 1, flags: 0, sequence: 1 }, each)),
         )
         const reader = new MessageReader((size) => checkSize(size, 20))
         const found: unknown[] = []
@@ -228,7 +228,9 @@ describe('Pyro addresses and options', () => {
     }
     assert.equal(await reply(Buffer.from('GET / HTTP/1.0\r\n\r\n')), '')
     assert.match(
-      await reply(pack({ type: TYPE.CONNECT, serializer: 1, flags: 0, sequence: 0 }, ' '.repeat(70_000))),
+      await reply(
+        pack({ type: MESSAGE_TYPE.CONNECT, serializer: 1, flags: 0, sequence: 0 }, ' '.repeat(70_000)),
+      ),
       /limit is 65536 bytes/,
     )
   })

@@ -6,7 +6,7 @@ import { mock } from 'node:test'
 import { until } from '../../../../test/helpers/until.ts'
 import { Nameserver } from '../../src/index.ts'
 import { GatewaySession, type SharedSessionState } from '../../src/pyro/gateway-session.ts'
-import { MessageReader, pack, TYPE } from '../../src/pyro/message.ts'
+import { MESSAGE_TYPE, MessageReader, pack } from '../../src/pyro/message.ts'
 import type { Access } from '../../src/pyro/serving/access.ts'
 import { MemoryBudget } from '../../src/pyro/serving/memory.ts'
 import { Peer } from '../../src/pyro/serving/peer.ts'
@@ -20,7 +20,7 @@ import { describeWithPyro, sharedPython } from './python.ts'
 const message = (type: number, data: string): Buffer =>
   pack({ type, serializer: 1, flags: 0, sequence: 0 }, data)
 const handshake = (object: string): Buffer =>
-  message(TYPE.CONNECT, `{'handshake':'hello','object':'${object}'}`)
+  message(MESSAGE_TYPE.CONNECT, `{'handshake':'hello','object':'${object}'}`)
 
 describeWithPyro('the limits of a PyroGateway', () => {
   const { also, daemon, context } = opened()
@@ -63,7 +63,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
 
   it('reject a large call while incomplete calls use up the memory budget', async () => {
     const gateway = await start({ maxMessageSize: 100_000 })
-    const begun = message(TYPE.CALL, ' '.repeat(100_000)).subarray(0, 100)
+    const begun = message(MESSAGE_TYPE.CALL, ' '.repeat(100_000)).subarray(0, 100)
     const sockets = await Promise.all(
       Array.from({ length: 16 }, () => sent(gateway, handshake('desk'), begun)),
     )
@@ -84,7 +84,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
     const note = (message: unknown): void => void accepted.push((message as { socket: Socket }).socket)
     subscribe('net.server.socket', note)
     also({ close: () => unsubscribe('net.server.socket', note) })
-    const begun = message(TYPE.CALL, ' '.repeat(100_000)).subarray(0, 100)
+    const begun = message(MESSAGE_TYPE.CALL, ' '.repeat(100_000)).subarray(0, 100)
     const socket = await sent(gateway, handshake('desk'), begun)
     await until(() => accepted.some(({ timeout }) => timeout === 30_000))
     for (const each of accepted) if (each.timeout) each.setTimeout(1)
@@ -216,7 +216,10 @@ describe("the limits of Pyro's sessions and connections", () => {
     const peer = new Peer(socket, { ...limits, caller, admit })
     for (const each of [peer, client]) also({ close: () => each.destroy() })
     client.write(
-      Buffer.concat([handshake('any'), ...new Array(1000).fill(message(TYPE.PING, ' '.repeat(2000)))]),
+      Buffer.concat([
+        handshake('any'),
+        ...new Array(1000).fill(message(MESSAGE_TYPE.PING, ' '.repeat(2000))),
+      ]),
     )
     await once(socket, 'pause')
     assert(socket.bytesRead < 300_000, `${socket.bytesRead} bytes were read`)

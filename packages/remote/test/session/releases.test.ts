@@ -38,12 +38,12 @@ describe('release messages', () => {
     isConnected = false
     releases.send(['b'])
     isConnected = true
-    releases.confirmBefore(0)
+    releases.discardSentBefore(0)
     assert.deepEqual(again(releases), ['a', 'b'])
     // A reply confirms nothing if its call was sent before the releases were resent
-    releases.confirmBefore(1)
+    releases.discardSentBefore(1)
     assert.deepEqual(again(releases), ['a', 'b'])
-    releases.confirmBefore(2)
+    releases.discardSentBefore(2)
     assert.deepEqual(again(releases), [])
   })
 
@@ -51,7 +51,7 @@ describe('release messages', () => {
     const releases = made()
     for (let each = 0; each < 100; each++) releases.send([`${each}`])
     assert.equal(asked, 1)
-    releases.confirmBefore(1)
+    releases.discardSentBefore(1)
     answer.resolve()
     await answer.promise
     assert.equal(again(releases).length, 36)

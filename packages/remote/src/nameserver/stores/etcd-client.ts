@@ -51,14 +51,14 @@ const WATCH_HEADERS = { 'Grpc-Metadata-hasleader': 'true' }
 /** A client for the HTTP gateway of etcd v3, with failover between cluster members. */
 export class EtcdClient {
   readonly endpoints: readonly string[]
-  readonly #timeout: number
+  readonly #timeoutMs: number
   /** The index of the member that responded last. */
-  #current = 0
+  #currentIndex = 0
 
   constructor(endpoints: readonly string[], timeout: number) {
     if (endpoints.length === 0) throw new StoreError('etcd needs an endpoint', 'EINVAL')
     this.endpoints = endpoints.map((each) => each.replace(/\/$/, ''))
-    this.#timeout = Math.min(timeout, MAX_TIMER_MS)
+    this.#timeoutMs = Math.min(timeout, MAX_TIMER_MS)
   }
 
   /**
@@ -68,13 +68,13 @@ export class EtcdClient {
    */
   async post<Result>(path: string, body: unknown): Promise<Result> {
     const { endpoints } = this
-    const first = this.#current
+    const first = this.#currentIndex
     let problem: unknown
     for (const [index] of endpoints.entries()) {
       const at = (first + index) % endpoints.length
       try {
         const answer = await this.postTo<Result>(endpoints[at] ?? '', path, body)
-        this.#current = at
+        this.#currentIndex = at
         return answer
       } catch (error) {
         if (error instanceof StoreError) throw error
@@ -88,7 +88,7 @@ export class EtcdClient {
    * Sends a request to one member. Rejects with a {@link StoreError} if trying other members would not help.
    */
   async postTo<Result>(endpoint: string, path: string, body: unknown): Promise<Result> {
-    const signal = AbortSignal.timeout(this.#timeout)
+    const signal = AbortSignal.timeout(this.#timeoutMs)
     return (await (await request(endpoint, path, { body: JSON.stringify(body), signal })).json()) as Result
   }
 
@@ -99,7 +99,7 @@ export class EtcdClient {
     signal: AbortSignal,
   ): AsyncGenerator<EtcdWatchResponse> {
     const late = new AbortController()
-    const timer = setTimeout(() => late.abort(), this.#timeout)
+    const timer = setTimeout(() => late.abort(), this.#timeoutMs)
     try {
       const { body } = await request(endpoint, 'watch', {
         body: JSON.stringify({ create_request: wanted }),

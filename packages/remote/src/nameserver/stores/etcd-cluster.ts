@@ -31,10 +31,10 @@ export class EtcdCluster {
   readonly #range: { key: string; range_end: string }
   #history: History = { newest: 0 }
   #loading: Promise<void> | null = null
-  #watching = new AbortController()
+  #watchController = new AbortController()
   /** The copy's revision at the last check, if the copy was out of date then. */
   #laggingRevision: number | null = null
-  #closed = false
+  #isClosed = false
   #wake: () => void = () => undefined
   #watchLoop: Promise<void> = Promise.resolve()
 
@@ -96,9 +96,9 @@ export class EtcdCluster {
 
   async #load(): Promise<void> {
     const { header, kvs = [] } = await this.postChecked<RangeResponse>('kv/range', this.#range)
-    if (this.#closed) return
+    if (this.#isClosed) return
     this.copy.replace(kvs, Number(header.revision))
-    this.#watching.abort()
+    this.#watchController.abort()
   }
 
   /**
@@ -107,9 +107,9 @@ export class EtcdCluster {
   async #watchMembers(): Promise<void> {
     const { endpoints } = this.#client
     let isLoaded = true
-    for (let at = 0; !this.#closed; at = (at + 1) % endpoints.length) {
+    for (let at = 0; !this.#isClosed; at = (at + 1) % endpoints.length) {
       if (isLoaded) await this.#watch(endpoints[at] ?? '')
-      if (this.#closed) return
+      if (this.#isClosed) return
       await this.#sleep()
       isLoaded = await this.load().then(
         () => true,
@@ -121,7 +121,7 @@ export class EtcdCluster {
   /** Applies the changes from one member, until its watch ends or stalls. */
   async #watch(endpoint: string): Promise<void> {
     const watching = new AbortController()
-    this.#watching = watching
+    this.#watchController = watching
     this.#laggingRevision = null
     const checkTimer = setInterval(() => void this.#checkWatch(endpoint, watching), CHECK_INTERVAL_MS).unref()
     try {
@@ -183,9 +183,9 @@ export class EtcdCluster {
   }
 
   async close(): Promise<void> {
-    this.#closed = true
+    this.#isClosed = true
     this.#wake()
-    this.#watching.abort()
+    this.#watchController.abort()
     await this.#watchLoop
     this.copy.records.close()
   }

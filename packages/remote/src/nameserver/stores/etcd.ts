@@ -53,7 +53,7 @@ export class EtcdStore implements Store {
   readonly #cluster: EtcdCluster
   readonly #copy: EtcdCopy
   readonly #prefix: string
-  #closed = false
+  #isClosed = false
 
   private constructor(permit: typeof FROM_FACTORY, cluster: EtcdCluster, prefix: string) {
     checkFactory(permit, 'EtcdStore', 'open')
@@ -172,7 +172,7 @@ export class EtcdStore implements Store {
   }
 
   #checkOpen(): void {
-    if (this.#closed) throw new StoreError('The store is closed', 'EBADF')
+    if (this.#isClosed) throw new StoreError('The store is closed', 'EBADF')
   }
 
   #keyOf(service: string): string {
@@ -184,7 +184,7 @@ export class EtcdStore implements Store {
   }
 
   async close(): Promise<void> {
-    this.#closed = true
+    this.#isClosed = true
     await this.#cluster.close()
   }
 }

@@ -48,7 +48,7 @@ export class JournalFile {
   #size = 0
   #queue: PendingLine[] = []
   #writing: Promise<void> | null = null
-  #broken: StoreError | null = null
+  #fatalError: StoreError | null = null
   readonly #timer: NodeJS.Timeout | undefined
   /** The number of lines in the file. */
   lines = 0
@@ -137,7 +137,7 @@ export class JournalFile {
   }
 
   async #write(bytes: Buffer): Promise<void> {
-    if (this.#broken) throw this.#broken
+    if (this.#fatalError) throw this.#fatalError
     await this.beforeWrite()
     try {
       await writeAll(this.#handle, bytes, this.#size)
@@ -157,8 +157,8 @@ export class JournalFile {
   beforeWrite: () => void | Promise<void> = () => undefined
 
   #markBroken(cause: unknown): StoreError {
-    this.#broken = StoreError.of(BROKEN_MESSAGE, cause)
-    return this.#broken
+    this.#fatalError = StoreError.of(BROKEN_MESSAGE, cause)
+    return this.#fatalError
   }
 
   /**

@@ -59,7 +59,7 @@ export class JournalStore implements Store {
   readonly #pendingWrites = new Map<string, Promise<boolean>>()
   /** The number of lines at which the file is compacted. */
   #compactionThreshold: number
-  #closed = false
+  #isClosed = false
 
   private constructor(
     permit: typeof FROM_FACTORY,
@@ -137,7 +137,7 @@ export class JournalStore implements Store {
     const before = this.#pendingWrites.get(service)
     const turn = (async () => {
       await before?.catch(() => undefined)
-      if (this.#closed) throw new StoreError('The store is closed', 'EBADF')
+      if (this.#isClosed) throw new StoreError('The store is closed', 'EBADF')
       if (!mayWrite()) return false
       await this.#file.append(formatLine(line), () => applyLine(this.#records, line))
       return true
@@ -155,8 +155,8 @@ export class JournalStore implements Store {
   }
 
   async close(): Promise<void> {
-    if (this.#closed) return
-    this.#closed = true
+    if (this.#isClosed) return
+    this.#isClosed = true
     await this.#file.close()
     this.#records.close()
     this.#lock.release()

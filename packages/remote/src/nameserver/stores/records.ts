@@ -9,7 +9,7 @@ export class Records {
   #timer: NodeJS.Timeout | undefined
   /** The time at which the expiry timer fires. */
   #nextExpiry = Number.POSITIVE_INFINITY
-  #closed = false
+  #isClosed = false
 
   get size(): number {
     return this.#records.size
@@ -36,7 +36,7 @@ export class Records {
   }
 
   put(record: NameRecord): void {
-    if (this.#closed) return
+    if (this.#isClosed) return
     const old = this.get(record.service)
     this.#records.set(record.service, record)
     if (!old || !hasSameContent(old, record)) this.#notify({ type: old ? 'changed' : 'registered', record })
@@ -86,7 +86,7 @@ export class Records {
   }
 
   close(): void {
-    this.#closed = true
+    this.#isClosed = true
     clearTimeout(this.#timer)
     this.#listeners.clear()
     this.#records.clear()

@@ -52,7 +52,7 @@ export class CallQueue {
   #connection: Connection | undefined
   #attempt: AbortController | undefined
   #timer: NodeJS.Timeout | undefined
-  #due = NO_DEADLINE
+  #timerDue = NO_DEADLINE
   #isClosed = false
   /** Whether a session has ended, and no call has reported that yet. */
   #isExpired = false
@@ -144,16 +144,16 @@ export class CallQueue {
    * alive.
    */
   #schedule(due: number): void {
-    if (due >= this.#due) return
+    if (due >= this.#timerDue) return
     clearTimeout(this.#timer)
-    this.#due = due
+    this.#timerDue = due
     const time = Math.min(MAX_TIMER_DELAY_MS, Math.ceil(due - performance.now()))
     this.#timer = setLongTimeout(Math.max(1, time), () => this.#expire()).unref()
   }
 
   #expire(): void {
     const now = performance.now()
-    this.#due = NO_DEADLINE
+    this.#timerDue = NO_DEADLINE
     for (const each of this.#entries)
       if (each.deadline > now) this.#schedule(each.deadline)
       else this.#abort(each, this.#createTimeoutError(each.task.timeout))

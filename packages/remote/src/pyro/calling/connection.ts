@@ -8,11 +8,11 @@ import {
   DAEMON,
   FLAG,
   type Header,
+  MESSAGE_TYPE,
   type Message,
   MessageReader,
   pack,
   readPayload,
-  TYPE,
 } from '../message.ts'
 import { membersFromMetadata } from '../metadata.ts'
 import { type DirectUri, toEndpoint } from '../uri.ts'
@@ -88,7 +88,7 @@ export class Connection {
       this.#reader.push(chunk)
       for (let message = this.#reader.next(); message && this.isOpen; message = this.#reader.next()) {
         // A refusal may have the wrong sequence number, because the daemon may not have read it
-        if (!this.#pending || (message.sequence !== this.#sequence && message.type !== TYPE.REFUSED))
+        if (!this.#pending || (message.sequence !== this.#sequence && message.type !== MESSAGE_TYPE.REFUSED))
           throw createMalformedError('it is not the reply to our call')
         this.#pending.resolve(message)
         this.#pending = null
@@ -123,7 +123,7 @@ export class Connection {
     const call = isJson
       ? dict({ object, method, params: args, kwargs })
       : new Tuple([object, method, args, kwargs])
-    return this.#pack(TYPE.CALL, call, request)
+    return this.#pack(MESSAGE_TYPE.CALL, call, request)
   }
 
   #exchange(bytes: Buffer): Promise<Message> {
@@ -136,16 +136,19 @@ export class Connection {
 
   #read(message: Message): unknown {
     const data = readPayload(message, this.#options.maxMessageSize)
-    if (message.serializer === MARSHAL_ID && message.type === TYPE.REFUSED) return decodeMarshalString(data)
+    if (message.serializer === MARSHAL_ID && message.type === MESSAGE_TYPE.REFUSED)
+      return decodeMarshalString(data)
     return this.#options.serializer.read(data, new ValueBuilder(this.importer))
   }
 
   /** Sends the handshake, and returns the daemon's handshake data. */
   async sendHandshake(handshake: PythonValue, uri: string): Promise<unknown> {
-    const reply = await this.#exchange(this.#pack(TYPE.CONNECT, dict({ handshake, object: this.#object })))
+    const reply = await this.#exchange(
+      this.#pack(MESSAGE_TYPE.CONNECT, dict({ handshake, object: this.#object })),
+    )
     const value = this.#read(reply)
-    if (reply.type === TYPE.REFUSED) throw createRefusalError(value, uri)
-    if (reply.type !== TYPE.ACCEPTED || !isRecord(value))
+    if (reply.type === MESSAGE_TYPE.REFUSED) throw createRefusalError(value, uri)
+    if (reply.type !== MESSAGE_TYPE.ACCEPTED || !isRecord(value))
       throw createMalformedError('it is not the reply to a handshake')
     const request = { object: DAEMON, method: 'get_metadata', args: [this.#object] }
     this.members = membersFromMetadata(value.meta ?? this.decodeResult(await this.call(request)))
@@ -169,7 +172,7 @@ export class Connection {
   }
 
   ping(): Promise<Message> {
-    return this.#exchange(this.#pack(TYPE.PING, null))
+    return this.#exchange(this.#pack(MESSAGE_TYPE.PING, null))
   }
 
   /** Decodes a reply. Returns its value, or throws its exception. */

@@ -24,7 +24,7 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
   readonly #id: string
   readonly #run: (task: Task) => Promise<unknown>
   readonly #options: StreamOptions
-  readonly #ended = new AbortController()
+  readonly #endController = new AbortController()
   readonly #signal: AbortSignal
 
   constructor(id: string, run: (task: Task) => Promise<unknown>, options: StreamOptions) {
@@ -32,7 +32,7 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
     this.#options = options
     this.#id = id
     this.#run = run
-    this.#signal = signal ? anySignal(signal, this.#ended.signal) : this.#ended.signal
+    this.#signal = signal ? anySignal(signal, this.#endController.signal) : this.#endController.signal
   }
 
   async next(): Promise<IteratorResult<unknown>> {
@@ -44,9 +44,9 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
     try {
       return { value: await this.#run({ run, signal: this.#signal }), done: false }
     } catch (error) {
-      if (this.#ended.signal.aborted) return DONE
+      if (this.#endController.signal.aborted) return DONE
       if (error instanceof RemoteError && error.type === 'StopIteration') {
-        this.#ended.abort()
+        this.#endController.abort()
         return { value: (error.data as unknown[])[0], done: true }
       }
       await this.return()
@@ -56,8 +56,8 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
 
   /** Closes the stream. If a read is pending, this also closes the connection. */
   async return(): Promise<IteratorResult<unknown>> {
-    if (this.#ended.signal.aborted) return DONE
-    this.#ended.abort()
+    if (this.#endController.signal.aborted) return DONE
+    this.#endController.abort()
     const run: Task['run'] = (connection) => connection.send(this.#request('close_stream'))
     // If this fails, the daemon discards the stream 30 s after the connection has ended
     this.#run({ run, isOneway: () => true, isSessionless: true }).catch(() => undefined)

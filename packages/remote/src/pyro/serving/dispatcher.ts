@@ -3,12 +3,12 @@ import type { BatchOptions } from '../../session/route.ts'
 import type { AnyIterator } from '../../session/streams/outflow.ts'
 import { getStreamIterator } from '../../session/streams/stream-sources.ts'
 import { createException, EXCEPTION_WRAPPER, errorToException, isUndelivered } from '../errors.ts'
-import { DAEMON, FLAG, type Header, type Message, pack, readPayload, TYPE } from '../message.ts'
+import { DAEMON, FLAG, type Header, MESSAGE_TYPE, type Message, pack, readPayload } from '../message.ts'
 import { toMetadata } from '../metadata.ts'
 import { readTrace } from '../trace.ts'
 import { ValueBuilder } from '../values/builder.ts'
 import { Converter } from '../values/converter.ts'
-import { Converted, dict, type PythonValue } from '../values/python.ts'
+import { ConvertedValue, dict, type PythonValue } from '../values/python.ts'
 import type { Serializer } from '../values/serializers.ts'
 import type { Access, Greeting } from './access.ts'
 import { randomId } from './references.ts'
@@ -50,7 +50,7 @@ const MAX_STREAMS = 100
 /** Dispatches the calls of one accepted connection. */
 export class Dispatcher {
   readonly #options: DispatcherOptions
-  readonly #ended = new AbortController()
+  readonly #endController = new AbortController()
   readonly #streams = new Map<string, { iterator: AnyIterator; opening: Reply }>()
 
   constructor(options: DispatcherOptions) {
@@ -63,7 +63,8 @@ export class Dispatcher {
 
   /** Cancels the running call, unless it is one-way, and closes the streams. */
   end(): void {
-    if (!this.#ended.signal.aborted) this.#ended.abort(new Error('The Pyro client has disconnected'))
+    if (!this.#endController.signal.aborted)
+      this.#endController.abort(new Error('The Pyro client has disconnected'))
     for (const id of this.#streams.keys()) this.#closeStream(id)
   }
 
@@ -76,7 +77,7 @@ export class Dispatcher {
     const { sequence, correlationId, annotations } = message
     const converter = new Converter(serializer.name, access.exporter)
     const reply: Reply = {
-      type: TYPE.RESULT,
+      type: MESSAGE_TYPE.RESULT,
       serializer: serializer.id,
       sequence,
       correlationId,
@@ -85,7 +86,7 @@ export class Dispatcher {
       converter,
     }
     const oneway = (message.flags & FLAG.ONEWAY) !== 0
-    const signal = oneway ? undefined : this.#ended.signal
+    const signal = oneway ? undefined : this.#endController.signal
     const annotated = (given: Header['annotations']): void => {
       const current = reply.read ?? reply
       current.annotations = given
@@ -137,7 +138,7 @@ export class Dispatcher {
     return target.call(toTargetCall(target, request), options)
   }
 
-  async #collectBatchResults(values: AsyncIterable<unknown>, reply: Reply): Promise<Converted> {
+  async #collectBatchResults(values: AsyncIterable<unknown>, reply: Reply): Promise<ConvertedValue> {
     const results: PythonValue[] = []
     try {
       for await (const each of values) results.push(reply.converter.convert(each))
@@ -147,7 +148,7 @@ export class Dispatcher {
       results.push(dict({ __class__: EXCEPTION_WRAPPER, exception }))
     }
     reply.flags = FLAG.BATCH
-    return new Converted(results)
+    return new ConvertedValue(results)
   }
 
   #runDaemonMethod({ method, args }: Request, target: Target, reply: Reply): unknown {
@@ -160,7 +161,7 @@ export class Dispatcher {
   }
 
   #openStream(iterator: AnyIterator, reply: Reply): PythonValue {
-    if (this.#streams.size >= MAX_STREAMS || this.#ended.signal.aborted) {
+    if (this.#streams.size >= MAX_STREAMS || this.#endController.signal.aborted) {
       closeIterator(iterator)
       throw new Busy(`A connection can have at most ${MAX_STREAMS} open streams. Close some of them`)
     }
@@ -172,17 +173,17 @@ export class Dispatcher {
     return createException('Pyro5.errors.ProtocolError', ['result of call is an iterator'])
   }
 
-  async #nextItem(id: string, reply: Reply): Promise<Converted> {
+  async #nextItem(id: string, reply: Reply): Promise<ConvertedValue> {
     const stream = this.#streams.get(id)
     if (!stream) throw new Gone('The stream has ended, or belongs to another connection')
     stream.opening.read = reply
     try {
       const { value, done } = await stream.iterator.next()
       const item = reply.converter.convert(value)
-      if (!done) return new Converted(item)
+      if (!done) return new ConvertedValue(item)
       this.#closeStream(id)
       reply.flags = FLAG.EXCEPTION
-      return new Converted(createException('builtins.StopIteration', value === undefined ? [] : [item]))
+      return new ConvertedValue(createException('builtins.StopIteration', value === undefined ? [] : [item]))
     } catch (error) {
       this.#closeStream(id)
       throw error

@@ -9,7 +9,7 @@ export const SMALL_MESSAGE_BYTES = 64 * 1024
 export class MemoryBudget {
   readonly #maxBytes: number
   readonly #shares = new Map<object, number>()
-  #used = 0
+  #usedBytes = 0
 
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes
@@ -23,17 +23,17 @@ export class MemoryBudget {
     if (bytes <= SMALL_MESSAGE_BYTES) return undefined
     const own = this.#shares.get(owner) ?? 0
     if (bytes <= own) return undefined
-    if (this.#used > own && this.#used - own + bytes > this.#maxBytes)
+    if (this.#usedBytes > own && this.#usedBytes - own + bytes > this.#maxBytes)
       return new Busy(
         `There is no memory for this call: large calls are limited to ${this.#maxBytes} bytes in total. Try again later`,
       )
     this.#shares.set(owner, bytes)
-    this.#used += bytes - own
+    this.#usedBytes += bytes - own
     return undefined
   }
 
   free(owner: object): void {
-    this.#used -= this.#shares.get(owner) ?? 0
+    this.#usedBytes -= this.#shares.get(owner) ?? 0
     this.#shares.delete(owner)
   }
 }

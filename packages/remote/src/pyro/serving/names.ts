@@ -7,7 +7,7 @@ import { METRICS } from '../../services/metrics.ts'
 import { NAMESERVER } from '../message.ts'
 import { formatUri, type TcpLocation } from '../uri.ts'
 import { toStringList } from '../values/builder.ts'
-import { Converted, dict, Tuple } from '../values/python.ts'
+import { ConvertedValue, dict, Tuple } from '../values/python.ts'
 import { createLocalTarget, type Target } from './target.ts'
 
 export interface NamesOptions {
@@ -82,7 +82,7 @@ async function lookup(options: NamesOptions, name: unknown, withTags: unknown): 
   const tags = options.isAnonymous ? [] : (await loadNames(options, name)).get(name)
   if (!tags) throw new ServiceNotFound(`unknown name: ${name}`)
   const state = new Tuple(['PYRO', name, null, options.location.host, options.location.port])
-  const uri = new Converted(dict({ __class__: 'Pyro5.core.URI', state }))
+  const uri = new ConvertedValue(dict({ __class__: 'Pyro5.core.URI', state }))
   return withTags ? new Tuple([uri, new Set(tags.flat())]) : uri
 }
 

@@ -4,13 +4,13 @@ import { safeToString } from '../../protocol/error-codec.ts'
 import {
   checkSize,
   FLAG,
+  MESSAGE_TYPE,
   type Message,
   MessageReader,
   Pyro4PeerError,
   pack,
   packPyro4Refusal,
   readPayload,
-  TYPE,
 } from '../message.ts'
 import { DEFAULT_HANDSHAKE, toMetadata } from '../metadata.ts'
 import { createMalformedError, ValueBuilder } from '../values/builder.ts'
@@ -146,9 +146,9 @@ export class Peer {
   #handle(message: Message): Buffer | Promise<Buffer | null> {
     if (!this.#dispatcher) return this.#handleHandshake(message)
     const { type, serializer: id, sequence } = message
-    if (type === TYPE.PING) return pack({ type, serializer: id, sequence, flags: 0 }, 'pong')
+    if (type === MESSAGE_TYPE.PING) return pack({ type, serializer: id, sequence, flags: 0 }, 'pong')
     const serializer = SERIALIZERS_BY_ID.get(id)
-    if (type !== TYPE.CALL || !serializer) throw createMalformedError('it is not a call')
+    if (type !== MESSAGE_TYPE.CALL || !serializer) throw createMalformedError('it is not a call')
     return this.#dispatcher.dispatch(message, serializer)
   }
 
@@ -169,11 +169,11 @@ export class Peer {
       this.#dispatcher = new Dispatcher({ ...this.#options, ...limits, greeting, access, target })
       // Without metadata, Python requests it with a call, and can then raise the error with the right class
       const meta = target instanceof Error ? null : dict(toMetadata(target.members))
-      return reply(TYPE.ACCEPTED, dict({ handshake: DEFAULT_HANDSHAKE, meta }))
+      return reply(MESSAGE_TYPE.ACCEPTED, dict({ handshake: DEFAULT_HANDSHAKE, meta }))
     } catch (error) {
       const reason = safeToString(error instanceof Error ? error.message : error)
       this.#options.refused?.(reason)
-      this.#refuse(reply(TYPE.REFUSED, reason))
+      this.#refuse(reply(MESSAGE_TYPE.REFUSED, reason))
       return null
     }
   }
@@ -195,7 +195,7 @@ function parseGreeting(message: Message, caller: Caller): Greeting {
   if (!serializer)
     throw new BadRequest(`The serializer ${name} is not supported. Use serpent, json or msgpack`)
   const data =
-    message.type === TYPE.CONNECT
+    message.type === MESSAGE_TYPE.CONNECT
       ? serializer.read(readPayload(message, SMALL_MESSAGE_BYTES), new ValueBuilder())
       : null
   if (!isRecord(data) || typeof data.object !== 'string') throw createMalformedError('it is not a handshake')

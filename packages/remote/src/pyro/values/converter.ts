@@ -5,7 +5,7 @@ import { isReference } from '../../session/references/by-reference.ts'
 import { isStream } from '../../session/streams/stream-sources.ts'
 import {
   Complex,
-  Converted,
+  ConvertedValue,
   type Dict,
   Float,
   isRecord,
@@ -64,7 +64,7 @@ export class Converter {
       )
     if (Array.isArray(value)) return this.#convertList(value, depth)
     if (value instanceof Tuple) return new Tuple(this.#convertList(value.value, depth))
-    if (value instanceof Converted) return value.value
+    if (value instanceof ConvertedValue) return value.value
     const codec = codecFor(Object.getPrototypeOf(value) as object)
     if (codec) return this.#convertRegistered(codec.name, codec.encode(value), depth)
     if (isRecord(value))

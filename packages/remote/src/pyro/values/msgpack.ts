@@ -5,7 +5,7 @@
 import { createMalformedError, decodeUtf8, type ValueBuilder } from './builder.ts'
 import { Complex, Float, isInt, type PythonValue, Tuple } from './python.ts'
 
-const EXTENSION = { COMPLEX: 0x30, INTEGER: 0x31, TIMESTAMP: 0x32, DATE: 0x33 } as const
+const EXTENSION_TYPE = { COMPLEX: 0x30, INTEGER: 0x31, TIMESTAMP: 0x32, DATE: 0x33 } as const
 /** Python's ordinals of `date(1970, 1, 1)` and `date.max`. */
 const [EPOCH_ORDINAL, MAX_ORDINAL] = [719_163, 3_652_059]
 
@@ -97,13 +97,15 @@ class Reader {
 }
 
 function decodeExtension(code: number, data: Buffer, builder: ValueBuilder): unknown {
-  if (code === EXTENSION.COMPLEX && data.length === 16)
+  if (code === EXTENSION_TYPE.COMPLEX && data.length === 16)
     return { __class__: 'complex', real: data.readDoubleLE(0), imag: data.readDoubleLE(8) }
-  if (code === EXTENSION.INTEGER && /^-?\d+$/.test(data.toString())) return builder.integer(data.toString())
-  if (code === EXTENSION.TIMESTAMP && data.length === 8)
+  if (code === EXTENSION_TYPE.INTEGER && /^-?\d+$/.test(data.toString()))
+    return builder.integer(data.toString())
+  if (code === EXTENSION_TYPE.TIMESTAMP && data.length === 8)
     return new Date(Math.round(data.readDoubleLE() * 1000))
   // A C long, which has 4 bytes on Windows
-  const day = code === EXTENSION.DATE && (data.length === 4 || data.length === 8) ? data.readInt32LE() : 0
+  const day =
+    code === EXTENSION_TYPE.DATE && (data.length === 4 || data.length === 8) ? data.readInt32LE() : 0
   if (day >= 1 && day <= MAX_ORDINAL)
     return new Date((day - EPOCH_ORDINAL) * 86_400_000).toISOString().slice(0, 10)
   throw createMalformedError(`it has an unknown or invalid value of the extension ${code}`)
@@ -148,7 +150,7 @@ class Writer {
     else if (value instanceof Set) this.#writeValue([...value])
     else if (value instanceof Float) this.#writeFloat(value.value)
     else if (value instanceof Complex)
-      this.#writeExtension(EXTENSION.COMPLEX, Buffer.from(Float64Array.from(value.value).buffer))
+      this.#writeExtension(EXTENSION_TYPE.COMPLEX, Buffer.from(Float64Array.from(value.value).buffer))
     else if (value instanceof Tuple) this.#writeItems(0xdd, value.value.length, value.value)
     else this.#writeBytes(value)
   }
@@ -173,7 +175,7 @@ class Writer {
   #writeInteger(value: number | bigint): void {
     if (value >= -32 && value < 128) this.#writeType(Number(value) & 0xff, 0)
     else if (value < -(2 ** 63) || value >= 2 ** 64)
-      this.#writeExtension(EXTENSION.INTEGER, Buffer.from(String(value)))
+      this.#writeExtension(EXTENSION_TYPE.INTEGER, Buffer.from(String(value)))
     else {
       const at = this.#writeType(value < 0 ? 0xd3 : 0xcf, 8)
       this.#data.writeBigUInt64BE(BigInt.asUintN(64, BigInt(value)), at)

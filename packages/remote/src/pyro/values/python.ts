@@ -30,7 +30,7 @@ export { Float, Tuple }
 export class Complex extends MarkedValue<readonly [real: number, imag: number]> {}
 export class Keywords extends MarkedValue<Readonly<Record<string, unknown>>> {}
 /** An internal value that is sent without checks. Unlike user data, it may use Pyro's class names. */
-export class Converted extends MarkedValue<PythonValue> {}
+export class ConvertedValue extends MarkedValue<PythonValue> {}
 
 export function dict(fields: Readonly<Record<string, PythonValue>>): Dict {
   return new Map(Object.entries(fields))

@@ -1,7 +1,7 @@
 import type { Frame, Send } from '../../protocol/messages.ts'
 
 /** The number of unconfirmed messages at which the peer is asked to confirm them. */
-const MAX_UNCONFIRMED = 64
+const MAX_UNCONFIRMED_MESSAGES = 64
 
 interface ReleaseMessage {
   readonly frames: Frame[]
@@ -34,7 +34,8 @@ export class ReleaseSender {
   /** Sends a message now, or as soon as there is a connection. */
   send(frames: Frame[]): void {
     this.#unconfirmed.push({ frames, nextCallId: this.#nextId() })
-    if (!this.#send(frames) || this.#isConfirming || this.#unconfirmed.length < MAX_UNCONFIRMED) return
+    if (!this.#send(frames) || this.#isConfirming || this.#unconfirmed.length < MAX_UNCONFIRMED_MESSAGES)
+      return
     this.#isConfirming = true
     const done = (): void => {
       this.#isConfirming = false
@@ -46,7 +47,7 @@ export class ReleaseSender {
    * Discards the messages that were sent before the call `id`, to which the peer has replied. The call must
    * not have overtaken these messages.
    */
-  confirmBefore(id: number): void {
+  discardSentBefore(id: number): void {
     let known = 0
     while ((this.#unconfirmed[known]?.nextCallId ?? Number.POSITIVE_INFINITY) <= id) known++
     if (known > 0) this.#unconfirmed.splice(0, known)

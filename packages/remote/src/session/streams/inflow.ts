@@ -49,8 +49,8 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   /** The number of items to prefetch. */
   #prefetch = INITIAL_WINDOW_ITEMS
   #isLimited = false
-  #received = 0
-  #consumed = 0
+  #receivedCount = 0
+  #consumedCount = 0
   #granted = 0
   #bytes = 0
   #end: Error | 'done' | null = null
@@ -104,7 +104,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     }
     const result = new Promise<IteratorResult<unknown>>((resolve) => this.#waiting.push({ resolve }))
     if (this.#granted === 0) this.#begin()
-    if (this.#granted < this.#consumed + this.#waiting.length) this.#grantCredit(false)
+    if (this.#granted < this.#consumedCount + this.#waiting.length) this.#grantCredit(false)
     return result
   }
 
@@ -149,12 +149,12 @@ export class Inflow implements AsyncIterableIterator<unknown> {
 
   #takeValue(batch: ItemBatch): unknown {
     const value = batch.values[batch.next++]
-    this.#consumed++
+    this.#consumedCount++
     if (batch.next === batch.values.length) {
       this.#bytes += batch.bytes
       this.#batches.shift()
     }
-    if (this.#granted - this.#consumed < this.#prefetch / 2 || this.#bytes > WINDOW_BYTES / 4)
+    if (this.#granted - this.#consumedCount < this.#prefetch / 2 || this.#bytes > WINDOW_BYTES / 4)
       this.#grantCredit(false)
     return value
   }
@@ -162,10 +162,10 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   #grantCredit(resume: boolean): void {
     if (this.#end) return
     const isFirst = this.#granted === 0
-    this.#granted = this.#consumed + Math.max(this.#waiting.length, this.#prefetch)
+    this.#granted = this.#consumedCount + Math.max(this.#waiting.length, this.#prefetch)
     this.#bytes = 0
-    const credit = this.#granted - this.#received
-    const header = { id: this.#id, from: this.#received, credit }
+    const credit = this.#granted - this.#receivedCount
+    const header = { id: this.#id, from: this.#receivedCount, credit }
     const features = { ...(isFirst && { result: true }), ...(this.annotated && { annotations: true }) }
     this.#port.emit('NEXT', { ...header, ...(resume && { resume }), ...features })
   }
@@ -178,9 +178,9 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   receiveItems(header: Header, values: unknown[], decode: (json: unknown) => unknown): void {
     const { seq, bytes } = header
     if (this.#end || this.#isAfterGap(seq)) return
-    const fresh = values.slice(this.#received - Number(seq))
-    this.#received += fresh.length
-    if (this.#received > this.#granted) throw new BadRequest('More items arrived than were requested')
+    const fresh = values.slice(this.#receivedCount - Number(seq))
+    this.#receivedCount += fresh.length
+    if (this.#receivedCount > this.#granted) throw new BadRequest('More items arrived than were requested')
     const annotations = fresh.length === values.length ? decodeAnnotations(header, decode) : undefined
     const failure = decodeAll(fresh, decode)
     // Use the sender's byte count. If the two ends counted differently, each would wait for the other
@@ -193,7 +193,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
    * other gap is an error.
    */
   #isAfterGap(seq: unknown): boolean {
-    if (Number(seq) <= this.#received) this.#isAwaitingResend = false
+    if (Number(seq) <= this.#receivedCount) this.#isAwaitingResend = false
     else if (!this.#isAwaitingResend) throw new BadRequest('Items of the stream are missing')
     return this.#isAwaitingResend
   }

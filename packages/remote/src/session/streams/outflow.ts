@@ -87,13 +87,13 @@ export class Outflow {
     if (!Number.isSafeInteger(first) || first > this.#seq || !(Number(credit) >= 0)) return
     this.#isResultWanted ||= result === true
     this.#areAnnotationsWanted ||= annotations === true
-    this.#confirmBefore(first)
+    this.#confirmItemsBefore(first)
     this.#limit = Math.max(this.#limit, first + Math.min(Number(credit), MAX_WINDOW_ITEMS))
     if (resume === true) this.#resend()
     void this.#events.run(() => this.#pump())
   }
 
-  #confirmBefore(before: number): void {
+  #confirmItemsBefore(before: number): void {
     while (this.#unconfirmed[0] && this.#unconfirmed[0].next <= before)
       this.#unconfirmedBytes -= this.#unconfirmed.shift()?.bytes ?? 0
   }

@@ -7,7 +7,7 @@ interface RunningCall {
 }
 
 /** The state of a session at the start of the shutdown. */
-interface EarlierWorkOptions {
+interface PreShutdownState {
   running: () => readonly RunningCall[]
   streams: ReferenceTable['outflows']
   /** The ids of the last call and of the last one-way call. */
@@ -21,12 +21,12 @@ interface EarlierWorkOptions {
  * The calls of a session that began before the shutdown, and their streams. The daemon waits for them, and
  * they may need further calls of their objects to finish.
  */
-export class EarlierWork {
-  readonly #options: EarlierWorkOptions
+export class PreShutdownWork {
+  readonly #options: PreShutdownState
   /** The correlation ids of these calls, which also identify the streams that they return later. */
   readonly #ids: ReadonlySet<string>
 
-  constructor(options: EarlierWorkOptions) {
+  constructor(options: PreShutdownState) {
     this.#options = options
     const all = [...options.running().map((each) => each.context), ...options.streams.values()]
     this.#ids = new Set(all.map((each) => each.correlationId))

@@ -11,7 +11,7 @@ import {
   ping,
   type Remote,
 } from '../src/index.ts'
-import { deferred, opened, timedOut } from './helpers/opened.ts'
+import { deferred, forceTimeout, useFixtures } from './helpers/fixtures.ts'
 
 interface Service {
   save(value?: number): void
@@ -19,7 +19,7 @@ interface Service {
 }
 
 describe('a call that is queued in a daemon', () => {
-  const { context, daemon } = opened()
+  const { context, daemon } = useFixtures()
   let [saved, waiting, gate] = [0, 0, deferred()]
   beforeEach(() => {
     ;[saved, waiting, gate] = [0, 0, deferred()]
@@ -32,7 +32,7 @@ describe('a call that is queued in a daemon', () => {
   }
   const service = { save, wait: () => wait().then(() => expose({ save })) }
 
-  async function serving(provide: (service: Daemon) => void, options = {}): Promise<Daemon> {
+  async function startService(provide: (service: Daemon) => void, options = {}): Promise<Daemon> {
     const made = await daemon(options)
     provide(made)
     return made
@@ -57,25 +57,25 @@ describe('a call that is queued in a daemon', () => {
   const CASES: Record<string, Case> = {
     'a hook': [
       () =>
-        serving((each) => {
+        startService((each) => {
           each.use((_, next) => wait().then(next))
           plainly(each)
         }),
     ],
-    'the handshake': [() => serving(plainly, { handshake: wait })],
-    'its instance': [() => serving(creating('single'))],
-    'a per-call instance': [() => serving(creating('percall'))],
+    'the handshake': [() => startService(plainly, { handshake: wait })],
+    'its instance': [() => startService(creating('single'))],
+    'a per-call instance': [() => startService(creating('percall'))],
     'schema validation': [
       () =>
-        serving((each) =>
+        startService((each) =>
           each.provide('test.late', service, { methods: { save: { schema: { args: [slowSchema] } } } }),
         ),
     ],
     'an earlier call of its batch': [
-      () => serving(plainly),
+      () => startService(plainly),
       (proxy) => batchSettled(proxy, (each) => [each.wait(), each.save()]),
     ],
-    'the result that it is pipelined on': [() => serving(plainly), (proxy) => proxy.wait().save()],
+    'the result that it is pipelined on': [() => startService(plainly), (proxy) => proxy.wait().save()],
   }
 
   for (const [what, [start, make = (proxy: Remote<Service>) => proxy.save(1)]] of Object.entries(CASES))
@@ -85,7 +85,7 @@ describe('a call that is queued in a daemon', () => {
         const proxy = context().connect<Service>(started.address, 'test.late')
         const makeWith = (options: CallOptions): PromiseLike<unknown> => make(call(proxy, options))
         if (end === 'has timed out')
-          await timedOut(
+          await forceTimeout(
             (timeout) => makeWith({ timeout }),
             () => waiting > 0,
           )
@@ -96,7 +96,7 @@ describe('a call that is queued in a daemon', () => {
           controller.abort()
           await assert.rejects(async () => result, { name: 'Cancelled' })
         }
-        await allRead(started, proxy, what === 'the handshake')
+        await waitUntilAllRead(started, proxy, what === 'the handshake')
         gate.resolve()
         await ping(proxy)
         await until(() => started.statistics.running === 0)
@@ -107,7 +107,7 @@ describe('a call that is queued in a daemon', () => {
    * Waits until the daemon has read its sockets. A session that is held in its handshake gets no reply to
    * PING, so another client makes the round trip instead.
    */
-  async function allRead({ address }: Daemon, proxy: object, isHeld: boolean): Promise<void> {
+  async function waitUntilAllRead({ address }: Daemon, proxy: object, isHeld: boolean): Promise<void> {
     if (!isHeld) await ping(proxy)
     else
       await assert.rejects(async () =>
@@ -117,7 +117,7 @@ describe('a call that is queued in a daemon', () => {
 })
 
 describe('the deadline of a call', () => {
-  const { context, daemon } = opened()
+  const { context, daemon } = useFixtures()
 
   it("does not change when the system's clock is set", async () => {
     const service = await daemon()

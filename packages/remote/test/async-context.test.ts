@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { Busy, batch, type Context, expose, oneway } from '../src/index.ts'
-import { deferred, opened } from './helpers/opened.ts'
+import { deferred, useFixtures } from './helpers/fixtures.ts'
 import { TRANSPORTS } from './helpers/transports.ts'
 
 const store = new AsyncLocalStorage<string>()
@@ -9,7 +9,7 @@ const read = (): string => store.getStore() ?? 'none'
 const TENANTS = ['ada', 'bob', 'eve']
 type Ask = () => string | Promise<string>
 
-async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+async function collectItems<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
   const found: Item[] = []
   for await (const each of items) found.push(each)
   return found
@@ -17,7 +17,7 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
 
 for (const { name, options } of TRANSPORTS)
   describe(`AsyncLocalStorage (${name})`, () => {
-    const { context, daemon } = opened()
+    const { context, daemon } = useFixtures()
     after(() => store.disable())
 
     async function serve<T extends object>(target: T, com: Context = context(options)) {
@@ -69,7 +69,7 @@ for (const { name, options } of TRANSPORTS)
 
     it('gives a generator argument the store of the caller', async () => {
       const { proxy } = await serve({
-        distinct: async (items: AsyncIterable<string>) => [...new Set(await all(items))],
+        distinct: async (items: AsyncIterable<string>) => [...new Set(await collectItems(items))],
       })
       async function* items(): AsyncGenerator<string> {
         for (let count = 0; count < 600; count++) yield read()
@@ -107,7 +107,7 @@ for (const { name, options } of TRANSPORTS)
       const { service, proxy } = await serve({ one: rows, two: rows })
       service.use((call, next) => store.run(call.method, next))
       const streams = await batch(proxy, (each) => [each.one(), each.two()])
-      assert.deepEqual(await Promise.all(streams.map(all)), [['one'], ['two']])
+      assert.deepEqual(await Promise.all(streams.map(collectItems)), [['one'], ['two']])
     })
 
     it('does not leak the store in which a daemon was started into its methods', async () => {

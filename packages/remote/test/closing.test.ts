@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict'
 import { Request } from 'czmq'
 import { type Daemon, method, Nameserver, provides, type Remote } from '../src/index.ts'
-import { deferred, opened } from './helpers/opened.ts'
+import { deferred, useFixtures } from './helpers/fixtures.ts'
 
 /**
  * A long grace period. A call that waits for itself fails with Timeout, or with ConnectionLost after this
  * time.
  */
-const LONG = { grace: 60_000 }
+const LONG_GRACE = { grace: 60_000 }
 
 describe('a daemon that is closed by its own method', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   let daemon: Daemon
 
   const service = {
@@ -27,7 +27,7 @@ describe('a daemon that is closed by its own method', () => {
   const connect = (): Remote<typeof service> => context().connect(daemon.address, 'com.foo.control')
 
   beforeEach(async () => {
-    daemon = await start(LONG)
+    daemon = await start(LONG_GRACE)
     daemon.provide('com.foo.control', service)
   })
 
@@ -108,7 +108,7 @@ describe('a daemon that is closed by its own method', () => {
   })
 
   it('can belong to a nameserver', async () => {
-    const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...LONG }))
+    const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...LONG_GRACE }))
     const control = {
       stop: async () => {
         await names.close()

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { Busy, ConfigurationError } from '../src/index.ts'
-import { opened } from './helpers/opened.ts'
+import { useFixtures } from './helpers/fixtures.ts'
 
 describe('error and work metrics', () => {
-  const { daemon } = opened()
+  const { daemon } = useFixtures()
 
   it('record the class and code of each error, but never its message', async () => {
     const made = await daemon({ metrics: true })

@@ -33,8 +33,8 @@ import {
   Timeout,
 } from '../src/index.ts'
 import { freeAddress } from './helpers/address.ts'
-import { deferred, opened } from './helpers/opened.ts'
-import { type Program, typescript } from './helpers/programs.ts'
+import { deferred, useFixtures } from './helpers/fixtures.ts'
+import { type Program, startTypeScript } from './helpers/programs.ts'
 
 interface Worker {
   pid(): number
@@ -55,15 +55,15 @@ const HEARTBEAT = { interval: 200, timeout: 2000 }
 
 describe('when a service', function () {
   this.timeout(180_000)
-  const { context, also } = opened()
+  const { context, also } = useFixtures()
 
-  const program = (...args: string[]): Program => also(typescript(SERVICE, args))
+  const program = (...args: string[]): Program => also(startTypeScript(SERVICE, args))
   const client = (options: ContextOptions = {}): Context =>
     context({ heartbeat: HEARTBEAT, patience: 300, ...options })
 
   it('is killed, calls in flight fail at once, and new calls go to its successor', async () => {
     const first = program(await freeAddress())
-    const address = await first.says()
+    const address = await first.readLine()
     const com = client({ connectTimeout: 100_000 })
     const worker = com.connect<Worker>(address, 'com.foo.worker')
     await ping(worker)
@@ -80,7 +80,7 @@ describe('when a service', function () {
     const waiting = call(worker, { timeout: 100_000 }).again()
     const adding = assert.rejects(async () => call(basket, { timeout: 100_000 }).add(), SessionExpired)
     const second = program(address)
-    await second.says()
+    await second.readLine()
     assert.equal(await waiting, second.process.pid)
     await adding
     assert.deepEqual([await basket.add(), await basket.add()], [1, 2], 'in a session of the successor')
@@ -91,7 +91,7 @@ describe('when a service', function () {
 
   it('is suspended, the heartbeat detects it without mistaking a busy service for dead', async () => {
     const peer = program()
-    const worker = client().connect<Worker>(await peer.says(), 'com.foo.worker')
+    const worker = client().connect<Worker>(await peer.readLine(), 'com.foo.worker')
     assert.equal(await worker.busy(2500), 'done')
     const flying = call(worker, { timeout: 60_000 }).never()
     await ping(worker)
@@ -104,7 +104,7 @@ describe('when a service', function () {
   it('receives SIGTERM, it shuts down gracefully and unregisters', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const peers = [program(await freeAddress(), names.address), program(await freeAddress(), names.address)]
-    for (const each of peers) await each.says()
+    for (const each of peers) await each.readLine()
     const com = client({ nameserver: names.address, cache: 0 })
     const worker = await com.locate<Worker>('com.foo.worker', { balance: 'roundRobin' })
     const [one, two] = [await worker.pid(), await worker.pid()]
@@ -112,7 +112,7 @@ describe('when a service', function () {
     const last = [worker.later(300), worker.later(300)]
     await Promise.all([ping(worker), ping(worker)])
     peers[0]?.process.kill('SIGTERM')
-    assert.equal(await peers[0]?.exit(), 0)
+    assert.equal(await peers[0]?.waitForExit(), 0)
     assert.deepEqual(new Set(await Promise.all(last)), new Set([one, two]))
     assert.deepEqual([await worker.pid(), await worker.pid()], [peers[1]?.process.pid, peers[1]?.process.pid])
     assert.equal((await com.lookup('com.foo.worker')).length, 1)
@@ -121,7 +121,7 @@ describe('when a service', function () {
   it('is killed, idempotent calls fail over to another instance', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const peers = [program(await freeAddress(), names.address), program(await freeAddress(), names.address)]
-    for (const each of peers) await each.says()
+    for (const each of peers) await each.readLine()
     const com = client({ nameserver: names.address, connectTimeout: 5000 })
     const worker = call(await com.locate<Worker>('com.foo.worker', { balance: 'roundRobin' }), {
       timeout: 60_000,
@@ -135,7 +135,7 @@ describe('when a service', function () {
 
 describe('when one of several services is down', function () {
   this.timeout(180_000)
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
 
   @provides('com.foo.cart')
   @behavior({ instance: 'session' })
@@ -199,7 +199,11 @@ describe('when one of several services is down', function () {
  * Repeats `giveUp` until the method has seen the abort. On a busy machine, a call can be abandoned before its
  * method starts.
  */
-async function stopped(worker: Remote<Worker>, name: string, giveUp: () => Promise<void>): Promise<void> {
+async function abortUntilSeen(
+  worker: Remote<Worker>,
+  name: string,
+  giveUp: () => Promise<void>,
+): Promise<void> {
   do {
     await giveUp()
     // An abandoned call ends in the event loop iteration that receives its cancellation
@@ -209,17 +213,19 @@ async function stopped(worker: Remote<Worker>, name: string, giveUp: () => Promi
 
 describe('the client and the service', function () {
   this.timeout(180_000)
-  const { context, also } = opened()
+  const { context, also } = useFixtures()
 
   it('both learn the outcome of each call, with a nameserver and two services in separate processes', async () => {
-    const names = also(typescript(join(import.meta.dirname, 'helpers/nameserver.ts'), [await freeAddress()]))
-    const nameserver = await names.says()
+    const names = also(
+      startTypeScript(join(import.meta.dirname, 'helpers/nameserver.ts'), [await freeAddress()]),
+    )
+    const nameserver = await names.readLine()
     const com = context({ nameserver, heartbeat: HEARTBEAT, timeout: 60_000, cache: 0 })
     await assert.rejects(com.locate('com.foo.worker'), ServiceNotFound)
     const addresses = [await freeAddress(), await freeAddress()]
-    const peers = addresses.map((each) => also(typescript(SERVICE, [each, nameserver, '2'])))
+    const peers = addresses.map((each) => also(startTypeScript(SERVICE, [each, nameserver, '2'])))
     const [one, two] = peers as [Program, Program]
-    const [place, other] = [await one.says(), await two.says()]
+    const [place, other] = [await one.readLine(), await two.readLine()]
     const [first, second] = [place, other].map((each) => com.connect<Worker>(each, 'com.foo.worker')) as [
       Remote<Worker>,
       Remote<Worker>,
@@ -227,12 +233,12 @@ describe('the client and the service', function () {
     const located = await com.locate<Worker>('com.foo.worker', { balance: 'random' })
 
     await first.ask(second)
-    const late = stopped(first, 'late', () =>
+    const late = abortUntilSeen(first, 'late', () =>
       assert.rejects(async () => call(first, { timeout: 2000 }).run('late'), Timeout),
     )
     // Without an inherited deadline, the nested call would have 5000 ms
     assert((await call(first, { timeout: 4000 }).ask(second)) <= 4000)
-    await stopped(first, 'left', async () => {
+    await abortUntilSeen(first, 'left', async () => {
       const leaving = new AbortController()
       const left = assert.rejects(async () => call(first, { signal: leaving.signal }).run('left'), Cancelled)
       await ping(first)
@@ -262,7 +268,7 @@ describe('the client and the service', function () {
     assert.equal(await located.pid(), two.process.pid)
     done.abort()
     await last
-    assert.equal(await one.exit(), 0)
+    assert.equal(await one.waitForExit(), 0)
 
     await names.close()
     assert.equal(await located.pid(), two.process.pid)
@@ -275,7 +281,7 @@ describe('the client and the service', function () {
 
 describe('when a connection breaks', function () {
   this.timeout(180_000)
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   let daemon: Daemon
   let forwarder: Forwarder
   let through: string
@@ -479,7 +485,7 @@ describe('when a connection breaks', function () {
 
 describe('when a client', function () {
   this.timeout(180_000)
-  const { daemon: start, also } = opened()
+  const { daemon: start, also } = useFixtures()
 
   const ends = (signal: NodeJS.Signals) => async () => {
     const daemon = await start({ heartbeat: HEARTBEAT, linger: 200 })
@@ -501,8 +507,8 @@ describe('when a client', function () {
           })
         }),
     })
-    const client = also(typescript(join(import.meta.dirname, 'helpers/caller.ts'), [daemon.address]))
-    assert.equal(await client.says(), 'ready')
+    const client = also(startTypeScript(join(import.meta.dirname, 'helpers/caller.ts'), [daemon.address]))
+    assert.equal(await client.readLine(), 'ready')
     assert.deepEqual([daemon.statistics.sessions, daemon.statistics.running], [1, 1])
     client.process.kill(signal)
     await until(() => daemon.statistics.sessions === 0 && events.length === 5)
@@ -515,7 +521,7 @@ describe('when a client', function () {
 
 describe('when a daemon shuts down', function () {
   this.timeout(180_000)
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   const folder = freshFolder()
 
   it('new calls are refused, and running calls finish', async () => {
@@ -674,7 +680,7 @@ describe('when a daemon shuts down', function () {
 
 describe('clients', function () {
   this.timeout(180_000)
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
 
   it('release an object only once if they send the same release twice', async () => {
     const daemon = await start()

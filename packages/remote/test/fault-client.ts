@@ -16,7 +16,7 @@ const clients = new Map([
   ['impatient', clientOf(100)],
 ])
 /** The streams that were left partly read. */
-const unread: AsyncIterator<unknown>[] = []
+const unreadStreams: AsyncIterator<unknown>[] = []
 
 type Task = (proxy: Remote<Faults>, token: string, number: number) => Promise<unknown>
 const tasks: Record<string, Task> = {
@@ -32,7 +32,7 @@ const tasks: Record<string, Task> = {
   async leave(proxy) {
     const stream = await proxy.pages()
     await stream.next()
-    unread.push(stream)
+    unreadStreams.push(stream)
   },
   /**
    * Makes a call through a proxy that is garbage-collected before the reply arrives. Also drops a remote
@@ -64,7 +64,7 @@ function connect(who: string = 'patient'): Remote<Faults> {
   return (clients.get(who) as Context).connect<Faults>(address, 'com.foo.faults')
 }
 
-async function carryOut(line: string): Promise<void> {
+async function runCommand(line: string): Promise<void> {
   const [who, method = '', token = '', number] = line.split(' ')
   try {
     await tasks[method]?.(connect(who), token, Number(number))
@@ -75,4 +75,4 @@ async function carryOut(line: string): Promise<void> {
 }
 
 console.log('ready')
-for await (const line of createInterface({ input: process.stdin })) void carryOut(line)
+for await (const line of createInterface({ input: process.stdin })) void runCommand(line)

@@ -7,8 +7,8 @@ import { once } from 'node:events'
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import { collectGarbage } from '../../../test/helpers/gc.ts'
 import { Daemon, type DaemonOptions, expose } from '../src/index.ts'
-import { block } from './helpers/block.ts'
-import { type Memory, memory } from './helpers/memory.ts'
+import { blockEventLoop } from './helpers/block.ts'
+import { type Memory, measureMemory } from './helpers/memory.ts'
 
 /** The interface that this daemon provides. */
 export interface Faults {
@@ -71,13 +71,13 @@ const faults: Faults = {
   never: () => new Promise(() => undefined),
   busy(path) {
     appendFileSync(journal, 'busy\n')
-    while (!existsSync(path)) block(5)
-    block(500)
+    while (!existsSync(path)) blockEventLoop(5)
+    blockEventLoop(500)
   },
   size: (bytes) => bytes.length,
   page: (size) => 'x'.repeat(size),
   peak: () => 1024 * Number(/VmHWM:\s*(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]),
-  memory,
+  memory: measureMemory,
   async *ticks(count, heldAt = count) {
     for (let tick = 0; tick < count; tick++) {
       if (tick === heldAt) await resumed

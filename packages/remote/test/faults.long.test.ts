@@ -26,33 +26,33 @@ import {
 } from '../src/index.ts'
 import type { Faults } from './fault-worker.ts'
 import { freeAddress } from './helpers/address.ts'
-import { block } from './helpers/block.ts'
-import { growth, type Memory, memory } from './helpers/memory.ts'
+import { blockEventLoop } from './helpers/block.ts'
+import { deferred, useFixtures } from './helpers/fixtures.ts'
+import { estimateGrowth, type Memory, measureMemory } from './helpers/memory.ts'
 import { Network } from './helpers/network.ts'
-import { deferred, opened } from './helpers/opened.ts'
-import { Program, typescript } from './helpers/programs.ts'
+import { Program, startTypeScript } from './helpers/programs.ts'
 
 /** Whether to run the larger versions of the tests, as `npm run test:remote-faults` does. */
-const LONG = process.env.REMOTE_FAULTS === 'long'
+const IS_LONG_RUN = process.env.REMOTE_FAULTS === 'long'
 const WORKER = join(import.meta.dirname, 'fault-worker.ts')
 const HEARTBEAT = { interval: 200, timeout: 2000 }
 /** The outcome of a one-way call, which may not have been executed yet. */
-const TOLD = 'told'
+const ONEWAY_SENT = 'told'
 const RUNNER = join(import.meta.dirname, '../../../scripts/test/program.mjs')
 
-const peakOf = (pid: number | undefined): number =>
+const readPeakMemory = (pid: number | undefined): number =>
   1024 * Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])
 
 /** Prints memory growth for the documentation. */
-function measured(what: string, client: number, service: number): void {
+function printMemoryGrowth(what: string, client: number, service: number): void {
   const [here, there] = [client, service].map((each) => Math.round(each / 2 ** 20))
-  if (LONG)
+  if (IS_LONG_RUN)
     console.log(`      ${what}: the client's memory grows by ${here} MiB, the service's by ${there} MiB`)
 }
 
 describe('fault tolerance', function () {
-  this.timeout(LONG ? 600_000 : 180_000)
-  const { daemon: start, context, also } = opened()
+  this.timeout(IS_LONG_RUN ? 600_000 : 180_000)
+  const { daemon: start, context, also } = useFixtures()
   let folder = ''
   let journal = ''
 
@@ -63,20 +63,24 @@ describe('fault tolerance', function () {
   })
 
   const worker = (address = 'tcp://127.0.0.1:*', options: Partial<DaemonOptions> = {}): Program =>
-    also(typescript(WORKER, [address, journal, JSON.stringify(options)]))
+    also(startTypeScript(WORKER, [address, journal, JSON.stringify(options)]))
   const client = (options: ContextOptions = {}): Context => context({ heartbeat: HEARTBEAT, ...options })
   const done = (): string[] => readFileSync(journal, 'utf8').split('\n').slice(0, -1)
 
   it('settles all 10,000 calls in flight when their service is killed', async () => {
     const peer = worker()
-    const address = await peer.says()
+    const address = await peer.readLine()
     const faults = client({ patience: 100 }).connect<Faults>(address, 'com.foo.faults')
     await ping(faults)
-    const [mine, theirs] = [peakOf(process.pid), await faults.peak()]
+    const [mine, theirs] = [readPeakMemory(process.pid), await faults.peak()]
     const flying = Array.from({ length: 10_000 }, () => call(faults, { timeout: 100_000 }).never())
     const settled = Promise.allSettled(flying)
     await ping(faults)
-    measured('10 000 calls in flight', peakOf(process.pid) - mine, (await faults.peak()) - theirs)
+    printMemoryGrowth(
+      '10 000 calls in flight',
+      readPeakMemory(process.pid) - mine,
+      (await faults.peak()) - theirs,
+    )
     peer.process.kill('SIGKILL')
     const reasons = (await settled).map((each) => each.status === 'rejected' && each.reason)
     assert(reasons.every((each) => each instanceof ConnectionLost && each.delivered === 'unknown'))
@@ -84,20 +88,20 @@ describe('fault tolerance', function () {
 
   it('executes a call at most once, and exactly once if it gets a reply', async () => {
     const peers = [worker(await freeAddress())]
-    const address = await (peers[0] as Program).says()
+    const address = await (peers[0] as Program).readLine()
     const forwarder = also(new Forwarder(address))
     const com = client({ patience: 60_000, timeout: 60_000, connectTimeout: 60_000 })
     const faults = com.connect<Faults>(await forwarder.start(), 'com.foo.faults')
     await ping(faults)
     const random = new Random(20_260_720)
     const answers = new Map<string, Promise<unknown>>()
-    for (let round = 0; round < (LONG ? 60 : 12); round++) {
+    for (let round = 0; round < (IS_LONG_RUN ? 60 : 12); round++) {
       for (let each = 0; each < 20; each++) {
         const token = `${round}.${each}`
         const answer = [
           () => faults.mark(token),
           () => faults.slowly(token, random.below(20)),
-          () => faults.tell(token).then(() => TOLD),
+          () => faults.tell(token).then(() => ONEWAY_SENT),
         ][random.below(3)]?.() as Promise<unknown>
         answers.set(
           token,
@@ -109,7 +113,7 @@ describe('fault tolerance', function () {
       if (round % 6 === 3) {
         await peers.at(-1)?.close()
         peers.push(worker(address))
-        await peers.at(-1)?.says()
+        await peers.at(-1)?.readLine()
       }
       forwarder.restore()
       if (random.below(2)) await ping(faults, { timeout: 60_000 })
@@ -119,8 +123,8 @@ describe('fault tolerance', function () {
     )
     const made = done()
     assert.equal(new Set(made).size, made.length, 'a call was made twice')
-    assert(outcomes.some(({ outcome }) => outcome === TOLD))
-    const wrong = outcomes.filter(({ outcome }) => typeof outcome !== 'number' && outcome !== TOLD)
+    assert(outcomes.some(({ outcome }) => outcome === ONEWAY_SENT))
+    const wrong = outcomes.filter(({ outcome }) => typeof outcome !== 'number' && outcome !== ONEWAY_SENT)
     assert(wrong.every(({ outcome }) => outcome instanceof ConnectionLost))
     assert(outcomes.every(({ token, outcome }) => typeof outcome !== 'number' || made.includes(token)))
     assert(wrong.length < outcomes.length / 2, `${wrong.length} calls were lost`)
@@ -136,33 +140,39 @@ describe('fault tolerance', function () {
       return also(new Program(ip, [...on, process.execPath, RUNNER, path, ...args]))
     }
     const serving = run('a', 'fault-worker.ts', [`tcp://${network.address}:*`, journal])
-    const asking = run('b', 'fault-client.ts', [await serving.says()])
-    assert.equal(await asking.says(), 'ready')
-    for (const each of ['patient slowly one 1', 'impatient slowly two 1']) asking.tell(each)
-    assert.deepEqual(new Set([await asking.says(), await asking.says()]), new Set(['one ok', 'two ok']))
-    asking.tell('patient read stream 300')
-    asking.tell('patient held three')
-    asking.tell('impatient held four')
+    const asking = run('b', 'fault-client.ts', [await serving.readLine()])
+    assert.equal(await asking.readLine(), 'ready')
+    for (const each of ['patient slowly one 1', 'impatient slowly two 1']) asking.writeLine(each)
+    assert.deepEqual(
+      new Set([await asking.readLine(), await asking.readLine()]),
+      new Set(['one ok', 'two ok']),
+    )
+    asking.writeLine('patient read stream 300')
+    asking.writeLine('patient held three')
+    asking.writeLine('impatient held four')
     await until(() => done().length === 4)
-    network.cut()
+    network.disconnect()
     serving.process.kill('SIGUSR2')
-    assert.equal(await asking.says(), 'four ConnectionLost')
-    network.mend()
-    assert.deepEqual(new Set([await asking.says(), await asking.says()]), new Set(['stream ok', 'three ok']))
+    assert.equal(await asking.readLine(), 'four ConnectionLost')
+    network.reconnect()
+    assert.deepEqual(
+      new Set([await asking.readLine(), await asking.readLine()]),
+      new Set(['stream ok', 'three ok']),
+    )
     assert.deepEqual(done().sort(), ['four', 'one', 'three', 'two'])
   })
 
   it('keeps only one copy of a large attachment in memory on each side', async () => {
-    const size = LONG ? 2 ** 30 : 3 * 2 ** 26
+    const size = IS_LONG_RUN ? 2 ** 30 : 3 * 2 ** 26
     const peer = worker(`ipc://${folder}/endpoint`)
     const com = client({ timeout: 300_000 })
-    const faults = com.connect<Faults>(await peer.says(), 'com.foo.faults')
+    const faults = com.connect<Faults>(await peer.readLine(), 'com.foo.faults')
     await faults.size(new Uint8Array(1000))
     const bytes = new Uint8Array(size).fill(1)
-    const [mine, theirs] = [peakOf(process.pid), await faults.peak()]
+    const [mine, theirs] = [readPeakMemory(process.pid), await faults.peak()]
     assert.equal(await faults.size(bytes), size)
-    const [sending, taking] = [peakOf(process.pid) - mine, (await faults.peak()) - theirs]
-    measured(`an attachment of ${size / 2 ** 20} MiB`, sending, taking)
+    const [sending, taking] = [readPeakMemory(process.pid) - mine, (await faults.peak()) - theirs]
+    printMemoryGrowth(`an attachment of ${size / 2 ** 20} MiB`, sending, taking)
     // Copied parts stay in memory until they are garbage-collected
     assert(taking < 1.5 * size, 'it is in memory twice where it comes')
     assert(sending < 0.5 * size, 'it is copied where it is sent')
@@ -264,7 +274,7 @@ describe('fault tolerance', function () {
     const peer = (address?: string): Program =>
       worker(address, { nameserver, certificate: join(folder, 'service') })
     const first = peer(await freeAddress())
-    const before = await first.says()
+    const before = await first.readLine()
     const com = client({ nameserver, connectTimeout: 5000, patience: 100, cache: 0 })
     const faults = await com.locate<Faults>('com.foo.faults')
     assert.equal(await faults.mark('before'), first.process.pid)
@@ -273,7 +283,7 @@ describe('fault tolerance', function () {
     await first.close()
     await assert.rejects(async () => flying, ConnectionLost)
     const second = peer()
-    assert.notEqual(await second.says(), before)
+    assert.notEqual(await second.readLine(), before)
     const answer = call(faults, { timeout: 100_000 }).mark('after')
     assert.equal(await answer, second.process.pid)
     assert.deepEqual(done(), ['before', 'lost', 'after'])
@@ -281,18 +291,20 @@ describe('fault tolerance', function () {
 
   it('does not mistake a client with a blocked event loop for dead', async () => {
     const peer = worker()
-    const faults = client({ patience: 0 }).connect<Faults>(await peer.says(), 'com.foo.faults')
+    const faults = client({ patience: 0 }).connect<Faults>(await peer.readLine(), 'com.foo.faults')
     const flying = faults.slowly('once', 2000)
     await ping(faults)
-    block(2500)
+    blockEventLoop(2500)
     assert.equal(await flying, peer.process.pid)
     assert.deepEqual(done(), ['once'])
   })
 
   it('leaks nothing when clients connect and disconnect, cleanly or not', async () => {
-    const names = also(typescript(join(import.meta.dirname, 'helpers/nameserver.ts'), ['tcp://127.0.0.1:*']))
-    const nameserver = await names.says()
-    const address = await worker(undefined, { nameserver, linger: 100 }).says()
+    const names = also(
+      startTypeScript(join(import.meta.dirname, 'helpers/nameserver.ts'), ['tcp://127.0.0.1:*']),
+    )
+    const nameserver = await names.readLine()
+    const address = await worker(undefined, { nameserver, linger: 100 }).readLine()
     const forwarder = also(new Forwarder(address))
     const through = await forwarder.start()
     const observer = client().connect<Faults>(address, 'com.foo.faults')
@@ -316,21 +328,21 @@ describe('fault tolerance', function () {
     // tests now
     for (let each = 0; each < 12; each++) collectGarbage()
     const held: Record<string, Memory[]> = { client: [], daemon: [], nameserver: [] }
-    for (let round = 0; round < (LONG ? 200 : 9); round++) {
+    for (let round = 0; round < (IS_LONG_RUN ? 200 : 9); round++) {
       for (const isLost of [false, true, false]) await visit(isLost)
       await until(async () => (await observer.statistics()).sessions === 1)
-      names.tell('memory')
-      held.nameserver?.push(JSON.parse(await names.says()) as Memory)
+      names.writeLine('memory')
+      held.nameserver?.push(JSON.parse(await names.readLine()) as Memory)
       held.daemon?.push(await observer.memory())
-      held.client?.push(await memory())
+      held.client?.push(await measureMemory())
     }
     for (const [who, samples] of Object.entries(held)) {
       // Ignore the warm-up, in which code is compiled and caches fill
       const later = samples.slice(samples.length / 4)
-      const grown = (what: keyof Memory): number => growth(later.map((each) => each[what]))
+      const grown = (what: keyof Memory): number => estimateGrowth(later.map((each) => each[what]))
       const all = [grown('heap'), grown('external'), grown('descriptors')] as const
       // A leaked connection would take 18 kB on each side, and 5 descriptors
-      const most = LONG ? 2000 : 20_000
+      const most = IS_LONG_RUN ? 2000 : 20_000
       assert(all[0] < most && all[1] < most && all[2] < 0.5, `${who} grows by ${all} each time`)
     }
   })
@@ -340,7 +352,7 @@ describe('fault tolerance', function () {
       const certificate = Certificate.generate()
       if (secure) await certificate.save(join(folder, 'own'))
       const peer = worker(undefined, secure ? { certificate: join(folder, 'own') } : {})
-      const address = `${await peer.says()}${secure ? `#${certificate.publicKey}` : ''}`
+      const address = `${await peer.readLine()}${secure ? `#${certificate.publicKey}` : ''}`
       const faults = client().connect<Faults>(address, 'com.foo.faults')
       const busy = faults.busy(join(folder, 'free'))
       await until(() => done().length === 1)
@@ -353,7 +365,7 @@ describe('fault tolerance', function () {
 
   it('rejects expired calls with Timeout, without delaying other calls', async () => {
     const peer = worker()
-    const faults = client().connect<Faults>(await peer.says(), 'com.foo.faults')
+    const faults = client().connect<Faults>(await peer.readLine(), 'com.foo.faults')
     await ping(faults)
     const slow = Promise.allSettled(Array.from({ length: 100 }, () => call(faults, { timeout: 300 }).never()))
     assert.equal(await faults.mark('quick'), peer.process.pid)
@@ -371,17 +383,17 @@ describe('misbehaving peers in separate processes', function () {
   let other: Program
 
   const begin = (file: string, ...args: string[]): Program => {
-    const made = typescript(join(import.meta.dirname, file), args)
+    const made = startTypeScript(join(import.meta.dirname, file), args)
     programs.push(made)
     return made
   }
   before(async () => {
     const options = JSON.stringify({ maxUnread: 4e6 })
-    address = await begin('fault-worker.ts', 'tcp://127.0.0.1:*', '/dev/null', options).says()
+    address = await begin('fault-worker.ts', 'tcp://127.0.0.1:*', '/dev/null', options).readLine()
     com = new Context({ heartbeat: HEARTBEAT, patience: 60_000, timeout: 60_000 })
     faults = com.connect<Faults>(address, 'com.foo.faults')
     other = begin('fault-client.ts', address)
-    assert.equal(await other.says(), 'ready')
+    assert.equal(await other.readLine(), 'ready')
   })
   after(async () => {
     await com.close()
@@ -392,7 +404,7 @@ describe('misbehaving peers in separate processes', function () {
     const before = await faults.peak()
     const client = begin('helpers/garbage.ts', address)
     const [said] = await Promise.all([
-      client.says(),
+      client.readLine(),
       (async () => {
         for (let each = 0; each < 500; each++) assert.equal(await faults.size(new Uint8Array(each)), each)
       })(),
@@ -409,8 +421,8 @@ describe('misbehaving peers in separate processes', function () {
   })
 
   it('a client that stops reading a stream pauses its producer, and blocks no other client', async () => {
-    other.tell('patient leave left 0')
-    assert.equal(await other.says(), 'left ok')
+    other.writeLine('patient leave left 0')
+    assert.equal(await other.readLine(), 'left ok')
     for (let each = 0; each < 50; each++) await ping(faults)
     const made = await faults.made()
     assert(made < 30, `${made} were made for who has read one`)
@@ -418,16 +430,16 @@ describe('misbehaving peers in separate processes', function () {
   })
 
   it('a call completes and releases its resources even if its proxy is garbage-collected', async () => {
-    other.tell('patient forget forgotten 200')
-    assert.equal(await other.says(), 'forgotten ok')
+    other.writeLine('patient forget forgotten 200')
+    assert.equal(await other.readLine(), 'forgotten ok')
   })
 
   it('a daemon that sends garbage does not crash the client, and all calls settle', async () => {
     using router = new Router({ linger: 0 })
     const garbage = await router.bind('tcp://127.0.0.1:*')
     const serving = answerGarbage(router)
-    other.tell(`patient any ${garbage} ${LONG ? 100 : 10}`)
-    assert.equal(await other.says(), `${garbage} ok`)
+    other.writeLine(`patient any ${garbage} ${IS_LONG_RUN ? 100 : 10}`)
+    assert.equal(await other.readLine(), `${garbage} ok`)
     router.close()
     await serving
   })

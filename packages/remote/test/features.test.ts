@@ -25,7 +25,7 @@ import {
   type ServeEvent,
   TokenAuthenticator,
 } from '../src/index.ts'
-import { deferred, opened } from './helpers/opened.ts'
+import { deferred, useFixtures } from './helpers/fixtures.ts'
 
 /** Creates a Standard Schema, as validation libraries do. */
 function schema<Value>(text: string, check: (value: unknown) => value is Value): Schema<Value> {
@@ -45,7 +45,7 @@ const trimmed: Schema<string> = {
 }
 
 describe('arguments and results with schemas', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   const shop = async (): Promise<{ order(name: string, price?: number): unknown }> => {
     const daemon = await start()
@@ -107,7 +107,7 @@ describe('arguments and results with schemas', () => {
 })
 
 describe('interface versions', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   @provides('com.foo.old', { version: '1.4' })
   class Old {
@@ -136,7 +136,7 @@ describe('interface versions', () => {
 })
 
 describe('calls by method name', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('take arguments by position or by name, and read and set attributes', async () => {
     @provides('com.foo.counter')
@@ -160,7 +160,7 @@ describe('calls by method name', () => {
 })
 
 describe('a method decorated with @callback', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('reports its errors to both the local handler and the caller', async () => {
     const seen: unknown[] = []
@@ -187,7 +187,7 @@ describe('a method decorated with @callback', () => {
 })
 
 describe('token authentication', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   let people: TokenAuthenticator
   let validated: number
   let daemon: Daemon
@@ -300,7 +300,7 @@ describe('token authentication', () => {
 })
 
 describe('traces', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   const trace = { traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01', tracestate: 'a=1' }
 
   const chain = async (): Promise<{ address: string; com: Context }> => {
@@ -368,7 +368,7 @@ describe('traces', () => {
 })
 
 describe('daemon metrics and logs', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('record the number, outcome and duration of calls for each method', async () => {
     const { promise, resolve } = deferred<string>()
@@ -434,7 +434,7 @@ describe('daemon metrics and logs', () => {
 })
 
 describe('the demo services', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('echo, fail, stream, wait and call back', async () => {
     const { promise: noted, resolve: note } = deferred<string>()

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { freshFolder } from '../../../test/helpers/folder.ts'
 import { type Daemon, Nameserver, type Remote } from '../src/index.ts'
-import { opened } from './helpers/opened.ts'
+import { useFixtures } from './helpers/fixtures.ts'
 import { Program } from './helpers/programs.ts'
 
 interface Who {
@@ -10,7 +10,7 @@ interface Who {
 }
 
 describe('many services with the same interface', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   const folder = freshFolder()
   const MANY = 80
   let names: Nameserver
@@ -62,7 +62,7 @@ describe('many services with the same interface', () => {
     const client = also(
       new Program('sh', [...limited, join(import.meta.dirname, 'helpers/few-files.ts'), names.address]),
     )
-    assert.match(await client.says(), /^answered 200 by [34]$/)
-    assert.equal(await client.exit(), 0)
+    assert.match(await client.readLine(), /^answered 200 by [34]$/)
+    assert.equal(await client.waitForExit(), 0)
   })
 })

@@ -3,18 +3,18 @@ import { once } from 'node:events'
 import { until } from '../../../test/helpers/until.ts'
 import { call, current, oneway } from '../src/index.ts'
 import { freeAddress } from './helpers/address.ts'
-import { block } from './helpers/block.ts'
+import { blockEventLoop } from './helpers/block.ts'
 import { withStoppedClock } from './helpers/clock.ts'
-import { deferred, opened } from './helpers/opened.ts'
-import { deliveryWarnings } from './helpers/warnings.ts'
+import { deferred, useFixtures } from './helpers/fixtures.ts'
+import { recordDeliveryWarnings } from './helpers/warnings.ts'
 
 interface Log {
   write(entry: object): void
 }
 
 describe('one-way calls', () => {
-  const { daemon: start, context } = opened()
-  const warnings = deliveryWarnings()
+  const { daemon: start, context } = useFixtures()
+  const warnings = recordDeliveryWarnings()
 
   it('that waited for a connection are all executed, however long the daemon queues them', async () => {
     const daemon = await start()
@@ -24,7 +24,7 @@ describe('one-way calls', () => {
       // Each call takes longer than the timeout, on both the stopped clock and the real one
       const write = (entry: object): void => {
         written.push(entry)
-        block(11)
+        blockEventLoop(11)
         advance(11)
       }
       daemon.provide('com.foo.log', { write })

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import { Request } from 'czmq'
 import { call, oneway, type RemoteError } from '../src/index.ts'
-import { opened } from './helpers/opened.ts'
+import { useFixtures } from './helpers/fixtures.ts'
 import { Tap } from './helpers/tap.ts'
 import { TRANSPORTS } from './helpers/transports.ts'
 
@@ -43,7 +43,7 @@ const PROGRAM = `const { parentPort, workerData: { gate, transport } } = require
 for (const { name, options } of TRANSPORTS)
   describe(`a busy service (${name})`, function () {
     this.timeout(180_000)
-    const { also, context } = opened()
+    const { also, context } = useFixtures()
 
     async function start(tap?: Tap) {
       const gate = new Int32Array(new SharedArrayBuffer(8))

@@ -6,8 +6,8 @@ import { PassThrough } from 'node:stream'
 import { freshFolder } from '../../../test/helpers/folder.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
 import { execute } from '../src/cli/execute.ts'
-import { opened } from './helpers/opened.ts'
-import { Program, typescript } from './helpers/programs.ts'
+import { useFixtures } from './helpers/fixtures.ts'
+import { Program, startTypeScript } from './helpers/programs.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 const pages = [
@@ -21,10 +21,10 @@ const shown = [...manual.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```
 
 describe('the manual of @czmq/remote', function () {
   this.timeout(180_000)
-  const { also } = opened()
+  const { also } = useFixtures()
   const folder = freshFolder()
   const run = (name: string, ...args: string[]): Program =>
-    also(typescript(join(ROOT, `examples/${name}.ts`), args))
+    also(startTypeScript(join(ROOT, `examples/${name}.ts`), args))
 
   it('includes every example verbatim, and no other TypeScript blocks', () => {
     const files = readdirSync(join(ROOT, 'examples')).flatMap((each) => /^.*(?=\.ts$)/.exec(each) ?? [])
@@ -77,18 +77,18 @@ describe('the manual of @czmq/remote', function () {
     names: Program,
     others: (address: string) => { service: string[]; client: string[] },
   ): Promise<void> => {
-    const args = others((await names.says()).replace('names are at ', ''))
+    const args = others((await names.readLine()).replace('names are at ', ''))
     const service = run('service', ...args.service)
-    assert.equal(await service.says(), 'the service is ready')
+    assert.equal(await service.readLine(), 'the service is ready')
     const client = run('client', ...args.client)
     const [, printed = ''] = /The client prints:\n\n```text\n(.*?)\n```/s.exec(manual) ?? []
-    for (const line of printed.split('\n')) assert.equal(await client.says(), line)
-    assert.equal(await service.says(), 'a client says: goodbye')
-    assert.equal(await client.exit(), 0)
+    for (const line of printed.split('\n')) assert.equal(await client.readLine(), line)
+    assert.equal(await service.readLine(), 'a client says: goodbye')
+    assert.equal(await client.waitForExit(), 0)
     service.process.kill('SIGTERM')
-    assert.equal(await service.exit(), 0)
+    assert.equal(await service.waitForExit(), 0)
     names.process.kill('SIGTERM')
-    assert.equal(await names.exit(), 0)
+    assert.equal(await names.waitForExit(), 0)
   }
 
   it('has working examples of a nameserver, a service and a client', () =>
@@ -103,24 +103,24 @@ describe('the manual of @czmq/remote', function () {
     assert(requests.length > 0)
     if (spawnSync('curl', ['--version']).error) skipWithout(this, 'curl')
     const names = run('nameserver', 'tcp://127.0.0.1:*')
-    const address = (await names.says()).replace('names are at ', '')
-    assert.equal(await run('service', address).says(), 'the service is ready')
-    const gateway = also(typescript(join(ROOT, 'src/cli/main.ts'), ['http', '--nameserver', address]))
-    const [, url = ''] = /^the gateway is at (http:\S+)$/.exec(await gateway.says()) ?? []
+    const address = (await names.readLine()).replace('names are at ', '')
+    assert.equal(await run('service', address).readLine(), 'the service is ready')
+    const gateway = also(startTypeScript(join(ROOT, 'src/cli/main.ts'), ['http', '--nameserver', address]))
+    const [, url = ''] = /^the gateway is at (http:\S+)$/.exec(await gateway.readLine()) ?? []
     for (const [, line = '', answer] of requests) {
       const args = [...line.replace('http://127.0.0.1:8080/', url).matchAll(/'([^']*)'|(\S+)/g)]
       const curl = also(
         new Program('curl', ['--silent', ...args.map(([, quoted, plain]) => quoted ?? plain ?? '')]),
       )
-      assert.equal(await curl.says(), answer, line)
+      assert.equal(await curl.readLine(), answer, line)
     }
   })
 
   it('has a working example of inheritance and of a class without decorators', async () => {
     const program = run('classes')
     for (const line of ['a book and a pen, wrapped', 'noon in Berlin (24 h)'])
-      assert.equal(await program.says(), line)
-    assert.equal(await program.exit(), 0)
+      assert.equal(await program.readLine(), line)
+    assert.equal(await program.waitForExit(), 0)
   })
 
   it('has working examples of a nameserver, a service and a client with certificates', async () => {
@@ -160,7 +160,7 @@ describe('the manual of @czmq/remote', function () {
       'nameservers',
     ]
     // Run all examples in one process
-    const program = also(typescript(join(import.meta.dirname, 'helpers/in-turn.ts'), names))
+    const program = also(startTypeScript(join(import.meta.dirname, 'helpers/in-turn.ts'), names))
     const expected = [
       '1 of 3',
       '2 of 3',
@@ -185,26 +185,26 @@ describe('the manual of @czmq/remote', function () {
       'The caller may not register /com/stock/2',
       '42',
     ]
-    for (const line of expected) assert.equal(await program.says(), line)
-    assert.equal(await program.exit(), 0)
+    for (const line of expected) assert.equal(await program.readLine(), line)
+    assert.equal(await program.waitForExit(), 0)
   })
 
   it('has a working example of a dashboard table', async () => {
     const program = run('tables')
-    assert.equal(await program.says(), 'the table is offered')
-    assert.equal(await program.exit(), 0)
+    assert.equal(await program.readLine(), 'the table is offered')
+    assert.equal(await program.waitForExit(), 0)
   })
 
   it('shows the trace that the OpenTelemetry example prints', async () => {
     const [, printed = ''] = /innermost spans:\n\n```text\n(.*?)\n```/s.exec(manual) ?? []
     const program = run('opentelemetry')
-    for (const line of printed.split('\n')) assert.equal(await program.says(), line)
-    assert.equal(await program.exit(), 0)
+    for (const line of printed.split('\n')) assert.equal(await program.readLine(), line)
+    assert.equal(await program.waitForExit(), 0)
   })
 
   it('has a working example of security', async () => {
     const program = run('secure')
-    assert.equal(await program.says(), 'hello Ada')
-    assert.equal(await program.exit(), 0)
+    assert.equal(await program.readLine(), 'hello Ada')
+    assert.equal(await program.waitForExit(), 0)
   })
 })

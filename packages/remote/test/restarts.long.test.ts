@@ -4,7 +4,7 @@ import { Certificate } from 'czmq'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { until } from '../../../test/helpers/until.ts'
 import { type Daemon, Nameserver, oneway } from '../src/index.ts'
-import { opened } from './helpers/opened.ts'
+import { useFixtures } from './helpers/fixtures.ts'
 
 const ROUNDS = 10
 const INSTANCES = [0, 1, 2]
@@ -16,7 +16,7 @@ interface Ledger {
 
 describe('rolling restarts of three instances under constant load', function () {
   this.timeout(180_000)
-  const { also, context, daemon } = opened()
+  const { also, context, daemon } = useFixtures()
 
   for (const isSecured of [false, true])
     for (const way of ['through a nameserver', 'behind a TCP forwarder'])

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { until } from '../../../test/helpers/until.ts'
 import { batch, type Context, call, current, expose, Nameserver, oneway, ping } from '../src/index.ts'
-import { deferred, opened } from './helpers/opened.ts'
+import { deferred, useFixtures } from './helpers/fixtures.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
 
@@ -38,7 +38,7 @@ const STREAMS: Record<string, () => AsyncIterable<number> | Iterable<number>> = 
 }
 
 describe('a retried call', () => {
-  const { also, context, daemon } = opened()
+  const { also, context, daemon } = useFixtures()
 
   /** Creates a proxy that is connected to the old daemon, and that will reconnect to the new one. */
   async function start(com: Context = context({ patience: 60_000 })) {
@@ -97,12 +97,12 @@ describe('a retried call', () => {
 
   it('is not repeated after part of its stream was read, even if it is idempotent', async () => {
     const { forwarder, proxy } = await start()
-    async function* cutting(): AsyncGenerator<number> {
+    async function* yieldAcrossReset(): AsyncGenerator<number> {
       yield 1
       forwarder.reset()
       yield 2
     }
-    await assert.rejects(async () => call(proxy, { idempotent: true }).upload(cutting()), {
+    await assert.rejects(async () => call(proxy, { idempotent: true }).upload(yieldAcrossReset()), {
       name: 'ConnectionLost',
     })
   })
@@ -166,7 +166,7 @@ describe('a retried call', () => {
 })
 
 describe('a one-way call that waits for a connection', () => {
-  const { also, context, daemon } = opened()
+  const { also, context, daemon } = useFixtures()
 
   async function start() {
     const [service, noted] = [await daemon(), deferred<unknown>()]
@@ -214,7 +214,7 @@ describe('a one-way call that waits for a connection', () => {
 })
 
 describe('calls that wait for a lookup', () => {
-  const { also, context, daemon } = opened()
+  const { also, context, daemon } = useFixtures()
 
   async function start() {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))

@@ -3,14 +3,14 @@ import { once } from 'node:events'
 import { Certificate, Context, curveClient, Dealer } from 'czmq'
 import { AccessDenied, ConfigurationError, current, Daemon, Nameserver, RemoteError } from '../src/index.ts'
 import { isLocal, splitKey } from '../src/transport/curve.ts'
-import { opened } from './helpers/opened.ts'
+import { useFixtures } from './helpers/fixtures.ts'
 
 interface Who {
   who(): string | null
 }
 
 describe('security', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   const service = Certificate.generate()
   const ada = Certificate.generate()
   const who = { who: () => current().caller.key }

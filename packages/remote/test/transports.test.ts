@@ -11,7 +11,7 @@ import { batch, call, current, expose, Nameserver, oneway, ping, type RemoteErro
 import { getRetryDelay } from '../src/transport/connector.ts'
 import { probe } from '../src/transport/probe.ts'
 import { withStoppedClock } from './helpers/clock.ts'
-import { deferred, opened } from './helpers/opened.ts'
+import { deferred, useFixtures } from './helpers/fixtures.ts'
 import { TRANSPORTS } from './helpers/transports.ts'
 
 interface Who {
@@ -20,11 +20,11 @@ interface Who {
   note(value: unknown): void
 }
 
-const withPaths = itIf('a POSIX system', process.platform !== 'win32')
+const itOnPosix = itIf('a POSIX system', process.platform !== 'win32')
 
 for (const { name, options } of TRANSPORTS)
   describe(`either transport (${name})`, () => {
-    const { also, context, daemon } = opened()
+    const { also, context, daemon } = useFixtures()
     const folder = freshFolder()
 
     async function serve(who: string, more: Parameters<typeof daemon>[0] = {}) {
@@ -68,7 +68,7 @@ for (const { name, options } of TRANSPORTS)
       assert.deepEqual([service.transport, context(options).transportTo(service.address)], [name, name])
     })
 
-    withPaths('reports why it cannot connect', async () => {
+    itOnPosix('reports why it cannot connect', async () => {
       assert.match((await failureAt(`ipc://${folder()}/missing`)).message, /No service responds at .*ENOENT/)
       const { message } = await failureAt(await plainServer((socket) => socket.destroy()))
       assert.match(message, /a forwarder without a service/)
@@ -83,7 +83,7 @@ for (const { name, options } of TRANSPORTS)
       for (const each of [web, echo]) assert.equal((await failureAt(each)).name, 'ServiceNotAvailable')
     })
 
-    withPaths('gives each call its own connectTimeout', async () => {
+    itOnPosix('gives each call its own connectTimeout', async () => {
       const proxy = connect(`ipc://${folder()}/missing`, { connectTimeout: 200 })
       let first: Promise<void> | undefined
       await withStoppedClock(async (advance) => {
@@ -98,7 +98,7 @@ for (const { name, options } of TRANSPORTS)
       await first
     })
 
-    withPaths('replaces only a stale socket at a path', async () => {
+    itOnPosix('replaces only a stale socket at a path', async () => {
       const address = `ipc://${folder()}/socket`
       const results = await Promise.allSettled([serve('one', { address }), serve('one', { address })])
       const refusals = results.flatMap((each) => (each.status === 'rejected' ? [each.reason.code] : []))
@@ -204,7 +204,7 @@ for (const { name, options } of TRANSPORTS)
       assert.equal(((await warned)[0] as Error).name, 'DeliveryWarning')
     })
 
-    withPaths('warns if a context closes with one-way calls that cannot be delivered', async () => {
+    itOnPosix('warns if a context closes with one-way calls that cannot be delivered', async () => {
       const com = context({ ...options, connectTimeout: 20 })
       const warned = once(process, 'warning')
       oneway(com.connect<Who>(`ipc://${folder()}/missing`, 'test.who')).note(1)
@@ -214,7 +214,7 @@ for (const { name, options } of TRANSPORTS)
   })
 
 describe('a client', () => {
-  const { also, context, daemon } = opened()
+  const { also, context, daemon } = useFixtures()
   const folder = freshFolder()
 
   it('without a certificate keeps its key and its session when the connection is restored', async () => {
@@ -254,7 +254,7 @@ describe('a client', () => {
     assert.deepEqual(notes, [1, 2])
   })
 
-  withPaths('reports why it cannot connect with ZeroJSON 1.0', async () => {
+  itOnPosix('reports why it cannot connect with ZeroJSON 1.0', async () => {
     const proxy = context().connect<Who>(`ipc://${folder()}/missing`, 'test.who', { version: '1.0' })
     let message = ''
     // A busy machine may need longer for the probe than the call waits

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { until } from '../../../../test/helpers/until.ts'
 import { batch, batchSettled, oneway, RemoteError } from '../../src/index.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 describe('errors in a batch', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('carry their data, like errors of single calls', async () => {
     const daemon = await start()
@@ -33,7 +33,7 @@ describe('errors in a batch', () => {
 })
 
 describe('one-way batches', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('resolve without waiting for their methods, as do one-way calls in a normal batch', async () => {
     const daemon = await start()

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { batch, call, current, method, ping, RemoteError } from '../../src/index.ts'
-import { deferred, opened, timedOut } from '../helpers/opened.ts'
-import { happened, Stock } from '../helpers/stock.ts'
+import { deferred, forceTimeout, useFixtures } from '../helpers/fixtures.ts'
+import { Stock, stockEvents } from '../helpers/stock.ts'
 
 describe('the context of a call', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('provides the session, the annotations and a correlation id that nested calls share', async () => {
     const daemon = await start()
@@ -58,16 +58,16 @@ describe('the context of a call', () => {
 
   it('cancels nested calls', async () => {
     const daemon = await start()
-    happened.length = 0
+    stockEvents.length = 0
     daemon.provide(Stock)
     const com = context()
     const stock = com.connect<Stock>(daemon.address, 'com.foo.stock')
     daemon.provide('com.foo.outer', { run: () => stock.untilAborted() })
     const outer = context().connect<{ run(): Promise<string> }>(daemon.address, 'com.foo.outer')
     await Promise.all([ping(stock), ping(outer)])
-    await timedOut(
+    await forceTimeout(
       (timeout) => call(outer, { timeout }).run(),
-      () => happened.includes('aborted'),
+      () => stockEvents.includes('aborted'),
     )
   })
 
@@ -117,7 +117,7 @@ describe('the context of a call', () => {
 })
 
 describe('hooks', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('wrap calls on the client and the daemon, with the first hook outermost', async () => {
     const daemon = await start()

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { batch, RemoteError, registerType, unregisterType } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('errors of registered classes', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   class OutOfStock extends Error {
     readonly left: number

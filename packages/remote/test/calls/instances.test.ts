@@ -10,8 +10,8 @@ import {
   release,
   SessionExpired,
 } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
-import { happened, Stock } from '../helpers/stock.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { Stock, stockEvents } from '../helpers/stock.ts'
 
 interface Untyped {
   [name: string]: (...args: unknown[]) => unknown
@@ -25,10 +25,10 @@ interface Drawer {
 let inprocs = 0
 
 describe('instances of a service class', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   beforeEach(() => {
-    happened.length = 0
+    stockEvents.length = 0
   })
 
   it('are created per session by default', async () => {
@@ -60,7 +60,7 @@ describe('instances of a service class', () => {
     const com = context()
     await com.connect<Stock>(daemon.address, 'com.foo.stock').count()
     await com.close()
-    await until(() => happened.includes('disposed') && daemon.statistics.sessions === 0)
+    await until(() => stockEvents.includes('disposed') && daemon.statistics.sessions === 0)
   })
 
   it("are created and disposed of for each call in 'percall' mode", async () => {
@@ -68,7 +68,7 @@ describe('instances of a service class', () => {
     daemon.provide(Stock, { instance: 'percall' })
     const stock = context().connect<Stock>(daemon.address, 'com.foo.stock')
     assert.deepEqual([await stock.count(), await stock.count()], [1, 1])
-    assert.deepEqual(happened, ['disposed', 'disposed'])
+    assert.deepEqual(stockEvents, ['disposed', 'disposed'])
   })
 
   it("stay alive in 'percall' mode while a returned stream or reference is in use", async () => {
@@ -78,7 +78,7 @@ describe('instances of a service class', () => {
         try {
           for (let each = 0; each < 3; each++) yield this.open
         } finally {
-          happened.push(`items ended, open ${this.open}`)
+          stockEvents.push(`items ended, open ${this.open}`)
         }
       }
       @method drawer(): { inside: Drawer[] } {
@@ -92,7 +92,7 @@ describe('instances of a service class', () => {
       }
       [Symbol.dispose](): void {
         this.open = false
-        happened.push('disposed')
+        stockEvents.push('disposed')
       }
     }
     const daemon = await start()
@@ -103,23 +103,23 @@ describe('instances of a service class', () => {
     for await (const each of desk.items()) seen.push(each)
     assert.deepEqual(seen, [true, true, true])
     const ended = ['items ended, open true', 'disposed']
-    await until(() => happened.length === 2)
+    await until(() => stockEvents.length === 2)
     for await (const each of desk.items()) if (each) break
-    await until(() => happened.length === 4)
-    assert.deepEqual(happened, [...ended, ...ended])
+    await until(() => stockEvents.length === 4)
+    assert.deepEqual(stockEvents, [...ended, ...ended])
     const [drawer] = ((await desk.drawer()) as unknown as { inside: Remote<Drawer>[] }).inside
-    assert.deepEqual([await drawer?.look(), happened.length], [true, 4])
+    assert.deepEqual([await drawer?.look(), stockEvents.length], [true, 4])
     release(drawer as object)
-    await until(() => happened.length === 5)
+    await until(() => stockEvents.length === 5)
     await assert.rejects(async () => desk.strange(), { type: 'TypeError' })
-    assert.equal(happened.length, 6)
+    assert.equal(stockEvents.length, 6)
     oneway(desk).items()
-    await until(() => happened.length === 7)
+    await until(() => stockEvents.length === 7)
     assert.deepEqual(await batch(desk, (each) => [each.one(), each.one()]), [1, 1])
-    assert.equal(happened.length, 9)
+    assert.equal(stockEvents.length, 9)
     assert.deepEqual(await (await desk.items()).next(), { value: true, done: false })
     await com.close()
-    await until(() => happened.length === 11)
+    await until(() => stockEvents.length === 11)
   })
 
   it("fail the call in 'percall' mode if disposal throws, whatever the method returned", async () => {
@@ -149,12 +149,12 @@ describe('instances of a service class', () => {
       counts.push(await each.connect<Stock>(daemon.address, 'com.foo.stock').count())
     assert.deepEqual(counts, [1, 2])
     await daemon.close()
-    assert.deepEqual(happened, ['disposed'])
+    assert.deepEqual(stockEvents, ['disposed'])
   })
 })
 
 describe('plain objects', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('accept arguments by position or by name, and check declared arguments', async () => {
     const daemon = await start()

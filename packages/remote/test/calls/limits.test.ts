@@ -15,7 +15,7 @@ import {
   type Remote,
   ServiceNotAvailable,
 } from '../../src/index.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 import { Stock } from '../helpers/stock.ts'
 
 interface Untyped {
@@ -23,7 +23,7 @@ interface Untyped {
 }
 
 describe('limits', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('reject calls beyond maxInFlight', async () => {
     const daemon = await start({ maxInFlight: 2 })

@@ -22,8 +22,8 @@ import {
   RemoteError,
   release,
 } from '../../src/index.ts'
-import { opened, timedOut } from '../helpers/opened.ts'
-import { happened, Stock } from '../helpers/stock.ts'
+import { forceTimeout, useFixtures } from '../helpers/fixtures.ts'
+import { Stock, stockEvents } from '../helpers/stock.ts'
 
 interface Untyped {
   [name: string]: (...args: unknown[]) => unknown
@@ -34,13 +34,13 @@ let inprocs = 0
 
 for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
   describe(`calls over ${transport.slice(0, transport.indexOf(':'))}`, () => {
-    const { daemon: start, context } = opened()
+    const { daemon: start, context } = useFixtures()
     let daemon: Daemon
     let com: Context
     let stock: Remote<Stock>
 
     beforeEach(async () => {
-      happened.length = 0
+      stockEvents.length = 0
       daemon = await start({ address: transport.replace('calls', () => `calls-${++inprocs}`) })
       daemon.provide(Stock)
       com = context()
@@ -79,12 +79,12 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
         seen,
         Array.from({ length: 5000 }, (_, index) => index),
       )
-      assert.deepEqual(happened, ['quotes ended'])
+      assert.deepEqual(stockEvents, ['quotes ended'])
     })
 
     it('close the generator when the reader stops early', async () => {
       for await (const each of stock.quotes(Number.POSITIVE_INFINITY)) if (each === 10) break
-      await until(() => happened.includes('quotes ended'))
+      await until(() => stockEvents.includes('quotes ended'))
     })
 
     it('accept streams as arguments', async () => {
@@ -183,8 +183,8 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
 
     it("time out, and abort the method's signal", async () => {
       await ping(stock)
-      const isTold = (): boolean => happened.includes('aborted')
-      await timedOut((timeout) => call(stock, { timeout }).untilAborted(), isTold)
+      const isTold = (): boolean => stockEvents.includes('aborted')
+      await forceTimeout((timeout) => call(stock, { timeout }).untilAborted(), isTold)
       const left = await call(stock, { timeout: 60_000 }).remaining()
       assert(left > 0 && left <= 60_000)
     })
@@ -210,15 +210,15 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
         async () => running,
         (error) => error instanceof Cancelled && (error.cause as Error).message === 'no interest',
       )
-      await until(() => happened.includes('aborted'))
+      await until(() => stockEvents.includes('aborted'))
       await assert.rejects(async () => call(stock, { signal: stop.signal }).price('A'), Cancelled)
     })
 
     it('can be one-way', async () => {
       await stock.log('waited for its arrival')
       oneway(stock).log('not waited for')
-      await until(() => happened.includes('not waited for'))
-      assert.equal(happened[0], 'waited for its arrival')
+      await until(() => stockEvents.includes('not waited for'))
+      assert.equal(stockEvents[0], 'waited for its arrival')
     })
 
     it('can be batched in one message', async () => {
@@ -286,7 +286,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
 }
 
 describe('calls over ipc', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('return results and carry large buffers', async () => {
     const daemon = await start({ address: 'ipc://*' })
@@ -298,7 +298,7 @@ describe('calls over ipc', () => {
 })
 
 describe('calls over IPv6', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('work with a daemon that listens on both IPv4 and IPv6', async function () {
     const { lo = [] } = networkInterfaces()

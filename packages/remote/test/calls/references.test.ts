@@ -12,10 +12,10 @@ import {
   release,
   unregisterType,
 } from '../../src/index.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 describe('values passed by reference', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('are released if the call is rejected, and its arguments are not decoded', async () => {
     const gate = deferred()
@@ -94,7 +94,7 @@ describe('values passed by reference', () => {
 })
 
 describe('cached replies', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('are dropped after delivery, even if the client only waits for an earlier call', async () => {
     const daemon = await start()
@@ -117,7 +117,7 @@ describe('cached replies', () => {
 })
 
 describe('listeners', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   const unheard: unknown[] = []
   const note = (reason: unknown): void => void unheard.push(reason)
 

@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { call, ping, RemoteError } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('a stream of jobs', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('produces items on demand, and prefetches as many as the option ahead allows', async () => {
     const daemon = await start()
@@ -44,7 +44,7 @@ describe('a stream of jobs', () => {
 })
 
 describe('a returned file stream', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   const folder = freshFolder()
 
   it('fails the read if the file is missing, and is closed if it is never read', async () => {
@@ -79,7 +79,7 @@ describe('a returned file stream', () => {
 })
 
 describe('streams that fail', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('report a generator error, an item that cannot be serialised, or a closed daemon', async () => {
     const daemon = await start({ grace: 10 })

@@ -8,25 +8,25 @@ import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { execute } from '../../src/cli/execute.ts'
 import { Daemon, TokenAuthenticator } from '../../src/index.ts'
-import { deferred } from '../helpers/opened.ts'
-import { Program, typescript } from '../helpers/programs.ts'
+import { deferred } from '../helpers/fixtures.ts'
+import { Program, startTypeScript } from '../helpers/programs.ts'
 
 const MAIN = join(import.meta.dirname, '../../src/cli/main.ts')
 const MODULE = join(import.meta.dirname, 'modules/stock.ts')
 
 /** Generous timeouts, because the machine may be under load. */
-const PATIENT = { CZMQ_REMOTE_TIMEOUT: '90000', CZMQ_REMOTE_CONNECT_TIMEOUT: '30000' }
+const LONG_TIMEOUTS = { CZMQ_REMOTE_TIMEOUT: '90000', CZMQ_REMOTE_CONNECT_TIMEOUT: '30000' }
 
-interface Ran {
+interface CommandResult {
   code: number
   out: string
   err: string
 }
 
 /** A command that runs in this process. */
-class Running {
+class RunningCommand {
   readonly #stop = new AbortController()
-  readonly ended: Promise<Ran>
+  readonly ended: Promise<CommandResult>
   out = ''
   err = ''
 
@@ -43,7 +43,7 @@ class Running {
     })
     const { signal } = this.#stop
     const streams = { stdin: Readable.from([Buffer.from(stdin)]), stdout, stderr }
-    const settings = args[0] === 'config' ? env : { ...PATIENT, ...env }
+    const settings = args[0] === 'config' ? env : { ...LONG_TIMEOUTS, ...env }
     const code = execute(args, { ...streams, env: settings, signal })
     this.ended = code.then((value) => ({ code: value, out: this.out, err: this.err }))
   }
@@ -54,7 +54,7 @@ class Running {
     return / at ([^\s:]+:\/\/[^\s,]*[^\s,:])/.exec(this.out)?.[1] ?? assert.fail(this.err)
   }
 
-  async stop(): Promise<Ran> {
+  async stop(): Promise<CommandResult> {
     this.#stop.abort(new Error('SIGTERM'))
     return this.ended
   }
@@ -62,17 +62,20 @@ class Running {
 
 describe('the command czmq-remote', () => {
   let folder: string
-  let running: Running[]
+  let running: RunningCommand[]
   let programs: Program[]
 
-  const begin = (...args: string[]): Running => {
-    const made = new Running(args, {})
+  const begin = (...args: string[]): RunningCommand => {
+    const made = new RunningCommand(args, {})
     running.push(made)
     return made
   }
-  const run = (args: readonly string[], env: Record<string, string> = {}, stdin: string = ''): Promise<Ran> =>
-    new Running(args, { env, stdin }).ended
-  const says = async (args: readonly string[], env: Record<string, string> = {}): Promise<string> => {
+  const run = (
+    args: readonly string[],
+    env: Record<string, string> = {},
+    stdin: string = '',
+  ): Promise<CommandResult> => new RunningCommand(args, { env, stdin }).ended
+  const readOutput = async (args: readonly string[], env: Record<string, string> = {}): Promise<string> => {
     const { code, out, err } = await run(args, env)
     assert.equal(code, 0, err)
     return out
@@ -83,7 +86,7 @@ describe('the command czmq-remote', () => {
     assert.equal(ran.code, code, ran.err)
   }
   const main = (...args: string[]): Program => {
-    const made = typescript(MAIN, args)
+    const made = startTypeScript(MAIN, args)
     programs.push(made)
     return made
   }
@@ -103,8 +106,8 @@ describe('the command czmq-remote', () => {
   it('runs a nameserver, and manages its names with nsc', async () => {
     const names = await begin('ns', '-a', 'tcp://127.0.0.1:*', '--store', join(folder, 'names')).address()
     const nsc = (...args: string[]): string[] => ['nsc', ...args, '-n', names]
-    assert.equal(await says(nsc('list')), '')
-    await says(
+    assert.equal(await readOutput(nsc('list')), '')
+    await readOutput(
       nsc(
         'register',
         '/a',
@@ -119,25 +122,25 @@ describe('the command czmq-remote', () => {
         '{"zone":"eu"}',
       ),
     )
-    assert.equal(await says(nsc('list')), '/a\ttcp://127.0.0.1:1\tcom.foo.a com.foo.b\t[fast]\n')
-    assert.equal(await says(nsc('list', '/b')), '')
-    assert.equal(await says(nsc('list', '--tag', 'slow')), '')
+    assert.equal(await readOutput(nsc('list')), '/a\ttcp://127.0.0.1:1\tcom.foo.a com.foo.b\t[fast]\n')
+    assert.equal(await readOutput(nsc('list', '/b')), '')
+    assert.equal(await readOutput(nsc('list', '--tag', 'slow')), '')
     assert.equal(
-      (JSON.parse(await says(nsc('lookup', 'com.foo.b', '--json'))) as { service: string }).service,
+      (JSON.parse(await readOutput(nsc('lookup', 'com.foo.b', '--json'))) as { service: string }).service,
       '/a',
     )
-    assert.match(await says(nsc('list', '--json')), /"data":\{"zone":"eu"\}/)
-    assert.equal(await says(nsc('metadata', '/a', 'slow', 'cheap')), 'slow\ncheap\n')
-    assert.equal(await says(nsc('metadata', '/a')), 'slow\ncheap\n')
-    assert.match(await says(nsc('stat')), /"services":1/)
+    assert.match(await readOutput(nsc('list', '--json')), /"data":\{"zone":"eu"\}/)
+    assert.equal(await readOutput(nsc('metadata', '/a', 'slow', 'cheap')), 'slow\ncheap\n')
+    assert.equal(await readOutput(nsc('metadata', '/a')), 'slow\ncheap\n')
+    assert.match(await readOutput(nsc('stat')), /"services":1/)
     const watching = begin(...nsc('watch'))
     await until(() => watching.out.includes('registered\t/a'))
-    await says(nsc('remove', '/a'))
+    await readOutput(nsc('remove', '/a'))
     await until(() => watching.out.includes('gone\t/a'))
     assert.equal((await watching.stop()).code, 0)
     await fails(1, /There is no service \/a/, ...nsc('remove', '/a'))
     for (const each of ['/b/1', '/b/2', '/c/1', '/c/2'])
-      await says(
+      await readOutput(
         nsc(
           'register',
           each,
@@ -150,11 +153,11 @@ describe('the command czmq-remote', () => {
         ),
       )
     assert.equal(
-      await says(nsc('list', '--any-tag', 'b', '--any-tag', 'x', '--tag', '2')),
+      await readOutput(nsc('list', '--any-tag', 'b', '--any-tag', 'x', '--tag', '2')),
       '/b/2\ttcp://127.0.0.1:1\tcom.foo.b\t[b, 2]\n',
     )
-    assert.equal(await says(nsc('remove', '--prefix', '/b')), '/b/1\n/b/2\n')
-    assert.equal(await says(nsc('remove', '--regex', '.*1', '--interface', 'com.foo.b')), '/c/1\n')
+    assert.equal(await readOutput(nsc('remove', '--prefix', '/b')), '/b/1\n/b/2\n')
+    assert.equal(await readOutput(nsc('remove', '--regex', '.*1', '--interface', 'com.foo.b')), '/c/1\n')
     await fails(1, /There is no such service/, ...nsc('remove', '--prefix', '/b'))
     await fails(2, /needs the name of a service, or --prefix/, ...nsc('remove'))
     await fails(2, /needs the name of a service, or --prefix/, ...nsc('remove', '/c/2', '--prefix', '/c'))
@@ -170,16 +173,19 @@ describe('the command czmq-remote', () => {
     const service = new Program(process.execPath, args)
     programs.push(service)
     assert.match(
-      await service.says(),
+      await service.readLine(),
       /^\/com\/foo\/1 is at .*: com\.foo\.stock, com\.foo\.instance, com\.foo\.bytes$/,
     )
     const call = (...args: string[]): string[] => ['call', ...args, '-n', names]
-    assert.equal(await says(call('com.foo.stock', 'price', 'ZMQ', '2')), '6\n')
-    assert.equal(await says(call('com.foo.stock', 'price', 'count=3', 'symbol=ZMQ', '--named')), '9\n')
+    assert.equal(await readOutput(call('com.foo.stock', 'price', 'ZMQ', '2')), '6\n')
+    assert.equal(await readOutput(call('com.foo.stock', 'price', 'count=3', 'symbol=ZMQ', '--named')), '9\n')
     await fails(1, /BadRequest: .* has no version here/, ...call('com.foo.instance', 'name', '--wants', '1'))
     const byEnvironment = { CZMQ_REMOTE_NAMESERVER: names }
-    assert.equal(await says(['call', 'com.foo.stock', 'price', 'A', '--wants', '1'], byEnvironment), '1\n')
-    assert.equal(await says(call('com.foo.instance', 'name', '--token', 'good')), '"the one"\n')
+    assert.equal(
+      await readOutput(['call', 'com.foo.stock', 'price', 'A', '--wants', '1'], byEnvironment),
+      '1\n',
+    )
+    assert.equal(await readOutput(call('com.foo.instance', 'name', '--token', 'good')), '"the one"\n')
     await fails(1, /AccessDenied/, ...call('com.foo.instance', 'name', '--token', 'bad'))
     await fails(1, /did you mean 'price'/, ...call('com.foo.stock', 'prise'))
     await fails(
@@ -189,22 +195,22 @@ describe('the command czmq-remote', () => {
     )
     const [input, output] = [join(folder, 'in'), join(folder, 'out')]
     writeFileSync(input, new Uint8Array(1000))
-    assert.equal(await says(call('com.foo.bytes', 'size', `@${input}`)), '1000\n')
+    assert.equal(await readOutput(call('com.foo.bytes', 'size', `@${input}`)), '1000\n')
     assert.equal((await run(call('com.foo.bytes', 'size', '@-'), {}, 'four')).out, '4\n')
-    await says(call('com.foo.bytes', 'make', '3', '-o', output))
+    await readOutput(call('com.foo.bytes', 'make', '3', '-o', output))
     assert.equal(readFileSync(output, 'utf8'), 'AAA')
-    assert.equal(await says(call('com.foo.bytes', 'make', '2')), 'AA')
-    assert.equal(await says(call('com.foo.bytes', 'parts', '-o', output)), '')
+    assert.equal(await readOutput(call('com.foo.bytes', 'make', '2')), 'AA')
+    assert.equal(await readOutput(call('com.foo.bytes', 'parts', '-o', output)), '')
     assert.equal(readFileSync(output, 'utf8'), 'one two')
-    assert.equal(await says(call('com.foo.bytes', 'parts')), 'one two')
+    assert.equal(await readOutput(call('com.foo.bytes', 'parts')), 'one two')
     service.process.kill('SIGTERM')
-    assert.equal(await service.exit(), 0)
-    assert.equal(await says(['nsc', 'list', '/com', '-n', names]), '', 'the name is given back')
+    assert.equal(await service.waitForExit(), 0)
+    assert.equal(await readOutput(['nsc', 'list', '/com', '-n', names]), '', 'the name is given back')
     await fails(
       1,
       /provides nothing/,
       'run',
-      join(import.meta.dirname, '../helpers/opened.ts'),
+      join(import.meta.dirname, '../helpers/fixtures.ts'),
       '-a',
       'tcp://127.0.0.1:*',
     )
@@ -227,22 +233,25 @@ describe('the command czmq-remote', () => {
     await fails(2, /stacks must be off, on or variables/, 'echo', '--stacks', 'all')
     const echo = begin('echo', '--shutdown', '--verbose', '--stacks', 'variables')
     const at = ['--at', await echo.address()]
-    assert.equal(await says(['call', ...at]), 'org.czmq.echo\norg.pycom.demo\n')
-    assert.equal(await says(['call', 'org.czmq.echo', 'generator', '3', ...at]), '0\n1\n2\n')
+    assert.equal(await readOutput(['call', ...at]), 'org.czmq.echo\norg.pycom.demo\n')
+    assert.equal(await readOutput(['call', 'org.czmq.echo', 'generator', '3', ...at]), '0\n1\n2\n')
     const output = join(folder, 'out')
-    assert.equal(await says(['call', 'org.czmq.echo', 'generator', '3', ...at, '--output', output]), '')
+    assert.equal(await readOutput(['call', 'org.czmq.echo', 'generator', '3', ...at, '--output', output]), '')
     assert.equal(readFileSync(output, 'utf8'), '0\n1\n2\n')
     const id = '1234567890123456789'
-    assert.equal(await says(['call', 'org.czmq.echo', 'echo', id, ...at]), `"${id}"\n`)
-    assert.equal(await says(['call', 'org.czmq.echo', 'echo', '{"a":[1,null]}', ...at]), '{"a":[1,null]}\n')
-    assert.equal(await says(['call', 'org.czmq.echo', 'echo', '@@home', ...at]), '"@home"\n')
-    assert.equal(await says(['call', `org.czmq.echo@${at[1]}`, 'echo', '1']), '1\n')
+    assert.equal(await readOutput(['call', 'org.czmq.echo', 'echo', id, ...at]), `"${id}"\n`)
     assert.equal(
-      await says(['call', 'org.pycom.demo', 'echo', 'x=1', '--named', '--legacy', ...at]),
+      await readOutput(['call', 'org.czmq.echo', 'echo', '{"a":[1,null]}', ...at]),
+      '{"a":[1,null]}\n',
+    )
+    assert.equal(await readOutput(['call', 'org.czmq.echo', 'echo', '@@home', ...at]), '"@home"\n')
+    assert.equal(await readOutput(['call', `org.czmq.echo@${at[1]}`, 'echo', '1']), '1\n')
+    assert.equal(
+      await readOutput(['call', 'org.pycom.demo', 'echo', 'x=1', '--named', '--legacy', ...at]),
       '{"x":1}\n',
     )
     const several = ['call', 'org.pycom.demo', 'echo', 'a=1', 'b=7e10', 'a=12E3', '--named', ...at]
-    assert.equal(await says(several), '{"a":[1,"12E3"],"b":"7e10"}\n')
+    assert.equal(await readOutput(several), '{"a":[1,"12E3"],"b":"7e10"}\n')
     await fails(1, /RemoteError 1000: oh \{"text":"oh"\}/, 'call', 'org.czmq.echo', 'error', 'oh', ...at)
     await fails(
       1,
@@ -264,7 +273,7 @@ describe('the command czmq-remote', () => {
       '50',
       ...at,
     )
-    assert.equal(await says(['call', 'org.czmq.echo', 'onewayEcho', 'hello', '--oneway', ...at]), '')
+    assert.equal(await readOutput(['call', 'org.czmq.echo', 'onewayEcho', 'hello', '--oneway', ...at]), '')
     await until(() => echo.out.includes('hello\n'))
     const logged = echo.err
       .trimEnd()
@@ -274,7 +283,7 @@ describe('the command czmq-remote', () => {
       logged.every((each) => typeof each.correlationId === 'string' && typeof each.milliseconds === 'number'),
     )
     assert(logged.some((each) => each.method === 'error' && each.error === 'RemoteError: oh'))
-    await says(['call', 'org.czmq.echo', 'shutdown', ...at])
+    await readOutput(['call', 'org.czmq.echo', 'shutdown', ...at])
     assert.equal((await echo.ended).code, 0)
     await fails(
       1,
@@ -313,7 +322,7 @@ describe('the command czmq-remote', () => {
     daemon.provide('com.foo.slow', { wait })
     await daemon.registered
     const gateway = main('http', '-n', names, '--grace', '60000')
-    const [url] = /http:\S+/.exec(await gateway.says()) ?? []
+    const [url] = /http:\S+/.exec(await gateway.readLine()) ?? []
     const answer = fetch(`${url}call/com.foo.slow/wait`, { method: 'POST' }).then((response) =>
       response.json(),
     )
@@ -324,7 +333,7 @@ describe('the command czmq-remote', () => {
     })
     finish.resolve()
     assert.equal(await answer, 'done')
-    assert.equal(await gateway.exit(), 0)
+    assert.equal(await gateway.waitForExit(), 0)
   })
 
   it('enforces the authentication and access rules of a settings file', async () => {
@@ -347,7 +356,7 @@ describe('the command czmq-remote', () => {
       at,
       ...more,
     ]
-    assert.match(await says(call('who', '--token', token)), /"user":"ada"/)
+    assert.match(await readOutput(call('who', '--token', token)), /"user":"ada"/)
     await fails(1, /AccessDenied: The call needs a token/, ...call('who'))
     await fails(1, /AccessDenied/, ...call('who', '--token', '-Vforged'))
     await fails(1, /AccessDenied/, ...call('nan', '--token', token))
@@ -359,7 +368,9 @@ describe('the command czmq-remote', () => {
   it('accepts durations with and without a unit, and shows defaults', async () => {
     const file = join(folder, 'settings.json')
     writeFileSync(file, '{ "lease": "1m", "connectTimeout": 7 }')
-    const shown = await says(['config', '--config', file, '--timeout', '2s'], { CZMQ_REMOTE_GRACE: '1.5s' })
+    const shown = await readOutput(['config', '--config', file, '--timeout', '2s'], {
+      CZMQ_REMOTE_GRACE: '1.5s',
+    })
     const values = Object.values(JSON.parse(shown) as Record<string, { value: number }>).map(
       ({ value }) => value,
     )
@@ -369,7 +380,7 @@ describe('the command czmq-remote', () => {
       /GRACE must be .* such as 500ms/,
     )
     assert.match(
-      await says(['ns', '--help']),
+      await readOutput(['ns', '--help']),
       /--address.*default:\s+tcp:\/\/127.0.0.1:2012.*--grace.*default:\s+5s/s,
     )
   })
@@ -383,20 +394,20 @@ describe('the command czmq-remote', () => {
 
   it('accepts a world-readable secret key with --allow-exposed, and aligns lists on a terminal', async () => {
     const file = join(folder, 'names')
-    await says(['keygen', file])
+    await readOutput(['keygen', file])
     chmodSync(`${file}_secret`, 0o444)
     const ns = ['ns', '--address', 'tcp://127.0.0.1:*', '--certificate', file]
     await fails(1, /read-only mount.*--allow-exposed/, ...ns)
     const address = await begin(...ns, '--allow-exposed').address()
     const client = ['-n', `${address}#${file}`, '--certificate', file, '--allow-exposed']
-    await says(['nsc', 'register', '/a/long/name', 'tcp://127.0.0.1:1', 'x', ...client])
-    assert.equal(await says(['nsc', 'list', '/a', ...client]), '/a/long/name\ttcp://127.0.0.1:1\tx\n')
-    const { out } = await new Running(['nsc', 'list', '/a', ...client], { isTTY: true }).ended
+    await readOutput(['nsc', 'register', '/a/long/name', 'tcp://127.0.0.1:1', 'x', ...client])
+    assert.equal(await readOutput(['nsc', 'list', '/a', ...client]), '/a/long/name\ttcp://127.0.0.1:1\tx\n')
+    const { out } = await new RunningCommand(['nsc', 'list', '/a', ...client], { isTTY: true }).ended
     assert.equal(
       out,
       'SERVICE       ADDRESS            INTERFACES  TAGS\n/a/long/name  tcp://127.0.0.1:1  x\n',
     )
-    const watch = new Running(['nsc', 'watch', '/a', ...client], { isTTY: true })
+    const watch = new RunningCommand(['nsc', 'watch', '/a', ...client], { isTTY: true })
     running.push(watch)
     await until(() => watch.out.includes('/a/long/name'))
     const [headings = '', row = ''] = watch.out.split('\n')
@@ -405,7 +416,7 @@ describe('the command czmq-remote', () => {
 
   it('generates certificates, and never overwrites one', async () => {
     const file = join(folder, 'ada')
-    assert.match(await says(['keygen', file, '--meta', 'name=Ada']), /^\S{40}\n$/)
+    assert.match(await readOutput(['keygen', file, '--meta', 'name=Ada']), /^\S{40}\n$/)
     assert.equal(statSync(`${file}_secret`).mode & 0o777, 0o600)
     const before = readFileSync(`${file}_secret`, 'utf8')
     await fails(1, /ada_secret exists already/, 'keygen', file)
@@ -413,7 +424,7 @@ describe('the command czmq-remote', () => {
     await fails(2, /--meta needs the form name=value/, 'keygen', join(folder, 'bob'), '--meta', 'x')
     const names = await begin('ns', '-a', 'tcp://127.0.0.1:*', '--certificate', file).address()
     const key = /public-key = "(.{40})"/.exec(readFileSync(file, 'utf8'))?.[1]
-    assert.match(await says(['nsc', 'stat', '-n', `${names}#${key}`]), /"services":0/)
+    assert.match(await readOutput(['nsc', 'stat', '-n', `${names}#${key}`]), /"services":0/)
   })
 
   it('shows the effective settings: flags override the environment, which overrides the file', async () => {
@@ -429,7 +440,7 @@ describe('the command czmq-remote', () => {
       OTHER: 'x',
     }
     assert.deepEqual(
-      JSON.parse(await says(['config', '--timeout', '3', '--metadata', 'a', '--metadata', 'b'], env)),
+      JSON.parse(await readOutput(['config', '--timeout', '3', '--metadata', 'a', '--metadata', 'b'], env)),
       {
         service: { value: '/file', from: 'file' },
         timeout: { value: 3, from: 'flag' },
@@ -452,11 +463,11 @@ describe('the command czmq-remote', () => {
       CZMQ_REMOTE_HTTP_SERVICE_HOST: 'fd00::11',
       CZMQ_REMOTE_HTTP_PORT: 'tcp://[fd00::11]:8080',
     }
-    assert.deepEqual(JSON.parse(await says(['config'], ofServices)), {})
-    assert.deepEqual(JSON.parse(await says(['config'], { CZMQ_REMOTE_HTTP_PORT: '8080' })), {
+    assert.deepEqual(JSON.parse(await readOutput(['config'], ofServices)), {})
+    assert.deepEqual(JSON.parse(await readOutput(['config'], { CZMQ_REMOTE_HTTP_PORT: '8080' })), {
       httpPort: { value: 8080, from: 'environment' },
     })
-    assert.match(await says(['config', '--names']), /^connectTimeout\tCZMQ_REMOTE_CONNECT_TIMEOUT\t/m)
+    assert.match(await readOutput(['config', '--names']), /^connectTimeout\tCZMQ_REMOTE_CONNECT_TIMEOUT\t/m)
     const wrong = async (settings: Record<string, string>, expected: RegExp): Promise<void> => {
       const { code, err } = await run(['config'], settings)
       assert.match(err, expected)
@@ -482,7 +493,7 @@ describe('the command czmq-remote', () => {
     const utf16 = Buffer.from(`\ufeff${text}`, 'utf16le')
     for (const content of [text, `\ufeff${text}`, utf16, Buffer.from(utf16).swap16()]) {
       writeFileSync(file, content)
-      assert.equal(JSON.parse(await says(['config', '--config', file])).service.value, '/Zürich')
+      assert.equal(JSON.parse(await readOutput(['config', '--config', file])).service.value, '/Zürich')
     }
     const refused: [string | Buffer, RegExp][] = [
       [Buffer.from(text, 'latin1'), /settings\.json: line 2 is not UTF-8; save the file as UTF-8\n$/],
@@ -504,7 +515,7 @@ describe('the command czmq-remote', () => {
       throw new Error(hostile)
     }
     daemon.provide('com.foo.bad', { fail, text: () => hostile })
-    const call = (method: string): Promise<Ran> =>
+    const call = (method: string): Promise<CommandResult> =>
       run(['call', 'com.foo.bad', method, '--at', daemon.address])
     const [failed, answered] = [await call('fail'), await call('text')]
     for (const each of [failed.err, answered.out]) {
@@ -525,7 +536,7 @@ describe('the command czmq-remote', () => {
       const given = line.replace('tcp://127.0.0.1:2012', names).replace(/ &$/, '')
       const args = [...given.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '')
       const env = args[0] === 'ns' ? { CZMQ_REMOTE_ADDRESS: names } : { CZMQ_REMOTE_NAMESERVER: names }
-      const made = new Running(args, args[0] === 'config' ? {} : { env })
+      const made = new RunningCommand(args, args[0] === 'config' ? {} : { env })
       running.push(made)
       if (line.endsWith(' &')) await made.address()
       else await made.ended
@@ -535,9 +546,15 @@ describe('the command czmq-remote', () => {
   })
 
   it('prints help, and reports usage errors', async () => {
-    assert.match(await says(['--help']), /Usage: czmq-remote .*Exit codes: 0 for success, 1 for a failure/s)
-    assert.match(await says(['nsc', 'register', '--help']), /Usage: czmq-remote nsc register .*Example:/s)
-    assert.equal(await says(['--version']), '0.2.0\n')
+    assert.match(
+      await readOutput(['--help']),
+      /Usage: czmq-remote .*Exit codes: 0 for success, 1 for a failure/s,
+    )
+    assert.match(
+      await readOutput(['nsc', 'register', '--help']),
+      /Usage: czmq-remote nsc register .*Example:/s,
+    )
+    assert.equal(await readOutput(['--version']), '0.2.0\n')
     await fails(2, /unknown command 'nosuch'/, 'nosuch')
     await fails(2, /unknown option '--nosuch'/, 'ns', '--nosuch')
     await fails(2, /call needs an interface, or --at/, 'call')
@@ -550,20 +567,20 @@ describe('the command czmq-remote', () => {
 
   it('shuts down gracefully on SIGTERM, and exits quietly when stdout is closed', async () => {
     const echo = main('echo', '-a', 'tcp://127.0.0.1:*')
-    const at = (await echo.says()).replace('echo is at ', '')
+    const at = (await echo.readLine()).replace('echo is at ', '')
     const slow = run(['call', 'org.czmq.echo', 'slow', '300', '--at', at])
     const counting = main('call', 'org.czmq.echo', 'generator', '1e9', '--at', at)
-    assert.equal(await counting.says(), '0')
+    assert.equal(await counting.readLine(), '0')
     counting.process.stdout?.destroy()
-    assert.equal(await counting.exit(), 0)
+    assert.equal(await counting.waitForExit(), 0)
     const waiting = main('call', 'org.czmq.echo', 'generator', '1e9', '1000', '--at', at)
-    assert.equal(await waiting.says(), '0')
+    assert.equal(await waiting.readLine(), '0')
     waiting.process.kill('SIGINT')
-    await waiting.exit()
+    await waiting.waitForExit()
     assert.equal(waiting.process.signalCode, 'SIGINT')
     echo.process.kill('SIGTERM')
     const { code, out, err } = await slow
     assert.deepEqual([code, out], [0, '"finally"\n'], err)
-    assert.equal(await echo.exit(), 0)
+    assert.equal(await echo.waitForExit(), 0)
   })
 })

@@ -19,7 +19,7 @@ import {
   ServiceNotAvailable,
   uriOf,
 } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { Stock } from '../helpers/stock.ts'
 
 type Item = { total(): string }
@@ -56,7 +56,7 @@ class Keeper {
 type KeeperApi = Keeper['methods']
 
 describe('a proxy that is passed to another peer', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
 
   const stock = async (options: object = {}): Promise<Daemon> => {
     const daemon = await start(options)

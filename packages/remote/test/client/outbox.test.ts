@@ -13,8 +13,8 @@ import {
   ping,
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { deferred, opened } from '../helpers/opened.ts'
-import { deliveryWarnings } from '../helpers/warnings.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { recordDeliveryWarnings } from '../helpers/warnings.ts'
 
 interface Notes {
   note(value: unknown): void
@@ -24,8 +24,8 @@ interface Notes {
 }
 
 describe('a one-way call that cannot be delivered', () => {
-  const { also, context, daemon } = opened()
-  const warnings = deliveryWarnings()
+  const { also, context, daemon } = useFixtures()
+  const warnings = recordDeliveryWarnings()
 
   async function serve() {
     const [service, gate] = [await daemon(), deferred()]
@@ -42,7 +42,7 @@ describe('a one-way call that cannot be delivered', () => {
   }
 
   /** Creates a proxy for a remote object, and then breaks its connection. */
-  async function cutOff(options: ContextOptions = {}) {
+  async function connectAndBreak(options: ContextOptions = {}) {
     const [{ address, notes }, forwarder] = [await serve(), also(new Forwarder())]
     forwarder.backends = [address]
     const com = context(options)
@@ -55,7 +55,7 @@ describe('a one-way call that cannot be delivered', () => {
   }
 
   /** Asserts that exactly one warning is emitted, and that it matches `pattern`. */
-  async function warned(pattern: RegExp): Promise<void> {
+  async function assertOneWarning(pattern: RegExp): Promise<void> {
     await until(() => warnings.length > 0)
     await setImmediate()
     assert.equal(warnings.length, 1)
@@ -66,13 +66,15 @@ describe('a one-way call that cannot be delivered', () => {
     const proxy = context({ connectTimeout: 20 }).connect<Notes>(await freeAddress(), 'test.notes')
     for (const each of [1, 2, 3]) oneway(proxy).note(each)
     await assert.rejects(ping(proxy, { timeout: 60_000 }), { name: 'ServiceNotAvailable' })
-    await warned(/^A one-way call may not have arrived: "ServiceNotAvailable: No service responds at/)
+    await assertOneWarning(
+      /^A one-way call may not have arrived: "ServiceNotAvailable: No service responds at/,
+    )
   })
 
   it('causes a warning if no nameserver responds', async () => {
     const com = context({ nameserver: await freeAddress(), connectTimeout: 20 })
     oneway(com.proxy<Notes>('name:test.notes')).note(1)
-    await warned(/^A one-way call may not have arrived: "ServiceNotAvailable/)
+    await assertOneWarning(/^A one-way call may not have arrived: "ServiceNotAvailable/)
   })
 
   it('causes a warning after the context was closed', async () => {
@@ -81,7 +83,7 @@ describe('a one-way call that cannot be delivered', () => {
     oneway(proxy).note('in time')
     await com.close()
     oneway(proxy).note('too late')
-    await warned(/The connection was closed"$/)
+    await assertOneWarning(/The connection was closed"$/)
     assert.deepEqual(notes, ['in time'])
   })
 
@@ -90,7 +92,7 @@ describe('a one-way call that cannot be delivered', () => {
     const proxy = com.connect<Notes>(await freeAddress(), 'test.notes')
     oneway(call(proxy, { timeout: 60_000 })).note(1)
     await com.close()
-    await warned(/^A context was closed, .* not confirmed within 20 ms$/)
+    await assertOneWarning(/^A context was closed, .* not confirmed within 20 ms$/)
   })
 
   it('causes no warning in a batch, which rejects', async () => {
@@ -107,14 +109,14 @@ describe('a one-way call that cannot be delivered', () => {
     }
     const { address } = await daemon({ address: 'inproc://refusing', handshake })
     oneway(context().connect<Notes>(address, 'test.notes')).note(1)
-    await warned(/^A one-way call may not have arrived: "AccessDenied: no"$/)
+    await assertOneWarning(/^A one-way call may not have arrived: "AccessDenied: no"$/)
   })
 
   it('does not throw if the handshake fails at once', async () => {
     const { address } = await daemon({ address: 'inproc://failing' })
     const com = context({ handshake: { data: () => assert.fail('no credentials') } })
     oneway(com.connect<Notes>(address, 'test.notes')).note(1)
-    await warned(/no credentials/)
+    await assertOneWarning(/no credentials/)
   })
 
   it("includes the peer's reason as one short line in the warning from close()", async () => {
@@ -124,7 +126,7 @@ describe('a one-way call that cannot be delivered', () => {
     const com = context()
     oneway(com.connect<Notes>((await daemon({ handshake })).address, 'test.notes')).note(1)
     await com.close()
-    await warned(/^A context was closed, .*: "AccessDenied: a\\n.{100,400}"$/)
+    await assertOneWarning(/^A context was closed, .*: "AccessDenied: a\\n.{100,400}"$/)
   })
 
   for (const when of ['before', 'after'])
@@ -133,7 +135,7 @@ describe('a one-way call that cannot be delivered', () => {
       if (when === 'after') await ping(proxy)
       oneway(proxy).fail()
       await invoke(proxy, 'nose', [], { oneway: true })
-      await warned(/^A one-way call was not executed: "MethodNotFound: Method 'nose'/)
+      await assertOneWarning(/^A one-way call was not executed: "MethodNotFound: Method 'nose'/)
     })
 
   it('causes no warning in the daemon if its caller gets the error', async () => {
@@ -162,25 +164,25 @@ describe('a one-way call that cannot be delivered', () => {
       },
     })
     await invoke(context().connect(service.address, 'test.news'), 'tell', [() => undefined])
-    await warned(/^A one-way call may not have arrived: "Busy: Too much data/)
+    await assertOneWarning(/^A one-way call may not have arrived: "Busy: Too much data/)
   })
 
   describe('on an object passed by reference', () => {
     it('causes a warning if the connection is not restored in time', async () => {
-      const { book } = await cutOff()
+      const { book } = await connectAndBreak()
       oneway(call(book, { timeout: 20 })).note(1)
-      await warned(/^A one-way call may not have arrived/)
+      await assertOneWarning(/^A one-way call may not have arrived/)
     })
 
     it('causes a warning if the session has ended', async () => {
-      const { com, book } = await cutOff()
+      const { com, book } = await connectAndBreak()
       await com.close()
       oneway(book).note(1)
-      await warned(/The connection was closed"$/)
+      await assertOneWarning(/The connection was closed"$/)
     })
 
     it('is delivered if the connection is restored while the context closes', async () => {
-      const { com, book, notes, restore } = await cutOff({ patience: 60_000 })
+      const { com, book, notes, restore } = await connectAndBreak({ patience: 60_000 })
       oneway(book).note(1)
       const sent = batch(oneway(book), (each) => [each.note(2)])
       const closed = com.close()
@@ -197,14 +199,14 @@ describe('a one-way call that cannot be delivered', () => {
 
     it('causes a warning if its arguments cannot be sent', async () => {
       await invoke(await connect(), 'note', { value: 1n }, { oneway: true })
-      await warned(/"TypeError: .*BigInt/)
+      await assertOneWarning(/"TypeError: .*BigInt/)
     })
 
     it('causes a warning if it times out while queued behind another call', async () => {
       const proxy = await connect()
       proxy.wait().catch(() => undefined)
       oneway(call(proxy, { timeout: 20 })).fail()
-      await warned(/^A one-way call may not have arrived/)
+      await assertOneWarning(/^A one-way call may not have arrived/)
     })
 
     it('causes no warning if it arrives and its method throws', async () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { format, inspect } from 'node:util'
 import { introspect, oneway } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('a proxy', () => {
-  const { context, daemon } = opened()
+  const { context, daemon } = useFixtures()
 
   it('can be formatted and inspected without making a call', async () => {
     const service = await daemon({ metrics: true })

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { collectRepeatedly } from '../../../../test/helpers/gc.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { call, current, isProxy, oneway, ping, release, uriOf } from '../../src/index.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 describe('callbacks', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   /** Starts a service whose method `given` passes the client's callback to `body`. */
   async function serve<Result>(

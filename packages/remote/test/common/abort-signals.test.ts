@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { getEventListeners } from 'node:events'
 import { call } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe('an AbortSignal shared by calls', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   // Node keeps a signal of AbortSignal.any alive for as long as it has a listener
   it('has one listener while they run, and none afterwards', async () => {

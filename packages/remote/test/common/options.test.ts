@@ -15,14 +15,14 @@ import {
   provides,
   TokenAuthenticator,
 } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 /** A number as a string, as it is read from an environment variable. */
-const TEXT = '5000' as unknown as number
+const NUMERIC_STRING = '5000' as unknown as number
 const ADDRESS = 'tcp://127.0.0.1:*'
 
 describe('options of the wrong type', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
 
   const isRefused = async (name: string, make: () => unknown): Promise<void> => {
     await assert.rejects(
@@ -36,7 +36,7 @@ describe('options of the wrong type', () => {
   }
 
   it('are rejected with the option name, the expected type and the value', async () => {
-    await assert.rejects(async () => new Context({ timeout: TEXT }), {
+    await assert.rejects(async () => new Context({ timeout: NUMERIC_STRING }), {
       message:
         "The option 'timeout' must be a number of milliseconds, but it is the string '5000': convert it with Number()",
     })
@@ -47,9 +47,12 @@ describe('options of the wrong type', () => {
     const com = context({ nameserver: names.address })
     const proxy = com.connect<{ add(): void }>((await start()).address, 'com.foo.adder')
     for (const name of ['timeout', 'connectTimeout', 'patience', 'linger', 'cache'])
-      await isRefused(name, () => new Context({ [name]: TEXT }))
-    await isRefused('heartbeat.timeout', () => new Context({ heartbeat: { interval: 1, timeout: TEXT } }))
-    await isRefused('discovery.timeout', () => new Context({ discovery: { timeout: TEXT } }))
+      await isRefused(name, () => new Context({ [name]: NUMERIC_STRING }))
+    await isRefused(
+      'heartbeat.timeout',
+      () => new Context({ heartbeat: { interval: 1, timeout: NUMERIC_STRING } }),
+    )
+    await isRefused('discovery.timeout', () => new Context({ discovery: { timeout: NUMERIC_STRING } }))
     await isRefused('balance', () => new Context({ balance: '5000' as never }))
     for (const name of [
       'grace',
@@ -60,23 +63,26 @@ describe('options of the wrong type', () => {
       'maxMessageSize',
       'insecure',
     ]) {
-      await isRefused(name, () => Daemon.start({ address: ADDRESS, [name]: TEXT }))
-      await isRefused(name, () => Nameserver.start({ address: ADDRESS, [name]: TEXT }))
+      await isRefused(name, () => Daemon.start({ address: ADDRESS, [name]: NUMERIC_STRING }))
+      await isRefused(name, () => Nameserver.start({ address: ADDRESS, [name]: NUMERIC_STRING }))
     }
-    const authentication = { validate: () => null, cache: TEXT }
+    const authentication = { validate: () => null, cache: NUMERIC_STRING }
     await isRefused('authentication.cache', () => Daemon.start({ address: ADDRESS, authentication }))
     for (const name of ['timeout', 'retries', 'ahead', 'signal', 'idempotent']) {
-      await isRefused(name, () => call(proxy, { [name]: TEXT }))
-      await isRefused(name, () => invoke(proxy, 'add', [], { [name]: TEXT }))
-      await isRefused(name, () => ping(proxy, { [name]: TEXT }))
+      await isRefused(name, () => call(proxy, { [name]: NUMERIC_STRING }))
+      await isRefused(name, () => invoke(proxy, 'add', [], { [name]: NUMERIC_STRING }))
+      await isRefused(name, () => ping(proxy, { [name]: NUMERIC_STRING }))
     }
-    await isRefused('lookupDelay', () => com.locate('com.foo', { lookupDelay: TEXT }))
+    await isRefused('lookupDelay', () => com.locate('com.foo', { lookupDelay: NUMERIC_STRING }))
     await isRefused('tags', () => com.locate('com.foo', { tags: '5000' as never }))
     await isRefused('version', () => com.connect(ADDRESS, 'com.foo', { version: '5000' as never }))
-    await isRefused('lifetime', () => new TokenAuthenticator({ verify: () => null, lifetime: TEXT }))
-    await isRefused('note', () => new Echo({ note: TEXT as never }))
-    await isRefused('slack', () => JournalStore.open('/nowhere/names', { slack: TEXT }))
-    await isRefused('timeout', () => HttpGateway.start({ context: com, timeout: TEXT }))
+    await isRefused(
+      'lifetime',
+      () => new TokenAuthenticator({ verify: () => null, lifetime: NUMERIC_STRING }),
+    )
+    await isRefused('note', () => new Echo({ note: NUMERIC_STRING as never }))
+    await isRefused('slack', () => JournalStore.open('/nowhere/names', { slack: NUMERIC_STRING }))
+    await isRefused('timeout', () => HttpGateway.start({ context: com, timeout: NUMERIC_STRING }))
   })
 
   it('are not printed in the error if they may be secret', async () => {
@@ -102,7 +108,7 @@ describe('options of the wrong type', () => {
 })
 
 describe('options that are null', () => {
-  const { also } = opened()
+  const { also } = useFixtures()
 
   it('are treated as omitted', async () => {
     const none = (...names: string[]): object => Object.fromEntries(names.map((each) => [each, null]))

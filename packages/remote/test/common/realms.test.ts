@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { runInNewContext } from 'node:vm'
 import { toPlainJson } from '../../src/http/plain-json.ts'
 import { RemoteError, registerType, seal, unregisterType } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 const values: [code: string, value: unknown][] = [
   ['({ a: { b: [1, undefined] } })', { a: { b: [1, undefined] } }],
@@ -18,7 +18,7 @@ const values: [code: string, value: unknown][] = [
 ]
 
 describe('a value from another realm', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   const ofRealm = (code: string): unknown => runInNewContext(code) as unknown
 
   it('is sent and received like a value from this realm', async () => {

@@ -3,7 +3,7 @@ import { setLongTimeout } from '../../src/common/timer.ts'
 import { MemoryStore } from '../../src/index.ts'
 import { record } from '../helpers/records.ts'
 
-const DAY = 24 * 3_600_000
+const DAY_MS = 24 * 3_600_000
 
 describe('a timer', () => {
   const real = globalThis.setTimeout
@@ -31,7 +31,7 @@ describe('a timer', () => {
   })
 
   it('splits long delays into steps, and never fires for Infinity', () => {
-    for (const time of [0, 5, 2 ** 31 - 1, 2 ** 31, 100 * DAY]) {
+    for (const time of [0, 5, 2 ** 31 - 1, 2 ** 31, 100 * DAY_MS]) {
       let done = false
       waited = []
       setLongTimeout(time, () => {
@@ -46,7 +46,7 @@ describe('a timer', () => {
 
   it('does not spin for records that expire in months', async () => {
     const store = new MemoryStore()
-    await store.put(record('a', { expires: Date.now() + 100 * DAY }))
+    await store.put(record('a', { expires: Date.now() + 100 * DAY_MS }))
     fire()
     assert.deepEqual(waited, [2 ** 31 - 1])
     assert.equal(store.get('a')?.service, 'a')

@@ -5,7 +5,7 @@ import { Context } from '../../src/index.ts'
 const [, , nameserver = ''] = process.argv
 const com = new Context({ nameserver })
 const who = await com.locate<{ who(): number }>('com.foo.who', { balance: 'roundRobin' })
-const called = new Set([await who.who(), await who.who(), await who.who()])
+const calledServices = new Set([await who.who(), await who.who(), await who.who()])
 const files: number[] = []
 try {
   for (;;) files.push(openSync('/dev/null', 'r'))
@@ -13,7 +13,7 @@ try {
   // The descriptor limit has been reached
 }
 let answered = 0
-for (; answered < 200; answered++) called.add(await who.who())
+for (; answered < 200; answered++) calledServices.add(await who.who())
 for (const each of files) closeSync(each)
-console.log(`answered ${answered} by ${called.size}`)
+console.log(`answered ${answered} by ${calledServices.size}`)
 await com.close()

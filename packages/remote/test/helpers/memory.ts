@@ -17,7 +17,7 @@ export interface Memory {
  * Collects garbage until memory use is stable, and returns it. Sent buffers are freed a few event loop
  * iterations after their owners.
  */
-export async function memory(): Promise<Memory> {
+export async function measureMemory(): Promise<Memory> {
   let held = measure()
   for (let same = 0; same < 2; ) {
     await setImmediate()
@@ -39,7 +39,7 @@ function measure(): Memory {
  * Returns the growth per sample as the median of the slopes between all pairs, which is robust against
  * outliers.
  */
-export function growth(values: readonly number[]): number {
+export function estimateGrowth(values: readonly number[]): number {
   const slopes = values.flatMap((one, index) =>
     values.slice(index + 1).map((other, distance) => (other - one) / (distance + 1)),
   )

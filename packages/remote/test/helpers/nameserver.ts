@@ -7,7 +7,7 @@
 // - `find PORT` discovers a nameserver by its announcements.
 import { createInterface } from 'node:readline'
 import { Context, NAMESERVER, Nameserver, type NameserverApi } from '../../src/index.ts'
-import { memory } from './memory.ts'
+import { measureMemory } from './memory.ts'
 
 const [, , address = 'tcp://127.0.0.1:*', ...peers] = process.argv
 const heartbeat = { interval: 200, timeout: 2000 }
@@ -27,7 +27,7 @@ async function answer(command = '', ...args: string[]): Promise<string> {
     await self.register('tcp://127.0.0.1:1', ['com.foo.x'], args[0] ?? '', { boot: args[1] ?? '' })
     return 'registered'
   }
-  if (command === 'memory') return JSON.stringify(await memory())
+  if (command === 'memory') return JSON.stringify(await measureMemory())
   if (command === 'heard') return String(names.peers.heard)
   if (command === 'list')
     return (await self.list())

@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto'
 const ip = (...args: string[]): void => void execFileSync('ip', args, { stdio: 'pipe' })
 
 /** Waits until the link is up, which takes the kernel a moment. Until then, a beacon finds no network. */
-function untilRunning(host: string): void {
+function waitUntilRunning(host: string): void {
   const end = Date.now() + 10_000
   const state = (): string => execFileSync('ip', ['-n', host, 'link', 'show', 'cable'], { encoding: 'utf8' })
   while (!state().includes('state UP'))
@@ -41,8 +41,8 @@ export class Network {
     ip('-n', one, 'addr', 'add', `${this.address}/24`, 'dev', 'cable')
     ip('-n', other, 'addr', 'add', '10.213.0.2/24', 'dev', 'cable')
     ip('-n', other, 'link', 'set', 'cable', 'up')
-    this.mend()
-    for (const host of [one, other]) untilRunning(host)
+    this.reconnect()
+    for (const host of [one, other]) waitUntilRunning(host)
   }
 
   #host(which: 'a' | 'b'): string {
@@ -60,11 +60,11 @@ export class Network {
   }
 
   /** Takes the link down, without resetting any connection. */
-  cut(): void {
+  disconnect(): void {
     ip('-n', this.#host('a'), 'link', 'set', 'cable', 'down')
   }
 
-  mend(): void {
+  reconnect(): void {
     ip('-n', this.#host('a'), 'link', 'set', 'cable', 'up')
   }
 

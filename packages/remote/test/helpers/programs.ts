@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 
 const RUNNER = join(import.meta.dirname, '../../../../scripts/test/program.mjs')
-const DEADLINE = 90_000
+const READ_TIMEOUT_MS = 90_000
 
 /** A child process whose output is read line by line. */
 export class Program {
@@ -24,10 +24,10 @@ export class Program {
   }
 
   /** Resolves to the next line of output. */
-  async says(): Promise<string> {
+  async readLine(): Promise<string> {
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(new Error(`nothing within ${DEADLINE} ms`)), DEADLINE)
+      timer = setTimeout(() => reject(new Error(`nothing within ${READ_TIMEOUT_MS} ms`)), READ_TIMEOUT_MS)
     })
     const { value, done } = await Promise.race([this.#lines.next(), late]).finally(() => clearTimeout(timer))
     if (done) throw new Error('the program has ended')
@@ -35,12 +35,12 @@ export class Program {
   }
 
   /** Writes a line to stdin. */
-  tell(line: string): void {
+  writeLine(line: string): void {
     this.process.stdin?.write(`${line}\n`)
   }
 
   /** Waits for the process to exit, and resolves to its exit code. */
-  async exit(): Promise<number | null> {
+  async waitForExit(): Promise<number | null> {
     await this.#ended
     return this.process.exitCode
   }
@@ -53,12 +53,12 @@ export class Program {
 }
 
 /** Starts a TypeScript program. */
-export function typescript(path: string, args: readonly string[] = [], cwd?: string): Program {
+export function startTypeScript(path: string, args: readonly string[] = [], cwd?: string): Program {
   return new Program(process.execPath, [RUNNER, path, ...args], cwd)
 }
 
 /** Returns a Python interpreter that has the package zmq, or null if none has it. */
-export function python(): string | null {
+export function findPython(): string | null {
   const candidates = ['python3', '/usr/bin/python3']
   return candidates.find((each) => spawnSync(each, ['-c', 'import zmq']).status === 0) ?? null
 }

@@ -2,7 +2,7 @@
 // Prints its address, and shuts down gracefully on SIGTERM.
 import { once } from 'node:events'
 import { behavior, current, Daemon, idempotent, method, provides, type Remote } from '../../src/index.ts'
-import { block } from './block.ts'
+import { blockEventLoop } from './block.ts'
 
 let calls = 0
 const stopped: string[] = []
@@ -53,7 +53,7 @@ class Worker {
   }
 
   @method busy(milliseconds: number): string {
-    block(milliseconds)
+    blockEventLoop(milliseconds)
     return 'done'
   }
 

@@ -18,7 +18,7 @@ export class Order {
 }
 
 /** The events that instances of {@link Stock} have recorded. */
-export const happened: string[] = []
+export const stockEvents: string[] = []
 
 @provides('com.foo.stock')
 @behavior({ instance: 'session' })
@@ -38,12 +38,12 @@ export class Stock {
     try {
       for (let quote = 0; quote < count; quote++) yield quote
     } finally {
-      happened.push('quotes ended')
+      stockEvents.push('quotes ended')
     }
   }
 
   @oneway log(line: string): void {
-    happened.push(line)
+    stockEvents.push(line)
   }
 
   @method async subscribe(callback: (quote: number) => unknown): Promise<unknown> {
@@ -88,7 +88,7 @@ export class Stock {
     const { signal } = current()
     return new Promise((resolve) => {
       signal.addEventListener('abort', () => {
-        happened.push('aborted')
+        stockEvents.push('aborted')
         resolve('aborted')
       })
     })
@@ -103,6 +103,6 @@ export class Stock {
   }
 
   [Symbol.dispose](): void {
-    happened.push('disposed')
+    stockEvents.push('disposed')
   }
 }

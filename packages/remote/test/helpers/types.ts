@@ -65,7 +65,7 @@ interface Everything {
 declare const everything: Remote<Everything>
 declare const stock: Remote<Stock>
 
-export async function compiles(): Promise<void> {
+export async function checkValidUses(): Promise<void> {
   is<Same<Answer<number>, Promise<number>>>()
   const { x, when }: { x: number; when: Date } = await everything.plain(1)
   const later: Map<string, number> = await everything.later()
@@ -119,7 +119,7 @@ export async function compiles(): Promise<void> {
   void [x, when, later, total, order, size, bytes, price, count]
 }
 
-export async function doesNot(): Promise<void> {
+export async function checkInvalidUses(): Promise<void> {
   // @ts-expect-error: a wrong argument
   await everything.plain('1')
   // @ts-expect-error: an argument is missing

@@ -1,5 +1,5 @@
 /** Returns a live list of the messages of each `DeliveryWarning` in the current test of the calling suite. */
-export function deliveryWarnings(): readonly string[] {
+export function recordDeliveryWarnings(): readonly string[] {
   const messages: string[] = []
   const note = ({ name, message }: Error): void => {
     if (name === 'DeliveryWarning') messages.push(message)

@@ -4,25 +4,29 @@ import type { Socket } from 'node:net'
 import { gzipSync } from 'node:zlib'
 import { until } from '../../../../test/helpers/until.ts'
 import type { HttpGateway } from '../../src/http.ts'
-import { connectTo, gatewayTo, responseOf } from './gateway.ts'
+import { connectTo, readResponse, useGateway } from './gateway.ts'
 
-const BINARY = { 'content-type': 'application/octet-stream' }
+const BINARY_HEADERS = { 'content-type': 'application/octet-stream' }
 
 /** Sends the head of a request, but not its body. */
-function unfinished(gateway: HttpGateway, length: number = 10): Socket {
+function sendHeadOnly(gateway: HttpGateway, length: number = 10): Socket {
   const socket = connectTo(gateway)
   socket.write(`POST /call/com.foo.x/size HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${length}\r\n\r\n`)
   return socket
 }
 
 describe('request bodies in the HTTP gateway', () => {
-  const { start } = gatewayTo({ size: (bytes: Uint8Array) => bytes.length, one: () => 1 })
+  const { start } = useGateway({ size: (bytes: Uint8Array) => bytes.length, one: () => 1 })
 
   it('are rejected with a 413 that the client can read if they are too large', async () => {
     const gateway = await start({ maxBody: 1000 })
     const url = `${gateway.url}call/com.foo.x/size`
     for (let round = 0; round < 10; round++) {
-      const response = await fetch(url, { method: 'POST', body: Buffer.alloc(10_000_000), headers: BINARY })
+      const response = await fetch(url, {
+        method: 'POST',
+        body: Buffer.alloc(10_000_000),
+        headers: BINARY_HEADERS,
+      })
       assert.equal(response.status, 413)
       assert.match(((await response.json()) as { error: string }).error, /more than 1000 bytes/)
     }
@@ -34,13 +38,13 @@ describe('request bodies in the HTTP gateway', () => {
     for (let sent = 0; sent < 200; sent++)
       if (!socket.write(`10000\r\n${'x'.repeat(0x10000)}\r\n`)) await once(socket, 'drain')
     socket.end('0\r\n\r\n')
-    assert.equal((await responseOf(socket)).status, 413)
+    assert.equal((await readResponse(socket)).status, 413)
   })
 
   it('are rejected if they are too large after decompression', async () => {
     const gateway = await start({ maxBody: 100_000 })
     const size = async (length: number): Promise<number> => {
-      const headers = { ...BINARY, 'content-encoding': 'gzip' }
+      const headers = { ...BINARY_HEADERS, 'content-encoding': 'gzip' }
       const body = gzipSync(Buffer.alloc(length))
       return (await fetch(`${gateway.url}call/com.foo.x/size`, { method: 'POST', body, headers })).status
     }
@@ -49,18 +53,18 @@ describe('request bodies in the HTTP gateway', () => {
 
   it('do not block other requests while incomplete, and time out with 408', async () => {
     const gateway = await start({ maxConcurrent: 2, timeout: 1000 })
-    const held = Array.from({ length: 10 }, () => unfinished(gateway))
+    const held = Array.from({ length: 10 }, () => sendHeadOnly(gateway))
     await Promise.all(held.map((each) => once(each, 'connect')))
     const response = await fetch(`${gateway.url}call/com.foo.x/one`)
     assert.equal(await response.json(), 1)
-    for (const { status, head } of await Promise.all(held.map(responseOf))) {
+    for (const { status, head } of await Promise.all(held.map(readResponse))) {
       assert.equal(status, 408)
       assert.match(head, /connection: close/i)
     }
   })
 
   it('time out if they arrive one byte at a time', async () => {
-    const socket = unfinished(await start({ timeout: 500 }), 1_000_000)
+    const socket = sendHeadOnly(await start({ timeout: 500 }), 1_000_000)
     const timer = setInterval(() => socket.write('x'), 50)
     const [data] = (await once(socket, 'data')) as [Buffer]
     clearInterval(timer)
@@ -70,7 +74,7 @@ describe('request bodies in the HTTP gateway', () => {
 
   it('share a memory budget of maxBody times maxConcurrent', async () => {
     const gateway = await start({ maxBody: 10_000, maxConcurrent: 2 })
-    const held = Array.from({ length: 3 }, () => unfinished(gateway, 10_000))
+    const held = Array.from({ length: 3 }, () => sendHeadOnly(gateway, 10_000))
     let refused = ''
     for (const each of held) {
       each.write('x'.repeat(9000))

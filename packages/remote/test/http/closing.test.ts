@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { deferred } from '../helpers/opened.ts'
-import { connectTo, gatewayTo, responseOf } from './gateway.ts'
+import { deferred } from '../helpers/fixtures.ts'
+import { connectTo, readResponse, useGateway } from './gateway.ts'
 
 describe('a closing gateway', () => {
   let begun = deferred()
@@ -10,7 +10,7 @@ describe('a closing gateway', () => {
     begun = deferred()
     finish = deferred()
   })
-  const { start } = gatewayTo({
+  const { start } = useGateway({
     slow: async () => {
       begun.resolve()
       await finish.promise
@@ -52,7 +52,7 @@ describe('a closing gateway', () => {
     const closed = gateway.close()
     finish.resolve()
     socket.write('{}')
-    assert.match((await responseOf(socket)).head, /^HTTP\/1.1 200 /)
+    assert.match((await readResponse(socket)).head, /^HTTP\/1.1 200 /)
     await closed
   })
 

@@ -17,7 +17,7 @@ import {
 import { LATENCY_BUCKETS } from '../../src/services/metrics.ts'
 import { TestBed } from '../../src/testing.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { deferred } from '../helpers/opened.ts'
+import { deferred } from '../helpers/fixtures.ts'
 
 describe('the dashboard API', () => {
   let bed: TestBed

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { until } from '../../../../test/helpers/until.ts'
 import { current, type Daemon } from '../../src/index.ts'
-import { gatewayTo } from './gateway.ts'
+import { useGateway } from './gateway.ts'
 
 /**
  * Reads server-sent events like a browser, which reconnects whenever the response ends and stops at status
@@ -28,7 +28,7 @@ describe('server-sent events of the gateway', () => {
   beforeEach(() => {
     calls = 0
   })
-  const { start, bed } = gatewayTo({
+  const { start, bed } = useGateway({
     ends: async function* () {
       calls++
       yield 1

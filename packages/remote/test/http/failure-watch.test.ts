@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { BadRequest, current, type Daemon, METRICS, type Remote } from '../../src/index.ts'
-import { deferred, opened } from '../helpers/opened.ts'
-import { deliveryWarnings } from '../helpers/warnings.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { recordDeliveryWarnings } from '../helpers/warnings.ts'
 
 describe('the listener of org.czmq.metrics.read', () => {
-  const { context, daemon } = opened()
-  const warnings = deliveryWarnings()
+  const { context, daemon } = useFixtures()
+  const warnings = recordDeliveryWarnings()
   let metrics: Remote<{ read(onFailures?: unknown): unknown }>
   let service: Remote<{ pass(): void; fail(): void }>
   let notified: string[]

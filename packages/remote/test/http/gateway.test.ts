@@ -19,10 +19,10 @@ import {
   RemoteError,
 } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
-import { deferred } from '../helpers/opened.ts'
+import { deferred } from '../helpers/fixtures.ts'
 
 const KEY = 'a key that is long enough'
-const happened: string[] = []
+const shopEvents: string[] = []
 
 @provides('com.foo.shop')
 class Shop {
@@ -43,7 +43,7 @@ class Shop {
     return Uint8Array.of(1, 2, 255)
   }
   @method sell(count: number = 1): string {
-    happened.push('sold')
+    shopEvents.push('sold')
     return `${count} sold`
   }
   @method size(body: Uint8Array): number {
@@ -66,14 +66,14 @@ class Shop {
     try {
       for (let each = 0; ; each++) yield each
     } finally {
-      happened.push('endless ended')
+      shopEvents.push('endless ended')
     }
   }
   @method @idempotent async *seldom(): AsyncGenerator<string> {
     const { signal } = current()
     yield 'welcome'
     await once(signal, 'abort')
-    happened.push('seldom ended')
+    shopEvents.push('seldom ended')
   }
   @method @idempotent async *broken(): AsyncGenerator<number> {
     yield 1
@@ -81,9 +81,9 @@ class Shop {
   }
   @method @idempotent wait(): Promise<void> {
     const { signal } = current()
-    happened.push('waiting')
+    shopEvents.push('waiting')
     return new Promise((resolve) =>
-      signal.addEventListener('abort', () => resolve(void happened.push('stopped'))),
+      signal.addEventListener('abort', () => resolve(void shopEvents.push('stopped'))),
     )
   }
 }
@@ -121,7 +121,7 @@ describe('the HTTP gateway', () => {
   })
 
   beforeEach(async () => {
-    happened.length = 0
+    shopEvents.length = 0
     await start()
   })
 
@@ -154,7 +154,7 @@ describe('the HTTP gateway', () => {
     assert.match(String(((await answer.json()) as { error: string }).error), /use POST, .*'sell' idempotent/)
     const oneway = { headers: { 'x-czmq-options': 'oneway' } }
     assert.equal((await fetch(`${gateway.url}call/com.foo.shop/sell`, oneway)).status, 405)
-    assert.deepEqual(happened, [])
+    assert.deepEqual(shopEvents, [])
     assert.deepEqual(await post('call/com.foo.shop/sell', { count: 2 }), { status: 200, value: '2 sold' })
     assert.equal((await ask('call/com.foo.shop/introspect')).status, 200)
   })
@@ -245,16 +245,16 @@ describe('the HTTP gateway', () => {
     await reader?.read()
     const before = process.memoryUsage().rss
     abort.abort()
-    await until(() => happened.includes('endless ended'))
+    await until(() => shopEvents.includes('endless ended'))
     assert(process.memoryUsage().rss - before < 200 * 1024 * 1024)
     const leave = new AbortController()
     const waiting = fetch(`${gateway.url}call/com.foo.shop/wait`, { signal: leave.signal }).catch(
       () => undefined,
     )
-    await until(() => happened.includes('waiting'))
+    await until(() => shopEvents.includes('waiting'))
     leave.abort()
     await waiting
-    await until(() => happened.includes('stopped'))
+    await until(() => shopEvents.includes('stopped'))
   })
 
   it('cancels an idle stream when the client disconnects', async () => {
@@ -264,7 +264,7 @@ describe('the HTTP gateway', () => {
     ).body?.getReader()
     await body?.read()
     reader.abort()
-    await until(() => happened.includes('seldom ended'))
+    await until(() => shopEvents.includes('seldom ended'))
   })
 
   it('lists services, their methods and their metrics', async () => {
@@ -294,7 +294,7 @@ describe('the HTTP gateway', () => {
     assert.deepEqual(await answer.json(), { correlationId: 'mine', trace: { traceparent }, token: 'secret' })
     const oneway = { method: 'POST', headers: { 'x-czmq-options': 'oneway' } }
     assert.equal((await fetch(`${gateway.url}call/com.foo.shop/wait`, oneway)).status, 202)
-    await until(() => happened.includes('waiting'))
+    await until(() => shopEvents.includes('waiting'))
   })
 
   it('reports an unavailable nameserver, and keeps serving known services', async () => {
@@ -318,12 +318,12 @@ describe('the HTTP gateway', () => {
     const waiting = [1, 2].map(() =>
       fetch(`${url}call/com.foo.shop/wait`, { signal: leave.signal }).catch(() => undefined),
     )
-    await until(() => happened.length === 2)
+    await until(() => shopEvents.length === 2)
     const refused = await fetch(`${url}services`)
     assert.deepEqual([refused.status, refused.headers.get('retry-after')], [503, '1'])
     leave.abort()
     await Promise.all(waiting)
-    await until(() => happened.filter((each) => each === 'stopped').length === 2)
+    await until(() => shopEvents.filter((each) => each === 'stopped').length === 2)
     assert.equal((await ask('services')).status, 200)
   })
 
@@ -401,6 +401,6 @@ describe('the HTTP gateway', () => {
     await gateway.close()
     await gateway.close()
     await assert.rejects(reading)
-    await until(() => happened.includes('endless ended'))
+    await until(() => shopEvents.includes('endless ended'))
   })
 })

@@ -13,7 +13,7 @@ export interface RawResponse {
  * Sets up a gateway for the object `com.foo.x`, whose methods are idempotent. The gateway is closed after the
  * tests.
  */
-export function gatewayTo(object: Record<string, (...args: never[]) => unknown>): {
+export function useGateway(object: Record<string, (...args: never[]) => unknown>): {
   bed: () => TestBed
   start: (options?: Partial<HttpGatewayOptions>) => Promise<HttpGateway>
 } {
@@ -48,14 +48,14 @@ export function connectTo({ url }: HttpGateway): Socket {
 }
 
 /** Sends a single raw request, and reads until the connection closes. */
-export async function raw(gateway: HttpGateway, ...lines: string[]): Promise<RawResponse> {
+export async function sendRawRequest(gateway: HttpGateway, ...lines: string[]): Promise<RawResponse> {
   const socket = connectTo(gateway)
   socket.write(`${lines.join('\r\n')}\r\nConnection: close\r\n\r\n`)
-  return responseOf(socket)
+  return readResponse(socket)
 }
 
 /** Reads a response until the connection closes. */
-export async function responseOf(socket: Socket): Promise<RawResponse> {
+export async function readResponse(socket: Socket): Promise<RawResponse> {
   let text = ''
   for await (const chunk of socket) text += String(chunk)
   const [head = '', ...body] = text.split('\r\n\r\n')

@@ -6,10 +6,10 @@ import { until } from '../../../../test/helpers/until.ts'
 import { HandshakeQueue, MAX_CONCURRENT_HANDSHAKES, MAX_SLOT_MS } from '../../src/http/handshake-queue.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { Nameserver } from '../../src/index.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 describe("the gateway's CURVE handshakes", () => {
-  const { also, context } = opened()
+  const { also, context } = useFixtures()
 
   it('are limited in concurrency, and do not delay instances without a key', async () => {
     const queue = new HandshakeQueue()

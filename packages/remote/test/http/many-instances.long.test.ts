@@ -8,18 +8,18 @@ import { PROBE_TIMEOUT_MS, Prober } from '../../src/http/probe.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { Nameserver } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { opened } from '../helpers/opened.ts'
-import { typescript } from '../helpers/programs.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { startTypeScript } from '../helpers/programs.ts'
 
 describe('the dashboard with many instances', function () {
   this.timeout(120_000)
-  const { also, context, daemon } = opened()
+  const { also, context, daemon } = useFixtures()
 
   it('marks a killed instance and a failing one long before their next poll', async () => {
     const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
     const client = context({ nameserver })
     const program = join(import.meta.dirname, 'killed-service.ts')
-    const killed = also(typescript(program, [await freeAddress(), nameserver, '/z/killed']))
+    const killed = also(startTypeScript(program, [await freeAddress(), nameserver, '/z/killed']))
     const failing = await daemon({ nameserver, service: '/z/failing', metrics: true, grace: 0 })
     failing.provide('com.foo.x', { run: () => Promise.reject(new Error('no')) })
     // These instances are polled before the other two, and polling 1,000 instances takes 20 s
@@ -27,7 +27,7 @@ describe('the dashboard with many instances', function () {
       await client
         .nameserver()
         .register('tcp://127.0.0.1:1', ['com.foo.a'], `/a/${index}`, { lease: 600_000 })
-    await Promise.all([killed.says(), failing.registered])
+    await Promise.all([killed.readLine(), failing.registered])
     const { url } = also(await HttpGateway.start({ context: client, grace: 0 }))
     const states = async (): Promise<Reply<'summary'>['summary']['states']> =>
       ((await (await fetch(`${url}dashboard/summary`)).json()) as Reply<'summary'>).summary.states
@@ -65,7 +65,7 @@ describe('the dashboard with many instances', function () {
 
 describe('the command czmq-remote http', function () {
   this.timeout(120_000)
-  const { also, context, daemon } = opened()
+  const { also, context, daemon } = useFixtures()
 
   it("reaches all CURVE instances, even beyond libzmq's default socket limit", async () => {
     // Each address needs a connection, and each connection needs three sockets
@@ -83,8 +83,8 @@ describe('the command czmq-remote http', function () {
       await nameserver.register(address, ['com.foo.a'], `/a/${index}`, about)
     }
     const main = join(import.meta.dirname, '../../src/cli/main.ts')
-    const gateway = also(typescript(main, ['http', '-n', names.address]))
-    const [url] = /http:\S+/.exec(await gateway.says()) ?? []
+    const gateway = also(startTypeScript(main, ['http', '-n', names.address]))
+    const [url] = /http:\S+/.exec(await gateway.readLine()) ?? []
     const metrics = await (await fetch(`${url}metrics`)).text()
     assert.equal(metrics.match(/^czmq_remote_up\{.*\} 1$/gm)?.length, count)
   })

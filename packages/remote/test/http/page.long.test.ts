@@ -13,12 +13,12 @@ import { until } from '../../../../test/helpers/until.ts'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import { current, type Daemon, type DaemonOptions, METRICS, Nameserver, TABLES } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { opened } from '../helpers/opened.ts'
-import { typescript } from '../helpers/programs.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { startTypeScript } from '../helpers/programs.ts'
 
 describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
   this.timeout(180_000)
-  const { also, context, daemon } = opened()
+  const { also, context, daemon } = useFixtures()
   const folder = freshFolder()
   let browser: Browser
   let page: Page
@@ -53,10 +53,10 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
 
   it('marks a failing instance and a killed one within 5 s, and reports a lost gateway', async () => {
     const program = join(import.meta.dirname, 'killed-service.ts')
-    const killed = also(typescript(program, [await freeAddress(), nameserver, '/killed']))
+    const killed = also(startTypeScript(program, [await freeAddress(), nameserver, '/killed']))
     await start('/a-good', { run: () => 1 }, { metrics: false })
     const { address } = await start('/failing', { run: () => Promise.reject(new TypeError('no')) })
-    await killed.says()
+    await killed.readLine()
     const gateway = await open()
     await waitForText(page, '.tile', /3 of 3/)
     await waitForText(page, 'tr', /\/a-good.*metrics: true/)
@@ -223,8 +223,8 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
   })
 
   it("shows the example's busy engines and faulty device without accessibility violations", async () => {
-    const example = also(typescript(join(import.meta.dirname, '../../examples/dashboard/main.ts')))
-    const url = (await example.says()).replace('The dashboard is at ', '')
+    const example = also(startTypeScript(join(import.meta.dirname, '../../examples/dashboard/main.ts')))
+    const url = (await example.readLine()).replace('The dashboard is at ', '')
     const views: [fragment: string, selector: string, pattern: RegExp][] = [
       ['', 'tbody', /^Down\/shop\/mail.*Failing\/shop\/payments\/2.*Warning\/agent/],
       ['table?title=Engines', 'tr', /\/engines\/lab\/1node.*busyrender.*reports.*MiB/],
@@ -241,6 +241,6 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     assert.deepEqual(errors, [])
     assert.equal((await fetch(`${url}call/org.czmq.device/open?name=core-1`, { method: 'POST' })).status, 403)
     example.process.kill('SIGTERM')
-    assert.equal(await example.exit(), 0)
+    assert.equal(await example.waitForExit(), 0)
   })
 })

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync } from 'node:zlib'
 import type { HttpGateway } from '../../src/http.ts'
-import { connectTo, gatewayTo, raw, responseOf } from './gateway.ts'
+import { connectTo, readResponse, sendRawRequest, useGateway } from './gateway.ts'
 
 const HOST = 'Host: localhost'
 
 describe("the gateway's HTTP handling", () => {
-  const { start } = gatewayTo({
+  const { start } = useGateway({
     echo: (value: unknown) => value,
     size: (bytes: Uint8Array) => bytes.length,
     count: async function* () {
@@ -57,9 +57,13 @@ describe("the gateway's HTTP handling", () => {
       'ftp://127.0.0.1/services': 400,
     }
     for (const [target, status] of Object.entries(statuses))
-      assert.equal((await raw(gateway, `GET ${target} HTTP/1.1`, HOST)).status, status, target)
+      assert.equal((await sendRawRequest(gateway, `GET ${target} HTTP/1.1`, HOST)).status, status, target)
     // The host of the target takes precedence
-    const { status } = await raw(gateway, 'GET http://localhost/services HTTP/1.1', 'Host: elsewhere.example')
+    const { status } = await sendRawRequest(
+      gateway,
+      'GET http://localhost/services HTTP/1.1',
+      'Host: elsewhere.example',
+    )
     assert.equal(status, 200)
   })
 
@@ -67,21 +71,36 @@ describe("the gateway's HTTP handling", () => {
     const own = ['LOCALHOST:80', 'localhost.', '127.0.0.1.:8080', '[::1]', '[0:0:0:0:0:0:0:1]:1', '127.1']
     const others = ['127.0.0.1.example', 'localhost.example:80', '[::2]', '10.0.0.1', '0.0.0.0']
     for (const host of own)
-      assert.equal((await raw(gateway, 'GET /services HTTP/1.1', `Host: ${host}`)).status, 200, host)
+      assert.equal(
+        (await sendRawRequest(gateway, 'GET /services HTTP/1.1', `Host: ${host}`)).status,
+        200,
+        host,
+      )
     for (const host of others)
-      assert.equal((await raw(gateway, 'GET /services HTTP/1.1', `Host: ${host}`)).status, 421, host)
+      assert.equal(
+        (await sendRawRequest(gateway, 'GET /services HTTP/1.1', `Host: ${host}`)).status,
+        421,
+        host,
+      )
     for (const host of ['localhost:port', 'a@localhost', ''])
-      assert.equal((await raw(gateway, 'GET /services HTTP/1.1', `Host: ${host}`)).status, 400, host)
-    assert.equal((await raw(gateway, 'GET /services HTTP/1.1', HOST, HOST)).status, 400)
-    assert.equal((await raw(gateway, 'GET /services HTTP/1.0')).status, 200, 'HTTP/1.0 needs none')
+      assert.equal(
+        (await sendRawRequest(gateway, 'GET /services HTTP/1.1', `Host: ${host}`)).status,
+        400,
+        host,
+      )
+    assert.equal((await sendRawRequest(gateway, 'GET /services HTTP/1.1', HOST, HOST)).status, 400)
+    assert.equal((await sendRawRequest(gateway, 'GET /services HTTP/1.0')).status, 200, 'HTTP/1.0 needs none')
     const page = [`Host: LocalHost:80`, 'Origin: http://localhost']
-    assert.equal((await raw(gateway, 'GET /services HTTP/1.1', ...page)).status, 200)
+    assert.equal((await sendRawRequest(gateway, 'GET /services HTTP/1.1', ...page)).status, 200)
   })
 
   it('normalises the origins in cors, and refuses to start with invalid ones', async () => {
     gateway = await start({ cors: ['HTTPS://Good.example:443/', 'chrome-extension://abc'] })
     for (const origin of ['https://good.example', 'chrome-extension://abc'])
-      assert.equal((await raw(gateway, 'GET /services HTTP/1.1', HOST, `Origin: ${origin}`)).status, 200)
+      assert.equal(
+        (await sendRawRequest(gateway, 'GET /services HTTP/1.1', HOST, `Origin: ${origin}`)).status,
+        200,
+      )
     for (const origin of ['good.example', 'https://good.example/page', 'https://', ''])
       await assert.rejects(start({ cors: [origin] }), {
         name: 'ConfigurationError',
@@ -97,13 +116,13 @@ describe("the gateway's HTTP handling", () => {
     assert.deepEqual(await allowed('OPTIONS', 'services'), [204, 'GET, HEAD, POST, OPTIONS'])
     assert.deepEqual(await allowed('DELETE', 'services'), [405, 'GET, HEAD, POST, OPTIONS'])
     assert.deepEqual(await allowed('POST', ''), [405, 'GET, HEAD, OPTIONS'])
-    assert.equal((await raw(gateway, 'OPTIONS * HTTP/1.1', HOST)).status, 204)
-    const unknown = await raw(gateway, 'BREW / HTTP/1.1', HOST)
+    assert.equal((await sendRawRequest(gateway, 'OPTIONS * HTTP/1.1', HOST)).status, 204)
+    const unknown = await sendRawRequest(gateway, 'BREW / HTTP/1.1', HOST)
     assert.deepEqual([unknown.status, JSON.parse(unknown.body).error], [501, 'The method is unknown'])
   })
 
   it('explains why a request is malformed', async () => {
-    const { status, body } = await raw(gateway, 'GET /call/com.foo.x/echo?value=é HTTP/1.1', HOST)
+    const { status, body } = await sendRawRequest(gateway, 'GET /call/com.foo.x/echo?value=é HTTP/1.1', HOST)
     assert.equal(status, 400)
     assert.match(JSON.parse(body).error, /must be percent-encoded/)
   })
@@ -198,7 +217,7 @@ describe("the gateway's HTTP handling", () => {
       socket.once('data', (data) => {
         if (String(data).startsWith('HTTP/1.1 100')) socket.write('{"value":"hi"}')
       })
-      const { head: first, body } = await responseOf(socket)
+      const { head: first, body } = await readResponse(socket)
       return `${first.split('\r\n')[0]} ${body}`
     }
     assert.match(await send('/call/com.foo.x/echo', 14), /^HTTP\/1.1 100 Continue HTTP\/1.1 200 OK.*"hi"$/s)
@@ -209,6 +228,6 @@ describe("the gateway's HTTP handling", () => {
   it('responds to clients that half-close after the request', async () => {
     const socket = connectTo(gateway)
     socket.end(`GET /call/com.foo.x/echo?value=hi HTTP/1.1\r\n${HOST}\r\n\r\n`)
-    assert.equal((await responseOf(socket)).body, '"hi"')
+    assert.equal((await readResponse(socket)).body, '"hi"')
   })
 })

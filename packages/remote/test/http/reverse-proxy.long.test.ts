@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { waitForText } from '../../../../test/helpers/tab.ts'
-import { gatewayTo } from './gateway.ts'
+import { useGateway } from './gateway.ts'
 
 /** Serves a gateway below `/czmq`, and replaces the Host header, as nginx does by default. */
 function reverseProxy(target: URL): Server {
@@ -22,7 +22,7 @@ function reverseProxy(target: URL): Server {
 
 describeWith('chromium', hasBrowser, 'the dashboard behind a reverse proxy', function () {
   this.timeout(180_000)
-  const { start } = gatewayTo({ answer: () => 42 })
+  const { start } = useGateway({ answer: () => 42 })
 
   it('calls a method under a path prefix without a trailing slash', async () => {
     const key = 'a key of sufficient length'

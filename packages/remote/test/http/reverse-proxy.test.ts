@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { gatewayTo, raw } from './gateway.ts'
+import { sendRawRequest, useGateway } from './gateway.ts'
 
 describe('a gateway behind a reverse proxy', () => {
-  const { start } = gatewayTo({
+  const { start } = useGateway({
     async *items() {
       yield 1
     },
@@ -12,8 +12,9 @@ describe('a gateway behind a reverse proxy', () => {
   it('accepts same-origin requests with a rewritten Host header only if it has a key', async () => {
     const statusOf = async (options: { key?: string }, site: string, given = key): Promise<number> => {
       const from = ['Host: 127.0.0.1', 'Origin: https://ops.example', `Sec-Fetch-Site: ${site}`]
-      return (await raw(await start(options), 'GET /services HTTP/1.1', ...from, `X-Czmq-Key: ${given}`))
-        .status
+      return (
+        await sendRawRequest(await start(options), 'GET /services HTTP/1.1', ...from, `X-Czmq-Key: ${given}`)
+      ).status
     }
     assert.equal(await statusOf({ key }, 'same-origin'), 200)
     assert.equal(await statusOf({ key }, 'same-origin', 'wrong'), 401)

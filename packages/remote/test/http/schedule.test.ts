@@ -4,7 +4,7 @@ import { selectBatch, TICK_MS } from '../../src/http/dashboard/schedule.ts'
 const NEVER = Number.POSITIVE_INFINITY
 
 /** Returns how often each instance is polled in 20 s. The first `wanted` instances are always due. */
-function requests(count: number, wanted: number = 0): number[] {
+function countPolls(count: number, wanted: number = 0): number[] {
   const all = Array.from({ length: count }, (_, index) => ({
     polledAt: -1000,
     pollDueAt: index < wanted ? 0 : NEVER,
@@ -17,13 +17,13 @@ function requests(count: number, wanted: number = 0): number[] {
 
 describe("the dashboard's polling schedule", () => {
   it('polls each instance once a second, up to 50 instances a second', () => {
-    assert.deepEqual(new Set(requests(50)), new Set([20]))
-    assert.deepEqual(new Set(requests(1000)), new Set([1]))
+    assert.deepEqual(new Set(countPolls(50)), new Set([20]))
+    assert.deepEqual(new Set(countPolls(1000)), new Set([1]))
   })
 
   it('polls prioritised instances early, within the same limit and without starving the others', () => {
-    assert.deepEqual(requests(1000, 2).slice(0, 3), [20, 20, 1])
-    const counts = requests(200, 100)
+    assert.deepEqual(countPolls(1000, 2).slice(0, 3), [20, 20, 1])
+    const counts = countPolls(200, 100)
     assert.equal(
       counts.reduce((sum, each) => sum + each),
       1000,

@@ -15,7 +15,7 @@ function schemaOf(json: JsonSchema, validate: Schema['~standard']['validate']): 
 }
 
 /** Creates a validator whose issues have the field `expected`, as in zod. */
-const typed =
+const createValidator =
   (expected: string, accepts: (value: unknown) => boolean) =>
   (value: unknown): SchemaResult<unknown> => {
     const issue = { message: `not a ${expected}`, expected }
@@ -24,16 +24,16 @@ const typed =
 
 const text = schemaOf(
   { $ref: '#/$defs/a', $defs: { a: { type: 'string' } } },
-  typed('string', (each) => typeof each === 'string'),
+  createValidator('string', (each) => typeof each === 'string'),
 )
-const ten = schemaOf({ type: 'number' }, async (value) => ({ value: value ?? 10 }))
+const defaultsToTen = schemaOf({ type: 'number' }, async (value) => ({ value: value ?? 10 }))
 const date = schemaOf(
   {},
-  typed('date', (each) => each instanceof Date),
+  createValidator('date', (each) => each instanceof Date),
 )
 const bigint = schemaOf(
   {},
-  typed('bigint', (each) => typeof each === 'bigint'),
+  createValidator('bigint', (each) => typeof each === 'bigint'),
 )
 
 const service = {
@@ -47,9 +47,9 @@ const service = {
   book: (at: Date, seats: bigint) => `${at.getTime()} ${seats + 1n}`,
 }
 const methods = {
-  search: { schema: { args: [text, ten] } },
-  middle: { schema: { args: [ten, text] } },
-  counted: { args: ['query', 'limit'], schema: { args: [text, ten] } },
+  search: { schema: { args: [text, defaultsToTen] } },
+  middle: { schema: { args: [defaultsToTen, text] } },
+  counted: { args: ['query', 'limit'], schema: { args: [text, defaultsToTen] } },
   words: { args: ['...words'], schema: { args: [text] } },
   attach: { attachments: ['bytes', null] as const },
   book: { schema: { args: [date, bigint] } },

@@ -10,15 +10,15 @@ import {
   outsideCalls,
   type Remote,
 } from '../../src/index.ts'
-import { deferred, opened, timedOut } from '../helpers/opened.ts'
+import { deferred, forceTimeout, useFixtures } from '../helpers/fixtures.ts'
 
 /** Resolves when the current call is aborted. */
-function aborted(): Promise<unknown> {
+function waitForAbort(): Promise<unknown> {
   return new Promise((resolve) => current().signal.addEventListener('abort', resolve))
 }
 
 describe('work that outlives its call', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   let daemon: Daemon
   let stock: Remote<{ price(): number }>
 
@@ -36,13 +36,13 @@ describe('work that outlives its call', () => {
       begin: (isWaiting: boolean) => {
         contexts.push(current())
         prices.push(gate.promise.then(() => stock.price()))
-        return isWaiting && aborted()
+        return isWaiting && waitForAbort()
       },
     }
     daemon.provide('com.foo.watcher', watcher)
     const proxy = context().connect<typeof watcher>(daemon.address, 'com.foo.watcher')
     await proxy.begin(false)
-    await timedOut(
+    await forceTimeout(
       (timeout) => call(proxy, { timeout }).begin(true),
       () => prices.length > 1,
     )
@@ -96,7 +96,7 @@ describe('work that outlives its call', () => {
         const options = { address: 'tcp://127.0.0.1:*', nameserver: names.address, grace: 1000 }
         const made = also(await Daemon.start(options))
         started.resolve(made)
-        await aborted()
+        await waitForAbort()
         made.provide('com.foo.worker', { work: () => 1 })
         await made.registered
       },

@@ -12,7 +12,7 @@ import {
   provides,
   type Schema,
 } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 const positive: Schema<number> = {
   '~standard': {
@@ -37,7 +37,7 @@ function logged<This, Args extends unknown[], Result>(
 }
 
 describe('a subclass of a service class', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   let daemon: Daemon
 
   beforeEach(async () => {
@@ -193,7 +193,7 @@ function inheritedWithoutClass(base: new () => object): new () => object {
 }
 
 describe('the factory of a service class', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   @behavior({ create: (Class) => new Class('made') })
   class Users {
@@ -239,7 +239,7 @@ describe('the factory of a service class', () => {
 })
 
 describe('a decorator above or below @method', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('preserves the method and its options', async () => {
     @provides('com.foo.stock')

@@ -11,7 +11,7 @@ import {
   oneway,
   provides,
 } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 type Decorator = (prototype: object, name: string, descriptor: PropertyDescriptor) => unknown
 
@@ -29,7 +29,7 @@ const wrap: Decorator = (_prototype, _name, { value }) => ({
 })
 
 describe('with experimentalDecorators', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('members are exposed, inherited and wrapped as with standard decorators', async () => {
     class Base {

@@ -4,11 +4,11 @@ import { execute } from '../../src/cli/execute.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { type Context, type Daemon, introspect, Nameserver, type Schema } from '../../src/index.ts'
 import { formatType } from '../../src/interface/json-schema.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 /** Creates a schema that implements Standard JSON Schema, as zod 4 does. */
-function of(json: Record<string, unknown>): Schema {
-  const tell = ({ target }: { target: string }): Record<string, unknown> => {
+function createSchema(json: Record<string, unknown>): Schema {
+  const toJsonSchema = ({ target }: { target: string }): Record<string, unknown> => {
     if (target !== 'draft-2020-12') throw new Error('not this one')
     return { $schema: 'https://json-schema.org/draft/2020-12/schema', ...json }
   }
@@ -17,7 +17,7 @@ function of(json: Record<string, unknown>): Schema {
       version: 1,
       vendor: 'the tests',
       validate: (value) => (value === undefined ? { issues: [{ message: 'is required' }] } : { value }),
-      jsonSchema: { input: tell, output: tell },
+      jsonSchema: { input: toJsonSchema, output: toJsonSchema },
     },
   }
 }
@@ -38,7 +38,7 @@ const date: Schema = {
 const TREE = { $ref: '#/$defs/node', $defs: { node: { type: 'object' } } }
 
 describe('the schemas of arguments and results', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   let names: Nameserver
   let daemon: Daemon
   let com: Context
@@ -46,10 +46,10 @@ describe('the schemas of arguments and results', () => {
   beforeEach(async () => {
     names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     daemon = await start({ nameserver: names.address })
-    const text = of({ type: 'string', description: 'as the exchange has it' })
+    const text = createSchema({ type: 'string', description: 'as the exchange has it' })
     const schema = {
-      args: [text, of({ enum: ['EUR', 'USD'] }), date, of(TREE)],
-      result: of({ type: 'string' }),
+      args: [text, createSchema({ enum: ['EUR', 'USD'] }), date, createSchema(TREE)],
+      result: createSchema({ type: 'string' }),
     }
     daemon.provide(
       'com.foo.stock',
@@ -88,7 +88,7 @@ describe('the schemas of arguments and results', () => {
     const gateway = also(await HttpGateway.start({ context: com }))
     const answer = await fetch(`${gateway.url}call/com.foo.stock/price?symbol=42&when=1`)
     assert.equal(await answer.json(), 'string 42 in EUR 1 null')
-    const says = async (...args: string[]): Promise<string> => {
+    const readOutput = async (...args: string[]): Promise<string> => {
       const stdout = new PassThrough()
       const chunks: string[] = []
       stdout.on('data', (chunk) => chunks.push(String(chunk)))
@@ -100,11 +100,11 @@ describe('the schemas of arguments and results', () => {
       )
       return chunks.join('')
     }
-    assert.equal(await says('price', '42'), '"string 42 in EUR null null"\n')
-    assert.equal(await says('price', 'symbol=42', 'when=2', '--named'), '"string 42 in EUR 2 null"\n')
-    assert.equal(await says('plain', '42', 'x'), '[42,"x"]\n')
+    assert.equal(await readOutput('price', '42'), '"string 42 in EUR null null"\n')
+    assert.equal(await readOutput('price', 'symbol=42', 'when=2', '--named'), '"string 42 in EUR 2 null"\n')
+    assert.equal(await readOutput('plain', '42', 'x'), '[42,"x"]\n')
     assert.equal(
-      await says(),
+      await readOutput(),
       'price(symbol: string, currency?: "EUR" | "USD", when?, tree?): string\tWhat it costs\nplain(value, other)\n',
     )
   })

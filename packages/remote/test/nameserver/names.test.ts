@@ -33,7 +33,7 @@ import {
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 interface Who {
   who(): string
@@ -41,7 +41,7 @@ interface Who {
 }
 
 describe('a nameserver', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   const folder = freshFolder()
   let names: Nameserver
   let com: Context

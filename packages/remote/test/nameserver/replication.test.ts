@@ -17,8 +17,8 @@ import { compareVersions } from '../../src/nameserver/record-versions.ts'
 import { Registry } from '../../src/nameserver/registry.ts'
 import { MemoryStore } from '../../src/nameserver/stores/memory.ts'
 import { NAMESERVER } from '../../src/services/nameserver-api.ts'
-import { opened } from '../helpers/opened.ts'
-import { typescript } from '../helpers/programs.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { startTypeScript } from '../helpers/programs.ts'
 import { record } from '../helpers/records.ts'
 
 const HEARTBEAT = { interval: 200, timeout: 2000 }
@@ -110,7 +110,7 @@ describe('replication between nameservers', () => {
 })
 
 describe('a closing nameserver', () => {
-  const { context, also } = opened()
+  const { context, also } = useFixtures()
 
   it('does not wait for its watchers or peers', async () => {
     const grace = 1_000_000
@@ -128,7 +128,7 @@ describe('a closing nameserver', () => {
 })
 
 describe('peered nameservers', () => {
-  const { daemon, context, also } = opened()
+  const { daemon, context, also } = useFixtures()
   const folder = freshFolder()
   const at = (name: string): string => `ipc://${folder()}/${name}`
   const start = async (name: string, others: string[], options: Partial<NameserverOptions> = {}) =>
@@ -300,11 +300,14 @@ describe('peered nameservers', () => {
 
   it('survive kill −9, a restart and a total outage, in separate processes', async () => {
     const program = (name: string, others: string) => {
-      const made = typescript(join(import.meta.dirname, '../helpers/nameserver.ts'), [at(name), at(others)])
+      const made = startTypeScript(join(import.meta.dirname, '../helpers/nameserver.ts'), [
+        at(name),
+        at(others),
+      ])
       return also(made)
     }
     let [one, two] = [program('a', 'b'), program('b', 'a')]
-    await Promise.all([one.says(), two.says()])
+    await Promise.all([one.readLine(), two.readLine()])
     const nameserver = [at('a'), at('b')]
     const service = await daemon({ address: at('s'), service: '/com/foo', nameserver, lease: 15_000 })
     service.provide('com.foo.echo', { echo: (text: string) => text })
@@ -320,12 +323,12 @@ describe('peered nameservers', () => {
     await one.close()
     assert.equal((await com.lookup('com.foo.other')).length, 1, 'the other one knows the lease')
     one = program('a', 'b')
-    await one.says()
+    await one.readLine()
     assert.deepEqual(await names(com, 'a'), ['/com/foo', '/com/foo/other'], 'it has caught up')
     await Promise.all([one.close(), two.close()])
     assert.equal(await echo.echo('still'), 'still')
     ;[one, two] = [program('a', 'b'), program('b', 'a')]
-    await Promise.all([one.says(), two.says()])
+    await Promise.all([one.readLine(), two.readLine()])
     for (const each of ['a', 'b'])
       await repeatUntil(
         () => names(com, each),

@@ -26,7 +26,7 @@ import {
   StoreError,
 } from '../../src/index.ts'
 import { describeEtcd } from '../helpers/etcd.ts'
-import { typescript } from '../helpers/programs.ts'
+import { startTypeScript } from '../helpers/programs.ts'
 import { record } from '../helpers/records.ts'
 
 const services = (store: Store): string[] =>
@@ -36,7 +36,7 @@ const services = (store: Store): string[] =>
     .sort()
 
 /** Defines the tests that every store must pass. */
-function behaves(open: () => Promise<Store>): void {
+function defineStoreTests(open: () => Promise<Store>): void {
   let store: Store
   beforeEach(async () => {
     store = await open()
@@ -108,16 +108,17 @@ function behaves(open: () => Promise<Store>): void {
 }
 
 describe('MemoryStore', () => {
-  behaves(async () => new MemoryStore())
+  defineStoreTests(async () => new MemoryStore())
 })
 
 describe('JournalStore', function () {
   this.timeout(180_000)
   const folder = freshFolder()
   const path = (): string => join(folder(), 'names')
-  describe('as a Store', () => behaves(() => JournalStore.open(path())))
+  describe('as a Store', () => defineStoreTests(() => JournalStore.open(path())))
 
-  describe('as a Store, with periodic sync', () => behaves(() => JournalStore.open(path(), { sync: 5 })))
+  describe('as a Store, with periodic sync', () =>
+    defineStoreTests(() => JournalStore.open(path(), { sync: 5 })))
 
   it('restores its records when it is reopened', async () => {
     const first = await JournalStore.open(path())
@@ -217,9 +218,9 @@ describe('JournalStore', function () {
   })
 
   it('keeps all acknowledged writes after kill −9, and recovers the lock', async () => {
-    const child = typescript(join(import.meta.dirname, '../helpers/journal.ts'), [path()])
+    const child = startTypeScript(join(import.meta.dirname, '../helpers/journal.ts'), [path()])
     const acknowledged: string[] = []
-    while (acknowledged.length < 300) acknowledged.push(await child.says())
+    while (acknowledged.length < 300) acknowledged.push(await child.readLine())
     await assert.rejects(JournalStore.open(path()), { reason: 'ELOCKED' })
     await child.close()
     const store = await JournalStore.open(path())
@@ -285,7 +286,7 @@ describe('JournalStore', function () {
 
 describeEtcd('EtcdStore', function (etcd) {
   this.timeout(180_000)
-  describe('as a Store', () => behaves(() => etcd().fresh()))
+  describe('as a Store', () => defineStoreTests(() => etcd().fresh()))
 
   it('gives a name to exactly one of several nameservers that compete for it', async () => {
     const stores = [await etcd().fresh(), await etcd().open(), await etcd().open()]

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict'
 import { Request } from 'czmq'
 import { batchSettled, callLog, type Remote, RemoteError } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 /** A value that cannot be converted to a string, and that any peer can send. */
 const WITHOUT_TEXT = { toString: null, valueOf: null }
 
-function revoked(): object {
+function createRevokedProxy(): object {
   const { proxy, revoke } = Proxy.revocable({}, {})
   revoke()
   return proxy
 }
 
-function unreadable(): Error {
+function createUnreadableError(): Error {
   return Object.defineProperty(new Error('unreadable'), 'cause', {
     get: () => {
       throw new Error('no cause')
@@ -21,7 +21,7 @@ function unreadable(): Error {
 }
 
 /** Returns an object whose field can be read only once. */
-function fleeting(): object {
+function createReadOnceObject(): object {
   let isRead = false
   return {
     get field() {
@@ -53,16 +53,16 @@ const failures = {
     throw new RemoteError('refused', { data: Object.assign(Object.create(null), sent, { symbol: Symbol() }) })
   },
   unreadable: async (): Promise<never> => {
-    throw unreadable()
+    throw createUnreadableError()
   },
   revoked: async (): Promise<never> => {
-    throw revoked()
+    throw createRevokedProxy()
   },
   revokedCause: async (): Promise<never> => {
-    throw new Error('refused', { cause: revoked() })
+    throw new Error('refused', { cause: createRevokedProxy() })
   },
   fleeting: async (): Promise<never> => {
-    throw new RemoteError('refused', { data: fleeting() })
+    throw new RemoteError('refused', { data: createReadOnceObject() })
   },
   circular: async (): Promise<never> => {
     throw circular()
@@ -70,7 +70,7 @@ const failures = {
 }
 
 describe('errors that cannot be converted to a string or serialised', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   let address: string
   let proxy: Remote<typeof failures>
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { runInNewContext } from 'node:vm'
 import { batchSettled, type Remote, RemoteError } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 const thrown: Record<string, () => unknown> = {
   status: () =>
@@ -50,7 +50,7 @@ const service = {
 }
 
 describe('the custom properties of an error', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   let proxy: Remote<typeof service>
 
   beforeEach(async () => {

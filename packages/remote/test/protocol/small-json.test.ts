@@ -5,7 +5,7 @@ import { readSmallJson, stringifyJson } from '../../src/protocol/small-json.ts'
 const read = (json: string): unknown => readSmallJson(Buffer.from(json))
 
 /** Returns the result of `JSON.parse`, or undefined for invalid JSON. */
-function parsed(json: string): unknown {
+function tryJsonParse(json: string): unknown {
   try {
     return JSON.parse(json)
   } catch {
@@ -18,7 +18,7 @@ describe('the fast path for small JSON', () => {
     fc.assert(
       fc.property(fc.json(), (json) => {
         const value = read(json)
-        if (value !== undefined) assert.deepStrictEqual(value, parsed(json))
+        if (value !== undefined) assert.deepStrictEqual(value, tryJsonParse(json))
       }),
       { numRuns: 2000 },
     )
@@ -32,7 +32,7 @@ describe('the fast path for small JSON', () => {
         const damaged = plain.slice(0, at) + String.fromCharCode(byte) + plain.slice(at + 1)
         for (const json of [damaged, plain.slice(0, at), plain + damaged.slice(at)]) {
           const value = read(json)
-          if (value !== undefined) assert.deepStrictEqual(value, parsed(json))
+          if (value !== undefined) assert.deepStrictEqual(value, tryJsonParse(json))
         }
       }),
       { numRuns: 5000 },

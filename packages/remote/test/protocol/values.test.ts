@@ -5,19 +5,19 @@ import { Decoder } from '../../src/protocol/decoder.ts'
 import { Encoder } from '../../src/protocol/encoder.ts'
 import type { References } from '../../src/protocol/type-codecs.ts'
 
-const NONE: References = {
+const NO_REFERENCES: References = {
   send: () => undefined,
   receive: () => {
     throw new BadRequest('no references here')
   },
 }
 
-function travel(value: unknown): unknown {
-  const encoder = new Encoder(NONE)
+function roundTrip(value: unknown): unknown {
+  const encoder = new Encoder(NO_REFERENCES)
   const json = JSON.stringify(encoder.encode(value))
   return new Decoder(
     encoder.frames.map((each) => Buffer.from(each)),
-    NONE,
+    NO_REFERENCES,
   ).decode(JSON.parse(json))
 }
 
@@ -26,9 +26,9 @@ describe('values', () => {
     const values = JSON.parse(`[${Array(20_000).fill('{"1000":0}')}]`) as Record<string, number>[]
     for (const each of values) each[1000] = Number.NaN
     const before = process.memoryUsage().heapUsed
-    const json = new Encoder(NONE).encode(values) as unknown[]
+    const json = new Encoder(NO_REFERENCES).encode(values) as unknown[]
     assert.ok(process.memoryUsage().heapUsed - before < 2000 * json.length)
-    assert.deepEqual(travel(values.slice(0, 2)), values.slice(0, 2))
+    assert.deepEqual(roundTrip(values.slice(0, 2)), values.slice(0, 2))
   })
 
   it('round-trip for any combination of supported types', () => {
@@ -56,14 +56,14 @@ describe('values', () => {
       ),
     }))
     fc.assert(
-      fc.property(value, (each) => assert.deepStrictEqual(travel(each), each)),
+      fc.property(value, (each) => assert.deepStrictEqual(roundTrip(each), each)),
       { numRuns: 300, seed: 7 },
     )
   })
 
   it('may use each attachment only once, which prevents memory amplification', () => {
     const attachments = [Buffer.alloc(8), Buffer.alloc(8)]
-    const decode = (json: string): unknown => new Decoder(attachments, NONE).decode(JSON.parse(json))
+    const decode = (json: string): unknown => new Decoder(attachments, NO_REFERENCES).decode(JSON.parse(json))
     assert.throws(
       () => decode('[{"$":"bin","v":[0,"Int8Array"]},{"$":"bin","v":["0","Int8Array"]}]'),
       BadRequest,
@@ -77,17 +77,17 @@ describe('values', () => {
   })
 
   it('keep the name, message and cause of an error', () => {
-    const error = travel(new RangeError('out', { cause: 'why' })) as Error
+    const error = roundTrip(new RangeError('out', { cause: 'why' })) as Error
     assert(error instanceof Error)
     assert.deepEqual([error.name, error.message, error.cause], ['RangeError', 'out', 'why'])
   })
 
   it('keep the type of typed arrays, ArrayBuffer, DataView and Buffer', () => {
     for (const view of [Int8Array.of(-1), Uint16Array.of(65535), Float32Array.of(1.5), BigInt64Array.of(-1n)])
-      assert.deepStrictEqual(travel(view), view)
-    assert.deepStrictEqual(travel(Uint8Array.of(1, 2).buffer), Uint8Array.of(1, 2).buffer)
-    assert.equal((travel(new DataView(Uint8Array.of(9).buffer)) as DataView).getUint8(0), 9)
-    assert(Buffer.isBuffer(travel(Buffer.from('x'))))
+      assert.deepStrictEqual(roundTrip(view), view)
+    assert.deepStrictEqual(roundTrip(Uint8Array.of(1, 2).buffer), Uint8Array.of(1, 2).buffer)
+    assert.equal((roundTrip(new DataView(Uint8Array.of(9).buffer)) as DataView).getUint8(0), 9)
+    assert(Buffer.isBuffer(roundTrip(Buffer.from('x'))))
   })
 
   it('of registered classes arrive as instances', () => {
@@ -104,13 +104,13 @@ describe('values', () => {
       decode: ([x]: number[]) => new Point(x ?? 0),
     })
     try {
-      assert.deepStrictEqual(travel([new Point(5)]), [new Point(5)])
+      assert.deepStrictEqual(roundTrip([new Point(5)]), [new Point(5)])
       const again = { name: 'point', class: Point, encode: () => 0, decode: () => new Point(0) }
       assert.throws(() => registerType(again), TypeError)
     } finally {
       assert.equal(unregisterType('point'), true)
     }
-    assert.throws(() => travel(new Point(5)), /An instance of Point cannot be sent/)
+    assert.throws(() => roundTrip(new Point(5)), /An instance of Point cannot be sent/)
   })
 
   it('are rejected if they are malicious, and do not pollute prototypes', () => {
@@ -135,7 +135,7 @@ describe('values', () => {
       deep,
     ]
     for (const json of hostile)
-      assert.throws(() => new Decoder([], NONE).decode(JSON.parse(json)), BadRequest, json)
+      assert.throws(() => new Decoder([], NO_REFERENCES).decode(JSON.parse(json)), BadRequest, json)
     assert.equal(({} as { polluted?: number }).polluted, undefined)
   })
 })

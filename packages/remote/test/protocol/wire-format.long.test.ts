@@ -7,11 +7,11 @@ import { Certificate } from 'czmq'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { CODES, current, expose, Nameserver, seal } from '../../src/index.ts'
 import { COMMANDS } from '../../src/protocol/messages.ts'
-import { opened } from '../helpers/opened.ts'
-import { python } from '../helpers/programs.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { findPython } from '../helpers/programs.ts'
 
 const EXAMPLES = join(import.meta.dirname, '../../examples')
-const PYTHON = python()
+const PYTHON = findPython()
 
 function makeService(): object {
   let calls = 0
@@ -58,7 +58,7 @@ describe('the wire format documentation', () => {
   })
 
   describeWith('pyzmq', PYTHON !== null, 'is sufficient to write a Python client', () => {
-    const { also, daemon } = opened()
+    const { also, daemon } = useFixtures()
 
     for (const isSecure of [false, true])
       it(isSecure ? 'with CURVE' : 'without CURVE', async () => {

@@ -20,18 +20,18 @@ import {
   uriOf,
 } from '../../src/index.ts'
 import { float, kwargs, PyroClient, type PyroClientOptions, tuple } from '../../src/pyro.ts'
-import { opened } from '../helpers/opened.ts'
-import { deliveryWarnings } from '../helpers/warnings.ts'
-import { all, type Lab, nested } from './lab.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { recordDeliveryWarnings } from '../helpers/warnings.ts'
+import { collectItems, createNestedList, type Lab } from './lab.ts'
 import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
 
 describeWithPyro('a PyroClient that calls Pyro5', () => {
-  const { also, daemon, context } = opened()
+  const { also, daemon, context } = useFixtures()
   const python = sharedPython()
-  const warnings = deliveryWarnings()
+  const warnings = recordDeliveryWarnings()
   const client = (options: PyroClientOptions = {}): PyroClient =>
     also(new PyroClient({ timeout: 60_000, connectTimeout: 60_000, ...options }))
-  const happened = (name: string): Promise<void> => python().expect(`events['${name}'].wait(60)`, 'True')
+  const waitForEvent = (name: string): Promise<void> => python().expect(`events['${name}'].wait(60)`, 'True')
   let uri = ''
   before(async () => {
     uri = await python().run('serve()')
@@ -73,7 +73,7 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
       trace,
       annotated,
     })
-    const items = await all((await lab.run('parts()')) as AsyncIterable<unknown>)
+    const items = await collectItems((await lab.run('parts()')) as AsyncIterable<unknown>)
     assert.deepEqual(items, Array(2).fill(['ada', trace.traceparent, 'a=1', correlationId]))
     assert.deepEqual(parts.slice(0, 2), ['one', 'two'])
   })
@@ -131,8 +131,8 @@ class Odd:
         assert.equal(await lab.power, 7)
         assert.equal(await lab.note('noted'), undefined)
         oneway(lab).run("events['cast'].set()")
-        await happened('noted')
-        await happened('cast')
+        await waitForEvent('noted')
+        await waitForEvent('cast')
         assert((await ping(lab)) >= 0)
         const { methods, attributes } = await introspect(lab)
         assert.deepEqual([methods.note?.oneway, methods.add?.oneway, attributes], [true, false, ['power']])
@@ -169,7 +169,15 @@ class Odd:
       it('sends and receives values, also compressed', async () => {
         const numbers = [0, -0, -33, 2 ** 40, 0.1, 1e21, 2 ** 53, Number.NaN, -1 / 0, 2n ** 63n, -(2n ** 70n)]
         const texts = ['', '\ufeff\'"\\\n\0\x7f\u2028é😀'.repeat(50)]
-        const values = [null, true, numbers, texts, { a: [{}] }, new Map([['__proto__', 1]]), nested(100)]
+        const values = [
+          null,
+          true,
+          numbers,
+          texts,
+          { a: [{}] },
+          new Map([['__proto__', 1]]),
+          createNestedList(100),
+        ]
         await python().run('api.config.COMPRESSION = True')
         for (const each of values) assert.deepEqual(await lab.echo(each), each)
         const shown = await lab.show(
@@ -190,7 +198,7 @@ class Odd:
           'PYRO:a@[::1]:1',
         ])
         const refused = [
-          nested(101),
+          createNestedList(101),
           Symbol('s'),
           /a/,
           { __class__: 'Pyro5.client.Proxy' },
@@ -247,11 +255,11 @@ class Odd:
       })
 
       it('reads streams, and closes them when the reader stops early', async () => {
-        assert.deepEqual(await all(lab.items(3)), [0, 1, 2])
+        assert.deepEqual(await collectItems(lab.items(3)), [0, 1, 2])
         for await (const each of lab.items(1000)) if (each === 1) break
-        await happened('items 1000')
+        await waitForEvent('items 1000')
         const failing = (await lab.run('(1 // n for n in (1, 0))')) as AsyncIterable<number>
-        await assert.rejects(all(failing), { type: 'ZeroDivisionError' })
+        await assert.rejects(collectItems(failing), { type: 'ZeroDivisionError' })
       })
 
       it('receives proxies, and passes proxies and callbacks', async () => {
@@ -309,7 +317,7 @@ class Odd:
     assert.equal(await lab.count(), 1)
     const controller = new AbortController()
     const cancelled = call(lab, { signal: controller.signal }).wait('cancel')
-    await happened('cancel begun')
+    await waitForEvent('cancel begun')
     await assert.rejects(call(lab, { timeout: 5 }).count(), { name: 'Timeout' })
     const next = lab.count()
     controller.abort()
@@ -341,7 +349,7 @@ class Odd:
     const result = lab.echo([1]).then((value) => new WeakRef(value as object))
     const waiting = lab.wait('collected')
     const weak = await result
-    await happened('collected begun')
+    await waitForEvent('collected begun')
     collectGarbage()
     const isKept = weak.deref() !== undefined
     await python().run("events['collected'].set()")
@@ -357,10 +365,10 @@ class Odd:
       assert.rejects(busy.wait('closed'), { name: 'ConnectionLost' }),
       assert.rejects(busy.count(), { name: 'ServiceNotAvailable' }),
     ]
-    await happened('closed begun')
+    await waitForEvent('closed begun')
     for (const each of ['first', 'last']) oneway(lab).note(each)
     await Promise.all([pyro.close(), ...failed])
-    await happened('last')
+    await waitForEvent('last')
     await assert.rejects(lab.count(), { name: 'ServiceNotAvailable' })
     assert.throws(() => pyro.proxy(uri), { name: 'ConfigurationError' })
   })
@@ -424,7 +432,7 @@ class Odd:
       [await lab.add(1), await invoke(lab, 'add', { a: 1, b: 1 }), await lab.power],
       [11, 2, 1],
     )
-    assert.deepEqual(await all(lab.items(2)), [0, 1])
+    assert.deepEqual(await collectItems(lab.items(2)), [0, 1])
     assert.equal(await lab.run('value.call(2)', (n: number) => n * 2), 4)
     await assert.rejects(lab.run('1/0'), { type: 'ZeroDivisionError' })
     assert.deepEqual((await introspect(lab)).attributes, ['power'])

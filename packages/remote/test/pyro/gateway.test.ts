@@ -16,7 +16,7 @@ import {
 } from '../../src/index.ts'
 import { float, PyroGateway, type PyroGatewayOptions, tuple } from '../../src/pyro.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 import { describeWithPyro, SERIALIZERS, sharedPython } from './python.ts'
 
 const events: unknown[] = []
@@ -111,10 +111,10 @@ class Shop {
 }
 
 describeWithPyro('a PyroGateway that Pyro5 calls', () => {
-  const { also, daemon, context } = opened()
+  const { also, daemon, context } = useFixtures()
   const python = sharedPython()
   const expect = (code: string, expected: string | RegExp): Promise<void> => python().expect(code, expected)
-  const happened = (event: unknown): Promise<void> => until(() => events.includes(event))
+  const waitForEvent = (event: unknown): Promise<void> => until(() => events.includes(event))
   let com: Context
   let service: Daemon
 
@@ -222,7 +222,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       it('serves streams, references and callbacks', async () => {
         await expect('list(shop.items(3))', '[0, 1, 2]')
         await expect('s = shop.items(10**6); next(s); shop.count(); s.close()', 'None')
-        await happened('items 1000000')
+        await waitForEvent('items 1000000')
         await expect(
           'listener = served(Listener()); shop.tell(listener), notes, shop.same(listener, listener)',
           '(5, [5], True)',
@@ -248,36 +248,36 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await python().run(
       's = shop.items(10**6); next(s)\nfor n in range(50): shop.note(n)\nshop._pyroRelease()',
     )
-    await happened('disposed at 2')
-    await happened('items 1000000')
+    await waitForEvent('disposed at 2')
+    await waitForEvent('items 1000000')
     assert.equal(events.filter((each) => typeof each === 'number').length, 50)
     await expect('other._pyroTimeout = 0.1; other.wait()', /^TimeoutError/)
-    await happened('aborted')
-    await happened('disposed at 1')
+    await waitForEvent('aborted')
+    await waitForEvent('disposed at 1')
   })
 
   it('does not wait for a normal method that is called with the one-way flag', async () => {
     await start()
     await expect("shop._pyroInvoke('wait', [], {}, flags=Pyro5.protocol.FLAGS_ONEWAY); shop.count()", '1')
-    await happened('waiting')
+    await waitForEvent('waiting')
   })
 
   for (const target of ['shop', 'shop.desk()'])
     it(`loses no one-way call on ${target} while the service is at maxInFlight`, async () => {
       await start({}, { maxInFlight: 1 })
       await python().run(`p = ${target}; p.queue('first'); p.queue('second'); p._pyroRelease()`)
-      await happened('first')
+      await waitForEvent('first')
       // Wait longer than the two retries of a normal call would take
       await assert.rejects(until(() => events.includes('second'), { timeout: 400 }))
       gate.resolve()
-      await happened('second')
+      await waitForEvent('second')
     })
 
   it('counts a connection towards the limit until its calls finish', async () => {
     await start({ maxConnections: 1 }, { maxInFlight: 1 })
     const isAccepted = async (): Promise<boolean> => (await python().run('shop._pyroBind()')) === 'True'
     await python().run("shop.queue('first'); shop.queue('second'); shop._pyroRelease()")
-    await happened('first')
+    await waitForEvent('first')
     await expect('shop._pyroBind()', /no free workers/)
     gate.resolve()
     await until(isAccepted)
@@ -408,7 +408,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       await expect(each, /^SecurityError/)
     await python().run("bob.note('denied'); b = api.BatchProxy(bob); b.note('denied'); b(oneway=True)")
     await expect("bob.queue('allowed'); bob.who()[0]", 'bob')
-    await happened('allowed')
+    await waitForEvent('allowed')
     gate.resolve()
     assert(!events.includes('denied'))
   })

@@ -13,7 +13,7 @@ import { ValueBuilder } from '../../src/pyro/values/builder.ts'
 import { Converter } from '../../src/pyro/values/converter.ts'
 import { SERIALIZERS, type Serializer } from '../../src/pyro/values/serializers.ts'
 import { PyroClient, PyroGateway } from '../../src/pyro.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { describeWithPyro, sharedPython } from './python.ts'
 
 const RUNS = { seed: 502, numRuns: 150 }
@@ -161,7 +161,7 @@ describe('the Pyro parsers', () => {
 })
 
 describe('Pyro addresses and options', () => {
-  const { also, context } = opened()
+  const { also, context } = useFixtures()
   const start = async (): Promise<PyroGateway> => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     return also(await PyroGateway.start({ context: context({ nameserver: names.address }) }))

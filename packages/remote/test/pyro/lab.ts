@@ -14,11 +14,11 @@ export interface Lab {
   ad(): void
 }
 
-export function nested(levels: number): unknown {
-  return levels === 0 ? 1 : [nested(levels - 1)]
+export function createNestedList(levels: number): unknown {
+  return levels === 0 ? 1 : [createNestedList(levels - 1)]
 }
 
-export async function all<Item>(stream: AsyncIterable<Item>): Promise<Item[]> {
+export async function collectItems<Item>(stream: AsyncIterable<Item>): Promise<Item[]> {
   const items: Item[] = []
   for await (const each of stream) items.push(each)
   return items

@@ -14,7 +14,7 @@ import { References } from '../../src/pyro/serving/references.ts'
 import { createLocalTarget } from '../../src/pyro/serving/target.ts'
 import { SERIALIZERS } from '../../src/pyro/values/serializers.ts'
 import { PyroGateway, type PyroGatewayOptions } from '../../src/pyro.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 import { describeWithPyro, sharedPython } from './python.ts'
 
 const message = (type: number, data: string): Buffer =>
@@ -23,7 +23,7 @@ const handshake = (object: string): Buffer =>
   message(MESSAGE_TYPE.CONNECT, `{'handshake':'hello','object':'${object}'}`)
 
 describeWithPyro('the limits of a PyroGateway', () => {
-  const { also, daemon, context } = opened()
+  const { also, daemon, context } = useFixtures()
   const python = sharedPython()
   const expect = (code: string, expected: string | RegExp): Promise<void> => python().expect(code, expected)
   const kept: unknown[] = []
@@ -51,7 +51,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
   }
 
   /** Connects, sends `parts`, and resolves to the socket after the first reply. */
-  async function sent({ port }: PyroGateway, ...parts: Buffer[]): Promise<Socket> {
+  async function connectAndSend({ port }: PyroGateway, ...parts: Buffer[]): Promise<Socket> {
     const socket = connect(port, '127.0.0.1').on('error', () => undefined)
     also({ close: () => socket.destroy() })
     socket.write(Buffer.concat(parts))
@@ -65,7 +65,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
     const gateway = await start({ maxMessageSize: 100_000 })
     const begun = message(MESSAGE_TYPE.CALL, ' '.repeat(100_000)).subarray(0, 100)
     const sockets = await Promise.all(
-      Array.from({ length: 16 }, () => sent(gateway, handshake('desk'), begun)),
+      Array.from({ length: 16 }, () => connectAndSend(gateway, handshake('desk'), begun)),
     )
     await expect("desk.size('x' * 90_000)", /^DaemonError: There is no memory.* 1600000 bytes/)
     await expect("desk.size('x' * 60_000)", '60000')
@@ -85,7 +85,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
     subscribe('net.server.socket', note)
     also({ close: () => unsubscribe('net.server.socket', note) })
     const begun = message(MESSAGE_TYPE.CALL, ' '.repeat(100_000)).subarray(0, 100)
-    const socket = await sent(gateway, handshake('desk'), begun)
+    const socket = await connectAndSend(gateway, handshake('desk'), begun)
     await until(() => accepted.some(({ timeout }) => timeout === 30_000))
     for (const each of accepted) if (each.timeout) each.setTimeout(1)
     await until(() => socket.destroyed)
@@ -111,7 +111,7 @@ holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder
     const key = 'a key of some length'
     const gateway = await start({ key, maxConnections: 1 })
     const sockets: Socket[] = []
-    while (sockets.length < 1000) sockets.push(await sent(gateway, handshake('Pyro.NameServer')))
+    while (sockets.length < 1000) sockets.push(await connectAndSend(gateway, handshake('Pyro.NameServer')))
     await expect(`proxy(uri, {'key': '${key}'}).size('ab')`, '2')
     await until(() => sockets[0]?.destroyed === true)
     assert.equal(sockets.filter((each) => each.destroyed).length, 1)
@@ -120,7 +120,7 @@ holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder
   it('allow 100 connections, and another one when one has ended', async () => {
     const gateway = await start()
     const sockets = await Promise.all(
-      Array.from({ length: 100 }, () => sent(gateway, handshake('Pyro.NameServer'))),
+      Array.from({ length: 100 }, () => connectAndSend(gateway, handshake('Pyro.NameServer'))),
     )
     await expect("desk.size('')", /no free workers: the limit is 100 connections/)
     sockets[0]?.destroy()
@@ -151,7 +151,7 @@ len(notes), desk.tellFirst()`,
 })
 
 describe("the limits of Pyro's sessions and connections", () => {
-  const { also, context } = opened()
+  const { also, context } = useFixtures()
   const caller = { isRemote: false, location: { host: '127.0.0.1', port: 1 } }
   const greeting = { ...caller, object: 'any', handshake: null, serializer: SERIALIZERS.serpent }
   const open: Access['open'] = async () => createLocalTarget('any', {}, new Map())

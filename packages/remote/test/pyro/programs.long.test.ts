@@ -8,18 +8,18 @@ import { promisify } from 'node:util'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { Nameserver } from '../../src/index.ts'
 import { PyroClient, PyroGateway } from '../../src/pyro.ts'
-import { opened } from '../helpers/opened.ts'
-import { Program, typescript } from '../helpers/programs.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { Program, startTypeScript } from '../helpers/programs.ts'
 import type { Lab } from './lab.ts'
 import { describeWithPyro, PYTHON, Python } from './python.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
-const PATIENT = { timeout: 60_000, connectTimeout: 60_000 }
+const LONG_TIMEOUTS = { timeout: 60_000, connectTimeout: 60_000 }
 
 describeWithPyro('programs with Pyro5', () => {
-  const { also, daemon, context } = opened()
+  const { also, daemon, context } = useFixtures()
   const folder = freshFolder()
-  const node = (file: string, ...args: string[]): Program => also(typescript(join(ROOT, file), args))
+  const node = (file: string, ...args: string[]): Program => also(startTypeScript(join(ROOT, file), args))
   const page = readFileSync(join(ROOT, 'docs/python.md'), 'utf8')
 
   it('appear verbatim in the documentation', () => {
@@ -31,21 +31,21 @@ describeWithPyro('programs with Pyro5', () => {
   })
 
   it('call Python from a program and from the CLI', async () => {
-    const uri = await also(new Program(PYTHON, [join(ROOT, 'examples/laser.py'), '0'])).says()
+    const uri = await also(new Program(PYTHON, [join(ROOT, 'examples/laser.py'), '0'])).readLine()
     const program = node('examples/calls-python.ts', uri)
-    for (const line of ['moved to 3.0, fast: True', '0', '0.5']) assert.equal(await program.says(), line)
-    assert.equal(await program.exit(), 0)
+    for (const line of ['moved to 3.0, fast: True', '0', '0.5']) assert.equal(await program.readLine(), line)
+    assert.equal(await program.waitForExit(), 0)
     const command = node('src/cli/main.ts', 'call', uri, 'move', '--named', 'to=2', 'fast=true')
-    assert.equal(await command.says(), '"moved to 2, fast: True"')
-    assert.equal(await command.exit(), 0)
+    assert.equal(await command.readLine(), '"moved to 2, fast: True"')
+    assert.equal(await command.waitForExit(), 0)
   })
 
   it("call a service through the CLI's gateway, and list its names with nsc", async () => {
     const { address } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
-    assert.equal(await node('examples/service.ts', address).says(), 'the service is ready')
+    assert.equal(await node('examples/service.ts', address).readLine(), 'the service is ready')
     const gateway = node('src/cli/main.ts', 'pyro', '--nameserver', address, '--pyro-port', '0')
     const [, port = ''] =
-      /^the gateway is at PYRO:Pyro\.NameServer@127\.0\.0\.1:(\d+)$/.exec(await gateway.says()) ?? []
+      /^the gateway is at PYRO:Pyro\.NameServer@127\.0\.0\.1:(\d+)$/.exec(await gateway.readLine()) ?? []
     const env = { ...process.env, PYRO_NS_HOST: '127.0.0.1', PYRO_NS_PORT: port }
     const run = async (...args: string[]): Promise<string> =>
       (await promisify(execFile)(PYTHON, args, { env })).stdout
@@ -56,12 +56,12 @@ describeWithPyro('programs with Pyro5', () => {
       ),
     )
     gateway.process.kill('SIGTERM')
-    assert.equal(await gateway.exit(), 0)
+    assert.equal(await gateway.waitForExit(), 0)
   })
 
   it('report a daemon that is full, or that exits', async () => {
     const python = also(new Python())
-    const pyro = also(new PyroClient(PATIENT))
+    const pyro = also(new PyroClient(LONG_TIMEOUTS))
     const local = await python.run(`serve(Lab(), unixsocket='${join(folder(), 'socket')}')`)
     assert.equal(await pyro.proxy<Lab>(local).add(1), 11)
     const uri = await python.run('api.config.THREADPOOL_SIZE = api.config.THREADPOOL_SIZE_MIN = 1; serve()')
@@ -69,14 +69,14 @@ describeWithPyro('programs with Pyro5', () => {
     await lab.count()
     await assert.rejects(pyro.proxy<Lab>(uri).count(), { name: 'Busy', message: /: no free workers/ })
     await assert.rejects(lab.run('os._exit(0)'), { name: 'ConnectionLost' })
-    await python.exit()
+    await python.waitForExit()
     await assert.rejects(lab.count(), { name: 'ServiceNotAvailable' })
   })
 
   it('report that Pyro4 is unsupported, in both directions', async () => {
     const python = also(new Python())
     const uri = await python.run("import Pyro4; started(Pyro4.Daemon('127.0.0.1')).uriFor('Pyro.Daemon')")
-    await assert.rejects(also(new PyroClient(PATIENT)).proxy<Lab>(uri).count(), {
+    await assert.rejects(also(new PyroClient(LONG_TIMEOUTS)).proxy<Lab>(uri).count(), {
       name: 'ServiceNotAvailable',
       message: /Pyro4/,
     })
@@ -107,7 +107,9 @@ describeWithPyro('programs with Pyro5', () => {
 c.SSL_SERVERCERT = c.SSL_CLIENTCERT = c.SSL_CACERTS = '${certFile}'
 c.SSL_SERVERKEY = c.SSL_CLIENTKEY = '${keyFile}'
 serve()`)
-    const lab = also(new PyroClient({ ...PATIENT, tls: own, callbacks: { tls: server } })).proxy<Lab>(uri)
+    const lab = also(new PyroClient({ ...LONG_TIMEOUTS, tls: own, callbacks: { tls: server } })).proxy<Lab>(
+      uri,
+    )
     assert.equal(await lab.run('value.call(1)', (n: number) => n + 1), 2)
 
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
@@ -117,7 +119,7 @@ serve()`)
     const gateway = also(await PyroGateway.start({ context: context({ nameserver }), tls: server }))
     await python.expect(`proxy('${gateway.uri('com.foo.teller')}').tell(served(Listener()))`, '3')
     for (const options of [{ tls: { ca: own.ca } }, { tls: { key: own.key, cert: own.cert } }, {}]) {
-      const refused = also(new PyroClient({ ...PATIENT, ...options })).proxy<Lab>(
+      const refused = also(new PyroClient({ ...LONG_TIMEOUTS, ...options })).proxy<Lab>(
         gateway.uri('com.foo.teller'),
       )
       await assert.rejects(refused.count(), { name: 'ServiceNotAvailable' })

@@ -24,8 +24,8 @@ export class Python extends Program {
 
   /** Runs code, and resolves to the `str` of its last expression, or to `Class: message` if it raises. */
   run(code: string): Promise<string> {
-    this.tell(JSON.stringify(code))
-    return this.says().then((line) => JSON.parse(line) as string)
+    this.writeLine(JSON.stringify(code))
+    return this.readLine().then((line) => JSON.parse(line) as string)
   }
 
   async expect(code: string, expected: string | RegExp): Promise<void> {

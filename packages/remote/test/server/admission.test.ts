@@ -12,7 +12,7 @@ import {
   ServiceNotAvailable,
 } from '../../src/index.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 interface Room {
   who(): string
@@ -21,7 +21,7 @@ interface Room {
 }
 
 describe('a handshake', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   let calls = 0
 
   const room = async (handshake: (data: unknown) => unknown): Promise<Daemon> => {

@@ -13,14 +13,14 @@ import {
   type Remote,
   type User,
 } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 interface Who {
   who(): User | null
 }
 
 describe('names and roles in certificates', () => {
-  const { daemon, context, also } = opened()
+  const { daemon, context, also } = useFixtures()
   const folder = freshFolder()
   const service = Certificate.generate()
   const ada = Certificate.generate({ metadata: { name: 'Ada', roles: 'trader, guest' } })

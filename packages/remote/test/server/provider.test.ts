@@ -11,7 +11,7 @@ import {
   method,
   type Remote,
 } from '../../src/index.ts'
-import { deferred, opened, timedOut } from '../helpers/opened.ts'
+import { deferred, forceTimeout, useFixtures } from '../helpers/fixtures.ts'
 
 class Users {
   static ended = 0
@@ -31,7 +31,7 @@ class Users {
 }
 
 describe('instances from an asynchronous factory', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   let gate = deferred()
   let made = 0
   let daemon: Daemon
@@ -73,7 +73,7 @@ describe('instances from an asynchronous factory', () => {
     daemon.provide('com.foo.users', Users, { create, instance: 'session' })
     const com = context()
     const users = com.connect<Users>(daemon.address, 'com.foo.users')
-    await timedOut(
+    await forceTimeout(
       (timeout) => call(users, { timeout }).find('Ada'),
       () => made === 2,
     )
@@ -127,7 +127,7 @@ class Stock {
 }
 
 describe('a class without decorators', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   let daemon: Daemon
   const connect = (): Remote<Stock> => context().connect<Stock>(daemon.address, 'com.foo.stock')
 
@@ -208,7 +208,7 @@ describe('a class without decorators', () => {
 })
 
 describe('an exposed object', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('causes a warning if it has options for an unknown method', async () => {
     const daemon = await start()
@@ -228,7 +228,7 @@ describe('an exposed object', () => {
 })
 
 describe('provide()', () => {
-  const { daemon: start } = opened()
+  const { daemon: start } = useFixtures()
 
   it('rejects an invalid target, and suggests a fix', async () => {
     const daemon = await start()

@@ -14,10 +14,10 @@ import {
 import { compileAnchored } from '../../src/nameserver/name-filter.ts'
 import { matchesGlob } from '../../src/server/glob.ts'
 import { Rules } from '../../src/server/rules.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 const KEY = `${'*'.repeat(39)}a`
-const asker = (key: string | null, name?: string, roles: string[] = []) => ({
+const createSubject = (key: string | null, name?: string, roles: string[] = []) => ({
   key,
   user: name === undefined ? null : { name, roles },
 })
@@ -25,9 +25,9 @@ const asker = (key: string | null, name?: string, roles: string[] = []) => ({
 describe('rules', () => {
   it('apply in order, and deny unmatched requests unless no rules are configured', () => {
     const actions = ['register', 'lookup'] as const
-    assert(new Rules({}, actions).allows('register', 'x', asker(null)))
-    assert(!new Rules({ rules: [] }, actions).allows('register', 'x', asker(null)))
-    assert(new Rules({ rules: [], otherwise: 'allow' }, actions).allows('register', 'x', asker(null)))
+    assert(new Rules({}, actions).allows('register', 'x', createSubject(null)))
+    assert(!new Rules({ rules: [] }, actions).allows('register', 'x', createSubject(null)))
+    assert(new Rules({ rules: [], otherwise: 'allow' }, actions).allows('register', 'x', createSubject(null)))
     const rules = new Rules(
       {
         rules: [
@@ -40,17 +40,17 @@ describe('rules', () => {
       },
       actions,
     )
-    const allowed = (action: 'register' | 'lookup', name: string, who: ReturnType<typeof asker>) =>
+    const allowed = (action: 'register' | 'lookup', name: string, who: ReturnType<typeof createSubject>) =>
       rules.allows(action, name, who)
-    assert(allowed('register', '/com/foo/1', asker(KEY)))
-    assert(!allowed('register', '/com/foo', asker(KEY)))
-    assert(!allowed('register', '/com/foo/1', asker('b'.repeat(40))))
-    assert(!allowed('register', '/com/foo/1', asker(null)))
-    assert(allowed('lookup', '/com/foo/1', asker(null)))
-    assert(!allowed('lookup', '/secret/1', asker(KEY)))
-    assert(!allowed('lookup', '/com/foo/1', asker(KEY, 'eve2')))
-    assert(allowed('register', 'x', asker(null, 'ada', ['admin'])))
-    assert(!allowed('register', 'x', asker(null, 'ada', ['ops'])))
+    assert(allowed('register', '/com/foo/1', createSubject(KEY)))
+    assert(!allowed('register', '/com/foo', createSubject(KEY)))
+    assert(!allowed('register', '/com/foo/1', createSubject('b'.repeat(40))))
+    assert(!allowed('register', '/com/foo/1', createSubject(null)))
+    assert(allowed('lookup', '/com/foo/1', createSubject(null)))
+    assert(!allowed('lookup', '/secret/1', createSubject(KEY)))
+    assert(!allowed('lookup', '/com/foo/1', createSubject(KEY, 'eve2')))
+    assert(allowed('register', 'x', createSubject(null, 'ada', ['admin'])))
+    assert(!allowed('register', 'x', createSubject(null, 'ada', ['ops'])))
   })
 
   it('are rejected if they are invalid, so that a typo cannot grant access', () => {
@@ -199,7 +199,7 @@ describe('LinearRegExp', () => {
 })
 
 describe('access control', () => {
-  const { daemon, context, also } = opened()
+  const { daemon, context, also } = useFixtures()
   const [root, stock, ada, admin] = Array.from({ length: 4 }, () => Certificate.generate())
   if (!root || !stock || !ada || !admin) throw new Error('no certificates')
   const secured = async (options: object) => {

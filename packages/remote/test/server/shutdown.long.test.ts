@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { oneway, ping } from '../../src/index.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 describe('a draining daemon on a slow connection', () => {
-  const { also, context, daemon } = opened()
+  const { also, context, daemon } = useFixtures()
 
   it('waits for a one-way call that takes more than a second to arrive', async () => {
     const service = await daemon({ grace: 60_000 })

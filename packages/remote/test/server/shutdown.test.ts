@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { current, expose, oneway } from '../../src/index.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 interface Order {
   total(): number
@@ -15,7 +15,7 @@ interface Shop {
 }
 
 describe('a draining daemon', () => {
-  const { context, daemon } = opened()
+  const { context, daemon } = useFixtures()
 
   async function start() {
     const service = await daemon({ grace: 60_000 })

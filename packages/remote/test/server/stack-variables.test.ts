@@ -11,7 +11,7 @@ import {
 } from '@czmq/remote'
 import { collectGarbage } from '../../../../test/helpers/gc.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 const config = { database: { user: 'admin', password: 'in the module' } }
 
@@ -75,7 +75,7 @@ class Shop {
 }
 
 describe('local variables in stack traces', () => {
-  const { also } = opened()
+  const { also } = useFixtures()
   // Use the built package. Variables are captured only for scripts outside the package's folder, and tests
   // are bundled with the sources
   const start = async (options: Partial<DaemonOptions>): Promise<Daemon> =>

@@ -11,14 +11,14 @@ import {
   provides,
   SessionExpired,
 } from '../../src/index.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 interface Who {
   who(): string
 }
 
 describe('a withdrawn interface', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   const happened: string[] = []
 
   @provides('com.foo.desk')
@@ -107,7 +107,7 @@ describe('a withdrawn interface', () => {
 })
 
 describe('an interface that is provided after clients have connected', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
 
   @behavior({ instance: 'session' })
   class Counter {

@@ -24,10 +24,10 @@ import {
 } from '../../src/index.ts'
 import { SessionTable10 } from '../../src/server/client-sessions.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { opened } from '../helpers/opened.ts'
-import { Program, python } from '../helpers/programs.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { findPython, Program } from '../helpers/programs.ts'
 
-const DEADLINE = { timeout: 60_000 }
+const LONG_TIMEOUT = { timeout: 60_000 }
 
 @provides('org.pycom.demo')
 class Demo {
@@ -76,7 +76,7 @@ const demo = (methodName: string, args: unknown = null): string =>
   call({ interface: 'org.pycom.demo', method: methodName, args })
 
 describe('ZeroJSON 1.0, frame by frame', () => {
-  const { daemon: start, also } = opened()
+  const { daemon: start, also } = useFixtures()
   let daemon: Daemon
   let socket: Request
 
@@ -90,7 +90,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
 
   const ask = async (...frames: (string | Buffer)[]): Promise<string[]> => {
     await socket.send(frames)
-    return (await socket.receive(DEADLINE)).map(String)
+    return (await socket.receive(LONG_TIMEOUT)).map(String)
   }
 
   const golden: [string, (string | Buffer)[], string][] = [
@@ -182,7 +182,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     reader.connect(small.address)
     for (let each = 0; each < 10; each++) {
       await reader.send(['CALL', demo('attach'), Buffer.alloc(100_000)])
-      assert.equal((await reader.receive(DEADLINE))[2]?.length, 100_000)
+      assert.equal((await reader.receive(LONG_TIMEOUT))[2]?.length, 100_000)
     }
   })
 
@@ -200,7 +200,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     for (let each = 0; each < 40; each++) await reader.send(['', 'CALL', request])
     await until(() => made + small.statistics.running >= 40)
     assert(made < 35, `${made} answers were made for who has read none`)
-    for (let each = 0; each < 40; each++) assert((await reader.receive(DEADLINE)).length === 3)
+    for (let each = 0; each < 40; each++) assert((await reader.receive(LONG_TIMEOUT)).length === 3)
     assert.equal(made, 40)
   })
 
@@ -218,13 +218,13 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     const dealer = also(new Dealer({ linger: 0 }))
     dealer.connect(daemon.address)
     await dealer.send(['hop', 'another', '', 'CALL', demo('answer')])
-    const frames = await dealer.receive(DEADLINE)
+    const frames = await dealer.receive(LONG_TIMEOUT)
     assert.deepEqual(frames.map(String), ['hop', 'another', '', 'OK', '{"code":0,"result":42}'])
   })
 })
 
 describe('the address for ZeroJSON 1.0 peers', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   const folder = freshFolder()
 
   it('is the advertised host with the legacy port, the IPC path, or legacyAdvertise', async () => {
@@ -249,7 +249,7 @@ describe('the address for ZeroJSON 1.0 peers', () => {
 })
 
 describe('calls to a ZeroJSON 1.0 service', () => {
-  const { context, also } = opened()
+  const { context, also } = useFixtures()
 
   it('time out and can be cancelled, even while queued behind other calls', async () => {
     const silent = also(new Router({ linger: 0 }))
@@ -262,7 +262,7 @@ describe('calls to a ZeroJSON 1.0 service', () => {
       async () => limited(proxy, { timeout: Number.POSITIVE_INFINITY, signal: first.signal }).first(),
       Cancelled,
     )
-    await silent.receive(DEADLINE)
+    await silent.receive(LONG_TIMEOUT)
     await assert.rejects(async () => limited(proxy, { timeout: 50 }).next(), ServiceNotAvailable)
     const cancelled = assert.rejects(
       async () => limited(proxy, { timeout: Number.POSITIVE_INFINITY, signal: next.signal }).next(),
@@ -276,18 +276,18 @@ describe('calls to a ZeroJSON 1.0 service', () => {
   })
 })
 
-const interpreter = python()
-const withPython = 'ZeroJSON 1.0 with a program in Python'
+const interpreter = findPython()
+const pythonSuiteTitle = 'ZeroJSON 1.0 with a program in Python'
 
-describeWith('Python with the package zmq', interpreter !== null, withPython, () => {
-  const { daemon: start, context, also } = opened()
+describeWith('Python with the package zmq', interpreter !== null, pythonSuiteTitle, () => {
+  const { daemon: start, context, also } = useFixtures()
 
   const peer = (...args: string[]): Program =>
     also(new Program(interpreter ?? '', [join(import.meta.dirname, '../helpers/peer10.py'), ...args]))
 
   const asks = async (client: Program, ...frames: string[]): Promise<string[]> => {
-    client.tell(JSON.stringify(frames))
-    return JSON.parse(await client.says()) as string[]
+    client.writeLine(JSON.stringify(frames))
+    return JSON.parse(await client.readLine()) as string[]
   }
 
   it('works as a server, with results, errors, sessions, attachments and introspection', async () => {
@@ -300,7 +300,9 @@ describeWith('Python with the package zmq', interpreter !== null, withPython, ()
       other(): void
     }
     const com: Context = context()
-    const proxy: Remote<Peer> = com.connect<Peer>(await server.says(), 'org.pycom.peer', { version: '1.0' })
+    const proxy: Remote<Peer> = com.connect<Peer>(await server.readLine(), 'org.pycom.peer', {
+      version: '1.0',
+    })
     assert.deepEqual(await proxy.echo([1, 'ü']), { x: [1, 'ü'] })
     assert.deepEqual([await proxy.count(), await proxy.count()], [1, 2])
     assert.deepEqual(await proxy.reverse(Buffer.from('abc')), Buffer.from('cba'))
@@ -342,7 +344,7 @@ describeWith('Python with the package zmq', interpreter !== null, withPython, ()
   it('registers at our nameserver, finds services there and can be found', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const server = peer('server')
-    const address = await server.says()
+    const address = await server.readLine()
     const client = peer('client', names.address)
     const ask = async (methodName: string, args: object): Promise<unknown> => {
       const frame = call({ interface: 'org.pycom.nameserver', method: methodName, args })
@@ -377,7 +379,7 @@ describeWith('Python with the package zmq', interpreter !== null, withPython, ()
 
   it('makes calls fail within their timeout after its server exits', async () => {
     const server = peer('server', await freeAddress())
-    const address = await server.says()
+    const address = await server.readLine()
     await server.close()
     const proxy = context().connect<{ echo(x: number): unknown }>(address, 'org.pycom.peer', {
       version: '1.0',

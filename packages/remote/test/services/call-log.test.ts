@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { until } from '../../../../test/helpers/until.ts'
 import { type CallLogEntry, callLog, invoke, type Remote } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
-const HERE = /call-log\.test\.ts:\d+/
+const THIS_FILE_FRAME = /call-log\.test\.ts:\d+/
 
 interface Stock {
   price(stock: object): number
@@ -12,7 +12,7 @@ interface Stock {
 }
 
 describe('callLog, when stack traces are not sent to callers', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   let entries: CallLogEntry[]
   let proxy: Remote<Stock>
 
@@ -35,7 +35,7 @@ describe('callLog, when stack traces are not sent to callers', () => {
 
   it("logs the stack of a method's error and of its causes", async () => {
     await assert.rejects(async () => proxy.price({}), { remoteStack: undefined })
-    assert.match(entries[0]?.stack ?? '', HERE)
+    assert.match(entries[0]?.stack ?? '', THIS_FILE_FRAME)
     await assert.rejects(async () => proxy.wrapped())
     assert.match(entries[1]?.stack ?? '', /outside.*caused by: Error: inside/s)
   })
@@ -43,7 +43,7 @@ describe('callLog, when stack traces are not sent to callers', () => {
   it('logs the stack of a failed one-way call', async () => {
     await invoke(proxy, 'price', [{}], { oneway: true })
     await until(() => entries.length > 0)
-    assert.match(entries[0]?.stack ?? '', HERE)
+    assert.match(entries[0]?.stack ?? '', THIS_FILE_FRAME)
   })
 
   it('logs a second entry for a stream that fails after its call has returned', async () => {
@@ -57,6 +57,6 @@ describe('callLog, when stack traces are not sent to callers', () => {
         ['prices', 'Error: no more prices'],
       ],
     )
-    assert.match(entries[1]?.stack ?? '', HERE)
+    assert.match(entries[1]?.stack ?? '', THIS_FILE_FRAME)
   })
 })

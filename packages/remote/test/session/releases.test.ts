@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { ReleaseSender } from '../../src/session/references/releases.ts'
-import { deferred } from '../helpers/opened.ts'
+import { deferred } from '../helpers/fixtures.ts'
 
 describe('release messages', () => {
   const sent: string[] = []

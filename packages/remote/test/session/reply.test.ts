@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 interface Numbers {
   each(of: 'generator' | 'list' | 'set' | 'text'): Iterable<number>
 }
 
 describe('an iterable result', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
 
   it('can be iterated before it arrives, whether it is a generator or a collection', async () => {
     const values = {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { Dealer } from 'czmq'
 import { toPlainJson } from '../../src/http/plain-json.ts'
 import { expose, registerType, Sealed, seal, unregisterType } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
-const LARGE = 3 * 2 ** 20
+const LARGE_BYTES = 3 * 2 ** 20
 
 class Picture {
   readonly pixels: Uint8Array
@@ -29,7 +29,7 @@ interface Broker {
 }
 
 describe('a sealed value', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   let read = 0
 
   beforeEach(() => {
@@ -58,12 +58,12 @@ describe('a sealed value', () => {
     const inside = context()
     broker.provide('com.foo.jobs', {
       run: (kind: string, job: Sealed<Job>) => {
-        assert(job.size > LARGE)
+        assert(job.size > LARGE_BYTES)
         return inside.connect<Worker>(worker.address, kind).run(job)
       },
     })
     const jobs = context().connect<Broker>(broker.address, 'com.foo.jobs')
-    const picture = new Picture(new Uint8Array(LARGE).fill(7))
+    const picture = new Picture(new Uint8Array(LARGE_BYTES).fill(7))
     const answer = await jobs.run('com.foo.resize', seal({ picture, width: 5, at: new Date() }))
     assert.equal(read, 1, 'by the worker alone')
     const { picture: small, width } = answer.open()

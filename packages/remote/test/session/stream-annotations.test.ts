@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { call, current } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 const files = {
   async *read() {
@@ -14,7 +14,7 @@ const files = {
 }
 
 describe('the annotations of a stream', () => {
-  const { daemon, context } = opened()
+  const { daemon, context } = useFixtures()
 
   async function connect() {
     const service = await daemon()

@@ -15,7 +15,7 @@ import { Encoder } from '../../src/protocol/encoder.ts'
 import { Inflow } from '../../src/session/streams/inflow.ts'
 import { Outflow } from '../../src/session/streams/outflow.ts'
 import type { StreamPort } from '../../src/session/streams/stream-port.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 async function collect<T>(stream: AsyncIterable<T>, into: T[] = []): Promise<T[]> {
   for await (const each of stream) into.push(each)
@@ -23,7 +23,7 @@ async function collect<T>(stream: AsyncIterable<T>, into: T[] = []): Promise<T[]
 }
 
 describe('streams', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   let daemon: Daemon
   let com: Context
 

@@ -4,12 +4,12 @@ import assert from 'node:assert/strict'
 import { tracingChannel } from 'node:diagnostics_channel'
 import { until } from '../../../../test/helpers/until.ts'
 import { batch, type CallEvent, current, expose, oneway } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 const trace = { traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01', baggage: 'a=1' }
 
 describe('a subscriber of czmq:remote:call', () => {
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   const channel = tracingChannel<unknown, CallEvent>('czmq:remote:call')
   let ended: CallEvent[]
   const begin = (event: unknown): void => void Object.assign(event as CallEvent, { trace })

@@ -5,13 +5,13 @@ import { Certificate } from 'czmq'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { connectToInstance } from '../../src/http/probe.ts'
 import { Context, Daemon, type NameRecord, Nameserver, uriOf } from '../../src/index.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 const ENDPOINT = 'tcp://127.0.0.1:1'
 const KEY = 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7'
 
 describe('the key in an address', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   const folder = freshFolder()
 
   it('can be surrounded by whitespace, or be the path of a certificate or key file', async () => {

@@ -5,9 +5,9 @@ import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { itIf } from '../../../../test/helpers/skip.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
-const withFifos = itIf(
+const itWithFifos = itIf(
   'Node.js on Linux',
   process.platform === 'linux' && !process.versions.bun && !process.versions.deno,
 )
@@ -26,10 +26,10 @@ async function withBlockedPool(fifo: string, body: () => Promise<void>): Promise
 }
 
 describe('a connector', () => {
-  const { context, daemon } = opened()
+  const { context, daemon } = useFixtures()
   const folder = freshFolder()
 
-  withFifos('reports a pending host name lookup, and connects when it finishes', async () => {
+  itWithFifos('reports a pending host name lookup, and connects when it finishes', async () => {
     const service = await daemon()
     service.provide('test.one', { one: () => 1 })
     const address = service.address.replace('127.0.0.1', 'localhost')

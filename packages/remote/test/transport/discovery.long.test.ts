@@ -12,12 +12,12 @@ import {
   ServiceNotAvailable,
 } from '../../src/index.ts'
 import { freeAddress } from '../helpers/address.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { Network } from '../helpers/network.ts'
-import { opened } from '../helpers/opened.ts'
 import { Program } from '../helpers/programs.ts'
 
 describe('discovery', () => {
-  const { daemon, context, also } = opened()
+  const { daemon, context, also } = useFixtures()
   const [root, mallory] = [Certificate.generate(), Certificate.generate()]
   let place: { port: number; interface: string }
   beforeEach(async () => {
@@ -148,8 +148,8 @@ describe('nameservers in a partitioned network', () => {
     return made
   }
   const tell = async (program: Program, command: string): Promise<string> => {
-    program.tell(command)
-    return program.says()
+    program.writeLine(command)
+    return program.readLine()
   }
   const both = async (command: string, wanted: string): Promise<void> => {
     const end = Date.now() + 60_000
@@ -160,11 +160,11 @@ describe('nameservers in a partitioned network', () => {
 
   it('keep working independently, and converge when the partition heals', async () => {
     const [one, two] = [start('a', '10.213.0.2'), start('b', '10.213.0.1')]
-    await Promise.all([one.says(), two.says()])
+    await Promise.all([one.readLine(), two.readLine()])
     await tell(one, 'register /both first')
     await both('list', '/both=first')
     assert.match(await tell(two, 'find 9092'), /^tcp:\/\/10\.213\.0\.[12]:2012 1$/)
-    network?.cut()
+    network?.disconnect()
     assert.equal(await tell(one, 'register /left 1'), 'registered')
     assert.equal(await tell(one, 'register /split left'), 'registered')
     assert.equal(await tell(two, 'register /right 2'), 'registered')
@@ -172,7 +172,7 @@ describe('nameservers in a partitioned network', () => {
     assert.equal(await tell(one, 'list'), '/both=first /left=1 /split=left')
     assert.equal(await tell(two, 'list'), '/both=first /right=2 /split=right')
     await both('heard', '0')
-    network?.mend()
+    network?.reconnect()
     await both('list', '/both=first /left=1 /right=2 /split=right')
   })
 })

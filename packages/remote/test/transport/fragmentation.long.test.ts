@@ -6,7 +6,7 @@ import { Cancelled, call, NAMESERVER, Nameserver, type NameserverApi, TooLarge }
 import { type Frame, MAX_ATTACHMENTS, type Packet, pack, unpack } from '../../src/protocol/messages.ts'
 import { FragmentReceiver } from '../../src/transport/fragment-receiver.ts'
 import { FragmentSender } from '../../src/transport/fragment-sender.ts'
-import { deferred, opened } from '../helpers/opened.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 const MEGABYTE = 2 ** 20
 /**
@@ -20,7 +20,7 @@ interface Store {
 }
 
 /** Copies messages and reassembles them, as the receiver would. Returns the last packet. */
-function received(messages: readonly Frame[][], largest: number = -1): Packet | undefined {
+function reassemble(messages: readonly Frame[][], largest: number = -1): Packet | undefined {
   const parts = new FragmentReceiver(largest)
   let last: Packet | undefined
   for (const [, ...body] of messages) {
@@ -41,7 +41,7 @@ async function startSlowForwarder(backend: string): Promise<{ address: string; f
 
 describe('messages with many attachments', function () {
   this.timeout(180_000)
-  const { daemon: start, context } = opened()
+  const { daemon: start, context } = useFixtures()
   const attachments = (count: number): Uint8Array[] => Array.from({ length: count }, () => new Uint8Array(1))
 
   it('are rejected on both sides above the limit', async () => {
@@ -71,7 +71,7 @@ describe('messages with many attachments', function () {
 
 describe('large frames', function () {
   this.timeout(180_000)
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
 
   it("restart the call's timeout with each part, in both directions", async () => {
     const daemon = await start()
@@ -113,7 +113,7 @@ describe('large frames', function () {
       assert(
         messages.every((each) => each.every((frame) => Buffer.byteLength(frame as string) <= 2 * MEGABYTE)),
       )
-      const packet = received(messages)
+      const packet = reassemble(messages)
       assert.deepEqual(packet?.header.text, header.text)
       assert.equal(packet?.header.id, 7)
       assert.equal(packet?.attachments.length, attachments.length)
@@ -124,7 +124,7 @@ describe('large frames', function () {
   /**
    * Sends `others` after a large message. Returns those that were sent at once, and those that had to wait.
    */
-  function order(message: Frame[], others: readonly Frame[][]): Frame[][][] {
+  function sendAfterLarge(message: Frame[], others: readonly Frame[][]): Frame[][][] {
     let sent: Frame[][] = []
     const outgoing = new FragmentSender((frames) => frames[1] === 'PART' || sent.push(frames) > 0)
     outgoing.send(message)
@@ -159,14 +159,14 @@ describe('large frames', function () {
       ],
     ]
     for (const [message, more] of cases)
-      assert.deepEqual(order(message, [...behind, ...free, ...more]), [free, [...behind, ...more]])
+      assert.deepEqual(sendAfterLarge(message, [...behind, ...free, ...more]), [free, [...behind, ...more]])
     // Messages whose sender waits for no reply rely on their order, so they are never overtaken
     const ordered = [
       pack('CAST', { interface: 'a.b', method: 'm' }, large),
       pack('CALL', { id: 5, object: 3, method: '' }, large),
       pack('BATCH', { id: 5, interface: 'a.b', oneway: true }, large),
     ]
-    for (const message of ordered) assert.deepEqual(order(message, free), [[], free])
+    for (const message of ordered) assert.deepEqual(sendAfterLarge(message, free), [[], free])
   })
 
   it('are not affected by changes to the buffer after the reply is queued', () => {
@@ -178,7 +178,7 @@ describe('large frames', function () {
     outgoing.send(pack('OK', { id: 1, code: 0 }, [picture]))
     picture.fill(2)
     for (let part = 0; part < 100; part++) outgoing.confirmPart()
-    assert(received(messages)?.attachments[0]?.equals(Buffer.alloc(3 * MEGABYTE, 1)))
+    assert(reassemble(messages)?.attachments[0]?.equals(Buffer.alloc(3 * MEGABYTE, 1)))
   })
 
   it('count as unsent if the connection is lost before their last part', () => {
@@ -206,7 +206,7 @@ describe('large frames', function () {
       outgoing.send(message)
       outgoing.send(pack('CANCEL', givenUp))
       for (let part = 0; part < 100; part++) outgoing.confirmPart()
-      assert.equal(received(messages)?.attachments[0]?.length, 3 * MEGABYTE)
+      assert.equal(reassemble(messages)?.attachments[0]?.length, 3 * MEGABYTE)
     }
   })
 
@@ -226,12 +226,12 @@ describe('large frames', function () {
       [part(first, 2), call([1])],
       [part(first, 2), call(0)],
     ]
-    for (const each of wrong) assert.throws(() => received(each), { name: 'BadRequest' })
-    assert.throws(() => received([part({ ...first, size: 2 ** 52 }), call([0])]), TooLarge)
-    assert.throws(() => received([part({ ...first, size: 11 }, 11), call([0])], 10), TooLarge)
+    for (const each of wrong) assert.throws(() => reassemble(each), { name: 'BadRequest' })
+    assert.throws(() => reassemble([part({ ...first, size: 2 ** 52 }), call([0])]), TooLarge)
+    assert.throws(() => reassemble([part({ ...first, size: 11 }, 11), call([0])], 10), TooLarge)
     const endless = Array.from({ length: 10_002 }, () => part({ at: 0, size: 1 }))
-    assert.throws(() => received([...endless, call([0])]), TooLarge)
-    assert.equal(received([part(first), part(first, 2), call([0])])?.attachments[0]?.length, 2)
+    assert.throws(() => reassemble([...endless, call([0])]), TooLarge)
+    assert.equal(reassemble([part(first), part(first, 2), call([0])])?.attachments[0]?.length, 2)
   })
 
   it('are rejected above maxMessageSize, without affecting other calls or the connection', async () => {

@@ -10,7 +10,7 @@ import {
   resolveHeartbeat,
   toHeartbeatOptions,
 } from '../../src/transport/heartbeat.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
 describe('the heartbeat of a socket', () => {
@@ -33,7 +33,7 @@ describe('the heartbeat of a socket', () => {
 })
 
 describe('the option heartbeat', () => {
-  const { context, daemon } = opened()
+  const { context, daemon } = useFixtures()
 
   for (const [given, complete] of [
     [{ timeout: 8000 }, { interval: 1000, timeout: 8000 }],
@@ -58,7 +58,7 @@ describe('the option heartbeat', () => {
 })
 
 describe("a client's request for less frequent heartbeats", () => {
-  const { also, daemon } = opened()
+  const { also, daemon } = useFixtures()
 
   it('is clamped, and ignored unless it is a positive number', () => {
     const asked = [5000, 0.5, 1e9, -1, '5000', null, undefined].map(parseRequestedInterval)

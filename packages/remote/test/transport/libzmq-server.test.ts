@@ -3,10 +3,10 @@ import { once } from 'node:events'
 import { Dealer } from 'czmq'
 import { DEFAULT_HEARTBEAT } from '../../src/transport/heartbeat.ts'
 import { LibzmqServerSocket } from '../../src/transport/libzmq/server.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 describe("a daemon's libzmq socket", () => {
-  const { also } = opened()
+  const { also } = useFixtures()
 
   it('warns with the cause when an error stops it from receiving', async () => {
     const socket = also(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { mock } from 'node:test'
 import { Certificate } from 'czmq'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
 interface Service {
@@ -11,7 +11,7 @@ interface Service {
 }
 
 describe('the option spin', () => {
-  const { context, daemon } = opened()
+  const { context, daemon } = useFixtures()
   afterEach(() => mock.restoreAll())
   const certificate = Certificate.generate()
   const cases = [

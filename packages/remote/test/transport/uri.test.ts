@@ -13,7 +13,7 @@ import {
   uriOf,
 } from '../../src/index.ts'
 import { formatAddressUri, formatNameUri, parseUri } from '../../src/transport/uri.ts'
-import { opened } from '../helpers/opened.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
 
 interface Who {
   who(): string
@@ -21,7 +21,7 @@ interface Who {
 }
 
 describe('URIs', () => {
-  const { daemon: start, context, also } = opened()
+  const { daemon: start, context, also } = useFixtures()
   let names: Nameserver
 
   beforeEach(async () => {

@@ -24,20 +24,20 @@ import { Connector } from '../../../src/transport/connector.ts'
 import { toHeartbeatOptions } from '../../../src/transport/heartbeat.ts'
 import type { ServerSocketOptions } from '../../../src/transport/server-socket.ts'
 import { bindServerSocket, transportTo } from '../../../src/transport/sockets.ts'
-import { block } from '../../helpers/block.ts'
-import { opened } from '../../helpers/opened.ts'
+import { blockEventLoop } from '../../helpers/block.ts'
+import { useFixtures } from '../../helpers/fixtures.ts'
 import { Program } from '../../helpers/programs.ts'
 import { hasDirectSockets } from '../../helpers/transports.ts'
 
 const TCP = 'tcp://127.0.0.1:*'
-const NONE = { interval: 0, timeout: 0 }
-const QUICK = { interval: 100, timeout: 1500 }
-const LIBZMQ = { linger: 0, sendHighWaterMark: 0, receiveHighWaterMark: 0 }
+const NO_HEARTBEAT = { interval: 0, timeout: 0 }
+const FAST_HEARTBEAT = { interval: 100, timeout: 1500 }
+const LIBZMQ_OPTIONS = { linger: 0, sendHighWaterMark: 0, receiveHighWaterMark: 0 }
 /** A frame that is larger than the kernel's socket buffers. */
-const LARGE = Buffer.alloc(12 * 2 ** 20, randomBytes(1021))
+const LARGE_FRAME = Buffer.alloc(12 * 2 ** 20, randomBytes(1021))
 const MESSAGES = [
   ...fc.sample(message, { seed: 37, numRuns: 300 }),
-  [LARGE, 'x'],
+  [LARGE_FRAME, 'x'],
   Array<string>(9000).fill('many frames'),
   ['last'],
 ]
@@ -45,15 +45,21 @@ const suite = describeIf('the addon', hasDirectSockets)
 
 /** Waits without letting the event loop run. */
 function busyUntil(condition: () => boolean): void {
-  for (const end = Date.now() + 30_000; !condition(); block(5)) assert.ok(Date.now() < end, String(condition))
+  for (const end = Date.now() + 30_000; !condition(); blockEventLoop(5))
+    assert.ok(Date.now() < end, String(condition))
 }
 
 suite('direct sockets', () => {
-  const { also, context, daemon } = opened()
+  const { also, context, daemon } = useFixtures()
   const folder = freshFolder()
 
   async function echoServer(address = TCP, options: Partial<ServerSocketOptions> = {}) {
-    const defaults = { legacyAddress: undefined, heartbeat: NONE, maxMessageSize: -1, context: undefined }
+    const defaults = {
+      legacyAddress: undefined,
+      heartbeat: NO_HEARTBEAT,
+      maxMessageSize: -1,
+      context: undefined,
+    }
     const socket = also(await bindServerSocket({ addresses: [address], ...defaults, ...options }))
     assert.equal(socket.transport, options.context ? 'libzmq' : 'direct')
     void socket.serve((messages) => {
@@ -62,7 +68,7 @@ suite('direct sockets', () => {
     return socket.addresses[0] ?? ''
   }
 
-  function client(endpoint: string, heartbeat = NONE) {
+  function client(endpoint: string, heartbeat = NO_HEARTBEAT) {
     const events: string[] = []
     const messages: Buffer[][] = []
     const socket = new Connector(
@@ -88,7 +94,7 @@ suite('direct sockets', () => {
     return { socket, events, messages, ready: () => until(() => events.includes('ready')) }
   }
 
-  function recorded(socket: Socket) {
+  function recordSocket(socket: Socket) {
     const peer = { socket, bytes: Buffer.alloc(0), close: () => socket.destroy() }
     socket.on('error', () => undefined)
     socket.on('data', (more: Buffer) => {
@@ -98,16 +104,16 @@ suite('direct sockets', () => {
   }
 
   function plainPeer(address: string, ...sent: Buffer[]) {
-    const peer = recorded(connect(portOf(address), '127.0.0.1'))
+    const peer = recordSocket(connect(portOf(address), '127.0.0.1'))
     peer.socket.write(Buffer.concat(sent))
     return peer
   }
 
   async function plainServer(opening: Buffer) {
-    const peers: ReturnType<typeof recorded>[] = []
+    const peers: ReturnType<typeof recordSocket>[] = []
     const server = also(
       createServer((socket) => {
-        peers.push(recorded(socket))
+        peers.push(recordSocket(socket))
         socket.write(opening)
       }),
     )
@@ -119,7 +125,7 @@ suite('direct sockets', () => {
     const local = (): string => (transport === 'TCP' ? TCP : `ipc://${folder()}/socket`)
 
     it(`exchange messages with a DEALER of libzmq over ${transport}`, async () => {
-      const dealer = also(new Dealer({ ...LIBZMQ, heartbeatInterval: 1, heartbeatTimeout: 60_000 }))
+      const dealer = also(new Dealer({ ...LIBZMQ_OPTIONS, heartbeatInterval: 1, heartbeatTimeout: 60_000 }))
       dealer.connect(await echoServer(local(), { heartbeat: { interval: 50, timeout: 60_000 } }))
       for (const each of MESSAGES) await dealer.send(each)
       for (const each of MESSAGES) assert.deepEqual(await dealer.receive(), asBuffers(each))
@@ -135,10 +141,10 @@ suite('direct sockets', () => {
     })
 
     it(`send queued and buffered messages while JavaScript is busy, over ${transport}`, async () => {
-      const router = also(new Router(LIBZMQ))
+      const router = also(new Router(LIBZMQ_OPTIONS))
       const { socket, ready } = client(await router.bind(local()))
       await ready()
-      for (const burst of [Array<Buffer>(50).fill(bytesOf('small')), [LARGE]]) {
+      for (const burst of [Array<Buffer>(50).fill(bytesOf('small')), [LARGE_FRAME]]) {
         for (const each of burst) {
           const reused = Buffer.from(each)
           socket.send([reused])
@@ -149,7 +155,12 @@ suite('direct sockets', () => {
     })
 
     it(`accept a peer and read ahead while JavaScript is busy, over ${transport}`, async () => {
-      const options = { legacyAddress: undefined, heartbeat: NONE, maxMessageSize: -1, context: undefined }
+      const options = {
+        legacyAddress: undefined,
+        heartbeat: NO_HEARTBEAT,
+        maxMessageSize: -1,
+        context: undefined,
+      }
       const server = also(await bindServerSocket({ addresses: [local()], ...options }))
       const received: Buffer[] = []
       void server.serve((messages) => received.push(...messages.flatMap(({ frames }) => frames.slice(1))))
@@ -158,12 +169,12 @@ suite('direct sockets', () => {
         dealer.connect(process.argv[1])
         dealer.trySend(require('node:fs').readFileSync(0))`
       execFileSync(process.execPath, ['-e', program, ...server.addresses], {
-        input: LARGE,
+        input: LARGE_FRAME,
         timeout: 60_000,
         stdio: 'pipe',
       })
       await until(() => received.length > 0)
-      assert.ok(received[0]?.equals(LARGE))
+      assert.ok(received[0]?.equals(LARGE_FRAME))
     })
   }
 
@@ -194,11 +205,16 @@ suite('direct sockets', () => {
   })
 
   it("reply to libzmq's heartbeats even if JavaScript is blocked from the start", async () => {
-    const dealer = also(new Dealer({ ...LIBZMQ, ...toHeartbeatOptions(QUICK), reconnectInterval: -1 }))
-    const [ours, theirs] = [await echoServer(), await echoServer(TCP, { context: shared, heartbeat: QUICK })]
+    const dealer = also(
+      new Dealer({ ...LIBZMQ_OPTIONS, ...toHeartbeatOptions(FAST_HEARTBEAT), reconnectInterval: -1 }),
+    )
+    const [ours, theirs] = [
+      await echoServer(),
+      await echoServer(TCP, { context: shared, heartbeat: FAST_HEARTBEAT }),
+    ]
     dealer.connect(ours)
     const { socket, messages, events, ready } = client(theirs)
-    block(QUICK.timeout + 700)
+    blockEventLoop(FAST_HEARTBEAT.timeout + 700)
     await ready()
     socket.send(['alive'])
     await dealer.send('alive')
@@ -221,7 +237,7 @@ suite('direct sockets', () => {
     const { socket, events, ready } = client(address, { interval: 1000, timeout: 1200 })
     await ready()
     peers[0]?.socket.pause()
-    socket.send([LARGE, LARGE])
+    socket.send([LARGE_FRAME, LARGE_FRAME])
     await until(() => events.includes('lost'))
   })
 
@@ -231,7 +247,7 @@ suite('direct sockets', () => {
     const real = globalThis.setImmediate
     Object.assign(globalThis, { setImmediate: () => undefined })
     try {
-      socket.send([LARGE])
+      socket.send([LARGE_FRAME])
       await until(() => messages.length > 0)
     } finally {
       globalThis.setImmediate = real
@@ -284,11 +300,11 @@ suite('direct sockets', () => {
     await until(() => peers[0]?.bytes.includes(DEALER.opening) === true)
     const peer = peers[0]?.socket
     assert.ok(peer)
-    const bytes = Buffer.concat(encodeParts([LARGE.subarray(0, 65_536)], 3))
+    const bytes = Buffer.concat(encodeParts([LARGE_FRAME.subarray(0, 65_536)], 3))
     let taken = 0
     for (peer.write(bytes); peer.writableLength === 0; peer.write(bytes)) taken++
     peer.destroy()
-    block(300)
+    blockEventLoop(300)
     await until(() => events.includes('lost'))
     assert.equal(messages.length, taken)
   })
@@ -318,7 +334,7 @@ suite('direct sockets', () => {
         for (let left = 499; left > 0; left--) oneway(counter).add()
         process.exit(0)
       })`
-    assert.equal(await also(new Program(process.execPath, ['-e', program, service.address])).exit(), 0)
+    assert.equal(await also(new Program(process.execPath, ['-e', program, service.address])).waitForExit(), 0)
     await until(() => count === 500)
   })
 

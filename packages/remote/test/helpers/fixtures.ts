@@ -4,13 +4,13 @@ import { Context, type ContextOptions, Daemon, type DaemonOptions } from '../../
 import { freeAddress } from './address.ts'
 
 /** Generous timeouts, because the machine may be under load. */
-const PATIENT = { timeout: 90_000, connectTimeout: 30_000 }
+const LONG_TIMEOUTS = { timeout: 90_000, connectTimeout: 30_000 }
 
 /**
  * Returns factories whose objects are closed after each test of the calling suite. Also checks that no socket
  * leaks.
  */
-export function opened(): {
+export function useFixtures(): {
   daemon: (options?: Partial<DaemonOptions>) => Promise<Daemon>
   context: (options?: ContextOptions) => Context
   also: <T extends { close(): unknown }>(closable: T) => T
@@ -30,7 +30,7 @@ export function opened(): {
       also(
         await Daemon.start({ grace: 1000, ...options, address: options.address ?? (await freeAddress()) }),
       ),
-    context: (options = {}) => also(new Context({ ...PATIENT, ...options })),
+    context: (options = {}) => also(new Context({ ...LONG_TIMEOUTS, ...options })),
     also,
   }
 }
@@ -39,7 +39,7 @@ export function opened(): {
  * Makes a call time out after its method has started. On a busy machine, connecting and starting take a
  * while, so the call is repeated with a doubled timeout until `hasBegun` returns true.
  */
-export async function timedOut(
+export async function forceTimeout(
   make: (timeout: number) => PromiseLike<unknown>,
   hasBegun: () => boolean,
 ): Promise<void> {

@@ -26,7 +26,7 @@ export class ConnectionLoad {
 
 /** The number of bytes after which the next message gets a marker. */
 const MARKER_INTERVAL_BYTES = 64 * 1024
-/** The number of bytes that each sweep subtracts from a silent peer's unread count. */
+/** A silent peer is remembered for one sweep per this many bytes that it has left unread. */
 const FORGOTTEN_BYTES_PER_SWEEP = 256
 /**
  * The number of sweeps after which a silent peer is forgotten in any case. In that time, it could also have

@@ -33,8 +33,8 @@ export class PreShutdownWork {
   }
 
   /**
-   * Whether a call with this correlation id may belong to work that began before the shutdown. Calls that
-   * close the daemon are not counted as such work, because they themselves wait for all unrelated calls.
+   * Whether a call with this correlation id may belong to work that began before the shutdown. A call that
+   * closes the daemon waits for all unrelated calls, so it counts only for calls with its own correlation id.
    */
   mayInclude(correlationId: unknown): boolean {
     const { running, streams, lastCall, lastCast, closing } = this.#options

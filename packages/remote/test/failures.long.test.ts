@@ -720,7 +720,7 @@ describe('clients', function () {
     assert.equal(new SessionExpired('').code, 6)
   })
 
-  it('limit the prefetching of a stream with large items by reading slowly', async () => {
+  it('apply backpressure to a stream of large items when they read slowly', async () => {
     const daemon = await start()
     let made = 0
     const large = { text: 'x'.repeat(2 ** 20) }

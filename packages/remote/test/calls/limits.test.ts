@@ -37,7 +37,7 @@ describe('limits', () => {
     await Promise.all(running)
   })
 
-  it('are reported with a delay, after which the client retries automatically', async () => {
+  it('are reported with a retry delay, after which the client retries automatically', async () => {
     const daemon = await start({ maxInFlight: 1 })
     const gate = deferred()
     let tried = 0

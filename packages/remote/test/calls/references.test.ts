@@ -96,7 +96,7 @@ describe('values passed by reference', () => {
 describe('cached replies', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('are dropped after delivery, even if the client only waits for an earlier call', async () => {
+  it('are dropped after delivery, even while an earlier call is pending and no new call is made', async () => {
     const daemon = await start()
     const gate = deferred()
     let answered: WeakRef<object> | undefined

@@ -160,7 +160,7 @@ describe('the Pyro parsers', () => {
   })
 })
 
-describe('Pyro addresses and options', () => {
+describe('Pyro addresses, options and handshakes', () => {
   const { also, context } = useFixtures()
   const start = async (): Promise<PyroGateway> => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
@@ -218,7 +218,7 @@ describe('Pyro addresses and options', () => {
     )
   })
 
-  it('end a connection with a wrong header, and refuse a large handshake', async () => {
+  it('are refused if their header is invalid or they are too large', async () => {
     const { port } = await start()
     const reply = async (bytes: Buffer): Promise<string> => {
       const socket = connect(port, '127.0.0.1')

@@ -59,7 +59,7 @@ struct direct_s {
 
     //  Protected by the global lock
     direct_t *notifier;
-    bool has_pending_input;             //  Has queued connections or input, invisible on the descriptor
+    bool has_pending_input;             //  Has queued connections or input, which polling would not show
     direct_t *accepted;                 //  Head (in a listener) or next link of the accept queue
     direct_t *last_accepted;
     uint64_t closes_at;                 //  The linger deadline; 0 while the socket is open
@@ -72,7 +72,7 @@ struct direct_s {
     uint64_t sent;
     arrival_t arrivals [MAX_ARRIVALS];  //  Arrival times of the read-ahead input, oldest first
     size_t arrival_count;
-    uint64_t waited;                    //  Minimum age in ms of the last bytes read; for JavaScript only
+    uint64_t waited;                    //  Minimum age in ms of the last bytes read; JavaScript's thread only
     uint8_t peer_version [12];          //  The peer's greeting, up to the minor version
     size_t greeted;                     //  Bytes of `opening` written so far
     int error;                          //  The errno that ended sending, or 0
@@ -80,7 +80,7 @@ struct direct_s {
     bool is_awaited;                    //  Registered in the epoll set of wakeup.c
     bool blocked;                       //  The kernel's send buffer is full
     size_t taken;                       //  Bytes that JavaScript has read since the last tick
-    bool keeps_up;                      //  JavaScript has read all input, or a lot, in this tick
+    bool keeps_up;                      //  In this tick, JavaScript read all input or FAST_READER_BYTES
     bool reads_ahead;                   //  The I/O thread reads until JavaScript catches up
     bool owes_pong;
     uint64_t pong_due_at;               //  When the delayed PONG is due; 0 if none is delayed

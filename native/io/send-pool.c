@@ -22,7 +22,7 @@ enum {
     BLOCK_UNIT_BYTES = 65536,           //  Capacities are multiples of this
     MAX_FREE_BYTES = 8 << 20,           //  The maximum total size of free blocks
     BACKLOG_BYTES = 4 << 20,            //  Enough bytes in flight to keep libzmq's threads busy
-    BATCH_BYTES = 1 << 20,              //  Bytes to wait for, and to send before waiting again
+    BATCH_BYTES = 1 << 20,              //  Bytes that a wait must free, and that are sent between waits
     WAIT_NANOSECONDS = 1000000,
     MAX_TIMEOUTS = 3                    //  After this many timeouts, peers count as slow or absent
 };

@@ -32,7 +32,8 @@ delivery_configure (const functions_t *zmq)
 #include <sys/socket.h>
 #include <unistd.h>
 
-//  How long a peer may be inactive before its connection is closed: during process exit, and otherwise.
+//  A connection is closed if its peer is inactive for IDLE_TIMEOUT_MS, or during process exit for
+//  EXIT_IDLE_TIMEOUT_MS.
 enum { EXIT_IDLE_TIMEOUT_MS = 10000, IDLE_TIMEOUT_MS = 600000, SIGNAL_RESET_DELAY_MS = 500, WARNING_DELAY_MS = 2000 };
 //  The idle thread stays alive briefly, so that a series of closes does not start one thread each.
 enum { THREAD_IDLE_MS = 20, MAX_PAUSE_MS = 100, MAX_READS = 64 };

@@ -60,8 +60,8 @@ s_remove (monitor_t **link)
     free (self);
 }
 
-//  Serves the monitors that are due by `due`. Returns the time of the next work, or INT64_MAX if there is
-//  none.
+//  Serves the monitors that are scheduled for `due` or earlier. Returns when the next one is scheduled, or
+//  INT64_MAX if there is none.
 static int64_t
 s_serve_all (int64_t due)
 {

@@ -19,7 +19,7 @@ struct tracked_s {
     void *address;
     kind_t kind;
     int32_t linger;                     //  Milliseconds
-    void *poller;                       //  The address of a poller pointer (void **), or NULL
+    void *poller;                       //  A poller to destroy first (void **), or NULL
     tracked_t *next;
 };
 

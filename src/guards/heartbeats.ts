@@ -3,7 +3,10 @@ import { isPatched } from '../raw/io/libzmq-build.ts'
 import { readInteger } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
 
-/** The types whose receive queue can fill up. A REQ has at most one reply. */
+/**
+ * The socket types whose receive queue can fill up. REQ is not one of them, because it queues at most one
+ * reply.
+ */
 const RECEIVING_TYPES: readonly number[] = [
   ...[zmq.PAIR, zmq.SUB, zmq.XSUB, zmq.REP, zmq.DEALER, zmq.ROUTER, zmq.PULL],
   ...[zmq.SERVER, zmq.CLIENT, zmq.DISH, zmq.GATHER, zmq.PEER, zmq.CHANNEL],

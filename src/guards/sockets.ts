@@ -46,7 +46,8 @@ export const MAX_GROUP_BYTES = 255
 /** The sizes of topics for which libzmq 4.3.4 sends a wrong frame size. */
 const GARBLED_TOPIC_SIZES = { min: 246, max: 255 }
 /**
- * Longer addresses do not fit into a SOCKS request (`socks.cpp`) or a WebSocket request (`ws_engine.cpp`).
+ * The maximum address lengths that fit into a SOCKS request (`socks.cpp`) and a WebSocket request
+ * (`ws_engine.cpp`).
  */
 const MAX_SOCKS_ADDRESS_BYTES = 255
 const MAX_WEBSOCKET_ADDRESS_BYTES = 4096

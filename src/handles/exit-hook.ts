@@ -11,7 +11,7 @@ import { afterExitListeners } from './exit-listener.ts'
 /** A function to run before the process or this worker thread exits. */
 export interface ExitHook {
   end: () => void
-  /** The libzmq socket that it closes, if any. */
+  /** The libzmq socket that this hook closes, if any. */
   readonly socket?: Pointer | null
 }
 

@@ -8,7 +8,8 @@ import { addon } from '../raw/library/addon.ts'
 /** The minimum number of bytes that are allocated between two sweeps. */
 const MIN_BYTES_PER_SWEEP = 4 << 20
 /**
- * The allocation between two sweeps per surviving object. It keeps the amortised cost per handle constant.
+ * The bytes that may be allocated before the next sweep, for each object that survived the last one. This
+ * keeps the amortised cost per handle constant.
  */
 const BYTES_PER_SURVIVOR = 512
 /** Smaller changes are accumulated before they are reported to V8. */
@@ -33,7 +34,7 @@ export class Sweeper<State> {
     this.#onCollected = onCollected
   }
 
-  /** Watches a handle, and sweeps if that is due. */
+  /** Starts watching a handle. Also runs a sweep if one is due. */
   add(state: State, handle: object, bytes: number): void {
     if (this.#bytesUntilSweep < 0) this.#sweep()
     const reference = addon()?.createWeak(handle)

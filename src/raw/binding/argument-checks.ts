@@ -19,8 +19,8 @@ export function withArgumentChecks(declaration: Declaration, plain: Callable): C
 }
 
 /**
- * Converts arguments that koffi would reject, or whose memory it would free after the call although C keeps
- * it.
+ * Converts flags to booleans, because koffi would reject other values. Turns strings whose address C keeps
+ * into constants, because koffi would free them after the call.
  */
 function withConversions(parameters: readonly Parameter[], call: Callable): Callable {
   if (!parameters.some(({ type, isKept }) => type === FLAG || isKept)) return call

@@ -20,7 +20,7 @@ export function findLiteral(text: string): Pointer | undefined {
   return addressesByText.get(text)
 }
 
-/** Whether an address is that of a constant. */
+/** Whether an address points to one of these constants. */
 export function isLiteral(pointer: Pointer): boolean {
   return addresses.has(pointer)
 }

@@ -12,7 +12,7 @@ export function withPointerCell(prototype: string, call: Callable): Callable {
   const cell = new BigUint64Array(1)
   const words = new Uint32Array(cell.buffer)
   const callWith = withArity(parameters.length, call)
-  // A callback, such as the destructor of a frame, can call the function again
+  // A callback, such as a frame's destructor, can call the function again while the cell is in use
   let isInUse = false
   return (first, second, third) => {
     const ref: unknown = index === 0 ? first : second

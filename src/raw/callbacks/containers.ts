@@ -99,7 +99,7 @@ function wrapFreeFunctionSetter(name: string, call: Callable): Callable {
   }
 }
 
-/** The number of stale free functions that are tolerated, in addition to one per item in the list. */
+/** Stale free functions are dropped once a list has more than two per item, plus this number. */
 const MAX_POPPED_COUNT = 64
 
 /**

@@ -207,7 +207,8 @@ function terminate(underlying: Pointer<'void'>): void {
  * Terminates a context on a native thread, and waits in time slices. Returns false if no thread can start.
  */
 function terminateInSlices(underlying: Pointer<'void'>): boolean {
-  // Process exit does not wait for it: if this worker is terminated meanwhile, the messages are abandoned
+  // Process exit does not wait for this thread: if the worker is terminated meanwhile, the messages are
+  // discarded
   const hasEnded = startTerminating(underlying)
   if (hasEnded === null) return false
   while (!hasEnded(TIME_SLICE_MS) && !(isInterruptible ? isSignalled() : isCtrlCPending()));

@@ -97,8 +97,8 @@ export function prepareSend(socket: Pointer, hasMore: boolean): boolean {
 }
 
 /**
- * Runs a blocking call that has no flags so that it can be interrupted. The call must return -1 or NULL on
- * failure.
+ * Runs a blocking call interruptibly, for functions that have no flags argument. The call must return -1 or
+ * NULL on failure.
  *
  * @param option - The socket's timeout: `RCVTIMEO` or `SNDTIMEO`.
  */

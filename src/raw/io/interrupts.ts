@@ -82,8 +82,8 @@ function installCzmqHandler(): Handler | null {
 const flags = dataSymbols.map(interruptProperty)
 
 /**
- * Sets the interrupt flags, unless the native handler already has. In that case the program may have cleared
- * them since.
+ * Sets the interrupt flags. Does nothing if the native handler has already set them for this signal, because
+ * the program may have cleared them since.
  */
 function onInterrupt(): void {
   if (handler && listenedCount < handler.count()) listenedCount++
@@ -92,16 +92,16 @@ function onInterrupt(): void {
 }
 
 /**
- * Whether a signal listener is the one from {@link catchInterrupts}, and a native handler already does its
- * work.
+ * Whether `listener` was added by {@link catchInterrupts} and has nothing to do, because a native handler
+ * sets the flags.
  */
 export function isIdleInterruptListener(listener: unknown): boolean {
   return listener === onInterrupt && handler !== null
 }
 
 /**
- * Whether a signal has set the interrupt flags that the program has not noticed yet, either by reading a flag
- * or through an interrupted wait.
+ * Whether a signal has set the interrupt flags without the program noticing. The program notices when it
+ * reads a flag or a wait is interrupted.
  */
 export function hasUnseenInterrupt(): boolean {
   return handler !== null && handler.count() > seenCount

@@ -19,7 +19,10 @@ import { bindReceive } from './receive.ts'
  * bound.
  */
 
-/** The kind of a message's label. Only an address is also a separate frame in libzmq. */
+/**
+ * The kind of a message's label. libzmq sends an address as a separate frame; routing ids and groups are
+ * properties of the message.
+ */
 export type Label = 'routingId' | 'group' | 'address'
 
 /**

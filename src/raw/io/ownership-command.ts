@@ -3,7 +3,7 @@ import type { Pointer } from '../types.ts'
 import { poll } from './poll.ts'
 import { descriptorOf, eventsOf } from './socket-state.ts'
 
-/** The maximum wait. It is longer than a thread waits for a CPU core on a busy machine. */
+/** The maximum wait. It exceeds the time that a thread may spend waiting for a CPU core on a busy machine. */
 const MAX_WAIT_MS = 100
 
 /**

@@ -21,7 +21,7 @@ interface BoundFunctions {
 }
 
 const hasTimedJoin = platform.isLinux || platform.isWindows
-/** The calls of joinable threads, on systems without a timed join. */
+/** The call that each joinable thread runs. Used only on systems without a timed join. */
 const observedCalls = new Map<bigint, ObservedCall>()
 let boundFunctions: BoundFunctions | undefined
 

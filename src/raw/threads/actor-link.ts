@@ -45,8 +45,8 @@ export const FLAG = {
   /** The task is about to be called. */
   loaded: 0,
   /**
-   * Set by the caller once the actor has started, and by the actor when it fails. The side that sets it
-   * second prints the error.
+   * The caller sets this flag once the actor has started, and the actor sets it when it fails. The side that
+   * finds it already set prints the error.
    */
   settled: 1,
   failed: 2,

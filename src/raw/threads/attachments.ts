@@ -21,7 +21,10 @@ export interface Attachment {
   beforeClose: (() => void) | null
 }
 
-/** The types that have no messages to deliver, or whose peers need not close their side. */
+/**
+ * The socket types whose connections need not be kept open for delivery: they send no messages, or their
+ * peers may never close the connection.
+ */
 const TYPES_WITHOUT_DELIVERY: readonly number[] = [PULL, SUB, DISH, STREAM]
 
 const attachments = new Map<Pointer, Attachment>()

@@ -93,8 +93,8 @@ export function mustWaitForServers(): boolean {
 }
 
 /**
- * Waits for closed server sockets that connect to deliver their messages. In a worker or an abnormal exit, it
- * waits only briefly.
+ * Waits until closed server sockets with outgoing connections have delivered their messages. In a worker or
+ * an abnormal exit, it waits only briefly.
  */
 export function waitForServers(): void {
   const hasEnded = (milliseconds: number): boolean => addon()?.awaitWatched(0n, milliseconds) !== false

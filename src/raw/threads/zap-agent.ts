@@ -47,7 +47,7 @@ export interface AgentWarning {
   readonly warning: string
 }
 
-/** Indexes of 32-bit numbers in a reply. */
+/** The layout of a reply, as indexes into its Int32Array. */
 export const DONE_INDEX = 0
 export const ERRNO_INDEX = 1
 /** The timeout in milliseconds. The worker needs 50 ms to start, and microseconds for a command. */
@@ -106,7 +106,7 @@ class AgentWorker {
     Atomics.store(reply, DONE_INDEX, 0)
     this.#postMessage({ agent, command, reply: reply.buffer }, transfer)
     for (let waited = 0; waited < REPLY_TIMEOUT_MS; waited += CHECK_INTERVAL_MS) {
-      // Read this before the reply, so that a reply written just before the thread ended is not missed
+      // Read `ended` before the reply, so that a reply written just before the thread ended is not missed
       const last = waited > 0 && this.ended
       if (waitForReply(reply, last ? 0 : CHECK_INTERVAL_MS)) return reply[ERRNO_INDEX] ?? 0
       if (last) throw new CzmqError('EPIPE', THREAD_ENDED_MESSAGE, { errno: EPIPE })

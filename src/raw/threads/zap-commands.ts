@@ -48,7 +48,7 @@ export type AgentSetting =
    * handler, as in `ask`.
    */
   | { do: 'server'; domain: string; timeout: number | null }
-  /** Removes the CURVE settings of a private domain whose socket was closed. */
+  /** Removes the CURVE settings of a private domain after its socket has been closed. */
   | { do: 'retire'; domain: string }
   | { do: 'limit'; pending: number; rate: number }
 

@@ -23,7 +23,10 @@ export interface ZapServer {
   readonly domain: string
 }
 
-/** `'connects'` if any socket with this mechanism and domain has ever connected. */
+/**
+ * Whether a server binds or connects. It is `'connects'` if any socket with the same mechanism and domain has
+ * ever connected.
+ */
 export type ServerRole = 'binds' | 'connects'
 
 /** Receives a {@link serverName} and its new role, which is null if the server was removed. */

@@ -87,7 +87,9 @@ const NAMES_BY_ATTEMPT: readonly [Attempt, string][] = [
   [recordFrameOnly(1, false), 'zmsg_send'],
 ]
 
-/** Wraps the waiting form of a function so that it is called only if a non-blocking attempt is not enough. */
+/**
+ * Wraps a function so that it first makes a non-blocking attempt, and calls `waiting` only if it has to wait.
+ */
 export function withFirstAttempt(name: string, call: Callable, waiting: Callable): Callable {
   const attempt = NAMES_BY_ATTEMPT.find(([, names]) => names.split(' ').includes(name))?.[0]
   if (!attempt) return waiting

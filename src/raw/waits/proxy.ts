@@ -114,7 +114,7 @@ class SlicedProxy {
       }
       countMessage(from.received, bytes)
       countMessage(to.sent, bytes)
-      // These types receive again only after a reply
+      // REQ and REP sockets cannot receive again until they have sent
       if (count === 0 && [zmq.REQ, zmq.REP].includes(typeOf(from.socket))) break
     }
     return true

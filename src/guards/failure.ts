@@ -60,7 +60,7 @@ function explainAddressError(errno: number, syscall: string, address: string): s
   if (code !== 'EINVAL') return ''
   if (port === undefined) return 'the endpoint has no port'
   return syscall.endsWith('_connect') && (host === '*' || port === '*')
-    ? 'only bind takes *; connect needs the address and the port of a peer'
+    ? 'only bind accepts *; connect needs the address and the port of a peer'
     : ''
 }
 

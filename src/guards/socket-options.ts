@@ -165,7 +165,7 @@ export function refuseUnusableFd(socket: Pointer): void {
   if (handedOverInodes.has(fstatSync(fd).ino))
     throw new CzmqError(
       'EBUSY',
-      `The useFd ${fd} was given to a socket before; libzmq would abort the process`,
+      `The useFd ${fd} has already been passed to a socket; using it again would abort the process`,
     )
 }
 

@@ -189,7 +189,10 @@ function refuseConflatingPublisher(socket: Pointer, address: string): void {
 /** Rejects binding to the ZAP endpoint (RFC 27) with a socket type that cannot be an authenticator. */
 function refuseZapEndpoint(socket: Pointer, address: string): void {
   if (address === ZAP_ENDPOINT && !ZAP_TYPES.includes(C.zsocket_type_str(socket))) {
-    throw invalidValue('address', `${ZAP_ENDPOINT} is for sockets of type ${ZAP_TYPES.join(', ')} only`)
+    throw invalidValue(
+      'address',
+      `${ZAP_ENDPOINT} can only be bound by sockets of type ${ZAP_TYPES.join(', ')}`,
+    )
   }
 }
 
@@ -265,7 +268,7 @@ function refuseMissingDraft(type: number): void {
   if (type <= STREAM || C.zmq_has('draft') === 1) return
   throw new CzmqError(
     'ERR_CZMQ_SYMBOL',
-    `The loaded libzmq has no draft sockets, and type ${type} is a draft`,
+    `Socket type ${type} is a draft, but the loaded libzmq was built without drafts`,
   )
 }
 
@@ -283,7 +286,7 @@ function refuseSocksProxy(socket: Pointer, address: string): void {
   }
   throw new CzmqError(
     'ENOTSUP',
-    `This libzmq aborts the process when a SOCKS proxy refuses; ${NATIVE_PACKAGE_ADVICE}`,
+    `This libzmq aborts the process if a SOCKS proxy refuses a connection; ${NATIVE_PACKAGE_ADVICE}`,
     {
       address,
     },

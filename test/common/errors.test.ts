@@ -105,7 +105,7 @@ describe('error messages', () => {
     it('a wildcard passed to connect', () => {
       const push = open(new Push())
       for (const address of ['tcp://*:5555', 'tcp://127.0.0.1:*'])
-        message(() => push.connect(address), 'EINVAL', /only bind takes \*; connect needs/)
+        message(() => push.connect(address), 'EINVAL', /only bind accepts \*; connect needs/)
     })
 
     it('without a guess if the cause is unknown', () => {

@@ -63,7 +63,7 @@ export function agentOf(self: Pointer): ZapAgent {
 
 function authenticationOf(self: Pointer): Authentication {
   const found = authentications.get(self)
-  if (!found) throw new TypeError('not a zauth_t of this thread, or already destroyed')
+  if (!found) throw new TypeError('The zauth_t was destroyed, or was not created by this thread')
   return found
 }
 

@@ -58,7 +58,7 @@ const beacons = new Map<Pointer, Beacon>()
 
 function beaconOf(self: Pointer): Beacon {
   const found = beacons.get(self)
-  if (!found) throw new TypeError('not a zbeacon_t of this thread, or already destroyed')
+  if (!found) throw new TypeError('The zbeacon_t was destroyed, or was not created by this thread')
   return found
 }
 

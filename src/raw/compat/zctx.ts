@@ -92,7 +92,7 @@ const contexts = new Map<Pointer, Context>()
 /** Returns the state of a `zctx_t`. Throws if the pointer is unknown. */
 export function contextOf(self: Pointer): Context {
   const found = contexts.get(self)
-  if (!found) throw new TypeError('not a zctx_t of this thread, or already destroyed')
+  if (!found) throw new TypeError('The zctx_t was destroyed, or was not created by this thread')
   return found
 }
 

@@ -70,7 +70,7 @@ const monitors = new Map<Pointer, Monitor>()
 
 function monitorOf(self: Pointer): Monitor {
   const found = monitors.get(self)
-  if (!found) throw new TypeError('not a zmonitor_t of this thread, or already destroyed')
+  if (!found) throw new TypeError('The zmonitor_t was destroyed, or was not created by this thread')
   return found
 }
 

@@ -53,7 +53,7 @@ let lastId = 0
 /** Returns the agent with this control socket. */
 export function agentOf(control: Pointer): Agent {
   const found = agents.get(control)
-  if (!found) throw new TypeError('not an agent of this thread, or already ended')
+  if (!found) throw new TypeError('The agent has ended, or was not started by this thread')
   return found
 }
 

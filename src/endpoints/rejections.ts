@@ -5,6 +5,7 @@ import * as zmq from '../raw/generated/constants.ts'
 import { hasMoreFrames, receiveBytes } from '../raw/io/messages.ts'
 import { isExiting } from '../raw/threads/exit-wait.ts'
 import type { Pointer } from '../raw/types.ts'
+import { decodeEventHeader } from './event-header.ts'
 
 /**
  * Detects and warns of rejected clients in JavaScript. `native/threads/monitors.c` does the same in the
@@ -16,7 +17,6 @@ const READ_INTERVAL_MS = 500
 /** The time that libzmq may need to act on an event. */
 const SETTLING_TIME_MS = 100
 const MAX_CLOSE_DELAY_MS = 400
-const LITTLE_ENDIAN = new Uint8Array(Uint16Array.of(1).buffer)[0] === 1
 const FAILURE_EVENTS: readonly number[] = [
   zmq.EVENT_HANDSHAKE_FAILED_AUTH,
   zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL,
@@ -89,10 +89,10 @@ export class RejectionReader {
   }
 
   #read(): void {
-    for (let header = this.#receive(); header; header = this.#receive()) {
+    for (let frame = this.#receive(); frame; frame = this.#receive()) {
       const address = hasMoreFrames() ? String(this.#receive()) : ''
-      const view = new DataView(header.buffer, header.byteOffset, header.length)
-      this.#onEvent(view.getUint16(0, LITTLE_ENDIAN), view.getUint32(2, LITTLE_ENDIAN), address)
+      const header = decodeEventHeader(frame)
+      if (header) this.#onEvent(header.event, header.value, address)
     }
   }
 

@@ -63,9 +63,8 @@ function parseBareKey(content: Uint8Array): string | null {
 const SECTIONS = ['metadata', 'curve']
 
 /**
- * Whether an invalid file could be a damaged or half-written certificate. That is the case if it has only
- * comments, or if its first other line is a section name or a prefix of one. Also true if the file cannot be
- * read.
+ * Whether an invalid file could be a damaged or half-written certificate: it has only comments, or the first
+ * line after them is a (possibly truncated) section name. Also true if the file cannot be read.
  */
 export function resemblesCertificate(path: string): boolean {
   try {

@@ -5,7 +5,7 @@ import { Failure } from './problems.ts'
 
 /** Checks that queued messages were sent. A closed socket emits `end` once its queue is empty. */
 
-/** How much too early a libzmq timer may fire. */
+/** The maximum time by which a libzmq timer may fire early. */
 const TIMER_TOLERANCE_MS = 5
 /** The delay before the user is told that the command is waiting. */
 const WAIT_NOTICE_DELAY_MS = 5000

@@ -18,8 +18,8 @@ export interface MonitorOptions extends EndpointOptions {
 }
 
 /**
- * The socket types that may take messages meant for other peers. SUB is absent because it subscribes to
- * nothing here.
+ * The socket types that may consume messages meant for other peers. SUB is not one of them, because the
+ * monitor subscribes to nothing.
  */
 const CONSUMING_TYPES: ReadonlySet<TypeName> = new Set(['pull', 'req', 'rep', 'dealer', 'router', 'pair'])
 

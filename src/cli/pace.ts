@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { interruption } from './ending.ts'
 import { MAX_TIMER_MS } from './parsing.ts'
 
-/** How far the limiter may catch up when the interval is shorter than the resolution of timers. */
+/** The maximum delay that the limiter makes up for, when the interval is below the resolution of timers. */
 const MAX_CATCH_UP_MS = 2
 
 /**

@@ -44,10 +44,9 @@ export function checkAbsent(name: string, value: unknown, form: string): void {
 type Check = (...args: never[]) => unknown
 
 /**
- * Whether the arguments are those that `map`, `forEach` or `Array.from` passes after a value.
+ * Whether `extra` holds the arguments that `map`, `forEach` or `Array.from` passes to a callback.
  *
- * @param check - The function of this module that the namespace function called. It marks the position in the
- *   stack.
+ * @param check - The check that the namespace function called. The stack trace is taken from its caller on.
  */
 export function isIteration(value: unknown, extra: readonly unknown[], check: Check = isIteration): boolean {
   const [key, collection] = extra
@@ -63,8 +62,8 @@ function isStreamOptions(value: unknown): boolean {
 }
 
 /**
- * Whether a built-in function has called the caller of `check`. `Array.from` and `map` of an iterator pass
- * only an index after the value, so the arguments alone look like C's `data, size`.
+ * Whether the namespace function that called `check` was itself called by a built-in function. `Array.from`
+ * and an iterator's `map` pass only a value and an index, which look like C's `data, size`.
  */
 function hasBuiltInCaller(check: Check): boolean {
   const saved = {

@@ -3,7 +3,7 @@
  * `process.platform`.
  */
 export interface Platform {
-  /** Only Linux has `/proc` and can deny a thread its requested priority. */
+  /** Whether this is Linux, the only system that has `/proc` and can deny a thread its requested priority. */
   readonly isLinux: boolean
   /**
    * Windows lacks `pipe`, `poll`, `pthread_create`, signals and file modes. Its sockets are not file

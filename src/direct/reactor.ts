@@ -12,7 +12,7 @@ export interface Settings {
   heartbeatInterval: number
   heartbeatTimeout: number
   heartbeatTimeToLive: number
-  /** How long unsent messages are still sent if the thread or process exits while the connection is open. */
+  /** How long queued messages may linger if the thread or process exits while the connection is open. */
   linger: number
   /** How many bytes of the peer's greeting must arrive before the rest of our greeting is sent. */
   awaited: number

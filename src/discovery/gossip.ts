@@ -95,8 +95,7 @@ export class Gossip {
    *
    * @returns The actual endpoint, for {@link connect}.
    * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EACCES`, `EINVAL`,
-   *   `EPROTONOSUPPORT`,
-   *   `EBADF` when the node is closed.
+   *   `EPROTONOSUPPORT`, `EBADF` when the node is closed.
    */
   async bind(endpoint: string): Promise<string> {
     const port = zgossip.bind(this.#requireOpen(), endpoint)

@@ -4,8 +4,9 @@ import { readInteger } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * Tracks the addresses that each socket is bound or connected to. These socket types cannot connect to such
- * an address again: `zmq_connect` succeeds and does nothing (`connect_internal` in `socket_base.cpp`).
+ * Tracks the addresses that each socket is bound or connected to. For the socket types below, connecting to
+ * such an address again has no effect, although `zmq_connect` succeeds (`connect_internal` in
+ * `socket_base.cpp`).
  */
 
 const SINGLE_CONNECT_TYPES = [DEALER, PUB, REQ, SUB]

@@ -113,7 +113,8 @@ function createEntry(source: Source, role: WatchRole, warningDelay: number): Wat
 }
 
 /**
- * Makes the addon delay closing a socket during a handshake, when the program's own monitor gets the events.
+ * Tells the addon to delay closing the socket until its handshake ends. Used when the program has its own
+ * monitor.
  */
 function delayClose({ source, attachment, role }: WatchedSocket): void {
   attachment.isWatched = true

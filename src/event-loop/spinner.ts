@@ -11,7 +11,9 @@ const INITIAL_ATTEMPTS = 3
 const MAX_SAVED_MS = 10
 /** A pause lasts `PAUSE_FACTOR` times as long as the wait that caused it, up to `MAX_PAUSE_MS`. */
 const [PAUSE_FACTOR, MAX_PAUSE_MS] = [32, 1000]
-/** If yielding takes longer, another thread was given a whole time slice, and sleeping is faster. */
+/**
+ * A yield that takes longer than this gave another thread a whole time slice, so sleeping would be faster.
+ */
 const SLOW_YIELD_MS = 0.5
 
 /** The message source that a {@link Spinner} polls. */

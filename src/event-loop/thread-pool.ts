@@ -29,7 +29,7 @@ export function newPoolMemory(): SharedArrayBuffer {
   return new SharedArrayBuffer(SLOTS_OFFSET + SLOT_COUNT * 8)
 }
 
-/** How a thread waits next: by `poll(2)` in the pool, or by a timer. */
+/** The method and duration of a thread's next wait: `poll(2)` in the pool, or a timer. */
 export interface WaitPlan {
   readonly inPool: boolean
   readonly milliseconds: number

@@ -26,9 +26,9 @@ export interface Frames {
   large: Buffer[]
 }
 
-/** More frames of the same message follow. */
+/** A flag in {@link Frames.sizes}: more frames of the same message follow. */
 export const FRAME_MORE = 1
-/** The frame is not in the slab. */
+/** A flag in {@link Frames.sizes}: the frame is in `large`, not in the slab. */
 export const FRAME_LARGE = 2
 /**
  * The largest frame that is stored in the slab. A drain needs this much free space there. It must match
@@ -51,7 +51,10 @@ export const MAX_PARTS = 8
  */
 export type SendParts = (...frames: (Uint8Array | string)[]) => number | undefined
 
-/** Watches descriptors, and sends and receives frames: by the addon, or by `poll(2)` and the FFI. */
+/**
+ * Watches descriptors, and sends and receives frames. It is implemented by the addon, or with `poll(2)` and
+ * the FFI.
+ */
 export interface IoBackend {
   readonly kind: 'addon' | 'poll'
   watch: (descriptor: number, onReady: () => void) => Watcher

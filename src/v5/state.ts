@@ -54,9 +54,9 @@ const MAX_DELAY_MS = 2 ** 31 - 1
 /** The internal state of a version 5 socket. It also controls whether the socket keeps the process alive. */
 export class State {
   readonly socket: Socket
-  /** Null if the type cannot receive. */
+  /** The reader of incoming messages; null if the type cannot receive. */
   readonly reader: Reader | null
-  /** Null if the type cannot send. */
+  /** The queue of outgoing messages; null if the type cannot send. */
   readonly queue: SendQueue | null
   /** The number of unfinished calls of `bind` and `unbind`. */
   pendingCalls = 0

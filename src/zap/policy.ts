@@ -54,7 +54,10 @@ export class Policy {
     return passwords?.isComplete === false ? TRY_LATER : REFUSED
   }
 
-  /** A private domain has no keys if its socket is closing, or if they were given to an earlier agent. */
+  /**
+   * Decides on a CURVE client. A private domain has no keys if its socket is closing, or if they were given
+   * to an earlier agent.
+   */
   #decideByKey(domain: string, publicKey: string, batchId: number): Verdict {
     const keys = this.keys.get(domain)
     if (!keys) return isPrivateDomain(domain) || this.awaitedDomains.has(domain) ? TRY_LATER : REFUSED

@@ -32,9 +32,7 @@ export function acceptedVerdict(userId: string, metadata: Metadata = NO_METADATA
 
 /** A valid metadata name, as in certificates. Its length is sent in one byte. */
 const METADATA_NAME = /^[A-Za-z0-9$\-_@.&+/]{1,255}$/
-/**
- * The maximum size of metadata. No application needs more for a connection, and each message refers to it.
- */
+/** The maximum size of metadata. It is ample for a connection, and every message holds a reference to it. */
 const MAX_METADATA_BYTES = 65_535
 
 /**

@@ -56,7 +56,10 @@ export function passwordSource(value: unknown, { refuseExposed = false }: Passwo
   return { passwords }
 }
 
-/** Checks the file now only with `refuseExposed`. The agent handles a file that is missing later. */
+/**
+ * Returns the source for a password file. The file is checked now only with `refuseExposed`; otherwise the
+ * agent reports problems when it reads the file.
+ */
 function passwordFile(file: string, refuseExposed: boolean): PasswordFileSource {
   if (refuseExposed) {
     const { mode } = statReadable(file)

@@ -22,8 +22,8 @@ const EMPTY_PLACEHOLDER = Buffer.alloc(1)
  * Encodes binary data as a string.
  *
  * C: `zarmour_encode`
- * @param data - Bytes, or a string that is encoded as UTF-8. For Z85, the size must be a multiple of 4.
- *   Borrows.
+ * @param data - Bytes, or a string that is encoded as UTF-8. For Z85, the size must be a multiple of 4. It is
+ *   not retained.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` if the size is invalid for Z85; RangeError `ERR_OUT_OF_RANGE` if
  *   the result is too long for a string; {@link CzmqError} `ENOMEM`.
  */
@@ -56,7 +56,7 @@ function maxEncodedLength(armour: Armour, size: number): number {
 
 /**
  * Decodes the output of {@link encode}. Case is ignored if the alphabet has only one case. Line breaks and
- * padding are optional, regardless of the settings. Fresh.
+ * padding are optional, regardless of the settings. The caller owns the result.
  *
  * C: `zarmour_decode`
  * @returns A chunk with the decoded bytes, without the NUL that C appends.

@@ -45,7 +45,7 @@ export {
 export { create as new }
 
 /**
- * Creates an armour for base 64 with `'='` padding and no line breaks. Fresh.
+ * Creates an armour for base 64 with `'='` padding and no line breaks. The caller owns the result.
  *
  * C: `zarmour_new`
  */
@@ -54,7 +54,7 @@ function create(): Zarmour {
 }
 
 /**
- * Destroys an armour. Takes the armour; further calls do nothing.
+ * Destroys an armour. Further calls do nothing.
  *
  * C: `zarmour_destroy`
  */

@@ -55,7 +55,7 @@ function getAgent(self: Zauth): ZapAgent {
 
 /**
  * Starts an authenticator for a context; each context can have one. Blocks until its thread has started:
- * about 50 ms the first time, and less than 1 ms later. Fresh.
+ * about 50 ms the first time, and less than 1 ms later. The caller owns the result.
  *
  * By default, NULL clients are accepted, and PLAIN and CURVE clients are rejected. Configure it before you
  * yield to the event loop: PLAIN and CURVE clients wait until then, for at most a second.
@@ -70,7 +70,7 @@ function create(context: Zctx): Zauth {
 
 /**
  * Stops authentication. From then on, clients are not checked, and sockets that enforce a ZAP domain reject
- * them. Existing connections stay open. Takes the handle; further calls do nothing.
+ * them. Existing connections stay open. Further calls do nothing.
  *
  * C: `zauth_destroy`
  */

@@ -13,7 +13,7 @@ import { type Zauth, zauthKind } from './kind.ts'
 const byContext = new WeakMap<Zctx, Zauth>()
 const globalAuthenticators = new Set<Zauth>()
 
-/** Starts the authenticator of a context. Fresh. */
+/** Starts the authenticator of a context. The caller owns the result. */
 export function open(context: Zctx, setup?: AgentSetup): Zauth {
   const owner = pointerOf(zctxKind, context, 'context')
   const pointer = newZauth(owner, setup)

@@ -57,13 +57,13 @@ function pointer(self: Zbeacon): Pointer<'zbeacon_t'> {
 
 /**
  * Creates a beacon on a UDP port, which all beacons on this host can share. If you pass a context, the beacon
- * is destroyed with it. Fresh.
+ * is destroyed with it. The caller owns the result.
  *
  * C: `zbeacon_new`
  * @param port - 1 to 65535.
  * @throws {@link CzmqError} `ENODEV` without a usable interface, `EADDRINUSE` when another program uses the
- *   port exclusively,
- *   `EACCES`, `EMFILE`, `EAGAIN`; `ENOTSUP` on Windows, where only the class {@link Beacon} works.
+ *   port exclusively, `EACCES`, `EMFILE`, `EAGAIN`; `ENOTSUP` on Windows, where only the class {@link Beacon}
+ *   works.
  */
 function create(port: number): Zbeacon
 function create(ctx: Zctx, port: number): Zbeacon
@@ -100,7 +100,7 @@ function start(context: Pointer<'zctx_t'>, port: number): Pointer<'zbeacon_t'> {
 }
 
 /**
- * Destroys a beacon, which stops announcing immediately. Takes the beacon; further calls do nothing.
+ * Destroys a beacon, which stops announcing immediately. Further calls do nothing.
  *
  * C: `zbeacon_destroy`
  */
@@ -194,8 +194,8 @@ export function unsubscribe(self: Zbeacon): void {
 
 /**
  * Returns the socket on which announcements arrive, for use with `zpoller`, `zmsg`, `zstr` and the option
- * functions. Each message has two frames: the sender's address and the data. The socket cannot send.
- * Borrowed; it is destroyed with the beacon.
+ * functions. Each message has two frames: the sender's address and the data. The socket cannot send. It is
+ * borrowed, and is destroyed with the beacon.
  *
  * C: `zbeacon_socket`
  */
@@ -210,7 +210,7 @@ export function socket(self: Zbeacon): Zsocket {
 
 /**
  * Blocks until an announcement arrives, and returns it. Returns `null` if the {@link socket}'s `rcvtimeo`
- * expires, or if a signal arrives whose listener needs to run.
+ * expires, or if the process receives a signal that has a listener.
  *
  * C: `zmsg_recv` on `zbeacon_socket`
  * @throws {@link CzmqError} `ETERM` when CZMQ was shut down.

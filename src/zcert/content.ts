@@ -36,7 +36,7 @@ export function readMetadataNames(certificate: Pointer<'zcert_t'>): string[] {
   return names
 }
 
-/** Creates a `zcert_t` with this content. Fresh. */
+/** Creates a `zcert_t` with this content. The caller owns the result. */
 export function createCertificate({
   publicKey,
   secretKey,

@@ -5,7 +5,7 @@ import { pointer, readContent } from './content.ts'
 import { type Zcert, zcertKind } from './kind.ts'
 
 /**
- * Copies a certificate. Fresh.
+ * Copies a certificate. The caller owns the result.
  *
  * C: `zcert_dup`
  */

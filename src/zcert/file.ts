@@ -15,7 +15,7 @@ import { type Zcert, zcertKind } from './kind.ts'
 
 /**
  * Loads a certificate written by {@link save} or C's `zcert_save`. Reads both keys from `file_secret` if it
- * exists, and otherwise the public key from `file`. Fresh.
+ * exists, and otherwise the public key from `file`. The caller owns the result.
  *
  * C: `zcert_load`
  * @param file - The path of the public file, at most 248 bytes, because CZMQ would truncate a longer path.

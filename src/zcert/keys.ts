@@ -13,7 +13,7 @@ import { pointer } from './content.ts'
 import { type Zcert, zcertKind } from './kind.ts'
 
 /**
- * Creates a certificate with a new key pair. Fresh.
+ * Creates a certificate with a new key pair. The caller owns the result.
  *
  * C: `zcert_new`
  * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE.
@@ -24,11 +24,11 @@ export function create(): Zcert {
 }
 
 /**
- * Creates a certificate from two 32-byte keys. Fresh.
+ * Creates a certificate from two 32-byte keys. The caller owns the result.
  *
  * C: `zcert_new_from`
- * @param publicKey - Borrows.
- * @param secretKey - 32 zero bytes for a certificate without a secret key. Borrows.
+ * @param publicKey - The public key, which is copied.
+ * @param secretKey - The secret key, which is copied; 32 zero bytes for a certificate without one.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a key of another size.
  */
 export function newFrom(publicKey: Uint8Array, secretKey: Uint8Array): Zcert {
@@ -37,7 +37,7 @@ export function newFrom(publicKey: Uint8Array, secretKey: Uint8Array): Zcert {
 }
 
 /**
- * Creates a certificate from two keys of 40 Z85 characters each. Fresh.
+ * Creates a certificate from two keys of 40 Z85 characters each. The caller owns the result.
  *
  * C: `zcert_new_from_txt`
  * @param secretTxt - 40 zeros for a certificate without a secret key.

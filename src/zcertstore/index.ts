@@ -30,7 +30,8 @@ export type { Zcertstore } from './kind.ts'
 export type { Loader } from './source.ts'
 
 /**
- * Creates a store. Its `pointer` changes whenever the store is emptied or its directory is reloaded. Fresh.
+ * Creates a store. Its `pointer` changes whenever the store is emptied or its directory is reloaded. The
+ * caller owns the result.
  *
  * C: `zcertstore_new`
  * @param location - A directory of certificates, including subdirectories. It is checked on each access, so
@@ -61,7 +62,7 @@ export function destroy(self: Zcertstore | null): void {
 
 /**
  * Returns a copy of the certificate with this public key, or `null` if there is none. Reloads the store's
- * directory first if it has changed. Fresh.
+ * directory first if it has changed. The caller owns the result.
  *
  * C: `zcertstore_lookup`
  * @param publicKey - 40 Z85 characters.
@@ -76,7 +77,8 @@ export function lookup(self: Zcertstore, publicKey: string): Zcert | null {
 }
 
 /**
- * Adds a certificate, in memory only. It is lost when the store's directory changes. Takes the certificate.
+ * Adds a certificate, in memory only. It is lost when the store's directory changes. Takes ownership of the
+ * certificate.
  *
  * C: `zcertstore_insert`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` if the store already has this public key (C would abort the
@@ -101,7 +103,7 @@ export function empty(self: Zcertstore): void {
 }
 
 /**
- * Returns copies of all certificates. Fresh.
+ * Returns copies of all certificates. The caller owns the result.
  *
  * C: `zcertstore_certs`
  * @throws Any error that the loader throws.

@@ -18,7 +18,7 @@ export type Loader = (store: Zcertstore) => void
 
 interface Source {
   directory: string | null
-  /** Fingerprints from the last load: `state` of the files' status, and `text` of their content. */
+  /** The fingerprints from the last load: `state` covers the files' stats, and `text` their content. */
   state: string | null
   text: string | null
   loader: Loader | null
@@ -101,7 +101,7 @@ function tryLoadCertificate(path: string): CertificateContent | null {
   return null
 }
 
-/** Adds a certificate whose key is not in the store. Takes it. */
+/** Adds a certificate whose key is not in the store. Takes ownership of it. */
 export function put(self: Zcertstore, certificate: Pointer<'zcert_t'>): void {
   sourceOf(self).keys.add(C.zcert_public_txt(certificate))
   C.zcertstore_insert(pointer(self), [certificate])

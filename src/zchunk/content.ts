@@ -20,7 +20,7 @@ export function readContent(chunk: Pointer<'zchunk_t'>): Buffer {
 }
 
 /**
- * Creates a chunk of `capacity` bytes that holds a copy of `data`. Fresh.
+ * Creates a chunk of `capacity` bytes that holds a copy of `data`. The caller owns the result.
  *
  * @throws {@link CzmqError} `ENOMEM`.
  */

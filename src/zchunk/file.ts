@@ -9,8 +9,8 @@ const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC } = constants
 const MAX_FILE_OFFSET = Number.MAX_SAFE_INTEGER
 
 /**
- * Reads a chunk from a file. It is shorter than `bytes` if the file ends first, and empty past the end.
- * Fresh.
+ * Reads a chunk from a file. It is shorter than `bytes` if the file ends first, and empty past the end. The
+ * caller owns the result.
  *
  * C: `zchunk_read`
  * @param file - The path.
@@ -47,14 +47,13 @@ export function write(self: Zchunk, file: string, offset?: number): void {
 }
 
 /**
- * Reads a whole file, or its first `maxsize` bytes, into a chunk. Fresh.
+ * Reads a whole file, or its first `maxsize` bytes, into a chunk. The caller owns the result.
  *
  * C: `zchunk_slurp`
  * @param filename - The path.
  * @param maxsize - The maximum number of bytes; 0 means no limit.
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, …; `EINVAL` for a device or a pipe; `EFBIG` for
- *   more than
- *   2147483647 bytes; `ENOMEM`.
+ *   more than 2147483647 bytes; `ENOMEM`.
  */
 export function slurp(filename: string, maxsize = 0): Zchunk {
   const maxBytes = integer('maxsize', maxsize, 0, MAX_CHUNK_BYTES)

@@ -32,7 +32,7 @@ export type { Zchunk } from './kind.ts'
 export { create as new }
 
 /**
- * Creates a chunk with a copy of `data`, or an empty chunk if `data` is a number. Fresh.
+ * Creates a chunk with a copy of `data`, or an empty chunk if `data` is a number. The caller owns the result.
  *
  * C: `zchunk_new`
  * @param data - Bytes, a string that is encoded as UTF-8, or a capacity of at most 2147483647 bytes.
@@ -54,7 +54,7 @@ function checkData(name: string, value: Uint8Array | string): Uint8Array {
 }
 
 /**
- * Destroys a chunk. Takes the chunk; further calls do nothing.
+ * Destroys a chunk. Further calls do nothing.
  *
  * C: `zchunk_destroy`
  */
@@ -171,7 +171,7 @@ export function extend(self: Zchunk, data: Uint8Array | string, ...extra: unknow
 }
 
 /**
- * Copies a chunk, keeping its capacity. Fresh.
+ * Copies a chunk, keeping its capacity. The caller owns the result.
  *
  * C: `zchunk_dup`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -222,7 +222,7 @@ export function digest(self: Zchunk): string {
 }
 
 /**
- * Copies the content into a new frame. Fresh.
+ * Copies the content into a new frame. The caller owns the result.
  *
  * C: `zchunk_pack`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -232,7 +232,8 @@ export function pack(self: Zchunk): Zframe {
 }
 
 /**
- * Converts a chunk to a frame. Takes the chunk, unless the call throws. Fresh.
+ * Converts a chunk to a frame. Takes ownership of the chunk, unless the call throws. The caller owns the
+ * result.
  *
  * C: `zchunk_packx`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -246,7 +247,7 @@ export function packx(self: Zchunk): Zframe {
 }
 
 /**
- * Copies the content of a frame into a new chunk. Borrows the frame. Fresh.
+ * Copies the content of a frame into a new chunk. Borrows the frame. The caller owns the result.
  *
  * C: `zchunk_unpack`
  * @throws {@link CzmqError} `ENOMEM`.

@@ -48,7 +48,7 @@ function countExisting(top: Item, segments: readonly string[]): number {
 }
 
 /**
- * Copies an item and its descendants into a new tree. Fresh.
+ * Copies an item and its descendants into a new tree. The caller owns the result.
  *
  * C: `zconfig_dup`
  */

@@ -37,7 +37,8 @@ function formatStamp(status: { ino: bigint; size: bigint; mtimeNs: bigint }): st
 
 /**
  * Loads a tree from a file. Lines that begin with `#` become comments of the root; other comments are
- * dropped. The file may have a byte order mark, be UTF-16, or have Windows line endings. Fresh.
+ * dropped. The file may have a byte order mark, be UTF-16, or have Windows line endings. The caller owns the
+ * result.
  *
  * C: `zconfig_load`
  * @param filename - The path.
@@ -105,8 +106,7 @@ export function hasChanged(self: Zconfig): boolean {
  *
  * C: `zconfig_reload`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a tree that was not loaded, and for an item that is not the
- *   root;
- *   {@link CzmqError} as {@link load}.
+ *   root; {@link CzmqError} as {@link load}.
  */
 export function reload(self: Zconfig): void {
   pointer(self)

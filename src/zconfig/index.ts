@@ -43,7 +43,7 @@ export { create as new }
 
 /**
  * Appends a new item to `parent` and returns it (borrowed). Without `parent`, creates the root of a new tree
- * (fresh).
+ * (which the caller owns).
  *
  * C: `zconfig_new`
  * @param name - Letters, digits and `$-_@.&+/`. The name of a root is not saved.
@@ -59,7 +59,7 @@ function create(name: string, parent: Zconfig | null = null): Zconfig {
 }
 
 /**
- * Destroys a tree, and invalidates the handles of its items. Takes the root; further calls do nothing.
+ * Destroys a tree, and invalidates the handles of its items. Further calls do nothing.
  *
  * C: `zconfig_destroy`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for an item below a root; see {@link remove}.
@@ -119,8 +119,8 @@ export function setValue(self: Zconfig, value: string | null, ...extra: unknown[
 }
 
 /**
- * Returns the item at a path, or `null` if there is none. If siblings share a name, the first is used.
- * Borrowed.
+ * Returns the item at a path, or `null` if there is none. If siblings share a name, the first is used. The
+ * result is borrowed.
  *
  * C: `zconfig_locate`
  * @param path - Names separated by `/`, for example `'/curve/secret-key'`.
@@ -146,7 +146,8 @@ export function get(self: Zconfig, path: string, defaultValue: string | null = n
 }
 
 /**
- * Follows the last child `level` times, and returns that item, or `null` if there is none. Borrowed.
+ * Follows the last child `level` times, and returns that item, or `null` if there is none. The result is
+ * borrowed.
  *
  * C: `zconfig_at_depth`
  * @param level - 0 is the item itself.

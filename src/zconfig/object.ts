@@ -87,7 +87,7 @@ function buildObject(
 
 /**
  * Creates a tree from a plain object, whose properties become the root's children. Numbers and booleans
- * become strings. Fresh.
+ * become strings. The caller owns the result.
  *
  * @param object - An object in the form that {@link toObject} returns.
  * @throws TypeError `ERR_INVALID_ARG_TYPE` for an unsupported value at any depth; `ERR_INVALID_ARG_VALUE` for

@@ -54,7 +54,7 @@ export function parseTree(content: Uint8Array, syscall: string, origin: Origin |
   return adoptTree(buildItems(source), source.count, origin)
 }
 
-/** Creates the C items for parsed ZPL, and returns the root. Fresh. */
+/** Creates the C items for parsed ZPL, and returns the root. The caller owns the result. */
 export function buildItems({ items, comments }: ParsedZpl): Item {
   const root = C.zconfig_new('root', null)
   for (const each of comments) C.zconfig_set_comment(root, '%s', each)
@@ -114,7 +114,7 @@ function checkLines(content: Uint8Array): void {
 }
 
 /**
- * Parses a ZPL string into a tree. Fresh.
+ * Parses a ZPL string into a tree. The caller owns the result.
  *
  * C: `zconfig_str_load`
  * @throws {@link CzmqError} `EBADMSG`, with the line number, for invalid ZPL; `EMSGSIZE` for more than 20000
@@ -134,7 +134,7 @@ export function strSave(self: Zconfig): string {
 }
 
 /**
- * Parses ZPL from a chunk or a Uint8Array into a tree. Borrows the chunk. Fresh.
+ * Parses ZPL from a chunk or a Uint8Array into a tree. Borrows the chunk. The caller owns the result.
  *
  * C: `zconfig_chunk_load`
  * @throws {@link CzmqError} As {@link strLoad}.
@@ -150,7 +150,7 @@ function copyInput(chunk: Zchunk | Uint8Array): Uint8Array {
 }
 
 /**
- * Formats a tree as ZPL in a new chunk. Fresh.
+ * Formats a tree as ZPL in a new chunk. The caller owns the result.
  *
  * C: `zconfig_chunk_save`
  */

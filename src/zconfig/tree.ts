@@ -69,7 +69,7 @@ export function depthOf(self: Zconfig): number {
   return depths.get(self) ?? 0
 }
 
-/** Returns the handle of an item that is `levels` below `self` in the same tree. Borrowed. */
+/** Returns the handle of an item that is `levels` below `self` in the same tree. The result is borrowed. */
 export function borrowItemOrNull(self: Zconfig, item: Item | null, levels: number): Zconfig | null {
   return item === null ? null : borrowItem(self, item, levels)
 }

@@ -13,7 +13,7 @@ export interface Visit {
 }
 
 /**
- * Returns the first child of an item, or `null` if there is none. Borrowed.
+ * Returns the first child of an item, or `null` if there is none. The result is borrowed.
  *
  * C: `zconfig_child`
  */
@@ -22,7 +22,7 @@ export function child(self: Zconfig): Zconfig | null {
 }
 
 /**
- * Returns the next sibling of an item, or `null` if there is none. Borrowed.
+ * Returns the next sibling of an item, or `null` if there is none. The result is borrowed.
  *
  * C: `zconfig_next`
  */

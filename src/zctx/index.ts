@@ -27,7 +27,8 @@ function pointer(self: Zctx): Pointer<'zctx_t'> {
 }
 
 /**
- * Creates a context with one I/O thread, a linger of 0, and high-water marks of 1000 messages. Fresh.
+ * Creates a context with one I/O thread, a linger of 0, and high-water marks of 1000 messages. The caller
+ * owns the result.
  *
  * C: `zctx_new`
  */
@@ -37,7 +38,7 @@ function create(): Zctx {
 
 /**
  * Closes the context's sockets and terminates it. Can block for the linger time if messages are unsent
- * ({@link setLinger}), and while sockets of a shadow are open. Takes the context; further calls do nothing.
+ * ({@link setLinger}), and while sockets of a shadow are open. Further calls do nothing.
  *
  * C: `zctx_destroy`
  */
@@ -47,7 +48,7 @@ export function destroy(self: Zctx | null): void {
 
 /**
  * Creates a context that shares this ZeroMQ context but owns its own sockets, for use by another part of a
- * program. Fresh.
+ * program. The caller owns the result.
  *
  * C: `zctx_shadow`
  * @throws {@link CzmqError} `EMFILE` when the process has reached its limit of descriptors.
@@ -60,8 +61,8 @@ export function shadow(self: Zctx): Zctx {
 
 /**
  * Wraps a ZeroMQ context that belongs to C code or to another thread, which can get the address from
- * {@link underlying}. Destroying the result closes only its own sockets. Fresh; the ZeroMQ context is
- * borrowed and must outlive it.
+ * {@link underlying}. Destroying the result closes only its own sockets. The caller owns the result. The
+ * ZeroMQ context is borrowed, and must outlive the result.
  *
  * C: `zctx_shadow_zmq_ctx`
  */
@@ -71,7 +72,7 @@ export function shadowZmqCtx(zmqctx: Pointer): Zctx {
 
 /**
  * Returns CZMQ's global context, which `zsock` and the actors use. All threads share it until the process
- * exits. Borrowed.
+ * exits. The result is borrowed.
  *
  * C: `zsys_init`
  */
@@ -132,7 +133,7 @@ export function setRcvhwm(self: Zctx, rcvhwm: number): void {
 
 /**
  * Returns the underlying ZeroMQ context, for `C.zmq_…` and for other threads. Returns `null` until the first
- * socket or shadow is created. Borrowed.
+ * socket or shadow is created. The result is borrowed.
  *
  * C: `zctx_underlying`
  */

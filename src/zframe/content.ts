@@ -5,7 +5,7 @@ import { copyBytes, copyBytesInto } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { MSG_T_SIZE, type Pointer } from '../raw/types.ts'
 
-/** The size from which `requireMemory` checks that memory is available. */
+/** The smallest allocation that `requireMemory` checks. */
 const MIN_PROBE_BYTES = 1 << 20
 
 /** Returns a copy of a frame's content. */
@@ -25,7 +25,7 @@ export function readContentInto(frame: Pointer<'zframe_t'>, target: Uint8Array):
   return size
 }
 
-/** Creates a frame with a copy of `data`. Fresh. */
+/** Creates a frame with a copy of `data`. The caller owns the result. */
 export function newFrame(data: Uint8Array): Pointer<'zframe_t'> {
   const size = sizeOf(data)
   requireMemory(size)

@@ -61,7 +61,7 @@ function pointer(self: Zframe): Pointer<'zframe_t'> {
 }
 
 /**
- * Creates a frame with a copy of `data`, or an empty frame if `data` is omitted. Fresh.
+ * Creates a frame with a copy of `data`, or an empty frame if `data` is omitted. The caller owns the result.
  *
  * C: `zframe_new`
  * @throws {@link CzmqError} `ENOMEM`.
@@ -75,7 +75,7 @@ function create(data?: Uint8Array, ...extra: unknown[]): Zframe {
 }
 
 /**
- * Creates an empty frame. Fresh.
+ * Creates an empty frame. The caller owns the result.
  *
  * C: `zframe_new_empty`
  */
@@ -84,7 +84,7 @@ export function newEmpty(): Zframe {
 }
 
 /**
- * Creates a frame from a string, encoded as UTF-8. NUL characters are kept. Fresh.
+ * Creates a frame from a string, encoded as UTF-8. NUL characters are kept. The caller owns the result.
  *
  * C: `zframe_from`
  */
@@ -93,7 +93,7 @@ export function from(string: string): Zframe {
 }
 
 /**
- * Destroys a frame. Takes the frame. Does nothing if it was already destroyed, sent or added to a message.
+ * Destroys a frame. Does nothing if it was already destroyed, sent or added to a message.
  *
  * C: `zframe_destroy`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame that belongs to a message.
@@ -103,8 +103,8 @@ export function destroy(self: Zframe | null): void {
 }
 
 /**
- * Blocks until a frame arrives, and returns it. Returns `null` if the socket's `rcvtimeo` expires, or if a
- * signal arrives whose listener needs to run. Fresh.
+ * Blocks until a frame arrives, and returns it. Returns `null` if the socket's `rcvtimeo` expires, or if the
+ * process receives a signal that has a listener. The caller owns the result.
  *
  * C: `zframe_recv`
  * @throws {@link CzmqError} `ETERM` if the context is terminating, `EFSM`, `ENOTSUP`.
@@ -116,7 +116,7 @@ export function recv(source: AnySocket): Zframe | null {
 }
 
 /**
- * Returns a queued frame, or `null` if there is none. Does not block. Fresh.
+ * Returns a queued frame, or `null` if there is none. Does not block. The caller owns the result.
  *
  * C: `zframe_recv_nowait`
  * @throws {@link CzmqError} As {@link recv}.
@@ -128,9 +128,9 @@ export function recvNowait(source: AnySocket): Zframe | null {
 }
 
 /**
- * Sends a frame. Blocks while the high-water mark is reached, unless {@link DONTWAIT} is set. Takes the
- * frame, unless {@link REUSE} is set or the call throws. With {@link REUSE}, you can also send a frame that
- * belongs to a message.
+ * Sends a frame. Blocks while the high-water mark is reached, unless {@link DONTWAIT} is set. Takes ownership
+ * of the frame, unless {@link REUSE} is set or the call throws. With {@link REUSE}, you can also send a frame
+ * that belongs to a message.
  *
  * C: `zframe_send`
  * @param flags - Any combination of {@link MORE}, {@link REUSE} and {@link DONTWAIT}.
@@ -192,7 +192,7 @@ export function meta(self: Zframe, property: string): string | null {
 }
 
 /**
- * Copies a frame, which may belong to a message. Fresh.
+ * Copies a frame, which may belong to a message. The caller owns the result.
  *
  * C: `zframe_dup`
  */
@@ -325,8 +325,7 @@ export function group(self: Zframe): string | null {
  *
  * C: `zframe_set_group`
  * @throws {@link CzmqError} `EINVAL` for a group that is too long, `ENOTSUP`, `ERR_CZMQ_SYMBOL` when the
- *   loaded library
- *   was built without drafts.
+ *   loaded library was built without drafts.
  */
 export function setGroup(self: Zframe, group: string): void {
   const frame = pointer(self)

@@ -53,7 +53,8 @@ function pointer(self: Zgossip): ReturnType<typeof pointerOf> {
 }
 
 /**
- * Creates a node in CZMQ's global context. Blocks for about 50 ms, until its thread has started. Fresh.
+ * Creates a node in CZMQ's global context. Blocks for about 50 ms, until its thread has started. The caller
+ * owns the result.
  *
  * C: `zactor_new (zgossip, name)`
  * @param name - The name of the node in the log.
@@ -68,7 +69,7 @@ function create(name = 'zgossip'): Zgossip {
 }
 
 /**
- * Destroys a node. Other nodes keep the values that it published. Takes the node; further calls do nothing.
+ * Destroys a node. Other nodes keep the values that it published. Further calls do nothing.
  *
  * C: `zactor_destroy`
  */
@@ -158,8 +159,8 @@ export function port(self: Zgossip): number {
 }
 
 /**
- * Blocks until the node learns or publishes a key and value, and returns them. Returns `null` if a signal
- * arrives whose listener needs to run. The queue of unread values has no limit.
+ * Blocks until the node learns or publishes a key and value, and returns them. Returns `null` if the process
+ * receives a signal that has a listener. The queue of unread values has no limit.
  *
  * C: `DELIVER`
  * @throws {@link CzmqError} `ETERM` if the context is terminating.

@@ -55,7 +55,7 @@ export function interfaces(): NetworkInterface[] {
 }
 
 /**
- * Creates a list of the current interfaces. Fresh.
+ * Creates a list of the current interfaces. The caller owns the result.
  *
  * C: `ziflist_new`
  */
@@ -64,7 +64,7 @@ function create(): Ziflist {
 }
 
 /**
- * Destroys a list. Takes it; further calls do nothing.
+ * Destroys a list. Further calls do nothing.
  *
  * C: `ziflist_destroy`
  */

@@ -50,7 +50,7 @@ export {
 export { create as new }
 
 /**
- * Creates an empty loop. Fresh.
+ * Creates an empty loop. The caller owns the result.
  *
  * C: `zloop_new`
  */
@@ -61,8 +61,8 @@ function create(): Zloop {
 }
 
 /**
- * Destroys a loop, but not its sockets. A running loop stops when the current handler returns. Takes the
- * loop; further calls do nothing.
+ * Destroys a loop, but not its sockets. A running loop stops when the current handler returns. Further calls
+ * do nothing.
  *
  * C: `zloop_destroy`
  */
@@ -74,7 +74,7 @@ export function destroy(self: Zloop | null): void {
  * Runs the loop. Blocks until one of these happens:
  *
  * - a handler stops the loop;
- * - a signal arrives whose listener needs to run, or CZMQ is interrupted (`zsys.interrupted`);
+ * - the process receives a signal that has a listener, or CZMQ is interrupted (`zsys.interrupted`);
  * - a socket's context is terminating;
  * - no sockets or timers are left.
  *

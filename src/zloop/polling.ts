@@ -21,8 +21,8 @@ export type PollerHandler<Arg = void> = (loop: Zloop, item: Pollable, arg: Arg) 
 
 /**
  * Registers a handler that is called whenever a socket has a message. The handler must receive the message. A
- * socket may have several handlers. Keeps the socket until {@link readerEnd} is called, or the socket or loop
- * is destroyed.
+ * socket may have several handlers. The loop holds a reference to the socket until {@link readerEnd} is
+ * called, or the socket or loop is destroyed.
  *
  * C: `zloop_reader`
  * @param arg - Passed to the handler as its last argument.
@@ -78,8 +78,8 @@ function matchReader(socket: AnySocket): (source: Source) => boolean {
 
 /**
  * Registers a handler for the events of a socket or file descriptor. A descriptor that reports an error twice
- * in a row is removed, unless you call {@link pollerSetTolerant}. Keeps the item's socket until
- * {@link pollerEnd} is called, or the socket or loop is destroyed.
+ * in a row is removed, unless you call {@link pollerSetTolerant}. The loop holds a reference to the item's
+ * socket until {@link pollerEnd} is called, or the socket or loop is destroyed.
  *
  * C: `zloop_poller`
  * @param item - From `zmq.pollitem`. Changing the item later has no effect.

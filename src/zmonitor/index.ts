@@ -60,8 +60,8 @@ function getState(self: Zmonitor): MonitorState {
 }
 
 /**
- * Creates a monitor for a socket of any class. It reports nothing until you call {@link start}. Fresh; keeps
- * the socket.
+ * Creates a monitor for a socket of any class. It reports nothing until you call {@link start}. The caller
+ * owns the monitor, which holds a reference to the socket.
  *
  * C: `zactor_new (zmonitor, socket)`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a socket that C code created in its own context.
@@ -85,8 +85,7 @@ function create(socket: AnySocket, ...extra: unknown[]): Zmonitor {
 }
 
 /**
- * Destroys a monitor, but not its socket. You can destroy the two in either order. Takes the monitor; further
- * calls do nothing.
+ * Destroys a monitor, but not its socket. You can destroy the two in either order. Further calls do nothing.
  *
  * C: `zactor_destroy`
  */
@@ -141,7 +140,7 @@ function findMonitor(socket: AnySocket): Zmonitor | null {
 
 /**
  * Blocks until an event arrives, and returns it. Returns `null` if the monitor has not started, after the
- * last event of a destroyed socket, or if a signal arrives whose listener needs to run.
+ * last event of a destroyed socket, or if the process receives a signal that has a listener.
  *
  * C: `zmsg_recv`
  * @throws {@link CzmqError} `ETERM` if the context is terminating.

@@ -12,7 +12,7 @@ export interface CurveKeypair {
   secretKey: string
 }
 
-/** 40 characters and NUL. */
+/** The size of a key in Z85: 40 characters and a NUL. */
 const KEY_BUFFER_BYTES = 41
 
 function readKey(memory: Buffer): string {

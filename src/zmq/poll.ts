@@ -78,7 +78,7 @@ function toNativeItem({ socket, fd, events }: Snapshot, name: string): PollItem 
 
 /**
  * Blocks until an item has an event or `timeout` expires. Sets each item's `revents`, and returns the number
- * of items with events. Returns 0 on timeout, or if a signal arrives whose listener needs to run.
+ * of items with events. Returns 0 on timeout, or if the process receives a signal that has a listener.
  *
  * C: `zmq_poll`
  * @param items - From {@link pollitem}.

@@ -12,7 +12,7 @@ const MAX_INPUT_BYTES = Math.floor(constants.MAX_STRING_LENGTH / 5) * 4 - 4
  * Encodes binary data as Z85, with five printable characters for every four bytes.
  *
  * C: `zmq_z85_encode`
- * @param data - The size must be a multiple of four bytes. Borrows.
+ * @param data - The size must be a multiple of four bytes. It is not retained.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other size; RangeError `ERR_OUT_OF_RANGE` if the result
  *   is too long for a string.
  */

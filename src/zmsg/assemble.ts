@@ -6,7 +6,8 @@ import { C } from '../raw/index.ts'
 import { requireMemory } from '../zframe/content.ts'
 
 /**
- * Limits memory use: one byte from a peer can encode an empty frame, for which C allocates about 100 bytes.
+ * The maximum number of decoded frames. One byte from a peer can encode an empty frame, for which C allocates
+ * about 100 bytes.
  */
 const MAX_FRAMES = 100_000
 /** An upper bound on the memory that a frame needs besides its content. */
@@ -20,7 +21,7 @@ export type FrameWalker = (content: Buffer, visit: FrameVisitor) => boolean
 
 /**
  * Builds a message from encoded frames, or returns `null` if they are malformed. Validates all of them before
- * allocating anything. Fresh.
+ * allocating anything. The caller owns the result.
  *
  * @throws {@link CzmqError} `EMSGSIZE` for more than 100,000 frames, even if the rest is malformed; `ENOMEM`.
  */
@@ -40,7 +41,10 @@ function tooManyFramesError(syscall: string): CzmqError {
   })
 }
 
-/** Creates a message with the frames that `fill` appends, and frees it if `fill` throws. Fresh. */
+/**
+ * Creates a message with the frames that `fill` appends, and frees it if `fill` throws. The caller owns the
+ * result.
+ */
 export function buildMessage(fill: (append: (data: Uint8Array) => void) => void): Zmsg {
   const message = C.zmsg_new()
   try {

@@ -16,8 +16,8 @@ const SIZE_LIMIT_BYTES = 2 ** 32
 
 /**
  * Encodes a whole message as a single frame. Each frame is prefixed with its length: one byte up to 254,
- * otherwise the byte 255 and four bytes in network order. {@link decode} accepts at most 100,000 frames.
- * Fresh.
+ * otherwise the byte 255 and four bytes in network order. {@link decode} accepts at most 100,000 frames. The
+ * caller owns the result.
  *
  * C: `zmsg_encode`
  * @throws RangeError `ERR_OUT_OF_RANGE` for a message of 4 GiB or more; {@link CzmqError} `ENOMEM`.
@@ -35,7 +35,7 @@ function encodeMessage(message: Pointer<'zmsg_t'>): Pointer<'zframe_t'> {
 
 /**
  * Decodes a frame created by {@link encode}, or returns `null` if it is malformed. It is safe for untrusted
- * input: a message of more than 100,000 frames is refused before it is built. Fresh.
+ * input: a message of more than 100,000 frames is refused before it is built. The caller owns the result.
  *
  * C: `zmsg_decode`
  * @throws {@link CzmqError} `EMSGSIZE` for more than 100,000 frames; `ENOMEM`.
@@ -65,13 +65,14 @@ function walkFrames(content: Buffer, visit: FrameVisitor): boolean {
   return true
 }
 
-/** Creates a message with these frames. Fresh. */
+/** Creates a message with these frames. The caller owns the result. */
 export function createMessage(parts: Uint8Array[]): Zmsg {
   return buildMessage((append) => parts.forEach(append))
 }
 
 /**
- * Encodes another message as by {@link encode}, and appends it as one frame. Takes the other message.
+ * Encodes another message as by {@link encode}, and appends it as one frame. Takes ownership of the other
+ * message.
  *
  * C: `zmsg_addmsg`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when both are the same message.
@@ -88,7 +89,7 @@ export function addmsg(self: Zmsg, submessage: Zmsg): void {
 
 /**
  * Removes the first frame, and decodes the message that {@link addmsg} stored in it. Returns `null` if there
- * is no frame or it is malformed. If the call throws, the frame is not removed. Fresh.
+ * is no frame or it is malformed. If the call throws, the frame is not removed. The caller owns the result.
  *
  * C: `zmsg_popmsg`
  * @throws {@link CzmqError} `EMSGSIZE` for more than 100,000 frames; `ENOMEM`.

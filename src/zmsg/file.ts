@@ -32,7 +32,7 @@ function writeFrame(descriptor: number, content: Buffer): void {
 }
 
 /**
- * Reads a message from a file that {@link save} or C's `zmsg_save` wrote. Fresh.
+ * Reads a message from a file that {@link save} or C's `zmsg_save` wrote. The caller owns the result.
  *
  * C: `zmsg_load`
  * @param file - The path.

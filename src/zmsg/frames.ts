@@ -11,7 +11,7 @@ function ownedFramePointer(frame: Zframe): Pointer<'zframe_t'> {
 }
 
 /**
- * Appends a frame to a message. Takes the frame.
+ * Appends a frame to a message. Takes ownership of the frame.
  *
  * C: `zmsg_append`
  * @throws {@link CzmqError} `ERR_CZMQ_BORROWED` for a frame that belongs to a message.
@@ -22,7 +22,7 @@ export function append(self: Zmsg, frame: Zframe): void {
 }
 
 /**
- * The older name of {@link append}. Takes the frame.
+ * The older name of {@link append}. Takes ownership of the frame.
  *
  * C: `zmsg_add`
  * @throws {@link CzmqError} As {@link append}.
@@ -33,7 +33,7 @@ export function add(self: Zmsg, frame: Zframe): void {
 }
 
 /**
- * Prepends a frame to a message. Takes the frame.
+ * Prepends a frame to a message. Takes ownership of the frame.
  *
  * C: `zmsg_prepend`
  * @throws {@link CzmqError} As {@link append}.
@@ -44,7 +44,7 @@ export function prepend(self: Zmsg, frame: Zframe): void {
 }
 
 /**
- * The older name of {@link prepend}. Takes the frame.
+ * The older name of {@link prepend}. Takes ownership of the frame.
  *
  * C: `zmsg_push`
  * @throws {@link CzmqError} As {@link append}.
@@ -55,7 +55,8 @@ export function push(self: Zmsg, frame: Zframe): void {
 }
 
 /**
- * Prepends an envelope: the address frame, followed by an empty delimiter frame. Takes the frame.
+ * Prepends an envelope: the address frame, followed by an empty delimiter frame. Takes ownership of the
+ * frame.
  *
  * C: `zmsg_wrap`
  * @throws {@link CzmqError} As {@link append}.
@@ -67,7 +68,7 @@ export function wrap(self: Zmsg, frame: Zframe): void {
 
 /**
  * Reverses {@link wrap}: removes and returns the first frame, and drops the next frame if it is empty.
- * Returns `null` if the message is empty. Fresh.
+ * Returns `null` if the message is empty. The caller owns the result.
  *
  * C: `zmsg_unwrap`
  */
@@ -80,8 +81,8 @@ export function unwrap(self: Zmsg): Zframe | null {
 }
 
 /**
- * Removes and returns the first frame, or `null` if the message is empty. If you had borrowed that frame, you
- * get the same handle and now own it. Fresh.
+ * Removes and returns the first frame, or `null` if the message is empty. The caller owns the frame. If you
+ * had borrowed it, you get the same handle.
  *
  * C: `zmsg_pop`
  */
@@ -91,7 +92,7 @@ export function pop(self: Zmsg): Zframe | null {
 
 /**
  * Removes a frame that you borrowed with {@link first}, {@link next} or {@link last}, and returns the same
- * handle, which you now own. Returns `null` if the frame is not in this message. Fresh.
+ * handle, which you now own. Returns `null` if the frame is not in this message.
  *
  * C: `zmsg_remove`
  */
@@ -104,7 +105,8 @@ export function remove(self: Zmsg, frame: Zframe): Zframe | null {
 }
 
 /**
- * Moves the cursor to the first frame and returns it, or `null` if the message is empty. Borrowed.
+ * Moves the cursor to the first frame and returns it, or `null` if the message is empty. The result is
+ * borrowed.
  *
  * C: `zmsg_first`
  */
@@ -114,7 +116,7 @@ export function first(self: Zmsg): Zframe | null {
 
 /**
  * Moves the cursor to the next frame and returns it. Returns `null` after the last frame; the next call
- * starts over. Borrowed.
+ * starts over. The result is borrowed.
  *
  * {@link frames}, `dup`, `eq`, `encode`, `save` and `print` also move the cursor, and {@link pop} resets it.
  *
@@ -125,7 +127,8 @@ export function next(self: Zmsg): Zframe | null {
 }
 
 /**
- * Moves the cursor to the last frame and returns it, or `null` if the message is empty. Borrowed.
+ * Moves the cursor to the last frame and returns it, or `null` if the message is empty. The result is
+ * borrowed.
  *
  * C: `zmsg_last`
  */
@@ -134,7 +137,7 @@ export function last(self: Zmsg): Zframe | null {
 }
 
 /**
- * Returns all frames in order. Borrowed.
+ * Returns all frames in order. The result is borrowed.
  *
  * C: `zmsg_first`, `zmsg_next`
  */

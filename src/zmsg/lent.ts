@@ -12,7 +12,7 @@ type FramePointer = Pointer<'zframe_t'>
 
 const borrowedFrames = new WeakMap<Zmsg, Map<FramePointer, Zframe>>()
 
-/** Returns the handle of a frame that stays in its message. Borrowed. */
+/** Returns the handle of a frame that stays in its message. The result is borrowed. */
 export function borrowFrame(message: Zmsg, frame: FramePointer | null): Zframe | null {
   if (frame === null) return null
   const frames = getBorrowedFrames(message)

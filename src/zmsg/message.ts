@@ -9,7 +9,7 @@ const UINT8_MAX = 2 ** 8 - 1
 const UINT32_MAX = 2 ** 32 - 1
 
 /**
- * Creates an empty message. Fresh.
+ * Creates an empty message. The caller owns the result.
  *
  * C: `zmsg_new`
  */
@@ -18,7 +18,7 @@ export function create(): Zmsg {
 }
 
 /**
- * Creates a signal message, which {@link signal} recognises. Fresh.
+ * Creates a signal message, which {@link signal} recognises. The caller owns the result.
  *
  * C: `zmsg_new_signal`
  * @param status - 0 to 255; 0 is success by convention.
@@ -28,7 +28,7 @@ export function newSignal(status: number): Zmsg {
 }
 
 /**
- * Destroys a message and its frames. Takes the message. Does nothing if it was already destroyed or sent.
+ * Destroys a message and its frames. Does nothing if it was already destroyed or sent.
  *
  * C: `zmsg_destroy`
  */
@@ -55,7 +55,7 @@ export function contentSize(self: Zmsg): number {
 }
 
 /**
- * Copies a message and its frames. Fresh.
+ * Copies a message and its frames. The caller owns the result.
  *
  * C: `zmsg_dup`
  * @throws {@link CzmqError} `ENOMEM`.

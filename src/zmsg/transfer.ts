@@ -15,7 +15,7 @@ import { listFrames } from './pointer.ts'
 
 /**
  * Blocks until a whole message arrives, and returns it. Returns `null` if the socket's `rcvtimeo` expires, or
- * if a signal arrives whose listener needs to run. Fresh.
+ * if the process receives a signal that has a listener. The caller owns the result.
  *
  * C: `zmsg_recv`
  * @throws {@link CzmqError} `ETERM` if the context is terminating, `EFSM`, `ENOTSUP`.
@@ -27,7 +27,7 @@ export function recv(source: AnySocket): Zmsg | null {
 }
 
 /**
- * Returns a queued message, or `null` if there is none. Does not block. Fresh.
+ * Returns a queued message, or `null` if there is none. Does not block. The caller owns the result.
  *
  * C: `zmsg_recv_nowait`
  * @throws {@link CzmqError} As {@link recv}.
@@ -39,8 +39,8 @@ export function recvNowait(source: AnySocket): Zmsg | null {
 }
 
 /**
- * Sends a message. Blocks while the high-water mark is reached. Takes the message, unless the call throws. A
- * message without frames is taken, but not sent.
+ * Sends a message. Blocks while the high-water mark is reached. Takes ownership of the message, unless the
+ * call throws. A message without frames is taken, but not sent.
  *
  * After an error, the message is normally unchanged. However, libzmq can accept the first frames and refuse a
  * later one: with `EINVAL` if the socket type allows fewer frames, or with `EAGAIN` if the peer has just
@@ -57,7 +57,7 @@ export function send(self: Zmsg, dest: AnySocket): void {
 
 /**
  * Sends a message as the beginning of a longer one: end it with {@link send}. Blocks while the high-water
- * mark is reached. Takes the message, unless it throws.
+ * mark is reached. Takes ownership of the message, unless it throws.
  *
  * C: `zmsg_sendm`
  * @throws {@link CzmqError} As {@link send}.

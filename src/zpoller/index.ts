@@ -47,8 +47,8 @@ function createReaders(self: Zpoller): Readers {
 }
 
 /**
- * Creates a poller. If several readers have a message, the one added first has priority. Fresh; keeps the
- * readers.
+ * Creates a poller. If several readers have a message, the one added first has priority. The caller owns the
+ * poller, which holds references to the readers.
  *
  * C: `zpoller_new`
  * @throws As {@link add}.
@@ -63,7 +63,7 @@ function create(...sources: AnySocket[]): Zpoller {
 }
 
 /**
- * Destroys a poller, but not its readers. Takes the poller; further calls do nothing.
+ * Destroys a poller, but not its readers. Further calls do nothing.
  *
  * C: `zpoller_destroy`
  */
@@ -72,7 +72,7 @@ export function destroy(self: Zpoller | null): void {
 }
 
 /**
- * Adds a reader. Keeps it until it is removed or destroyed, or the poller is destroyed.
+ * Adds a reader. The poller holds a reference to it until it is removed, or either of them is destroyed.
  *
  * C: `zpoller_add`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` when the reader is in the poller already.
@@ -103,7 +103,7 @@ export function remove(self: Zpoller, reader: AnySocket): void {
  * Blocks until a reader has a message, and returns the handle that you added. Returns `null` in two cases:
  *
  * - {@link expired}: `timeout` has passed.
- * - {@link terminated}: a signal arrived whose listener needs to run, CZMQ was interrupted
+ * - {@link terminated}: the process received a signal that has a listener, CZMQ was interrupted
  *   (`zsys.interrupted`), or the readers' context is terminating.
  *
  * C: `zpoller_wait`

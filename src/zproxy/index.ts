@@ -59,7 +59,8 @@ export interface ZproxyStatistics {
 
 /**
  * Creates a proxy in CZMQ's global context, so that any `zsock` can reach it over `inproc://`. It starts
- * forwarding once both ends are set. Blocks for about 50 ms, until its thread has started. Fresh.
+ * forwarding once both ends are set. Blocks for about 50 ms, until its thread has started. The caller owns
+ * the result.
  *
  * C: `zactor_new (zproxy, NULL)`
  * @throws {@link CzmqError} `EMFILE`, `EAGAIN` when no thread can be started, `ETIMEDOUT` if the thread
@@ -73,8 +74,7 @@ function create(...extra: unknown[]): Zproxy {
 }
 
 /**
- * Destroys a proxy and closes its sockets, dropping messages in transit. Takes the proxy; further calls do
- * nothing.
+ * Destroys a proxy and closes its sockets, dropping messages in transit. Further calls do nothing.
  *
  * C: `zactor_destroy`
  */

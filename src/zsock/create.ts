@@ -14,7 +14,7 @@ import { type Attachment, attach } from './endpoints.ts'
 import { checkCanCreateSocket } from './room.ts'
 
 /**
- * Creates a socket in CZMQ's global context. Fresh.
+ * Creates a socket in CZMQ's global context. The caller owns the result.
  *
  * C: `zsock_new`
  * @param type - `zmq.PUSH`, `zmq.PULL`, …
@@ -53,7 +53,7 @@ export function createAttached(
 
 /**
  * Creates a PUB socket and attaches it to endpoints, as {@link attach} does. Endpoints without `@` or `>` are
- * bound. Fresh.
+ * bound. The caller owns the result.
  *
  * C: `zsock_new_pub`
  * @throws As {@link create} and {@link attach}. The socket is destroyed on failure.
@@ -64,7 +64,7 @@ export function newPub(endpoints?: string): Zsock {
 
 /**
  * Creates a SUB socket, subscribes it, and attaches it to endpoints. Endpoints without `@` or `>` are
- * connected. Fresh.
+ * connected. The caller owns the result.
  *
  * C: `zsock_new_sub`
  * @param subscribe - The prefix to subscribe to; `''` matches all messages. Default: no subscription.
@@ -81,7 +81,7 @@ export function newSub(endpoints?: string, subscribe?: string | Uint8Array): Zso
 }
 
 /**
- * Creates a REQ socket. Endpoints without `@` or `>` are connected. Fresh.
+ * Creates a REQ socket. Endpoints without `@` or `>` are connected. The caller owns the result.
  *
  * C: `zsock_new_req`
  * @throws As {@link newPub}.
@@ -91,7 +91,7 @@ export function newReq(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a REP socket. Endpoints without `@` or `>` are bound. Fresh.
+ * Creates a REP socket. Endpoints without `@` or `>` are bound. The caller owns the result.
  *
  * C: `zsock_new_rep`
  * @throws As {@link newPub}.
@@ -101,7 +101,7 @@ export function newRep(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a DEALER socket. Endpoints without `@` or `>` are connected. Fresh.
+ * Creates a DEALER socket. Endpoints without `@` or `>` are connected. The caller owns the result.
  *
  * C: `zsock_new_dealer`
  * @throws As {@link newPub}.
@@ -111,7 +111,7 @@ export function newDealer(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a ROUTER socket. Endpoints without `@` or `>` are bound. Fresh.
+ * Creates a ROUTER socket. Endpoints without `@` or `>` are bound. The caller owns the result.
  *
  * C: `zsock_new_router`
  * @throws As {@link newPub}.
@@ -121,7 +121,7 @@ export function newRouter(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a PUSH socket. Endpoints without `@` or `>` are connected. Fresh.
+ * Creates a PUSH socket. Endpoints without `@` or `>` are connected. The caller owns the result.
  *
  * C: `zsock_new_push`
  * @throws As {@link newPub}.
@@ -131,7 +131,7 @@ export function newPush(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a PULL socket. Endpoints without `@` or `>` are bound. Fresh.
+ * Creates a PULL socket. Endpoints without `@` or `>` are bound. The caller owns the result.
  *
  * C: `zsock_new_pull`
  * @throws As {@link newPub}.
@@ -141,7 +141,7 @@ export function newPull(endpoints?: string): Zsock {
 }
 
 /**
- * Creates an XPUB socket. Endpoints without `@` or `>` are bound. Fresh.
+ * Creates an XPUB socket. Endpoints without `@` or `>` are bound. The caller owns the result.
  *
  * C: `zsock_new_xpub`
  * @throws As {@link newPub}.
@@ -151,7 +151,7 @@ export function newXpub(endpoints?: string): Zsock {
 }
 
 /**
- * Creates an XSUB socket. Endpoints without `@` or `>` are connected. Fresh.
+ * Creates an XSUB socket. Endpoints without `@` or `>` are connected. The caller owns the result.
  *
  * C: `zsock_new_xsub`
  * @throws As {@link newPub}.
@@ -161,7 +161,7 @@ export function newXsub(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a PAIR socket. Endpoints without `@` or `>` are connected. Fresh.
+ * Creates a PAIR socket. Endpoints without `@` or `>` are connected. The caller owns the result.
  *
  * C: `zsock_new_pair`
  * @throws As {@link newPub}.
@@ -171,7 +171,7 @@ export function newPair(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a STREAM socket. Endpoints without `@` or `>` are connected. Fresh.
+ * Creates a STREAM socket. Endpoints without `@` or `>` are connected. The caller owns the result.
  *
  * C: `zsock_new_stream`
  * @throws As {@link newPub}.
@@ -181,8 +181,8 @@ export function newStream(endpoints?: string): Zsock {
 }
 
 /**
- * Closes a socket. Queued messages are still sent during its linger time, which is 0 by default. Takes the
- * socket; further calls do nothing. If it was {@link wrap | wrapped}, only the handle becomes invalid.
+ * Closes a socket. Queued messages are still sent during its linger time, which is 0 by default. Further
+ * calls do nothing. If it was {@link wrap | wrapped}, only the handle becomes invalid.
  *
  * C: `zsock_destroy`
  */
@@ -191,8 +191,8 @@ export function destroy(self: Zsock | null): void {
 }
 
 /**
- * Returns a handle for a `zsock_t` that other code owns, such as a C library. Destroying the handle does not
- * close the socket. The address cannot be verified, so a wrong one crashes the process. Borrowed.
+ * Returns a borrowed handle for a `zsock_t` that other code owns, such as a C library. Destroying the handle
+ * does not close the socket. The address cannot be verified, so a wrong one crashes the process.
  *
  * @param pointer - A `zsock_t *`. For a libzmq socket, use `zsocket.wrap`.
  * @throws {@link CzmqError} `ERR_CZMQ_THREAD` if this package has the socket open in another thread. This

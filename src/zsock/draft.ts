@@ -20,7 +20,7 @@ function createDraftSocket(
 }
 
 /**
- * Creates a SERVER socket. Endpoints without `@` or `>` are bound. Fresh. Draft.
+ * Creates a SERVER socket. Endpoints without `@` or `>` are bound. The caller owns the result. Draft.
  *
  * C: `zsock_new_server`
  * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if the library was built without drafts; otherwise as `newPub`.
@@ -30,7 +30,7 @@ export function newServer(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a CLIENT socket. Endpoints without `@` or `>` are connected. Fresh. Draft.
+ * Creates a CLIENT socket. Endpoints without `@` or `>` are connected. The caller owns the result. Draft.
  *
  * C: `zsock_new_client`
  * @throws As {@link newServer}.
@@ -40,7 +40,7 @@ export function newClient(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a RADIO socket. Endpoints without `@` or `>` are bound. Fresh. Draft.
+ * Creates a RADIO socket. Endpoints without `@` or `>` are bound. The caller owns the result. Draft.
  *
  * C: `zsock_new_radio`
  * @throws As {@link newServer}.
@@ -50,7 +50,7 @@ export function newRadio(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a DISH socket. Endpoints without `@` or `>` are connected. Fresh. Draft.
+ * Creates a DISH socket. Endpoints without `@` or `>` are connected. The caller owns the result. Draft.
  *
  * C: `zsock_new_dish`
  * @throws As {@link newServer}.
@@ -60,7 +60,7 @@ export function newDish(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a GATHER socket. Endpoints without `@` or `>` are bound. Fresh. Draft.
+ * Creates a GATHER socket. Endpoints without `@` or `>` are bound. The caller owns the result. Draft.
  *
  * C: `zsock_new_gather`
  * @throws As {@link newServer}.
@@ -70,7 +70,7 @@ export function newGather(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a SCATTER socket. Endpoints without `@` or `>` are connected. Fresh. Draft.
+ * Creates a SCATTER socket. Endpoints without `@` or `>` are connected. The caller owns the result. Draft.
  *
  * C: `zsock_new_scatter`
  * @throws As {@link newServer}.
@@ -80,7 +80,8 @@ export function newScatter(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a DGRAM socket for `udp://`. Endpoints without `@` or `>` are bound. Fresh. Draft.
+ * Creates a DGRAM socket for `udp://`. Endpoints without `@` or `>` are bound. The caller owns the result.
+ * Draft.
  *
  * C: `zsock_new_dgram`
  * @throws As {@link newServer}.

@@ -44,8 +44,7 @@ interface PortRange {
  *
  * C: `zsock_bind`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a malformed endpoint or range, RangeError `ERR_OUT_OF_RANGE`
- *   for a port
- *   above 65535.
+ *   for a port above 65535.
  * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EPROTONOSUPPORT`, `EINVAL`, `EACCES`, …
  */
 export function bind(self: Zsock, address: string): number
@@ -164,8 +163,7 @@ export function connect(self: Zsock, address: string, ...extra: unknown[]): void
  *
  * C: `zsock_disconnect`
  * @throws {@link CzmqError} `ENOENT` when the socket is not connected to it, `EINVAL`, `EPROTONOSUPPORT`;
- *   `ENOTSUP` for
- *   an `inproc://` endpoint of a ROUTER or REP socket.
+ *   `ENOTSUP` for an `inproc://` endpoint of a ROUTER or REP socket.
  */
 export function disconnect(self: Zsock, address: string): void
 export function disconnect(self: Zsock, address: string, ...extra: unknown[]): void {

@@ -36,8 +36,9 @@ export function send<const Picture extends string>(
 
 /**
  * Blocks until a message from {@link send} or C's `zsock_send` arrives, and returns one value for each letter
- * of the picture. Returns `null` if the socket's `rcvtimeo` expires, or if a signal arrives whose listener
- * needs to run. Handles for `f` and `m` are fresh. `m` must be last, and takes all remaining frames.
+ * of the picture. Returns `null` if the socket's `rcvtimeo` expires, or if the process receives a signal that
+ * has a listener. The caller owns the handles for `f` and `m`. `m` must be last, and takes all remaining
+ * frames.
  *
  * C: `zsock_recv`
  * @throws TypeError for an invalid picture; nothing is received.
@@ -84,7 +85,7 @@ export function bsend<const Picture extends string>(
 
 /**
  * Receives a message from {@link bsend} or C's `zsock_bsend`. Blocks and returns `null` as {@link recv} does.
- * Handles for `f` and `m` are fresh. `m` takes all remaining frames, so no `f` may follow it.
+ * The caller owns the handles for `f` and `m`. `m` takes all remaining frames, so no `f` may follow it.
  *
  * C: `zsock_brecv`
  * @throws As {@link recv}. A message that does not match the picture exactly is in the error's `frames`.

@@ -27,7 +27,7 @@ export interface SendTypes {
   b: Uint8Array
   /** The same as `b`. In C, this is a `zchunk_t`. */
   c: Uint8Array
-  /** A frame, whose content is copied. Borrowed. */
+  /** A frame. Its content is copied, and the caller keeps ownership. */
   f: Zframe
   /** A dictionary with keys of 1 to 255 bytes. Keys and values must not contain NUL. */
   h: ReadonlyMap<string, string>
@@ -35,7 +35,7 @@ export interface SendTypes {
   U: string | Uint8Array
   /** A pointer, which is valid only in this process. */
   p: Pointer | null
-  /** A message, whose frames are copied. Borrowed. */
+  /** A message. Its frames are copied, and the caller keeps ownership. */
   m: Zmsg
 }
 
@@ -59,7 +59,7 @@ export interface RecvTypes {
   b: Buffer
   /** The same as `b`. */
   c: Buffer
-  /** A frame. Fresh. */
+  /** A frame, which the caller owns. */
   f: Zframe
   /** A dictionary in the format of `zhashx_pack`. */
   h: Map<string, string>
@@ -67,7 +67,7 @@ export interface RecvTypes {
   U: string
   /** An unchecked pointer. Use it only if the sender is in this process. */
   p: Pointer | null
-  /** A message with all remaining frames. Fresh. */
+  /** A message with all remaining frames, which the caller owns. */
   m: Zmsg
 }
 

@@ -75,7 +75,7 @@ export function is(value: unknown): value is Zsock {
 }
 
 /**
- * Returns the underlying libzmq socket, for `C.zmq_…`. Borrowed.
+ * Returns the underlying libzmq socket, for `C.zmq_…`. The result is borrowed.
  *
  * C: `zsock_resolve`
  */

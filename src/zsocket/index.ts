@@ -214,7 +214,7 @@ export {
 export { create as new }
 
 /**
- * Creates a socket in a context. Destroying the context closes the socket. Fresh.
+ * Creates a socket in a context. Destroying the context closes the socket. The caller owns the result.
  *
  * C: `zsocket_new`
  * @param type - `zmq.PUSH`, `zmq.PULL`, …
@@ -228,8 +228,7 @@ function create(context: Zctx, type: number): Zsocket {
 }
 
 /**
- * Closes a socket. Queued messages are still sent during its context's linger time. Takes the socket; further
- * calls do nothing.
+ * Closes a socket. Queued messages are still sent during its context's linger time. Further calls do nothing.
  *
  * C: `zsocket_destroy`
  * @param context - The socket's context.
@@ -243,8 +242,8 @@ export function destroy(context: Zctx, socket: Zsocket | null): void {
 }
 
 /**
- * Returns a handle for a libzmq socket that other code owns, such as a C library. Destroying the handle does
- * not close the socket. The address cannot be verified, so a wrong one crashes the process. Borrowed.
+ * Returns a borrowed handle for a libzmq socket that other code owns, such as a C library. Destroying the
+ * handle does not close the socket. The address cannot be verified, so a wrong one crashes the process.
  *
  * @throws {@link CzmqError} `ERR_CZMQ_THREAD` if this package has the socket open in another thread. This
  *   cannot be detected for a socket opened by C code, so make sure that only one thread uses it at a time.

@@ -13,7 +13,10 @@ import { openCzmqSocket } from '../raw/threads/worker-cleanup.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { type Zctx, zctxKind } from '../zctx/kind.ts'
 
-/** Creates a socket in a context. The caller has checked that the library supports the type. Fresh. */
+/**
+ * Creates a socket in a context. The caller has checked that the library supports the type. The caller owns
+ * the result.
+ */
 export function createSocket(context: Zctx, type: number): Zsocket {
   const self = cast<'zctx_t'>(pointerOf(zctxKind, context, 'context'))
   refuseScheduling(context)

@@ -23,7 +23,7 @@ import { receiveText, sendText } from '../raw/io/text.ts'
 
 /**
  * Blocks until a frame arrives, and returns it as a string. Returns `null` if the socket's `rcvtimeo`
- * expires, or if a signal arrives whose listener needs to run. Invalid UTF-8 becomes U+FFFD, and NUL
+ * expires, or if the process receives a signal that has a listener. Invalid UTF-8 becomes U+FFFD, and NUL
  * characters are kept. For binary data, use `zframe` or `zmsg`.
  *
  * C: `zstr_recv`

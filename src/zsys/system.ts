@@ -19,8 +19,8 @@ export function version(...extra: unknown[]): Version {
 }
 
 /**
- * Returns CZMQ's global ZeroMQ context, for `C.zmq_…`. For a handle, use `zctx.global()`. Borrowed: never
- * terminate it.
+ * Returns CZMQ's global ZeroMQ context, for `C.zmq_…`. For a handle, use `zctx.global()`. The context is
+ * borrowed: never terminate it.
  *
  * C: `zsys_init`
  */

@@ -22,7 +22,7 @@ import { type Zuuid, zuuidKind } from './kind.ts'
 export type { Zuuid } from './kind.ts'
 export { create as new, exportTo as export }
 
-/** `ZUUID_LEN`. */
+/** The size of a UUID (`ZUUID_LEN`). */
 const UUID_BYTES = 16
 
 function pointer(self: Zuuid): Pointer<'zuuid_t'> {
@@ -40,7 +40,7 @@ function checkUuidBytes(name: string, value: unknown): Uint8Array {
 }
 
 /**
- * Generates a random UUID. Fresh.
+ * Generates a random UUID. The caller owns the result.
  *
  * C: `zuuid_new`
  */
@@ -49,7 +49,7 @@ function create(): Zuuid {
 }
 
 /**
- * Creates a UUID from 16 bytes. Fresh.
+ * Creates a UUID from 16 bytes. The caller owns the result.
  *
  * C: `zuuid_new_from`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for any other size.
@@ -59,7 +59,7 @@ export function newFrom(source: Uint8Array): Zuuid {
 }
 
 /**
- * Destroys a UUID. Takes it; further calls do nothing.
+ * Destroys a UUID. Further calls do nothing.
  *
  * C: `zuuid_destroy`
  */
@@ -166,7 +166,7 @@ export function neq(self: Zuuid, compare: Uint8Array): boolean {
 }
 
 /**
- * Copies a UUID. Fresh.
+ * Copies a UUID. The caller owns the result.
  *
  * C: `zuuid_dup`
  */

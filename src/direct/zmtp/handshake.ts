@@ -35,11 +35,11 @@ const MAX_IDENTITY_BYTES = 255
 
 /** A socket type. */
 export interface Role {
-  /** Its number in ZMTP 2.0. */
+  /** The type's number in ZMTP 2.0. */
   readonly type: number
   /** The compatible socket types. */
   readonly peers: readonly string[]
-  /** Its greeting and READY. */
+  /** The encoded greeting and READY command. */
   readonly opening: Buffer
 }
 
@@ -93,7 +93,11 @@ export function restOfGreeting({ version, size }: Greeting, { type }: Role): Buf
   return size === MECHANISM_OFFSET ? Buffer.of(type, version === 1 ? 1 : 0, 0) : null
 }
 
-/** @throws {@link ProtocolError} if the frame is shorter than the name. */
+/**
+ * Splits a command frame into name and data.
+ *
+ * @throws {@link ProtocolError} if the frame is shorter than the name.
+ */
 export function parseCommand(frame: Buffer): { name: string; data: Buffer } {
   const end = 1 + (frame[0] ?? 0)
   if (end > frame.length) throw new ProtocolError('A command is truncated')
@@ -116,7 +120,11 @@ export function parseReady(frame: Buffer, { peers }: Role): { identity: string; 
   return { identity: checkIdentity(properties.get('identity') ?? ''), type }
 }
 
-/** @throws {@link ProtocolError} if the identity is too long. */
+/**
+ * Checks the length of a peer's identity.
+ *
+ * @throws {@link ProtocolError} if the identity is too long.
+ */
 export function checkIdentity(identity: string): string {
   if (identity.length > MAX_IDENTITY_BYTES) throw new ProtocolError('The identity is too long')
   return identity
@@ -146,7 +154,11 @@ export interface Ping {
   context: string
 }
 
-/** @throws {@link ProtocolError} if the data of the command is too short. */
+/**
+ * Parses the data of a PING command.
+ *
+ * @throws {@link ProtocolError} if the data is too short.
+ */
 export function parsePing(data: Buffer): Ping {
   if (data.length < 2) throw new ProtocolError('A PING is truncated')
   return { timeToLive: data.readUInt16BE() * 100, context: data.toString('latin1', 2, 18) }

@@ -32,8 +32,8 @@ export function asCzmqError(error: NodeJS.ErrnoException): CzmqError {
 }
 
 /**
- * Sends on one link. It has its own port, so that its datagrams can be distinguished from those of other
- * beacons.
+ * A UDP socket that sends announcements on one link. It has its own port, so that its datagrams can be
+ * distinguished from those of other beacons.
  */
 export class Sender {
   readonly link: Link
@@ -85,7 +85,7 @@ function withoutScope(address: string): string {
   return address.replace(/%.*/, '')
 }
 
-/** Receives on a port that it shares with all beacons of this host. */
+/** A UDP socket that receives announcements. All beacons of this host share its port. */
 export class Listener {
   readonly #socket: Socket
   readonly #group: string | null

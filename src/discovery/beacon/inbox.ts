@@ -62,9 +62,7 @@ export class Inbox {
     return waiter.promise
   }
 
-  /**
-   * Closes the inbox. Pending and later calls fail with `failure`, or with an error that says it is closed.
-   */
+  /** Closes the inbox. Pending and later calls fail with `failure`, or by default with a "closed" error. */
   end(failure?: Error): void {
     if (this.#failure) return
     this.#failure = failure ?? closedError()

@@ -36,8 +36,7 @@ export class Beacon {
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, RangeError `ERR_OUT_OF_RANGE`.
    * @throws {@link CzmqError} `ENODEV` when there is no such interface, `EADDRINUSE` when another program
-   *   uses the port
-   *   exclusively, `EACCES`, `EMFILE`.
+   *   uses the port exclusively, `EACCES`, `EMFILE`.
    */
   constructor(options: BeaconOptions) {
     this.#core = new BeaconCore(parseBeaconOptions(options), this)

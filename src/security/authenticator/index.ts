@@ -182,8 +182,8 @@ export class Authenticator {
   /**
    * Sets the clients that may connect with CURVE, replacing the previous setting for the domain. By default,
    * all are rejected. The application receives the client's public key as `'User-Id'`, and the metadata of
-   * its certificate. For a socket of `curveServer`, pass `{ domain: socket.zapDomain }`; a call that misses
-   * all open servers causes a warning.
+   * its certificate. For a socket of `curveServer`, pass `{ domain: socket.zapDomain }`; a setting that
+   * applies to no open server causes a warning.
    *
    * C: `zauth_configure_curve`
    * @param clients - `'*'` for any client that knows the server's public key; a directory of certificates (a

@@ -85,8 +85,8 @@ export class ServerDomains {
   }
 
   /**
-   * Whether a setting for `domain` would apply to none of these servers, although `curveServer` has
-   * configured at least one of them.
+   * Whether a setting for `domain` would have no effect on any of these servers. False unless `curveServer`
+   * has configured at least one of them.
    */
   isBypassed(domain: string, servers: readonly ZapServer[]): boolean {
     const domains = servers.filter(({ mechanism }) => mechanism === 'CURVE').map((each) => each.domain)

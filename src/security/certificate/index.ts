@@ -99,8 +99,7 @@ export class Certificate {
    * Creates a certificate from existing keys, which are copied.
    *
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for anything other than keys, for a secret key that does not
-   *   belong to the
-   *   public key, and as {@link generate}.
+   *   belong to the public key, and as {@link generate}.
    * @throws {@link CzmqError} `ENOTSUP` when there is a secret key and libzmq was built without CURVE.
    */
   static fromKeys(keys: CertificateKeys): Certificate {

@@ -57,7 +57,7 @@ type SecureSocket = Socket & SecurityOptions
  * `curve(…, { domain: socket.zapDomain })`. `docs/guide/security.md` explains each step, and why a client may
  * be rejected.
  *
- * @returns The authenticator of the socket's context, which is made if there is none. All servers of the
+ * @returns The authenticator of the socket's context, which is created if there is none. All servers of the
  *   context share it.
  * @example
  * ```ts
@@ -179,7 +179,7 @@ function checkAllowed(allow: unknown): KeySource {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code !== 'ENOENT') throw certificateFileError(error as NodeJS.ErrnoException, source.directory)
-    // A store creates its directory when the first certificate is added
+    // A `CertificateStore` creates its directory when the first certificate is added
     if (allow instanceof CertificateStore) return source
     const message = `ENOENT: the directory '${source.directory}' of options.allow does not exist`
     throw new CzmqError('ENOENT', message, { errno: 2, cause: error })

@@ -7,7 +7,7 @@ import { type as typeOf } from '../../zsocket/index.ts'
 import type { Core } from '../io/core.ts'
 import { type ConcreteClass, classOf } from './class-table.ts'
 
-/** The asynchronous socket that wraps each handle that the program has access to. */
+/** Maps each handle that the program can access to the asynchronous socket that wraps it. */
 const wrappersByHandle = new WeakMap<Zsocket, { socket: WeakRef<object>; core: Core }>()
 
 /** Records which asynchronous socket wraps a handle. */

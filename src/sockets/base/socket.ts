@@ -356,7 +356,8 @@ export abstract class Socket {
   }
 
   /**
-   * Returns the core of an open socket, and retries the waiting calls, whose event the caller may consume.
+   * Returns the core, or throws if the socket is closed. Also retries the waiting calls, because the caller's
+   * operation may consume the event that they wait for.
    */
   #requireOpen(): Core {
     const { core } = this.#internals

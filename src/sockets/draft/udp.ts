@@ -10,7 +10,7 @@ import { countUdpSockets } from '../../raw/system/udp.ts'
 const ANY_ADDRESS = '0.0.0.0'
 /** The maximum wait for libzmq to bind. It is reached only if another socket has just taken the port. */
 const MAX_BIND_WAIT_MS = 5000
-/** Used instead of `net.isIPv4`, which would load Node's network code at start-up. */
+/** Matches an IPv4 address. `net.isIPv4` would load Node's network code at start-up. */
 const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)$/
 
 /**

@@ -348,8 +348,8 @@ function checkEventType(type: unknown): EventType {
 }
 
 /**
- * Binds a listener to the current `AsyncLocalStorage` context. An EventEmitter finds the original by
- * `listener`.
+ * Binds a listener to the current `AsyncLocalStorage` context. The wrapper's `listener` property lets an
+ * EventEmitter find the original.
  */
 function bindAsyncContext<E extends EventType>(listener: Listener<E>, before?: () => void): Listener<E> {
   if (typeof listener !== 'function') throw invalidType('listener', 'a function', listener)

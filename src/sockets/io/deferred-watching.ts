@@ -1,6 +1,6 @@
 import { setImmediate } from '../../common/timers.ts'
 
-/** Callbacks for one socket each. They must not throw. */
+/** The queued callbacks, one per socket. They must not throw. */
 const pendingCallbacks = new Set<() => void>()
 let isScheduled = false
 

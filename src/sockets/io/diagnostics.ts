@@ -36,7 +36,7 @@ export type ChannelName = keyof Payloads
 /** The fields of a channel's traces, except those that identify the socket. */
 export type TraceDetails<Name extends ChannelName> = Payloads[Name]
 
-/** Check `hasSubscribers` before building a trace: that costs only a load and a comparison. */
+/** The channels by name. Check `hasSubscribers`, which is very cheap, before building a trace. */
 export const channels: Readonly<Record<ChannelName, Channel>> = {
   create: channel('czmq:socket:create'),
   close: channel('czmq:socket:close'),

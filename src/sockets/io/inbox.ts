@@ -17,7 +17,7 @@ const SLAB_SIZE = 16_384
 /** The maximum number of messages that are read from libzmq before the program asks for them. */
 export const MAX_PREFETCH = 256
 
-/** Missing in some runtimes. */
+/** Undefined in runtimes that lack this function. */
 const markAsUntransferable = threads.markAsUntransferable as typeof threads.markAsUntransferable | undefined
 
 type BufferClass = new (memory: ArrayBufferLike, offset: number, size: number) => Buffer
@@ -212,7 +212,7 @@ export abstract class Inbox implements WaitQueue {
   #drain(): boolean {
     const frames = this.#frames
     if (frames.slab.length - frames.offset < MAX_SMALL_FRAME_SIZE) this.#newSlab()
-    // Left by a drain that threw, perhaps of another socket
+    // A drain that threw, perhaps on another socket, may have left frames behind
     if (frames.large.length > 0) frames.large = []
     const { backend, pointer } = this.#core
     const limit = this.#isReadAheadDisabled ? 1 : this.prefetchLimit

@@ -23,7 +23,7 @@ import {
  */
 export type MessageLike = ArrayBufferView | ArrayBuffer | SharedArrayBuffer | string | number | null
 
-/** Cached in a constant, because it is checked for every message. */
+/** The diagnostics channel for sends. It is cached, because it is checked for every message. */
 const sendChannel = channels.send
 
 interface PendingSend {
@@ -36,9 +36,9 @@ export class Sender implements WaitQueue {
   /** POLLOUT while the socket is not writable. It is 0 if sending failed although the socket was writable. */
   awaitedEvents = 0
   readonly #core: Core
-  /** Created for the first message, because creating a native function is slow. */
+  /** The native send function. It is created on first use, because that is slow. */
   #send: Send | undefined
-  /** Created for the first multipart message. */
+  /** The native function for multipart messages, created on first use. */
   #sendParts: SendParts | undefined
   readonly #pending = new Queue<PendingSend>()
   /** Caches that multipart messages are allowed, because checking takes longer than sending one. */
@@ -228,7 +228,9 @@ export class Sender implements WaitQueue {
     this.#sendParts ??= this.#core.backend.partsSender?.(this.#core.pointer)
   }
 
-  /** Call it after `conflate` was set, which forbids multipart messages. */
+  /**
+   * Clears the cached multipart check. Call it after setting `conflate`, which forbids multipart messages.
+   */
   conflateChanged(): void {
     this.#isMultipartAllowed = false
   }
@@ -250,7 +252,10 @@ export class Sender implements WaitQueue {
   }
 }
 
-/** V8 calls the addon directly only if it knows the number of arguments. */
+/**
+ * Calls `send` without spreading `frames`. V8 calls the addon directly only if it knows the number of
+ * arguments.
+ */
 function callWithFixedArity(send: SendParts, frames: (Uint8Array | string)[]): number | undefined {
   if (frames.length === 2) return send(frames[0] ?? EMPTY_FRAME, frames[1] ?? EMPTY_FRAME)
   if (frames.length === 3)
@@ -307,8 +312,8 @@ function copyFrames(frames: Uint8Array | string | (Uint8Array | string)[]): (Uin
 }
 
 /**
- * Copies with the constructor, which reads no property of the view. It would throw for a detached view, whose
- * size is 0.
+ * Copies a view with the Uint8Array constructor, which reads none of its properties. A detached view, whose
+ * size is 0, would make the constructor throw.
  */
 function copyOf(view: Uint8Array): Uint8Array {
   return sizeOf(view) === 0 ? EMPTY_FRAME : new Uint8Array(view)

@@ -23,7 +23,10 @@ import { subscriptionsChanged } from './subscriptions.ts'
 
 const writeOnlyValues = new WeakMap<Socket, Map<OptionProperty, OptionValue>>()
 
-/** Defines option properties. Each has its name in the table, or another name if given as `[name, entry]`. */
+/**
+ * Defines option properties. A property is named after its table entry, unless it is given as `[name,
+ * entry]`.
+ */
 export function defineOptions(
   prototype: Socket,
   ...names: (

@@ -210,7 +210,7 @@ function createReturnController(): AbortController {
 }
 
 class MessageIteration extends Iteration<ReceivedMessage> {
-  /** The fast path creates only one promise per message. */
+  /** Resolves to the next message. The fast path creates only one promise. */
   next(): Promise<IteratorResult<ReceivedMessage, undefined>> {
     const { core, receiver } = this.internals
     if (core.closed) return END

@@ -8,7 +8,7 @@ import type { ReceivedMessage } from '../io/inbox.ts'
  * messages that were read ahead. It does not report the remaining subscriptions either.
  */
 
-/** How often each prefix was subscribed to. */
+/** The number of subscriptions to each prefix. */
 type Counts = Map<string, number>
 
 const subscriptions = new WeakMap<Socket, Counts>()

@@ -1,7 +1,7 @@
 import type { CzmqError } from '../../common/errors.ts'
 import * as zmq from '../../raw/generated/constants.ts'
 
-/** The same type, with its properties spelt out. */
+/** Flattens a type, so that editors show its properties instead of its name. */
 export type Expand<T> = T extends infer Shape ? { [Key in keyof Shape]: Shape[Key] } : never
 
 /** An error of the system or of libzmq: `code` is its errno name. */

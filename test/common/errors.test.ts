@@ -86,7 +86,7 @@ describe('error messages', () => {
       assert.throws(call, { name: 'CzmqError', code, message: reason })
 
     // The resolver refuses an empty label without asking a server
-    it('an unknown host name', () => {
+    it('for an unknown host name', () => {
       const pull = open(new Pull())
       const reason =
         /tcp:\/\/no\.\.such:\*': this machine has no such interface or address, and the name does not/
@@ -96,13 +96,13 @@ describe('error messages', () => {
       message(() => zsocket.bind(socket, 'tcp://no..such:*'), 'ENODEV', reason)
     })
 
-    it('an endpoint without a port', () => {
+    it('for an endpoint without a port', () => {
       const push = open(new Push())
       message(() => push.connect('tcp://127.0.0.1'), 'EINVAL', /the endpoint has no port$/)
       message(() => push.bindSync('tcp://*'), 'EINVAL', /the endpoint has no port$/)
     })
 
-    it('a wildcard passed to connect', () => {
+    it('for a wildcard passed to connect', () => {
       const push = open(new Push())
       for (const address of ['tcp://*:5555', 'tcp://127.0.0.1:*'])
         message(() => push.connect(address), 'EINVAL', /only bind accepts \*; connect needs/)
@@ -161,7 +161,7 @@ describe('error messages', () => {
     })
   })
 
-  it('of constructors name the expected argument', () => {
+  it('name the argument that a constructor expects', () => {
     assert.throws(() => zframe.new('x' as never), {
       code: 'ERR_INVALID_ARG_TYPE',
       message: /a Uint8Array; for a string, use zframe.from/,
@@ -173,7 +173,7 @@ describe('error messages', () => {
     })
   })
 
-  describe('of CURVE', () => {
+  describe('about CURVE settings', () => {
     const certificate = Certificate.generate()
     const missing = join(tmpdir(), `czmq-missing-${process.pid}`)
 

@@ -42,7 +42,7 @@ describe('the worker timeout of the pipeline example', () => {
     assert.ok(performance.now() - start > 300)
   })
 
-  it('does not count the time in which the process did not run', async () => {
+  it('does not count the time during which the process was suspended', async () => {
     const worker = new FakeWorker(true)
     patience = new Patience([worker], 100)
     // Timers that are due run before the code after the awaits.

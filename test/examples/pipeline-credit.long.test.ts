@@ -30,7 +30,7 @@ describe('the example of a pipeline with credit', () => {
     await sink.end()
   })
 
-  it('needs no timeout for the tasks of a worker that stops, and rejects a removed one', async () => {
+  it("reassigns a stopping worker's tasks without a timeout, and rejects a worker whose key was removed", async () => {
     rmSync(join(pipeline.folder, 'clients', 'eve'))
     const [sink, ventilator] = [pipeline.sink(), pipeline.ventilator(500, NEVER_MS)]
     const [leaving, removed] = [pipeline.worker('bob', 100), pipeline.worker('eve', 0)]

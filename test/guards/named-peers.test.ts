@@ -66,7 +66,7 @@ it('a peer that has sent nothing keeps its routing id', async () => {
 })
 
 describe('setConnectRid', () => {
-  it('refuses a routing id in use, as does connect if a peer has taken it since', () => {
+  it('refuses a routing id in use, and connect refuses one that a peer has taken in the meantime', () => {
     const context = zctx.new()
     const apis = [
       { api: zsocket, router: zsocket.new(context, zmq.ROUTER) },

@@ -67,7 +67,7 @@ describe('the parameters of C', () => {
     C.zarmour_destroy([armour])
   })
 
-  it('name what a poll item lacks', () => {
+  it('report the missing field of a poll item', () => {
     assert.throws(() => C.zmq_poll([{ socket: null, events: 1, revents: 0 }], 1, 0), /a socket or an fd/)
   })
 })

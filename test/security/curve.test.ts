@@ -316,7 +316,7 @@ describe('a CURVE server and client', () => {
       assert.throws(asClient({ serverKey: own.publicKey, certificate: path }), { code: 'ERR_CZMQ_EXPOSED' })
     })
 
-    it('without showing a key', async () => {
+    it('misplaced secret keys, without printing them in the error', async () => {
       const { publicKey, secretKey } = own
       const swapped = { publicKey: secretKey, secretKey: publicKey }
       for (const call of [
@@ -335,7 +335,7 @@ describe('a CURVE server and client', () => {
         )
     })
 
-    itWithC('to work without CURVE in libzmq', async () => {
+    itWithC('a libzmq that was built without CURVE', async () => {
       const source = join(folder, 'without.c')
       const library = join(folder, 'without.so')
       writeFileSync(source, 'int zmq_has(const char *name) { return 0; }\n')

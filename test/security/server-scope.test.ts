@@ -79,7 +79,7 @@ describe('the settings of a CURVE server', () => {
       assert.equal(await statusAt(client), 400)
     })
 
-    it("do not give a peer its predecessor's decision if the server connects, or warn", async () => {
+    it("never apply one peer's decision to the next if the server connects, or else warn of that risk", async () => {
       const address = `tcp://127.0.0.1:${await freePort('tcp')}`
       const listen = async (certificate: Certificate) => {
         const peer = scene.pull()
@@ -180,7 +180,7 @@ describe('the settings of a CURVE server', () => {
   })
 
   describe('on the shared authenticator', () => {
-    it('warn once if use replaces the handler of several servers', async () => {
+    it('warn once if authenticator.use replaces the handler of several servers', async () => {
       const { authenticator } = await scene.serve({ allow: '*' })
       authenticator.use(allowOnly(guest)).use(allowOnly(ada))
       assert.deepEqual(await scene.messages(), [])
@@ -192,7 +192,7 @@ describe('the settings of a CURVE server', () => {
       )
     })
 
-    it('warn once if curve reaches no server', async () => {
+    it('warn once if authenticator.curve affects no server', async () => {
       const { server, address, authenticator } = await scene.serve({ allow: [guest] })
       authenticator.curve([ada, guest], { domain: server.zapDomain ?? '' })
       authenticator.curve([ada], { domain: 'later' })
@@ -203,7 +203,7 @@ describe('the settings of a CURVE server', () => {
       assert.deepEqual(await statuses(address), [200, 200])
     })
 
-    it('do not warn if curve reaches a server without a setting of its own', async () => {
+    it('do not warn if authenticator.curve affects a server without a setting of its own', async () => {
       const { authenticator } = await scene.serve({ allow: '*' })
       scene.pull({ curveServer: true, curveSecretKey: service.secretKey })
       authenticator.curve([ada])
@@ -233,7 +233,7 @@ describe('the settings of a CURVE server', () => {
     await scene.warning(/curveSecretKey will not take effect/)
   })
 
-  it('name a missing await, and a missing file', () => {
+  it('are refused with a clear error for an unawaited promise or a missing file', () => {
     const promise = Promise.resolve(service) as never
     for (const options of [
       { certificate: promise, allow: '*' },

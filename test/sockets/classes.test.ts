@@ -248,9 +248,9 @@ describe('XPublisher and XSubscriber', () => {
   }
 
   it('see each subscription once', async () => assert.deepEqual(await requestsAfter(null), ['\x01a']))
-  it('see all subscriptions', async () =>
+  it('see duplicate subscriptions with allSubs', async () =>
     assert.deepEqual(await requestsAfter('allSubs'), ['\x01a', '\x01a']))
-  it('see all subscriptions and unsubscriptions', async () =>
+  it('see duplicate subscriptions and unsubscriptions with allSubsUnsubs', async () =>
     assert.deepEqual(await requestsAfter('allSubsUnsubs'), ['\x01a', '\x01a', '\x00a']))
 
   it('let the program subscribe peers in manual mode', async () => {
@@ -325,7 +325,7 @@ describe('Router', () => {
     assert.deepEqual(texts(await other.receive(wait)), ['to other'])
   })
 
-  it('rejects an unknown peer with EHOSTUNREACH if it is mandatory', async () => {
+  it('rejects a send to an unknown peer with EHOSTUNREACH if mandatory is set', async () => {
     using router = new Router({ mandatory: true })
     await assert.rejects(router.send(['nobody', 'x']), { code: 'EHOSTUNREACH' })
   })
@@ -339,7 +339,7 @@ describe('Router', () => {
     ['text', 'peer'],
     ['bytes', Buffer.from([7, 0, 7])],
   ] as const) {
-    it(`names the peer that it connects to with ${title}`, async () => {
+    it(`sets the routing id of the peer that it connects to, given ${title}`, async () => {
       using router = new Router({ mandatory: true, linger: 0 })
       using dealer = new Dealer()
       router.connect(await dealer.bind(address), { routingId })

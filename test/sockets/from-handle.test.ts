@@ -60,7 +60,7 @@ describe('Socket.from', () => {
     assert.notEqual(Socket.from(puller), pull)
   })
 
-  it('is refused in place of its handle, with an error that names the handle property', () => {
+  it('returns a socket that the namespaces refuse, with an error that points to its handle property', () => {
     using push = new Push()
     const message = /pass the handle property of this object\. Received an instance of Push/
     assert.throws(() => zstr.send(push as never, 'text'), { code: 'ERR_INVALID_ARG_TYPE', message })

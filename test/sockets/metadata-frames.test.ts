@@ -78,7 +78,7 @@ describe('the option metadataFrames', () => {
     await assert.rejects(types.Message.recv(router), refusal)
   })
 
-  it('is checked, and copied', async () => {
+  it('validates and copies the list of names', async () => {
     const names = ['User-Id']
     const router = open(new Router({ metadataFrames: names }))
     names.push('Other')

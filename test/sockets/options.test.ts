@@ -32,7 +32,7 @@ function isMissing(error: unknown): boolean {
 }
 
 describe('socket options', () => {
-  it('have a sample each', () => {
+  it('each have a test sample', () => {
     assert.deepEqual(
       Object.keys(samples).sort(),
       Object.keys(table)
@@ -140,7 +140,7 @@ describe('socket options', () => {
     assert.throws(() => Object.assign(socket, { ligner: 1 }), TypeError)
   })
 
-  it('take no value of the wrong type', () => {
+  it('refuse values of the wrong type', () => {
     const hostile = [
       Symbol('x'),
       {},
@@ -343,7 +343,7 @@ describe('an option that is set too late', () => {
     assert.equal(warnings.length, 1)
   })
 
-  it('is refused if it is a high-water mark, with which libzmq could crash', async function () {
+  it('is refused for a high-water mark, because libzmq could crash', async function () {
     if (isPatched) skipWithout(this, 'an unpatched libzmq')
     using router = new Router()
     await router.bind('tcp://127.0.0.1:*')

@@ -37,7 +37,7 @@ describe('receive', () => {
     assert.deepEqual(order, upTo(3000))
   })
 
-  it('gets a message that libzmq reports while an operation fails', async () => {
+  it('does not miss a message whose notification a failing call has consumed', async () => {
     const [pull, push] = await pipeline('inproc')
     const failures: (() => void)[] = [
       () => pull.bindSync('tcp://192.0.2.1:5'),
@@ -208,7 +208,7 @@ describe('receive', () => {
     }
   })
 
-  it('is refused by a closed socket, and cancelled by closing', async () => {
+  it('fails on a closed socket, and is cancelled by close', async () => {
     const [pull, push] = await pipeline()
     const waiting = upTo(100).map(() => codeOf(pull.receive()))
     const iteration = pull[Symbol.asyncIterator]().next()

@@ -296,7 +296,7 @@ describe('send', () => {
     assert.equal(String(await dealer.receive()), 'welcome')
   })
 
-  it('waits for a peer of a mandatory router that is full', async () => {
+  it("waits if a mandatory router's queue for the peer is full", async () => {
     const router = open(new Router({ mandatory: true, sendHighWaterMark: 1, linger: 0 }))
     const dealer = open(new Dealer({ routingId: 'slow', receiveHighWaterMark: 1 }))
     await join(router, dealer, 'inproc')

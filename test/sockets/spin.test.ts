@@ -29,7 +29,7 @@ describe('the option spin', () => {
   })
 
   for (const transport of transports)
-    it(`changes no result, over ${transport}`, async () => {
+    it(`does not change what is received, over ${transport}`, async () => {
       const [server, client] = [open(new Router({ spin: 200 })), open(new Request({ spin: 200 }))]
       await join(server, client, transport)
       const serving = server.consume((messages) => {

@@ -89,7 +89,7 @@ describe('streams of sockets', () => {
       assert.equal(pull.closed, true)
     })
 
-    it('fails with the error of receive', async () => {
+    it('emits the error if receive fails', async () => {
       pull.receiveTimeout = 1
       const stream = toReadable(pull).resume()
       const [error] = await once(stream, 'error')
@@ -217,7 +217,7 @@ describe('streams of sockets', () => {
       assert.equal(pull.closed, true)
     })
 
-    it('fails with the error of receive', async () => {
+    it('errors if receive fails', async () => {
       pull.receiveTimeout = 1
       await assert.rejects(readableStream(pull).getReader().read(), { code: 'EAGAIN' })
       assert.equal(pull.closed, false)

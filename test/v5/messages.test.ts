@@ -130,7 +130,7 @@ describe('messages of version 5', () => {
     assert.equal(pull.close().read(), null)
   })
 
-  it('that are queued are forwarded by close, if libzmq has room', async () => {
+  it('are passed to libzmq on close, if it has room', async () => {
     const push = socket('push', { linger: -1 }).bindSync('inproc://v5-close')
     for (const each of numbers(900)) push.send(each)
     const pull = socket('pull').connect('inproc://v5-close')
@@ -155,7 +155,7 @@ describe('messages of version 5', () => {
     assert.deepEqual(await Promise.all(seen), ['ada', 'bob'])
   })
 
-  it('that close discards are reported to their callback, or by a warning', async () => {
+  it('are reported to their callback, or by a warning, if close discards them', async () => {
     const push = socket('push', { linger: 100 })
     const [result, warning] = [sent(push, 'first'), nextWarning()]
     push.send('second').close()

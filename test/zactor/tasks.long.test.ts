@@ -97,7 +97,7 @@ describe('the end of a task', () => {
     assert.doesNotMatch(stderr, /dangling/)
   })
 
-  it('is left to the destructor of zactor_set_destructor', async function () {
+  it('is requested by the destructor set with zactor_set_destructor', async function () {
     if (!('zactor_set_destructor' in C)) skipWithout(this, 'draft functions in CZMQ')
     const { code, stdout } = await run(`
       const actor = C.zactor_new((pipe) => { C.zsock_signal(pipe, 0); console.log(C.zstr_recv(pipe)) }, null)
@@ -107,7 +107,7 @@ describe('the end of a task', () => {
     assert.deepEqual({ code, stdout }, { code: 0, stdout: 'goodbye\ndestroyed\n' })
   })
 
-  it('is not waited for after a signal, once the warning is printed', async function () {
+  it('is not awaited after a signal, once the warning is printed', async function () {
     if (process.platform === 'win32') skipWithout(this, 'POSIX signals')
     const { stdout, stderr } = await runCode(
       `import { zactor, zsock, zstr } from '$src/index.ts'

@@ -87,7 +87,7 @@ describeNetwork('zbeacon in a network', () => {
     return seen
   }
 
-  it('announces two bytes, which another one receives with the address of the host', () => {
+  it("sends an announcement that another beacon receives with the sender's address", () => {
     const [service, client] = [beacon(), beacon()]
     assert.equal(zbeacon.hostname(service), LOCAL_ADDRESS)
     zbeacon.publish(service, Buffer.of(0xca, 0xfe))
@@ -96,7 +96,7 @@ describeNetwork('zbeacon in a network', () => {
     zbeacon.silence(service)
   })
 
-  it('filters, with three nodes on one port', () => {
+  it('filters announcements among three nodes on one port', () => {
     const [one, two, three] = [beacon(), beacon(), beacon()]
     zbeacon.noecho(one)
     zbeacon.publish(one, 'NODE/1')

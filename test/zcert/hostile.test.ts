@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 
 describe('zcert with hostile arguments', () => {
-  it('reads any file without harm', async () => {
+  it('loads or refuses any file without crashing', async () => {
     const { stdout, stderr, code } = await runCode(`
       import { zcert, liveHandles } from '$src/index.ts'
       import { readFileSync, writeFileSync } from 'node:fs'

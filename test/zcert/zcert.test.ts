@@ -66,7 +66,7 @@ describe('zcert', () => {
     assert.equal(zcert.secretTxt(binary), secretKey)
   })
 
-  it('can do without a secret key', () => {
+  it('can be created without a secret key', () => {
     const { publicKey, secretKey } = zmq.curveKeypair()
     using cert = zcert.newFrom(zmq.z85Decode(publicKey), NULL_KEY)
     using text = zcert.newFromTxt(publicKey, '0'.repeat(40))

@@ -62,7 +62,7 @@ describe('zconfig in all its states', () => {
     }
   }
 
-  it('can be destroyed only at the root, and twice without harm', () => {
+  it('can be destroyed only at the root, and ignores a second destroy', () => {
     const { root, item } = open()
     assert.throws(() => zconfig.destroy(item), { code: 'ERR_CZMQ_BORROWED' })
     assert.throws(() => item[Symbol.dispose](), { code: 'ERR_CZMQ_BORROWED' })

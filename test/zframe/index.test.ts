@@ -191,7 +191,7 @@ describe('zframe', () => {
       assert.equal(zframe.strdup(copy), 'Hi')
     })
 
-    it('tells frames apart by size and content', () => {
+    it('distinguishes frames by size and content', () => {
       using frame = zframe.from('Hi')
       using longer = zframe.from('Hi!')
       using other = zframe.from('Ho')

@@ -164,7 +164,7 @@ describe('a zloop that is interrupted', () => {
     })
   }
 
-  it('is killed with the process if there is no listener', async () => {
+  it('lets the signal kill the process if there is no listener', async () => {
     const { stdout, signal } = await signalled(`${PRELUDE}
       zloop.reader(loop, zsocket.new(zctx.new(), zmq.PULL), () => 0)
       writeSync(1, 'waiting\\n')

@@ -237,7 +237,7 @@ describe('zloop', () => {
     zctx.destroy(other)
   })
 
-  it('calls a ticket once, after its delay, from the last time it was reset', () => {
+  it('calls a ticket once, when its delay has passed since the last reset', () => {
     const calls: number[] = []
     zloop.setTicketDelay(loop, 40)
     const first = zloop.ticket(loop, (_, id) => calls.push(id))
@@ -254,7 +254,7 @@ describe('zloop', () => {
     zloop.ticketDelete(loop, first)
   })
 
-  it('refuses tickets before their delay is set, and mixing them up with timers', () => {
+  it('refuses a ticket without a delay, and a timer id in place of a ticket id or vice versa', () => {
     assert.throws(() => zloop.ticket(loop, () => 0), { code: 'ERR_INVALID_ARG_VALUE' })
     zloop.setTicketDelay(loop, 5)
     const ticket = zloop.ticket(loop, () => 0)

@@ -20,7 +20,7 @@ describe('zmsg.save and zmsg.load', () => {
     path = join(folder, isWindows ? 'message %s%n' : 'message %s%n ü')
   })
 
-  it('keep a message in a file', () => {
+  it('round-trip a message through a file', () => {
     using message = messageOf('a', 'bc', 'x'.repeat(100_000))
     zmsg.save(message, path)
     using loaded = zmsg.load(path)

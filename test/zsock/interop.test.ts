@@ -210,7 +210,7 @@ describe('pictures between C and JavaScript', () => {
     C.zmsg_destroy([message])
   })
 
-  it('an empty dictionary travels both ways', () => {
+  it('an empty dictionary is transferred in both directions', () => {
     const hash: Ref<Pointer> = [null]
     zsock.send(output, 'h', new Map())
     assert.equal(C.zsock_recv(input.pointer, 'h', hash), 0)

@@ -297,7 +297,7 @@ describe('zsock.send and recv', () => {
     assert.throws(() => decode(parseRecvPicture('s'), [huge]), { message: /do not fit into a string/ })
   })
 
-  it('keep messages apart on one connection', () => {
+  it('preserve the boundaries of consecutive messages', () => {
     using left = zsock.new(DEALER)
     using right = zsock.new(DEALER)
     for (const each of [left, right]) setTimeouts(each, 30_000)

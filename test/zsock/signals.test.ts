@@ -55,7 +55,7 @@ describe('zsock.signal and wait', () => {
     assert.throws(() => zsock.signal(lonely, 0), { code: 'EAGAIN', syscall: 'zsock_signal' })
   })
 
-  it('throw ENOTSUP on sockets of the wrong direction', () => {
+  it('throw ENOTSUP on sockets that cannot send or receive', () => {
     assert.throws(() => zsock.wait(sockets.output), { code: 'ENOTSUP' })
     assert.throws(() => zsock.signal(sockets.input, 0), { code: 'ENOTSUP' })
   })

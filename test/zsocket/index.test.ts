@@ -292,7 +292,7 @@ describe('zsocket', () => {
     assert.equal(zstr.recv(dealer), 'hello')
   })
 
-  it("and zsock refuse each other's sockets", () => {
+  it('refuses zsock sockets, and vice versa', () => {
     const other = zsock.new(PUSH)
     assert.throws(() => zsocket.sndhwm(other as never), { code: 'ERR_INVALID_ARG_TYPE' })
     assert.throws(() => zsock.sndhwm(sender as never), { code: 'ERR_INVALID_ARG_TYPE' })

@@ -68,7 +68,7 @@ describe('zuuid', () => {
     })
   }
 
-  it('can be made of bytes', () => {
+  it('can be created from bytes', () => {
     using other = zuuid.newFrom(Buffer.from(DIGITS, 'hex'))
     assert.equal(zuuid.str(other), DIGITS)
   })

@@ -10,7 +10,7 @@ export const NATIVE_SUITE =
  * @type {Record<string, string>}
  */
 const SKIPPED_TESTS = {
-  'to work without CURVE in libzmq': "links with the system's libczmq",
+  'a libzmq that was built without CURVE': "links with the system's libczmq",
   'if the addon is required but missing': 'the native package always has the addon',
 }
 

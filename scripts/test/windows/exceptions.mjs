@@ -64,7 +64,7 @@ const SKIPPED_BY_REASON = {
     'and its directory is compatible with C',
     'is read by C',
     'is read from C',
-    'without CURVE in libzmq',
+    'a libzmq that was built without CURVE',
   ],
   'Wine makes no symbolic links': [
     'when it is a device',

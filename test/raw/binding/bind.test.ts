@@ -158,7 +158,7 @@ describe('C', () => {
     C.zsock_destroy([lonely])
   })
 
-  it('copies fresh strings and frees them', async () => {
+  it('copies and frees returned strings that the caller owns', async () => {
     const { stdout } = await runCode(`import { C } from '$src/raw/index.ts'
       const message = C.zmsg_new()
       const text = 'x'.repeat(1000)

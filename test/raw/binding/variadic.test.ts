@@ -253,7 +253,7 @@ describe('pictures', () => {
     })
   })
 
-  it('with a letter that C does not know are refused', () => {
+  it('are refused if they have a letter that C does not know', () => {
     withPair((one, other) => {
       for (const picture of ['x', 'i?', '%s', '\0', 'S']) {
         assert.throws(() => C.zsock_send(one, picture, 1, 1), invalid('ERR_INVALID_ARG_VALUE'), picture)
@@ -266,7 +266,7 @@ describe('pictures', () => {
     })
   })
 
-  it('with too few or too many arguments are refused', () => {
+  it('are refused with too few or too many arguments', () => {
     withPair((one, other) => {
       assert.throws(() => C.zsock_send(one, 'is', 1), invalid('ERR_INVALID_ARG_VALUE'))
       assert.throws(() => C.zsock_send(one, 'b', Uint8Array.of(1)), invalid('ERR_INVALID_ARG_VALUE'))

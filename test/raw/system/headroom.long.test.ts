@@ -33,7 +33,7 @@ describe('a process without free descriptors or threads', () => {
     assert.equal(hasRoomForContext(1), true)
   })
 
-  it('gets no socket from a context with too many I/O threads', () => {
+  it('cannot create a socket in a context with too many I/O threads', () => {
     const context = C.zctx_new()
     C.zctx_set_iothreads(context, 2 ** 31 - 1)
     assert.equal(C.zsocket_new(context, 8), null)

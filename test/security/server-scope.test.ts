@@ -165,7 +165,7 @@ describe('the settings of a CURVE server', () => {
       await scene.warning(/also applies to another open socket with the zapDomain "shop"/)
     })
 
-    it('may be the same in another form', async () => {
+    it('are accepted if they list the same clients in another form', async () => {
       const handler = allowOnly(ada)
       await scene.serve({ allow: [ada, guest], handler }, shop)
       const allow = new Set([guest.publicKey, ada.publicKey]).values()

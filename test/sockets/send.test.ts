@@ -257,7 +257,7 @@ describe('send', () => {
     assert.equal(await codeOf(push.send('b', { timeout: 1 })), 'EAGAIN')
   })
 
-  it('is refused by a closed socket, and cancelled by closing', async () => {
+  it('fails on a closed socket, and is cancelled by close', async () => {
     const push = await createFullPush()
     const waiting = upTo(100).map(() => codeOf(push.send('x')))
     push.close()

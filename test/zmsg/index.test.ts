@@ -93,7 +93,7 @@ describe('zmsg', () => {
   })
 
   describe('that cannot be sent', () => {
-    it('stays the caller’s, unchanged', () => {
+    it('stays unchanged, and is still owned by the caller', () => {
       const { context, socket } = openUnconnected()
       using message = messageOf('a', 'b')
       const first = zmsg.first(message)

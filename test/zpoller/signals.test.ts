@@ -32,7 +32,7 @@ describe('a wait for sockets that a signal interrupts', () => {
     assert.equal(code, 0)
   })
 
-  it('is killed with the process if there is no listener', async () => {
+  it('lets the signal kill the process if there is no listener', async () => {
     const { stdout, signal } = await runAndSignal(`
       import { writeSync } from 'node:fs'
       import { zctx, zmq, zpoller, zsocket } from '$src/index.ts'

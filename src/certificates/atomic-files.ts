@@ -95,11 +95,11 @@ function backUpFile(path: string): string | null {
 
 /** Throws if the path is a directory. `rename` would fail too late, after other files have been replaced. */
 function refuseDirectory(path: string): void {
-  if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) throw isDirectoryError()
+  if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) throw createEisdirError()
 }
 
 /** Creates the error that the system reports when a file would replace a directory. */
-export function isDirectoryError(): Error {
+export function createEisdirError(): Error {
   return Object.assign(new Error('is a directory'), { code: 'EISDIR' })
 }
 

@@ -22,9 +22,9 @@ const KEY_LIKE_PATTERN = /^[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#\s]{36,44}$/
 const HEX_KEY_PATTERN = /^\s*[0-9A-Fa-f]{64}\s*$/
 /** Matches exactly 40 Z85 digits that stand alone, are quoted, or follow an equals sign. */
 const EMBEDDED_KEY_PATTERN = /(?:^|[\s"'=])[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40}(?:$|[\s"'])/
-const LONG_DIGIT_RUN = /[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40,}/g
+const LONG_DIGIT_RUN_PATTERN = /[0-9A-Za-z.\-:+=^!/*?&<>()[\]{}@%$#]{40,}/g
 /** Z85 digits that are rare in paths. A random key contains about 9 of them. */
-const RARE_IN_PATHS = /[:+=^!*?&<>()[\]{}@%$#]/g
+const NON_PATH_DIGIT_PATTERN = /[:+=^!*?&<>()[\]{}@%$#]/g
 /** Matches an ordinary path with at least two slashes. About three in a million random keys match it. */
 const ORDINARY_PATH_PATTERN = /^[\w.-]*(?:\/[\w.-]+){2,}$/
 
@@ -39,7 +39,7 @@ export function mayHoldKey(value: string): boolean {
     value.includes('\n')
   )
     return true
-  return (value.match(LONG_DIGIT_RUN) ?? []).some((run) => (run.match(RARE_IN_PATHS) ?? []).length >= 3)
+  return (value.match(LONG_DIGIT_RUN_PATTERN) ?? []).some((run) => (run.match(NON_PATH_DIGIT_PATTERN) ?? []).length >= 3)
 }
 
 const CURVE_PRIME = 2n ** 255n - 19n

@@ -29,7 +29,7 @@ export interface FormatOptions {
 const TAB = '\t'
 const NEWLINE = Buffer.from('\n')
 /** Matches a routing id that libzmq generated: a zero byte followed by four more bytes, in hexadecimal. */
-const GENERATED_ID = /^0x(00[0-9a-f]{8})$/
+const GENERATED_ID_PATTERN = /^0x(00[0-9a-f]{8})$/
 
 /** Returns the format that the options select. */
 export function selectFormat(options: FormatOptions, routed = false): Format {
@@ -99,7 +99,7 @@ function formatRoutingId(id: Buffer): Buffer {
 }
 
 function parseRoutingId(name: Buffer): Buffer {
-  const [, digits] = GENERATED_ID.exec(name.toString('latin1')) ?? []
+  const [, digits] = GENERATED_ID_PATTERN.exec(name.toString('latin1')) ?? []
   return digits === undefined ? name : Buffer.from(digits, 'hex')
 }
 

@@ -3,13 +3,13 @@
  * These errors give only the position and what was expected.
  */
 
-type Expected = 'value' | 'first value' | 'name' | 'first name' | 'colon' | 'next'
+type ExpectedToken = 'value' | 'first value' | 'name' | 'first name' | 'colon' | 'next'
 
-const WHITESPACE = /[ \t\n\r]*/y
+const WHITESPACE_PATTERN = /[ \t\n\r]*/y
 // biome-ignore lint/suspicious/noControlCharactersInRegex: JSON allows none of these in text
-const STRING = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y
-const LITERAL = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-])/y
-const MESSAGES: Readonly<Record<Expected, string>> = {
+const STRING_PATTERN = /"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y
+const LITERAL_PATTERN = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)(?![\w.+-])/y
+const MESSAGES: Readonly<Record<ExpectedToken, string>> = {
   value: 'expected a value; text needs double quotes',
   'first value': 'expected a value or "]"; text needs double quotes',
   name: 'expected a name in double quotes',
@@ -35,11 +35,11 @@ export function parseJson(text: string): unknown {
 }
 
 /** Finds the position of the first syntax error. */
-function findSyntaxError(text: string): { at: number; expected: Expected } {
+function findSyntaxError(text: string): { at: number; expected: ExpectedToken } {
   /** The closing brackets of the objects and arrays that are still open. */
   const open: string[] = []
-  let expected: Expected = 'value'
-  for (let at = skipPattern(WHITESPACE, text, 0); ; at = skipPattern(WHITESPACE, text, at)) {
+  let expected: ExpectedToken = 'value'
+  for (let at = skipPattern(WHITESPACE_PATTERN, text, 0); ; at = skipPattern(WHITESPACE_PATTERN, text, at)) {
     const found = text.charAt(at)
     const isEnd: boolean = found !== '' && found === open.at(-1) && /^(?:first|next)/.test(expected)
     const next = isEnd ? at + 1 : skipToken(text, at, expected, open.length > 0)
@@ -53,16 +53,16 @@ function findSyntaxError(text: string): { at: number; expected: Expected } {
 }
 
 /** Returns the position after the expected token, or `at` if the token is not there. */
-function skipToken(text: string, at: number, expected: Expected, isInside: boolean): number {
+function skipToken(text: string, at: number, expected: ExpectedToken, isInside: boolean): number {
   const found = text.charAt(at)
   if (expected === 'colon') return found === ':' ? at + 1 : at
   if (expected === 'next') return found === ',' && isInside ? at + 1 : at
-  if (expected.endsWith('name')) return skipPattern(STRING, text, at)
+  if (expected.endsWith('name')) return skipPattern(STRING_PATTERN, text, at)
   if (found === '{' || found === '[') return at + 1
-  return Math.max(skipPattern(STRING, text, at), skipPattern(LITERAL, text, at))
+  return Math.max(skipPattern(STRING_PATTERN, text, at), skipPattern(LITERAL_PATTERN, text, at))
 }
 
-function nextExpected(expected: Expected, opened: string, closing: string | undefined): Expected {
+function nextExpected(expected: ExpectedToken, opened: string, closing: string | undefined): ExpectedToken {
   if (opened !== '') return opened === '{' ? 'first name' : 'first value'
   if (expected.endsWith('name')) return 'colon'
   if (expected === 'colon') return 'value'

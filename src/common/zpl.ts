@@ -17,17 +17,17 @@ export interface ZplItem {
 /** The number of spaces per level. */
 const INDENT_SPACES = 4
 /** Splits a line into indentation, name and the rest. */
-const LINE = /^( *)([A-Za-z0-9$\-_@.&+/]*)(.*)$/s
-const BLANK_OR_COMMENT = /^[ \t\v\f\r]*(?:#.*)?$/s
-const VALUE = /^[ \t\v\f\r]*=([ \t\v\f\r]*)(.*)$/s
-const QUOTED = /^(?:"([^"]*)"|'([^']*)')(.*)$/s
+const LINE_PATTERN = /^( *)([A-Za-z0-9$\-_@.&+/]*)(.*)$/s
+const BLANK_OR_COMMENT_PATTERN = /^[ \t\v\f\r]*(?:#.*)?$/s
+const VALUE_PATTERN = /^[ \t\v\f\r]*=([ \t\v\f\r]*)(.*)$/s
+const QUOTED_PATTERN = /^(?:"([^"]*)"|'([^']*)')(.*)$/s
 /** Matches a value in curly quotes, as word processors write them. */
-const CURLY_QUOTED = /^[\u2018-\u201f].*[\u2018-\u201f]$/s
+const CURLY_QUOTED_PATTERN = /^[\u2018-\u201f].*[\u2018-\u201f]$/s
 const TRAILING_SPACE = /[ \t\v\f\r]+$/
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** Matches a value that can be written without quotes. */
-const BARE_VALUE = /^[^\s"'#](?:[^#]*[^\s#])?$/
+const BARE_VALUE_PATTERN = /^[^\s"'#](?:[^#]*[^\s#])?$/
 
 /**
  * Parses ZPL. A single invalid line fails the whole file.
@@ -58,7 +58,7 @@ function splitLines(file: Uint8Array): string[] {
 }
 
 function parseLine(line: string, number: number): { depth: number; item: ZplItem } | null {
-  const [, spaces = '', name = '', rest = ''] = LINE.exec(line) ?? []
+  const [, spaces = '', name = '', rest = ''] = LINE_PATTERN.exec(line) ?? []
   if (spaces.length % INDENT_SPACES !== 0) throw syntaxError(number, 'is not indented by four spaces a level')
   if (name.startsWith('/') || name.endsWith('/'))
     throw syntaxError(number, 'has a name with / at its start or end')
@@ -66,20 +66,20 @@ function parseLine(line: string, number: number): { depth: number; item: ZplItem
     const item = { name, value: parseValue(rest, number), line: number, items: [] }
     return { depth: spaces.length / INDENT_SPACES, item }
   }
-  if (BLANK_OR_COMMENT.test(rest)) return null
+  if (BLANK_OR_COMMENT_PATTERN.test(rest)) return null
   if (rest.startsWith('\t')) throw syntaxError(number, 'is indented with a tab; ZPL has four spaces a level')
   throw syntaxError(number, 'has no name')
 }
 
 function parseValue(rest: string, number: number): string {
-  const [, spaces = '', given] = VALUE.exec(rest) ?? []
+  const [, spaces = '', given] = VALUE_PATTERN.exec(rest) ?? []
   if (given === undefined) {
-    if (BLANK_OR_COMMENT.test(rest)) return ''
+    if (BLANK_OR_COMMENT_PATTERN.test(rest)) return ''
     throw syntaxError(number, 'has something other than a value after its name')
   }
   if (/^["']/.test(given)) return parseQuoted(given, number)
   const value = decodeValue(stripComment(spaces, given), number)
-  if (CURLY_QUOTED.test(value))
+  if (CURLY_QUOTED_PATTERN.test(value))
     throw syntaxError(number, 'has typographic quotes around its value; use " or \'')
   return value
 }
@@ -93,10 +93,10 @@ function stripComment(spaces: string, given: string): string {
 }
 
 function parseQuoted(given: string, number: number): string {
-  const [, double, single, after = ''] = QUOTED.exec(given) ?? []
+  const [, double, single, after = ''] = QUOTED_PATTERN.exec(given) ?? []
   const value = double ?? single
   if (value === undefined) throw syntaxError(number, 'lacks a closing quote')
-  if (!BLANK_OR_COMMENT.test(after)) throw syntaxError(number, 'has extra text after its value')
+  if (!BLANK_OR_COMMENT_PATTERN.test(after)) throw syntaxError(number, 'has extra text after its value')
   return decodeValue(value, number)
 }
 
@@ -116,5 +116,5 @@ function syntaxError(line: number, problem: string): Error {
 export function quoteValue(value: string): string | null {
   if (!value.includes('"')) return `"${value}"`
   if (!value.includes("'")) return `'${value}'`
-  return BARE_VALUE.test(value) && !CURLY_QUOTED.test(value) ? value : null
+  return BARE_VALUE_PATTERN.test(value) && !CURLY_QUOTED_PATTERN.test(value) ? value : null
 }

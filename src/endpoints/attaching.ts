@@ -21,7 +21,7 @@ import { waitUntilFreeSync } from './released-endpoints.ts'
 /** The steps of binding and connecting that all socket classes share; only the C function differs. */
 
 /** A socket's handle and its libzmq pointer. */
-export interface Attachable {
+export interface AttachTarget {
   readonly handle: AnyHandle
   readonly socket: Pointer
   /** True for the socket classes, whose calls do not block the event loop. */
@@ -37,7 +37,7 @@ export interface Attachable {
  * @returns The result of `bind`, and the actual endpoint.
  */
 export function checkedBind<Result>(
-  attachable: Attachable,
+  attachable: AttachTarget,
   address: string,
   bind: () => Result,
 ): { result: Result; endpoint: string } {
@@ -74,7 +74,7 @@ export function bindFailure(syscall: string, socket: Pointer, address: string, t
 }
 
 /** Connects a socket by calling `connect`, which must throw if it fails. */
-export function checkedConnect(attachable: Attachable, address: string, connect: () => void): void {
+export function checkedConnect(attachable: AttachTarget, address: string, connect: () => void): void {
   const { handle, socket, isAsync } = attachable
   refuseConnect(socket, address)
   noteRole(socket, address, 'connects')
@@ -93,7 +93,7 @@ export function checkedConnect(attachable: Attachable, address: string, connect:
  * Warns synchronously for blocking sockets: `emitWarning` waits for the next tick, which a program with
  * blocking calls may never reach.
  */
-function warnOfHeartbeats({ socket, isAsync }: Omit<Attachable, 'handle'>, address: string): void {
+function warnOfHeartbeats({ socket, isAsync }: Omit<AttachTarget, 'handle'>, address: string): void {
   const warning = takeHeartbeatWarning(socket, address)
   if (warning && (isAsync || !process.emit('warning', warning))) process.emitWarning(warning)
 }

@@ -59,7 +59,7 @@ const WARNING_DELAY_MS = { blocking: 1000, asynchronous: 2 ** 31 - 1 }
 
 const statesBySource = new WeakMap<Source, WatchedSocket>()
 /** The open sockets that are being watched, oldest first. */
-const watched = new Set<WatchedSocket>()
+const watchedSockets = new Set<WatchedSocket>()
 let isListening = false
 
 /**
@@ -83,7 +83,7 @@ export function watchHandshakes(
   const entry = known ?? createEntry(source, role, WARNING_DELAY_MS[isAsync ? 'asynchronous' : 'blocking'])
   entry.role = role
   if (role === WATCH_ROLE.connectingServer) noteConnectingServer()
-  if (source.pair === null && !watched.has(entry)) startWatch(entry)
+  if (source.pair === null && !watchedSockets.has(entry)) startWatch(entry)
 }
 
 function createEntry(source: Source, role: WatchRole, warningDelay: number): WatchedSocket {
@@ -134,7 +134,7 @@ export function markHandshake(source: Source, state: HandshakeState): void {
 function noteInproc(entry: WatchedSocket): void {
   if (entry.attachment.usesInproc) return
   entry.attachment.usesInproc = true
-  if (watched.has(entry)) startWatch(entry)
+  if (watchedSockets.has(entry)) startWatch(entry)
 }
 
 function startWatch(entry: WatchedSocket): void {
@@ -157,18 +157,18 @@ function canWatch({ source, role, isHandled, lastLinger }: WatchedSocket): boole
   if (!addon() && (!isMainThread || role !== WATCH_ROLE.client || isClosed(source))) return false
   if (isHandled && (isClosed(source) ? lastLinger : readInteger(source.socket, LINGER)) === 0) return false
   if (isClosed(source)) return true
-  const hasRoom = watched.size < MAX_WATCHES && socketsInUse() < MAX_SOCKETS_IN_USE
+  const hasRoom = watchedSockets.size < MAX_WATCHES && socketsInUse() < MAX_SOCKETS_IN_USE
   return hasRoom && C.zmq_ctx_get(source.context, MAX_SOCKETS) >= DEFAULT_MAX_SOCKETS
 }
 
 function socketsInUse(): number {
-  return liveHandles('zsocket') + liveHandles('zsock') + 2 * watched.size
+  return liveHandles('zsocket') + liveHandles('zsock') + 2 * watchedSockets.size
 }
 
 function takePair(entry: WatchedSocket, pair: Pointer): void {
   const { source, attachment, role, warningDelay } = entry
   const found = addon()
-  if (!isClosed(source)) watched.add(entry)
+  if (!isClosed(source)) watchedSockets.add(entry)
   if (!found) {
     entry.reader = new RejectionReader(pair, entry.rejections)
     return
@@ -192,7 +192,7 @@ function listenForWarnings(found: Addon): void {
 /** Ends the JavaScript side of a watch. The addon ends its side when the monitor stops. */
 function endWatch(entry: WatchedSocket): void {
   const { reader, source } = entry
-  watched.delete(entry)
+  watchedSockets.delete(entry)
   if (!reader) return
   entry.reader = null
   reader.end()
@@ -202,8 +202,8 @@ function endWatch(entry: WatchedSocket): void {
 
 /** Ends the oldest watch if few sockets are left. Call it before creating a socket. */
 export function releaseWatchIfCrowded(): void {
-  if (watched.size === 0 || socketsInUse() <= MAX_SOCKETS_IN_USE) return
-  const [oldest] = watched
+  if (watchedSockets.size === 0 || socketsInUse() <= MAX_SOCKETS_IN_USE) return
+  const [oldest] = watchedSockets
   if (!oldest) return
   endWatch(oldest)
   const { pair, socket, status } = oldest.source

@@ -25,7 +25,7 @@ export interface SpinTarget {
 }
 
 /** A wait for one message; times are in milliseconds. */
-interface Wait {
+interface SpinWait {
   readonly start: number
   spun: number
 }
@@ -44,7 +44,7 @@ export class Spinner {
   /** The maximum duration of one wait, in milliseconds. */
   readonly #limit: number
   readonly #target: SpinTarget
-  #wait: Wait | null = null
+  #wait: SpinWait | null = null
   #credit: number
   /** `since` is the start of the wait that began the pause. */
   #pause = { since: 0, until: 0 }
@@ -79,7 +79,7 @@ export class Spinner {
     this.#credit = Math.min(this.#credit + this.#limit / 3, INITIAL_ATTEMPTS * this.#limit + MAX_SAVED_MS)
   }
 
-  #recordMiss({ start, spun }: Wait): void {
+  #recordMiss({ start, spun }: SpinWait): void {
     this.#wait = null
     if (spun > 0) this.#credit -= Math.max(spun, this.#limit)
     if (this.#credit >= this.#limit / 2) return
@@ -99,7 +99,7 @@ export class Spinner {
   }
 
   /** Returns when the wait is over, or when the event loop has other work. */
-  #spin(wait: Wait): void {
+  #spin(wait: SpinWait): void {
     // Schedule first, so that the wait continues if `poll` throws
     this.#schedule()
     for (let before = monotonicTime(); before < wait.start + this.#limit; ) {

@@ -8,7 +8,7 @@ export type Callback = (error?: Error) => void
  * Replaces the message of a libzmq error with the bare `zmq_strerror` text, which programs written for
  * version 5 compare against. The stack keeps the detailed message.
  */
-export function withBareText(error: unknown): Error {
+export function useBareMessage(error: unknown): Error {
   if (error instanceof CzmqError && error.syscall !== undefined && error.errno !== undefined) {
     // V8 formats the stack when it is first read
     void error.stack

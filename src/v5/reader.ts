@@ -2,7 +2,7 @@ import type { EventEmitter } from 'node:events'
 import { queueMicrotask } from '../common/timers.ts'
 import { internals, type Socket } from '../sockets/base/socket.ts'
 import type { Readable } from '../sockets/mixins/readable.ts'
-import { hasCode, withBareText } from './errors.ts'
+import { hasCode, useBareMessage } from './errors.ts'
 
 /**
  * Emits the messages of a socket. It always emits in a microtask, because `consume` may deliver during any
@@ -33,7 +33,7 @@ export class Reader {
     this.#socket.consume(this.#deliver, { signal }).catch((error: unknown) => {
       if (signal.aborted) return
       this.#consuming = null
-      queueMicrotask(() => this.#emitter.emit('error', withBareText(error)))
+      queueMicrotask(() => this.#emitter.emit('error', useBareMessage(error)))
     })
   }
 
@@ -61,7 +61,7 @@ export class Reader {
       return receiver.take()
     } catch (error) {
       if (hasCode(error, 'EFSM')) return undefined
-      throw withBareText(error)
+      throw useBareMessage(error)
     }
   }
 

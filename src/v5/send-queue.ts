@@ -7,7 +7,7 @@ import { internals, type Socket } from '../sockets/base/socket.ts'
 import { Queue } from '../sockets/io/queue.ts'
 import { closedError } from '../sockets/io/waiting.ts'
 import type { Writable } from '../sockets/mixins/writable.ts'
-import { type Callback, hasCode, withBareText } from './errors.ts'
+import { type Callback, hasCode, useBareMessage } from './errors.ts'
 import { type Backlog, Writability } from './writability.ts'
 
 type Frame = Uint8Array | string
@@ -135,7 +135,7 @@ export class SendQueue implements Backlog {
     } catch (error) {
       this.#mustReceive = hasCode(error, 'EFSM')
       if (this.#mustReceive) return false
-      this.#addResult({ callback, error: withBareText(error) })
+      this.#addResult({ callback, error: useBareMessage(error) })
     }
     return true
   }

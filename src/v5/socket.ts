@@ -3,7 +3,7 @@ import { CzmqError, invalidType } from '../common/errors.ts'
 import { queueMicrotask } from '../common/timers.ts'
 import { type Binding, createBinding, createOutgoing, type Outgoing } from './binding.ts'
 import { ZMQ_SNDMORE, ZMQ_SUBSCRIBE, ZMQ_UNSUBSCRIBE } from './constants.ts'
-import { type Callback, withBareText } from './errors.ts'
+import { type Callback, useBareMessage } from './errors.ts'
 import { getOption, type Option, type OptionValue, options, setOption } from './options.ts'
 import type { OptionProperties } from './properties.ts'
 import { type SocketType, State } from './state.ts'
@@ -220,7 +220,7 @@ function callWithBareErrors<S>(socket: S, call: () => void): S {
   try {
     call()
   } catch (error) {
-    throw withBareText(error)
+    throw useBareMessage(error)
   }
   return socket
 }
@@ -250,7 +250,7 @@ function reportOutcome<S extends EmitterSocket>(
   state.pendingCalls++
   call.then(
     () => finish(succeed),
-    (error: unknown) => finish(() => fail(withBareText(error))),
+    (error: unknown) => finish(() => fail(useBareMessage(error))),
   )
   return socket
 }

@@ -8,7 +8,7 @@ import type { DecisionReply, DecisionReport, HandlerScope, Warn } from '../zap/l
 import { PasswordFile } from '../zap/password-file.ts'
 import { type PasswordChecker, PasswordMap } from '../zap/passwords.ts'
 import { Policy } from '../zap/policy.ts'
-import { encodeReply, REFUSED, TRY_LATER, type Verdict, type ZapStatus } from '../zap/reply.ts'
+import { encodeReply, REJECTED_VERDICT, TRY_LATER_VERDICT, type Verdict, type ZapStatus } from '../zap/reply.ts'
 import { isMalformed, parseRequest, type ZapRequest } from '../zap/request.ts'
 import { RateLimit } from './limits.ts'
 import { Link } from './link.ts'
@@ -132,7 +132,7 @@ export class Agent {
     this.#isClosing = true
     this.#startup.end()
     this.#socket?.unbindAndDrain()
-    for (const question of [...this.#pending.keys()]) this.#completeRequest({ question, verdict: TRY_LATER })
+    for (const question of [...this.#pending.keys()]) this.#completeRequest({ question, verdict: TRY_LATER_VERDICT })
     this.#socket?.close()
     this.#link.close()
   }
@@ -144,7 +144,7 @@ export class Agent {
     const parsed = parseRequest(frames)
     if (isMalformed(parsed)) {
       this.#link.count('malformed')
-      if (parsed.requestId) this.#socket?.send([...envelope, ...encodeReply(parsed.requestId, REFUSED)])
+      if (parsed.requestId) this.#socket?.send([...envelope, ...encodeReply(parsed.requestId, REJECTED_VERDICT)])
       return
     }
     try {
@@ -153,7 +153,7 @@ export class Agent {
         this.#refuseOverLimit(envelope, parsed)
     } catch (error) {
       this.#warn(`The authenticator failed, so a client was temporarily refused: ${String(error)}`)
-      this.#reply(envelope, parsed, TRY_LATER)
+      this.#reply(envelope, parsed, TRY_LATER_VERDICT)
     }
   }
 
@@ -166,7 +166,7 @@ export class Agent {
       this.#refuseOverLimit(envelope, request)
       return
     }
-    const verdict = this.#isClosing ? TRY_LATER : this.#policy.decide(request, this.#batchId)
+    const verdict = this.#isClosing ? TRY_LATER_VERDICT : this.#policy.decide(request, this.#batchId)
     const timeouts = this.#handlerTimeouts(request, verdict)
     if (timeouts.size === 0) this.#replyWithoutHandler(envelope, request, verdict)
     else if (this.#pending.size >= this.#maxPending) this.#refuseOverLimit(envelope, request)
@@ -206,7 +206,7 @@ export class Agent {
 
   #refuseOverLimit(envelope: Buffer[], request: ZapRequest): void {
     this.#link.count('limited')
-    this.#reply(envelope, request, TRY_LATER)
+    this.#reply(envelope, request, TRY_LATER_VERDICT)
   }
 
   #forwardToHandlers(
@@ -220,7 +220,7 @@ export class Agent {
     const question = ++this.#lastRequestNumber
     const timer = setTimeout(() => {
       this.#warnOnce(TIMEOUT_WARNING)
-      this.#completeRequest({ question, verdict: TRY_LATER })
+      this.#completeRequest({ question, verdict: TRY_LATER_VERDICT })
     }, timeout)
     this.#pending.set(question, { envelope, request, timer })
     this.#link.requestDecision({ question, request, verdict, handlers: [...timeouts.keys()] })

@@ -2,7 +2,7 @@ import { AddressSet } from './addresses.ts'
 import { DomainMap, isPrivateDomain } from './domains.ts'
 import type { AllowedKeys } from './keys.ts'
 import type { PasswordChecker } from './passwords.ts'
-import { acceptedVerdict, REFUSED, TRY_LATER, type Verdict } from './reply.ts'
+import { acceptedVerdict, REJECTED_VERDICT, TRY_LATER_VERDICT, type Verdict } from './reply.ts'
 import type { ZapRequest } from './request.ts'
 
 /**
@@ -21,7 +21,7 @@ export class Policy {
 
   /** Decides on a request; see {@link AllowedKeys} for `batchId`. */
   decide(request: ZapRequest, batchId: number): Verdict {
-    return this.#allowsAddress(request.address) ? this.#decideByMechanism(request, batchId) : REFUSED
+    return this.#allowsAddress(request.address) ? this.#decideByMechanism(request, batchId) : REJECTED_VERDICT
   }
 
   /** Whether the request's address passes, but its mechanism (PLAIN or CURVE) has not been configured. */
@@ -51,7 +51,7 @@ export class Policy {
   #decideByPassword(domain: string, username: Uint8Array, password: Uint8Array): Verdict {
     const passwords = this.passwords.get(domain)
     if (passwords?.accepts(username, password)) return acceptedVerdict(decodeCString(username))
-    return passwords?.isComplete === false ? TRY_LATER : REFUSED
+    return passwords?.isComplete === false ? TRY_LATER_VERDICT : REJECTED_VERDICT
   }
 
   /**
@@ -60,10 +60,10 @@ export class Policy {
    */
   #decideByKey(domain: string, publicKey: string, batchId: number): Verdict {
     const keys = this.keys.get(domain)
-    if (!keys) return isPrivateDomain(domain) || this.awaitedDomains.has(domain) ? TRY_LATER : REFUSED
+    if (!keys) return isPrivateDomain(domain) || this.awaitedDomains.has(domain) ? TRY_LATER_VERDICT : REJECTED_VERDICT
     const metadata = keys.lookup(publicKey, batchId)
     if (metadata) return acceptedVerdict(publicKey, metadata)
-    return keys.isComplete ? REFUSED : TRY_LATER
+    return keys.isComplete ? REJECTED_VERDICT : TRY_LATER_VERDICT
   }
 }
 

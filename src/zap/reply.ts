@@ -21,9 +21,9 @@ export interface Verdict {
 const NO_METADATA: Metadata = new Map()
 
 /** The verdicts that do not accept the client. */
-export const REFUSED: Verdict = { status: 400, text: 'NO ACCESS', userId: '', metadata: NO_METADATA }
-export const TRY_LATER: Verdict = { status: 300, text: 'TRY LATER', userId: '', metadata: NO_METADATA }
-export const FAILED: Verdict = { status: 500, text: 'INTERNAL ERROR', userId: '', metadata: NO_METADATA }
+export const REJECTED_VERDICT: Verdict = { status: 400, text: 'NO ACCESS', userId: '', metadata: NO_METADATA }
+export const TRY_LATER_VERDICT: Verdict = { status: 300, text: 'TRY LATER', userId: '', metadata: NO_METADATA }
+export const FAILED_VERDICT: Verdict = { status: 500, text: 'INTERNAL ERROR', userId: '', metadata: NO_METADATA }
 
 /** Returns the verdict that accepts a client. */
 export function acceptedVerdict(userId: string, metadata: Metadata = NO_METADATA): Verdict {
@@ -31,7 +31,7 @@ export function acceptedVerdict(userId: string, metadata: Metadata = NO_METADATA
 }
 
 /** A valid metadata name, as in certificates. Its length is sent in one byte. */
-const METADATA_NAME = /^[A-Za-z0-9$\-_@.&+/]{1,255}$/
+const METADATA_NAME_PATTERN = /^[A-Za-z0-9$\-_@.&+/]{1,255}$/
 /** The maximum size of metadata. It is ample for a connection, and every message holds a reference to it. */
 const MAX_METADATA_BYTES = 65_535
 
@@ -53,9 +53,9 @@ export function encodeReply(requestId: Uint8Array, verdict: Verdict): (Uint8Arra
 }
 
 /** Returns the reason why metadata is invalid; null if it can be encoded. */
-export function metadataProblem(metadata: Metadata): string | null {
+export function findMetadataProblem(metadata: Metadata): string | null {
   const entries = [...metadata]
-  if (entries.some(([name]) => typeof name !== 'string' || !METADATA_NAME.test(name)))
+  if (entries.some(([name]) => typeof name !== 'string' || !METADATA_NAME_PATTERN.test(name)))
     return 'must have names of 1 to 255 ASCII letters, digits and $-_@.&+/'
   if (entries.some(([, value]) => typeof value !== 'string' || value.includes('\0')))
     return 'must have values that are strings without NUL'

@@ -10,7 +10,7 @@ import { type Zauth, zauthKind } from './kind.ts'
  * Keeps each authenticator alive as long as its context, because a context without one accepts every client.
  * The authenticator of CZMQ's global context lives as long as the process.
  */
-const byContext = new WeakMap<Zctx, Zauth>()
+const authenticatorsByContext = new WeakMap<Zctx, Zauth>()
 const globalAuthenticators = new Set<Zauth>()
 
 /** Starts the authenticator of a context. The caller owns the result. */
@@ -20,7 +20,7 @@ export function open(context: Zctx, setup?: AgentSetup): Zauth {
   if (!pointer) throw failure('zauth_new')
   const self = adopt(zauthKind, pointer, context)
   if (owner === globalZctx()) keepUntilDestroyed(self)
-  else byContext.set(context, self)
+  else authenticatorsByContext.set(context, self)
   return self
 }
 

@@ -7,17 +7,17 @@ import type { Zchunk } from './kind.ts'
  * The number of consumed bytes of each chunk. C does not reset its own counter when the content changes, and
  * then aborts (`zchunk.c:327`) or reads past the end.
  */
-const consumed = new WeakMap<Zchunk, number>()
+const consumedByChunk = new WeakMap<Zchunk, number>()
 
 /** Returns the number of consumed bytes of a chunk. If `count` is given, sets it first. */
 export function consumedBytes(self: Zchunk, count?: number): number {
-  if (count !== undefined) consumed.set(self, count)
-  return consumed.get(self) ?? 0
+  if (count !== undefined) consumedByChunk.set(self, count)
+  return consumedByChunk.get(self) ?? 0
 }
 
 /** Resets the counter. Call it when the chunk's content is replaced. */
 export function resetConsumed(self: Zchunk): void {
-  consumed.delete(self)
+  consumedByChunk.delete(self)
 }
 
 /**

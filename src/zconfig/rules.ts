@@ -16,14 +16,14 @@ export const MAX_LINE_BYTES = 1024
 export const MAX_ITEMS = 20_000
 
 const INDENT_SPACES = 4
-const NAME = /^[A-Za-z0-9$\-_@.&+/]+$/
+const NAME_PATTERN = /^[A-Za-z0-9$\-_@.&+/]+$/
 const LINE_BREAK = /[\n\r]/
 const LONE_SURROGATE = /\p{Surrogate}/u
 
 /** Checks a name: letters, digits and `$-_@.&+/`, with no `/` at either end. */
 export function checkName(name: string, value: unknown): string {
   const checked = text(name, value)
-  if (!NAME.test(checked))
+  if (!NAME_PATTERN.test(checked))
     throw invalidValue(name, 'must consist of letters, digits, and any of $ - _ @ . & + /')
   if (checked.startsWith('/') || checked.endsWith('/'))
     throw invalidValue(name, 'must not have a / at its start or end')
@@ -56,7 +56,7 @@ export function checkComment(name: string, value: unknown): string | null {
 /** Checks a path such as `/curve/secret-key`, and returns its segments. */
 export function checkPath(name: string, value: unknown): string[] {
   const segments = text(name, value).replace(/^\//, '').split('/')
-  if (segments.some((each) => !NAME.test(each)))
+  if (segments.some((each) => !NAME_PATTERN.test(each)))
     throw invalidValue(name, 'must consist of names with a / between them')
   return segments
 }

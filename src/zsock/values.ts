@@ -9,9 +9,9 @@ import { cast, type Pointer } from '../raw/types.ts'
 
 /** Conversions of the values that text pictures and binary pictures encode in the same way. */
 
-const MAX_SAFE = BigInt(Number.MAX_SAFE_INTEGER)
+const MAX_SAFE_BIGINT = BigInt(Number.MAX_SAFE_INTEGER)
 const UINT64_MAX = 2n ** 64n - 1n
-const UUID = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i
+const UUID_PATTERN = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i
 /** The size of a pointer on every supported platform. */
 export const POINTER_SIZE = 8
 
@@ -21,7 +21,7 @@ export function checkUint64(name: string, value: unknown): bigint {
     if (value < 0n || value > UINT64_MAX) throw outOfRange(name, 'an integer from 0 to 2^64-1', value)
     return value
   }
-  return BigInt(integer(name, value, 0, Number(MAX_SAFE)))
+  return BigInt(integer(name, value, 0, Number(MAX_SAFE_BIGINT)))
 }
 
 /** Checks and copies bytes, so that their size cannot change later. A detached buffer gives an empty copy. */
@@ -35,7 +35,7 @@ export function checkAndCopy(name: string, value: unknown): Buffer {
 /** Converts a UUID, given as a string or as bytes, to 16 bytes. */
 export function encodeUuid(name: string, value: unknown): Buffer {
   if (typeof value === 'string') {
-    if (!UUID.test(value)) throw invalidValue(name, 'must be a UUID of 32 hexadecimal digits')
+    if (!UUID_PATTERN.test(value)) throw invalidValue(name, 'must be a UUID of 32 hexadecimal digits')
     return Buffer.from(value.replaceAll('-', ''), 'hex')
   }
   const copy = checkAndCopy(name, value)

@@ -19,7 +19,7 @@ const frame = fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes)
 const message = fc.array(frame, { minLength: 1, maxLength: 4 })
 
 /** Removes the trailing newline, as the line reader does. */
-function withoutEnd(line: Buffer): Buffer {
+function stripNewline(line: Buffer): Buffer {
   assert.equal(line.at(-1), 10)
   assert.equal(line.indexOf(10), line.length - 1)
   return line.subarray(0, -1)
@@ -31,7 +31,7 @@ describe('the message formats of the command', () => {
       const { decode, encode } = selectFormat(options)
       fc.assert(
         fc.property(message, (frames) => {
-          assert.deepEqual(decode(withoutEnd(encode(frames))), frames)
+          assert.deepEqual(decode(stripNewline(encode(frames))), frames)
         }),
       )
     })

@@ -3,7 +3,7 @@ import { Gossip, zmq } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
 
-const inTime = { timeout: 30_000 }
+const WAIT_OPTIONS = { timeout: 30_000 }
 
 describe('Gossip', () => {
   let nodes: Gossip[]
@@ -29,7 +29,7 @@ describe('Gossip', () => {
     other.connect(endpoint)
     one.publish('service', 'tcp://127.0.0.1:9000')
     for (const each of nodes)
-      assert.deepEqual(await each.receive(inTime), { key: 'service', value: 'tcp://127.0.0.1:9000' })
+      assert.deepEqual(await each.receive(WAIT_OPTIONS), { key: 'service', value: 'tcp://127.0.0.1:9000' })
     for (const each of nodes) assert.equal(each.status(), 1)
   })
 
@@ -85,7 +85,7 @@ describe('Gossip', () => {
     const friend = node({ keys: zmq.curveKeypair() })
     friend.connect(endpoint, { serverKey: keys.publicKey })
     friend.publish('sealed', 'yes')
-    assert.deepEqual(await base.receive(inTime), { key: 'sealed', value: 'yes' })
+    assert.deepEqual(await base.receive(WAIT_OPTIONS), { key: 'sealed', value: 'yes' })
     assert.throws(() => node().connect(endpoint, { serverKey: keys.publicKey }), {
       code: 'ERR_INVALID_ARG_VALUE',
     })

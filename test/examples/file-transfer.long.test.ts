@@ -9,7 +9,7 @@ const CHUNK_BYTES = 256 * 1024
 const CREDIT = 8
 
 /** A server that stops after a few chunks, and records how far ahead the client requests. */
-class StingyServer {
+class ThrottledServer {
   readonly #socket: Router
   readonly #content: Buffer
   /** The requested offsets. */
@@ -73,7 +73,7 @@ describe('the file transfer example', () => {
     writeFileSync(join(folder, 'big'), content)
     const target = join(folder, 'copy')
 
-    const stingy = new StingyServer(context, content)
+    const stingy = new ThrottledServer(context, content)
     const killed = start('file-transfer/client', 'big', target, first, 60_000)
     await stingy.serve(first, 10)
     await killed.kill()
@@ -86,7 +86,7 @@ describe('the file transfer example', () => {
 
     // The client may have written fewer chunks than were sent
     const { size } = statSync(`${target}.part`)
-    const dying = new StingyServer(context, content)
+    const dying = new ThrottledServer(context, content)
     const client = start('file-transfer/client', 'big', target, second, 3000, 100)
     await dying.serve(second, 10)
     dying.close()

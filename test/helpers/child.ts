@@ -100,8 +100,8 @@ async function run(
       resolve({
         code,
         signal,
-        stdout: withoutReturns(outcome.stdout),
-        stderr: withoutReturns(outcome.stderr),
+        stdout: normaliseNewlines(outcome.stdout),
+        stderr: normaliseNewlines(outcome.stderr),
       })
     })
   })
@@ -118,6 +118,6 @@ function repeatSignal(child: ChildProcess, signal: NodeJS.Signals, isNeeded: () 
 }
 
 /** Normalises line endings, because Node's own output uses those of the system. */
-function withoutReturns(text: string): string {
+function normaliseNewlines(text: string): string {
   return text.replaceAll('\r\n', '\n')
 }

@@ -93,7 +93,7 @@ export function compiledText(source: string): string {
   const code = process.env.CZMQ_TEST_COMPILED
     ? transpile(source)
     : transformSync(source, { ...programs, loader: 'ts' }).code
-  return withNewNames(code)
+  return rewriteImports(code)
 }
 
 /** Compiles with TypeScript, which takes a second to load. Unlike esbuild, it needs no native executable. */
@@ -110,7 +110,7 @@ function transpile(source: string): string {
 }
 
 /** Rewrites relative imports from `.ts` to `.js`. */
-function withNewNames(code: string): string {
+function rewriteImports(code: string): string {
   return code.replace(/((?:\bfrom |\bimport(?: |\())["']\.[^"']*)\.ts(?=["'])/g, '$1.js')
 }
 
@@ -139,7 +139,7 @@ function compileAll(tests: readonly string[], only?: Record<string, string>): st
   })
   for (const { path, text } of outputFiles) {
     mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, withNewNames(text))
+    writeFileSync(path, rewriteImports(text))
   }
   try {
     renameSync(unfinished, folder)

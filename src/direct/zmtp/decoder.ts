@@ -1,10 +1,10 @@
 import { constants } from 'node:buffer'
 import {
-  COMMAND,
+  FLAG_COMMAND,
   checkIdentity,
   type Greeting,
-  LONG,
-  MORE,
+  FLAG_LONG,
+  FLAG_MORE,
   type Ping,
   ProtocolError,
   parseCommand,
@@ -14,8 +14,8 @@ import {
   type Role,
 } from './handshake.ts'
 
-const EMPTY: Buffer = Buffer.alloc(0)
-const NO_MEMORY = EMPTY.buffer
+const EMPTY_BUFFER: Buffer = Buffer.alloc(0)
+const EMPTY_ARRAY_BUFFER = EMPTY_BUFFER.buffer
 /** The maximum size of a command, and of any frame before the handshake is complete. */
 const MAX_COMMAND_BYTES = 65_536
 /** Frames of at least this size get their own allocation, because programs receive them without a copy. */
@@ -64,10 +64,10 @@ export class ZmtpDecoder {
   readonly #limits: DecoderLimits
   readonly #maxFrameBytes: number
   /** An incomplete greeting or header. */
-  #leftover = EMPTY
+  #leftover = EMPTY_BUFFER
   #frames: Buffer[] = []
   /** The ArrayBuffer behind the chunk that is being parsed, and the chunk's offset in it. */
-  #memory = NO_MEMORY
+  #memory = EMPTY_ARRAY_BUFFER
   #offset = 0
   #flags = 0
   #size = 0
@@ -86,14 +86,14 @@ export class ZmtpDecoder {
   push(bytes: Buffer, start: number, end: number): void {
     if (this.#leftover.length > 0) {
       const joined = Buffer.concat([this.#leftover, bytes.subarray(start, end)])
-      this.#leftover = EMPTY
+      this.#leftover = EMPTY_BUFFER
       this.push(joined, 0, joined.length)
       return
     }
     this.#memory = bytes.buffer
     this.#offset = bytes.byteOffset
     this.#parse(bytes, start, end)
-    this.#memory = NO_MEMORY
+    this.#memory = EMPTY_ARRAY_BUFFER
   }
 
   #parse(bytes: Buffer, start: number, end: number): void {
@@ -143,9 +143,9 @@ export class ZmtpDecoder {
 
   #parseHeader(bytes: Buffer, at: number, end: number): number {
     this.#flags = bytes[at] ?? 0
-    const body = at + (this.#flags & LONG ? 9 : 2)
+    const body = at + (this.#flags & FLAG_LONG ? 9 : 2)
     if (body > end) return -1
-    this.#size = this.#flags & LONG ? readLong(bytes, at + 1) : (bytes[at + 1] ?? 0)
+    this.#size = this.#flags & FLAG_LONG ? readLong(bytes, at + 1) : (bytes[at + 1] ?? 0)
     return body
   }
 
@@ -154,29 +154,29 @@ export class ZmtpDecoder {
     const body = at + (first === 0xff ? 10 : 2)
     if (body > end) return -1
     this.#size = (first === 0xff ? readLong(bytes, at + 1) : first) - 1
-    this.#flags = (bytes[body - 1] ?? 0) & MORE
+    this.#flags = (bytes[body - 1] ?? 0) & FLAG_MORE
     return body
   }
 
   #parseBody(at: number, end: number): number {
     const size = this.#size
-    const largest = this.identity === null || this.#flags & COMMAND ? MAX_COMMAND_BYTES : this.#maxFrameBytes
+    const largest = this.identity === null || this.#flags & FLAG_COMMAND ? MAX_COMMAND_BYTES : this.#maxFrameBytes
     if (size < 0 || size > largest)
       throw new ProtocolError(`The frame size ${size} is invalid or exceeds the limit`)
     if (size >= MIN_UNSHARED_FRAME_BYTES || at + size > end) {
       this.partial = allocate(Math.min(size, this.#limits.usualFrame))
       return at
     }
-    this.#handleFrame(size === 0 ? EMPTY : new FastBuffer(this.#memory, this.#offset + at, size))
+    this.#handleFrame(size === 0 ? EMPTY_BUFFER : new FastBuffer(this.#memory, this.#offset + at, size))
     return at + size
   }
 
   #handleFrame(frame: Buffer): void {
     if (this.identity === null) this.identity = this.#parseIdentity(frame)
-    else if (this.#flags & COMMAND) this.#handleCommand(frame)
+    else if (this.#flags & FLAG_COMMAND) this.#handleCommand(frame)
     else {
       if (this.#frames.length < this.#limits.mostFrames) this.#frames.push(frame)
-      if (this.#flags & MORE) return
+      if (this.#flags & FLAG_MORE) return
       this.messages.push(this.#frames)
       this.#frames = []
     }

@@ -1,4 +1,4 @@
-import { LONG, MORE, type Version } from './handshake.ts'
+import { FLAG_LONG, FLAG_MORE, type Version } from './handshake.ts'
 
 /** An outgoing frame. */
 export type Frame = Uint8Array | string
@@ -15,7 +15,7 @@ function writeHeader(target: Buffer, at: number, size: number, flags: number): n
     target[at + 1] = size
     return at + 2
   }
-  target[at] = flags | LONG
+  target[at] = flags | FLAG_LONG
   return writeLong(target, at + 1, size)
 }
 
@@ -49,7 +49,7 @@ export function encodeInto(target: Buffer, frames: readonly Frame[], first: numb
   for (let index = first; index < frames.length; index++) {
     const frame = frames[index] as Frame
     if (at + MAX_HEADER_BYTES + frame.length * MAX_BYTES_PER_CHARACTER > target.length) return -1
-    const flags = index < frames.length - 1 ? MORE : 0
+    const flags = index < frames.length - 1 ? FLAG_MORE : 0
     if (typeof frame === 'string') at = writeTextFrame(target, at, frame, flags)
     else {
       at = writeHeader(target, at, frame.length, flags)
@@ -79,7 +79,7 @@ export function encodeParts(frames: readonly Frame[], version: Version): Uint8Ar
   for (const [index, frame] of frames.entries()) {
     const body = typeof frame === 'string' ? Buffer.from(frame) : frame
     const at = index * MAX_HEADER_BYTES
-    parts.push(headers.subarray(at, write(headers, at, body.length, index < frames.length - 1 ? MORE : 0)))
+    parts.push(headers.subarray(at, write(headers, at, body.length, index < frames.length - 1 ? FLAG_MORE : 0)))
     if (body.length > 0) parts.push(body)
   }
   return parts

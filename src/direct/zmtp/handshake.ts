@@ -21,9 +21,9 @@ export class ProtocolError extends Error {
 export type Version = 1 | 2 | 3
 
 /** The flags of a frame. */
-export const MORE = 1
-export const LONG = 2
-export const COMMAND = 4
+export const FLAG_MORE = 1
+export const FLAG_LONG = 2
+export const FLAG_COMMAND = 4
 
 const SIGNATURE_SIZE = 10
 /** The size of a greeting up to and including the major version. */
@@ -48,7 +48,7 @@ const withLength = (text: string): string => String.fromCharCode(text.length) + 
 
 /** Encodes a short command as a frame. */
 export function encodeCommand(name: string, data: string): Buffer {
-  return latin1(String.fromCharCode(COMMAND) + withLength(withLength(name) + data))
+  return latin1(String.fromCharCode(FLAG_COMMAND) + withLength(withLength(name) + data))
 }
 
 function encodeOpening(type: string): Buffer {

@@ -2,7 +2,7 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import { CREDIT_INDEX, newCounters } from '../../raw/threads/zap-agent.ts'
 import type { AgentLink } from '../../raw/threads/zap-commands.ts'
 import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } from '../../zap/link.ts'
-import { TRY_LATER, type Verdict } from '../../zap/reply.ts'
+import { TRY_LATER_VERDICT, type Verdict } from '../../zap/reply.ts'
 import type { Decision } from './decisions.ts'
 import { DecisionQueue } from './decisions.ts'
 import { HandlerErrors } from './handler-errors.ts'
@@ -114,7 +114,7 @@ export class AgentPort {
       this.#send({ question, verdict: await this.#decide(message) })
     } catch (error) {
       this.#storeError(question, error)
-      this.#send({ question, verdict: TRY_LATER })
+      this.#send({ question, verdict: TRY_LATER_VERDICT })
       this.#handlerErrors.report(error)
     }
   }
@@ -128,7 +128,7 @@ export class AgentPort {
     for (const scope of handlers) {
       const handler = scope === 'shared' ? this.#handler : this.#serverHandlers?.handlerOf(request.domain)
       // The handler was removed after the agent sent the request
-      if (!handler) return TRY_LATER
+      if (!handler) return TRY_LATER_VERDICT
       verdict = toVerdict(await handler(toHandlerRequest(request, verdict)), verdict)
       if (verdict.status !== 200) break
     }

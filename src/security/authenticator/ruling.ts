@@ -2,7 +2,7 @@ import { types } from 'node:util'
 import type { Metadata } from '../../certificates/metadata.ts'
 import { text } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
-import { FAILED, metadataProblem, REFUSED, TRY_LATER, type Verdict, type ZapStatus } from '../../zap/reply.ts'
+import { FAILED_VERDICT, findMetadataProblem, REJECTED_VERDICT, TRY_LATER_VERDICT, type Verdict, type ZapStatus } from '../../zap/reply.ts'
 import { checkOptionNames } from './options.ts'
 
 /** The decision that a handler returns. */
@@ -24,7 +24,7 @@ export interface Ruling {
   readonly text?: string | undefined
 }
 
-const DEFAULT_STATUS_TEXTS = { 200: 'OK', 300: TRY_LATER.text, 400: REFUSED.text, 500: FAILED.text } as const
+const DEFAULT_STATUS_TEXTS = { 200: 'OK', 300: TRY_LATER_VERDICT.text, 400: REJECTED_VERDICT.text, 500: FAILED_VERDICT.text } as const
 const MAX_TEXT_BYTES = 255
 const MAX_USER_ID_BYTES = 65_535
 
@@ -62,7 +62,7 @@ function mergeMetadata(value: unknown, known: Metadata): Metadata {
   if (typeof value !== 'object' || value === null) throw invalidType('decision.metadata', 'an object', value)
   const entries = types.isMap(value) ? [...value] : Object.entries(value)
   const metadata = new Map([...known, ...(entries as [string, string][])])
-  const problem = metadataProblem(metadata)
+  const problem = findMetadataProblem(metadata)
   if (problem !== null) throw invalidValue('decision.metadata', problem)
   return metadata
 }

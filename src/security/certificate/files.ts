@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import {
   CREATE_FLAGS,
-  isDirectoryError,
+  createEisdirError,
   type NewFile,
   temporaryPath,
 } from '../../certificates/atomic-files.ts'
@@ -122,7 +122,7 @@ async function backUpFile(path: string): Promise<string | null> {
 
 async function writeAndSync(temporary: string, { path, text, mode }: NewFile): Promise<void> {
   const before = await fs.promises.lstat(path).catch(() => null)
-  if (before?.isDirectory()) throw isDirectoryError()
+  if (before?.isDirectory()) throw createEisdirError()
   const file = await fs.promises.open(temporary, CREATE_FLAGS, mode)
   try {
     await file.writeFile(text)

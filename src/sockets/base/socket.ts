@@ -1,7 +1,7 @@
 import { endpoint } from '../../common/arguments.ts'
 import { illegalConstructor } from '../../common/errors.ts'
 import { forgetAddress } from '../../endpoints/attached-addresses.ts'
-import { type Attachable, bindFailure, checkedBind, checkedConnect } from '../../endpoints/attaching.ts'
+import { type AttachTarget, bindFailure, checkedBind, checkedConnect } from '../../endpoints/attaching.ts'
 import { checkedUnbind } from '../../endpoints/bound-endpoints.ts'
 import { hasHostName, lookUpHost, withNumericHost } from '../../endpoints/host-names.ts'
 import { waitUntilFreeAsync } from '../../endpoints/released-endpoints.ts'
@@ -18,7 +18,7 @@ import { channels, nextId } from '../io/diagnostics.ts'
 import { Receiver } from '../io/receiver.ts'
 import { Sender } from '../io/sender.ts'
 import { closedError } from '../io/waiting.ts'
-import { endEarlyMonitor, monitorEarly, noteBind, whileBindIsPending } from '../monitor/early.ts'
+import { endEarlyMonitor, monitorEarly, noteBind, runPendingBind } from '../monitor/early.ts'
 import { setOptions } from '../options/assign.ts'
 import type { GeneralOptions } from '../options/general.ts'
 import { type SocketType, typeNames } from '../socket-types.ts'
@@ -241,7 +241,7 @@ export abstract class Socket {
     const free = waitUntilFreeAsync(checked)
     if (free) await free
     const numeric = hasHostName(checked) ? await lookUpHost(checked, this.ipv6) : null
-    return whileBindIsPending(this.#internals.core, () =>
+    return runPendingBind(this.#internals.core, () =>
       numeric === null ? this.bindSync(checked) : this.#bind(checked, numeric),
     )
   }
@@ -344,7 +344,7 @@ export abstract class Socket {
     if (channel && channels[channel].hasSubscribers) this.#internals.core.publish(channel, { address })
   }
 
-  #attachable(address: string): Attachable {
+  #attachable(address: string): AttachTarget {
     const { handle, pointer } = this.#internals.core
     return { handle, socket: pointer, isAsync: true, prepare: () => this.#monitorEarly(address) }
   }

@@ -9,7 +9,7 @@ import { Socket } from '../base/socket.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
 import { defineOptions, requireOpenPointer, setOption } from '../mixins/properties.ts'
 import { type Readable, readable } from '../mixins/readable.ts'
-import { subscriptionsChanged } from '../mixins/subscriptions.ts'
+import { recordSubscriptionChange } from '../mixins/subscriptions.ts'
 import { type Writable, writable } from '../mixins/writable.ts'
 import {
   type ConflateOption,
@@ -104,7 +104,7 @@ function changeSubscriptions(
   for (const each of checked) {
     if (writeBytes(pointer, option, each, each.length) === -1) throw failure('zmq_setsockopt')
   }
-  subscriptionsChanged(socket, option, checked)
+  recordSubscriptionChange(socket, option, checked)
 }
 
 const VERBOSITY = [null, 'allSubs', 'allSubsUnsubs'] as const

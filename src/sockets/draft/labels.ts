@@ -21,7 +21,7 @@ export type LabelledReadable<M extends object[]> = Omit<Readable<M>, 'receiveInt
 /** The methods of sockets that send labelled messages. */
 export type LabelledWritable<O extends object> = Writable<MessageLike, [O]>
 
-type Labelled<O> = (WaitOptions & O) | undefined
+type LabelledOptions<O> = (WaitOptions & O) | undefined
 
 /**
  * Returns the methods of {@link LabelledReadable} for a prototype. `read` converts the label for the program.
@@ -83,30 +83,30 @@ const END: IteratorReturnResult<undefined> = { value: undefined, done: true }
  * Returns the methods of {@link LabelledWritable} for a prototype. `write` encodes the option `name` as a
  * label, and throws if it is invalid.
  */
-export function labelledWritable<O>(name: keyof O & string, write: (options: Labelled<O>) => Uint8Array) {
-  async function send(this: Socket, message: MessageLike, options?: Labelled<O>): Promise<void> {
+export function labelledWritable<O>(name: keyof O & string, write: (options: LabelledOptions<O>) => Uint8Array) {
+  async function send(this: Socket, message: MessageLike, options?: LabelledOptions<O>): Promise<void> {
     await writable.send.call(this, [write(options), message], omitLabel(name, options))
   }
   return {
     send,
-    trySend(this: Socket, message: MessageLike, options?: Labelled<O>): boolean {
+    trySend(this: Socket, message: MessageLike, options?: LabelledOptions<O>): boolean {
       return writable.trySend.call(this, [write(options), message])
     },
     async sendMany(
       this: Socket,
       messages: Iterable<MessageLike> | AsyncIterable<MessageLike>,
-      options?: Labelled<O>,
+      options?: LabelledOptions<O>,
     ): Promise<void> {
       await sendEach(this, messages, (message) => send.call(this, message, options), omitLabel(name, options))
     },
-    async sendJson(this: Socket, value: unknown, options?: Labelled<O>): Promise<void> {
+    async sendJson(this: Socket, value: unknown, options?: LabelledOptions<O>): Promise<void> {
       await writable.sendJson.call(this, value, { ...omitLabel(name, options), frames: [write(options)] })
     },
   }
 }
 
 /** Returns the options without the label. */
-function omitLabel<O>(label: keyof O & string, options: Labelled<O>): WaitOptions {
+function omitLabel<O>(label: keyof O & string, options: LabelledOptions<O>): WaitOptions {
   const { [label]: _, ...others } = { ...options } as Record<string, unknown>
   return others
 }

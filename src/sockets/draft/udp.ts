@@ -11,7 +11,7 @@ const ANY_ADDRESS = '0.0.0.0'
 /** The maximum wait for libzmq to bind. It is reached only if another socket has just taken the port. */
 const MAX_BIND_WAIT_MS = 5000
 /** Matches an IPv4 address. `net.isIPv4` would load Node's network code at start-up. */
-const IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)$/
+const IPV4_PATTERN = /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.){3}(?:25[0-5]|2[0-4]\d|1?\d?\d)$/
 
 /**
  * Checks that an endpoint can be bound, and returns it with a free port in place of `*`.
@@ -57,13 +57,13 @@ export function bindUdp(endpoint: string, bind: () => void): void {
 /** Returns the IP address that libzmq would bind. An unknown interface name is left for libzmq to report. */
 function localAddress(address: string): string {
   if (isMulticast(address)) return ANY_ADDRESS
-  if (IPV4.test(address)) return address
+  if (IPV4_PATTERN.test(address)) return address
   return networkInterfaces()[address]?.find(({ family }) => family === 'IPv4')?.address ?? ANY_ADDRESS
 }
 
 function isMulticast(address: string): boolean {
   const first = Number.parseInt(address, 10)
-  return IPV4.test(address) && first >= 224 && first <= 239
+  return IPV4_PATTERN.test(address) && first >= 224 && first <= 239
 }
 
 /**
@@ -75,7 +75,7 @@ export function checkPeerAddress(name: string, value: unknown): Uint8Array | str
     throw invalidType(name, 'a string or a Uint8Array', value)
   const text = Buffer.from(value).toString('latin1').replace(/\0$/, '')
   const [, address = '', port = ''] = /^([\d.]+):(\d{1,5})$/.exec(text) ?? []
-  if (!IPV4.test(address) || Number(port) < 1 || Number(port) > 65_535)
+  if (!IPV4_PATTERN.test(address) || Number(port) < 1 || Number(port) > 65_535)
     throw invalidValue(name, "must be like '127.0.0.1:5555'")
   return text
 }

@@ -8,7 +8,7 @@ import { descriptorOf, eventsOf, processCommands, typeOf } from '../../raw/io/so
 import { type CommandSignal, createCommandSignal } from '../../raw/io/thread-safe.ts'
 import { closeAtThreadEnd } from '../../raw/threads/thread-end.ts'
 import type { Pointer } from '../../raw/types.ts'
-import { atEndOfIteration, cancelAtEndOfIteration } from './deferred-watching.ts'
+import { deferWatch, cancelDeferredWatch } from './deferred-watching.ts'
 import { type ChannelName, channels, type SocketIdentity, type TraceDetails } from './diagnostics.ts'
 import { isThreadSafe, labelledBackend, labelOf } from './draft-types.ts'
 import { closedError } from './waiting.ts'
@@ -188,7 +188,7 @@ export class Core {
    * restarted peer for a second one.
    */
   watchCommands(): void {
-    if (!this.closed && !this.#watching) atEndOfIteration(this.#startWatcher)
+    if (!this.closed && !this.#watching) deferWatch(this.#startWatcher)
   }
 
   readonly #startWatcher = (): void => {
@@ -303,7 +303,7 @@ export class Core {
 
   #end(): void {
     this.closed = true
-    cancelAtEndOfIteration(this.#startWatcher)
+    cancelDeferredWatch(this.#startWatcher)
     this.#watcher?.close()
     this.#signal?.end()
     this.#retainedOwner = undefined

@@ -8,14 +8,14 @@ let isScheduled = false
  * Starts a socket's watcher at the end of this event loop iteration; it could not report anything earlier. A
  * socket that only sends a message and is closed then needs no watcher, which saves a tenth of its CPU time.
  */
-export function atEndOfIteration(watch: () => void): void {
+export function deferWatch(watch: () => void): void {
   if (!isScheduled) setImmediate(runCallbacks)
   isScheduled = true
   pendingCallbacks.add(watch)
 }
 
 /** Cancels a callback, so that a closed socket and its context can be garbage-collected. */
-export function cancelAtEndOfIteration(watch: () => void): void {
+export function cancelDeferredWatch(watch: () => void): void {
   pendingCallbacks.delete(watch)
 }
 

@@ -107,7 +107,7 @@ export class Sender implements WaitQueue {
       const hasBudget = this.#core.takeBudget() || timeout === 0
       // If the budget is used up, the message is still sent and only the promise waits: queueing would cost a
       // copy
-      if (this.trySend(message)) return hasBudget ? SENT : this.#wait(NO_FRAMES, -1, undefined)
+      if (this.trySend(message)) return hasBudget ? SENT_PROMISE : this.#wait(NO_FRAMES, -1, undefined)
       if (timeout === 0) return Promise.reject(timeoutError())
       return this.#wait(copyMessage(message), timeout, options?.signal)
     } catch (error) {
@@ -231,7 +231,7 @@ export class Sender implements WaitQueue {
   /**
    * Clears the cached multipart check. Call it after setting `conflate`, which forbids multipart messages.
    */
-  conflateChanged(): void {
+  resetMultipartCheck(): void {
     this.#isMultipartAllowed = false
   }
 
@@ -268,7 +268,7 @@ function lengthOf(frame: Uint8Array | string): number {
 }
 
 /** The result of every send that did not wait. It is shared, because creating a promise takes 10 ns. */
-export const SENT = Promise.resolve()
+export const SENT_PROMISE = Promise.resolve()
 /** The frames of a call that only waits for the next event loop iteration. */
 const NO_FRAMES: PendingSend['frames'] = []
 const EMPTY_FRAME = new Uint8Array(0)

@@ -17,7 +17,7 @@ import {
 import { classProperties, generalProperties, type OptionProperty } from '../options/table.ts'
 import { numberedOptions } from './numbered-options.ts'
 import { ownOptions } from './own-options.ts'
-import { subscriptionsChanged } from './subscriptions.ts'
+import { recordSubscriptionChange } from './subscriptions.ts'
 
 /** Defines socket options as properties on the prototypes of the socket classes. */
 
@@ -100,7 +100,7 @@ function assign(socket: Socket, name: string, property: OptionProperty, value: u
   } else rememberValue(socket, property, write(pointer, name, property, value))
   applyToQueues(socket, property)
   if (typeof value === 'string' || value instanceof Uint8Array)
-    subscriptionsChanged(socket, property.option.number, [value])
+    recordSubscriptionChange(socket, property.option.number, [value])
   if (!property.appliesImmediately && internals(socket).endpointCount > 0) warnOfLateOption(socket, name)
 }
 
@@ -134,7 +134,7 @@ function applyToQueues(socket: Socket, property: OptionProperty): void {
   if (property === classProperties.sendTimeout) sender.timeout = Number(readOption(socket, '', property))
   else if (property === classProperties.receiveTimeout)
     receiver.timeout = Number(readOption(socket, '', property))
-  else if (property === classProperties.conflate) sender.conflateChanged()
+  else if (property === classProperties.conflate) sender.resetMultipartCheck()
   else if (property === generalProperties.linger) sender.onMessage = null
   if (property === classProperties.receiveHighWaterMark || NO_READ_AHEAD_OPTIONS.includes(property))
     limitPrefetch(socket)

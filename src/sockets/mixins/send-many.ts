@@ -1,7 +1,7 @@
 import { invalidType } from '../../common/errors.ts'
 import type { Socket } from '../base/socket.ts'
 import { internals } from '../base/socket.ts'
-import { SENT } from '../io/sender.ts'
+import { SENT_PROMISE } from '../io/sender.ts'
 import { checkWaitOptions, Waiter, type WaitOptions } from '../io/waiting.ts'
 
 /** Sends one message. */
@@ -23,7 +23,7 @@ export async function sendEach<M>(
   for (const message of messages) {
     const sending = send(message)
     // Awaiting a settled promise would take longer than sending the message
-    if (sending !== SENT) await sending
+    if (sending !== SENT_PROMISE) await sending
   }
 }
 

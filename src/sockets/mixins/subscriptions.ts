@@ -9,15 +9,15 @@ import type { ReceivedMessage } from '../io/inbox.ts'
  */
 
 /** The number of subscriptions to each prefix. */
-type Counts = Map<string, number>
+type PrefixCounts = Map<string, number>
 
-const subscriptions = new WeakMap<Socket, Counts>()
+const subscriptions = new WeakMap<Socket, PrefixCounts>()
 
 /**
  * Records that an option was set to each of the prefixes. After an unsubscribe, drops the messages that were
  * read ahead and no longer match.
  */
-export function subscriptionsChanged(
+export function recordSubscriptionChange(
   socket: Socket,
   option: number | null,
   prefixes: readonly (Uint8Array | string)[],
@@ -39,7 +39,7 @@ export function subscriptionsChanged(
 
 function createSubscriptionFilter(
   socket: Socket & { invertMatching?: boolean },
-  counts: Counts,
+  counts: PrefixCounts,
 ): (message: ReceivedMessage) => boolean {
   let sizes: number[] | undefined
   return ([frame]) => {

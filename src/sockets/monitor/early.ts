@@ -5,7 +5,7 @@ import type { Zsocket } from '../../handles/socket-kinds.ts'
 import type { Context } from '../context/index.ts'
 import { pinSocket } from '../context/shared.ts'
 import type { Core } from '../io/core.ts'
-import { atEndOfIteration, cancelAtEndOfIteration } from '../io/deferred-watching.ts'
+import { deferWatch, cancelDeferredWatch } from '../io/deferred-watching.ts'
 import { monitor } from './index.ts'
 import { hasPeerSubscribers, isWatched, watchPeers } from './peer-traces.ts'
 
@@ -56,12 +56,12 @@ function registerEarlyMonitor(core: Core, pair: Zsocket): void {
   const unpin = pinSocket()
   const release = (): void => {
     monitors.delete(core)
-    cancelAtEndOfIteration(end)
+    cancelDeferredWatch(end)
     forget()
     unpin()
   }
   monitors.set(core, { pair, finishedBinds: 0, release })
-  atEndOfIteration(end)
+  deferWatch(end)
 }
 
 /** Records a finished `bind`, whose event is not reported to an observer that is created afterwards. */
@@ -74,7 +74,7 @@ export function noteBind(core: Core): void {
  * Runs the `bind` of an asynchronous call. An observer that is created before the call resolves still gets
  * the event.
  */
-export function whileBindIsPending(core: Core, bind: () => string): string {
+export function runPendingBind(core: Core, bind: () => string): string {
   const before = monitors.get(core)?.finishedBinds ?? 0
   try {
     return bind()

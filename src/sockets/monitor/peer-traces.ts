@@ -15,7 +15,7 @@ import { nextEvent, whenReadable } from './reading.ts'
  */
 
 const CHANNEL_OF_EVENT = { accept: 'accept', connect: 'connected', disconnect: 'disconnected' } as const
-const watched = new WeakSet<Core>()
+const watchedCores = new WeakSet<Core>()
 
 /** Whether any channel for connections has a subscriber. */
 export function hasPeerSubscribers(): boolean {
@@ -36,7 +36,7 @@ export function publishPeerEvent(core: Core, event: Event): void {
 export function watchPeers(core: Core, pair: Zsocket): void {
   try {
     watch(core, pair)
-    watched.add(core)
+    watchedCores.add(core)
   } catch {
     // No descriptor is free
     pair.destroy()
@@ -45,7 +45,7 @@ export function watchPeers(core: Core, pair: Zsocket): void {
 
 /** Whether this module publishes a socket's connections. */
 export function isWatched(core: Core): boolean {
-  return watched.has(core)
+  return watchedCores.has(core)
 }
 
 function watch(core: Core, pair: Zsocket): void {
@@ -66,7 +66,7 @@ function watch(core: Core, pair: Zsocket): void {
   const end = (): void => pair.destroy()
   const forget = onDestroy(core.handle, end)
   onDestroy(pair, () => {
-    watched.delete(core)
+    watchedCores.delete(core)
     forget()
     stop()
   })

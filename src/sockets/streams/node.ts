@@ -56,7 +56,7 @@ export function toDuplex(socket: ReadableSocket & WritableSocket, options?: Stre
   return new Duplex({ ...common, ...createReadMethod(socket, signal), ...createWriteMethod(socket, signal) })
 }
 
-type Done = (error?: Error | null) => void
+type StreamCallback = (error?: Error | null) => void
 
 /**
  * Returns the options that all three streams share, and a signal that is aborted when the stream is
@@ -66,7 +66,7 @@ function createCommonOptions(socket: Socket, options: StreamOptions | undefined)
   checkUnlabelled('socket', socket)
   const { highWaterMark, autoClose } = checkStreamOptions(options, DEFAULT_HIGH_WATER_MARK)
   const abortController = new AbortController()
-  const destroy = (error: Error | null, done: Done): void => {
+  const destroy = (error: Error | null, done: StreamCallback): void => {
     abortController.abort()
     if (autoClose) socket.close()
     done(error)
@@ -92,7 +92,7 @@ function createReadMethod(socket: Socket, signal: AbortSignal) {
 function createWriteMethod(socket: Socket, signal: AbortSignal) {
   const { sender } = internals(socket)
   return {
-    write(message: MessageLike | MessageLike[], _encoding: BufferEncoding, done: Done): void {
+    write(message: MessageLike | MessageLike[], _encoding: BufferEncoding, done: StreamCallback): void {
       sender.send(message, { signal }).then(() => done(), done)
     },
   }

@@ -136,14 +136,14 @@ const OPTIONS: Record<string, readonly unknown[]> = {
  * Returns inproc endpoints to bind. A PAIR gets none, because binding with several waiting peers may abort;
  * see the reliability guide.
  */
-function insideFor(socket: Target): string[] {
+function inprocEndpointsFor(socket: Target): string[] {
   return socket instanceof czmq.Pair ? [] : ['inproc://a', 'inproc://b']
 }
 
 const actions: Record<string, Step> = {
   bind: (socket, random) =>
     (socket.bind as unknown as (address: string) => Promise<string>)(
-      random.pick('tcp://127.0.0.1:*', 'ipc://*', ...insideFor(socket), 'udp://127.0.0.1:*'),
+      random.pick('tcp://127.0.0.1:*', 'ipc://*', ...inprocEndpointsFor(socket), 'udp://127.0.0.1:*'),
     ).then((endpoint) => endpoints.push(endpoint)),
   connect: (socket, random) => socket.connect(anEndpoint(random)),
   join: connectPeer,

@@ -110,7 +110,7 @@ function traffic(random: Random): Buffer[] {
 
 /** Returns an input that no honest peer would send. */
 export function generateHostileInput(target: Target, random: Random): Input {
-  const kinds = { noise, greetings, lies: wrongSizes, commands, storms, older: legacyGreetings, errors }
+  const kinds = { noise, greetings, lies: wrongSizes, commands, storms: frameBurst, older: legacyGreetings, errors }
   const kind = random.pick('noise', 'greetings', 'lies', 'commands', 'storms', 'older', 'errors')
   return {
     name: `${kind} to ${target.mechanism} ${target.type}`,
@@ -208,7 +208,7 @@ function commands(random: Random, target: Target): Buffer[] {
 }
 
 /** Returns a burst of many small frames. */
-function storms(random: Random, target: Target): Buffer[] {
+function frameBurst(random: Random, target: Target): Buffer[] {
   const one = random.pick(
     zmtp.frame(Buffer.alloc(0)),
     zmtp.frame(Buffer.alloc(0), MORE),

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { compiledPath } from '../../helpers/compiled.ts'
-import type { Health, Order, Target, VictimReport } from './victims/report.ts'
+import type { Health, VictimCommand, Target, VictimReport } from './victims/report.ts'
 
 const DEADLINE_MS = 90_000
 
@@ -44,13 +44,13 @@ export class Victim {
   async health(): Promise<Health> {
     return this.#within('answer', (resolve) => {
       this.#health = resolve
-      this.#child.send('measure' satisfies Order, () => {})
+      this.#child.send('measure' satisfies VictimCommand, () => {})
     })
   }
 
   /** Ends the process. Resolves to its exit code, signal and output. */
   async end(): Promise<unknown> {
-    if (this.#child.connected) this.#child.send('end' satisfies Order)
+    if (this.#child.connected) this.#child.send('end' satisfies VictimCommand)
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), DEADLINE_MS)
     const [code, signal] = await this.#ending
     clearTimeout(timer)

@@ -6,11 +6,11 @@ export interface Fault {
    * Resolves to the observations. Throws if the guarantee was broken, or {@link UnsupportedFault} if the fault
    * cannot be injected here.
    */
-  readonly run: (extent: Extent) => Promise<string>
+  readonly run: (extent: RunSize) => Promise<string>
 }
 
 /** The size of a run: the tests use the short form, and `npm run faults` the long one. */
-export interface Extent {
+export interface RunSize {
   readonly long: boolean
 }
 

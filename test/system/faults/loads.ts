@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { Dealer, Publisher, Push, Router } from '../../../src/index.ts'
 import { collectGarbage } from '../../helpers/gc.ts'
 import { closeAll, open, upTo } from '../../sockets/ends.ts'
-import { type Extent, type Fault, UnsupportedFault, withDeadline } from './fault.ts'
+import { type RunSize, type Fault, UnsupportedFault, withDeadline } from './fault.ts'
 import { Ledger } from './ledger.ts'
 import { Peer } from './peer.ts'
 
@@ -101,7 +101,7 @@ function roomForConnections(): number {
 const crowd: Fault = {
   name: 'hundreds of connections are killed at once (ten thousand in the long form)',
   promised: 'a client among them is served, before and after they are all killed at once',
-  run: async ({ long }: Extent) => {
+  run: async ({ long }: RunSize) => {
     const count = long ? 10_000 : 200
     // Node has raised the soft limit to the hard one
     if (roomForConnections() < count) throw new UnsupportedFault(`only ${roomForConnections()} descriptors`)

@@ -63,7 +63,7 @@ const OWNERSHIP_TRANSFERS: Record<string, () => unknown> = {
 }
 
 /** For each kind, a function that makes the call from within one of the object's callbacks. */
-const CALLING_BACK: Record<string, (scene: Scene, call: Call) => void> = {
+const CALLBACK_RUNNERS: Record<string, (scene: Scene, call: Call) => void> = {
   zloop: (scene, call) => {
     const loop = scene.own(zloop.new())
     zloop.timer(loop, 0, 1, () => {
@@ -164,8 +164,8 @@ export const situations: Readonly<Record<string, Situation>> = {
     return take !== undefined
   },
   'inside a callback of its own': (kind, scene, call) => {
-    CALLING_BACK[kind]?.(scene, call)
-    return kind in CALLING_BACK
+    CALLBACK_RUNNERS[kind]?.(scene, call)
+    return kind in CALLBACK_RUNNERS
   },
   'inside a loop that runs': (kind, scene, call) => {
     const object = scene.object(kind, 'used', 7)

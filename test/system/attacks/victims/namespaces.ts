@@ -15,7 +15,7 @@ import {
   HONEST,
   INSIDER,
   measure,
-  type Order,
+  type VictimCommand,
   PASSWORDS,
   recordBreach,
   sendReport,
@@ -130,7 +130,7 @@ function pollOnce(): void {
   setImmediate(pollOnce)
 }
 
-process.on('message', (order: Order) => {
+process.on('message', (order: VictimCommand) => {
   if (order === 'measure') sendReport({ health: measure(0) })
   else end()
 })

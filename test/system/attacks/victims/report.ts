@@ -32,7 +32,7 @@ export const PASSWORDS: ReadonlyMap<string, string> = new Map([
 /** The message that publishers send, and that no unauthenticated peer may read. */
 export const SECRET = 'the secret of the publisher'
 
-export type Order = 'measure' | 'end'
+export type VictimCommand = 'measure' | 'end'
 export type VictimReport = { targets: Target[] } | { health: Health }
 
 export const breaches: string[] = []

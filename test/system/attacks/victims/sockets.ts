@@ -23,7 +23,7 @@ import {
   HONEST,
   INSIDER,
   measure,
-  type Order,
+  type VictimCommand,
   PASSWORDS,
   recordBreach,
   SECRET,
@@ -127,7 +127,7 @@ async function take(socket: Pull, use: Pick<Target, 'type' | 'mechanism'>): Prom
   checkSender(use, message.metadata('User-Id'), knownUsers)
 }
 
-process.on('message', (order: Order) => {
+process.on('message', (order: VictimCommand) => {
   if (order === 'measure') sendReport({ health: measure(observed) })
   else end()
 })

@@ -49,10 +49,7 @@ async function printLibrary({
   await printField('libczmq', libczmq)
   await printField('libzmq', libzmq)
   await printField('library', `${library.path} (${library.origin})`)
-  await printField(
-    'addon',
-    addon === null ? 'none: sockets work by poll(2)' : `${addon.path} (${addon.origin})`,
-  )
+  await printField('addon', addon === null ? 'none; sockets use poll(2)' : `${addon.path} (${addon.origin})`)
   await printField('capabilities', capabilities.join(' '))
 }
 

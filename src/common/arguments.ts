@@ -120,4 +120,4 @@ export function endpoint(name: string, value: unknown): string {
  * (`session_base.cpp:723`, `rate_control.c:45`).
  */
 const UNSAFE_TRANSPORT =
-  'uses a transport (norm, pgm) with which libzmq can abort the process; use it through C'
+  'uses a transport (norm, pgm) with which libzmq can abort the process; if you need it, call the functions of C directly'

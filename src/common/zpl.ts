@@ -59,7 +59,8 @@ function splitLines(file: Uint8Array): string[] {
 
 function parseLine(line: string, number: number): { depth: number; item: ZplItem } | null {
   const [, spaces = '', name = '', rest = ''] = LINE_PATTERN.exec(line) ?? []
-  if (spaces.length % INDENT_SPACES !== 0) throw syntaxError(number, 'is not indented by four spaces a level')
+  if (spaces.length % INDENT_SPACES !== 0)
+    throw syntaxError(number, 'is not indented by four spaces per level')
   if (name.startsWith('/') || name.endsWith('/'))
     throw syntaxError(number, 'has a name with / at its start or end')
   if (name !== '') {
@@ -67,7 +68,8 @@ function parseLine(line: string, number: number): { depth: number; item: ZplItem
     return { depth: spaces.length / INDENT_SPACES, item }
   }
   if (BLANK_OR_COMMENT_PATTERN.test(rest)) return null
-  if (rest.startsWith('\t')) throw syntaxError(number, 'is indented with a tab; ZPL has four spaces a level')
+  if (rest.startsWith('\t'))
+    throw syntaxError(number, 'is indented with a tab; ZPL has four spaces per level')
   throw syntaxError(number, 'has no name')
 }
 

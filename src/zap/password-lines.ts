@@ -111,7 +111,7 @@ function findLineProblem(
     isSpace(lines[end - 1]) ||
     isSpace(lines[equals + 1])
   )
-    return 'blanks around the user or the password, which count as part of it'
+    return 'whitespace around the user or the password, which counts as part of it'
   if (!clean.controls && hasNulOrCr(lines.subarray(start, end)))
     return 'a control character, which counts as part of the user or the password'
   const isQuoted = hasQuotes(lines, start, equals) || hasQuotes(lines, equals + 1, end)

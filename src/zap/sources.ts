@@ -90,7 +90,7 @@ function checkCredential(what: string, value: unknown): string {
 /** Validates the allowed CURVE clients. Errors never contain a key. */
 export function keySource(name: string, value: unknown): KeySource {
   if (typeof value === 'string') {
-    refuseKeyAsPath(name, value, 'give an array of public keys')
+    refuseKeyAsPath(name, value, 'pass an array of public keys')
     return { directory: absolutePath(name, value) }
   }
   refusePromise(name, value)

@@ -82,10 +82,7 @@ function extractDigits(armour: Armour, data: string): string {
   const digits = stripPadding(padded, String.fromCharCode(C.zarmour_pad_char(armour)))
   if (!alphabet.digits.test(digits)) throw invalidValue('data', `is not ${C.zarmour_mode_str(armour)}`)
   if (!alphabet.remainders.includes(digits.length % alphabet.group))
-    throw invalidValue(
-      'data',
-      `has a length that ${C.zarmour_mode_str(armour)} cannot have: ${digits.length}`,
-    )
+    throw invalidValue('data', `has an invalid length for ${C.zarmour_mode_str(armour)}: ${digits.length}`)
   if (padded.length !== digits.length && padded.length % alphabet.group !== 0)
     throw invalidValue('data', 'has too much or too little padding')
   if (padded.length - digits.length >= alphabet.group) throw invalidValue('data', 'has too much padding')

@@ -47,8 +47,7 @@ export interface ReceivedBeacon {
 }
 
 const MAX_PORT = 65_535
-const WINDOWS_MESSAGE =
-  'zbeacon does not work on Windows. Use the class Beacon, which sends and receives the same.'
+const WINDOWS_MESSAGE = 'zbeacon does not work on Windows. Use the class Beacon, which is compatible with it.'
 const sockets = new WeakMap<Zbeacon, Zsocket>()
 
 function pointer(self: Zbeacon): Pointer<'zbeacon_t'> {

@@ -162,7 +162,7 @@ export function extend(self: Zchunk, data: Uint8Array | string, ...extra: unknow
   const added = sizeOf(bytes)
   const total = C.zchunk_size(chunk) + added
   if (total > MAX_CHUNK_BYTES)
-    throw outOfRange('data', `small enough for ${MAX_CHUNK_BYTES} bytes altogether`, added)
+    throw outOfRange('data', `small enough to keep the chunk within ${MAX_CHUNK_BYTES} bytes`, added)
   if (total <= C.zchunk_max_size(chunk)) return append(self, data)
   const before = readContent(chunk)
   setCapacity(self, 2 * total)

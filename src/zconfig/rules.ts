@@ -37,7 +37,8 @@ export function checkValue(name: string, value: unknown): string | null {
   if (value === null) return null
   const checked = text(name, value)
   if (LINE_BREAK.test(checked)) throw invalidValue(name, 'must not contain a line break')
-  if (quoteValue(checked) === null) throw invalidValue(name, 'must not contain both kinds of quotes here')
+  if (quoteValue(checked) === null)
+    throw invalidValue(name, 'must not contain both single and double quotes if it needs quoting')
   if (LONE_SURROGATE.test(checked)) throw invalidValue(name, 'must not contain half of a surrogate pair')
   return checked
 }
@@ -57,7 +58,7 @@ export function checkComment(name: string, value: unknown): string | null {
 export function checkPath(name: string, value: unknown): string[] {
   const segments = text(name, value).replace(/^\//, '').split('/')
   if (segments.some((each) => !NAME_PATTERN.test(each)))
-    throw invalidValue(name, 'must consist of names with a / between them')
+    throw invalidValue(name, 'must consist of names separated by /')
   return segments
 }
 
@@ -78,7 +79,7 @@ export function checkLine(depth: number, name: string, value: string | null): vo
   )
     throw invalidValue(
       'value',
-      `needs a line of more than ${MAX_LINE_BYTES} bytes, with its name and indentation`,
+      `would make the line longer than ${MAX_LINE_BYTES} bytes, including name and indentation`,
     )
 }
 

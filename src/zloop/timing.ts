@@ -35,9 +35,13 @@ export function timer<Arg = void>(
   const left = integer('times', times, 0)
   const call = checkHandler(handler)
   if (reactor.maxTimers > 0 && reactor.schedule.timerCount >= reactor.maxTimers)
-    throw new CzmqError('ENOBUFS', `ENOBUFS: there are ${reactor.maxTimers} timers already, zloop_timer`, {
-      syscall: 'zloop_timer',
-    })
+    throw new CzmqError(
+      'ENOBUFS',
+      `ENOBUFS: the limit of ${reactor.maxTimers} timers is reached, zloop_timer`,
+      {
+        syscall: 'zloop_timer',
+      },
+    )
   const id = scheduleCall(reactor, { delay: milliseconds, left, isTicket: false }, (id) =>
     call(self, id, arg as Arg),
   )

@@ -102,7 +102,8 @@ function pollAll(items: Pollable[], timeout: unknown): number {
   const given: [Pollable, Snapshot][] = []
   for (const each of items) given.push([each, takeSnapshot(each, `items[${given.length}]`)])
   const limit = milliseconds('timeout', timeout)
-  if (given.length === 0 && limit === -1) throw invalidValue('timeout', 'must not be -1 without items')
+  if (given.length === 0 && limit === -1)
+    throw invalidValue('timeout', 'must not be -1 if there are no items, because the call would never return')
   const maxItems = openFilesLimit()
   if (given.length > maxItems)
     throw outOfRange('items.length', `at most ${maxItems}, the limit of open files`, given.length)

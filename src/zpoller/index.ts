@@ -75,13 +75,13 @@ export function destroy(self: Zpoller | null): void {
  * Adds a reader. The poller holds a reference to it until it is removed, or either of them is destroyed.
  *
  * C: `zpoller_add`
- * @throws TypeError `ERR_INVALID_ARG_VALUE` when the reader is in the poller already.
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` when the reader is already in the poller.
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` for a draft socket type that cannot be polled, `ETERM`.
  */
 export function add(self: Zpoller, reader: AnySocket): void {
   pointer(self)
   const socket = socketOf(reader, 'reader')
-  if (readers(self).has(socket)) throw invalidValue('reader', 'is in the poller already')
+  if (readers(self).has(socket)) throw invalidValue('reader', 'is already in the poller')
   checkPollable(socket)
   readers(self).add(reader, socket)
 }

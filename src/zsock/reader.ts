@@ -73,7 +73,7 @@ export function decodeHash(frame: Buffer): Map<string, string> {
   const count = reader.readUint(4)
   for (let index = 0; index < count; index++) {
     const name = decodeString(reader.readBytes(reader.readUint(1)))
-    if (map.has(name)) throwMismatch('the dictionary has a name twice')
+    if (map.has(name)) throwMismatch('the dictionary has a duplicate key')
     map.set(name, decodeString(reader.readBytes(reader.readUint(4))))
   }
   if (reader.remaining > 0) throwMismatch(`${reader.remaining} bytes follow the dictionary`)

@@ -13,7 +13,7 @@ import { init } from './system.ts'
  */
 function setContextOption(option: number, value: number, name: string): void {
   if (liveHandles('zsock') + liveHandles('zactor') > 0) {
-    throw new CzmqError('EBUSY', `EBUSY: ${name} must be called before the first zsock or zactor is made`)
+    throw new CzmqError('EBUSY', `EBUSY: ${name} must be called before the first zsock or zactor is created`)
   }
   if (C.zmq_ctx_set(init(), option, value) === -1) throw failure('zmq_ctx_set')
 }

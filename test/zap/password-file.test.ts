@@ -56,9 +56,9 @@ describe('a password file', () => {
     })
 
   const strange: [line: string, problem: RegExp][] = [
-    ['ada = s3cret', /blanks around the user or the password, which count/],
-    ['ada=s3cret ', /blanks/],
-    ['ada=s3cret\t', /blanks/],
+    ['ada = s3cret', /whitespace around the user or the password, which count/],
+    ['ada=s3cret ', /whitespace/],
+    ['ada=s3cret\t', /whitespace/],
     ['ada:s3cret', /no "=" between user and password/],
     ['ada="s3cret"', /quotes around/],
     ["ada='s3cret'", /quotes around/],
@@ -95,7 +95,7 @@ describe('a password file', () => {
     assert.deepEqual(
       warnings.map((each) => each.replace(/: .*?;/, ';')),
       [
-        "Passwords in 'FILE', lines 1, 2, 3, 4, 5 and 95 more: blanks around the user or the password, which count as part of it",
+        "Passwords in 'FILE', lines 1, 2, 3, 4, 5 and 95 more: whitespace around the user or the password, which counts as part of it",
         `Passwords in 'FILE', lines 1, 2, 3, 4, 5 and 95 more; line 101: no "=" between user and password`,
       ],
     )

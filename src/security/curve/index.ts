@@ -140,7 +140,7 @@ function requireUnusedSocket(socket: unknown): SecureSocket {
       errno: 16,
     })
   if (readInteger(core.pointer, MECHANISM) !== 0)
-    throw invalidValue('socket', 'uses a security mechanism already')
+    throw invalidValue('socket', 'already uses a security mechanism')
   return socket as SecureSocket
 }
 

@@ -56,7 +56,7 @@ export function resolveIdentity(name: string, value: unknown): { publicKey: stri
 function resolveKeyPair(name: string, value: unknown): Partial<KeyPair> {
   if (typeof value === 'string') {
     if (!existsSync(value + SECRET_SUFFIX))
-      refuseKeyAsPath(name, value, 'give a certificate with both keys, or the path of its files')
+      refuseKeyAsPath(name, value, 'pass a certificate with both keys, or the path of its files')
     return loadCertificate(checkCertificatePath(name, value), { refuseExposed: true })
   }
   if (typeof value !== 'object' || value === null)
@@ -83,7 +83,7 @@ export function resolveServerKey(name: string, value: unknown): string {
 }
 
 const HAS_SECRET_MESSAGE =
-  "has the server's secret key, which its clients must not know; give its public key or its public certificate"
+  "has the server's secret key, which its clients must not know; pass its public key or its public certificate"
 
 function loadServerKey(name: string, path: string): string {
   refuseKeyAsPath(name, path, 'a key has 40 characters of Z85')

@@ -39,7 +39,9 @@ export function mayHoldKey(value: string): boolean {
     value.includes('\n')
   )
     return true
-  return (value.match(LONG_DIGIT_RUN_PATTERN) ?? []).some((run) => (run.match(NON_PATH_DIGIT_PATTERN) ?? []).length >= 3)
+  return (value.match(LONG_DIGIT_RUN_PATTERN) ?? []).some(
+    (run) => (run.match(NON_PATH_DIGIT_PATTERN) ?? []).length >= 3,
+  )
 }
 
 const CURVE_PRIME = 2n ** 255n - 19n

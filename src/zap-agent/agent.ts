@@ -8,7 +8,13 @@ import type { DecisionReply, DecisionReport, HandlerScope, Warn } from '../zap/l
 import { PasswordFile } from '../zap/password-file.ts'
 import { type PasswordChecker, PasswordMap } from '../zap/passwords.ts'
 import { Policy } from '../zap/policy.ts'
-import { encodeReply, REJECTED_VERDICT, TRY_LATER_VERDICT, type Verdict, type ZapStatus } from '../zap/reply.ts'
+import {
+  encodeReply,
+  REJECTED_VERDICT,
+  TRY_LATER_VERDICT,
+  type Verdict,
+  type ZapStatus,
+} from '../zap/reply.ts'
 import { isMalformed, parseRequest, type ZapRequest } from '../zap/request.ts'
 import { RateLimit } from './limits.ts'
 import { Link } from './link.ts'
@@ -132,7 +138,8 @@ export class Agent {
     this.#isClosing = true
     this.#startup.end()
     this.#socket?.unbindAndDrain()
-    for (const question of [...this.#pending.keys()]) this.#completeRequest({ question, verdict: TRY_LATER_VERDICT })
+    for (const question of [...this.#pending.keys()])
+      this.#completeRequest({ question, verdict: TRY_LATER_VERDICT })
     this.#socket?.close()
     this.#link.close()
   }
@@ -144,7 +151,8 @@ export class Agent {
     const parsed = parseRequest(frames)
     if (isMalformed(parsed)) {
       this.#link.count('malformed')
-      if (parsed.requestId) this.#socket?.send([...envelope, ...encodeReply(parsed.requestId, REJECTED_VERDICT)])
+      if (parsed.requestId)
+        this.#socket?.send([...envelope, ...encodeReply(parsed.requestId, REJECTED_VERDICT)])
       return
     }
     try {

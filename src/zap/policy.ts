@@ -60,7 +60,8 @@ export class Policy {
    */
   #decideByKey(domain: string, publicKey: string, batchId: number): Verdict {
     const keys = this.keys.get(domain)
-    if (!keys) return isPrivateDomain(domain) || this.awaitedDomains.has(domain) ? TRY_LATER_VERDICT : REJECTED_VERDICT
+    if (!keys)
+      return isPrivateDomain(domain) || this.awaitedDomains.has(domain) ? TRY_LATER_VERDICT : REJECTED_VERDICT
     const metadata = keys.lookup(publicKey, batchId)
     if (metadata) return acceptedVerdict(publicKey, metadata)
     return keys.isComplete ? REJECTED_VERDICT : TRY_LATER_VERDICT

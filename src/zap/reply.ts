@@ -22,8 +22,18 @@ const NO_METADATA: Metadata = new Map()
 
 /** The verdicts that do not accept the client. */
 export const REJECTED_VERDICT: Verdict = { status: 400, text: 'NO ACCESS', userId: '', metadata: NO_METADATA }
-export const TRY_LATER_VERDICT: Verdict = { status: 300, text: 'TRY LATER', userId: '', metadata: NO_METADATA }
-export const FAILED_VERDICT: Verdict = { status: 500, text: 'INTERNAL ERROR', userId: '', metadata: NO_METADATA }
+export const TRY_LATER_VERDICT: Verdict = {
+  status: 300,
+  text: 'TRY LATER',
+  userId: '',
+  metadata: NO_METADATA,
+}
+export const FAILED_VERDICT: Verdict = {
+  status: 500,
+  text: 'INTERNAL ERROR',
+  userId: '',
+  metadata: NO_METADATA,
+}
 
 /** Returns the verdict that accepts a client. */
 export function acceptedVerdict(userId: string, metadata: Metadata = NO_METADATA): Verdict {

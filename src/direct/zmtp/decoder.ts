@@ -1,10 +1,10 @@
 import { constants } from 'node:buffer'
 import {
-  FLAG_COMMAND,
   checkIdentity,
-  type Greeting,
+  FLAG_COMMAND,
   FLAG_LONG,
   FLAG_MORE,
+  type Greeting,
   type Ping,
   ProtocolError,
   parseCommand,
@@ -160,7 +160,8 @@ export class ZmtpDecoder {
 
   #parseBody(at: number, end: number): number {
     const size = this.#size
-    const largest = this.identity === null || this.#flags & FLAG_COMMAND ? MAX_COMMAND_BYTES : this.#maxFrameBytes
+    const largest =
+      this.identity === null || this.#flags & FLAG_COMMAND ? MAX_COMMAND_BYTES : this.#maxFrameBytes
     if (size < 0 || size > largest)
       throw new ProtocolError(`The frame size ${size} is invalid or exceeds the limit`)
     if (size >= MIN_UNSHARED_FRAME_BYTES || at + size > end) {

@@ -79,7 +79,9 @@ export function encodeParts(frames: readonly Frame[], version: Version): Uint8Ar
   for (const [index, frame] of frames.entries()) {
     const body = typeof frame === 'string' ? Buffer.from(frame) : frame
     const at = index * MAX_HEADER_BYTES
-    parts.push(headers.subarray(at, write(headers, at, body.length, index < frames.length - 1 ? FLAG_MORE : 0)))
+    parts.push(
+      headers.subarray(at, write(headers, at, body.length, index < frames.length - 1 ? FLAG_MORE : 0)),
+    )
     if (body.length > 0) parts.push(body)
   }
   return parts

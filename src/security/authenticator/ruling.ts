@@ -2,7 +2,14 @@ import { types } from 'node:util'
 import type { Metadata } from '../../certificates/metadata.ts'
 import { text } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
-import { FAILED_VERDICT, findMetadataProblem, REJECTED_VERDICT, TRY_LATER_VERDICT, type Verdict, type ZapStatus } from '../../zap/reply.ts'
+import {
+  FAILED_VERDICT,
+  findMetadataProblem,
+  REJECTED_VERDICT,
+  TRY_LATER_VERDICT,
+  type Verdict,
+  type ZapStatus,
+} from '../../zap/reply.ts'
 import { checkOptionNames } from './options.ts'
 
 /** The decision that a handler returns. */
@@ -24,7 +31,12 @@ export interface Ruling {
   readonly text?: string | undefined
 }
 
-const DEFAULT_STATUS_TEXTS = { 200: 'OK', 300: TRY_LATER_VERDICT.text, 400: REJECTED_VERDICT.text, 500: FAILED_VERDICT.text } as const
+const DEFAULT_STATUS_TEXTS = {
+  200: 'OK',
+  300: TRY_LATER_VERDICT.text,
+  400: REJECTED_VERDICT.text,
+  500: FAILED_VERDICT.text,
+} as const
 const MAX_TEXT_BYTES = 255
 const MAX_USER_ID_BYTES = 65_535
 

@@ -83,7 +83,10 @@ const END: IteratorReturnResult<undefined> = { value: undefined, done: true }
  * Returns the methods of {@link LabelledWritable} for a prototype. `write` encodes the option `name` as a
  * label, and throws if it is invalid.
  */
-export function labelledWritable<O>(name: keyof O & string, write: (options: LabelledOptions<O>) => Uint8Array) {
+export function labelledWritable<O>(
+  name: keyof O & string,
+  write: (options: LabelledOptions<O>) => Uint8Array,
+) {
   async function send(this: Socket, message: MessageLike, options?: LabelledOptions<O>): Promise<void> {
     await writable.send.call(this, [write(options), message], omitLabel(name, options))
   }

@@ -8,7 +8,7 @@ import { descriptorOf, eventsOf, processCommands, typeOf } from '../../raw/io/so
 import { type CommandSignal, createCommandSignal } from '../../raw/io/thread-safe.ts'
 import { closeAtThreadEnd } from '../../raw/threads/thread-end.ts'
 import type { Pointer } from '../../raw/types.ts'
-import { deferWatch, cancelDeferredWatch } from './deferred-watching.ts'
+import { cancelDeferredWatch, deferWatch } from './deferred-watching.ts'
 import { type ChannelName, channels, type SocketIdentity, type TraceDetails } from './diagnostics.ts'
 import { isThreadSafe, labelledBackend, labelOf } from './draft-types.ts'
 import { closedError } from './waiting.ts'

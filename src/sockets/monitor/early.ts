@@ -5,7 +5,7 @@ import type { Zsocket } from '../../handles/socket-kinds.ts'
 import type { Context } from '../context/index.ts'
 import { pinSocket } from '../context/shared.ts'
 import type { Core } from '../io/core.ts'
-import { deferWatch, cancelDeferredWatch } from '../io/deferred-watching.ts'
+import { cancelDeferredWatch, deferWatch } from '../io/deferred-watching.ts'
 import { monitor } from './index.ts'
 import { hasPeerSubscribers, isWatched, watchPeers } from './peer-traces.ts'
 

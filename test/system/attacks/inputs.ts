@@ -110,7 +110,15 @@ function traffic(random: Random): Buffer[] {
 
 /** Returns an input that no honest peer would send. */
 export function generateHostileInput(target: Target, random: Random): Input {
-  const kinds = { noise, greetings, lies: wrongSizes, commands, storms: frameBurst, older: legacyGreetings, errors }
+  const kinds = {
+    noise,
+    greetings,
+    lies: wrongSizes,
+    commands,
+    storms: frameBurst,
+    older: legacyGreetings,
+    errors,
+  }
   const kind = random.pick('noise', 'greetings', 'lies', 'commands', 'storms', 'older', 'errors')
   return {
     name: `${kind} to ${target.mechanism} ${target.type}`,

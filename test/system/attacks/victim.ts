@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { compiledPath } from '../../helpers/compiled.ts'
-import type { Health, VictimCommand, Target, VictimReport } from './victims/report.ts'
+import type { Health, Target, VictimCommand, VictimReport } from './victims/report.ts'
 
 const DEADLINE_MS = 90_000
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { Dealer, Publisher, Push, Router } from '../../../src/index.ts'
 import { collectGarbage } from '../../helpers/gc.ts'
 import { closeAll, open, upTo } from '../../sockets/ends.ts'
-import { type RunSize, type Fault, UnsupportedFault, withDeadline } from './fault.ts'
+import { type Fault, type RunSize, UnsupportedFault, withDeadline } from './fault.ts'
 import { Ledger } from './ledger.ts'
 import { Peer } from './peer.ts'
 

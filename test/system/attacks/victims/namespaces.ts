@@ -15,11 +15,11 @@ import {
   HONEST,
   INSIDER,
   measure,
-  type VictimCommand,
   PASSWORDS,
   recordBreach,
   sendReport,
   type Target,
+  type VictimCommand,
 } from './report.ts'
 
 const [folder = '', honestKey = '', insiderKey = ''] = process.argv.slice(2)

@@ -23,12 +23,12 @@ import {
   HONEST,
   INSIDER,
   measure,
-  type VictimCommand,
   PASSWORDS,
   recordBreach,
   SECRET,
   sendReport,
   type Target,
+  type VictimCommand,
 } from './report.ts'
 
 const [folder = '', honestKey = '', insiderKey = ''] = process.argv.slice(2)

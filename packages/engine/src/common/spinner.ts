@@ -17,7 +17,10 @@ const MAX_MISSES = 4
  */
 const WAITS_PER_RETRY = 32
 
-/** Returns null if spinning is off, or if there is only one core, which the sender of the message needs. */
+/**
+ * Creates a spinner. Returns null if spinning is off, or if the machine has only one core, which the sender
+ * needs to produce the message.
+ */
 export function createSpinner(microseconds = 0): Spinner | null {
   return microseconds > 0 && availableParallelism() > 1 ? new Spinner(microseconds) : null
 }

@@ -56,7 +56,7 @@ const METHOD_NAMES: readonly (keyof Calls & keyof Each)[] = [
 ]
 
 /**
- * Creates the object behind `engines.each` and `engines.inTurn`.
+ * Creates the object that `engines.each` and `engines.inTurn` return.
  *
  * @param options the options for every task
  * @param isParallel whether the engines run concurrently, rather than in sequence

@@ -20,13 +20,13 @@ export interface EngineStatistics {
   done: number
   /** The number of tasks and map items that threw, or whose engine died. */
   failed: number
-  /** The number of times its process has died, not counting `restart` and `close`. */
+  /** The number of times the engine's process has died, not counting `restart` and `close`. */
   died: number
   /** The number of unfinished tasks that were sent to this engine, or are queued for this engine only. */
   waiting: number
   /** The time spent running tasks, in milliseconds. */
   busyTime: number
-  /** The resident memory of its process, in bytes. */
+  /** The resident memory of the engine's process, in bytes. */
   memory: number
 }
 

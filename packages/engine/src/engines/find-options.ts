@@ -20,8 +20,8 @@ export interface FindOptions extends StartOptions {
   /** How long to wait for the first host to accept this program, in milliseconds; 5000 by default. */
   connectTimeout?: number | undefined
   /**
-   * The reconnect grace period in milliseconds. After it, the engines of a disconnected host count as dead;
-   * 1000 by default.
+   * The reconnect grace period in milliseconds; 1000 by default. If a host stays disconnected for longer, its
+   * engines count as dead.
    */
   patience?: number | undefined
 }

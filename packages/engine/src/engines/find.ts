@@ -169,7 +169,10 @@ export class HostSearch {
     this.#requestEngines()
   }
 
-  /** An error of `setup` ends the search, unless another host has provided engines. */
+  /**
+   * Handles a failed attempt to use a host. A `setup` error ends the search, unless another host has provided
+   * engines.
+   */
   #handleFailure(known: KnownHost, error: unknown): void {
     const problem = describeProblem(error)
     if (
@@ -219,7 +222,10 @@ export class HostSearch {
   }
 }
 
-/** Resolves when the engines have exited, so their files are complete and their output has arrived. */
+/**
+ * Closes the engines. Resolves when they have exited, so their files are complete and their output has
+ * arrived.
+ */
 function closeEngines(engines: readonly Engine[]): Promise<void> {
   return new Promise((resolve) => {
     const deadline = setTimeout(resolve, EXIT_TIMEOUT_MS)

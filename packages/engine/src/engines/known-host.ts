@@ -7,7 +7,7 @@ const [MIN_BACKOFF_MS, MAX_BACKOFF_MS] = [200, 5000]
 /** A host that a nameserver has reported. */
 export class KnownHost {
   record: NameRecord
-  /** The number of its engines that are in use or starting. */
+  /** The number of the host's engines that are in use or starting. */
   enginesInUse = 0
   /** The ids of ended attachments. Reusing an id makes the host stop any engines left over from it. */
   readonly endedIds: string[] = []

@@ -40,8 +40,8 @@ export interface StartOptions {
    */
   concurrency?: number | undefined
   /**
-   * The destination of their output. `'inherit'`, the default, prints each line in this process, prefixed
-   * with the engine's name.
+   * The destination of the engines' output. `'inherit'`, the default, prints each line in this process,
+   * prefixed with the engine's name.
    */
   output?: Output | undefined
   /**
@@ -57,15 +57,16 @@ export interface StartOptions {
    */
   maxMemory?: number | undefined
   /**
-   * How long an engine polls for its next task, and this program for a result, before sleeping. An integer
-   * from 0 (off, the default) to 10000 microseconds. It speeds up consecutive calls at the cost of CPU time.
+   * The time in microseconds for which an engine polls for its next task before it sleeps. This program polls
+   * for results for the same time. An integer from 0 (off, the default) to 10000. Polling speeds up
+   * consecutive calls at the cost of CPU time.
    */
   spin?: number | undefined
 }
 
 /** The limit for `count` and `concurrency`. Each engine is a process. */
 const MAX_ENGINES = 1024
-/** The same limit as for czmq's sockets. */
+/** The maximum value of `spin`, the same as for czmq's sockets. */
 const MAX_SPIN_US = 10_000
 
 export const START_OPTIONS: OptionNames<StartOptions> = {

@@ -2,7 +2,10 @@ import { ConfigurationError } from '@czmq/remote'
 import type { CurveClients, Identity } from 'czmq'
 import { isWindows } from './platform.ts'
 
-/** The access control options. A program that may use engines can do anything that the host's user can. */
+/**
+ * The access control options. A program with access to the engines has all the permissions of the host's
+ * user.
+ */
 export interface AccessOptions {
   /** The host's certificate, or the path of its files. */
   certificate?: Identity | undefined

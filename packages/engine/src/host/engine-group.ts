@@ -10,7 +10,7 @@ import { type EngineStatus, type EngineUser, SharedEngine } from './shared-engin
 import { TaskMetrics } from './task-metrics.ts'
 
 export interface GroupOptions {
-  /** Whether several programs may use the engines, which then keep running when none does. */
+  /** Whether several programs may use the engines. Shared engines keep running when no program uses them. */
   isShared: boolean
   /** The maximum number of engines per program. */
   maxEngines: number

@@ -12,7 +12,7 @@ const RESTART_DELAYS_MS = [0, 200, 1000]
 /** The uptime after which a process counts as healthy, even if it has run no tasks. */
 const HEALTHY_UPTIME_MS = 10_000
 
-/** Makes the names of the folders for source files unique. */
+/** A counter that gives each process a unique folder name for its source files. */
 let launchCount = 0
 
 export class EngineSlot {

@@ -3,7 +3,7 @@
 import { inheritNodeOptions } from './node-flags.ts'
 import type { EngineOptions } from './options.ts'
 
-/** Numeric libraries start a thread for each core unless these limit them. */
+/** The variables that limit the threads of numeric libraries, which otherwise start one thread per core. */
 const THREAD_LIMIT_VARIABLES = [
   ...['OMP', 'OPENBLAS', 'MKL', 'BLIS', 'NUMBA', 'NUMEXPR'].map((library) => `${library}_NUM_THREADS`),
   ...['VECLIB_MAXIMUM_THREADS', 'POLARS_MAX_THREADS'],
@@ -19,7 +19,8 @@ export function buildEnvironment({ language, env, cwd, threads }: EngineOptions)
   const flags =
     language === 'node' && NODE_OPTIONS ? { NODE_OPTIONS: inheritNodeOptions(NODE_OPTIONS, cwd) } : {}
   const merged: NodeJS.ProcessEnv = { ...process.env, ...flags, ...env }
-  // Most libraries fall back on OMP_NUM_THREADS, so their own variables would override the user's choice
+  // Most libraries fall back on OMP_NUM_THREADS, so setting their own variables would override the user's
+  // value
   if (threads === undefined || merged.OMP_NUM_THREADS) return merged
   return { ...Object.fromEntries(THREAD_LIMIT_VARIABLES.map((name) => [name, String(threads)])), ...merged }
 }

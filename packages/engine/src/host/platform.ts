@@ -1,6 +1,6 @@
 /**
- * Windows has no signals, process groups or file modes. Instead, libuv puts each non-detached child into a
- * job object, which Windows kills when the parent exits.
+ * Whether this is Windows, which has no signals, process groups or file modes. There, libuv puts each
+ * non-detached child into a job object, which Windows kills when the parent exits.
  */
 export const isWindows: boolean = process.platform === 'win32'
 

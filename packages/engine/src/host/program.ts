@@ -25,8 +25,8 @@ export class ProgramConnection {
   /** Maps the program's function ids to the group-wide ids. */
   readonly #functionIds = new Map<number, number>()
   /**
-   * The engines whose death the program has not acknowledged with SEEN. Until then, its messages were meant
-   * for the dead process and are discarded.
+   * The engines whose death the program has not acknowledged with SEEN. Messages that arrive before SEEN were
+   * meant for the dead process, and are discarded.
    */
   readonly #unacknowledgedDeaths = new Set<number>()
   #pendingChunks: Buffer[] = []

@@ -21,7 +21,7 @@ export interface AttachOptions {
 
 /** The status of one engine on a host. */
 export interface HostedEngine extends EngineStatus, Usage {
-  /** Empty for engines of a single program. */
+  /** The name of the engine's session; empty if the engine belongs to a single program. */
   session: string
 }
 

@@ -8,7 +8,7 @@ const HEAD_BYTES = 400
 const MAX_NAME_LENGTH = 80
 /** The maximum number of stream names to remember. */
 const MAX_STREAMS = 1000
-/** Programs of 0.1.0 do not send function names. */
+/** The name used for programs of version 0.1.0, which do not send function names. */
 const FALLBACK_NAME = '(unnamed)'
 
 export class TaskNames {

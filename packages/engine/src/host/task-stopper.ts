@@ -42,8 +42,8 @@ export class TaskStopper {
   }
 
   /**
-   * Postpones the kill while the engine finishes an import, after which it interrupts the task itself. A
-   * replacement would only start the same import again.
+   * Postpones the kill while the engine finishes an import, after which the engine interrupts the task
+   * itself. Killing would not help, because the new process would repeat the import.
    */
   extendForImport(task: number): void {
     const since = this.#interruptTimes.get(task)

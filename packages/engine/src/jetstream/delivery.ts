@@ -38,8 +38,8 @@ const UNREADABLE_TASK: TaskBody = {
 }
 
 /**
- * After this many attempts, a task runs alone. With a limit of 1, every machine crash would make the other
- * workers run its tasks one at a time.
+ * The number of attempts after which a task runs alone. With a limit of 1, the other workers would have to
+ * run all tasks of a crashed machine one at a time.
  */
 const SUSPECT_ATTEMPTS = 2
 

@@ -2,7 +2,10 @@
 // wildcards.
 
 const QUEUE_NAME = /^[\w-]{1,100}$/
-/** NATS recommends short subjects, and file systems limit names to 255 bytes. */
+/**
+ * The maximum length of an encoded batch id. NATS recommends short subjects, and file systems limit names to
+ * 255 bytes.
+ */
 const MAX_ID_BYTES = 200
 
 export class QueueNames {

@@ -43,7 +43,8 @@ class EncodedTask extends Task {
 export class Runner {
   readonly #engines: Engines
   /**
-   * Tasks wait in this queue and not in an engine, where they could be stuck after a task that never ends.
+   * The queue in which tasks wait for an engine. Inside an engine, they could be blocked by a task that never
+   * ends.
    */
   readonly #queue: TaskQueue
   readonly #options: TaskOptions

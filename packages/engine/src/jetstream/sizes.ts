@@ -1,6 +1,6 @@
-// Stores the item count of each batch in a separate stream. A batch's record in the result stream expires
-// `keep` after submission. But its tasks may wait indefinitely, and their results are kept for `keep` after
-// they finish.
+// Stores the item count of each batch in a separate stream, because the count must outlive the batch's record
+// in the result stream. That record expires `keep` ms after submission, but tasks may wait indefinitely, and
+// each result is kept for `keep` ms after its task finishes.
 
 import type { Connection } from './connection.ts'
 import type { QueueNames } from './names.ts'
@@ -34,8 +34,8 @@ export class BatchSizes {
   }
 
   /**
-   * Creates the stream, and resolves to false if the account does not allow a third one. The queue then still
-   * works, but finds a batch only for `keep` after its submission.
+   * Creates the stream. Resolves to false if the account does not allow a third stream. The queue then still
+   * works, but can find a batch only within `keep` ms of its submission.
    */
   async #create(): Promise<boolean> {
     const { streams } = this.#connection.manager

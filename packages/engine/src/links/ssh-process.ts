@@ -11,7 +11,7 @@ import { unwatchProcess, watchProcess } from '../host/watchdog.ts'
 /** The exit status of ssh. */
 export interface SshExit {
   exitCode: number | null
-  /** The last lines of its stderr. */
+  /** The last lines that ssh wrote to stderr. */
   stderr: string
   /** Set if ssh could not be spawned. */
   error?: NodeJS.ErrnoException

@@ -50,8 +50,8 @@ export function encodeText(value: unknown, frames: Uint8Array[], place: string):
 export const TOO_LONG_MESSAGE: string = `is too long as JSON: a string of Node.js has at most ${constants.MAX_STRING_LENGTH} characters. Send it as a Buffer, or in pieces`
 
 /**
- * Returns whether a value needs no encoding. Numbers outside the safe range do: Python would read them as
- * integers, and send them back as bigints.
+ * Returns whether a value can be sent as plain JSON. Numbers outside the safe integer range cannot, because
+ * Python would read them as integers and send them back as bigints.
  */
 export function isPlain(value: unknown): boolean {
   const type = typeof value

@@ -35,13 +35,13 @@ export const KIND = {
   ENDING: 25,
 } as const
 
-/** The kinds that get exactly one reply. The next set contains the kinds of those replies. */
+/** The message kinds that get exactly one reply, whose kind is one of `REPLY_KINDS`. */
 export const TASK_KINDS: ReadonlySet<number> = new Set([KIND.RUN, KIND.LIST, KIND.CALL])
 export const REPLY_KINDS: ReadonlySet<number> = new Set([KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED])
 
 /** The protocol version, which READY reports. If READY has none, the engine and its host use version 1. */
 export const PROTOCOL_VERSION = 3
-/** The first version that has each feature. `uses` stands for `Use`, PAUSE, LOADED and tables. */
+/** The first protocol version that supports each feature. `uses` covers `Use`, PAUSE, LOADED and tables. */
 export const MIN_PROTOCOL = { uses: 2, tuples: 3, successors: 3 } as const
 
 /**
@@ -100,8 +100,8 @@ export interface DeathBody {
   /** The last lines of stderr. */
   output: string
   /**
-   * The tasks that may have started; all others certainly have not. Null if this is unknown because the host
-   * is lost.
+   * The tasks that may have started. No other task has started. Null if this is unknown because the
+   * connection to the host was lost.
    */
   begun: number[] | null
   /**

@@ -30,8 +30,8 @@ const MISSING_BOOLEAN = 2
 const NUMERIC_TYPE = /^(u?int|float)(\d+)$/i
 
 /**
- * Encodes a column. It keeps the type that it arrived with, unless the program has stored values that do not
- * fit.
+ * Encodes a column. A column received from Python keeps its dtype, unless the program has stored values that
+ * do not fit that dtype.
  */
 export function encodeColumn(column: Column): EncodedColumn {
   const type = getColumnType(column)

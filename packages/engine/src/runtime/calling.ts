@@ -1,5 +1,5 @@
-// Calls a function once, or for each item of a batch. Functions that are usually short are called directly.
-// All others run in a script that SIGINT can stop.
+// Calls a function once, or for each item of a batch. Functions that usually return quickly are called
+// directly. All others run in a script that SIGINT can stop.
 
 import { encodeText, isPlain } from '../message/encode.ts'
 import type { ErrorBody } from '../message/message.ts'

@@ -12,8 +12,8 @@ type AsyncFunction = new (code: string) => () => Promise<unknown>
 const AsyncFunction = (async () => {}).constructor as AsyncFunction
 
 /**
- * Makes `import()` in evaluated code resolve from the working directory. It uses the options of the script
- * that called the indirect `eval`.
+ * The script options that make `import()` in evaluated code resolve from the working directory. Such code
+ * inherits the options of the script that called the indirect `eval`.
  */
 const options = {
   filename: CODE_FILE,
@@ -81,8 +81,8 @@ function canParse(parse: () => unknown): boolean {
 }
 
 /**
- * Runs a function so that SIGINT can stop it, which costs 0.1 ms. The inspector is no alternative:
- * interrupting through it from a worker thread aborts the process.
+ * Runs a function so that SIGINT can stop it, which costs 0.1 ms. The inspector cannot be used instead,
+ * because interrupting through it from a worker thread aborts the process.
  */
 export function runInterruptibly<T>(work: () => T): T {
   let value: T | undefined

@@ -16,8 +16,8 @@ type AnyIterator = Iterator<unknown> | AsyncIterator<unknown>
 const [MAX_PULL_ITEMS, MAX_PULL_BYTES, MAX_PULL_MS] = [32, 1_000_000, 5]
 
 /**
- * After this many consecutive short steps, a generator is called directly, because an interruptible script
- * costs 0.1 ms.
+ * A generator is called directly after `MIN_SHORT_STEPS` consecutive steps that are shorter than
+ * `SHORT_STEP_MS`, because an interruptible script costs 0.1 ms.
  */
 const [MIN_SHORT_STEPS, SHORT_STEP_MS] = [100, 2]
 
@@ -25,7 +25,8 @@ interface OpenStream {
   readonly iterator: AnyIterator
   readonly task: RunningTask
   /**
-   * Stays true if a step was interrupted. Such a generator cannot be resumed, not even to run its `finally`.
+   * Whether a step is running. It stays true after an interrupt, because an interrupted generator cannot be
+   * resumed, not even to run its `finally`.
    */
   isRunning: boolean
   /** The number of consecutive short steps. */

@@ -60,7 +60,8 @@ export class EngineQueue {
   readonly #sentFunctions = new SentFunctions()
   readonly #spinner: Spinner | null
   /**
-   * The engine is not idle while its process is being replaced, because jobs may be waiting for the new one.
+   * The callers of `idle`. The engine does not count as idle while its process is being replaced, because
+   * jobs may be waiting for the new process.
    */
   readonly #idle = new IdleWaiters(() => this.pending === 0 && (this.#processState.isReady || this.isGone))
 
@@ -164,8 +165,8 @@ export class EngineQueue {
   }
 
   /**
-   * The limit that the process has reached, or null. Open streams postpone it if the process cannot be
-   * retired.
+   * The limit that the process has reached, or null. While the process has open streams and cannot be
+   * retired, no limit is reported.
    */
   get #exceededLimit(): keyof Limits | null {
     const { exceededLimit: exceeded } = this.lifetime
@@ -175,10 +176,11 @@ export class EngineQueue {
     return null
   }
 
-  /** Replaces or retires the process, once its only jobs are stream requests. */
+  /** Replaces or retires the process as soon as it has no jobs other than stream requests. */
   #renew(reason: string): void {
     const owner = this.#processes.current
-    // Keep serving its streams, because a task may never end, or may wait for their reader
+    // Keep serving the process's streams, because a task may never end, or may be waiting for a stream's
+    // reader
     if (owner.jobs.hasTasks) this.#sources.sendRequests((each) => each === owner)
     else if (owner.streams === 0) this.#replace(reason)
     else this.#retire(reason)
@@ -192,7 +194,7 @@ export class EngineQueue {
     this.#serveRetired()
   }
 
-  /** Releases a process from one of its streams, which has ended. */
+  /** Records that one of a process's streams has ended. */
   release(owner: StreamOwner): void {
     if (owner.death !== null) return
     this.#processes.release(owner)

@@ -92,7 +92,10 @@ export function captureOrigin(above: (...args: never[]) => unknown): Origin {
 const SHORT_CALL_MS = 0.1
 const callCounts = new WeakMap<object, number>()
 
-/** Captures the call site of a function call. For a short function, only the first calls capture one. */
+/**
+ * Captures the call site of a function call. If the function is faster than `SHORT_CALL_MS`, this is done
+ * only for its first `MAX_CAPTURED_STACKS` calls.
+ */
 export function captureCallOrigin(
   uses: { averageMs: number | null },
   above: (...args: never[]) => unknown,

@@ -1,5 +1,5 @@
-// A batch of map items that an engine receives in one message. It has several items only if the function is
-// short.
+// A batch of map items that an engine receives in one message. Items are batched only if the function is
+// fast.
 
 import { decode, decodeBody, parseBody } from '../message/decode.ts'
 import { encode } from '../message/encode.ts'

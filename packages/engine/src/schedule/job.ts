@@ -7,7 +7,7 @@ import type { RegisteredFunction } from '../tasks/known.ts'
 export interface StreamOwner {
   /** The link's number for the process. */
   readonly number: number
-  /** The number of its open streams. */
+  /** The number of open streams in the process. */
   streams: number
   /** Null while the process is running. */
   death: DeathBody | null

@@ -14,7 +14,7 @@ export interface Replacement {
 /** The reason given for tasks that were lost because the program closed the engine. */
 const CLOSED_MESSAGE = 'It was closed before the task finished: await results before close()'
 
-/** The number of consecutive `setup` failures in replacements after which the engine is given up. */
+/** The engine is given up after `setup` has failed in this many consecutive replacement processes. */
 const MAX_SETUP_ATTEMPTS = 3
 
 export class ProcessState {
@@ -103,7 +103,7 @@ export class ProcessState {
     if (death.final) this.#reject(new EngineDied('its restart', this.#name, death))
   }
 
-  /** Adds "closed" as the reason for a death if the program is closing the engine. */
+  /** Adds `CLOSED_MESSAGE` as the reason for a death if the program is closing the engine. */
   annotateDeath(cause: DeathBody): DeathBody {
     return this.isClosing ? { problem: CLOSED_MESSAGE, ...cause } : cause
   }

@@ -2,8 +2,8 @@ import { KIND, type OutgoingMessage } from '../message/message.ts'
 import type { RegisteredFunction } from '../tasks/known.ts'
 
 /**
- * The maximum number of functions that an engine keeps. It has far fewer jobs in flight, so a function in use
- * is never evicted.
+ * The maximum number of functions that an engine keeps. An engine has far fewer jobs in flight than this, so
+ * a function in use is never evicted.
  */
 const MAX_FUNCTIONS = 10_000
 const MAX_NAME_LENGTH = 60

@@ -10,7 +10,7 @@ export interface SentJob<Engine> {
   /** The reason why the job was cancelled, or null. */
   reason: { error: unknown } | null
   timer: DeadlineTimer | null
-  /** Whether the timer currently limits the loading of the function, rather than the run. */
+  /** Whether the running timer is the timeout for loading the function, rather than for running it. */
   isLoading: boolean
   /** Whether `interrupt()` was called after the job was sent, so that an interrupt is expected. */
   mayBeInterrupted: boolean

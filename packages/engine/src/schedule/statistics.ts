@@ -4,11 +4,11 @@ export class Statistics {
   done = 0
   /** The number of tasks and map items that failed. */
   failed = 0
-  /** The number of times its process has exited unexpectedly. */
+  /** The number of times the engine's process has exited unexpectedly. */
   died = 0
   /** The time spent running tasks, in milliseconds. */
   busyTime = 0
-  /** The last reported memory use of its process, in bytes. */
+  /** The last reported memory use of the engine's process, in bytes. */
   memory = 0
 
   count(done: number, failed: number, time: number): void {

@@ -14,7 +14,10 @@ export interface RegisteredFunction {
   /** The function's name, for error messages. */
   readonly name: string
   readonly definition: Definition
-  /** The language that an engine needs for it; absent if any engine may be able to run it. */
+  /**
+   * The language that the function requires; absent if the language is unknown, so that any engine may try
+   * it.
+   */
   readonly language?: 'node' | 'python' | undefined
   /** The moving average of the call duration in milliseconds; null before the first call. */
   averageMs: number | null
@@ -35,7 +38,8 @@ export interface Binding {
 }
 
 /**
- * The size of the cache by source. It lets a function that is recreated in each loop iteration keep its id.
+ * The maximum number of functions that are cached by their source. The cache lets a function that is
+ * recreated in each loop iteration keep its id.
  */
 const MAX_CACHED_FUNCTIONS = 10_000
 

@@ -97,7 +97,7 @@ describe('argument validation', () => {
   })
 })
 
-describeEngines('the arguments of Engines methods', { count: 2 }, (engines) => {
+describeEngines('argument checks of Engines methods', { count: 2 }, (engines) => {
   const first = () => engines().at(0) as Engine
 
   for (const [name, [call, message]] of Object.entries(CALLS)) it(name, () => rejects(call(first()), message))

@@ -127,7 +127,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
         notEqual(await engines.run(grow, 1), third)
       })
 
-      it('polls for results and for tasks with spin', async function () {
+      it('polls in both the program and the engine if the spin option is set', async function () {
         if (availableParallelism() === 1) skipWithout(this, 'a second CPU core')
         const engine = (await start({ language, spin: 10_000 })).at(0) as Engine
         const immediates = () =>
@@ -139,7 +139,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
         ok((await engine.get<number[]>('polls')).length > 0)
       })
 
-      it('rejects the start if setup throws', async () => {
+      it('fails to start if setup throws', async () => {
         await rejects(start({ language, setup: [setup, -1] }), { name: 'TaskError', message: 'no model' })
       })
 
@@ -250,7 +250,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     deepEqual(await Promise.all([...engines].map((engine) => engine.run(() => factor))), [7, 7])
   })
 
-  it('explains why a whole batch fails when one item kills its engine, and isolates the item with retries', async () => {
+  it('fails a whole batch with advice if one item kills its engine, but only that item if retries is set', async () => {
     const engines = await local({})
     const exit = (n: number) => (n === 5000 ? process.exit(3) : n)
     const failures = async (retries: number) =>
@@ -265,7 +265,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     )
   })
 
-  it('does not count loading a module towards timeout, and lets an import inside a task finish', async () => {
+  it('excludes module loading from the timeout, and lets a running import finish', async () => {
     writeFileSync(
       join(folder(), 'slow.mjs'),
       'await new Promise((resolve) => setTimeout(resolve, 1500))\nexport const f = () => 1',

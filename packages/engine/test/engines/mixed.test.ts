@@ -25,7 +25,7 @@ describeEngines('a pool with Node.js and Python engines', { language: 'python', 
     deepEqual(await Promise.all(items.map(() => both.run(platform))), Array(4).fill(process.platform))
   })
 
-  it('reports in each() which engines cannot run a function', async () => {
+  it('reports through engines.each which engines cannot run a function', async () => {
     const [first, second] = await both.each.run((value: number) => value + 1, 1)
     deepEqual([first?.status, second?.status], ['fulfilled', 'rejected'])
     match(String(second?.status === 'rejected' && second.reason), /^TypeError: .* is in JavaScript/)

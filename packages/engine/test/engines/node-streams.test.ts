@@ -19,7 +19,7 @@ async function* scriptCounts(length: number): AsyncGenerator<number> {
 }
 
 describeEngines('a stream of a Node.js engine', { count: 1 }, (engines) => {
-  it('runs short steps without an interruptible script, even if scripts are slow', async () => {
+  it('calls a fast generator directly, even if starting an interruptible script is slow', async () => {
     const counts = await all(engines().stream(scriptCounts, 300))
     ok((counts[50] ?? 0) >= 50)
     equal(new Set(counts.slice(150)).size, 1)

@@ -106,7 +106,7 @@ describe('output without a callback', () => {
     deepEqual(run('inherit'), ['node-1 | one\n', 'node-1 | two\n'])
   })
 
-  it('is discarded with the option ignore', () => {
+  it("is discarded if output is 'ignore'", () => {
     deepEqual(run('ignore'), ['', ''])
   })
 })

@@ -16,7 +16,7 @@ describeEngines('a python() source', options, (engines) => {
   const run = (source: string, ...args: unknown[]) => engines().run(python<Loose>(source), ...args)
   before(() => engine().set({ ten: 10 }))
 
-  it('defines classes that unpickle in any engine that has run it, and suggests module() in others', async () => {
+  it('defines classes that can be unpickled in engines that ran the source; other engines suggest module()', async () => {
     const source = 'import pickle\nclass Box: pass\ndef dump(): return pickle.dumps(Box())'
     const [pickled, load] = [
       await run(source),
@@ -81,7 +81,7 @@ describeEngines('a python() source', options, (engines) => {
     await rejects(run(source), /several keys that are 1 in JavaScript/)
   })
 
-  it('sets engine variables through globals that it does not define itself', async () => {
+  it('assigns to engine variables through global names that the source does not define', async () => {
     await run('def f():\n  global maths, ten\n  import math as maths\n  ten = 10')
     await run('def f(): globals()["made"] = 2')
     equal(await run('lambda: maths.sqrt(made * 8)'), 4)
@@ -93,7 +93,7 @@ describeEngines('a python() source', options, (engines) => {
     equal(await run(source), 7)
   })
 
-  it('can fork twice without closing the files of the grandchild', async () => {
+  it("can fork twice without closing the grandchild's files", async () => {
     const source = `
       import os
       def f():

@@ -141,7 +141,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     deepEqual([...(await engine.evaluate<Table>('table', { table }))], [...table])
   })
 
-  it('supports NA in a label, and the minimum and maximum Timestamp', async () => {
+  it('supports pd.NA in a label, and the minimum and maximum Timestamp', async () => {
     deepEqual(await rows('pd.Series([1], name=("a", pd.NA))'), [{ 'a_<NA>': 1 }])
     deepEqual(await rows('pd.Series([pd.Timestamp.min, pd.Timestamp.max]).dt.tz_localize("UTC")'), [
       { value: new Date('1677-09-21T00:12:43.145Z') },

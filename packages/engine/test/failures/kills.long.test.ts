@@ -77,7 +77,7 @@ describeBoth('engines that are killed', (language, tasks) => {
     equal(all.size, 6000)
   })
 
-  it('lose no task with retries', async () => {
+  it('lose no task if retries is set', async () => {
     let read = 0
     for await (const value of engines.map(tasks.note, entries(2400), { retries: 9 })) {
       equal(value, read ** 2)

@@ -58,7 +58,7 @@ describeBoth('maps', (language, tasks) => {
       )
     })
 
-  it('allow a break while the source is waiting for an item that never arrives', async () => {
+  it('can be left with break while the source is blocked waiting for an item', async () => {
     async function* stuck(): AsyncGenerator<number> {
       yield 1
       await new Promise(() => {})

@@ -29,7 +29,7 @@ describe('Engines.find', () => {
     equal(engines.length, 0)
   })
 
-  it('uses no more engines than count, and only hosts with all tags', async () => {
+  it('uses at most count engines, and only hosts that have all requested tags', async () => {
     const names = await nameserver()
     await host({ nameserver: names.address, tags: ['cpu'], count: 3 })
     const gpu = await host({ nameserver: names.address, tags: ['gpu', 'fast'], count: 3 })
@@ -62,7 +62,7 @@ describe('Engines.find', () => {
     ok(!before.includes(processesOf(engines)[0] ?? 0))
   })
 
-  it('fails the tasks of a killed host, or runs them elsewhere with retries', async () => {
+  it('fails the tasks of a killed host, or reruns them on another host if retries is set', async () => {
     const names = await nameserver()
     const address = `ipc://${folder()}/killed`
     const killed = command('--nameserver', names.address, '--address', address, '--count', '1')

@@ -21,7 +21,7 @@ describe('A lost connection', function () {
     return { forwarder, service, engines: await find({ nameserver: names.address, patience }) }
   }
 
-  it('has no effect if it is restored within patience', async () => {
+  it('has no effect if it is restored within the reconnect grace period', async () => {
     const { forwarder, engines } = await connectThroughForwarder(60_000)
     const [engine] = engines
     await engine?.set({ a: 5 })
@@ -39,7 +39,7 @@ describe('A lost connection', function () {
     equal(await engine?.get('a'), 5)
   })
 
-  it('fails the running tasks after patience, and the host is used again once it is reachable', async () => {
+  it('fails the running tasks after the grace period; the host is reused once it is reachable', async () => {
     const { forwarder, service, engines } = await connectThroughForwarder(50)
     const before = engines.at(0)
     const endless = engines.run(() => new Promise(() => {}))

@@ -61,7 +61,7 @@ describeNats('A queue whose programs are killed', function (nats) {
     assert(again <= 40, `${again} tasks ran more than once`)
   })
 
-  it('fails a task that keeps killing workers once its retries are used up', async () => {
+  it('fails a task that keeps killing workers, after its last retry', async () => {
     const options = nats().fresh({ ackWait: 500 })
     await using queue = await JetStreamQueue.open(options)
     const file = join(folder(), 'deadly')

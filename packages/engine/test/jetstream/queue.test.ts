@@ -45,7 +45,7 @@ describeNats('JetStreamQueue', (nats) => {
     await served
   }
 
-  it('returns results in order, and returns them again without rerunning the tasks', async () => {
+  it('returns results in order, and returns the stored results when the same batch is run again', async () => {
     await using queue = await nats().open()
     const file = newFile()
     const items = count(120).map((value) => ({ file, value }))

@@ -24,7 +24,7 @@ async function older(options: StartSettings, protocol = ''): Promise<Engine[]> {
 }
 
 describeWith('python3', HAS_PYTHON, 'a host with an earlier protocol version', () => {
-  it('runs supported tasks, and errors name the unsupported features', async () => {
+  it('runs supported tasks, and rejects others with an error that names the missing feature', async () => {
     await using engines = new Engines()
     engines.adopt(await older({}))
     const text = python<(...args: unknown[]) => string>('str')
@@ -38,7 +38,7 @@ describeWith('python3', HAS_PYTHON, 'a host with an earlier protocol version', (
     await rejects(older({ maxTasks: 5 }), /which lacks maxTasks/)
   })
 
-  it('rejects tuples in args with protocol 2, and replaces an engine only after its streams end', async () => {
+  it('rejects tuples in args on protocol version 2, and replaces an engine only after its streams end', async () => {
     await using engines = new Engines()
     engines.adopt(await older({ maxTasks: 1 }, ',"protocol":2'))
     throws(

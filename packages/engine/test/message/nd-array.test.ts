@@ -11,7 +11,7 @@ describe('NdArray', () => {
     for (const other of [null, 'text', data, { data, shape: [2, 3] }]) equal(other instanceof NdArray, false)
   })
 
-  it('instanceof a subclass matches only instances of that subclass', () => {
+  it('instanceof with a subclass matches only instances of that subclass', () => {
     class Image extends NdArray {}
     equal(new Image(data, [2, 3]) instanceof Image, true)
     equal(new Image(data, [2, 3]) instanceof NdArray, true)

@@ -56,7 +56,7 @@ describe('a stream of messages', () => {
     }
   })
 
-  it('is read byte by byte', () => {
+  it('can be read one byte at a time', () => {
     const message = { kind: 2, task: 5, body: '[1,[]]', frames: [new Uint8Array([1, 2, 3])] }
     const reader = new MessageReader()
     const found = [...Buffer.concat([...pack(message), ...pack(message)])].flatMap((byte) =>

@@ -83,7 +83,7 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     assert.equal(await engine.evaluate('1'), 1)
   })
 
-  it('interrupts a task as it starts if the interrupt arrived earlier', async () => {
+  it('interrupts a task at its start if the interrupt arrived before the task', async () => {
     const engine = await start()
     const first = await begun(engine, 'while True: pass')
     const second = engine.send(KIND.CALL, ['execute', 'while True: pass', null])

@@ -172,7 +172,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       await assert.rejects(engine.run('1 + 1'), { message: /gives a value of type int/ })
     })
 
-    it('can be the last def of an indented source, which leaks no names', async () => {
+    it('can be the last def of an indented source, without creating engine variables', async () => {
       await engine.call('set', { factor: 3 })
       const source = `
         import functools

@@ -31,7 +31,7 @@ for wait in sys.argv[1]:
 const immediates = () => process.getActiveResourcesInfo().filter((name) => name === 'Immediate').length
 
 describe('spinning', () => {
-  const RULES = 'stops after 4 long waits, is tried on every 32nd, and resumes after a short one'
+  const RULES = 'stops after 4 long waits, is retried on every 32nd wait, and resumes after a short wait'
 
   it(`${RULES}, in Node.js`, async () => {
     let [time, spins] = [0, '']

@@ -9,7 +9,7 @@ const OLD = new URL('../modules/old.cjs', import.meta.url)
 describeEngines('module() functions in Node.js engines', { count: 1 }, (engines) => {
   const shapes = module<typeof Shapes>(SHAPES)
 
-  it('keep the imports and variables of their file, and their this value', async () => {
+  it("keep their module's imports and variables, and their receiver (this)", async () => {
     equal(await engines().run(shapes.deep.er.centimetres, 2), 200)
     equal(await engines().run(shapes.deep.scaled, 2), 6)
   })

@@ -100,7 +100,7 @@ describeEngines('functions that are sent as source', { count: 1, output: 'ignore
       throws(() => engines().map(refused as () => unknown, [1]), { name: 'TypeError', message })
     })
 
-  it('can be classes, which are constructed', async () => {
+  it('can be classes, which are called with new', async () => {
     class Row extends Array<number> {}
     deepEqual(await engines().run(Row as unknown as AnyFunction, ...([1, 2] as never[])), [1, 2])
   })
@@ -155,7 +155,7 @@ describeEngines('functions that are sent as source', { count: 1, output: 'ignore
     )
   })
 
-  it('kill their engine with an uncaught exception, which EngineDied quotes', async () => {
+  it('kill their engine if they cause an uncaught exception, whose message appears in EngineDied', async () => {
     const failing = async () => {
       setTimeout(() => {
         throw new RangeError('too late')

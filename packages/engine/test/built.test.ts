@@ -12,7 +12,7 @@ Engines.start({ count: 2 }).then(async (engines) => {
   await engines.close()
 })`
 
-const BUNDLED = `import { Engines } from '@czmq/engine'
+const BUNDLED_PROGRAM = `import { Engines } from '@czmq/engine'
 Engines.start({ count: 1 }).catch((error) => console.log(error.message))`
 
 describe('the built package', () => {
@@ -35,7 +35,7 @@ describe('the built package', () => {
   for (const format of ['cjs', 'esm'] as const)
     it(`explains in a ${format} bundle that the package must be external`, () => {
       const bundled = buildSync({
-        stdin: { contents: BUNDLED, resolveDir: import.meta.dirname },
+        stdin: { contents: BUNDLED_PROGRAM, resolveDir: import.meta.dirname },
         bundle: true,
         external: ['koffi'],
         platform: 'node',

@@ -1,6 +1,6 @@
-export const numbers = (length: number): number[] => Array.from({ length }, (_, index) => index)
+export const range = (length: number): number[] => Array.from({ length }, (_, index) => index)
 
-export async function all<T>(source: AsyncIterable<T>): Promise<T[]> {
+export async function collect<T>(source: AsyncIterable<T>): Promise<T[]> {
   const found: T[] = []
   for await (const each of source) found.push(each)
   return found

@@ -10,12 +10,12 @@ import { HAS_NUMPY, HAS_PYTHON, hasPackage } from './started.ts'
 const ROOT = join(import.meta.dirname, '..')
 const pages = ['README.md', ...readdirSync(join(ROOT, 'docs')).map((name) => join('docs', name))]
 const readme = pages.map((page) => readFileSync(join(ROOT, page), 'utf8')).join('\n')
-const shown = [...readme.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```/gs)].map(
+const quotedExamples = [...readme.matchAll(/<!-- examples\/(\S+)\.ts -->\n```ts\n(.*?)```/gs)].map(
   ([, name = '', text = '']) => ({ name, text }),
 )
 
 /** The expected output of each example. */
-const printed: Readonly<Record<string, string>> = {
+const EXPECTED_OUTPUT: Readonly<Record<string, string>> = {
   squares: '1\n4\n9\n',
   numpy: 'Float64Array(5) [ 0, 0.25, 0.5, 0.75, 1 ]\n[ 1.3693063937629153, 5 ]\n12.56636\n',
   live: "5\n7.211102550927978\n4 [ 'a', 'b', 'math' ]\n",
@@ -42,12 +42,12 @@ describe('the README of @czmq/engine', function () {
   this.timeout(180_000)
   it('quotes every example verbatim', () => {
     const files = readdirSync(join(ROOT, 'examples')).filter((each) => each.endsWith('.ts'))
-    deepEqual(shown.map(({ name }) => `${name}.ts`).sort(), files.sort())
-    for (const { name, text } of shown)
+    deepEqual(quotedExamples.map(({ name }) => `${name}.ts`).sort(), files.sort())
+    for (const { name, text } of quotedExamples)
       equal(text, readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8'), name)
   })
 
-  for (const [name, output] of Object.entries(printed))
+  for (const [name, output] of Object.entries(EXPECTED_OUTPUT))
     it(`has an example ${name} that runs`, async function () {
       // In CI, a missing dependency is an error
       if (canRun[name] === false && process.env.CI !== 'true')

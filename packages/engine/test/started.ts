@@ -2,12 +2,12 @@ import { spawnSync } from 'node:child_process'
 import { describeWith } from '../../../test/helpers/describe-with.ts'
 import { Engines, type StartOptions } from '../src/index.ts'
 
-const has = (code: string) => spawnSync('python3', ['-c', code]).status === 0
-export const HAS_PYTHON: boolean = has('')
+const canRunPython = (code: string) => spawnSync('python3', ['-c', code]).status === 0
+export const HAS_PYTHON: boolean = canRunPython('')
 /** Returns whether python3 has a package, without spending time on importing it. */
 export const hasPackage = (name: string): boolean =>
-  has(`import importlib.util as u; assert u.find_spec("${name}")`)
-export const HAS_NUMPY: boolean = has('import numpy')
+  canRunPython(`import importlib.util as u; assert u.find_spec("${name}")`)
+export const HAS_NUMPY: boolean = canRunPython('import numpy')
 
 /** Defines a suite whose tests share engines. */
 export function describeEngines(

@@ -1,6 +1,6 @@
 import { Context, type Remote } from '@czmq/remote'
 import { alignColumns, escapeControls } from 'czmq/text'
-import { ENGINES, type EnginesApi, type HostStatus } from '../host/service-api.ts'
+import { ENGINES_INTERFACE, type EnginesApi, type HostStatus } from '../host/service-api.ts'
 import {
   type ConnectionFlags,
   DEFAULT_NAMESERVER,
@@ -25,12 +25,14 @@ async function forEachHost(
   const context = new Context({ certificate, ...(at === undefined && { nameserver }) })
   try {
     if (at !== undefined) {
-      await action(context.connect<EnginesApi>(at, ENGINES))
+      await action(context.connect<EnginesApi>(at, ENGINES_INTERFACE))
       return
     }
-    const services = (await context.lookup(ENGINES)).map(({ service }) => service)
+    const services = (await context.lookup(ENGINES_INTERFACE)).map(({ service }) => service)
     const results = await Promise.allSettled(
-      services.map(async (service) => action(await context.locate<EnginesApi>(ENGINES, { service }))),
+      services.map(async (service) =>
+        action(await context.locate<EnginesApi>(ENGINES_INTERFACE, { service })),
+      ),
     )
     const problems = results.flatMap((result, index) =>
       result.status === 'rejected' ? [`${services[index]}: ${(result.reason as Error).message}`] : [],

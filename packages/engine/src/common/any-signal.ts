@@ -1,4 +1,4 @@
-const sources = new WeakMap<AbortSignal, readonly AbortSignal[]>()
+const sourceSignals = new WeakMap<AbortSignal, readonly AbortSignal[]>()
 
 /**
  * Like `AbortSignal.any`, but keeps the source signals alive. Otherwise Node 20 garbage-collects a source
@@ -6,6 +6,6 @@ const sources = new WeakMap<AbortSignal, readonly AbortSignal[]>()
  */
 export function anySignal(...signals: AbortSignal[]): AbortSignal {
   const any = AbortSignal.any(signals)
-  sources.set(any, signals)
+  sourceSignals.set(any, signals)
   return any
 }

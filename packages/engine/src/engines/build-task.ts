@@ -29,12 +29,12 @@ export function buildTask(
   options: TaskOptions,
   caller: AnyFunction,
 ): TaskParts {
-  const uses = resolveFunction(task)
-  const origin = captureCallOrigin(uses, caller)
+  const callee = resolveFunction(task)
+  const origin = captureCallOrigin(callee, caller)
   const frames: Uint8Array[] = []
-  const body = `[${uses.id},${JSON.stringify(encodeArguments(args, frames))}]`
+  const body = `[${callee.id},${JSON.stringify(encodeArguments(args, frames))}]`
   // Copy the arrays, because the program may modify them while the task is queued or before a retry
-  return { kind: KIND.RUN, name: uses.name, body, frames: copyFrames(frames), uses, origin, options }
+  return { kind: KIND.RUN, name: callee.name, body, frames: copyFrames(frames), callee, origin, options }
 }
 
 function encodeArguments(args: readonly unknown[], frames: Uint8Array[]): unknown[] {
@@ -52,12 +52,12 @@ export function buildStreamOpener(
   origin: Origin,
 ): (key: string) => TaskParts {
   const known = resolveFunction(task)
-  const uses = streamBindings.get(known) ?? bindFunction(known, 'stream')
-  streamBindings.set(known, uses)
+  const callee = streamBindings.get(known) ?? bindFunction(known, 'stream')
+  streamBindings.set(known, callee)
   return (key) => {
     const frames: Uint8Array[] = []
-    const body = `[${uses.id},${JSON.stringify([key, ...encodeArguments(args, frames)])}]`
-    return { kind: KIND.RUN, name: uses.name, body, frames: copyFrames(frames), uses, origin, options }
+    const body = `[${callee.id},${JSON.stringify([key, ...encodeArguments(args, frames)])}]`
+    return { kind: KIND.RUN, name: callee.name, body, frames: copyFrames(frames), callee, origin, options }
   }
 }
 
@@ -78,7 +78,7 @@ export function buildCall(
     name,
     body: JSON.stringify([name, ...encoded]),
     frames: copyFrames(frames),
-    uses: null,
+    callee: null,
     origin,
     options,
   }

@@ -66,7 +66,7 @@ export function createEach(engines: readonly Engine[], options: TaskOptions, isP
     (name: keyof Calls) =>
     async (...args: never[]) => {
       const run = (engine: Engine, index: number) =>
-        settle(engine, index, () => (engine.with(options)[name] as Method)(...args))
+        captureOutcome(engine, index, () => (engine.with(options)[name] as Method)(...args))
       if (isParallel) return Promise.all(engines.map(run))
       const results: Settled<unknown>[] = []
       for (const [index, engine] of engines.entries()) results.push(await run(engine, index))
@@ -75,7 +75,7 @@ export function createEach(engines: readonly Engine[], options: TaskOptions, isP
   return Object.fromEntries(METHOD_NAMES.map((name) => [name, call(name)])) as unknown as Each
 }
 
-async function settle(
+async function captureOutcome(
   engine: Engine,
   index: number,
   call: () => Promise<unknown>,

@@ -240,8 +240,8 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   ): Results<Result<F>> {
     checkMapOptions(options)
     const known = resolveFunction(task as AnyFunction)
-    const uses = options.args?.length ? bindFunction(known, 'map', options.args) : known
-    return this.#map(uses, items, options, captureOrigin(this.map))
+    const callee = options.args?.length ? bindFunction(known, 'map', options.args) : known
+    return this.#map(callee, items, options, captureOrigin(this.map))
   }
 
   /**
@@ -266,11 +266,11 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     )
   }
 
-  #map<T>(uses: RegisteredFunction, items: Items, options: MapOptions, origin: Origin): Results<T> {
+  #map<T>(callee: RegisteredFunction, items: Items, options: MapOptions, origin: Origin): Results<T> {
     const { pool } = this.#state
-    if (![...pool.engineQueues].some((each) => canRun(uses, each)))
-      throw createNoEngineError(uses, pool.engineQueues)
-    return new Results(new MapRun(pool, uses, items, mergeOptions(this.#options, options), origin))
+    if (![...pool.engineQueues].some((each) => canRun(callee, each)))
+      throw createNoEngineError(callee, pool.engineQueues)
+    return new Results(new MapRun(pool, callee, items, mergeOptions(this.#options, options), origin))
   }
 
   /**

@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto'
 import type { Context, NameChange } from '@czmq/remote'
-import { ENGINES } from '../host/service-api.ts'
+import { ENGINES_INTERFACE } from '../host/service-api.ts'
 import { RemoteHost } from '../links/remote-host.ts'
 import { EngineDied, TaskError } from '../schedule/errors.ts'
 import { Engine } from './engine.ts'
@@ -99,7 +99,7 @@ export class HostSearch {
   /** Queries the nameservers once, because `watch` does not report that they are unreachable. */
   async #probeNameservers(): Promise<void> {
     try {
-      await this.#context.list({ interface: ENGINES })
+      await this.#context.list({ interface: ENGINES_INTERFACE })
       this.#nameserverProblem = null
     } catch (error) {
       this.#nameserverProblem = describeProblem(error)
@@ -119,7 +119,7 @@ export class HostSearch {
 
   async #watchHosts(): Promise<void> {
     const { signal } = this.#closed
-    for await (const change of this.#context.watch({ interface: ENGINES }, { signal }))
+    for await (const change of this.#context.watch({ interface: ENGINES_INTERFACE }, { signal }))
       this.#handleChange(change)
   }
 

@@ -64,7 +64,7 @@ export class LinkRouter {
     const member = this.#members.get(message.engine)
     if (member === undefined) return
     if (member.engineQueue === null) this.#handleStartup(member, message)
-    else if (message.kind === KIND.OUTPUT) print(member, message)
+    else if (message.kind === KIND.OUTPUT) printOutput(member, message)
     else {
       if (REPLY_KINDS.has(message.kind)) member.printer?.endTask(message.task)
       member.engineQueue.receive(message)
@@ -94,14 +94,14 @@ async function prepareEngine(engineQueue: EngineQueue, settings: QueueSettings):
   const feature = (['setup', 'maxTasks', 'maxMemory'] as const).find((name) => settings[name] !== undefined)
   if (feature !== undefined && engineQueue.protocol < MIN_PROTOCOL.uses)
     throw createOutdatedHostError(engineQueue.name, feature)
-  const binding = settings.setup?.uses.binding
+  const binding = settings.setup?.callee.binding
   if (binding && engineQueue.protocol < binding.protocol)
     throw createOutdatedHostError(engineQueue.name, binding.feature)
   await engineQueue.start()
   return engineQueue
 }
 
-function print({ printer: printing }: Member, { task, frames }: IncomingMessage): void {
+function printOutput({ printer: printing }: Member, { task, frames }: IncomingMessage): void {
   const [stream, text] = JSON.parse(String(frames[0])) as ['stdout' | 'stderr', string]
   printing?.add(task, stream, text)
 }

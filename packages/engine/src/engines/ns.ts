@@ -4,11 +4,11 @@ type Path = readonly string[]
  * Creates a proxy for an engine's variables: `ns.math.sqrt(9)` calls a function in the engine, and `await
  * ns.math.pi` fetches a value.
  *
- * @param look fetches the value at a path
+ * @param fetchValue fetches the value at a path
  * @param apply calls the function at a path
  */
 export function createNamespace(
-  look: (path: Path) => Promise<unknown>,
+  fetchValue: (path: Path) => Promise<unknown>,
   apply: (path: Path, args: readonly unknown[]) => Promise<unknown>,
 ): unknown {
   const createMember = (path: Path): unknown =>
@@ -18,7 +18,7 @@ export function createNamespace(
         // JSON.stringify would call toJSON in the engine, and never await the result
         if (typeof key === 'symbol' || key === 'toJSON') return undefined
         // Members are thenable, so that they can be awaited. The namespace itself is not
-        if (key === 'then') return path.length === 0 ? undefined : createThen(() => look(path))
+        if (key === 'then') return path.length === 0 ? undefined : createThen(() => fetchValue(path))
         return createMember([...path, key])
       },
       apply: (_, _self, args) => {

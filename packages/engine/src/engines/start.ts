@@ -125,13 +125,13 @@ export function resolveStartOptions({ setup, ...options }: StartOptions): StartS
   const [task, ...args] = Array.isArray(setup) ? setup : [setup]
   if (typeof task !== 'function')
     throw new TypeError('setup must be a task, or a list of a task and its arguments')
-  const uses = bindFunction(resolveFunction(task), 'setup', args)
+  const callee = bindFunction(resolveFunction(task), 'setup', args)
   const { language = 'node' } = options
-  if (uses.language !== undefined && uses.language !== language)
+  if (callee.language !== undefined && callee.language !== language)
     throw new TypeError(
-      `setup is a task for the language '${uses.language}', but the engines run '${language}'`,
+      `setup is a task for the language '${callee.language}', but the engines run '${language}'`,
     )
-  return { ...options, setup: { uses, origin: captureOrigin(resolveStartOptions) } }
+  return { ...options, setup: { callee, origin: captureOrigin(resolveStartOptions) } }
 }
 
 function checkCommand({ command, args, env, cwd, group }: StartOptions): void {

@@ -51,7 +51,7 @@ export class Child {
   /** The tasks without a reply, in the order in which they were sent. */
   readonly #pendingTasks = new Set<number>()
   /** The cancelled tasks that need a PROCEED message. Only used for Node.js engines. */
-  readonly #cancelled = new Set<number>()
+  readonly #cancelledTasks = new Set<number>()
   /**
    * The tasks that had started when shutdown began. Their replies may be incomplete, so they are discarded.
    */
@@ -120,7 +120,7 @@ export class Child {
     if (!this.#pendingTasks.has(task)) return
     this.pause(false)
     this.#sendControl(KIND.CANCEL, task)
-    if (this.#options.language === 'node') this.#cancelled.add(task)
+    if (this.#options.language === 'node') this.#cancelledTasks.add(task)
     this.#stopper.stop(task)
   }
 
@@ -163,7 +163,7 @@ export class Child {
   }
 
   #getRunningTasks(): number[] {
-    return [...take(this.#pendingTasks, this.#options.concurrency)]
+    return [...takeFirst(this.#pendingTasks, this.#options.concurrency)]
   }
 
   /**
@@ -232,7 +232,7 @@ export class Child {
     this.#pendingTasks.delete(task)
     this.#stopper.finishTask(task)
     // The engine waits for PROCEED, so that an interrupt still in flight cannot hit the next task
-    if (this.#cancelled.delete(task)) this.#sendControl(KIND.PROCEED, task)
+    if (this.#cancelledTasks.delete(task)) this.#sendControl(KIND.PROCEED, task)
     if (this.#pendingTasks.size > 0) return
     if (this.isEnding) this.#endMessages()
     else this.#process.setBusy(false)
@@ -273,7 +273,7 @@ export class Child {
   }
 }
 
-function* take(tasks: Iterable<number>, count: number): Iterable<number> {
+function* takeFirst(tasks: Iterable<number>, count: number): Iterable<number> {
   let taken = 0
   for (const task of tasks) {
     if (taken++ === count) return

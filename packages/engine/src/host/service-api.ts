@@ -6,7 +6,7 @@ import type { TaskCounts } from './task-metrics.ts'
 import type { Usage } from './usage.ts'
 
 /** The name of the interface that hosts provide. */
-export const ENGINES = 'org.czmq.engines'
+export const ENGINES_INTERFACE = 'org.czmq.engines'
 
 /** The options of a program's attachment to a host. */
 export interface AttachOptions {

@@ -9,7 +9,7 @@ import { resolveBindAddress } from './bind-address.ts'
 import { EngineGroup } from './engine-group.ts'
 import { findLanguages } from './machine.ts'
 import { ProgramConnection } from './program.ts'
-import { type AttachOptions, ENGINES, type HostData, type HostStatus } from './service-api.ts'
+import { type AttachOptions, ENGINES_INTERFACE, type HostData, type HostStatus } from './service-api.ts'
 import { buildTables } from './tables.ts'
 import { TaskMetrics } from './task-metrics.ts'
 import { UsageMeter } from './usage.ts'
@@ -45,7 +45,7 @@ export class EngineService implements AsyncDisposable {
     this.#daemon = daemon
     this.#info = info
     this.#log = log
-    this.#metrics = new TaskMetrics((name) => daemon.workMetrics(ENGINES, `task ${name}`))
+    this.#metrics = new TaskMetrics((name) => daemon.workMetrics(ENGINES_INTERFACE, `task ${name}`))
   }
 
   /** @throws ConfigurationError if unauthenticated programs could use the engines */
@@ -69,11 +69,11 @@ export class EngineService implements AsyncDisposable {
         service,
         metadata: tags,
         metrics: true,
-        data: { ...data, [TABLES]: ENGINES },
+        data: { ...data, [TABLES]: ENGINES_INTERFACE },
       }),
     )
     const engineService = new EngineService(daemon, { ...data, service, tags: [...tags] }, log)
-    daemon.provide(ENGINES, {
+    daemon.provide(ENGINES_INTERFACE, {
       attach: (attachment: AttachOptions, messages: AsyncIterable<Uint8Array>) =>
         engineService.#attach(attachment, messages),
       status: () => engineService.status(),

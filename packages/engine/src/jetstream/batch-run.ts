@@ -52,8 +52,8 @@ export class BatchRun implements ResultRun {
   readonly #progress: ProgressMeter
   readonly #window: number
   readonly #outcomes: OutcomeBuffer
-  readonly #pending = new Map<number, PendingItem>()
-  readonly #ended = new AbortController()
+  readonly #pendingItems = new Map<number, PendingItem>()
+  readonly #endController = new AbortController()
   /** The size of the largest message so far, in bytes. */
   #largestMessageBytes = 1
   #takenCount = 0
@@ -84,13 +84,13 @@ export class BatchRun implements ResultRun {
       return
     }
     const abort = () => signal && this.#fail(getAbortReason(signal))
-    signal?.addEventListener('abort', abort, { once: true, signal: this.#ended.signal })
+    signal?.addEventListener('abort', abort, { once: true, signal: this.#endController.signal })
     this.#failOnRejection(this.#start())
   }
 
   async #start(): Promise<void> {
     const { store, batch, prepare } = this.#parts
-    const { signal } = this.#ended
+    const { signal } = this.#endController
     await prepare(signal)
     const unwatch = await store.watch(batch, (index, data) => this.#handleRecord(index, data))
     const timer = setInterval(() => this.#recheck(), RECHECK_INTERVAL_MS)
@@ -122,29 +122,29 @@ export class BatchRun implements ResultRun {
   }
 
   async cancel(reason?: unknown): Promise<void> {
-    if (this.#ended.signal.aborted) return
+    if (this.#endController.signal.aborted) return
     const waiting = this.#findSubmittedTasks(() => true)
-    this.#ended.abort(reason)
+    this.#endController.abort(reason)
     await Promise.all([this.#source.close(), this.#withdraw(waiting)])
     this.#outcomes.wake()
   }
 
   #isComplete(): boolean {
     return (
-      this.#ended.signal.aborted ||
-      (this.#isCountStored && this.#pending.size === 0 && this.#outcomes.isEmpty)
+      this.#endController.signal.aborted ||
+      (this.#isCountStored && this.#pendingItems.size === 0 && this.#outcomes.isEmpty)
     )
   }
 
   #complete(): null {
     this.#progress.end()
-    this.#ended.abort()
+    this.#endController.abort()
     return null
   }
 
   /** Ends the run with an error that does not belong to a single item. */
   #fail(error: unknown): void {
-    if (this.#failure !== null || this.#ended.signal.aborted) return
+    if (this.#failure !== null || this.#endController.signal.aborted) return
     this.#failure = { error }
     this.cancel(error).catch(() => {})
     this.#outcomes.wake()
@@ -164,7 +164,7 @@ export class BatchRun implements ResultRun {
    * advance.
    */
   #fill(): void {
-    if (!this.#isReady || this.#ended.signal.aborted) return
+    if (!this.#isReady || this.#endController.signal.aborted) return
     for (let room = this.#getRoom(); room > 0; room = this.#getRoom()) {
       const items = this.#source.take(Math.min(room, ITEMS_PER_TAKE))
       for (const item of items) this.#submit(this.#takenCount++, item)
@@ -177,7 +177,7 @@ export class BatchRun implements ResultRun {
   async #storeCount(): Promise<void> {
     this.#isSubmissionOver = true
     const { store, batch, pack } = this.#parts
-    if (pack !== undefined) await store.setCount(batch, this.#takenCount, this.#ended.signal)
+    if (pack !== undefined) await store.setCount(batch, this.#takenCount, this.#endController.signal)
     this.#isCountStored = true
     this.#outcomes.wake()
   }
@@ -187,7 +187,7 @@ export class BatchRun implements ResultRun {
       const payload = this.#parts.pack?.(index, item) ?? null
       const pending = { payload, task: 0, failed: null }
       this.#largestMessageBytes = Math.max(this.#largestMessageBytes, payload?.byteLength ?? 0)
-      this.#pending.set(index, pending)
+      this.#pendingItems.set(index, pending)
       this.#failOnRejection(this.#ensureTask(index, pending))
     } catch (error) {
       this.#settle({ index, value: error, failed: true })
@@ -197,13 +197,13 @@ export class BatchRun implements ResultRun {
   /** Ensures that an item has either a result or a task. It is idempotent. */
   async #ensureTask(index: number, pending: PendingItem): Promise<void> {
     const { store, batch } = this.#parts
-    const { signal } = this.#ended
+    const { signal } = this.#endController
     for (;;) {
       const stored = this.#mayHaveRecords ? await store.getRecord(batch, index, signal) : null
-      if (stored !== null) this.#resolve(index, unpackRecord(stored.data))
+      if (stored !== null) this.#applyRecord(index, unpackRecord(stored.data))
       else if (this.#parts.mayHaveExpired?.() && !(await store.isKnown(batch, index, signal)))
         this.#failExpired(index)
-      if (pending.payload === null || !this.#pending.has(index)) return
+      if (pending.payload === null || !this.#pendingItems.has(index)) return
       const task = await store.submit(batch, index, pending.payload, signal)
       if (task !== null) return this.#recordSubmission(index, pending, task)
       this.#mayHaveRecords = true
@@ -215,23 +215,23 @@ export class BatchRun implements ResultRun {
     const value = new Error(
       `The queue has no result for item ${index}: it has expired (see the keep option), or its task was withdrawn`,
     )
-    if (this.#pending.has(index)) this.#settle({ index, value, failed: true })
+    if (this.#pendingItems.has(index)) this.#settle({ index, value, failed: true })
   }
 
   #recordSubmission(index: number, pending: PendingItem, task: number): void {
     pending.task = task
-    if (pending.failed !== null) this.#resolve(index, pending.failed)
+    if (pending.failed !== null) this.#applyRecord(index, pending.failed)
   }
 
   #handleRecord(index: number, data: Uint8Array): void {
     this.#largestMessageBytes = Math.max(this.#largestMessageBytes, data.byteLength)
     // A result for an item that is not pending comes from another program, or from a task of an earlier run
-    if (this.#pending.has(index)) this.#resolve(index, unpackRecord(data))
+    if (this.#pendingItems.has(index)) this.#applyRecord(index, unpackRecord(data))
     else this.#mayHaveRecords = true
   }
 
-  #resolve(index: number, record: TaskRecord): void {
-    const pending = this.#pending.get(index)
+  #applyRecord(index: number, record: TaskRecord): void {
+    const pending = this.#pendingItems.get(index)
     if (pending === undefined || record.state === 'begun') return
     if (record.state === 'value') {
       try {
@@ -248,7 +248,7 @@ export class BatchRun implements ResultRun {
   }
 
   #settle(outcome: ItemOutcome): void {
-    this.#pending.delete(outcome.index)
+    this.#pendingItems.delete(outcome.index)
     if (outcome.failed && !this.#isSettling) this.#withdrawAfter(outcome.index)
     this.#progress.add(outcome.failed)
     this.#outcomes.add(outcome)
@@ -260,13 +260,15 @@ export class BatchRun implements ResultRun {
   #withdrawAfter(failed: number): void {
     this.#source.close().catch(() => {})
     this.#isSubmissionOver = true
-    const unwanted = [...this.#pending.keys()].filter((index) => index > failed)
+    const unwanted = [...this.#pendingItems.keys()].filter((index) => index > failed)
     void this.#withdraw(this.#findSubmittedTasks((index) => index > failed))
-    for (const index of unwanted) this.#pending.delete(index)
+    for (const index of unwanted) this.#pendingItems.delete(index)
   }
 
   #findSubmittedTasks(isUnwanted: (index: number) => boolean): number[] {
-    return [...this.#pending].flatMap(([index, { task }]) => (task > 0 && isUnwanted(index) ? [task] : []))
+    return [...this.#pendingItems].flatMap(([index, { task }]) =>
+      task > 0 && isUnwanted(index) ? [task] : [],
+    )
   }
 
   /**
@@ -280,7 +282,7 @@ export class BatchRun implements ResultRun {
 
   #recheck(): void {
     this.#mayHaveRecords = true
-    for (const [index, pending] of this.#pending) this.#failOnRejection(this.#ensureTask(index, pending))
+    for (const [index, pending] of this.#pendingItems) this.#failOnRejection(this.#ensureTask(index, pending))
   }
 }
 

@@ -85,18 +85,18 @@ export interface StartRecord {
 
 /** @throws SerializationError if the item cannot be sent */
 export function packTask(
-  uses: RegisteredFunction,
+  callee: RegisteredFunction,
   index: number,
   item: unknown,
   { retries, timeout }: { retries: number; timeout: number | undefined },
 ): Buffer {
-  const { name, language, definition, binding } = uses
+  const { name, language, definition, binding } = callee
   const frames: Uint8Array[] = []
   const head = { name, language, definition, retries, timeout: timeout ?? null }
   const encoded = encode(item, frames, `item ${index}`)
   const text = JSON.stringify(encoded)
   const message = { kind: KIND.RUN, task: 0, frames: [...frames, ...(binding?.frames ?? [])] }
-  const feature = binding?.feature ?? findNewerFeature(text, uses)
+  const feature = binding?.feature ?? findNewerFeature(text, callee)
   // The fingerprint covers everything from `item` onwards
   if (feature !== undefined)
     return packJson(message, {

@@ -180,7 +180,7 @@ export class JetStreamQueue implements AsyncDisposable {
     checkOptions(options, BATCH_OPTIONS)
     const { retries = DEFAULTS.retries, timeout, keep = DEFAULTS.keep } = options
     const known = resolveFunction(task)
-    const uses = use === 'starmap' || options.args?.length ? bindFunction(known, use, options.args) : known
+    const callee = use === 'starmap' || options.args?.length ? bindFunction(known, use, options.args) : known
     const batch = encodeBatchId(options.id)
     return {
       batch,
@@ -189,7 +189,7 @@ export class JetStreamQueue implements AsyncDisposable {
         await this.#store.announce(batch, signal)
       },
       pack: (index, item) => {
-        const payload = packTask(uses, index, item, { retries, timeout })
+        const payload = packTask(callee, index, item, { retries, timeout })
         checkSize(`item ${index}`, payload, this.#store.connection.maxPayloadBytes)
         return payload
       },

@@ -9,13 +9,13 @@ const REQUEST_EXPIRY_MS = 10_000
 const DRAIN_TIMEOUT_MS = 2000
 
 export class PullRequests {
-  readonly #open = new Set<ConsumerMessages>()
+  readonly #openRequests = new Set<ConsumerMessages>()
 
   /** Requests up to `count` tasks. */
   async add(consumer: Consumer, count: number): Promise<ConsumerMessages> {
     const request = await consumer.fetch({ max_messages: count, expires: REQUEST_EXPIRY_MS })
-    this.#open.add(request)
-    void request.closed().then(() => this.#open.delete(request))
+    this.#openRequests.add(request)
+    void request.closed().then(() => this.#openRequests.delete(request))
     return request
   }
 
@@ -24,7 +24,7 @@ export class PullRequests {
    * be redelivered only after `ackWait`.
    */
   drain(): void {
-    for (const request of this.#open) {
+    for (const request of this.#openRequests) {
       // The client has no method to drain a request, but ends one whose subscription is drained. `sub` is not
       // public, so package.json pins the client's version. If `sub` is missing, close the request immediately
       const { sub } = request as ConsumerMessages & { sub?: Subscription }
@@ -39,6 +39,6 @@ export class PullRequests {
 
   /** Ends the requests immediately. */
   close(): void {
-    for (const request of this.#open) void request.close()
+    for (const request of this.#openRequests) void request.close()
   }
 }

@@ -30,7 +30,7 @@ export interface RunResult {
 /** A function bound to a batch's `args`. Engines keep it between the batch's tasks. */
 interface BoundFunction {
   readonly base: RegisteredFunction
-  readonly uses: RegisteredFunction
+  readonly callee: RegisteredFunction
   tasks: number
 }
 
@@ -69,18 +69,18 @@ export class Runner {
   async run(body: TaskBody, signal: AbortSignal): Promise<RunResult> {
     const known = registerTaskFunction(body)
     const bound = body.use && this.#bind(known, body.use, body.args)
-    const uses = bound?.uses ?? known
+    const callee = bound?.callee ?? known
     const waitTimeout = new AbortController()
     const taskOptions = { signal: anySignal(signal, waitTimeout.signal), timeout: body.timeout ?? undefined }
     const task = new EncodedTask({
       ...{
         kind: KIND.RUN,
-        name: uses.name,
-        uses,
+        name: callee.name,
+        callee,
         origin: {},
         options: mergeOptions(this.#options, taskOptions),
       },
-      ...{ body: `[${uses.id},[${body.item}]]`, frames: body.frames },
+      ...{ body: `[${callee.id},[${body.item}]]`, frames: body.frames },
     })
     const timer = setTimeout(
       () => task.engineQueue === null && waitTimeout.abort(new NoEngineFree()),
@@ -88,7 +88,7 @@ export class Runner {
     )
     try {
       const frames = (await this.#queue.run(task)) as readonly Buffer[]
-      return { frames, averageMs: uses.averageMs ?? Number.POSITIVE_INFINITY }
+      return { frames, averageMs: callee.averageMs ?? Number.POSITIVE_INFINITY }
     } finally {
       clearTimeout(timer)
       if (bound) bound.tasks--
@@ -96,10 +96,12 @@ export class Runner {
   }
 
   #bind(base: RegisteredFunction, use: 'map' | 'starmap', args: EncodedArgs): BoundFunction {
-    let bound = [...this.#boundFunctions].find((each) => each.base === base && hasArgs(each.uses, use, args))
+    let bound = [...this.#boundFunctions].find(
+      (each) => each.base === base && hasArgs(each.callee, use, args),
+    )
     if (bound === undefined) {
       this.release()
-      bound = { base, uses: bindEncoded(base, use, args), tasks: 0 }
+      bound = { base, callee: bindEncoded(base, use, args), tasks: 0 }
       this.#boundFunctions.add(bound)
     }
     bound.tasks++
@@ -111,7 +113,7 @@ export class Runner {
     for (const bound of this.#boundFunctions) {
       if (bound.tasks > 0) continue
       this.#boundFunctions.delete(bound)
-      for (const engine of this.#engines) Engine.queueOf(engine).forget(bound.uses)
+      for (const engine of this.#engines) Engine.queueOf(engine).forget(bound.callee)
     }
   }
 }

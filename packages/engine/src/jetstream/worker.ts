@@ -28,11 +28,11 @@ export class Worker {
   readonly #name: WorkerName = { id: randomUUID(), place: `on ${hostname()} (process ${process.pid})` }
   readonly #store: Store
   readonly #runner: Runner
-  readonly #grace: number
+  readonly #graceMs: number
   readonly #capacity: Capacity
   readonly #requests = new PullRequests()
   /** One promise for each running task, which resolves when the task ends. */
-  readonly #running = new Set<Promise<void>>()
+  readonly #runningTasks = new Set<Promise<void>>()
   /** The task that must run alone. No other task starts while it is set. */
   #isolatedTask: Delivery | null = null
   /** The tasks that this worker holds, keyed by sequence number. */
@@ -42,14 +42,14 @@ export class Worker {
   /** Aborted when the running tasks must stop as well. */
   readonly #abortTasks = new AbortController()
   /** The number of tasks that are held or requested. */
-  #reserved = 0
+  #reservedCount = 0
   #failure: { error: unknown } | null = null
   #resolveStopped: () => void = () => {}
 
   constructor(store: Store, engines: Engines, { grace = DEFAULTS.grace }: ServeOptions) {
     this.#store = store
     this.#runner = new Runner(engines)
-    this.#grace = grace
+    this.#graceMs = grace
     this.#capacity = new Capacity(engines)
     // Each running task adds a listener
     setMaxListeners(0, this.#abortTasks.signal)
@@ -85,7 +85,7 @@ export class Worker {
     if (this.#stopPulling.signal.aborted) return
     this.#stopPulling.abort()
     this.#requests.drain()
-    const timer = setTimeout(() => this.#abortTasks.abort(), this.#grace)
+    const timer = setTimeout(() => this.#abortTasks.abort(), this.#graceMs)
     this.#abortTasks.signal.addEventListener('abort', () => clearTimeout(timer))
   }
 
@@ -104,11 +104,11 @@ export class Worker {
   /** Requests as many tasks as the worker has capacity for. */
   #refill(consumer: Consumer): void {
     if (this.#stopPulling.signal.aborted) {
-      if (this.#reserved === 0) this.#resolveStopped()
+      if (this.#reservedCount === 0) this.#resolveStopped()
       return
     }
     if (this.#isolatedTask !== null) return
-    const room = this.#capacity.getRoom(this.#reserved)
+    const room = this.#capacity.getRoom(this.#reservedCount)
     if (room > 0) void this.#pull(consumer, room)
     else if (this.#capacity.size === 0) this.#fail(createNoEngineError(null, []))
   }
@@ -117,10 +117,10 @@ export class Worker {
   async #pull(consumer: Consumer, count: number): Promise<void> {
     let unused = count
     const release = (places: number) => {
-      this.#reserved -= places
+      this.#reservedCount -= places
       this.#refill(consumer)
     }
-    this.#reserved += count
+    this.#reservedCount += count
     try {
       const request = await this.#requests.add(consumer, count)
       if (this.#stopPulling.signal.aborted || this.#isolatedTask !== null) this.#requests.drain()
@@ -162,12 +162,12 @@ export class Worker {
       this.#isolatedTask = delivery
       this.#requests.drain()
       const timeout = delay(ISOLATION_WAIT_MS, undefined, { signal: this.#stopPulling.signal, ref: false })
-      await Promise.race([Promise.allSettled(this.#running), timeout.catch(() => {})])
+      await Promise.race([Promise.allSettled(this.#runningTasks), timeout.catch(() => {})])
       if (this.#stopPulling.signal.aborted) return delivery.requeue(false, signal)
     }
     const running = this.#handle(delivery)
-    this.#running.add(running)
-    await running.finally(() => this.#running.delete(running))
+    this.#runningTasks.add(running)
+    await running.finally(() => this.#runningTasks.delete(running))
   }
 
   async #handle(delivery: Delivery): Promise<void> {

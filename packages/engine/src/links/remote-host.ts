@@ -1,7 +1,7 @@
 // A connection to a czmq-engine host over @czmq/remote, with one byte stream in each direction.
 
 import type { Context } from '@czmq/remote'
-import { type AttachOptions, ENGINES, type EnginesApi } from '../host/service-api.ts'
+import { type AttachOptions, ENGINES_INTERFACE, type EnginesApi } from '../host/service-api.ts'
 import { ByteStream } from '../message/byte-stream.ts'
 import type { Receiver } from './link.ts'
 import { StreamLink } from './stream-link.ts'
@@ -37,7 +37,7 @@ export class RemoteHost {
    * @throws RemoteError if the host refuses or cannot be reached
    */
   static async attach(context: Context, service: string, options: AttachOptions): Promise<RemoteHost> {
-    const host = await context.locate<EnginesApi>(ENGINES, { service })
+    const host = await context.locate<EnginesApi>(ENGINES_INTERFACE, { service })
     const messages = new ByteStream()
     return new RemoteHost(service, messages, await host.attach(options, messages))
   }

@@ -10,19 +10,19 @@ const MAX_CONCURRENT_LOGINS = 8
 const RETRY_DELAYS_MS = [300, 1000, 3000]
 
 export class LoginLimiter {
-  #active = 0
+  #activeCount = 0
   readonly #waiting: (() => void)[] = []
 
   /** @throws Error that quotes ssh's output and suggests a fix */
   async connect(target: SshTarget): Promise<SshConnection> {
-    if (this.#active === MAX_CONCURRENT_LOGINS)
+    if (this.#activeCount === MAX_CONCURRENT_LOGINS)
       await new Promise<void>((resolve) => this.#waiting.push(resolve))
-    else this.#active++
+    else this.#activeCount++
     try {
       return await connectWithRetries(target)
     } finally {
       const next = this.#waiting.shift()
-      if (next === undefined) this.#active--
+      if (next === undefined) this.#activeCount--
       else next()
     }
   }

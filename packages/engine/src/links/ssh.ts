@@ -114,7 +114,7 @@ export class SshLink implements Link {
    * Maps each expected message to its engine. The key is the task number for a reply, or the negated engine
    * number for READY or DIED.
    */
-  readonly #expected = new Map<number, number>()
+  readonly #expectedMessages = new Map<number, number>()
 
   /** @param receive called with each message from the engines */
   constructor({ host, process }: SshConnection, receive: Receiver) {
@@ -132,19 +132,19 @@ export class SshLink implements Link {
   start(options: EngineOptions): number {
     const engine = this.#stream.start(options)
     this.#engines.add(engine)
-    this.#expect(-engine, engine)
+    this.#expectMessage(-engine, engine)
     return engine
   }
 
   send(message: OutgoingMessage): void {
-    if (TASK_KINDS.has(message.kind)) this.#expect(message.task, message.engine ?? 0)
-    else if (message.kind === KIND.RESTART) this.#expect(-(message.engine ?? 0), message.engine ?? 0)
+    if (TASK_KINDS.has(message.kind)) this.#expectMessage(message.task, message.engine ?? 0)
+    else if (message.kind === KIND.RESTART) this.#expectMessage(-(message.engine ?? 0), message.engine ?? 0)
     this.#stream.send(message)
   }
 
   /** Stops an engine, and closes the connection after the last one. */
   async stop(engine: number): Promise<void> {
-    this.#expect(-engine, engine)
+    this.#expectMessage(-engine, engine)
     await this.#stream.stop(engine)
     if (this.#engines.size === 0) await this.#process.end()
   }
@@ -163,7 +163,7 @@ export class SshLink implements Link {
   }
 
   #handleMessage(message: IncomingMessage): void {
-    if (REPLY_KINDS.has(message.kind)) this.#settle(message.task)
+    if (REPLY_KINDS.has(message.kind)) this.#stopExpecting(message.task)
     else if (message.kind === KIND.READY) this.#handleReady(message)
     else if (message.kind === KIND.DIED) this.#handleExit(message)
     this.#receive(message)
@@ -171,30 +171,31 @@ export class SshLink implements Link {
 
   /** Replaces `host` in READY with the name that the program uses, so that `where({ host })` matches it. */
   #handleReady(message: IncomingMessage): void {
-    this.#settle(-message.engine)
+    this.#stopExpecting(-message.engine)
     const info = JSON.parse(String(message.frames[0])) as EngineInfo
     message.frames = [Buffer.from(JSON.stringify({ ...info, host: this.host }))]
   }
 
   #handleExit({ engine, frames }: IncomingMessage): void {
-    for (const [awaited, from] of this.#expected) if (from === engine) this.#expected.delete(awaited)
+    for (const [awaited, from] of this.#expectedMessages)
+      if (from === engine) this.#expectedMessages.delete(awaited)
     const { final } = JSON.parse(String(frames[0])) as DeathBody
     if (!final) {
-      this.#expect(-engine, engine)
+      this.#expectMessage(-engine, engine)
       return
     }
     this.#engines.delete(engine)
     if (this.#engines.size === 0) void this.#process.end()
-    else this.#settle(-engine)
+    else this.#stopExpecting(-engine)
   }
 
-  #expect(key: number, engine: number): void {
-    if (this.#expected.size === 0) this.#process.setBusy(true)
-    this.#expected.set(key, engine)
+  #expectMessage(key: number, engine: number): void {
+    if (this.#expectedMessages.size === 0) this.#process.setBusy(true)
+    this.#expectedMessages.set(key, engine)
   }
 
-  #settle(key: number): void {
-    this.#expected.delete(key)
-    if (this.#expected.size === 0) this.#process.setBusy(false)
+  #stopExpecting(key: number): void {
+    this.#expectedMessages.delete(key)
+    if (this.#expectedMessages.size === 0) this.#process.setBusy(false)
   }
 }

@@ -14,8 +14,8 @@ interface PartialMessage {
 
 /** Reassembles messages from the chunks of a byte stream. */
 export class MessageReader {
-  #rest: Buffer = Buffer.alloc(0)
-  #unfinished: PartialMessage | null = null
+  #remainder: Buffer = Buffer.alloc(0)
+  #partialMessage: PartialMessage | null = null
 
   /**
    * @returns the messages that this chunk completes
@@ -23,11 +23,11 @@ export class MessageReader {
    */
   read(piece: Buffer): IncomingMessage[] {
     const found: IncomingMessage[] = []
-    let at = this.#unfinished === null ? 0 : this.#fill(piece, 0, found)
-    if (this.#unfinished !== null) return found
-    const data = this.#rest.length === 0 ? piece : Buffer.concat([this.#rest, piece.subarray(at)])
-    if (this.#rest.length > 0) at = 0
-    this.#rest = this.#parse(data, at, found)
+    let at = this.#partialMessage === null ? 0 : this.#fill(piece, 0, found)
+    if (this.#partialMessage !== null) return found
+    const data = this.#remainder.length === 0 ? piece : Buffer.concat([this.#remainder, piece.subarray(at)])
+    if (this.#remainder.length > 0) at = 0
+    this.#remainder = this.#parse(data, at, found)
     return found
   }
 
@@ -49,7 +49,7 @@ export class MessageReader {
       }
       if (size < LARGE_MESSAGE_BYTES) break
       message.frames = sizes.map((each) => Buffer.allocUnsafeSlow(each))
-      this.#unfinished = { message, frame: 0, filled: 0 }
+      this.#partialMessage = { message, frame: 0, filled: 0 }
       at = this.#fill(data, body, found)
     }
     // Copy the remainder, so that a few bytes do not keep a whole chunk alive
@@ -59,22 +59,22 @@ export class MessageReader {
   /** Copies data into the unfinished message, and returns the offset of the next message. */
   #fill(data: Buffer, start: number, found: IncomingMessage[]): number {
     let at = start
-    while (this.#unfinished !== null) {
-      const { message, frame, filled } = this.#unfinished
+    while (this.#partialMessage !== null) {
+      const { message, frame, filled } = this.#partialMessage
       const target = message.frames[frame]
       if (target === undefined) {
         found.push(message)
-        this.#unfinished = null
+        this.#partialMessage = null
         break
       }
       const copied = data.copy(target, filled, at)
       at += copied
       if (filled + copied < target.length) {
-        this.#unfinished.filled += copied
+        this.#partialMessage.filled += copied
         break
       }
-      this.#unfinished.frame++
-      this.#unfinished.filled = 0
+      this.#partialMessage.frame++
+      this.#partialMessage.filled = 0
     }
     return at
   }

@@ -58,7 +58,7 @@ function encodeInferred(column: Column): EncodedColumn {
   let sent: EncodedColumn | null = null
   if (typeof first === 'boolean') sent = encodeBooleans(column, null)
   else if (types.isDate(first)) sent = encodeDates(column)
-  else if (isNumber(first) || typeof first === 'bigint') sent = numbers(column) ?? encodeBigints(column)
+  else if (isNumber(first) || typeof first === 'bigint') sent = encodeNumbers(column) ?? encodeBigints(column)
   return sent ?? ['values', column, null]
 }
 
@@ -93,7 +93,7 @@ function encodeBooleans(column: Column, type: string | null): EncodedColumn | nu
   return data && ['boolean', new Uint8Array(data), type]
 }
 
-function numbers(column: readonly unknown[]): EncodedColumn | null {
+function encodeNumbers(column: readonly unknown[]): EncodedColumn | null {
   const data = packNumbers(column, isNumber)
   return data && [areIntegers(data) && !column.some(isFloat) ? 'integer' : 'array', data, null]
 }
@@ -161,17 +161,19 @@ function getImpliedType(kind: Kind, data: Column): string | undefined {
 
 function decodeColumn(kind: Kind, data: Column): Column {
   if (kind === 'values') return compactColumn(data as unknown[])
-  const numbers = data as Float64Array
+  const encodeNumbers = data as Float64Array
   if (kind === 'boolean')
-    return mapToArray(numbers, (value) => (value === MISSING_BOOLEAN ? null : value === 1))
-  if (kind === 'date') return mapToArray(numbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
-  if (numbers.includes(Number.NaN))
-    return mapToArray(numbers, (value) => (Number.isNaN(value) ? null : value))
-  return numbers
+    return mapToArray(encodeNumbers, (value) => (value === MISSING_BOOLEAN ? null : value === 1))
+  if (kind === 'date')
+    return mapToArray(encodeNumbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
+  if (encodeNumbers.includes(Number.NaN))
+    return mapToArray(encodeNumbers, (value) => (Number.isNaN(value) ? null : value))
+  return encodeNumbers
 }
 
-function mapToArray(numbers: Float64Array, convert: (value: number) => unknown): unknown[] {
+function mapToArray(encodeNumbers: Float64Array, convert: (value: number) => unknown): unknown[] {
   const values: unknown[] = []
-  for (let index = 0; index < numbers.length; index++) values.push(convert(numbers[index] as number))
+  for (let index = 0; index < encodeNumbers.length; index++)
+    values.push(convert(encodeNumbers[index] as number))
   return values
 }

@@ -9,10 +9,10 @@ import { createInterruptError, isInterrupt, serialiseError } from './errors.ts'
 import type { AnyFunction, EngineFunction } from './functions.ts'
 import type { RunningTask } from './task.ts'
 
-export function callOnce(known: EngineFunction, work: AnyFunction, args: readonly unknown[]): unknown {
+export function callOnce(callee: EngineFunction, work: AnyFunction, args: readonly unknown[]): unknown {
   const start = performance.now()
-  const value = known.isShort ? work(...args) : runInterruptibly(() => work(...args))
-  if (!isThenable(value)) known.recordDuration(performance.now() - start)
+  const value = callee.isShort ? work(...args) : runInterruptibly(() => work(...args))
+  if (!isThenable(value)) callee.recordDuration(performance.now() - start)
   return value
 }
 
@@ -65,7 +65,7 @@ export class BatchResults {
  */
 export function callEach(
   task: RunningTask,
-  known: EngineFunction,
+  callee: EngineFunction,
   work: AnyFunction,
   items: readonly unknown[],
   results: BatchResults = new BatchResults(),
@@ -74,9 +74,9 @@ export function callEach(
     if (task.isAborted) throw createInterruptError()
     const index = results.values.length
     try {
-      const value = callOnce(known, work, [items[index]])
+      const value = callOnce(callee, work, [items[index]])
       if (isThenable(value))
-        return settle(value, results).then(() => callEach(task, known, work, items, results))
+        return addWhenSettled(value, results).then(() => callEach(task, callee, work, items, results))
       results.add(value)
     } catch (error) {
       if (isInterrupt(error)) throw error
@@ -86,7 +86,7 @@ export function callEach(
   return results
 }
 
-async function settle(value: PromiseLike<unknown>, results: BatchResults): Promise<void> {
+async function addWhenSettled(value: PromiseLike<unknown>, results: BatchResults): Promise<void> {
   const index = results.values.length
   try {
     results.add(await value)

@@ -15,18 +15,18 @@ const AsyncFunction = (async () => {}).constructor as AsyncFunction
  * The script options that make `import()` in evaluated code resolve from the working directory. Such code
  * inherits the options of the script that called the indirect `eval`.
  */
-const options = {
+const SCRIPT_OPTIONS = {
   filename: CODE_FILE,
   displayErrors: false,
   importModuleDynamically: vm.constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
 } as vm.RunningScriptOptions
-const runInWorkingFolder = <T>(code: string): T => vm.runInThisContext(code, options)
+const runInWorkingFolder = <T>(code: string): T => vm.runInThisContext(code, SCRIPT_OPTIONS)
 const indirectEval = runInWorkingFolder<(code: string) => unknown>('(code) => (0, eval)(code)')
 /** Imports a module as a file in the working directory would. */
 export const importFromWorkingFolder: (specifier: string) => Promise<Record<string, unknown>> =
   runInWorkingFolder('(specifier) => import(specifier)')
 
-const script = new vm.Script(`globalThis[Symbol.for('czmq.engine.work')]()`)
+const workScript = new vm.Script(`globalThis[Symbol.for('czmq.engine.work')]()`)
 
 /** Evaluates an expression to a function, method or class. */
 export function compile(expression: string): unknown {
@@ -92,7 +92,7 @@ export function runInterruptibly<T>(work: () => T): T {
       value = work()
     },
   })
-  whileInterruptible(() => script.runInThisContext({ breakOnSigint: true, displayErrors: false }))
+  whileInterruptible(() => workScript.runInThisContext({ breakOnSigint: true, displayErrors: false }))
   return value as T
 }
 

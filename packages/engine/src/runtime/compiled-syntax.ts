@@ -77,7 +77,7 @@ function* delegate(source: unknown): Generator<Request, unknown> {
 }
 
 /** Runs an async generator that was compiled to a synchronous generator. */
-async function* drive(
+async function* driveAsyncGenerator(
   steps: Generator,
   resume: () => IteratorResult<unknown>,
 ): AsyncGenerator<unknown, unknown> {
@@ -95,14 +95,14 @@ async function* drive(
       next = () => steps.throw(error)
       isClosed = false
     } finally {
-      if (isClosed) yield* drive(steps, () => steps.return(undefined))
+      if (isClosed) yield* driveAsyncGenerator(steps, () => steps.return(undefined))
     }
   }
 }
 
 function createAsyncGenerator(owner: unknown, args: unknown[] | null, body: () => Generator): AsyncGenerator {
   const steps = Reflect.apply(body, owner, args ?? []) as Generator
-  return drive(steps, () => steps.next())
+  return driveAsyncGenerator(steps, () => steps.next())
 }
 
 async function* iterateAsync(source: AsyncIterable<unknown>): AsyncGenerator<unknown, unknown> {

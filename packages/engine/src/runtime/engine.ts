@@ -156,7 +156,8 @@ export class Engine {
 
   /** Starts a task. A synchronous task gets its reply here; an asynchronous task stays in `#running`. */
   #begin(message: IncomingMessage): void {
-    const task = this.#findStreamTask(message)?.resume(message.task) ?? new RunningTask(message.task, report)
+    const task =
+      this.#findStreamTask(message)?.resume(message.task) ?? new RunningTask(message.task, sendReport)
     this.#running.set(task.number, task)
     try {
       const value = this.#current.run(task, () => this.#perform(message, task))
@@ -190,26 +191,26 @@ export class Engine {
   #perform({ kind, frames }: IncomingMessage, task: RunningTask): unknown {
     const [what, ...rest] = decodeBody(frames) as [never, ...unknown[]]
     if (kind === KIND.CALL) return this.#call(what, rest)
-    const known = this.#functions.get(what)
-    if (known === undefined) throw new Error('The engine has not received this function')
-    const loaded = known.loaded ?? known.load()
+    const callee = this.#functions.get(what)
+    if (callee === undefined) throw new Error('The engine has not received this function')
+    const loaded = callee.loaded ?? callee.load()
     const args = rest[0] as unknown[]
     const run = (work: AnyFunction) =>
       kind === KIND.LIST
-        ? callEach(task, known, work, args[0] as unknown[])
-        : this.#callOnce(known, work, args, task)
+        ? callEach(task, callee, work, args[0] as unknown[])
+        : this.#callOnce(callee, work, args, task)
     if (typeof loaded === 'function') return run(loaded)
     return loaded.then((work) => {
-      if (known.definition.announce) sendToHost({ kind: KIND.LOADED, task: task.number, body: 'null' })
+      if (callee.definition.announce) sendToHost({ kind: KIND.LOADED, task: task.number, body: 'null' })
       // The task was cancelled while its module was loading
       if (task.isAborted) throw createInterruptError()
       return run(work)
     })
   }
 
-  #callOnce(known: EngineFunction, work: AnyFunction, args: unknown[], task: RunningTask): unknown {
-    const value = callOnce(known, work, args)
-    const { use } = known.definition
+  #callOnce(callee: EngineFunction, work: AnyFunction, args: unknown[], task: RunningTask): unknown {
+    const value = callOnce(callee, work, args)
+    const { use } = callee.definition
     if (use !== 'setup' && use !== 'stream') return value
     return Promise.resolve(value).then((source) => {
       if (use === 'stream') this.#streams.open(args[0] as string, source, task)
@@ -220,7 +221,7 @@ export class Engine {
     const call = Object.hasOwn(this.#calls, name) ? this.#calls[name] : undefined
     if (call === undefined) throw new Error(`This version of the engine has no ${name}`)
     // Newly installed files may replace modules that are already loaded
-    if (name === 'install') for (const known of this.#functions.values()) known.reload()
+    if (name === 'install') for (const callee of this.#functions.values()) callee.reload()
     const run = () => Reflect.apply(call, undefined, args)
     return USER_CODE_CALLS.has(name) ? runInterruptibly(run) : run()
   }
@@ -254,7 +255,7 @@ export class Engine {
   }
 }
 
-function report(task: number, value: unknown): void {
+function sendReport(task: number, value: unknown): void {
   const frames: Uint8Array[] = []
   const body = encodeText(value, frames, 'report')
   sendToHost({ kind: KIND.REPORT, task, body, frames })

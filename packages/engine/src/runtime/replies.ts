@@ -11,7 +11,7 @@ export const ATOMIC_WRITE_BYTES = 8192
 
 /** Whether a script is running that SIGINT can stop at any point, even in the middle of a message. */
 let isInterruptible = false
-let deferred: Buffer[] = []
+let deferredChunks: Buffer[] = []
 /** Whether the host has stopped reading replies. */
 export let isHostGone = false
 
@@ -30,10 +30,10 @@ export function sendToHost(message: OutgoingMessage): void {
   const [first] = pieces
   if (
     isInterruptible &&
-    (pieces.length > 1 || (first?.length ?? 0) > ATOMIC_WRITE_BYTES || deferred.length > 0)
+    (pieces.length > 1 || (first?.length ?? 0) > ATOMIC_WRITE_BYTES || deferredChunks.length > 0)
   ) {
     // Copy the data, because the task may overwrite its arrays
-    deferred.push(...pieces.map((piece) => Buffer.from(piece)))
+    deferredChunks.push(...pieces.map((piece) => Buffer.from(piece)))
     return
   }
   writeAll(takeDeferred())
@@ -41,9 +41,9 @@ export function sendToHost(message: OutgoingMessage): void {
 }
 
 function takeDeferred(): Buffer[] {
-  if (deferred.length === 0) return deferred
-  const pieces = deferred
-  deferred = []
+  if (deferredChunks.length === 0) return deferredChunks
+  const pieces = deferredChunks
+  deferredChunks = []
   return pieces
 }
 

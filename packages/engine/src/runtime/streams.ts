@@ -34,7 +34,7 @@ interface OpenStream {
 }
 
 export class Streams {
-  readonly #open = new Map<string, OpenStream>()
+  readonly #openStreams = new Map<string, OpenStream>()
 
   open(key: string, source: unknown, task: RunningTask): void {
     const iterable = (typeof source === 'object' ? source : null) as
@@ -50,23 +50,23 @@ export class Streams {
           : describeValue(iterable)
       throw new TypeError(`stream() needs a generator, but the function returned ${what}`)
     }
-    this.#open.set(key, { iterator, task, isRunning: false, shortSteps: 0 })
+    this.#openStreams.set(key, { iterator, task, isRunning: false, shortSteps: 0 })
   }
 
   /** Returns a stream's task. The generator keeps one task object, although each request has a new number. */
   getTask(key: string): RunningTask | undefined {
-    return this.#open.get(key)?.task
+    return this.#openStreams.get(key)?.task
   }
 
   /** Sends the next items. Resolves to whether the generator has ended. */
   async pull(key: string): Promise<boolean> {
-    const stream = this.#open.get(key)
+    const stream = this.#openStreams.get(key)
     if (stream === undefined) throw new Error('The engine does not have this stream')
     const { number } = stream.task
     const end = performance.now() + MAX_PULL_MS
     for (let count = 0, bytes = 0; count < MAX_PULL_ITEMS && bytes < MAX_PULL_BYTES; count++) {
       const { done, value } = await readNext(stream)
-      if (done) return this.#open.delete(key)
+      if (done) return this.#openStreams.delete(key)
       const frames: Uint8Array[] = []
       const body = encodeText(isThenable(value) ? await value : value, frames, 'item')
       sendToHost({ kind: KIND.ITEM, task: number, body, frames })
@@ -77,9 +77,9 @@ export class Streams {
   }
 
   async close(key: string): Promise<void> {
-    const stream = this.#open.get(key)
+    const stream = this.#openStreams.get(key)
     if (stream === undefined) return
-    this.#open.delete(key)
+    this.#openStreams.delete(key)
     stream.task.abort()
     if (!stream.isRunning) await runInterruptibly(() => stream.iterator.return?.())
     // An async generator returns only after its pending `await` settles, so do not wait for it

@@ -63,7 +63,9 @@ export class EngineQueue {
    * The callers of `idle`. The engine does not count as idle while its process is being replaced, because
    * jobs may be waiting for the new process.
    */
-  readonly #idle = new IdleWaiters(() => this.pending === 0 && (this.#processState.isReady || this.isGone))
+  readonly #idleWaiters = new IdleWaiters(
+    () => this.pending === 0 && (this.#processState.isReady || this.isGone),
+  )
 
   constructor(
     link: Link,
@@ -85,13 +87,13 @@ export class EngineQueue {
     this.#spinner = createSpinner(settings.spin)
     this.#processes = new Processes(link, number, {
       concurrency: this.concurrency,
-      mustLoad: ({ uses }) =>
-        protocol >= MIN_PROTOCOL.uses && uses !== null && this.#sentFunctions.loadingIds.has(uses.id),
+      mustLoad: ({ callee }) =>
+        protocol >= MIN_PROTOCOL.uses && callee !== null && this.#sentFunctions.loadingIds.has(callee.id),
     })
   }
 
   /** The jobs that were sent to the current process. */
-  get #sent(): ReadonlyMap<number, SentJob<EngineQueue>> {
+  get #sentJobs(): ReadonlyMap<number, SentJob<EngineQueue>> {
     return this.#processes.current.jobs.all
   }
 
@@ -131,7 +133,7 @@ export class EngineQueue {
 
   /** The number of jobs, plus the open streams that will send more requests. */
   get jobAndStreamCount(): number {
-    return this.#sent.size + this.currentProcess.streams
+    return this.#sentJobs.size + this.currentProcess.streams
   }
 
   get pending(): number {
@@ -150,7 +152,11 @@ export class EngineQueue {
   /** Pulls jobs while the engine has capacity. Called whenever new jobs may be available. */
   pullJobs(): void {
     if (this.#processes.retired.size > 0) this.#serveRetired()
-    if (!this.#processState.isReady || this.#processState.isClosing || this.#sent.size >= MAX_JOBS_IN_FLIGHT)
+    if (
+      !this.#processState.isReady ||
+      this.#processState.isClosing ||
+      this.#sentJobs.size >= MAX_JOBS_IN_FLIGHT
+    )
       return
     const exceeded = this.#exceededLimit
     if (exceeded === null) this.#sources.sendJobs()
@@ -202,15 +208,15 @@ export class EngineQueue {
   }
 
   #hasRoom(ahead: number): boolean {
-    const { size } = this.#sent
+    const { size } = this.#sentJobs
     if (this.#exceededLimit !== null) return false
     if (size < this.concurrency) return true
     return size < MAX_JOBS_IN_FLIGHT && this.load < ahead * this.concurrency && !this.lifetime.watchesMemory
   }
 
   #send(job: Job): void {
-    if (job.uses !== null)
-      for (const message of this.#sentFunctions.prepareMessages(job.uses))
+    if (job.callee !== null)
+      for (const message of this.#sentFunctions.prepareMessages(job.callee))
         this.#link.send({ ...message, engine: this.number })
     this.lifetime.countCalls(job.calls)
     this.#processState.hadCalls ||= job.kind === KIND.CALL
@@ -243,7 +249,7 @@ export class EngineQueue {
 
   /** Resolves when the engine has finished all its jobs. */
   idle(signal?: AbortSignal): Promise<void> {
-    return this.#idle.wait(signal)
+    return this.#idleWaiters.wait(signal)
   }
 
   /** Returns a task's name, for errors and output lines. */
@@ -277,7 +283,7 @@ export class EngineQueue {
     else if (kind === KIND.REPORT || kind === KIND.ITEM) process.jobs.all.get(task)?.job.onReport(message)
     else if (process !== this.currentProcess) {
       if (kind === KIND.DIED) this.#handleRetiredExit(process, JSON.parse(String(frames[0])))
-    } else if (kind === KIND.LOADED) this.#handleLoaded(this.#sent.get(task)?.job.uses)
+    } else if (kind === KIND.LOADED) this.#handleLoaded(this.#sentJobs.get(task)?.job.callee)
     else if (kind === KIND.READY) this.#handleReady(JSON.parse(String(frames[0])))
     else if (kind === KIND.STATUS) this.#handleStatus(Number(String(frames[0])))
     else if (kind === KIND.DIED) this.#handleExit(process, JSON.parse(String(frames[0])))
@@ -289,7 +295,7 @@ export class EngineQueue {
     if (!death.final) this.statistics.died++
     settleLost(process.jobs.takeAll(), death, this)
     this.pullJobs()
-    this.#idle.check()
+    this.#idleWaiters.check()
   }
 
   #handleStatus(bytes: number): void {
@@ -297,8 +303,8 @@ export class EngineQueue {
     this.lifetime.checkInitialMemory(bytes, !this.#processState.isReady && !this.#processState.isEnding)
   }
 
-  #handleLoaded(uses: RegisteredFunction | null | undefined): void {
-    if (uses) this.#sentFunctions.loadingIds.delete(uses.id)
+  #handleLoaded(callee: RegisteredFunction | null | undefined): void {
+    if (callee) this.#sentFunctions.loadingIds.delete(callee.id)
     this.#processes.current.jobs.startTimers()
   }
 
@@ -321,7 +327,7 @@ export class EngineQueue {
   #markReady(): void {
     this.#processState.markReady()
     this.pullJobs()
-    this.#idle.check()
+    this.#idleWaiters.check()
   }
 
   /** Replaces or closes a process whose setup failed, so that it never receives tasks. */
@@ -336,13 +342,13 @@ export class EngineQueue {
     const sent = process.jobs.take(message.task)
     if (sent === undefined) return
     this.#spinner?.end()
-    if (this.#sent.size > 0) this.#spinner?.begin()
+    if (this.#sentJobs.size > 0) this.#spinner?.begin()
     if (this.#processState.isReady && process === this.currentProcess)
       this.lifetime.recordMemory(this.statistics.memory)
     settleWithReply(sent, message, this)
     process.jobs.startTimers()
     this.pullJobs()
-    this.#idle.check()
+    this.#idleWaiters.check()
   }
 
   #handleExit(process: Process<EngineQueue>, cause: DeathBody): void {
@@ -358,6 +364,6 @@ export class EngineQueue {
       for (const source of [...this.#sources.all]) source.onEngineLeft()
       this.#processes.stopRetired()
     }
-    this.#idle.check()
+    this.#idleWaiters.check()
   }
 }

@@ -74,17 +74,17 @@ export interface Origin {
 const MAX_CAPTURED_STACKS = 100
 const UNKNOWN_ORIGIN: Origin = {}
 const NO_CALLERS_SUFFIX = ' by the program'
-let pendingTasks = 0
+let pendingTaskCount = 0
 
 /**
  * Captures the call site of a task.
  *
- * @param above the function whose caller is the top frame
+ * @param entryPoint the function whose caller is the top frame
  */
-export function captureOrigin(above: (...args: never[]) => unknown): Origin {
-  if (pendingTasks >= MAX_CAPTURED_STACKS) return UNKNOWN_ORIGIN
+export function captureOrigin(entryPoint: (...args: never[]) => unknown): Origin {
+  if (pendingTaskCount >= MAX_CAPTURED_STACKS) return UNKNOWN_ORIGIN
   const origin: Origin = {}
-  Error.captureStackTrace(origin, above)
+  Error.captureStackTrace(origin, entryPoint)
   return origin
 }
 
@@ -97,14 +97,14 @@ const callCounts = new WeakMap<object, number>()
  * only for its first `MAX_CAPTURED_STACKS` calls.
  */
 export function captureCallOrigin(
-  uses: { averageMs: number | null },
-  above: (...args: never[]) => unknown,
+  callee: { averageMs: number | null },
+  entryPoint: (...args: never[]) => unknown,
 ): Origin {
-  if (uses.averageMs === null || uses.averageMs > SHORT_CALL_MS) return captureOrigin(above)
-  const count = callCounts.get(uses) ?? 0
+  if (callee.averageMs === null || callee.averageMs > SHORT_CALL_MS) return captureOrigin(entryPoint)
+  const count = callCounts.get(callee) ?? 0
   if (count === MAX_CAPTURED_STACKS) return UNKNOWN_ORIGIN
-  callCounts.set(uses, count + 1)
-  return captureOrigin(above)
+  callCounts.set(callee, count + 1)
+  return captureOrigin(entryPoint)
 }
 
 /**
@@ -122,7 +122,7 @@ export function addAsyncStack(error: unknown): unknown {
 
 /** Updates the number of pending tasks. */
 export function countPending(change: 1 | -1): void {
-  pendingTasks += change
+  pendingTaskCount += change
 }
 
 /** Matches this package's stack frames, which are hidden from users. */

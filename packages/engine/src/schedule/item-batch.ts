@@ -27,7 +27,7 @@ export interface ItemListener {
 }
 
 export class ItemBatch implements Job {
-  readonly uses: RegisteredFunction
+  readonly callee: RegisteredFunction
   readonly first: number
   readonly items: readonly unknown[]
   readonly body: string
@@ -42,27 +42,27 @@ export class ItemBatch implements Job {
    */
   constructor(
     map: ItemListener,
-    uses: RegisteredFunction,
+    callee: RegisteredFunction,
     first: number,
     items: readonly unknown[],
     deaths = 0,
   ) {
     this.#map = map
-    this.uses = uses
+    this.callee = callee
     this.first = first
     this.items = items
     this.deaths = deaths
     const frames: Uint8Array[] = []
     const place = items.length === 1 ? `item ${first}` : 'items'
     const encoded = encode(items.length === 1 ? items[0] : items, frames, place)
-    this.body = `[${uses.id},[${JSON.stringify(encoded)}]]`
+    this.body = `[${callee.id},[${JSON.stringify(encoded)}]]`
     this.frames = frames
   }
 
   /** Splits the batch in two. The first part has `count` items. */
   split(count: number): [ItemBatch, ItemBatch] {
     const part = (start: number, end?: number) =>
-      new ItemBatch(this.#map, this.uses, this.first + start, this.items.slice(start, end), this.deaths)
+      new ItemBatch(this.#map, this.callee, this.first + start, this.items.slice(start, end), this.deaths)
     return [part(0, count), part(count)]
   }
 
@@ -73,7 +73,7 @@ export class ItemBatch implements Job {
   get name(): string {
     const last = this.first + this.items.length - 1
     const items = last === this.first ? `item ${last}` : `items ${this.first} to ${last}`
-    return `${this.uses.name} of ${items}`
+    return `${this.callee.name} of ${items}`
   }
 
   get calls(): number {
@@ -85,7 +85,7 @@ export class ItemBatch implements Job {
   }
 
   get estimatedMs(): number {
-    return (this.uses.averageMs ?? Number.POSITIVE_INFINITY) * this.items.length
+    return (this.callee.averageMs ?? Number.POSITIVE_INFINITY) * this.items.length
   }
 
   get bytes(): number {
@@ -96,7 +96,7 @@ export class ItemBatch implements Job {
     if (message.kind === KIND.ERROR)
       this.#failAllWithTaskError(JSON.parse(String(message.frames[0])), message.time, engineQueue)
     else {
-      recordDuration(this.uses, message.time / this.items.length)
+      recordDuration(this.callee, message.time / this.items.length)
       this.#decode(message, engineQueue)
     }
     this.#map.onBatchEnd(this)

@@ -21,7 +21,7 @@ export interface Job<Engine> {
   readonly body: string
   readonly frames: readonly Uint8Array[]
   /** The function that the job calls; null for a built-in call. */
-  readonly uses: RegisteredFunction | null
+  readonly callee: RegisteredFunction | null
   /** The number of times the job calls the function. */
   readonly calls: number
   /** The estimated run time in milliseconds; Infinity if unknown. */

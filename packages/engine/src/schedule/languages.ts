@@ -5,16 +5,16 @@ import { createOutdatedHostError } from './task-error.ts'
 const LANGUAGE_NAMES = { node: 'JavaScript', python: 'Python' } as const
 
 /** Returns whether an engine runs the function's language. */
-export function supportsLanguage(uses: RegisteredFunction | null, { language }: EngineQueue): boolean {
-  return uses?.language === undefined || uses.language === language
+export function supportsLanguage(callee: RegisteredFunction | null, { language }: EngineQueue): boolean {
+  return callee?.language === undefined || callee.language === language
 }
 
 /** Returns whether an engine is alive, runs the function's language, and supports its binding. */
-export function canRun(uses: RegisteredFunction | null, engineQueue: EngineQueue): boolean {
+export function canRun(callee: RegisteredFunction | null, engineQueue: EngineQueue): boolean {
   return (
     !engineQueue.isGone &&
-    supportsLanguage(uses, engineQueue) &&
-    (uses?.binding === undefined || engineQueue.protocol >= uses.binding.protocol)
+    supportsLanguage(callee, engineQueue) &&
+    (callee?.binding === undefined || engineQueue.protocol >= callee.binding.protocol)
   )
 }
 
@@ -24,23 +24,23 @@ export function canRun(uses: RegisteredFunction | null, engineQueue: EngineQueue
  * @param engineQueues the engines in the pool, including those that have exited
  */
 export function createNoEngineError(
-  uses: RegisteredFunction | null,
+  callee: RegisteredFunction | null,
   engineQueues: Iterable<EngineQueue>,
 ): Error {
   const all = [...engineQueues]
-  const older = all.find((each) => !each.isGone && supportsLanguage(uses, each))
-  if (older !== undefined && uses?.binding !== undefined)
-    return createOutdatedHostError(older.name, uses.binding.feature)
-  if (all.every(({ isGone }) => isGone) || uses?.language === undefined) {
+  const older = all.find((each) => !each.isGone && supportsLanguage(callee, each))
+  if (older !== undefined && callee?.binding !== undefined)
+    return createOutdatedHostError(older.name, callee.binding.feature)
+  if (all.every(({ isGone }) => isGone) || callee?.language === undefined) {
     const cause = all.map(({ loss }) => loss).find((loss) => loss !== null)
     const text = 'There are no engines: they were closed or removed, or have died and could not be replaced'
     return cause === undefined ? new Error(text) : new Error(`${text}. ${cause.message}`, { cause })
   }
   const advice =
-    uses.language === 'node'
+    callee.language === 'node'
       ? "For Python engines, use python('…') or module()"
       : "Start engines with { language: 'python' }"
   return new TypeError(
-    `${uses.name} is in ${LANGUAGE_NAMES[uses.language]}, which none of these engines runs. ${advice}`,
+    `${callee.name} is in ${LANGUAGE_NAMES[callee.language]}, which none of these engines runs. ${advice}`,
   )
 }

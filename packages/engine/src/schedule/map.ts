@@ -25,7 +25,7 @@ export class MapRun implements JobSource, ItemListener {
   readonly ahead: number
   readonly timeout: number | undefined
   readonly #pool: Pool
-  readonly #uses: RegisteredFunction
+  readonly #callee: RegisteredFunction
   readonly #options: MapOptions
   readonly #origin: Origin
   readonly #source: ItemSource
@@ -33,11 +33,11 @@ export class MapRun implements JobSource, ItemListener {
   readonly #results: ResultBuffer
   readonly #progress: ProgressMeter
   /** The batches in flight, with their engines. */
-  readonly #running = new Map<ItemBatch, EngineQueue>()
+  readonly #runningBatches = new Map<ItemBatch, EngineQueue>()
   /** The engines that hold this map's `args`. */
   readonly #enginesWithArgs = new Set<EngineQueue>()
   /** The batches to send again: retries, and batches that had not started when their engine died. */
-  #requeued: ItemBatch[] = []
+  #requeuedBatches: ItemBatch[] = []
   readonly #readers = new WaitingReaders<Outcome>(() => this.take())
   /** The error that ended the map. */
   #failure: { error: unknown } | null = null
@@ -50,14 +50,14 @@ export class MapRun implements JobSource, ItemListener {
   #lastWantedIndex = Number.POSITIVE_INFINITY
 
   /** @param origin the call site of the map */
-  constructor(pool: Pool, uses: RegisteredFunction, items: Items, options: MapOptions, origin: Origin) {
+  constructor(pool: Pool, callee: RegisteredFunction, items: Items, options: MapOptions, origin: Origin) {
     this.ahead = options.ahead ?? DEFAULT_AHEAD_MS
     this.timeout = options.timeout
     this.#pool = pool
-    this.#uses = uses
+    this.#callee = callee
     this.#options = options
     this.#origin = origin
-    this.#window = new Window(uses, options)
+    this.#window = new Window(callee, options)
     this.#results = new ResultBuffer(options.ordered !== false)
     this.#source = new ItemSource(items, () => this.#handleSourceEvent())
     this.#progress = new ProgressMeter(options.progress, this.#source.total)
@@ -107,7 +107,7 @@ export class MapRun implements JobSource, ItemListener {
   ): Promise<void> {
     this.#stop(() => true, reason)
     this.#end()
-    this.#requeued = []
+    this.#requeuedBatches = []
     this.#readers.wake()
     await this.#source.close()
   }
@@ -118,25 +118,26 @@ export class MapRun implements JobSource, ItemListener {
   #cancelAfter(index: number): void {
     this.#lastWantedIndex = index
     this.#source.close().catch(() => {})
-    this.#requeued = this.#requeued.filter(({ first }) => first < index)
+    this.#requeuedBatches = this.#requeuedBatches.filter(({ first }) => first < index)
     this.#stop(({ first }) => first > index, new DOMException('Another item has failed', 'AbortError'))
   }
 
   #stop(isUnwanted: (items: ItemBatch) => boolean, reason: unknown): void {
-    for (const [items, engineQueue] of this.#running) if (isUnwanted(items)) engineQueue.stop(items, reason)
+    for (const [items, engineQueue] of this.#runningBatches)
+      if (isUnwanted(items)) engineQueue.stop(items, reason)
   }
 
   next(engineQueue: EngineQueue): Job | null {
-    if (this.#hasEnded || !canRun(this.#uses, engineQueue)) return null
-    let items = this.#requeued.shift() ?? this.#takeItems(engineQueue)
+    if (this.#hasEnded || !canRun(this.#callee, engineQueue)) return null
+    let items = this.#requeuedBatches.shift() ?? this.#takeItems(engineQueue)
     if (items === null) return null
     if (items.calls > engineQueue.lifetime.maxBatchLength) {
       const [first, rest] = items.split(engineQueue.lifetime.maxBatchLength)
       this.#requeue([rest])
       items = first
     }
-    this.#running.set(items, engineQueue)
-    if (this.#uses.binding !== undefined) this.#enginesWithArgs.add(engineQueue)
+    this.#runningBatches.set(items, engineQueue)
+    if (this.#callee.binding !== undefined) this.#enginesWithArgs.add(engineQueue)
     return items
   }
 
@@ -173,19 +174,22 @@ export class MapRun implements JobSource, ItemListener {
    */
   #buildBatch(first: number, items: readonly unknown[], engineQueue: EngineQueue): ItemBatch | null {
     try {
-      const batch = new ItemBatch(this, this.#uses, first, items)
+      const batch = new ItemBatch(this, this.#callee, first, items)
       this.#window.recordSize('item', items.length, batch.bytes)
       return batch
     } catch (error) {
       if (items.length === 1) this.onFailure(first, error, engineQueue)
       else this.#requeue(this.#buildSingleBatches(first, items, 0, engineQueue))
-      return this.#requeued.shift() ?? null
+      return this.#requeuedBatches.shift() ?? null
     }
   }
 
   /** Puts batches back at the front of the queue. */
   #requeue(batches: readonly ItemBatch[]): void {
-    this.#requeued = [...batches.filter(({ first }) => first <= this.#lastWantedIndex), ...this.#requeued]
+    this.#requeuedBatches = [
+      ...batches.filter(({ first }) => first <= this.#lastWantedIndex),
+      ...this.#requeuedBatches,
+    ]
   }
 
   /** Builds one batch per item, and fails the items that cannot be sent. */
@@ -198,7 +202,7 @@ export class MapRun implements JobSource, ItemListener {
     return items.flatMap((item, offset) => {
       const index = start + offset
       try {
-        return [new ItemBatch(this, this.#uses, index, [item], deaths)]
+        return [new ItemBatch(this, this.#callee, index, [item], deaths)]
       } catch (error) {
         this.onFailure(index, error, engineQueue)
         return []
@@ -221,7 +225,7 @@ export class MapRun implements JobSource, ItemListener {
   onTaskError(index: number, error: ErrorBody, engineQueue: EngineQueue): void {
     this.onFailure(
       index,
-      toTaskError(error, engineQueue, { origin: this.#origin, uses: this.#uses, item: index }),
+      toTaskError(error, engineQueue, { origin: this.#origin, callee: this.#callee, item: index }),
       engineQueue,
     )
   }
@@ -231,7 +235,7 @@ export class MapRun implements JobSource, ItemListener {
   }
 
   onEngineDeath(items: ItemBatch, death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void {
-    this.#running.delete(items)
+    this.#runningBatches.delete(items)
     if (items.deaths < (this.#options.retries ?? 0)) {
       // Retry the items one at a time, so that only the item that kills its engine fails
       this.#requeue(this.#buildSingleBatches(items.first, items.items, items.deaths + 1, engineQueue))
@@ -249,13 +253,13 @@ export class MapRun implements JobSource, ItemListener {
   }
 
   onReturned(items: ItemBatch): void {
-    this.#running.delete(items)
+    this.#runningBatches.delete(items)
     this.#requeue([items])
     this.#scheduleOffer()
   }
 
   onBatchEnd(items: ItemBatch): void {
-    this.#running.delete(items)
+    this.#runningBatches.delete(items)
     this.#readers.wake()
   }
 
@@ -265,10 +269,13 @@ export class MapRun implements JobSource, ItemListener {
 
   /** Fails the map if items remain that no engine can run. */
   #checkEngines(): void {
-    if (this.#hasEnded || [...this.#pool.engineQueues].some((engineQueue) => canRun(this.#uses, engineQueue)))
+    if (
+      this.#hasEnded ||
+      [...this.#pool.engineQueues].some((engineQueue) => canRun(this.#callee, engineQueue))
+    )
       return
-    if (this.#requeued.length > 0 || (this.#getRoom() > 0 && this.#source.take(1).length > 0))
-      this.fail(createNoEngineError(this.#uses, this.#pool.engineQueues))
+    if (this.#requeuedBatches.length > 0 || (this.#getRoom() > 0 && this.#source.take(1).length > 0))
+      this.fail(createNoEngineError(this.#callee, this.#pool.engineQueues))
     else if (this.#source.error !== null) this.fail(this.#source.error.error)
     else if (this.#isComplete()) this.#readers.wake()
   }
@@ -302,7 +309,10 @@ export class MapRun implements JobSource, ItemListener {
   }
 
   #isComplete(): boolean {
-    return this.#hasEnded || (this.#source.isEmpty && this.#running.size === 0 && this.#requeued.length === 0)
+    return (
+      this.#hasEnded ||
+      (this.#source.isEmpty && this.#runningBatches.size === 0 && this.#requeuedBatches.length === 0)
+    )
   }
 
   #complete(): null {
@@ -314,7 +324,7 @@ export class MapRun implements JobSource, ItemListener {
   #end(): void {
     this.#hasEnded = true
     this.#pool.removeSource(this)
-    for (const engineQueue of this.#enginesWithArgs) engineQueue.forget(this.#uses)
+    for (const engineQueue of this.#enginesWithArgs) engineQueue.forget(this.#callee)
     this.#enginesWithArgs.clear()
     this.#removeAbortListener()
   }

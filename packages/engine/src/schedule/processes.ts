@@ -19,7 +19,7 @@ export interface ProcessSettings<Engine> {
 }
 
 /** Task numbers are unique across all engines. */
-let lastTask = 0
+let lastTaskNumber = 0
 
 export class Processes<Engine> {
   /** The process that takes tasks. */
@@ -63,7 +63,7 @@ export class Processes<Engine> {
    * process has died, the current process receives the request and rejects it.
    */
   send(job: Job<Engine>): void {
-    const task = ++lastTask
+    const task = ++lastTaskNumber
     const { number: engine, jobs } = job.owner?.death === null ? this.get(job.owner.number) : this.current
     jobs.add(task, job)
     this.#link.send({ kind: job.kind, task, body: job.body, frames: job.frames, engine })

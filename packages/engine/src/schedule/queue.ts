@@ -11,9 +11,9 @@ import type { Task } from './task.ts'
 export class TaskQueue implements JobSource {
   readonly ahead: number
   readonly #pool: Pool
-  /** The entries before `#next` have already been taken. */
-  #waiting: (Task | undefined)[] = []
-  #next = 0
+  /** The entries before `#nextIndex` have already been taken. */
+  #waitingTasks: (Task | undefined)[] = []
+  #nextIndex = 0
   #isRequeueScheduled = false
   /** Whether the queue has ever held a stream request. If not, `nextRequest` skips the search. */
   #hasRequests = false
@@ -28,7 +28,7 @@ export class TaskQueue implements JobSource {
   }
 
   get length(): number {
-    return this.#waiting.length - this.#next
+    return this.#waitingTasks.length - this.#nextIndex
   }
 
   /** Queues a task, and returns a promise for its result. */
@@ -39,13 +39,13 @@ export class TaskQueue implements JobSource {
       return task.result
     }
     if (!this.#canRun(task)) {
-      task.fail(createNoEngineError(task.uses, this.#pool.engineQueues))
+      task.fail(createNoEngineError(task.callee, this.#pool.engineQueues))
       return task.result
     }
     task.queue = this
     if (task.owner !== null) this.#hasRequests = true
     if (signal) this.#watchSignal(signal, task)
-    this.#waiting.push(task)
+    this.#waitingTasks.push(task)
     // A queue is registered with its engines only while it has tasks, because each selection of engines has
     // its own queue
     if (this.length === 1) this.#pool.addSource(this)
@@ -55,9 +55,9 @@ export class TaskQueue implements JobSource {
 
   next(engineQueue: EngineQueue): Job | null {
     // The first task nearly always matches
-    for (let index = this.#next; index < this.#waiting.length; index++) {
-      const task = this.#waiting[index]
-      if (task === undefined || !canRun(task.uses, engineQueue)) continue
+    for (let index = this.#nextIndex; index < this.#waitingTasks.length; index++) {
+      const task = this.#waitingTasks[index]
+      if (task === undefined || !canRun(task.callee, engineQueue)) continue
       this.#remove(index)
       task.engineQueue = engineQueue
       return task
@@ -67,8 +67,8 @@ export class TaskQueue implements JobSource {
 
   nextRequest(engineQueue: EngineQueue, isWanted: (owner: StreamOwner) => boolean): Job | null {
     if (!this.#hasRequests) return null
-    const index = this.#waiting.findIndex((task) => task?.owner && isWanted(task.owner))
-    const task = this.#waiting[index]
+    const index = this.#waitingTasks.findIndex((task) => task?.owner && isWanted(task.owner))
+    const task = this.#waitingTasks[index]
     if (task === undefined) return null
     this.#remove(index)
     task.engineQueue = engineQueue
@@ -76,22 +76,22 @@ export class TaskQueue implements JobSource {
   }
 
   onEngineLeft(): void {
-    for (const task of this.#waiting.slice(this.#next)) {
+    for (const task of this.#waitingTasks.slice(this.#nextIndex)) {
       if (task === undefined || this.#canRun(task)) continue
-      this.#remove(this.#waiting.indexOf(task, this.#next))
-      task.fail(createNoEngineError(task.uses, this.#pool.engineQueues))
+      this.#remove(this.#waitingTasks.indexOf(task, this.#nextIndex))
+      task.fail(createNoEngineError(task.callee, this.#pool.engineQueues))
     }
   }
 
-  #canRun({ uses }: Task): boolean {
-    for (const engineQueue of this.#pool.engineQueues) if (canRun(uses, engineQueue)) return true
+  #canRun({ callee }: Task): boolean {
+    for (const engineQueue of this.#pool.engineQueues) if (canRun(callee, engineQueue)) return true
     return false
   }
 
   /** Puts a task whose engine has died back at the front of the queue. */
   requeue(task: Task): void {
     task.engineQueue = null
-    this.#waiting.splice(this.#next, 0, task)
+    this.#waitingTasks.splice(this.#nextIndex, 0, task)
     if (this.#isRequeueScheduled) return
     this.#isRequeueScheduled = true
     // Wait until the dead engine has returned all its tasks
@@ -103,15 +103,15 @@ export class TaskQueue implements JobSource {
   }
 
   #remove(index: number): void {
-    if (index === this.#next) {
+    if (index === this.#nextIndex) {
       // Release the task, whose arrays may be large
-      this.#waiting[index] = undefined
-      this.#next++
-    } else this.#waiting.splice(index, 1)
+      this.#waitingTasks[index] = undefined
+      this.#nextIndex++
+    } else this.#waitingTasks.splice(index, 1)
     if (this.length === 0) this.#pool.removeSource(this)
-    if (this.#next < 1024 && this.#next < this.#waiting.length) return
-    this.#waiting = this.#waiting.slice(this.#next)
-    this.#next = 0
+    if (this.#nextIndex < 1024 && this.#nextIndex < this.#waitingTasks.length) return
+    this.#waitingTasks = this.#waitingTasks.slice(this.#nextIndex)
+    this.#nextIndex = 0
   }
 
   #watchSignal(signal: AbortSignal, task: Task): void {
@@ -120,7 +120,7 @@ export class TaskQueue implements JobSource {
   }
 
   #abort(task: Task, reason: unknown): void {
-    const index = this.#waiting.indexOf(task, this.#next)
+    const index = this.#waitingTasks.indexOf(task, this.#nextIndex)
     if (index !== -1) {
       this.#remove(index)
       task.fail(reason)

@@ -21,17 +21,17 @@ export class SentFunctions {
   #lastUsedId = 0
 
   /** Returns the messages to send before a task that uses this function. */
-  prepareMessages(uses: RegisteredFunction): readonly OutgoingMessage[] {
-    const { id } = uses
+  prepareMessages(callee: RegisteredFunction): readonly OutgoingMessage[] {
+    const { id } = callee
     if (id === this.#lastUsedId) return NO_MESSAGES
     this.#lastUsedId = id
     const isKnown = this.#sentIds.delete(id)
     this.#sentIds.add(id)
     if (isKnown) return NO_MESSAGES
-    if (uses.definition.kind !== 'source') this.loadingIds.add(id)
+    if (callee.definition.kind !== 'source') this.loadingIds.add(id)
     const [oldest = id] = this.#sentIds
     return [
-      buildDefineMessage(uses),
+      buildDefineMessage(callee),
       ...(this.#sentIds.size > MAX_FUNCTIONS ? this.forget(oldest) : NO_MESSAGES),
     ]
   }

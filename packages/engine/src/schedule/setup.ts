@@ -6,7 +6,7 @@ import { type EngineDetails, toTaskError } from './task-error.ts'
 
 /** The function that prepares each process of an engine. */
 export interface Setup {
-  readonly uses: RegisteredFunction
+  readonly callee: RegisteredFunction
   /** The call site that started the engines. */
   readonly origin: Origin
 }
@@ -17,7 +17,7 @@ export class SetupJob implements Job<EngineDetails> {
   readonly name = 'setup'
   readonly body: string
   readonly frames: readonly Uint8Array[] = []
-  readonly uses: RegisteredFunction
+  readonly callee: RegisteredFunction
   readonly calls = 0
   readonly estimatedMs: number = Number.POSITIVE_INFINITY
   readonly timeout = undefined
@@ -25,15 +25,15 @@ export class SetupJob implements Job<EngineDetails> {
   readonly #onEnd: (error: Error | null) => void
 
   /** @param onEnd called with the setup's error, or with null on success */
-  constructor({ uses, origin }: Setup, onEnd: (error: Error | null) => void) {
-    this.uses = uses
-    this.body = `[${uses.id},[]]`
+  constructor({ callee, origin }: Setup, onEnd: (error: Error | null) => void) {
+    this.callee = callee
+    this.body = `[${callee.id},[]]`
     this.#origin = origin
     this.#onEnd = onEnd
   }
 
   onReply({ kind, frames }: IncomingMessage, engine: EngineDetails): void {
-    const failed = { origin: this.#origin, uses: this.uses }
+    const failed = { origin: this.#origin, callee: this.callee }
     this.#onEnd(kind === KIND.ERROR ? toTaskError(JSON.parse(String(frames[0])), engine, failed) : null)
   }
 

@@ -156,7 +156,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
       kind: KIND.CALL,
       body,
       frames: [],
-      uses: null,
+      callee: null,
       options: { ...options, retries: 0 },
     }
   }

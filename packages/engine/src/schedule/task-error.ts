@@ -29,7 +29,7 @@ export function createOutdatedHostError(engine: string, feature: string): Error 
 /** Identifies the task that failed. */
 interface FailedTask {
   origin: Origin
-  uses: RegisteredFunction | null
+  callee: RegisteredFunction | null
   /** The item's index, if the task is part of a map. */
   item?: number
 }
@@ -37,7 +37,7 @@ interface FailedTask {
 export function toTaskError(
   body: ErrorBody,
   engine: EngineDetails,
-  { origin, uses, item }: FailedTask,
+  { origin, callee, item }: FailedTask,
 ): Error {
   const isOlder = engine.protocol < MIN_PROTOCOL.uses
   if (body.travel === true) {
@@ -55,15 +55,15 @@ export function toTaskError(
       new SerializationError(createOutdatedHostError(engine.name, unknown.feature).message),
       origin,
     )
-  return new TaskError(addReplacementNote(body, engine, uses), engine.name, origin, item)
+  return new TaskError(addReplacementNote(body, engine, callee), engine.name, origin, item)
 }
 
 function addReplacementNote(
   body: ErrorBody,
   { replacement }: EngineDetails,
-  uses: RegisteredFunction | null,
+  callee: RegisteredFunction | null,
 ): ErrorBody {
-  if (replacement === null || !isAboutLostState(body, uses, replacement.hadCalls)) return body
+  if (replacement === null || !isAboutLostState(body, callee, replacement.hadCalls)) return body
   const note = `The engine was replaced ${replacement.reason}, and has lost its variables and installed files. The option setup prepares each new engine`
   return { ...body, message: `${body.message}. ${note}`, stack: `${body.stack ?? body.message}\n${note}` }
 }
@@ -71,11 +71,11 @@ function addReplacementNote(
 /** Returns whether an error concerns a missing variable, or a missing module that `install` may have sent. */
 function isAboutLostState(
   { type, code, message }: ErrorBody,
-  uses: RegisteredFunction | null,
+  callee: RegisteredFunction | null,
   hadCalls: boolean,
 ): boolean {
   if (type === 'ModuleNotFoundError' || code === 'ERR_MODULE_NOT_FOUND') return hadCalls
   // For a function sent as source, the engine has already recognised the case and reworded the message
-  if (uses?.definition.kind === 'source') return message.includes('is not defined in the engine')
+  if (callee?.definition.kind === 'source') return message.includes('is not defined in the engine')
   return type === 'NameError' || type === 'ReferenceError'
 }

@@ -16,7 +16,7 @@ export interface TaskParts {
   name: string
   body: string
   frames: readonly Uint8Array[]
-  uses: RegisteredFunction | null
+  callee: RegisteredFunction | null
   origin: Origin
   options: TaskOptions
 }
@@ -29,7 +29,7 @@ export class Task implements Job {
   readonly name: string
   readonly body: string
   readonly frames: readonly Uint8Array[]
-  readonly uses: RegisteredFunction | null
+  readonly callee: RegisteredFunction | null
   readonly options: TaskOptions
   readonly result: Promise<unknown>
   readonly #origin: Origin
@@ -43,12 +43,12 @@ export class Task implements Job {
   /** The queue to return to if the task can run again. */
   queue: { requeue(task: Task): void } | null = null
 
-  constructor({ kind, name, body, frames, uses, origin, options }: TaskParts) {
+  constructor({ kind, name, body, frames, callee, origin, options }: TaskParts) {
     this.kind = kind
     this.name = name
     this.body = body
     this.frames = frames
-    this.uses = uses
+    this.callee = callee
     this.options = options
     this.#origin = origin
     countPending(1)
@@ -63,11 +63,11 @@ export class Task implements Job {
   }
 
   get calls(): number {
-    return this.uses === null ? 0 : 1
+    return this.callee === null ? 0 : 1
   }
 
   get estimatedMs(): number {
-    return this.uses === null ? 0 : (this.uses.averageMs ?? Number.POSITIVE_INFINITY)
+    return this.callee === null ? 0 : (this.callee.averageMs ?? Number.POSITIVE_INFINITY)
   }
 
   onReply(message: IncomingMessage, engineQueue: EngineQueue): void {
@@ -77,12 +77,12 @@ export class Task implements Job {
       this.#fail(
         toTaskError(JSON.parse(String(message.frames[0])) as ErrorBody, engineQueue, {
           origin: this.#origin,
-          uses: this.uses,
+          callee: this.callee,
         }),
       )
       return
     }
-    if (this.uses !== null) recordDuration(this.uses, message.time)
+    if (this.callee !== null) recordDuration(this.callee, message.time)
     try {
       this.#resolve(this.decodeResult(message.frames))
       countPending(-1)
@@ -127,6 +127,6 @@ export class Task implements Job {
 }
 
 /** Updates the moving average of a function's call duration. */
-export function recordDuration(known: RegisteredFunction, time: number): void {
-  known.averageMs = known.averageMs === null ? time : known.averageMs + (time - known.averageMs) / 8
+export function recordDuration(callee: RegisteredFunction, time: number): void {
+  callee.averageMs = callee.averageMs === null ? time : callee.averageMs + (time - callee.averageMs) / 8
 }

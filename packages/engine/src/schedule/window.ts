@@ -20,15 +20,15 @@ const MAX_BATCH_BYTES = 1_000_000
 const MAX_WINDOW_BYTES = 64_000_000
 
 export class Window {
-  readonly #uses: RegisteredFunction
+  readonly #callee: RegisteredFunction
   readonly #options: MapOptions
   #takenCount = 0
   #readCount = 0
   /** The average sizes of an item and of a result, in bytes. */
   readonly #bytes = { item: new MovingAverage(), result: new MovingAverage() }
 
-  constructor(uses: RegisteredFunction, options: MapOptions) {
-    this.#uses = uses
+  constructor(callee: RegisteredFunction, options: MapOptions) {
+    this.#callee = callee
     this.#options = options
   }
 
@@ -64,7 +64,7 @@ export class Window {
    * the timeout applies per item.
    */
   get batchLength(): number {
-    const { averageMs } = this.#uses
+    const { averageMs } = this.#callee
     if (averageMs === null || this.#options.timeout !== undefined) return 1
     const byTime = (this.#options.ahead ?? DEFAULT_AHEAD_MS) / 2 / averageMs
     const bySize = MAX_BATCH_BYTES / this.#bytesPerItem

@@ -43,12 +43,12 @@ export interface Binding {
  */
 const MAX_CACHED_FUNCTIONS = 10_000
 
-const byTask = new WeakMap<object, RegisteredFunction>()
-const bySource = new Map<string, RegisteredFunction>()
+const cacheByTask = new WeakMap<object, RegisteredFunction>()
+const cacheBySource = new Map<string, RegisteredFunction>()
 let lastId = 0
 
 export function findRegistered(task: object): RegisteredFunction | undefined {
-  return byTask.get(task)
+  return cacheByTask.get(task)
 }
 
 /** The details for registering a function. */
@@ -64,11 +64,17 @@ export interface Registration {
 /** Registers a function and assigns it an id. */
 export function register(task: object, { name, language, source, define }: Registration): RegisteredFunction {
   const key = `${language} ${name} ${source}`
-  const entry = bySource.get(key) ?? { id: ++lastId, name, language, definition: define(), averageMs: null }
-  byTask.set(task, entry)
-  bySource.set(key, entry)
-  const [oldest = ''] = bySource.keys()
-  if (bySource.size > MAX_CACHED_FUNCTIONS) bySource.delete(oldest)
+  const entry = cacheBySource.get(key) ?? {
+    id: ++lastId,
+    name,
+    language,
+    definition: define(),
+    averageMs: null,
+  }
+  cacheByTask.set(task, entry)
+  cacheBySource.set(key, entry)
+  const [oldest = ''] = cacheBySource.keys()
+  if (cacheBySource.size > MAX_CACHED_FUNCTIONS) cacheBySource.delete(oldest)
   return entry
 }
 

@@ -9,10 +9,10 @@ import {
   type TaskError,
   task,
 } from '../../src/index.ts'
-import { all, numbers } from '../items.ts'
+import { collect, range } from '../items.ts'
 import { describeEngines } from '../started.ts'
 
-type Loose = (...args: unknown[]) => unknown
+type UntypedFunction = (...args: unknown[]) => unknown
 declare const log: unknown[]
 declare const scratch: { bytes: Uint8Array; list: number[] }
 
@@ -73,7 +73,7 @@ for (const language of ['node', 'python'] as const)
   describeEngines(`ways to call a function: ${language}`, { language, count: 1 }, (engines) => {
     const { same, join, refill, count, failing, stuck } = TASKS[language] as Record<
       keyof typeof TASKS.node,
-      Loose
+      UntypedFunction
     >
     const engine = () => engines().at(0) as Engine
     beforeEach(() => engine().set({ log: [-1] }))
@@ -84,28 +84,28 @@ for (const language of ['node', 'python'] as const)
           ? 'scratch = { bytes: Buffer.alloc(1), list: [0] }'
           : 'scratch = {"bytes": bytearray(1), "list": [0]}',
       )
-      const expected = numbers(1000).map((n) => ({ bytes: Buffer.of(n % 256), list: [n] }))
-      deepEqual(await engines().map(refill, numbers(1000)).toArray(), expected)
+      const expected = range(1000).map((n) => ({ bytes: Buffer.of(n % 256), list: [n] }))
+      deepEqual(await engines().map(refill, range(1000)).toArray(), expected)
     })
 
     it('map sends the right items if the source reuses one item object', async () => {
       function* source() {
         const item = { bytes: Buffer.alloc(1) }
-        for (const n of numbers(250)) yield Object.assign(item, { bytes: item.bytes.fill(n) })
+        for (const n of range(250)) yield Object.assign(item, { bytes: item.bytes.fill(n) })
       }
       deepEqual(
         await engines().map(same, source()).toArray(),
-        numbers(250).map((n) => ({ bytes: Buffer.of(n) })),
+        range(250).map((n) => ({ bytes: Buffer.of(n) })),
       )
     })
 
     it('map passes a snapshot of args after the item', async () => {
       const args = ['a', 1]
-      const results = engines().map(join, numbers(500), { args })
+      const results = engines().map(join, range(500), { args })
       args[0] = 'changed'
       deepEqual(
         await results.toArray(),
-        numbers(500).map((n) => `${n}-a-1`),
+        range(500).map((n) => `${n}-a-1`),
       )
       deepEqual(await engines().map(join, [1]).toArray(), ['1'])
       throws(() => engines().map(join, [1], { args: 5 as never }), /args must be an array/)
@@ -114,8 +114,10 @@ for (const language of ['node', 'python'] as const)
 
     it('the stack of an error includes the caller, even after many short calls', async function caller() {
       const parse =
-        language === 'node' ? (text: string) => JSON.parse(text) : python<Loose>('__import__("json").loads')
-      for (const _ of numbers(300)) await engines().run(parse, '1')
+        language === 'node'
+          ? (text: string) => JSON.parse(text)
+          : python<UntypedFunction>('__import__("json").loads')
+      for (const _ of range(300)) await engines().run(parse, '1')
       try {
         await engines().run(parse, '{')
         fail('it did not throw')
@@ -125,7 +127,7 @@ for (const language of ['node', 'python'] as const)
     })
 
     it('starmap spreads each item, and fails an item that is not an array', async () => {
-      const results = await all(
+      const results = await collect(
         engines()
           .starmap(join, [[1, 2], 3 as never, []], { args: ['z'] })
           .settled(),
@@ -139,12 +141,12 @@ for (const language of ['node', 'python'] as const)
     it('stream yields the items of a generator and forwards its reports', async () => {
       const reports: unknown[] = []
       deepEqual(
-        await all(
+        await collect(
           engines()
             .with({ report: (value) => reports.push(value) })
             .stream(count, 100),
         ),
-        numbers(100),
+        range(100),
       )
       deepEqual(reports, ['forty'])
     })
@@ -163,11 +165,11 @@ for (const language of ['node', 'python'] as const)
       deepEqual(await items.next(), { done: false, value: 1 })
       await rejects(items.next(), { name: 'TaskError', message: 'no more' })
       equal((await items.next()).done, true)
-      await rejects(all(engines().stream(same, 5)), /stream\(\) needs a generator/)
+      await rejects(collect(engines().stream(same, 5)), /stream\(\) needs a generator/)
     })
 
     it('stream stops on a timeout or an abort, and the engine stays usable', async () => {
-      await rejects(all(engines().with({ timeout: 100 }).stream(stuck)), { name: 'TimeoutError' })
+      await rejects(collect(engines().with({ timeout: 100 }).stream(stuck)), { name: 'TimeoutError' })
       const stop = new AbortController()
       const items = engines().with({ signal: stop.signal }).stream(count, 1e9)
       await items.next()
@@ -178,7 +180,7 @@ for (const language of ['node', 'python'] as const)
 
     if (language === 'python') {
       it('map and starmap pass named arguments', async () => {
-        const named = python<Loose>('lambda a, b=0, c=0: [a, b, c]')
+        const named = python<UntypedFunction>('lambda a, b=0, c=0: [a, b, c]')
         const options = { args: [kwargs({ c: 3 })] }
         deepEqual(await engines().map(named, [1], options).toArray(), [[1, 0, 3]])
         deepEqual(
@@ -190,11 +192,11 @@ for (const language of ['node', 'python'] as const)
       })
 
       it('map fails only the item that Python cannot decode or that raises a BaseException', async () => {
-        const picky = python<Loose>(
+        const picky = python<UntypedFunction>(
           'def picky(n):\n  if n == 700: raise GeneratorExit\n  if n == 800: raise KeyboardInterrupt\n  return {"__proto__": 1} if n == 900 else n',
         )
-        const items = numbers(1000).map((n) => (n === 600 ? new Date(8e15) : n))
-        const results = await all(engines().map(picky, items).settled())
+        const items = range(1000).map((n) => (n === 600 ? new Date(8e15) : n))
+        const results = await collect(engines().map(picky, items).settled())
         deepEqual(
           results.filter(({ status }) => status === 'rejected').map(({ index }) => index),
           [600, 700, 800, 900],
@@ -241,7 +243,7 @@ for (const language of ['node', 'python'] as const)
       })
 
       it('runs functions instrumented by test tools, and rejects import.meta with a clear error', async () => {
-        const written = (code: string) => runInThisContext(`(${code})`) as Loose
+        const written = (code: string) => runInThisContext(`(${code})`) as UntypedFunction
         equal(
           await engines().run(
             written('(n) => { cov_a1().f[0]++; return n ? (cov_a1().b[0][1]++, 2 * n) : 0 }'),
@@ -264,7 +266,7 @@ for (const language of ['node', 'python'] as const)
       const items = engines().stream(count, 1e9)
       await items.next()
       await engine().restart()
-      await rejects(all(items), EngineDied)
+      await rejects(collect(items), EngineDied)
       await rejects(engine().get('log'), (error: Error) => {
         match(error.message, /The engine was replaced by restart\(\), and has lost its variables/)
         return true

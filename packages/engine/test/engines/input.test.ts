@@ -7,9 +7,9 @@ import { type Engine, Engines, NdArray, type StartOptions } from '../../src/inde
 import { describeEngines } from '../started.ts'
 
 /** Bypasses the type checker, as a JavaScript caller would. */
-const wrong = <T>(value: unknown): T => value as T
+const unchecked = <T>(value: unknown): T => value as T
 
-const STARTS: [unknown, RegExp][] = [
+const INVALID_START_OPTIONS: [unknown, RegExp][] = [
   [{ language: 'ruby' }, /^TypeError: language must be 'node' or 'python', not "ruby"/],
   [{ count: 0 }, /^RangeError: count must be a whole number from 1 /],
   [{ count: 1.5 }, /^RangeError: count must be a whole number/],
@@ -28,29 +28,32 @@ const STARTS: [unknown, RegExp][] = [
   [{ cwd: '/no/such/folder' }, /The working folder of the engines, \/no\/such\/folder, does not exist/],
 ]
 
-const CALLS: Record<string, [(engine: Engine) => Promise<unknown>, RegExp]> = {
-  'set needs an object': [(engine) => engine.set(wrong([1])), /values must be an object .*not an array/],
-  'get needs names': [(engine) => engine.get(wrong(5)), /names must be an array of strings, not 5/],
-  'get needs strings': [(engine) => engine.get(['a', wrong(5)]), /names\[1\] must be a string, not 5/],
+const INVALID_CALLS: Record<string, [(engine: Engine) => Promise<unknown>, RegExp]> = {
+  'set needs an object': [(engine) => engine.set(unchecked([1])), /values must be an object .*not an array/],
+  'get needs names': [(engine) => engine.get(unchecked(5)), /names must be an array of strings, not 5/],
+  'get needs strings': [(engine) => engine.get(['a', unchecked(5)]), /names\[1\] must be a string, not 5/],
   'evaluate needs code': [(engine) => engine.evaluate(''), /code must not be empty/],
   'evaluate needs a string': [
-    (engine) => engine.evaluate(wrong(() => 1)),
+    (engine) => engine.evaluate(unchecked(() => 1)),
     /code must be a string, not a function/,
   ],
   'evaluate needs an object of values': [
-    (engine) => engine.evaluate('1', wrong(5)),
+    (engine) => engine.evaluate('1', unchecked(5)),
     /values must be an object .*not 5/,
   ],
   'execute needs code': [
-    (engine) => engine.execute(wrong(undefined)),
+    (engine) => engine.execute(unchecked(undefined)),
     /code must be a string, not undefined/,
   ],
   'volatile needs names': [
-    (engine) => engine.volatile('1', wrong('a')),
+    (engine) => engine.volatile('1', unchecked('a')),
     /names must be an array of strings, not "a"/,
   ],
-  'import needs a module': [(engine) => engine.import(wrong(null)), /module must be a string, not null/],
-  'install needs files': [(engine) => engine.install(wrong(5)), /install\(\) takes paths of source files/],
+  'import needs a module': [(engine) => engine.import(unchecked(null)), /module must be a string, not null/],
+  'install needs files': [
+    (engine) => engine.install(unchecked(5)),
+    /install\(\) takes paths of source files/,
+  ],
   'install needs files that exist': [
     (engine) => engine.install('/no/such/file.js'),
     /ENOENT.*\/no\/such\/file\.js/,
@@ -66,7 +69,7 @@ const CALLS: Record<string, [(engine: Engine) => Promise<unknown>, RegExp]> = {
   ],
 }
 
-const OPTIONS: [unknown, RegExp][] = [
+const INVALID_TASK_OPTIONS: [unknown, RegExp][] = [
   [{ timeout: 0 }, /^RangeError: timeout must be a number of at least 1, not 0/],
   [{ timeout: '5' }, /^TypeError: timeout must be a number/],
   [{ retries: 0.5 }, /^RangeError: retries must be a whole number/],
@@ -77,7 +80,7 @@ const OPTIONS: [unknown, RegExp][] = [
 ]
 
 describe('argument validation', () => {
-  for (const [options, message] of STARTS)
+  for (const [options, message] of INVALID_START_OPTIONS)
     it(`Engines.start rejects ${JSON.stringify(options)}`, () =>
       rejects(Engines.start(options as StartOptions), message))
 
@@ -87,11 +90,11 @@ describe('argument validation', () => {
       /^RangeError: An NdArray of shape \[2,2\] has 4 values, but its data has 3/,
     )
     throws(
-      () => new NdArray(wrong<Float64Array>([1, 2]), [2]),
+      () => new NdArray(unchecked<Float64Array>([1, 2]), [2]),
       /^TypeError: The data of an NdArray must be a typed array/,
     )
     throws(
-      () => new NdArray(new Float64Array(3), wrong(3)),
+      () => new NdArray(new Float64Array(3), unchecked(3)),
       /^TypeError: The shape of an NdArray must be an array/,
     )
   })
@@ -100,25 +103,26 @@ describe('argument validation', () => {
 describeEngines('argument checks of Engines methods', { count: 2 }, (engines) => {
   const first = () => engines().at(0) as Engine
 
-  for (const [name, [call, message]] of Object.entries(CALLS)) it(name, () => rejects(call(first()), message))
+  for (const [name, [call, message]] of Object.entries(INVALID_CALLS))
+    it(name, () => rejects(call(first()), message))
 
   it('rejects invalid task options and items', () => {
-    for (const [options, message] of OPTIONS) {
-      throws(() => engines().with(wrong(options)), message)
-      throws(() => first().with(wrong(options)), message)
-      throws(() => engines().map(() => 1, [], wrong(options)), message)
+    for (const [options, message] of INVALID_TASK_OPTIONS) {
+      throws(() => engines().with(unchecked(options)), message)
+      throws(() => first().with(unchecked(options)), message)
+      throws(() => engines().map(() => 1, [], unchecked(options)), message)
     }
     for (const items of [5, undefined])
       throws(
-        () => engines().map(() => 1, wrong<number[]>(items)),
+        () => engines().map(() => 1, unchecked<number[]>(items)),
         /^TypeError: The items of a map must be iterable/,
       )
     throws(() => engines().map(() => 1, [], { window: 0 }), /^RangeError: window/)
     throws(
-      () => engines().where(wrong({ lang: 'node' })),
+      () => engines().where(unchecked({ lang: 'node' })),
       /^TypeError: There is no option lang\. The valid options are name, /,
     )
-    throws(() => new Engines([wrong(5)]), /^TypeError: 5 is not an engine/)
+    throws(() => new Engines([unchecked(5)]), /^TypeError: 5 is not an engine/)
   })
 
   it('merges the options of chained with() calls', async () => {
@@ -153,7 +157,7 @@ describeEngines('argument checks of Engines methods', { count: 2 }, (engines) =>
 
   it('does not close the engines when a selection of them is closed', async () => {
     await rejects(
-      engines().fastest(wrong('memory')),
+      engines().fastest(unchecked('memory')),
       /^TypeError: Engines are compared by 'processor' or 'network'/,
     )
     await engines().slice(0, 1).close()

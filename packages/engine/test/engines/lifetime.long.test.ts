@@ -9,11 +9,11 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { type AnyFunction, type Engine, Engines, module, python, type StartOptions } from '../../src/index.ts'
-import { machines } from '../hosts/machines.ts'
-import { all, numbers } from '../items.ts'
+import { useMachines } from '../hosts/machines.ts'
+import { collect, range } from '../items.ts'
 import { HAS_PYTHON } from '../started.ts'
 
-type Loose = (...args: unknown[]) => unknown
+type UntypedFunction = (...args: unknown[]) => unknown
 declare const factor: number
 declare const kept: Buffer[]
 
@@ -42,7 +42,7 @@ const TASKS = {
 } satisfies Record<string, Record<string, AnyFunction>>
 
 /** Opens the file `path`, writes to it without flushing, and prints when the process exits. */
-const WRITING = {
+const WRITE_FILE_CODE = {
   node: `file = require('node:fs').createWriteStream(path); setTimeout(() => file.write('row'), 100); process.on('exit', () => console.log('bye'))`,
   python: `import atexit, ctypes\nfile = open(path, 'w'); file.write('row'); atexit.register(ctypes.CDLL(None).puts, b'bye')`,
 }
@@ -52,7 +52,7 @@ const WRITING = {
  * when the reply pipe is still full after two echoes, which take a whole iteration of the program's event
  * loop.
  */
-const PRINTING = `
+const PRINT_CODE = `
 import select, socket
 echo = socket.create_connection(('127.0.0.1', port))
 is_full = lambda: not select.select([], [4], [], 0)[1]
@@ -63,7 +63,7 @@ for _ in range(2000):
         echo.close()`
 
 /** Counts in `polls` how often an engine polls for a message. */
-const COUNTING = {
+const COUNT_POLLS_CODE = {
   node: `polls = []; require('node:async_hooks').createHook({ init: (_, type) => type === 'Immediate' && polls.push(0) }).enable()`,
   python: `from czmq_engine import spinning\npolls = []\nspinning.select = lambda *args, select=spinning.select: polls.append(0) or select(*args)`,
 }
@@ -79,11 +79,12 @@ async function nextWarning(pattern: RegExp): Promise<string> {
 }
 
 /** Runs the remote command locally, with only Python on the PATH. */
-const HERE = 'for command; do :; done; PATH=/usr/bin:/bin:/usr/local/bin SHELL=/bin/false; eval "$command"'
-const ssh = (before = '') => ({ command: '/bin/sh', args: ['-c', before + HERE] })
+const RUN_LOCALLY_SCRIPT =
+  'for command; do :; done; PATH=/usr/bin:/bin:/usr/local/bin SHELL=/bin/false; eval "$command"'
+const ssh = (before = '') => ({ command: '/bin/sh', args: ['-c', before + RUN_LOCALLY_SCRIPT] })
 
 describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
-  const { also, folder, nameserver, host, find } = machines()
+  const { also, folder, nameserver, host, find } = useMachines()
   const local = async (options: StartOptions) => also(await Engines.start({ count: 1, ...options }))
   const bySsh = async (options: StartOptions) =>
     also(await Engines.ssh(['n1'], { count: 1, ssh: ssh(), ...options }))
@@ -101,14 +102,17 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
 
   for (const [language, place, start] of places)
     describe(`${language} ${place}`, () => {
-      const { setup, scaled, grow, pids } = TASKS[language] as Record<keyof typeof TASKS.node, Loose>
+      const { setup, scaled, grow, pids } = TASKS[language] as Record<
+        keyof typeof TASKS.node,
+        UntypedFunction
+      >
 
       it('runs setup in each process, and replaces the process after exactly maxTasks items', async () => {
         const engines = await start({ language, setup: [setup, 3], maxTasks: 200 })
-        const results = (await engines.map(scaled, numbers(450)).toArray()) as [number, number][]
+        const results = (await engines.map(scaled, range(450)).toArray()) as [number, number][]
         deepEqual(
           results.map(([value]) => value),
-          numbers(450).map((n) => 3 * n),
+          range(450).map((n) => 3 * n),
         )
         const counts = [...new Set(results.map(([, pid]) => pid))].map(
           (pid) => results.filter((each) => each[1] === pid).length,
@@ -123,7 +127,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
         const items = engines.stream(pids)
         await items.next()
         equal(await engines.run(grow, 260e6), third)
-        deepEqual(new Set(await all(items)), new Set([third]))
+        deepEqual(new Set(await collect(items)), new Set([third]))
         notEqual(await engines.run(grow, 1), third)
       })
 
@@ -133,7 +137,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
         const immediates = () =>
           process.getActiveResourcesInfo().filter((name) => name === 'Immediate').length
         const before = immediates()
-        const counting = engine.execute(COUNTING[language])
+        const counting = engine.execute(COUNT_POLLS_CODE[language])
         equal(immediates(), before + 1)
         await counting
         ok((await engine.get<number[]>('polls')).length > 0)
@@ -147,7 +151,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
         const [path, lines] = [join(folder(), 'rows'), [] as string[]]
         const engines = await start({ language, output: ({ text }) => lines.push(text) })
         const engine = engines.at(0) as Engine
-        await engine.execute(WRITING[language], { path })
+        await engine.execute(WRITE_FILE_CODE[language], { path })
         const endless =
           language === 'node'
             ? 'task().report(1); for (;;);'
@@ -182,7 +186,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     const paths = starts.map((_, index) => join(folder(), String(index)))
     const steps = starts.map(
       (start, index) =>
-        `await (await Engines.${start}).at(0).execute(${JSON.stringify(WRITING[index ? 'python' : 'node'])}, { path: '${paths[index]}' })`,
+        `await (await Engines.${start}).at(0).execute(${JSON.stringify(WRITE_FILE_CODE[index ? 'python' : 'node'])}, { path: '${paths[index]}' })`,
     )
     const { stdout } = await program(steps.join('\n'))
     deepEqual(
@@ -199,7 +203,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
       await new Promise((resolve) => echo.on('listening', resolve))
       const blocked = new Promise((resolve) => echo.on('connection', (peer) => peer.pipe(peer).on('close', resolve)))
       process.stdout.cork()
-      const printing = engines.at(0).execute(${JSON.stringify(PRINTING)}, { port: echo.address().port })
+      const printing = engines.at(0).execute(${JSON.stringify(PRINT_CODE)}, { port: echo.address().port })
       await Promise.race([printing, blocked])
       console.error(process.stdout.writableLength)
       process.stdout.uncork()
@@ -218,10 +222,10 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
   })
 
   it('gives up an engine whose setup fails in its replacements', async () => {
-    const once = python<Loose>('lambda path: open(path, "x").close()')
+    const once = python<UntypedFunction>('lambda path: open(path, "x").close()')
     const engines = await local({ language: 'python', setup: [once, join(folder(), 'once')], maxTasks: 1 })
     await rejects(
-      engines.map(python<Loose>('str'), [1, 2]).toArray(),
+      engines.map(python<UntypedFunction>('str'), [1, 2]).toArray(),
       /The setup of python-\d+ failed: .*File exists/,
     )
   })
@@ -254,7 +258,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     const engines = await local({})
     const exit = (n: number) => (n === 5000 ? process.exit(3) : n)
     const failures = async (retries: number) =>
-      (await all(engines.map(exit, numbers(6000), { retries }).settled())).filter(
+      (await collect(engines.map(exit, range(6000), { retries }).settled())).filter(
         (result) => result.status === 'rejected',
       )
     const shared = await failures(0)
@@ -272,15 +276,15 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     )
     for (const name of ['slow', 'inner'])
       writeFileSync(join(folder(), `${name}.py`), 'import time\ntime.sleep(2)\ndef f(_): return 1')
-    const outcomes = async (language: 'node' | 'python', task: Loose) => {
+    const outcomes = async (language: 'node' | 'python', task: UntypedFunction) => {
       const engines = await local({ language, cwd: folder() })
-      return (await all(engines.map(task, [1, 2], { timeout: 500 }).settled())).map(
+      return (await collect(engines.map(task, [1, 2], { timeout: 500 }).settled())).map(
         ({ status }) => status === 'fulfilled',
       )
     }
     const found = await Promise.all([
-      outcomes('node', module<{ f: Loose }>('./slow.mjs').f),
-      outcomes('python', module<{ f: Loose }>('slow').f),
+      outcomes('node', module<{ f: UntypedFunction }>('./slow.mjs').f),
+      outcomes('python', module<{ f: UntypedFunction }>('slow').f),
       outcomes('python', python('lambda n: __import__("inner").f(n)')),
     ])
     deepEqual(found, [
@@ -309,7 +313,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     } as const
     const engines = also(await Engines.ssh(['n1'], options))
     equal(engines.length, availableParallelism())
-    equal(String(await engines.run(module<{ getcwd: Loose }>('os').getcwd)), realpathSync(folder()))
+    equal(String(await engines.run(module<{ getcwd: UntypedFunction }>('os').getcwd)), realpathSync(folder()))
   })
 
   it('over ssh, limits concurrent logins to eight, and retries dropped connections', async () => {
@@ -317,7 +321,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     const login = `echo + >> ${log}; sleep 0.2; echo - >> ${log}; mkdir ${log}.first 2> /dev/null && echo kex_exchange_identification >&2 || echo refused >&2; exit 255; `
     await rejects(
       Engines.ssh(
-        numbers(12).map((n) => `n${n}`),
+        range(12).map((n) => `n${n}`),
         { ssh: ssh(login) },
       ),
       (error: Error) => !error.message.includes('kex_'),

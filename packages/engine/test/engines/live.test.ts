@@ -10,7 +10,7 @@ import { type Engine, type Engines, module, TaskError } from '../../src/index.ts
 import { describeEngines } from '../started.ts'
 
 /** The parts that differ between the two languages. */
-const WORDS = {
+const SNIPPETS = {
   node: {
     greet: 'function greet(name) { return "hello " + name }',
     module: 'node:path',
@@ -33,8 +33,8 @@ const WORDS = {
   },
 } as const
 
-type Words = (typeof WORDS)[keyof typeof WORDS]
-type Case = (engine: Engine, words: Words, engines: Engines) => Promise<void>
+type Snippets = (typeof SNIPPETS)[keyof typeof SNIPPETS]
+type Case = (engine: Engine, snippets: Snippets, engines: Engines) => Promise<void>
 
 const CASES: Record<string, Case> = {
   'evaluate returns the value of an expression, and keeps the variables passed to it': async (engine) => {
@@ -74,14 +74,14 @@ const CASES: Record<string, Case> = {
     deepEqual(await engine.names(), ['other', variable].sort())
     equal(await engine.ns.other.basename('a/b'), 'b')
   },
-  'install sends source files, and replaces earlier versions': async (engine, words) => {
+  'install sends source files, and replaces earlier versions': async (engine, snippets) => {
     const folder = temporaryFolder()
-    const file = join(folder, words.file)
-    const { size } = module<{ size(values: number[]): number }>(words.installed)
+    const file = join(folder, snippets.file)
+    const { size } = module<{ size(values: number[]): number }>(snippets.installed)
     for (const more of [0, 100]) {
-      writeFileSync(file, `${words.source}${more}\n`)
+      writeFileSync(file, `${snippets.source}${more}\n`)
       equal(await engine.install(more === 0 ? file : pathToFileURL(file)), undefined)
-      equal(await engine.evaluate(words.used), 3 + more)
+      equal(await engine.evaluate(snippets.used), 3 + more)
       equal(await engine.run(size, [1, 2]), 2 + more)
     }
   },
@@ -174,5 +174,5 @@ for (const language of ['node', 'python'] as const)
     afterEach(() => engines().each.clear())
 
     for (const [name, run] of Object.entries(CASES))
-      it(name, () => run([...engines()][0] as Engine, WORDS[language], engines()))
+      it(name, () => run([...engines()][0] as Engine, SNIPPETS[language], engines()))
   })

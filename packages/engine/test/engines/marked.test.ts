@@ -2,10 +2,10 @@ import { deepEqual, equal, throws } from 'node:assert/strict'
 import { float, kwargs, python, tuple } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
-type Loose = (...args: unknown[]) => unknown
+type UntypedFunction = (...args: unknown[]) => unknown
 
 describeEngines('float() and tuple() in Python', { language: 'python', count: 1 }, (engines) => {
-  const show = python<Loose>('lambda *args, **named: repr([*args, *named.values()])')
+  const show = python<UntypedFunction>('lambda *args, **named: repr([*args, *named.values()])')
 
   it('keep their types at any depth', async () => {
     const values = [

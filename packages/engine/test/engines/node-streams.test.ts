@@ -1,5 +1,5 @@
 import { equal, ok } from 'node:assert/strict'
-import { all } from '../items.ts'
+import { collect } from '../items.ts'
 import { describeEngines } from '../started.ts'
 
 /**
@@ -20,7 +20,7 @@ async function* scriptCounts(length: number): AsyncGenerator<number> {
 
 describeEngines('a stream of a Node.js engine', { count: 1 }, (engines) => {
   it('calls a fast generator directly, even if starting an interruptible script is slow', async () => {
-    const counts = await all(engines().stream(scriptCounts, 300))
+    const counts = await collect(engines().stream(scriptCounts, 300))
     ok((counts[50] ?? 0) >= 50)
     equal(new Set(counts.slice(150)).size, 1)
   })

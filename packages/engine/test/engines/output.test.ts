@@ -4,7 +4,7 @@ import { type AnyFunction, type OutputLine, python } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
 /** Functions that print, in both languages. */
-const PRINTING = {
+const PRINT_FUNCTIONS = {
   node: {
     both: function both() {
       console.log('one\ntwo')
@@ -41,7 +41,7 @@ for (const language of ['node', 'python'] as const) {
   }
 
   describeEngines(`output of engines: ${language}`, { language, count: 1, output }, (engines) => {
-    const { both, parts, bytes, child } = PRINTING[language]
+    const { both, parts, bytes, child } = PRINT_FUNCTIONS[language]
     beforeEach(() => {
       lines.length = 0
     })

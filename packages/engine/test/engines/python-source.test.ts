@@ -7,27 +7,27 @@ import { type Engine, Engines, module, python, type StartOptions } from '../../s
 import { resolveFunction } from '../../src/tasks/source.ts'
 import { describeEngines } from '../started.ts'
 
-type Loose = (...args: unknown[]) => unknown
+type UntypedFunction = (...args: unknown[]) => unknown
 
 const options: StartOptions = { language: 'python', count: 1, env: { TZ: 'America/New_York' } }
 
 describeEngines('a python() source', options, (engines) => {
   const engine = () => engines().at(0) as Engine
-  const run = (source: string, ...args: unknown[]) => engines().run(python<Loose>(source), ...args)
+  const run = (source: string, ...args: unknown[]) => engines().run(python<UntypedFunction>(source), ...args)
   before(() => engine().set({ ten: 10 }))
 
   it('defines classes that can be unpickled in engines that ran the source; other engines suggest module()', async () => {
     const source = 'import pickle\nclass Box: pass\ndef dump(): return pickle.dumps(Box())'
     const [pickled, load] = [
       await run(source),
-      python<Loose>('lambda data: type(__import__("pickle").loads(data)).__name__'),
+      python<UntypedFunction>('lambda data: type(__import__("pickle").loads(data)).__name__'),
     ]
     await using other = await Engines.start(options)
     await rejects(
       other.run(load, pickled),
       /a python\(\) source that this engine has not run.* use module\(\)/,
     )
-    await other.run(python<Loose>(source))
+    await other.run(python<UntypedFunction>(source))
     equal(await other.run(load, pickled), 'Box')
   })
 
@@ -63,7 +63,7 @@ describeEngines('a python() source', options, (engines) => {
     deepEqual([await run(counter(0)), await run(counter(100)), await run(counter(0))], [1, 101, 2])
     deepEqual(
       await engines()
-        .map(python<Loose>(counter(0)), [0], { args: [1] })
+        .map(python<UntypedFunction>(counter(0)), [0], { args: [1] })
         .toArray(),
       [3],
     )
@@ -119,7 +119,7 @@ describeEngines('a python() source', options, (engines) => {
       for (const name of ['job.py', 'daily-job.v2.py', 'lib/tools.py'])
         writeFileSync(join(folder, name), 'def f(): return 1')
       await engine().evaluate('__import__("os").chdir(folder)', { folder })
-      const from = (name: string) => engines().run(module<{ f: Loose }>(name).f)
+      const from = (name: string) => engines().run(module<{ f: UntypedFunction }>(name).f)
       deepEqual([await from('./job.py'), await from(join(folder, 'daily-job.v2.py'))], [1, 1])
       await rejects(from('./none.py'), /use new URL\('\.\/none\.py', import\.meta\.url\)/)
       await rejects(from('tools'), /but there is lib\/tools\.py\. Set cwd/)

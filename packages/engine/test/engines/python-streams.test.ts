@@ -1,13 +1,17 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { python } from '../../src/index.ts'
-import { all, numbers } from '../items.ts'
+import { collect, range } from '../items.ts'
 import { describeEngines } from '../started.ts'
 
-type Loose = (...args: unknown[]) => unknown
+type UntypedFunction = (...args: unknown[]) => unknown
 
-const setup = python<Loose>('import decimal\ndef prepare(): decimal.setcontext(decimal.Context(prec=7))')
-const precision = python<Loose>('import decimal\ndef precision(*_): return decimal.getcontext().prec')
+const setup = python<UntypedFunction>(
+  'import decimal\ndef prepare(): decimal.setcontext(decimal.Context(prec=7))',
+)
+const precision = python<UntypedFunction>(
+  'import decimal\ndef precision(*_): return decimal.getcontext().prec',
+)
 
 for (const concurrency of [1, 4])
   describeEngines(
@@ -19,7 +23,7 @@ for (const concurrency of [1, 4])
         ['async def', 'asyncio.current_task()'],
       ])
         it(`keep their thread or asyncio task and their context while other work runs (${kind})`, async () => {
-          const steps = python<Loose>(`
+          const steps = python<UntypedFunction>(`
 import asyncio, decimal, threading
 ${kind} steps(digits):
     first = ${place}
@@ -28,7 +32,7 @@ ${kind} steps(digits):
         for _ in range(200):
             yield [${place} is first, decimal.getcontext().prec]`)
           const [one, other] = [engines().stream(steps, 3), engines().stream(steps, 5)]
-          for (const _ of numbers(100)) {
+          for (const _ of range(100)) {
             deepEqual(
               [(await one.next()).value, (await other.next()).value],
               [
@@ -39,11 +43,11 @@ ${kind} steps(digits):
             equal(await engines().run(precision), 7)
           }
           await one.return?.()
-          equal((await all(other)).length, 100)
+          equal((await collect(other)).length, 100)
         })
 
       it('can use and close a sqlite3 connection', async () => {
-        const rows = python<Loose>(`
+        const rows = python<UntypedFunction>(`
 import contextlib, sqlite3
 def rows():
     with contextlib.closing(sqlite3.connect(':memory:')) as database:
@@ -52,7 +56,7 @@ def rows():
       })
 
       it('receive a cancellation of their asyncio task at the next await', async () => {
-        const slow = python<Loose>(`
+        const slow = python<UntypedFunction>(`
 import asyncio
 async def slow():
     asyncio.get_running_loop().call_soon(asyncio.current_task().cancel)
@@ -62,24 +66,26 @@ async def slow():
         await asyncio.sleep(100)
     except asyncio.CancelledError:
         yield 'cancelled'`)
-        equal((await all(engines().stream(slow))).at(-1), 'cancelled')
+        equal((await collect(engines().stream(slow))).at(-1), 'cancelled')
       })
 
       it('are stopped by asyncio.timeout', async function () {
-        if (!(await engines().run(python<Loose>('lambda: hasattr(__import__("asyncio"), "timeout")'))))
+        if (
+          !(await engines().run(python<UntypedFunction>('lambda: hasattr(__import__("asyncio"), "timeout")')))
+        )
           skipWithout(this, 'Python 3.11')
-        const late = python<Loose>(`
+        const late = python<UntypedFunction>(`
 import asyncio
 async def late():
     async with asyncio.timeout(0.02):
         while True:
             yield 1
             await asyncio.sleep(0)`)
-        await rejects(all(engines().stream(late)), { type: 'TimeoutError' })
+        await rejects(collect(engines().stream(late)), { type: 'TimeoutError' })
       })
 
       it('inherit the context variables set by setup, like all tasks', async () => {
-        deepEqual(new Set(await engines().map(precision, numbers(20)).toArray()), new Set([7]))
+        deepEqual(new Set(await engines().map(precision, range(20)).toArray()), new Set([7]))
       })
     },
   )

@@ -2,13 +2,13 @@ import { deepEqual, equal, match, notEqual, rejects } from 'node:assert/strict'
 import { once } from 'node:events'
 import { Engines } from '../../src/index.ts'
 import { waitForExit } from '../exit.ts'
-import { all } from '../items.ts'
+import { collect } from '../items.ts'
 
 function* pids(): Generator<number> {
   for (let row = 0; row < 200; row++) yield process.pid
 }
 
-async function pidOf(stream: AsyncIterator<number>): Promise<number> {
+async function readNextPid(stream: AsyncIterator<number>): Promise<number> {
   return (await stream.next()).value
 }
 
@@ -16,13 +16,14 @@ describe('an engine that reaches its limit with open streams', () => {
   it('sends new work to a new process, and stops the old process after its last stream', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 2 })
     const [one, two, three] = [engines.stream(pids), engines.stream(pids), engines.stream(pids)]
-    const old = await pidOf(one)
-    equal(await pidOf(two), old)
-    const successor = await pidOf(three)
+    const old = await readNextPid(one)
+    equal(await readNextPid(two), old)
+    const successor = await readNextPid(three)
     notEqual(successor, old)
-    for (let row = 1; row < 150; row++) deepEqual([await pidOf(one), await pidOf(three)], [old, successor])
+    for (let row = 1; row < 150; row++)
+      deepEqual([await readNextPid(one), await readNextPid(three)], [old, successor])
     await one.return?.()
-    deepEqual(await all(two), Array(199).fill(old))
+    deepEqual(await collect(two), Array(199).fill(old))
     await waitForExit(old)
     equal(await engines.run(() => process.pid), successor)
     await engines.close()
@@ -32,33 +33,33 @@ describe('an engine that reaches its limit with open streams', () => {
   it('fails only the streams of a retired process if that process dies', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 1 })
     const [one, two] = [engines.stream(pids), engines.stream(pids)]
-    const [old] = [await pidOf(one), await pidOf(two)]
+    const [old] = [await readNextPid(one), await readNextPid(two)]
     process.kill(old, 'SIGKILL')
-    await rejects(all(one), { name: 'EngineDied', signal: 'SIGKILL' })
-    equal((await all(two)).length, 199)
+    await rejects(collect(one), { name: 'EngineDied', signal: 'SIGKILL' })
+    equal((await collect(two)).length, 199)
   })
 
   it('serves old streams while the new process is busy, and fails them on restart', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 2 })
     const [one, two] = [engines.stream(pids), engines.stream(pids)]
-    await Promise.all([pidOf(one), pidOf(two)])
+    await Promise.all([readNextPid(one), readNextPid(two)])
     const stop = new AbortController()
     const endless = rejects(engines.with({ signal: stop.signal }).run(() => new Promise(() => {})))
-    equal((await all(one)).length, 199)
+    equal((await collect(one)).length, 199)
     stop.abort()
     await endless
     await engines.at(0)?.restart()
-    await rejects(all(two), { name: 'EngineDied' })
+    await rejects(collect(two), { name: 'EngineDied' })
     equal(await engines.run(() => 1), 1)
   })
 
   it('keeps serving its streams while its last task is running', async () => {
     await using engines = await Engines.start({ count: 1, concurrency: 2, maxTasks: 2 })
     const stream = engines.stream(pids)
-    const old = await pidOf(stream)
+    const old = await readNextPid(stream)
     const stop = new AbortController()
     const endless = rejects(engines.with({ signal: stop.signal }).run(() => new Promise(() => {})))
-    deepEqual(await all(stream), Array(199).fill(old))
+    deepEqual(await collect(stream), Array(199).fill(old))
     stop.abort()
     await endless
     notEqual(await engines.run(() => process.pid), old)
@@ -67,14 +68,14 @@ describe('an engine that reaches its limit with open streams', () => {
   it('fails the streams of a retired process on close', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 1 })
     const stream = engines.stream(pids)
-    await pidOf(stream)
+    await readNextPid(stream)
     await engines.close()
-    await rejects(all(stream), /It was closed before the task finished/)
+    await rejects(collect(stream), /It was closed before the task finished/)
   })
 
   it('can be restarted while the new process starts', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 1 })
-    await pidOf(engines.stream(pids))
+    await readNextPid(engines.stream(pids))
     await engines.at(0)?.restart()
     equal(await engines.run(() => 1), 1)
   })

@@ -5,10 +5,10 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type AnyFunction, type Engines, NdArray, python, type TaskError } from '../../src/index.ts'
 import { describeEngines, HAS_NUMPY } from '../started.ts'
 
-type Same = (value: unknown) => unknown
+type IdentityFunction = (value: unknown) => unknown
 
 /** Values that Python has, too. */
-const ALIKE: Record<string, unknown> = {
+const SHARED_VALUES: Record<string, unknown> = {
   numbers: [0, -0, 0.1, 1e300, 5e-324, Number.MAX_SAFE_INTEGER, Number.NaN, Number.NEGATIVE_INFINITY],
   'large numbers, without converting them to bigint': [2 ** 53, -(2 ** 60), 1e20, 1e21],
   bigint: [2n ** 80n, -(2n ** 80n)],
@@ -40,19 +40,20 @@ const MATRICES = [
 ]
 
 /** Values that Python has no type for, each with the value that is returned instead. */
-const OTHERWISE: Record<string, [before: unknown, after: unknown]> = {
+const CONVERTED_VALUES: Record<string, [before: unknown, after: unknown]> = {
   undefined: [[undefined], [null]],
   'small bigints': [5n, 5],
   'maps with strings as keys': [new Map([['a', 1]]), { a: 1 }],
   'invalid dates': [new Date(Number.NaN), null],
 }
 
-function itKeeps(values: Record<string, unknown>, engines: () => Engines, same: AnyFunction): void {
+function itRoundTrips(values: Record<string, unknown>, engines: () => Engines, same: AnyFunction): void {
   for (const [name, value] of Object.entries(values))
-    it(`round-trips ${name}`, async () => deepStrictEqual(await engines().run(same as Same, value), value))
+    it(`round-trips ${name}`, async () =>
+      deepStrictEqual(await engines().run(same as IdentityFunction, value), value))
 }
 
-function itRefuses(language: 'node' | 'python', engines: () => Engines): void {
+function itRejectsUnsupportedValues(language: 'node' | 'python', engines: () => Engines): void {
   const refusal = { name: 'TypeError', message: /^result\.rows\[1\] is an? / }
   const code = language === 'node' ? '({ rows: [0, () => 1] })' : '{"rows": [0, object()]}'
 
@@ -94,11 +95,11 @@ function itRefuses(language: 'node' | 'python', engines: () => Engines): void {
     const same =
       language === 'node'
         ? (each: unknown) => (each === 5 ? new URL('a:b') : 1)
-        : python<Same>('lambda each: object() if each == 5 else 1')
+        : python<IdentityFunction>('lambda each: object() if each == 5 else 1')
     const items = Array.from({ length: 300 }, (_, index) => (index === 7 ? [Symbol('a')] : index))
     const failed: string[] = []
     for await (const each of engines()
-      .map(same as Same, items)
+      .map(same as IdentityFunction, items)
       .settled())
       if (each.status === 'rejected')
         failed.push(`${each.index} ${each.engine.name}: ${(each.reason as TaskError).message}`)
@@ -115,7 +116,7 @@ function itRefuses(language: 'node' | 'python', engines: () => Engines): void {
 function itSendsNumpy(engines: () => Engines): void {
   const evaluated = (code: string) => engines().run(python(`lambda: (np := __import__('numpy'), ${code})[1]`))
 
-  itKeeps({ matrices: MATRICES }, engines, python('lambda value: value'))
+  itRoundTrips({ matrices: MATRICES }, engines, python('lambda value: value'))
 
   it('passes writable numpy arrays', async () => {
     const changed = python<(values: Float64Array) => Float64Array>(
@@ -138,14 +139,14 @@ function itSendsNumpy(engines: () => Engines): void {
 }
 
 describeEngines('values in Node.js engines', { count: 1 }, (engines) => {
-  const same: Same = (value) => value
-  itKeeps(ALIKE, engines, same)
-  itKeeps(
+  const same: IdentityFunction = (value) => value
+  itRoundTrips(SHARED_VALUES, engines, same)
+  itRoundTrips(
     { matrices: MATRICES, undefined, 'maps of objects': new Map([[{ a: 1 }, new Uint8Array(3)]]) },
     engines,
     same,
   )
-  itRefuses('node', engines)
+  itRejectsUnsupportedValues('node', engines)
 })
 
 for (const [title, args] of [
@@ -153,13 +154,13 @@ for (const [title, args] of [
   ['values of Python engines without numpy', ['-S']],
 ] as const)
   describeEngines(title, { language: 'python', count: 1, args }, (engines) => {
-    const same = python<Same>('lambda value: value')
-    itKeeps(ALIKE, engines, same)
-    for (const [name, [before, after]] of Object.entries(OTHERWISE))
+    const same = python<IdentityFunction>('lambda value: value')
+    itRoundTrips(SHARED_VALUES, engines, same)
+    for (const [name, [before, after]] of Object.entries(CONVERTED_VALUES))
       it(`converts ${name}`, async () => deepStrictEqual(await engines().run(same, before), after))
 
     if (args.length === 0) {
-      itRefuses('python', engines)
+      itRejectsUnsupportedValues('python', engines)
       describeWith('numpy', HAS_NUMPY, 'with numpy', () => itSendsNumpy(engines))
     } else
       it('rejects a matrix without numpy, and explains how to install it', () =>

@@ -4,7 +4,7 @@ import { type Engine, EngineDied, Engines, TaskError } from '../../src/index.ts'
 import { describeBoth } from './tasks.ts'
 
 /** Resolves when an engine has a new process. */
-async function replaced(engine: Engine, pid: number): Promise<void> {
+async function waitForReplacement(engine: Engine, pid: number): Promise<void> {
   await until(() => engine.info.pid !== pid)
 }
 
@@ -40,7 +40,7 @@ describeBoth('the death of an engine', (language, tasks) => {
     await engine.set({ kept: 1 })
     const { pid } = engine.info
     process.kill(pid, 'SIGKILL')
-    await replaced(engine, pid)
+    await waitForReplacement(engine, pid)
     equal(await engines.run(tasks.echo, 5), 5)
     await rejects(engine.get('kept'), (error) => error instanceof TaskError && /kept/.test(error.message))
   })

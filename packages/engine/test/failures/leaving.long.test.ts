@@ -7,14 +7,14 @@ import { fileURLToPath } from 'node:url'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { TYPESCRIPT } from '../hosts/machines.ts'
+import { TYPESCRIPT_FLAGS } from '../hosts/machines.ts'
 import { HAS_PYTHON } from '../started.ts'
 
 const PROGRAM = fileURLToPath(new URL('../programs/leaving.ts', import.meta.url))
 
 const LANGUAGES = HAS_PYTHON ? ['node', 'python'] : ['node']
 
-interface Leaving {
+interface StartedProgram {
   program: ChildProcess
   /** The pids of the engines and their subprocesses. */
   pids: number[]
@@ -24,8 +24,8 @@ interface Leaving {
 describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () => {
   const folder = freshFolder()
 
-  async function leaving(how: string, languages = LANGUAGES): Promise<Leaving> {
-    const program = spawn(process.execPath, [...TYPESCRIPT, PROGRAM, how, ...languages], {
+  async function startProgram(how: string, languages = LANGUAGES): Promise<StartedProgram> {
+    const program = spawn(process.execPath, [...TYPESCRIPT_FLAGS, PROGRAM, how, ...languages], {
       stdio: ['ignore', 'pipe', how === 'throw' ? 'ignore' : 'inherit'],
       detached: true,
       env: { ...process.env, TMPDIR: folder() },
@@ -35,10 +35,10 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
   }
 
   it('leaves no processes or files behind when it is killed', async () => {
-    const { program, pids } = await leaving('loop')
-    deepEqual(running(pids), pids)
+    const { program, pids } = await startProgram('loop')
+    deepEqual(filterRunning(pids), pids)
     program.kill('SIGKILL')
-    await nothingIsLeft(pids, folder())
+    await assertNothingLeft(pids, folder())
   })
 
   for (const [how, code] of [
@@ -46,19 +46,19 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
     ['throw', 1],
   ] as const)
     it(`leaves no processes or files behind when it ends by ${how}`, async () => {
-      const { program, pids } = await leaving(how, LANGUAGES.slice(-1))
+      const { program, pids } = await startProgram(how, LANGUAGES.slice(-1))
       deepEqual(await once(program, 'exit'), [code, null])
-      await nothingIsLeft(pids, folder())
+      await assertNothingLeft(pids, folder())
     })
 
   it('exits by itself when its engines are idle', async () => {
-    const { program, pids } = await leaving('forget')
+    const { program, pids } = await startProgram('forget')
     deepEqual(await once(program, 'exit'), [0, null])
-    await nothingIsLeft(pids, folder())
+    await assertNothingLeft(pids, folder())
   })
 
   it('keeps its tasks running if it handles Ctrl-C', async () => {
-    const { program, pids, lines } = await leaving('interrupt')
+    const { program, pids, lines } = await startProgram('interrupt')
     process.kill(-(program.pid ?? 0), 'SIGINT')
     equal((await lines.next()).value, 'interrupted')
     deepEqual(
@@ -66,12 +66,12 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
       LANGUAGES.map(() => 1000),
     )
     deepEqual(await once(program, 'exit'), [0, null])
-    await nothingIsLeft(pids, folder())
+    await assertNothingLeft(pids, folder())
   })
 })
 
 /** Returns the pids that are still running. Zombies are listed by ps too, and are ignored. */
-function running(pids: readonly number[]): number[] {
+function filterRunning(pids: readonly number[]): number[] {
   const { stdout } = spawnSync('ps', ['-o', 'pid=,stat=', '-p', pids.join()], { encoding: 'utf8' })
   const found = stdout.split('\n').map((line) => line.trim().split(/\s+/))
   return pids.filter((pid) =>
@@ -79,9 +79,9 @@ function running(pids: readonly number[]): number[] {
   )
 }
 
-async function nothingIsLeft(pids: readonly number[], folder: string): Promise<void> {
+async function assertNothingLeft(pids: readonly number[], folder: string): Promise<void> {
   const left = () => [
-    ...running(pids),
+    ...filterRunning(pids),
     ...readdirSync(folder).filter((name) => name.startsWith('czmq-engine')),
   ]
   await until(() => left().length === 0, { timeout: 20_000 }).catch(() => deepEqual(left(), []))

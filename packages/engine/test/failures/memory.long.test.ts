@@ -5,18 +5,18 @@ import { describeBoth } from './tasks.ts'
 const MB = 2 ** 20
 
 /** Tracks the peak growth of this process's memory. */
-class Peak {
+class PeakMemory {
   bytes = 0
   readonly #before = process.memoryUsage.rss()
-  readonly #timer = setInterval(() => this.look(), 5)
+  readonly #timer = setInterval(() => this.sample(), 5)
 
-  look(): void {
+  sample(): void {
     this.bytes = Math.max(this.bytes, process.memoryUsage.rss() - this.#before)
   }
 
   end(): number {
     clearInterval(this.#timer)
-    this.look()
+    this.sample()
     return Math.round(this.bytes / MB)
   }
 }
@@ -43,7 +43,7 @@ describeBoth('large arrays', (language) => {
     }
     // Take the best of several runs, because other processes also slow down memory access
     const small = Math.min(await send(8), await send(8), await send(8))
-    const peak = new Peak()
+    const peak = new PeakMemory()
     await send(48)
     const most = peak.end()
     ok(most < 5 * 48, `${most} MB`)
@@ -58,7 +58,7 @@ describeBoth('large arrays', (language) => {
     function* arrays(): Generator<Float64Array> {
       for (; taken < 24; taken++) yield new Float64Array((16 * MB) / 8).fill(taken)
     }
-    const peak = new Peak()
+    const peak = new PeakMemory()
     let read = 0
     for await (const array of engines.map(same, arrays())) {
       equal(array[5], read++)

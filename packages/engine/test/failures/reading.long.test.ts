@@ -4,7 +4,7 @@ import { EngineDied, Engines } from '../../src/index.ts'
 import { describeBoth } from './tasks.ts'
 
 /** An infinite source of numbers that records how many were taken, and whether it was closed. */
-class Numbers {
+class NumberSource {
   taken = 0
   isClosed = false
 
@@ -32,10 +32,10 @@ describeBoth('maps', (language, tasks) => {
 
   for (const kind of ['now', 'later'] as const)
     it(`stop consuming an infinite source while results are not read (${kind})`, async () => {
-      const numbers = new Numbers()
+      const numbers = new NumberSource()
       const results = engines.map(tasks.echo, numbers[kind](), { window: 100 })[Symbol.asyncIterator]()
       for (let index = 0; index < 500; index++) equal((await results.next()).value, index)
-      await idle(engines)
+      await waitUntilIdle(engines)
       ok(numbers.taken <= 500 + 2 * 100 + 1, `${numbers.taken} were taken`)
       const { taken } = numbers
       await engines.run(tasks.rest, 20)
@@ -46,12 +46,12 @@ describeBoth('maps', (language, tasks) => {
 
   for (const kind of ['now', 'later'] as const)
     it(`cancel running items and close the source on break (${kind})`, async () => {
-      const numbers = new Numbers()
+      const numbers = new NumberSource()
       const pids = [...engines].map(({ info }) => info.pid)
       for await (const value of engines.map(tasks.rest, numbers[kind](), { ahead: 0 })) if (value === 3) break
       ok(numbers.isClosed)
       equal(await engines.run(tasks.echo, 5), 5)
-      await idle(engines)
+      await waitUntilIdle(engines)
       deepEqual(
         [...engines].map(({ info }) => info.pid),
         pids,
@@ -109,7 +109,7 @@ describeBoth('maps', (language, tasks) => {
   })
 
   it('are stopped by their signal', async () => {
-    const numbers = new Numbers()
+    const numbers = new NumberSource()
     const controller = new AbortController()
     await rejects(
       async () => {
@@ -119,7 +119,7 @@ describeBoth('maps', (language, tasks) => {
       { name: 'AbortError' },
     )
     ok(numbers.isClosed)
-    await idle(engines)
+    await waitUntilIdle(engines)
   })
 
   it('continue after an item times out', async () => {
@@ -193,7 +193,7 @@ describeBoth('engines with concurrency', (language, tasks) => {
 })
 
 /** Resolves when all engines are idle. */
-async function idle(engines: Engines): Promise<void> {
+async function waitUntilIdle(engines: Engines): Promise<void> {
   await Promise.all([...engines].map((engine) => engine.idle()))
 }
 

@@ -53,18 +53,18 @@ describeBoth('engines that cannot start', (language, tasks) => {
     const [engine] = engines
     writeFileSync(starts, '')
     const items = Array.from({ length: 1000 }, (_, number) => number === 5)
-    const mapped = rejects(engines.map(tasks.die, items, { retries: 1 }).toArray(), isLoss)
-    const called = rejects(engines.with({ retries: 1 }).run(tasks.die, true), isLoss)
+    const mapped = rejects(engines.map(tasks.die, items, { retries: 1 }).toArray(), checkLossError)
+    const called = rejects(engines.with({ retries: 1 }).run(tasks.die, true), checkLossError)
     // It may have begun
     const own = rejects(engine?.run(tasks.die, true) ?? Promise.resolve())
     await Promise.all([mapped, called, own])
-    await rejects(engines.run(tasks.echo, 1), isLoss)
+    await rejects(engines.run(tasks.echo, 1), checkLossError)
     equal(engine?.statistics.died, 4)
     equal(engines.length, 0)
   })
 })
 
-function isLoss(error: Error): boolean {
+function checkLossError(error: Error): boolean {
   match(error.message, /There are no engines.*exit code 3 during its start: out of order/)
   ok(error.cause instanceof EngineDied)
   return true

@@ -3,7 +3,7 @@ import { type Engine, EngineDied, Engines, python, TaskError } from '../../src/i
 import { describeBoth, describeWithPython } from './tasks.ts'
 
 /** Asserts that the engine still has the same process and variables. */
-async function isSame(engine: Engine, pid: number): Promise<void> {
+async function assertSameProcess(engine: Engine, pid: number): Promise<void> {
   equal(engine.info.pid, pid)
   equal(await engine.get('kept'), 1)
 }
@@ -32,12 +32,12 @@ describeBoth('cancelling tasks', (language, tasks) => {
 
   it('interrupts an infinite loop on timeout, and keeps the variables', async () => {
     await rejects(engine.with({ timeout: 50 }).run(tasks.loop), isTimeout)
-    await isSame(engine, pid)
+    await assertSameProcess(engine, pid)
   })
 
   it('abandons a promise that never settles on timeout, and keeps the variables', async () => {
     await rejects(engine.with({ timeout: 50 }).run(tasks.wait), isTimeout)
-    await isSame(engine, pid)
+    await assertSameProcess(engine, pid)
   })
 
   it('rejects with the reason of the aborted signal', async () => {
@@ -46,7 +46,7 @@ describeBoth('cancelling tasks', (language, tasks) => {
     const reason = new Error('changed my mind')
     controller.abort(reason)
     await rejects(running, reason)
-    await isSame(engine, pid)
+    await assertSameProcess(engine, pid)
   })
 
   it('rejects immediately if the signal is already aborted', async () => {
@@ -58,7 +58,7 @@ describeBoth('cancelling tasks', (language, tasks) => {
     const running = engine.run(tasks.loop)
     await engine.interrupt()
     await rejects(running, TaskError)
-    await isSame(engine, pid)
+    await assertSameProcess(engine, pid)
   })
 
   it('does not affect the tasks before and after the cancelled task', async () => {
@@ -70,23 +70,23 @@ describeBoth('cancelling tasks', (language, tasks) => {
     controller.abort()
     await rejects(unwanted, { name: 'AbortError' })
     deepEqual([await before, await behind], [300, 5])
-    await isSame(engine, pid)
+    await assertSameProcess(engine, pid)
   })
 
   it('interrupt() stops only the running task', async () => {
     const loop = engine.run(tasks.loop)
     const behind = engine.run(tasks.echo, 7)
     const interrupted = rejects(loop, (error) => error instanceof TaskError)
-    await started(engine)
+    await waitForTaskStart(engine)
     await engine.interrupt()
     await interrupted
     equal(await behind, 7)
-    await isSame(engine, pid)
+    await assertSameProcess(engine, pid)
   })
 
   it('interrupt() does nothing on an idle engine', async () => {
     await engine.interrupt()
-    await isSame(engine, pid)
+    await assertSameProcess(engine, pid)
   })
 
   it('does not count time spent queued towards the timeout', async () => {
@@ -137,12 +137,12 @@ describeBoth('cancelling tasks', (language, tasks) => {
       if (index % 2 === 1) deepEqual(result, { status: 'fulfilled', value: index })
       else if (result.status === 'rejected') equal((result.reason as Error).name, 'TimeoutError')
     })
-    await isSame(engine, pid)
+    await assertSameProcess(engine, pid)
   })
 })
 
 /** Gives the engine time to start its task, because no message reports the start. */
-async function started(engine: Engine): Promise<void> {
+async function waitForTaskStart(engine: Engine): Promise<void> {
   await engine.idle({ signal: AbortSignal.timeout(100) }).catch(() => {})
 }
 
@@ -159,7 +159,7 @@ describeWithPython('cancelling Python tasks that are blocked in C code', () => {
     const { pid } = engine.info
     const sleep = python<() => void>("lambda: __import__('time').sleep(1000)")
     await rejects(engines.with({ timeout: 50 }).run(sleep), isTimeout)
-    await isSame(engine, pid)
+    await assertSameProcess(engine, pid)
   })
 
   it('kills an engine that holds the GIL, and reports that as the cause', async () => {

@@ -81,7 +81,7 @@ const node: Tasks = {
   }) as unknown as Tasks['disturb'],
 }
 
-const inPython: Tasks = {
+const pythonTasks: Tasks = {
   echo: python('lambda value: value'),
   note: python(`
     def note(entry):
@@ -140,12 +140,12 @@ const inPython: Tasks = {
         time.sleep(1000)`),
 }
 
-export const TASKS = { node, python: inPython }
+export const TASKS = { node, python: pythonTasks }
 
 /** Defines the same tests for Node.js and Python engines. */
 export function describeBoth(title: string, body: (language: 'node' | 'python', tasks: Tasks) => void): void {
   describe(`${title}: Node.js`, () => body('node', node))
-  describeWith('python3', HAS_PYTHON, `${title}: Python`, () => body('python', inPython))
+  describeWith('python3', HAS_PYTHON, `${title}: Python`, () => body('python', pythonTasks))
 }
 
 /** Like `describe`, but skipped if Python is missing. */

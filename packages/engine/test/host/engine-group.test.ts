@@ -14,26 +14,26 @@ import { HAS_PYTHON } from '../started.ts'
 class Program {
   readonly #program: HostedProgram
   readonly #reader = new MessageReader()
-  readonly #said: IncomingMessage[] = []
+  readonly #received: IncomingMessage[] = []
   #changed: () => void = () => {}
 
   constructor(group: EngineGroup, options: EngineOptions) {
     this.#program = new HostedProgram(group, (pieces) => {
-      for (const piece of pieces) this.#said.push(...this.#reader.read(piece))
+      for (const piece of pieces) this.#received.push(...this.#reader.read(piece))
       this.#changed()
     })
-    this.tell(KIND.START, 0, options)
+    this.send(KIND.START, 0, options)
   }
 
-  tell(kind: number, task: number, body: unknown): void {
+  send(kind: number, task: number, body: unknown): void {
     for (const piece of pack({ kind, task, body: JSON.stringify(body), engine: 1 })) this.#program.read(piece)
   }
 
   /** Resolves to the next message of this kind. */
-  async hears(kind: number): Promise<{ task: number; body: unknown }> {
+  async receive(kind: number): Promise<{ task: number; body: unknown }> {
     for (;;) {
-      const index = this.#said.findIndex((message) => message.kind === kind)
-      const [found] = index === -1 ? [] : this.#said.splice(index, 1)
+      const index = this.#received.findIndex((message) => message.kind === kind)
+      const [found] = index === -1 ? [] : this.#received.splice(index, 1)
       if (found !== undefined) return { task: found.task, body: JSON.parse(String(found.frames[0])) }
       await new Promise<void>((resolve) => {
         this.#changed = resolve
@@ -66,44 +66,44 @@ for (const [language, { isThere, double, square, kind }] of Object.entries(LANGU
 
     it('keep the task and function ids of different programs separate', async () => {
       const [one, other] = [new Program(group, options), new Program(group, options)]
-      one.tell(KIND.DEFINE, 1, { kind, code: double })
-      other.tell(KIND.DEFINE, 1, { kind, code: square })
-      for (const program of [one, other]) program.tell(KIND.RUN, 1, [1, [7]])
-      deepEqual(await one.hears(KIND.VALUE), { task: 1, body: 14 })
-      deepEqual(await other.hears(KIND.VALUE), { task: 1, body: 49 })
+      one.send(KIND.DEFINE, 1, { kind, code: double })
+      other.send(KIND.DEFINE, 1, { kind, code: square })
+      for (const program of [one, other]) program.send(KIND.RUN, 1, [1, [7]])
+      deepEqual(await one.receive(KIND.VALUE), { task: 1, body: 14 })
+      deepEqual(await other.receive(KIND.VALUE), { task: 1, body: 49 })
       equal(group.status.length, 1)
     })
 
     it('report a death to each program, with its lost tasks', async () => {
       const [one, other] = [new Program(group, options), new Program(group, options)]
-      await one.hears(KIND.READY)
-      one.tell(KIND.CALL, 5, ['ping'])
-      await one.hears(KIND.VALUE)
+      await one.receive(KIND.READY)
+      one.send(KIND.CALL, 5, ['ping'])
+      await one.receive(KIND.VALUE)
       const endless = language === 'python' ? 'while True: pass' : 'while (true);'
-      one.tell(KIND.CALL, 6, ['execute', endless, null])
-      other.tell(KIND.CALL, 6, ['ping'])
+      one.send(KIND.CALL, 6, ['execute', endless, null])
+      other.send(KIND.CALL, 6, ['ping'])
       process.kill(group.status[0]?.pid ?? 0, 'SIGKILL')
-      deepEqual(((await one.hears(KIND.DIED)).body as DeathBody).begun, [6])
-      deepEqual(((await other.hears(KIND.DIED)).body as DeathBody).begun, [])
-      await one.hears(KIND.READY)
+      deepEqual(((await one.receive(KIND.DIED)).body as DeathBody).begun, [6])
+      deepEqual(((await other.receive(KIND.DIED)).body as DeathBody).begun, [])
+      await one.receive(KIND.READY)
     })
 
     it('can be interrupted only by the program that owns the running task', async () => {
       const [one, other] = [new Program(group, options), new Program(group, options)]
-      await other.hears(KIND.READY)
-      one.tell(KIND.CALL, 1, ['execute', slow, null])
-      other.tell(KIND.INTERRUPT, 0, null)
-      other.tell(KIND.CALL, 1, ['get', 'a'])
-      deepEqual(await other.hears(KIND.VALUE), { task: 1, body: 1 })
+      await other.receive(KIND.READY)
+      one.send(KIND.CALL, 1, ['execute', slow, null])
+      other.send(KIND.INTERRUPT, 0, null)
+      other.send(KIND.CALL, 1, ['get', 'a'])
+      deepEqual(await other.receive(KIND.VALUE), { task: 1, body: 1 })
     })
 
     it('finish the running task of a disconnected program, and drop its queued tasks', async () => {
       const [one, other] = [new Program(group, options), new Program(group, options)]
-      await other.hears(KIND.READY)
-      one.tell(KIND.CALL, 1, ['execute', slow, null])
-      one.tell(KIND.CALL, 2, ['set', { a: 2 }])
+      await other.receive(KIND.READY)
+      one.send(KIND.CALL, 1, ['execute', slow, null])
+      one.send(KIND.CALL, 2, ['set', { a: 2 }])
       one.leave()
-      other.tell(KIND.CALL, 1, ['get', 'a'])
-      deepEqual(await other.hears(KIND.VALUE), { task: 1, body: 1 })
+      other.send(KIND.CALL, 1, ['get', 'a'])
+      deepEqual(await other.receive(KIND.VALUE), { task: 1, body: 1 })
     })
   })

@@ -1,7 +1,7 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { LineSplitter } from '../../src/host/output.ts'
 
-function linesOf(...pieces: string[]): string[] {
+function splitLines(...pieces: string[]): string[] {
   const found: string[] = []
   const lines = new LineSplitter((text, isProgress) => found.push(isProgress ? `${text}…` : text))
   for (const piece of pieces) lines.add(piece)
@@ -11,11 +11,11 @@ function linesOf(...pieces: string[]): string[] {
 
 describe('LineSplitter', () => {
   it('splits at LF and CRLF, regardless of chunk boundaries', () => {
-    deepEqual(linesOf('a\r\n\nb', 'c\n', 'd\r', '\n', 'e'), ['a', '', 'bc', 'd…', 'e'])
+    deepEqual(splitLines('a\r\n\nb', 'c\n', 'd\r', '\n', 'e'), ['a', '', 'bc', 'd…', 'e'])
   })
 
   it('emits each state of a redrawn line', () => {
-    deepEqual(linesOf('\r1%', '\r2%', '\r3%\n', '4%\r', '5%\r'), ['1%…', '2%…', '3%', '4%…', '5%…'])
+    deepEqual(splitLines('\r1%', '\r2%', '\r3%\n', '4%\r', '5%\r'), ['1%…', '2%…', '3%', '4%…', '5%…'])
   })
 
   it('emits an unterminated progress line after a delay', async () => {

@@ -2,12 +2,12 @@ import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { statSync } from 'node:fs'
 import { Certificate } from 'czmq'
 import type { FindOptions } from '../../src/index.ts'
-import { machines } from './machines.ts'
+import { useMachines } from './machines.ts'
 
 const TCP = 'tcp://127.0.0.1:*'
 
 describe('A host of engines', () => {
-  const { nameserver, host, find, folder } = machines()
+  const { nameserver, host, find, folder } = useMachines()
 
   it('refuses to start on a public address without authentication', async () => {
     const certificate = Certificate.generate()

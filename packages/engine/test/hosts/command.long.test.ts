@@ -3,10 +3,10 @@ import { chmodSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { Certificate } from 'czmq'
 import { until } from '../../../../test/helpers/until.ts'
-import { COMMAND, machines } from './machines.ts'
+import { COMMAND, useMachines } from './machines.ts'
 
 describe('The command czmq-engine', () => {
-  const { nameserver, host, command, program, find, folder } = machines()
+  const { nameserver, host, command, program, find, folder } = useMachines()
 
   const run = async (...args: string[]) => {
     const made = command(...args)

@@ -2,20 +2,20 @@ import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { Context } from '@czmq/remote'
 import { until } from '../../../../test/helpers/until.ts'
 import { EngineDied, type Engines } from '../../src/index.ts'
-import { machines } from './machines.ts'
+import { useMachines } from './machines.ts'
 
 /** Takes long enough for all engines to get some of the work. */
-const slowly = async (value: number) => {
+const doubleSlowly = async (value: number) => {
   await new Promise((resolve) => setTimeout(resolve, 10))
   return value * 2
 }
 
-const numbers = (count: number) => Array.from({ length: count }, (_, index) => index)
-const doubled = (count: number) => numbers(count).map((value) => value * 2)
-const processesOf = (engines: Engines) => [...engines].map(({ info }) => info.pid)
+const range = (count: number) => Array.from({ length: count }, (_, index) => index)
+const doubledRange = (count: number) => range(count).map((value) => value * 2)
+const getPids = (engines: Engines) => [...engines].map(({ info }) => info.pid)
 
 describe('Engines.find', () => {
-  const { nameserver, host, command, find, folder, also } = machines()
+  const { nameserver, host, command, find, folder, also } = useMachines()
 
   it('uses the engines of all hosts together', async () => {
     const names = await nameserver()
@@ -23,7 +23,7 @@ describe('Engines.find', () => {
     await host({ nameserver: names.address, address: 'tcp://127.0.0.1:*', insecure: true, count: 2 })
     const engines = await find({ nameserver: names.address })
     await until(() => engines.length === 3)
-    deepEqual(await engines.map(slowly, numbers(60)).toArray(), doubled(60))
+    deepEqual(await engines.map(doubleSlowly, range(60)).toArray(), doubledRange(60))
     for (const { statistics } of engines) ok(statistics.done > 0)
     await engines.close()
     equal(engines.length, 0)
@@ -42,12 +42,12 @@ describe('Engines.find', () => {
     const names = await nameserver()
     const first = await host({ nameserver: names.address })
     const engines = await find({ nameserver: names.address })
-    const before = processesOf(engines)
+    const before = getPids(engines)
     let wanted = true
     const endless = function* () {
       for (let index = 0; wanted; index++) yield index
     }
-    const results = engines.map(slowly, endless()).settled()
+    const results = engines.map(doubleSlowly, endless()).settled()
     const second = host({ nameserver: names.address })
     let ended: Promise<void> | null = null
     for await (const result of results) {
@@ -59,7 +59,7 @@ describe('Engines.find', () => {
     }
     await ended
     await second
-    ok(!before.includes(processesOf(engines)[0] ?? 0))
+    ok(!before.includes(getPids(engines)[0] ?? 0))
   })
 
   it('fails the tasks of a killed host, or reruns them on another host if retries is set', async () => {
@@ -70,13 +70,13 @@ describe('Engines.find', () => {
     const engines = await find({ nameserver: names.address, patience: 200 })
     const endless = engines.run(() => new Promise(() => {}))
     const forgotten = endless.catch((error: unknown) => error)
-    const all = engines.map(slowly, numbers(100), { retries: 1 }).toArray()
+    const all = engines.map(doubleSlowly, range(100), { retries: 1 }).toArray()
     await host({ nameserver: names.address })
     await until(() => engines.length === 2)
     killed.process.kill('SIGKILL')
     ok((await forgotten) instanceof EngineDied)
     await rejects(endless, /The connection to its host \/engines\/.* was lost/)
-    deepEqual(await all, doubled(100))
+    deepEqual(await all, doubledRange(100))
     await until(() => engines.length === 1)
   })
 

@@ -3,11 +3,11 @@ import { join } from 'node:path'
 import { Forwarder } from '../../../../test/helpers/forwarder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { EngineDied } from '../../src/index.ts'
-import { machines } from './machines.ts'
+import { useMachines } from './machines.ts'
 
 describe('A lost connection', function () {
   this.timeout(180_000)
-  const { nameserver, host, find, program, also } = machines()
+  const { nameserver, host, find, program, also } = useMachines()
 
   const connectThroughForwarder = async (patience: number) => {
     const names = await nameserver()

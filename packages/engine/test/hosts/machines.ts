@@ -10,7 +10,7 @@ import { EngineService, type ServiceOptions } from '../../src/host/service.ts'
 import { Engines, type FindOptions } from '../../src/index.ts'
 
 /** The Node.js options for running TypeScript, which engines inherit. This loader is faster than tsx. */
-export const TYPESCRIPT: readonly string[] = [
+export const TYPESCRIPT_FLAGS: readonly string[] = [
   '--import',
   join(import.meta.dirname, '../../../../scripts/test/loader.mjs'),
 ]
@@ -25,7 +25,7 @@ export class Program {
   err = ''
 
   constructor(file: string, args: readonly string[]) {
-    const loader = file.endsWith('.ts') ? TYPESCRIPT : []
+    const loader = file.endsWith('.ts') ? TYPESCRIPT_FLAGS : []
     this.process = spawn(process.execPath, [...loader, file, ...args], {
       stdio: ['ignore', 'pipe', 'pipe'],
     })
@@ -67,7 +67,7 @@ export interface Machines {
 }
 
 /** Returns factories whose resources are closed after each test. */
-export function machines(): Machines {
+export function useMachines(): Machines {
   let number = 0
   const closers: (() => unknown)[] = []
   const also = <T extends { close(): unknown }>(made: T): T => {

@@ -5,8 +5,8 @@ import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/br
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { checkAccessible, waitForText } from '../../../../test/helpers/tab.ts'
 import { type Engines, task } from '../../src/index.ts'
-import { all, numbers } from '../items.ts'
-import { machines } from './machines.ts'
+import { collect, range } from '../items.ts'
+import { useMachines } from './machines.ts'
 
 function download(item: number): number {
   if (item % 2 === 1) throw Object.assign(new TypeError('a secret'), { code: 'ECONNREFUSED' })
@@ -19,7 +19,7 @@ function compute(): never {
 }
 
 /** Starts `compute`. Once it is running, resolves to a function that cancels it. */
-async function computing(engines: Engines): Promise<() => Promise<void>> {
+async function startComputing(engines: Engines): Promise<() => Promise<void>> {
   const stop = new AbortController()
   let ended = Promise.resolve()
   await new Promise((report) => {
@@ -32,7 +32,7 @@ async function computing(engines: Engines): Promise<() => Promise<void>> {
 }
 
 describe('the tasks of a host', () => {
-  const { nameserver, host, find, also } = machines()
+  const { nameserver, host, find, also } = useMachines()
 
   async function start() {
     const { address } = await nameserver()
@@ -46,17 +46,17 @@ describe('the tasks of a host', () => {
   it('appear in its metrics, with their error classes', async () => {
     const { service, engines, url } = await start()
     const metrics = async () => (await fetch(`${url}metrics`)).text()
-    await all(engines.map(download, numbers(1000)).settled())
+    await collect(engines.map(download, range(1000)).settled())
     function* rows(): Generator<number> {
       yield 1
       throw new RangeError('no more')
     }
-    await rejects(all(engines.stream(rows)))
+    await rejects(collect(engines.stream(rows)))
     const wait = () => new Promise(() => {})
     await rejects(engines.with({ timeout: 10 }).run(wait), { name: 'TimeoutError' })
     const crash = () => process.kill(process.pid, 'SIGKILL')
     await rejects(engines.run(crash), { name: 'EngineDied' })
-    const cancel = await computing(engines)
+    const cancel = await startComputing(engines)
     match(await metrics(), /^czmq_remote_calls_in_flight\{.*method="task compute"\} 1$/m)
     const [engine] = (await service.status()).engines
     deepEqual(
@@ -92,14 +92,14 @@ describe('the tasks of a host', () => {
       const { engines, url } = await start()
       const { page, errors } = await openPage(also(await launchBrowser()))
       await engines.map(download, [0, 2]).toArray()
-      const cancel = await computing(engines)
+      const cancel = await startComputing(engines)
       await page.goto(url)
       await waitForText(page, 'tr.up [data-label="In flight"]', /^1$/)
       await page.goto(`${url}#/table?title=Engines`)
       await waitForText(page, 'tr', /busycompute[\d.]+ m?s\d+/)
       await cancel()
 
-      await all(engines.map(download, [1, 3, 5]).settled())
+      await collect(engines.map(download, [1, 3, 5]).settled())
       await page.goto(`${url}#/`)
       await waitForText(page, 'tr', /^Failing\/host.*3 of \d calls failed.*TypeError ECONNREFUSED/)
       await page.goto(`${url}#/instance?name=/host`)

@@ -1,10 +1,10 @@
 import { equal } from 'node:assert/strict'
 import { EtcdStore, JournalStore, type Store } from '@czmq/remote'
 import { describeWithEtcd, EtcdServer } from '../../../../test/helpers/etcd.ts'
-import { machines } from './machines.ts'
+import { useMachines } from './machines.ts'
 
 describe('A restarted nameserver', () => {
-  const { folder, nameserver, host, find, also } = machines()
+  const { folder, nameserver, host, find, also } = useMachines()
 
   /** Asserts that a restarted nameserver still knows the hosts, and that engines in use are unaffected. */
   const survives = async (open: () => Promise<Store>) => {

@@ -9,7 +9,7 @@ import { Program } from './program.ts'
 import type * as Tasks from './tasks.ts'
 
 const { note, endProgram } = module<typeof Tasks>(new URL('./tasks.ts', import.meta.url))
-const values = (length: number): number[] => Array.from({ length }, (_, index) => index)
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index)
 
 describeNats('A queue whose programs are killed', function (nats) {
   this.timeout(180_000)
@@ -24,7 +24,7 @@ describeNats('A queue whose programs are killed', function (nats) {
   }
 
   it('loses no result when a worker, the reader and the server are killed', async () => {
-    const options = nats().fresh({ ackWait: 1000 })
+    const options = nats().createQueueOptions({ ackWait: 1000 })
     const { name } = options
     const file = join(folder(), 'all')
     await using queue = await JetStreamQueue.open(options)
@@ -32,13 +32,13 @@ describeNats('A queue whose programs are killed', function (nats) {
     await using worker = new Program('worker.ts', nats().address, name)
     await using reader = new Program('reader.ts', nats().address, name, 'night', file, '400')
     // Let each worker finish some tasks before it is killed
-    for (const value of values(60)) deepEqual(await reader.line(), String(value * 2))
+    for (const value of range(60)) deepEqual(await reader.readLine(), String(value * 2))
     const end = new AbortController()
     const served = queue.serve(engines, { signal: end.signal })
     await worker.kill()
-    for (const value of values(60)) deepEqual(await reader.line(), String((60 + value) * 2))
+    for (const value of range(60)) deepEqual(await reader.readLine(), String((60 + value) * 2))
     await reader.kill()
-    const items = values(400).map((value) => ({ file, value, time: 5 }))
+    const items = range(400).map((value) => ({ file, value, time: 5 }))
     const seen: number[] = []
     for await (const result of queue.map(note, items, { id: 'night', window: 20 })) {
       if (seen.push(result) !== 100 && seen.length !== 200) continue
@@ -47,14 +47,14 @@ describeNats('A queue whose programs are killed', function (nats) {
     }
     deepEqual(
       seen,
-      values(400).map((value) => value * 2),
+      range(400).map((value) => value * 2),
     )
     end.abort()
     await served
     const counts = runs(file)
     deepEqual(
       [...counts.keys()].sort((one, other) => one - other),
-      values(400),
+      range(400),
     )
     // Only the killed worker's tasks run twice, and a few that were running when the server was killed
     const again = [...counts.values()].filter((times) => times > 1).length
@@ -62,7 +62,7 @@ describeNats('A queue whose programs are killed', function (nats) {
   })
 
   it('fails a task that keeps killing workers, after its last retry', async () => {
-    const options = nats().fresh({ ackWait: 500 })
+    const options = nats().createQueueOptions({ ackWait: 500 })
     await using queue = await JetStreamQueue.open(options)
     const file = join(folder(), 'deadly')
     const results = queue.map(endProgram, [{ file, value: 7 }], { id: 'deadly', retries: 1 }).toArray()

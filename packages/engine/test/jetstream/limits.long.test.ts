@@ -6,7 +6,7 @@ import { connect } from '@nats-io/transport-node'
 import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { Engines, Table } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
-import { all } from '../items.ts'
+import { collect } from '../items.ts'
 import { describeNats, Nats } from './nats.ts'
 
 const twice = (n: number) => 2 * n
@@ -19,16 +19,16 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
   after(() => engines.close())
 
   /** Serves a queue until it is closed. */
-  function served(queue: JetStreamQueue): JetStreamQueue {
+  function openAndServe(queue: JetStreamQueue): JetStreamQueue {
     void queue.serve(engines)
     return queue
   }
 
   it('truncates an error that is too large for a message, and continues', async () => {
-    await using queue = served(await nats().open())
+    await using queue = openAndServe(await nats().open())
     const check = (size: number) =>
       size > 0 ? Promise.reject(Object.assign(new Error('\0'.repeat(size)), { status: 4 })) : 0
-    const [large, small, none] = await all(queue.map(check, [2_000_000, 1, 0], { id: 'a' }).settled())
+    const [large, small, none] = await collect(queue.map(check, [2_000_000, 1, 0], { id: 'a' }).settled())
     match(String(large?.status === 'rejected' && large.reason), /characters left out/)
     deepEqual(
       [small?.status === 'rejected' && Reflect.get(Object(small.reason), 'status'), none?.status],
@@ -37,14 +37,14 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
   })
 
   it('fails a malformed task message, and supports tables', async () => {
-    const options = nats().fresh()
+    const options = nats().createQueueOptions()
     await using queue = await JetStreamQueue.open(options)
     await queue.submit(twice, [], { id: 'none' })
     const client = await connect({ servers: nats().address })
     await client.request(`czmq.${options.name}.task.other.0`, 'not a task').finally(() => client.close())
     const table = Table.from([{ n: 1, name: 'a' }])
     deepEqual(
-      await served(queue)
+      await openAndServe(queue)
         .map((each: typeof table) => each, [table], { id: 'a' })
         .toArray(),
       [table],
@@ -52,8 +52,8 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
   })
 
   it('finds results until they expire, and reports expired results', async () => {
-    const options = nats().fresh()
-    await using queue = served(await JetStreamQueue.open(options))
+    const options = nats().createQueueOptions()
+    await using queue = openAndServe(await JetStreamQueue.open(options))
     await queue.map(twice, [1, 2], { id: 'a' }).toArray()
     const client = await connect({ servers: nats().address })
     const { streams } = await jetstreamManager(client)
@@ -73,7 +73,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
   })
 
   it('rejects different items under the same id, and unknown options', async () => {
-    await using queue = served(await nats().open())
+    await using queue = openAndServe(await nats().open())
     await queue.map(twice, [1, 2], { id: 'a' }).toArray()
     await rejects(queue.map(twice, [1, 5], { id: 'a' }).toArray(), /its item 1 is different\. Use a new id/)
     await rejects(queue.submit(twice, [5], { id: 'a' }), /its item 0 is different/)
@@ -91,7 +91,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
     const strict = await Nats.make('-c', join(folder, 'nats.conf'))
     try {
       await rejects(strict.open({ user: 'a', pass: 'b' }), /Set the option maxBytes/)
-      await using queue = served(await strict.open({ user: 'a', pass: 'b', maxBytes: 1_000_000 }))
+      await using queue = openAndServe(await strict.open({ user: 'a', pass: 'b', maxBytes: 1_000_000 }))
       equal(String(await queue.map(twice, [1], { id: 'a' }).toArray()), '2')
     } finally {
       await strict.close()

@@ -52,12 +52,12 @@ export class Nats {
   }
 
   /** The options for a queue that no other test uses. */
-  fresh(options: Partial<QueueOptions> = {}): QueueOptions {
+  createQueueOptions(options: Partial<QueueOptions> = {}): QueueOptions {
     return { servers: this.address, name: `test-${++this.#queues}`, reconnectTimeWait: 100, ...options }
   }
 
   open(options: Partial<QueueOptions> = {}): Promise<JetStreamQueue> {
-    return JetStreamQueue.open(this.fresh(options))
+    return JetStreamQueue.open(this.createQueueOptions(options))
   }
 
   async kill(): Promise<void> {

@@ -79,7 +79,7 @@ describeNats('JetStreamQueue with a NATS server', (nats) => {
   })
 
   it('accepts existing streams and consumers with other settings', async () => {
-    const options = nats().fresh()
+    const options = nats().createQueueOptions()
     const { name } = options
     const connection = await connect({ servers: nats().address })
     const { streams, consumers } = await jetstreamManager(connection)

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface, type Interface } from 'node:readline'
-import { TYPESCRIPT } from '../hosts/machines.ts'
+import { TYPESCRIPT_FLAGS } from '../hosts/machines.ts'
 
 /** Runs a program from this folder in a child process. */
 export class Program implements AsyncDisposable {
@@ -12,7 +12,7 @@ export class Program implements AsyncDisposable {
 
   constructor(name: string, ...args: readonly string[]) {
     const file = join(import.meta.dirname, name)
-    const program = spawn(process.execPath, [...TYPESCRIPT, file, ...args], {
+    const program = spawn(process.execPath, [...TYPESCRIPT_FLAGS, file, ...args], {
       stdio: ['ignore', 'pipe', 'inherit'],
     })
     this.#process = program
@@ -21,7 +21,7 @@ export class Program implements AsyncDisposable {
   }
 
   /** The next line that it prints. */
-  async line(): Promise<string> {
+  async readLine(): Promise<string> {
     const { done, value } = await this.#lines.next()
     if (done) throw new Error('The program has ended')
     return value

@@ -10,7 +10,7 @@ import type * as Tasks from './tasks.ts'
 const { note, endEngine } = module<typeof Tasks>(new URL('./tasks.ts', import.meta.url))
 const count = (length: number): number[] => Array.from({ length }, (_, index) => index)
 
-async function all<T>(source: AsyncIterable<T>): Promise<T[]> {
+async function collect<T>(source: AsyncIterable<T>): Promise<T[]> {
   const found: T[] = []
   for await (const each of source) found.push(each)
   return found
@@ -38,7 +38,7 @@ describeNats('JetStreamQueue', (nats) => {
       .sort((one, other) => one - other)
 
   /** Serves a queue while a function runs. */
-  async function serving(queue: JetStreamQueue, work: () => Promise<void>): Promise<void> {
+  async function withWorker(queue: JetStreamQueue, work: () => Promise<void>): Promise<void> {
     const end = new AbortController()
     const served = queue.serve(engines, { signal: end.signal })
     await work().finally(() => end.abort())
@@ -49,7 +49,7 @@ describeNats('JetStreamQueue', (nats) => {
     await using queue = await nats().open()
     const file = newFile()
     const items = count(120).map((value) => ({ file, value }))
-    await serving(queue, async () => {
+    await withWorker(queue, async () => {
       const expected = count(120).map((value) => value * 2)
       deepEqual(await queue.map(note, items, { id: 'one', window: 20 }).toArray(), expected)
       deepEqual(await queue.map(note, items, { id: 'one' }).toArray(), expected)
@@ -63,7 +63,7 @@ describeNats('JetStreamQueue', (nats) => {
     const items = count(50).map((value) => ({ file, value }))
     equal(await queue.submit(note, items, { id: 'a b.*>/é' }), 50)
     equal(await queue.submit(note, items, { id: 'a b.*>/é' }), 50)
-    await serving(queue, async () => {
+    await withWorker(queue, async () => {
       const results = await queue.results<number>('a b.*>/é').toArray()
       deepEqual(
         results,
@@ -81,8 +81,8 @@ describeNats('JetStreamQueue', (nats) => {
       if (value % 2 === 1) throw new RangeError(`${value} is odd`)
       return value / 2
     }
-    await serving(queue, async () => {
-      const settled = await all(queue.map(half, count(4), { id: 'halves' }).settled())
+    await withWorker(queue, async () => {
+      const settled = await collect(queue.map(half, count(4), { id: 'halves' }).settled())
       deepEqual(
         settled.map(({ status, index }) => [status, index]),
         [
@@ -112,7 +112,7 @@ describeNats('JetStreamQueue', (nats) => {
         isClosed = true
       }
     }
-    await serving(queue, async () => {
+    await withWorker(queue, async () => {
       const seen: number[] = []
       const options = { id: 'endless', window: 10, ordered: false }
       for await (const value of queue.map((item: number) => item, endless(), options))
@@ -125,7 +125,7 @@ describeNats('JetStreamQueue', (nats) => {
   it('retries a task whose engine died, and fails it once its retries are used up', async () => {
     await using queue = await nats().open()
     const file = newFile()
-    await serving(queue, async () => {
+    await withWorker(queue, async () => {
       const died = queue.map(endEngine, [{ file, value: 1 }], { id: 'deadly', retries: 2 }).toArray()
       await rejects(died, (error) => {
         assert(error instanceof EngineDied)
@@ -140,7 +140,7 @@ describeNats('JetStreamQueue', (nats) => {
   it('does not redeliver a task that runs longer than ackWait', async () => {
     await using queue = await nats().open({ ackWait: 200 })
     const file = newFile()
-    await serving(queue, async () => {
+    await withWorker(queue, async () => {
       deepEqual(await queue.map(note, [{ file, value: 4, time: 1500 }], { id: 'long' }).toArray(), [8])
     })
     deepEqual(noted(file), [4])
@@ -149,7 +149,7 @@ describeNats('JetStreamQueue', (nats) => {
   it('fails a task that exceeds its timeout', async () => {
     await using queue = await nats().open()
     const wait = () => new Promise<void>(() => {})
-    await serving(queue, async () => {
+    await withWorker(queue, async () => {
       const endless = queue.map(wait, [1], { id: 'endless', timeout: 100 })
       await rejects(endless.toArray(), { name: 'TimeoutError' })
     })
@@ -159,8 +159,8 @@ describeNats('JetStreamQueue', (nats) => {
     await using queue = await nats().open()
     const size = ({ length }: Uint8Array) => length
     const items = [new Uint8Array(900_000), new Uint8Array(2_000_000)]
-    await serving(queue, async () => {
-      const [fits, large] = await all(queue.map(size, items, { id: 'items' }).settled())
+    await withWorker(queue, async () => {
+      const [fits, large] = await collect(queue.map(size, items, { id: 'items' }).settled())
       deepEqual(fits, { status: 'fulfilled', index: 0, value: 900_000 })
       assert(large?.status === 'rejected' && large.reason instanceof RangeError)
       match(large.reason.message, /^item 1 takes 2000\d+ bytes, but .* allows 10\d+ \(max_payload\)\. Put it/)
@@ -179,7 +179,7 @@ describeNats('JetStreamQueue', (nats) => {
     while (!engines.at(0)?.busy && !engines.at(1)?.busy) await new Promise(setImmediate)
     end.abort()
     await served
-    await serving(queue, async () => deepEqual(await queue.results('long').toArray(), [6]))
+    await withWorker(queue, async () => deepEqual(await queue.results('long').toArray(), [6]))
   })
 
   it('stops a worker that lacks the language of a task, and leaves the task for another worker', async () => {

@@ -3,7 +3,7 @@
 import { appendFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 
-export interface Noted {
+export interface NoteArguments {
   /** A file that gets a line for each time that a task runs. */
   file: string
   value: number
@@ -11,20 +11,20 @@ export interface Noted {
   time?: number
 }
 
-export async function note({ file, value, time = 0 }: Noted): Promise<number> {
+export async function note({ file, value, time = 0 }: NoteArguments): Promise<number> {
   appendFileSync(file, `${value}\n`)
   if (time > 0) await delay(time)
   return value * 2
 }
 
 /** Ends its engine. */
-export function endEngine({ file, value }: Noted): void {
+export function endEngine({ file, value }: NoteArguments): void {
   appendFileSync(file, `${value}\n`)
   process.kill(process.pid, 'SIGKILL')
 }
 
 /** Ends the program that has started the engine. */
-export async function endProgram({ file, value }: Noted): Promise<void> {
+export async function endProgram({ file, value }: NoteArguments): Promise<void> {
   appendFileSync(file, `${value}\n`)
   process.kill(process.ppid, 'SIGKILL')
   await delay(60_000)

@@ -9,9 +9,9 @@ import { bindFunction } from '../../src/tasks/known.ts'
 import { resolveFunction } from '../../src/tasks/source.ts'
 import { describeNats } from './nats.ts'
 
-type Loose = (...args: unknown[]) => unknown
+type UntypedFunction = (...args: unknown[]) => unknown
 
-const show = python<Loose>('lambda *args, **named: repr([args, named])')
+const show = python<UntypedFunction>('lambda *args, **named: repr([args, named])')
 
 describeNats('values in a queue', (nats) => {
   let pythons: Engines
@@ -58,7 +58,7 @@ describeNats('values in a queue', (nats) => {
   })
 
   it('fail only their own item if JavaScript cannot represent them', async () => {
-    const make = python<Loose>('lambda n: n or {__import__("decimal").Decimal(1): 1, "1": 2}')
+    const make = python<UntypedFunction>('lambda n: n or {__import__("decimal").Decimal(1): 1, "1": 2}')
     const statuses = []
     for await (const { status } of queue.map(make, [0, 1], { id: 'keys' }).settled()) statuses.push(status)
     deepEqual(statuses, ['rejected', 'fulfilled'])
@@ -80,8 +80,10 @@ describeNats('values in a queue', (nats) => {
       [known, { a: tuple([]) }, /lacks tuple\(\)/],
       [bindFunction(known, 'starmap'), [], /lacks starmap/],
     ] as const
-    for (const [uses, item, lacks] of cases) {
-      const [message] = new MessageReader().read(packTask(uses, 0, item, { retries: 0, timeout: undefined }))
+    for (const [callee, item, lacks] of cases) {
+      const [message] = new MessageReader().read(
+        packTask(callee, 0, item, { retries: 0, timeout: undefined }),
+      )
       const { definition, actual, item: visible } = JSON.parse(String(message?.frames[0]))
       const error = { type: 'ModuleNotFoundError', message: `No module named '${definition.module}'` }
       const { message: text } = toError({ kind: 'thrown', engine: 'python-1', error }, {}, 0)

@@ -3,7 +3,7 @@ import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { portOf } from '../../../../test/helpers/port.ts'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
-import { all, numbers } from '../items.ts'
+import { collect, range } from '../items.ts'
 import { describeNats } from './nats.ts'
 import { Program } from './program.ts'
 
@@ -12,7 +12,7 @@ const ackWait = 600_000
 
 describeNats('workers of a queue', (nats) => {
   it('requeue the tasks that were in transit when they stopped', async () => {
-    const options = nats().fresh({ ackWait })
+    const options = nats().createQueueOptions({ ackWait })
     const stop = new AbortController()
     // The worker is stopped after the server has sent a task, and before that arrives
     const forwarder = new Forwarder(nats().address)
@@ -41,7 +41,7 @@ describeNats('workers of a queue', (nats) => {
     const work = (value: number) => (value === 100 ? new Promise<number>(() => {}) : value)
     const served = [queue.serve(engines.slice(0, 1), { grace: 0 })]
     let count = 0
-    for await (const _ of queue.map(work, numbers(130), { id: 'a', ordered: false })) {
+    for await (const _ of queue.map(work, range(130), { id: 'a', ordered: false })) {
       if (++count === 100) served.push(queue.serve(engines.slice(1), { grace: 0 }))
       if (count === 129) break
     }
@@ -51,19 +51,19 @@ describeNats('workers of a queue', (nats) => {
   })
 
   it('isolate a task that has lost its worker, so that only the task that kills workers fails', async () => {
-    const options = nats().fresh({ ackWait: 2000 })
+    const options = nats().createQueueOptions({ ackWait: 2000 })
     await using queue = await JetStreamQueue.open(options)
     const work = async (kills: boolean) => {
       await new Promise((resolve) => setTimeout(resolve, kills ? 300 : 1000))
       return kills && process.kill(process.ppid, 'SIGKILL')
     }
     await queue.submit(work, [true, false], { id: 'a', retries: 1 })
-    const settled = all(queue.results('a').settled())
+    const settled = collect(queue.results('a').settled())
     for (let isDone = false; !isDone; ) {
       await using worker = new Program('worker.ts', nats().address, options.name, '2')
       isDone = await Promise.race([
         settled.then(() => true),
-        worker.line().then(
+        worker.readLine().then(
           () => false,
           () => false,
         ),

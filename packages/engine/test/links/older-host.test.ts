@@ -6,11 +6,11 @@ import { type StartSettings, startEngines } from '../../src/engines/start.ts'
 import { Host } from '../../src/host/host.ts'
 import { Engines, python, tuple } from '../../src/index.ts'
 import { type IncomingMessage, KIND } from '../../src/message/message.ts'
-import { all } from '../items.ts'
+import { collect } from '../items.ts'
 import { HAS_PYTHON } from '../started.ts'
 
 /** Starts engines that report an earlier protocol version. By default they report none, like version 1. */
-async function older(options: StartSettings, protocol = ''): Promise<Engine[]> {
+async function startWithOldProtocol(options: StartSettings, protocol = ''): Promise<Engine[]> {
   const withoutProtocol = (message: IncomingMessage): IncomingMessage =>
     message.kind === KIND.READY
       ? { ...message, frames: [Buffer.from(String(message.frames[0]).replace(/,"protocol":\d+/, protocol))] }
@@ -26,7 +26,7 @@ async function older(options: StartSettings, protocol = ''): Promise<Engine[]> {
 describeWith('python3', HAS_PYTHON, 'a host with an earlier protocol version', () => {
   it('runs supported tasks, and rejects others with an error that names the missing feature', async () => {
     await using engines = new Engines()
-    engines.adopt(await older({}))
+    engines.adopt(await startWithOldProtocol({}))
     const text = python<(...args: unknown[]) => string>('str')
     deepEqual(await engines.map(text, [1]).toArray(), ['1'])
     throws(
@@ -34,13 +34,13 @@ describeWith('python3', HAS_PYTHON, 'a host with an earlier protocol version', (
       /older version of @czmq\/engine, which lacks the option args/,
     )
     throws(() => engines.starmap(text, [[1]]), /which lacks starmap/)
-    await rejects(all(engines.stream(text)), /which lacks stream/)
-    await rejects(older({ maxTasks: 5 }), /which lacks maxTasks/)
+    await rejects(collect(engines.stream(text)), /which lacks stream/)
+    await rejects(startWithOldProtocol({ maxTasks: 5 }), /which lacks maxTasks/)
   })
 
   it('rejects tuples in args on protocol version 2, and replaces an engine only after its streams end', async () => {
     await using engines = new Engines()
-    engines.adopt(await older({ maxTasks: 1 }, ',"protocol":2'))
+    engines.adopt(await startWithOldProtocol({ maxTasks: 1 }, ',"protocol":2'))
     throws(
       () => engines.map(python<(item: number) => string>('str'), [1], { args: [tuple([])] }),
       /which lacks tuple\(\)/,

@@ -7,7 +7,7 @@ import { pack } from '../../src/message/writer.ts'
 /** Frame sizes: mostly small, and some around the thresholds at which frames are handled differently. */
 const SIZES = [0, 1, 7, 8, 100, 5000, 16_383, 16_384, 65_535, 65_536, 200_000]
 
-function messageOf(random: Random): OutgoingMessage {
+function createRandomMessage(random: Random): OutgoingMessage {
   const pick = () => SIZES[Math.floor(random.fraction() ** 3 * SIZES.length)] ?? 0
   const bytes = () => new Uint8Array(pick()).fill(random.fraction() * 256)
   const text = random.fraction() < 0.5 ? 'é✓'.repeat(pick() / 5) : new Uint8Array(pick()).fill(65)
@@ -21,7 +21,14 @@ function messageOf(random: Random): OutgoingMessage {
   }
 }
 
-function expected({ kind, task, body, frames = [], time = 0, engine = 0 }: OutgoingMessage): IncomingMessage {
+function toExpectedMessage({
+  kind,
+  task,
+  body,
+  frames = [],
+  time = 0,
+  engine = 0,
+}: OutgoingMessage): IncomingMessage {
   return {
     kind,
     task,
@@ -47,12 +54,12 @@ describe('a stream of messages', () => {
   it('is parsed regardless of chunk boundaries', () => {
     for (let seed = 1; seed <= 60; seed++) {
       const random = new Random(seed)
-      const messages = Array.from({ length: 12 }, () => messageOf(random))
+      const messages = Array.from({ length: 12 }, () => createRandomMessage(random))
       const stream = Buffer.concat(messages.flatMap(pack))
       const found = readInPieces(stream, random)
       equal(found.length, messages.length, `seed ${seed}`)
       for (const [index, message] of messages.entries())
-        deepEqual(found[index], expected(message), `seed ${seed}`)
+        deepEqual(found[index], toExpectedMessage(message), `seed ${seed}`)
     }
   })
 
@@ -62,7 +69,7 @@ describe('a stream of messages', () => {
     const found = [...Buffer.concat([...pack(message), ...pack(message)])].flatMap((byte) =>
       reader.read(Buffer.of(byte)),
     )
-    deepEqual(found, [expected(message), expected(message)])
+    deepEqual(found, [toExpectedMessage(message), toExpectedMessage(message)])
   })
 
   it('does not lose the messages after a large message', () => {
@@ -71,7 +78,7 @@ describe('a stream of messages', () => {
     const stream = Buffer.concat([...pack(large), ...pack(small), ...pack(small)])
     const reader = new MessageReader()
     deepEqual(reader.read(stream.subarray(0, 100_000)), [])
-    deepEqual(reader.read(stream.subarray(100_000)), [large, small, small].map(expected))
+    deepEqual(reader.read(stream.subarray(100_000)), [large, small, small].map(toExpectedMessage))
   })
 
   it('is rejected if it is malformed', () => {

@@ -5,7 +5,7 @@ import { Table } from '../../src/index.ts'
 import { decodeBody } from '../../src/message/decode.ts'
 import { encodeText } from '../../src/message/encode.ts'
 
-function sent(table: unknown): { body: string; back: Table } {
+function roundTrip(table: unknown): { body: string; back: Table } {
   const frames: Uint8Array[] = []
   const body = encodeText(table, frames, 'value')
   return { body, back: decodeBody([body, ...frames].map((each) => Buffer.from(each))) as Table }
@@ -59,7 +59,7 @@ describe('Table', () => {
       readonly numRows = 0
       getChild(): void {}
     })()
-    throws(() => sent(arrow), /is a table of apache-arrow, .* Convert it with Table\.from/)
+    throws(() => roundTrip(arrow), /is a table of apache-arrow, .* Convert it with Table\.from/)
   })
 
   it('rejects invalid columns and rows', () => {
@@ -72,7 +72,7 @@ describe('Table', () => {
     throws(() => Table.from({ a: [1] } as never), /use new Table/)
     throws(() => Table.from([[1, 2]]), /Row 0 must be an object/)
     throws(() => Table.from([JSON.parse('{"__proto__": 1}')]), /other than __proto__/)
-    throws(() => sent(Table.from([{ f: () => 1 }])), /value\.columns\.f\[0\] is the function f/)
+    throws(() => roundTrip(Table.from([{ f: () => 1 }])), /value\.columns\.f\[0\] is the function f/)
   })
 
   it('sends numbers, dates and booleans without JSON', () => {
@@ -82,7 +82,7 @@ describe('Table', () => {
       at: new Date(n),
       odd: n % 2 === 1,
     }))
-    const { body, back } = sent(Table.from(rows))
+    const { body, back } = roundTrip(Table.from(rows))
     ok(body.length < 400, body)
     deepEqual([...back], rows)
   })
@@ -99,7 +99,9 @@ describe('Table', () => {
     const row = fc.record(Object.fromEntries(cells.map((cell, index) => [`c${index}`, cell])), {
       noNullPrototype: true,
     })
-    const arrives = fc.property(fc.array(row), (rows) => deepEqual([...sent(Table.from(rows)).back], rows))
+    const arrives = fc.property(fc.array(row), (rows) =>
+      deepEqual([...roundTrip(Table.from(rows)).back], rows),
+    )
     fc.assert(arrives, { seed: 1, numRuns: 100 })
   })
 })

@@ -5,15 +5,15 @@ import { encode } from '../../src/message/encode.ts'
 import { NdArray } from '../../src/message/nd-array.ts'
 
 /** Encodes a value and decodes it again. */
-function travelled(value: unknown): unknown {
+function roundTrip(value: unknown): unknown {
   const frames: Uint8Array[] = []
   const text = JSON.stringify(encode(value, frames))
   return decodeBody([Buffer.from(text), ...frames.map((frame) => Buffer.from(frame))])
 }
 
 /** Returns arrays nested to the given depth. */
-function nested(levels: number): unknown {
-  return levels === 0 ? 1 : [nested(levels - 1)]
+function buildNestedArray(levels: number): unknown {
+  return levels === 0 ? 1 : [buildNestedArray(levels - 1)]
 }
 
 const { value } = fc.letrec((tie) => ({
@@ -49,20 +49,20 @@ const { value } = fc.letrec((tie) => ({
 describe('values in messages', () => {
   it('round-trip unchanged', () => {
     fc.assert(
-      fc.property(value, (before) => deepStrictEqual(travelled(before), before)),
+      fc.property(value, (before) => deepStrictEqual(roundTrip(before), before)),
       { numRuns: 300, seed: 7 },
     )
   })
 
   it('keep Buffers as Buffers, and include only the viewed part of a subarray', () => {
-    equal(Buffer.isBuffer(travelled(Buffer.from('a'))), true)
-    const view = travelled(new Float64Array([1, 2, 3, 4]).subarray(1, 3)) as Float64Array
+    equal(Buffer.isBuffer(roundTrip(Buffer.from('a'))), true)
+    const view = roundTrip(new Float64Array([1, 2, 3, 4]).subarray(1, 3)) as Float64Array
     deepStrictEqual([view.length, view.buffer.byteLength], [2, 16])
   })
 
   it('may be nested 500 levels deep', () => {
-    deepStrictEqual(travelled(nested(500)), nested(500))
-    throws(() => travelled(nested(501)), {
+    deepStrictEqual(roundTrip(buildNestedArray(500)), buildNestedArray(500))
+    throws(() => roundTrip(buildNestedArray(501)), {
       name: 'TypeError',
       message: /^value\[0\].*… is nested more than 500 deep/,
     })
@@ -71,7 +71,7 @@ describe('values in messages', () => {
   it('cannot be circular', () => {
     const person: Record<string, unknown> = { name: 'Ada' }
     person.friend = { friend: person }
-    throws(() => travelled(person), {
+    throws(() => roundTrip(person), {
       name: 'TypeError',
       message: /^value\.friend\.friend.* refers to itself/,
     })
@@ -79,11 +79,11 @@ describe('values in messages', () => {
 
   it('cannot have a __proto__ key in either direction', () => {
     throws(
-      () => travelled({ rows: [JSON.parse('{ "__proto__": 1 }')] }),
+      () => roundTrip({ rows: [JSON.parse('{ "__proto__": 1 }')] }),
       /^TypeError: value\.rows\[0\] has a key __proto__/,
     )
     throws(() => decodeBody([Buffer.from('{ "__proto__": 1 }')]), /^TypeError: .*__proto__/)
-    equal(Object.getPrototypeOf(travelled({ constructor: { prototype: 1 } })), Object.prototype)
+    equal(Object.getPrototypeOf(roundTrip({ constructor: { prototype: 1 } })), Object.prototype)
   })
 
   const refused: Record<string, [unknown, RegExp]> = {
@@ -99,6 +99,6 @@ describe('values in messages', () => {
   }
   for (const [name, [what, message]] of Object.entries(refused))
     it(`cannot be ${name}, and the error includes its path`, () => {
-      throws(() => travelled({ rows: [0, { 'a key': what }] }), message)
+      throws(() => roundTrip({ rows: [0, { 'a key': what }] }), message)
     })
 })

@@ -61,7 +61,7 @@ export class PythonEngine {
   }
 
   async #ready(): Promise<PythonEngine> {
-    await this.first(({ kind }) => kind === KIND.READY)
+    await this.waitForMessage(({ kind }) => kind === KIND.READY)
     return this
   }
 
@@ -85,21 +85,21 @@ export class PythonEngine {
   }
 
   /** Resolves to the first matching message. */
-  async first(fits: (message: Message) => boolean): Promise<Message> {
+  async waitForMessage(fits: (message: Message) => boolean): Promise<Message> {
     let found = this.messages.find(fits)
     while (found === undefined) {
       assert.equal(this.#process.exitCode ?? this.#process.signalCode, null, `it has ended: ${this.#direct}`)
-      await this.#change()
+      await this.#waitForChange()
       found = this.messages.find(fits)
     }
     return found
   }
 
   async untilDirect(text: string): Promise<void> {
-    while (!this.#direct.includes(text)) await this.#change()
+    while (!this.#direct.includes(text)) await this.#waitForChange()
   }
 
-  #change(): Promise<void> {
+  #waitForChange(): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
         this.#waiting.delete(wake)
@@ -118,20 +118,20 @@ export class PythonEngine {
   }
 
   /** Resolves to the reply for a task. */
-  async answer(task: number): Promise<Message> {
+  async waitForReply(task: number): Promise<Message> {
     const isAnswer = [KIND.VALUE, KIND.VALUES, KIND.ERROR, KIND.DROPPED] as number[]
-    return this.first((message) => message.task === task && isAnswer.includes(message.kind))
+    return this.waitForMessage((message) => message.task === task && isAnswer.includes(message.kind))
   }
 
-  async #value(task: number): Promise<unknown> {
-    const { kind, value } = await this.answer(task)
+  async #waitForValue(task: number): Promise<unknown> {
+    const { kind, value } = await this.waitForReply(task)
     if (kind === KIND.ERROR) throw Object.assign(new Error(), value as ErrorBody)
     assert.notEqual(kind, KIND.DROPPED)
     return value
   }
 
   call(name: string, ...args: unknown[]): Promise<unknown> {
-    return this.#value(this.send(KIND.CALL, [name, ...args]))
+    return this.#waitForValue(this.send(KIND.CALL, [name, ...args]))
   }
 
   evaluate(code: string, values: object | null = null): Promise<unknown> {
@@ -148,11 +148,11 @@ export class PythonEngine {
 
   run(source: string | number, ...args: unknown[]): Promise<unknown> {
     const known = typeof source === 'number' ? source : this.define({ kind: 'python', code: source })
-    return this.#value(this.send(KIND.RUN, [known, args]))
+    return this.#waitForValue(this.send(KIND.RUN, [known, args]))
   }
 
   list(source: string, items: readonly unknown[]): Promise<unknown> {
-    return this.#value(this.send(KIND.LIST, [this.define({ kind: 'python', code: source }), [items]]))
+    return this.#waitForValue(this.send(KIND.LIST, [this.define({ kind: 'python', code: source }), [items]]))
   }
 
   /** Cancels or interrupts a task. */
@@ -161,7 +161,7 @@ export class PythonEngine {
   }
 
   /** The text that a task has printed. */
-  printed(task?: number): string {
+  getOutput(task?: number): string {
     return this.messages
       .filter((message) => message.kind === KIND.OUTPUT && (task === undefined || message.task === task))
       .map(({ value }) => (value as [string, string])[1])
@@ -180,7 +180,7 @@ export class PythonEngine {
 }
 
 /** Returns a factory for engines that are closed after each test. */
-export function engines(): (options?: PythonOptions) => Promise<PythonEngine> {
+export function usePythonEngines(): (options?: PythonOptions) => Promise<PythonEngine> {
   let started: PythonEngine[] = []
   afterEach(async () => {
     await Promise.all(started.map((each) => each.close()))

@@ -3,29 +3,29 @@ import { existsSync } from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type ErrorBody, KIND } from '../../src/message/message.ts'
 import { HAS_PYTHON } from '../started.ts'
-import { engines, type PythonEngine } from './python-engine.ts'
+import { type PythonEngine, usePythonEngines } from './python-engine.ts'
 
 /** Runs a print statement followed by the code. Resolves to the task number once the output arrives. */
-function begun(engine: PythonEngine, code: string): Promise<number> {
-  return printing(engine, `print("begun")\n${code}`)
+function startTask(engine: PythonEngine, code: string): Promise<number> {
+  return runUntilOutput(engine, `print("begun")\n${code}`)
 }
 
 /** Runs code, and resolves to its task number once it has printed something. */
-async function printing(engine: PythonEngine, code: string): Promise<number> {
+async function runUntilOutput(engine: PythonEngine, code: string): Promise<number> {
   const task = engine.send(KIND.CALL, ['execute', code, null])
-  await engine.first((message) => message.kind === KIND.OUTPUT && message.task === task)
+  await engine.waitForMessage((message) => message.kind === KIND.OUTPUT && message.task === task)
   return task
 }
 
-async function interrupted(engine: PythonEngine, code: string): Promise<ErrorBody> {
-  const task = await begun(engine, code)
+async function runAndInterrupt(engine: PythonEngine, code: string): Promise<ErrorBody> {
+  const task = await startTask(engine, code)
   engine.control(KIND.INTERRUPT, task)
-  const { kind, value } = await engine.answer(task)
+  const { kind, value } = await engine.waitForReply(task)
   assert.equal(kind, KIND.ERROR, code)
   return value as ErrorBody
 }
 
-const ENDLESS = [
+const ENDLESS_STATEMENTS = [
   'while True: pass',
   'import time; time.sleep(1000)',
   'while True: print("more")',
@@ -34,13 +34,13 @@ const ENDLESS = [
 ]
 
 describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
-  const start = engines()
+  const start = usePythonEngines()
 
   it('interrupts loops and sleeps, and keeps the variables', async () => {
     const engine = await start()
     await engine.execute('kept = 5')
-    for (const code of ENDLESS) {
-      const error = await interrupted(engine, code)
+    for (const code of ENDLESS_STATEMENTS) {
+      const error = await runAndInterrupt(engine, code)
       assert.deepEqual([error.type, error.interrupted], ['KeyboardInterrupt', true], code)
       assert.doesNotMatch(String(error.stack), /engine\.py|base_events/)
     }
@@ -52,10 +52,10 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     for (const code of ['while True: pass', 'await sleep(1000)']) {
       const whole = `from asyncio import sleep\ntry:\n  print("try")\n  ${code}\nfinally: print("cleaned up")`
       const task = engine.send(KIND.CALL, ['execute', whole, null])
-      await engine.first((message) => message.kind === KIND.OUTPUT && message.task === task)
+      await engine.waitForMessage((message) => message.kind === KIND.OUTPUT && message.task === task)
       engine.control(KIND.INTERRUPT, task)
-      await engine.answer(task)
-      assert.equal(engine.printed(task), 'try\ncleaned up\n')
+      await engine.waitForReply(task)
+      assert.equal(engine.getOutput(task), 'try\ncleaned up\n')
     }
   })
 
@@ -69,7 +69,7 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     const endless = engine.send(KIND.CALL, ['execute', 'while True: pass', null])
     let hits = 0
     for (const [index, task] of tasks.entries()) {
-      const { kind } = await engine.answer(task)
+      const { kind } = await engine.waitForReply(task)
       if (kind === KIND.ERROR) hits++
       if (index % 2 === 0) {
         assert.equal(kind, KIND.VALUE, `task ${task} was not to be interrupted`)
@@ -78,19 +78,19 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
       }
     }
     engine.control(KIND.INTERRUPT, endless)
-    assert.equal((await engine.answer(endless)).kind, KIND.ERROR)
+    assert.equal((await engine.waitForReply(endless)).kind, KIND.ERROR)
     assert(hits > 0)
     assert.equal(await engine.evaluate('1'), 1)
   })
 
   it('interrupts a task at its start if the interrupt arrived before the task', async () => {
     const engine = await start()
-    const first = await begun(engine, 'while True: pass')
+    const first = await startTask(engine, 'while True: pass')
     const second = engine.send(KIND.CALL, ['execute', 'while True: pass', null])
     engine.control(KIND.INTERRUPT, second)
     engine.control(KIND.INTERRUPT, first)
     for (const task of [first, second]) {
-      const { value } = await engine.answer(task)
+      const { value } = await engine.waitForReply(task)
       assert.equal((value as ErrorBody).interrupted, true)
     }
   })
@@ -99,14 +99,14 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     const engine = await start()
     const code =
       'from czmq_engine import task\nt = task()\nprint(t.signal.aborted)\nt.report({"at": t.signal.wait()})'
-    const running = await printing(engine, code)
+    const running = await runUntilOutput(engine, code)
     const waiting = [1, 2, 3].map(() => engine.send(KIND.CALL, ['execute', 'ran = True', null]))
     for (const task of [...waiting, running]) engine.control(KIND.CANCEL, task)
-    assert.equal((await engine.answer(running)).kind, KIND.VALUE)
-    assert.equal(engine.printed(running), 'False\n')
-    const report = await engine.first(({ kind }) => kind === KIND.REPORT)
+    assert.equal((await engine.waitForReply(running)).kind, KIND.VALUE)
+    assert.equal(engine.getOutput(running), 'False\n')
+    const report = await engine.waitForMessage(({ kind }) => kind === KIND.REPORT)
     assert.deepEqual(report, { kind: KIND.REPORT, task: running, value: { at: true } })
-    for (const task of waiting) assert.equal((await engine.answer(task)).kind, KIND.DROPPED)
+    for (const task of waiting) assert.equal((await engine.waitForReply(task)).kind, KIND.DROPPED)
     assert.deepEqual(await engine.call('names'), ['t', 'task'])
   })
 
@@ -114,14 +114,14 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     const engine = await start()
     await engine.call('install', [['a.py', '']])
     const folder = String(await engine.evaluate('__import__("os").path.dirname(__import__("a").__file__)'))
-    await begun(engine, 'while True: pass')
+    await startTask(engine, 'while True: pass')
     assert.equal(await engine.close(), 0)
     assert(!existsSync(folder))
   })
 })
 
 describeWith('python3', HAS_PYTHON, 'a Python engine with concurrency', () => {
-  const start = engines()
+  const start = usePythonEngines()
 
   it('runs tasks concurrently, and attributes output to the right task', async () => {
     const engine = await start({ args: ['--concurrency', '3'] })
@@ -130,23 +130,25 @@ describeWith('python3', HAS_PYTHON, 'a Python engine with concurrency', () => {
     const task = engine.define({ kind: 'python', code })
     const tasks = [1, 2, 3].map((x) => engine.send(KIND.RUN, [task, [x]]))
     for (const [index, each] of tasks.entries()) {
-      assert.deepEqual((await engine.answer(each)).value, index + 1)
-      assert.equal(engine.printed(each), `${index + 1}\n`)
+      assert.deepEqual((await engine.waitForReply(each)).value, index + 1)
+      assert.equal(engine.getOutput(each), `${index + 1}\n`)
     }
   })
 
   it('interrupts and cancels only the targeted task', async () => {
     const engine = await start({ args: ['--concurrency', '2'] })
-    const other = await begun(engine, 'from czmq_engine import task; task().signal.wait()')
-    for (const code of ENDLESS.filter((each) => !each.includes('time.sleep') && !each.includes('async def')))
-      assert.equal((await interrupted(engine, code)).interrupted, true, code)
+    const other = await startTask(engine, 'from czmq_engine import task; task().signal.wait()')
+    for (const code of ENDLESS_STATEMENTS.filter(
+      (each) => !each.includes('time.sleep') && !each.includes('async def'),
+    ))
+      assert.equal((await runAndInterrupt(engine, code)).interrupted, true, code)
     engine.control(KIND.CANCEL, other)
-    assert.equal((await engine.answer(other)).kind, KIND.VALUE)
+    assert.equal((await engine.waitForReply(other)).kind, KIND.VALUE)
   })
 })
 
 describeWith('python3', HAS_PYTHON, 'children of a Python engine', () => {
-  const start = engines()
+  const start = usePythonEngines()
 
   it('do not send messages to the program', async () => {
     const engine = await start()
@@ -154,7 +156,7 @@ describeWith('python3', HAS_PYTHON, 'children of a Python engine', () => {
       'import os\npid = os.fork()\nprint("child" if pid == 0 else "parent")\nif pid: os.waitpid(pid, 0)',
     )
     await engine.untilDirect('child\n')
-    assert.equal(engine.printed(), 'parent\n')
+    assert.equal(engine.getOutput(), 'parent\n')
     assert.equal(await engine.evaluate('pid > 0'), true)
   })
 

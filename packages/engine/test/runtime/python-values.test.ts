@@ -7,7 +7,7 @@ import { NdArray } from '../../src/message/nd-array.ts'
 import { HAS_NUMPY, HAS_PYTHON } from '../started.ts'
 import { PythonEngine } from './python-engine.ts'
 
-const LARGE = new Float64Array(100_000).map((_, index) => index / 3)
+const LARGE_ARRAY = new Float64Array(100_000).map((_, index) => index / 3)
 
 /** Each entry has a value, its Python repr, and the value that is returned if it differs. */
 const VALUES: readonly (readonly [value: unknown, python: string, back?: unknown])[] = [
@@ -131,7 +131,7 @@ describeWith('numpy', HAS_NUMPY, 'arrays of a Python engine with numpy', () => {
     ] as const) {
       assert.deepEqual(await engine.run(change, array), [dtype, [2], array.slice().reverse()])
     }
-    const [, shape, back] = (await engine.run(change, LARGE)) as [string, number[], Float64Array]
+    const [, shape, back] = (await engine.run(change, LARGE_ARRAY)) as [string, number[], Float64Array]
     assert.deepEqual([shape, back.length, back[0], back[99_999]], [[100_000], 100_000, 33_333, 0])
     assert.deepEqual(await engine.run('lambda a: a', new Float64Array()), new Float64Array())
   })
@@ -200,8 +200,8 @@ describeWith('python3', HAS_PYTHON, 'arrays of a Python engine without numpy', (
     ])
       assert.deepEqual(await engine.run('lambda a: [type(a).__name__, a]', array), ['array', array])
     assert.equal(
-      await engine.run('sum', LARGE),
-      LARGE.reduce((sum, each) => sum + each, 0),
+      await engine.run('sum', LARGE_ARRAY),
+      LARGE_ARRAY.reduce((sum, each) => sum + each, 0),
     )
     assert.deepEqual(await engine.run('lambda a: a', new Float64Array()), new Float64Array())
   })

@@ -279,7 +279,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       const code =
         'import sys\nprint("a", 1)\nprint("two\\nlines")\nprint("é\\udc80", file=sys.stderr)\nprint("rest", end="")'
       const task = engine.send(KIND.CALL, ['execute', code, null])
-      await engine.answer(task)
+      await engine.waitForReply(task)
       const start = engine.messages.findIndex((message) => message.task === task)
       assert.deepEqual(
         engine.messages.slice(start).map(({ kind, value }) => [kind, value]),
@@ -297,8 +297,8 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       const code =
         'import sys; write = sys.stdout.buffer.write; write(b"bytes \\xc3"); write(b"\\xa9"); sys.stdout.flush(); out = sys.stdout'
       const task = engine.send(KIND.CALL, ['execute', code, null])
-      await engine.answer(task)
-      assert.equal(engine.printed(task), 'bytes é')
+      await engine.waitForReply(task)
+      assert.equal(engine.getOutput(task), 'bytes é')
       assert.deepEqual(await engine.evaluate('[out.isatty(), out.fileno(), out.encoding, out.writable()]'), [
         ...[false, 1, 'utf-8', true],
       ])

@@ -5,7 +5,7 @@ import { setImmediate as iteration, setTimeout as pause } from 'node:timers/prom
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { Spinner } from '../../src/common/spinner.ts'
 import { type Engine, Engines } from '../../src/index.ts'
-import { numbers } from '../items.ts'
+import { range } from '../items.ts'
 import { describeEngines, HAS_PYTHON } from '../started.ts'
 
 /** Waits that are short (s) or long (l), and which of them spin (+). */
@@ -13,7 +13,7 @@ const WAITS = `lllsllll${'l'.repeat(32)}${'s'.repeat(32)}slllll`
 const SPINS = `++++++++${'-'.repeat(31)}+${'-'.repeat(31)}++++++-`
 
 /** Simulates the waits in Python. For a long wait, data arrives only once the read blocks. */
-const IN_PYTHON = `
+const PYTHON_SIMULATION = `
 import os, select, sys
 from czmq_engine import spinning
 ours, theirs = os.pipe()
@@ -28,7 +28,7 @@ for wait in sys.argv[1]:
     assert calls.count('yield') == (calls.count('select') if wait == 'l' else 0)
     print('+' if calls else '-', end='')`
 
-const immediates = () => process.getActiveResourcesInfo().filter((name) => name === 'Immediate').length
+const countImmediates = () => process.getActiveResourcesInfo().filter((name) => name === 'Immediate').length
 
 describe('spinning', () => {
   const RULES = 'stops after 4 long waits, is retried on every 32nd wait, and resumes after a short wait'
@@ -37,9 +37,9 @@ describe('spinning', () => {
     let [time, spins] = [0, '']
     const spinner = new Spinner(200, { now: () => time })
     for (const wait of WAITS) {
-      const before = immediates()
+      const before = countImmediates()
       spinner.begin()
-      spins += immediates() > before ? '+' : '-'
+      spins += countImmediates() > before ? '+' : '-'
       time += wait === 's' ? 0.19 : 0.21
       spinner.end()
       await iteration()
@@ -50,7 +50,7 @@ describe('spinning', () => {
   describeWith('python3', HAS_PYTHON, 'in Python', () => {
     it(`${RULES}, and yields the core`, () => {
       const cwd = join(import.meta.dirname, '../../src/runtime')
-      equal(execFileSync('python3', ['-c', IN_PYTHON, WAITS], { cwd, encoding: 'utf8' }), SPINS)
+      equal(execFileSync('python3', ['-c', PYTHON_SIMULATION, WAITS], { cwd, encoding: 'utf8' }), SPINS)
     })
   })
 
@@ -62,7 +62,7 @@ describe('spinning', () => {
     }
     const pollsInThreeIterations = async () => {
       polls = 0
-      for (const _ of numbers(3)) await iteration()
+      for (const _ of range(3)) await iteration()
       return polls
     }
     new Spinner(200, { now }).begin()
@@ -86,25 +86,25 @@ describe('spinning', () => {
 })
 
 /** Milliseconds of CPU time. */
-const CPU_TIME = {
+const CPU_TIME_CODE = {
   node: '(process.cpuUsage().user + process.cpuUsage().system) / 1000',
   python: '__import__("time").process_time() * 1000',
 }
-const IDLE = 200
+const IDLE_MS = 200
 
 for (const language of ['node', 'python'] as const)
   describeEngines(`a ${language} engine with spin`, { language, count: 1, spin: 10_000 }, (engines) => {
     const engine = () => engines().at(0) as Engine
 
     it('receives large messages intact', async () => {
-      const bytes = Buffer.from(Float64Array.from(numbers(200_000)).buffer)
+      const bytes = Buffer.from(Float64Array.from(range(200_000)).buffer)
       deepEqual(await engine().evaluate('data', { data: bytes }), bytes)
     })
 
     it('uses no CPU time while it is idle', async () => {
-      const before = await engine().evaluate<number>(CPU_TIME[language])
-      await pause(IDLE)
-      const used = (await engine().evaluate<number>(CPU_TIME[language])) - before
-      ok(used < IDLE / 2, `${used} ms`)
+      const before = await engine().evaluate<number>(CPU_TIME_CODE[language])
+      await pause(IDLE_MS)
+      const used = (await engine().evaluate<number>(CPU_TIME_CODE[language])) - before
+      ok(used < IDLE_MS / 2, `${used} ms`)
     })
   })

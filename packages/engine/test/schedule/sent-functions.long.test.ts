@@ -5,11 +5,11 @@ import { resolveFunction } from '../../src/tasks/source.ts'
 import { describeEngines } from '../started.ts'
 
 /** More functions than an engine keeps. */
-const MANY = 10_001
+const FUNCTION_COUNT = 10_001
 
-type Returning = (number: number) => () => number
+type FunctionFactory = (number: number) => () => number
 
-const LANGUAGES: Record<'node' | 'python', Returning> = {
+const LANGUAGES: Record<'node' | 'python', FunctionFactory> = {
   node: (number) => new Function(`return ${number}`) as () => number,
   python: (number) => python(`lambda: ${number}`),
 }
@@ -17,12 +17,14 @@ const LANGUAGES: Record<'node' | 'python', Returning> = {
 describe('SentFunctions', () => {
   it('evicts the least recently used functions when it is full', () => {
     const sent = new SentFunctions()
-    const functions = Array.from({ length: MANY }, (_, number) => resolveFunction(LANGUAGES.node(number)))
+    const functions = Array.from({ length: FUNCTION_COUNT }, (_, number) =>
+      resolveFunction(LANGUAGES.node(number)),
+    )
     const [first, second, ...others] = functions
     const messages = [first, second, first, ...others].flatMap((each) =>
       each === undefined ? [] : sent.prepareMessages(each),
     )
-    equal(messages.length, MANY + 1)
+    equal(messages.length, FUNCTION_COUNT + 1)
     deepEqual(
       messages.filter(({ body }) => body === 'null').map(({ task }) => task),
       [second?.id],
@@ -30,10 +32,10 @@ describe('SentFunctions', () => {
   })
 })
 
-for (const [language, returning] of Object.entries(LANGUAGES) as ['node' | 'python', Returning][])
+for (const [language, returning] of Object.entries(LANGUAGES) as ['node' | 'python', FunctionFactory][])
   describeEngines(`many functions: ${language}`, { language, count: 1 }, (engines) => {
     it('can be used again after they were evicted', async () => {
-      const functions = Array.from({ length: MANY }, (_, number) => returning(number))
+      const functions = Array.from({ length: FUNCTION_COUNT }, (_, number) => returning(number))
       const results = await Promise.all(functions.map((each) => engines().run(each)))
       deepEqual(results, [...functions.keys()])
       equal(await engines().run(returning(0)), 0)

@@ -12,7 +12,7 @@ const PRIVILEGE_SEPARATION = '/run/sshd'
 const COMMAND = join(import.meta.dirname, '../../dist/cli/main.js')
 
 /** Returns the missing prerequisite for these tests, if any. */
-export function missing(): string | null {
+export function findMissingPrerequisite(): string | null {
   const absent = [SSHD, '/usr/bin/ssh', '/usr/bin/python3'].find((file) => !existsSync(file))
   if (absent !== undefined) return absent
   if (process.getuid?.() !== 0 || existsSync(PRIVILEGE_SEPARATION)) return null
@@ -116,7 +116,7 @@ export class SshServer implements AsyncDisposable {
       },
       ...{ PasswordAuthentication: 'no', KbdInteractiveAuthentication: 'no', UsePAM: 'no' },
     }
-    writeFileSync(this.file('sshd_config'), linesOf(settings))
+    writeFileSync(this.file('sshd_config'), formatConfig(settings))
   }
 
   #writeClient(port: number): void {
@@ -135,11 +135,11 @@ export class SshServer implements AsyncDisposable {
     // An address of the wrong family fails to resolve without a DNS query
     const special =
       'Host new\nHostKeyAlias new\nHost changed\nHostKeyAlias changed\nHost unknown\nAddressFamily inet6\n'
-    writeFileSync(this.file('config'), identities.join('') + special + linesOf(common))
+    writeFileSync(this.file('config'), identities.join('') + special + formatConfig(common))
   }
 }
 
-function linesOf(settings: Readonly<Record<string, string | number>>): string {
+function formatConfig(settings: Readonly<Record<string, string | number>>): string {
   return Object.entries(settings)
     .map(([name, value]) => `${name} ${value}\n`)
     .join('')

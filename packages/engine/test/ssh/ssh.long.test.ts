@@ -4,17 +4,17 @@ import { once } from 'node:events'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Engine, EngineDied, Engines, python, Table } from '../../src/index.ts'
 import { waitForExit } from '../exit.ts'
-import { all } from '../items.ts'
-import { missing, SshServer } from './server.ts'
+import { collect } from '../items.ts'
+import { findMissingPrerequisite, SshServer } from './server.ts'
 
-const absent = missing()
+const missingPrerequisite = findMissingPrerequisite()
 const double = python<(value: number) => number>('lambda value: value * 2')
 const loop = python<() => void>(`
   def loop():
       while True:
           pass`)
 /** Runs C code that holds the GIL, so it cannot be interrupted. */
-const hold = python<() => void>('lambda: sum(range(10**12))')
+const holdGil = python<() => void>('lambda: sum(range(10**12))')
 /** Prints a line whenever a process starts, so that the test knows when to act. */
 const PROGRAM = `import { Engines, python } from '@czmq/engine'
 const [host, args] = process.argv.slice(1)
@@ -22,7 +22,7 @@ const engines = await Engines.ssh([host], { count: 1, language: 'python', ssh: {
 console.log(engines.at(0).info.pid)
 if (host === 'p1') engines.run(python('lambda: sum(range(10**12))'))`
 
-describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
+describeWith(missingPrerequisite ?? 'sshd', missingPrerequisite === null, 'Engines.ssh', () => {
   let server: SshServer
 
   before(async () => {
@@ -49,7 +49,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     const rows = function* (table: Table) {
       yield* table
     }
-    deepEqual(await all(engines.stream(rows, Table.from([{ x: 1 }, { x: 2 }]))), [{ x: 1 }, { x: 2 }])
+    deepEqual(await collect(engines.stream(rows, Table.from([{ x: 1 }, { x: 2 }]))), [{ x: 1 }, { x: 2 }])
   })
 
   it('finds programs that are only on the PATH of a login shell', async () => {
@@ -95,7 +95,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     await engine.set({ kept: 1 })
     await rejects(engine.with({ timeout: 50 }).run(loop), { name: 'TimeoutError' })
     equal(await engine.get('kept'), 1)
-    await rejects(engine.with({ timeout: 50 }).run(hold), { name: 'TimeoutError' })
+    await rejects(engine.with({ timeout: 50 }).run(holdGil), { name: 'TimeoutError' })
     equal(await engine.run(double, 2), 4)
     notEqual(engine.info.pid, pid)
     const exit = python<() => void>(
@@ -117,9 +117,9 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
       const options = { count: 1, language: 'python', ssh: server.ssh } as const
       await using engines = await Engines.ssh([first, second], options)
       const lost = engines.where({ host: first }).at(0) as Engine
-      const stuck = rejects(lost.run(hold), /The connection to .1 was lost/)
+      const stuck = rejects(lost.run(holdGil), /The connection to .1 was lost/)
       const results = engines.map(double, [1, 2, 3, 4], { retries: 1 }).toArray()
-      process.kill(parentOf(parentOf(lost.info.pid)))
+      process.kill(getParentPid(getParentPid(lost.info.pid)))
       deepEqual(await results, [2, 4, 6, 8])
       await stuck
       await waitForExit(lost.info.pid)
@@ -129,7 +129,7 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
     const args = [...server.ssh.args, '-o', 'ServerAliveInterval=1', '-o', 'ServerAliveCountMax=1']
     await using engines = await Engines.ssh(['p1'], { count: 1, language: 'python', ssh: { args } })
     const engine = engines.at(0) as Engine
-    const connection = parentOf(parentOf(engine.info.pid))
+    const connection = getParentPid(getParentPid(engine.info.pid))
     const stuck = rejects(engine.run(loop), EngineDied)
     process.kill(connection, 'SIGSTOP')
     await stuck
@@ -182,6 +182,6 @@ describeWith(absent ?? 'sshd', absent === null, 'Engines.ssh', () => {
 })
 
 /** Returns the parent of a process. */
-function parentOf(pid: number): number {
+function getParentPid(pid: number): number {
   return Number(execFileSync('ps', ['-o', 'ppid=', '-p', String(pid)]))
 }

@@ -3,12 +3,13 @@ import { type Engine, Engines, python, type SshOptions } from '../../src/index.t
 import { describeWithPython } from '../failures/tasks.ts'
 
 /** Returns options that run a shell script instead of ssh. */
-function shell(script: string): SshOptions {
+function createShellOptions(script: string): SshOptions {
   return { count: 1, ssh: { command: '/bin/sh', args: ['-c', script] } }
 }
 
 /** Runs the remote command locally, with only Python on the PATH. */
-const HERE = 'for command; do :; done; PATH=/usr/bin:/bin:/usr/local/bin SHELL=/bin/false; eval "$command"'
+const RUN_LOCALLY_SCRIPT =
+  'for command; do :; done; PATH=/usr/bin:/bin:/usr/local/bin SHELL=/bin/false; eval "$command"'
 
 describe('Engines.ssh refuses', () => {
   /** Options that connect to nothing, even if a check wrongly passes. */
@@ -49,14 +50,14 @@ describe('Engines.ssh reports', () => {
   })
 
   it('a host that does not respond in time', async () => {
-    const { ssh } = shell('echo Hello; exec sleep 100')
+    const { ssh } = createShellOptions('echo Hello; exec sleep 100')
     await rejects(Engines.ssh(['n1'], { ssh: { ...ssh, timeout: 300 } }), {
       message: 'n1 did not respond over ssh within 300 ms: Hello',
     })
   })
 
   it('a host with an incompatible version', async () => {
-    const options = shell('echo; echo "czmq-engine: 99.0.1 4"; cat > /dev/null')
+    const options = createShellOptions('echo; echo "czmq-engine: 99.0.1 4"; cat > /dev/null')
     await rejects(
       Engines.ssh(['n1'], options),
       /n1 has version 99\.0\.1 of @czmq\/engine, and this program has/,
@@ -64,7 +65,7 @@ describe('Engines.ssh reports', () => {
   })
 
   it('an account without a shell', async () => {
-    const options = shell('echo This account is currently not available.; exit 1')
+    const options = createShellOptions('echo This account is currently not available.; exit 1')
     await rejects(
       Engines.ssh(['n1'], options),
       /n1 ended with exit code 1 .*: This account is currently not available/,
@@ -73,7 +74,7 @@ describe('Engines.ssh reports', () => {
 
   it('every host that it cannot reach', async () => {
     await rejects(
-      Engines.ssh(['n1', 'ada@n2'], shell('echo Connection refused >&2; exit 255')),
+      Engines.ssh(['n1', 'ada@n2'], createShellOptions('echo Connection refused >&2; exit 255')),
       (error: Error) => {
         match(
           error.message,
@@ -88,19 +89,31 @@ describe('Engines.ssh reports', () => {
 
 describeWithPython('Engines.ssh with a local shell instead of ssh', () => {
   it('sends the Python engine to the host', async () => {
-    await using engines = await Engines.ssh(['ssh://ada@n1:2222'], { ...shell(HERE), language: 'python' })
+    await using engines = await Engines.ssh(['ssh://ada@n1:2222'], {
+      ...createShellOptions(RUN_LOCALLY_SCRIPT),
+      language: 'python',
+    })
     const engine = engines.at(0) as Engine
     match(engine.name, /^n1-python-/)
     deepEqual(await engines.map(python<(n: number) => number>('lambda n: n + 1'), [1, 2]).toArray(), [2, 3])
   })
 
   it('reports the output of an interpreter that exits immediately', async () => {
-    const options: SshOptions = { ...shell(HERE), language: 'python', args: ['--no-such-option'], count: 4 }
+    const options: SshOptions = {
+      ...createShellOptions(RUN_LOCALLY_SCRIPT),
+      language: 'python',
+      args: ['--no-such-option'],
+      count: 4,
+    }
     await rejects(Engines.ssh(['n1'], options), /exit code 2 before it was ready:\n.*no-such-option/s)
   })
 
   it('reports an invalid environment variable', async () => {
-    const options: SshOptions = { ...shell(HERE), language: 'python', env: { BROKEN: 'a\0b' } }
+    const options: SshOptions = {
+      ...createShellOptions(RUN_LOCALLY_SCRIPT),
+      language: 'python',
+      env: { BROKEN: 'a\0b' },
+    }
     await rejects(Engines.ssh(['n1'], options), /python3 could not be started: embedded null byte/)
   })
 })

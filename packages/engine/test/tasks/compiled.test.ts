@@ -37,12 +37,12 @@ const SOURCES: Record<string, string> = {
     for await (const item of outer()) if (item === 'no') break`,
 }
 
-function sourceOf(body: string): string {
+function buildSource(body: string): string {
   return `async function work() { const log = []; ${body}; return log }`
 }
 
-function compiled(compiler: string, body: string): Work {
-  const code = COMPILERS[compiler]?.(sourceOf(body))
+function compileWork(compiler: string, body: string): Work {
+  const code = COMPILERS[compiler]?.(buildSource(body))
   return vm.runInThisContext(`(() => { ${code}; return work })()`)
 }
 
@@ -50,16 +50,16 @@ describeEngines('functions that are compiled for an older target', { count: 1 },
   for (const compiler of Object.keys(COMPILERS))
     for (const [name, body] of Object.entries(SOURCES))
       it(`can use ${name} with ${compiler}`, async () => {
-        const work = compiled(compiler, body)
+        const work = compileWork(compiler, body)
         // Node.js 20 cannot run `using` itself
-        const expected = name === 'using' ? work : (vm.runInThisContext(`(${sourceOf(body)})`) as Work)
+        const expected = name === 'using' ? work : (vm.runInThisContext(`(${buildSource(body)})`) as Work)
         deepEqual(await engines().run(work), await expected())
       })
 
   it('can use private members with TypeScript', async () => {
     const body =
       'class Box { #n = 1; static #all = 5; #twice() { return 2 * ++this.#n } read() { return [this.#twice(), Box.#all++, #n in this] } }'
-    deepEqual(await engines().run(compiled('TypeScript', `${body}; log.push(...new Box().read())`)), [
+    deepEqual(await engines().run(compileWork('TypeScript', `${body}; log.push(...new Box().read())`)), [
       4,
       5,
       true,
@@ -69,7 +69,7 @@ describeEngines('functions that are compiled for an older target', { count: 1 },
   it('fail with the name of the compiler if they need an unsupported helper', async () => {
     for (const compiler of Object.keys(COMPILERS))
       await rejects(
-        engines().run(compiled(compiler, 'class Box { @((method) => method) read() {} }')),
+        engines().run(compileWork(compiler, 'class Box { @((method) => method) read() {} }')),
         new RegExp(`a helper that ${compiler}.* Use module\\(\\)`),
       )
   })

@@ -4,7 +4,7 @@ import type * as Shapes from '../modules/shapes.ts'
 import { describeEngines } from '../started.ts'
 
 const SHAPES = new URL('../modules/shapes.ts', import.meta.url)
-const OLD = new URL('../modules/old.cjs', import.meta.url)
+const COMMONJS_MODULE = new URL('../modules/old.cjs', import.meta.url)
 
 describeEngines('module() functions in Node.js engines', { count: 1 }, (engines) => {
   const shapes = module<typeof Shapes>(SHAPES)
@@ -22,7 +22,7 @@ describeEngines('module() functions in Node.js engines', { count: 1 }, (engines)
 
   it('are found in the .ts file if the .js file is missing, and vice versa', async () => {
     equal(await engines().run(module<typeof Shapes.default>(new URL('shapes.js', SHAPES)), 1), 2)
-    equal(await engines().run(module<(value: number) => number>(new URL('old.cts', OLD)), 1), 2)
+    equal(await engines().run(module<(value: number) => number>(new URL('old.cts', COMMONJS_MODULE)), 1), 2)
   })
 
   it('can call task()', async () => {
@@ -37,7 +37,7 @@ describeEngines('module() functions in Node.js engines', { count: 1 }, (engines)
   })
 
   it('can come from CommonJS modules, packages and built-in modules', async () => {
-    const old = module<{ (value: number): number; twice(value: number): number }>(OLD)
+    const old = module<{ (value: number): number; twice(value: number): number }>(COMMONJS_MODULE)
     deepEqual([await engines().run(old, 1), await engines().run(old.twice, 4)], [2, 8])
     const path = module<typeof import('node:path')>('node:path')
     equal(await engines().run(path.posix.basename, 'a/b'), 'b')

@@ -36,7 +36,7 @@ class Shapes {
 }
 
 /** Compiles a function as older projects do. */
-function compiled(source: string, target: ts.ScriptTarget): AnyFunction {
+function compileForTarget(source: string, target: ts.ScriptTarget): AnyFunction {
   const options = { module: ts.ModuleKind.CommonJS, target, esModuleInterop: true }
   const { outputText } = ts.transpileModule(source, { compilerOptions: options })
   return vm.runInThisContext(`((require) => { const exports = {}; ${outputText}; return exports.default })`)(
@@ -67,7 +67,7 @@ const DOUBLES: Record<string, AnyFunction> = {
   'methods whose name is a symbol': shapes[Symbol.toPrimitive],
   'functions that import': async (value: number) =>
     (await import('node:path')).join('a', 'b').length - 3 + value * 2,
-  'async functions compiled for ES2016 and CommonJS': compiled(
+  'async functions compiled for ES2016 and CommonJS': compileForTarget(
     `export default async (value: number, { a, ...rest } = { a: 1, by: 2 }) => {
       const { default: path } = await import('node:path')
       return path.join('a').length * value * rest.by
@@ -76,7 +76,7 @@ const DOUBLES: Record<string, AnyFunction> = {
   ),
 }
 
-const REFUSED: Record<string, [AnyFunction, RegExp]> = {
+const UNSENDABLE_FUNCTIONS: Record<string, [AnyFunction, RegExp]> = {
   'native functions': [
     Math.sqrt,
     /^sqrt cannot run in an engine: it is native or bound, .*\(value\) => Math\.sqrt/,
@@ -94,7 +94,7 @@ describeEngines('functions that are sent as source', { count: 1, output: 'ignore
   for (const [name, double] of Object.entries(DOUBLES))
     it(`can be ${name}`, async () => equal(await engines().run(double as (value: number) => number, 21), 42))
 
-  for (const [name, [refused, message]] of Object.entries(REFUSED))
+  for (const [name, [refused, message]] of Object.entries(UNSENDABLE_FUNCTIONS))
     it(`are rejected before sending if they are ${name}`, async () => {
       await rejects(engines().run(refused), { name: 'TypeError', message })
       throws(() => engines().map(refused as () => unknown, [1]), { name: 'TypeError', message })
@@ -130,7 +130,7 @@ describeEngines('functions that are sent as source', { count: 1, output: 'ignore
   })
 
   it('fail with an error that explains a missing import, even if a compiler renamed it', async () => {
-    const resized = compiled(
+    const resized = compileForTarget(
       "import { basename } from 'node:path'\nexport default (value) => basename(value)",
       ts.ScriptTarget.ES2022,
     )

@@ -87,5 +87,5 @@ export async function endSession(session: string, flags: ClientFlags): Promise<v
   await forEachHost(flags, async (host) => {
     if (await host.end(session)) ended++
   })
-  if (ended === 0) throw new Error(`No host has a session ${session}`)
+  if (ended === 0) throw new Error(`No host has a session named ${session}`)
 }

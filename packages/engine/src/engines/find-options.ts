@@ -48,7 +48,7 @@ export function checkFindOptions(options: FindOptions): void {
   if (!Array.isArray(tags) || tags.some((tag) => typeof tag !== 'string'))
     throw new TypeError("tags must be a list of strings, such as ['gpu']")
   if (session !== undefined && (typeof session !== 'string' || session === ''))
-    throw new TypeError('session must be a name')
+    throw new TypeError('session must be a non-empty string')
   if (
     session !== undefined &&
     (options.maxTasks !== undefined || options.maxMemory !== undefined || options.spin)

@@ -26,7 +26,9 @@ export function createNamespace(
         return apply(path, args)
       },
       set: (_, key) => {
-        throw new TypeError(`An assignment cannot be awaited. Write: await engine.set({ ${String(key)}: … })`)
+        throw new TypeError(
+          `Variables cannot be assigned through ns, because an assignment cannot be awaited. Use: await engine.set({ ${String(key)}: … })`,
+        )
       },
       deleteProperty: () => {
         throw new TypeError(

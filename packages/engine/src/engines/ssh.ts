@@ -30,7 +30,7 @@ export function checkSshArguments(hosts: readonly string[], options: SshOptions)
     throw new TypeError("hosts must be a list of at least one name: Engines.ssh(['n1', 'ada@n2'])")
   for (const host of hosts) checkHost(host)
   checkStartOptions(options, SSH_OPTIONS)
-  if (/[\r\n]/.test(options.command ?? '')) throw new TypeError('command must be a path without line ends')
+  if (/[\r\n]/.test(options.command ?? '')) throw new TypeError('command must be a path without line breaks')
   const { timeout = 1 } = options.ssh ?? {}
   if (!(timeout > 0 && timeout < 2 ** 31))
     throw new RangeError(`ssh.timeout must be a number of milliseconds above 0, not ${timeout}`)

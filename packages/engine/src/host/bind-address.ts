@@ -18,7 +18,7 @@ export async function resolveBindAddress(address: string): Promise<string> {
   const isLoopback = /^(?:127\.|::1$)/.test(found.address)
   if (isLoopback && name !== 'localhost')
     throw new ConfigurationError(
-      `${address}: here ${name} is ${found.address}, to which other machines cannot connect. Use --address 'tcp://*:${port}' --advertise 'tcp://${name}:${port}'`,
+      `${address}: ${name} resolves to the loopback address ${found.address}, which other machines cannot reach. Use --address 'tcp://*:${port}' --advertise 'tcp://${name}:${port}'`,
     )
   return found.family === 6 ? `tcp://[${found.address}]:${port}` : `tcp://${found.address}:${port}`
 }

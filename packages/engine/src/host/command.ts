@@ -82,7 +82,7 @@ export function createSpawnError(
     )
   if (error.code === 'ENOENT' && options.cwd !== undefined && program.includes('/') && !isAbsolute(program))
     return new Error(
-      `There is no interpreter ${resolve(options.cwd, program)}. A relative command begins in cwd, so give it relative to that folder, or as an absolute path`,
+      `There is no interpreter ${resolve(options.cwd, program)}. A relative command is resolved from cwd. Give a path relative to that folder, or an absolute path`,
       { cause: error },
     )
   if (error.code !== 'ENOENT')

@@ -132,7 +132,7 @@ export function checkOptions(options: object, names: Readonly<Record<string, tru
   checkNumbers(options)
   const { signal, progress, args } = options as BatchOptions
   if (args !== undefined && !Array.isArray(args))
-    throw new TypeError('args must be an array of further arguments, such as [factor]')
+    throw new TypeError('args must be an array of extra arguments, such as [factor]')
   if (signal !== undefined && !(signal instanceof AbortSignal))
     throw new TypeError('signal must be an AbortSignal')
   if (progress !== undefined && typeof progress !== 'function')

@@ -227,7 +227,7 @@ function packJson(head: Omit<OutgoingMessage, 'body'>, body: unknown): Buffer {
 function readMessage(data: Uint8Array): IncomingMessage {
   const piece = Buffer.from(data.buffer, data.byteOffset, data.byteLength)
   const [message] = new MessageReader().read(piece)
-  if (message === undefined) throw new Error('A message of the queue is not complete')
+  if (message === undefined) throw new Error('A message in the queue is truncated')
   return message
 }
 

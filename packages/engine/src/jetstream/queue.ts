@@ -165,7 +165,8 @@ export class JetStreamQueue implements AsyncDisposable {
    * @returns a promise that rejects if the engines are closed, or cannot run a task's language
    */
   async serve(engines: Engines, options: ServeOptions = {}): Promise<void> {
-    if (!(engines instanceof Engines)) throw new TypeError('serve takes engines: await Engines.start()')
+    if (!(engines instanceof Engines))
+      throw new TypeError('serve takes engines, such as the result of await Engines.start()')
     checkOptions(options, SERVE_OPTIONS)
     const serving = new Worker(this.#store, engines, options).serve(this.#withCloseSignal(options.signal))
     this.#workers.add(serving)

@@ -264,7 +264,7 @@ async function findOrCreate<T>(find: () => Promise<T>, create: () => Promise<T>)
   return create().catch((error) =>
     find().catch(() => {
       if (getErrorCode(error) !== ERROR_CODES.maxBytesRequired) throw error
-      throw new Error('This NATS account requires a size for each stream. Set the option maxBytes', {
+      throw new Error('This NATS account requires a size limit for each stream. Set the maxBytes option', {
         cause: error,
       })
     }),

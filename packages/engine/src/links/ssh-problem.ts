@@ -29,7 +29,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     /permission denied|too many authentication/i,
     'Password prompts are disabled, so ssh needs a key or an agent. To install your key, run: ssh-copy-id HOST',
   ],
-  [/identification has changed/i, 'If the machine was set up again, remove its old key: ssh-keygen -R HOST'],
+  [/identification has changed/i, 'If the machine was reinstalled, remove its old key: ssh-keygen -R HOST'],
   [/host key verification/i, 'To accept its key, connect once by hand: ssh HOST'],
   [
     /refused|timed out|no route|unreachable/i,
@@ -37,7 +37,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   ],
   [
     DROPPED_BEFORE_LOGIN,
-    'The server, or a jump host, closed the connection before the login. If many log in at once, raise MaxStartups of its sshd',
+    'The server, or a jump host, closed the connection before the login. If many clients log in at once, raise MaxStartups in its sshd_config',
   ],
 ]
 
@@ -76,6 +76,6 @@ function createSpawnError(error: NodeJS.ErrnoException, command: string): Error 
 
 export function createVersionError(host: string, theirs: string, ours: string): Error {
   return new Error(
-    `${host} has version ${theirs} of @czmq/engine, and this program has ${ours}. Install the same one there: npm install --global @czmq/engine@${ours}`,
+    `${host} has version ${theirs} of @czmq/engine, and this program has ${ours}. Install the same version there: npm install --global @czmq/engine@${ours}`,
   )
 }

@@ -50,7 +50,7 @@ export function decode(value: unknown, frames: readonly Buffer[]): unknown {
 
 function decodeFields(record: Record<string, unknown>, frames: readonly Buffer[]): Record<string, unknown> {
   if (Object.hasOwn(record, '__proto__'))
-    throw new SerializationError('A value from an engine has a key __proto__, which is refused')
+    throw new SerializationError('A value from an engine has the key __proto__, which is not allowed')
   for (const key of Object.keys(record)) {
     const each = record[key]
     if (typeof each === 'object') record[key] = decode(each, frames)

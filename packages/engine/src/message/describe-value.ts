@@ -19,15 +19,16 @@ export function describeValue(value: unknown): string {
   // Reading any property of a proxy could run its traps
   if (types.isProxy(value)) return typeof value === 'function' ? 'a function' : 'a proxy'
   if (typeof value === 'function') return value.name ? `the function ${value.name}` : 'a function'
-  if (isArrowTable(value)) return 'a table of apache-arrow'
+  if (isArrowTable(value)) return 'an apache-arrow table'
   const name = Object.getPrototypeOf(value)?.constructor?.name
   return `an object of the class ${typeof name === 'string' && name !== '' ? name : getTag(value)}`
 }
 
 const ADVICE: Readonly<Record<string, string>> = {
   Promise: 'Await it first',
-  Generator: 'Make an array of its values first, or read those of a task with stream()',
-  AsyncGenerator: 'Make an array of its values first, or read those of a task with stream()',
+  Generator: 'Make an array of its values first, or use stream() to read a generator that a task returns',
+  AsyncGenerator:
+    'Make an array of its values first, or use stream() to read a generator that a task returns',
   ArrayBuffer: 'Send a Uint8Array of it instead',
   SharedArrayBuffer: 'Send a Uint8Array of it instead',
   DataView: 'Send a Uint8Array of it instead',

@@ -47,7 +47,7 @@ export function encodeText(value: unknown, frames: Uint8Array[], place: string):
   }
 }
 
-export const TOO_LONG_MESSAGE: string = `is too long as JSON: a string of Node.js has at most ${constants.MAX_STRING_LENGTH} characters. Send it as a Buffer, or in pieces`
+export const TOO_LONG_MESSAGE: string = `is too long as JSON: a Node.js string can have at most ${constants.MAX_STRING_LENGTH} characters. Send it as a Buffer, or in pieces`
 
 /**
  * Returns whether a value can be sent as plain JSON. Numbers outside the safe integer range cannot, because

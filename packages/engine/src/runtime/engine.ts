@@ -219,7 +219,7 @@ export class Engine {
 
   #call(name: string, args: unknown[]): unknown {
     const call = Object.hasOwn(this.#calls, name) ? this.#calls[name] : undefined
-    if (call === undefined) throw new Error(`This version of the engine has no ${name}`)
+    if (call === undefined) throw new Error(`This version of the engine does not support the call ${name}`)
     // Newly installed files may replace modules that are already loaded
     if (name === 'install') for (const callee of this.#functions.values()) callee.reload()
     const run = () => Reflect.apply(call, undefined, args)

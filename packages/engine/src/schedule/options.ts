@@ -69,7 +69,7 @@ export function checkTaskOptions(options: TaskOptions): void {
 export function checkMapOptions(options: MapOptions): void {
   checkOptionNames(options, MAP_OPTIONS)
   if (options.args !== undefined && !Array.isArray(options.args))
-    throw new TypeError('args must be an array of further arguments, such as [factor]')
+    throw new TypeError('args must be an array of extra arguments, such as [factor]')
   checkValues(options)
 }
 

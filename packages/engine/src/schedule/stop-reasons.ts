@@ -6,7 +6,7 @@ export function createTimeoutError(milliseconds: number): DOMException {
 }
 
 export function createLoadTimeoutError(task: string, milliseconds: number): DOMException {
-  const advice = 'Load it with the option setup, which has no time limit'
+  const advice = 'Load it with the setup option, which has no time limit'
   return new DOMException(`Loading ${task} took longer than ${milliseconds} ms. ${advice}`, 'TimeoutError')
 }
 

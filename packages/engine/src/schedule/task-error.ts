@@ -64,7 +64,7 @@ function addReplacementNote(
   callee: RegisteredFunction | null,
 ): ErrorBody {
   if (replacement === null || !isAboutLostState(body, callee, replacement.hadCalls)) return body
-  const note = `The engine was replaced ${replacement.reason}, and has lost its variables and installed files. The option setup prepares each new engine`
+  const note = `The engine was replaced ${replacement.reason}, and has lost its variables and installed files. Use the setup option to restore them in each new process`
   return { ...body, message: `${body.message}. ${note}`, stack: `${body.stack ?? body.message}\n${note}` }
 }
 

@@ -63,7 +63,7 @@ describe('the environment of an engine', () => {
     const options = { language: 'python', concurrency: 1, command: 'venv/bin/python', cwd: tmpdir() } as const
     const problem = (code: string) =>
       createSpawnError(Object.assign(new Error(code), { code }), buildCommand(options, ''), options).message
-    match(problem('ENOENT'), /A relative command begins in cwd/)
+    match(problem('ENOENT'), /A relative command is resolved from cwd/)
     match(problem('EMFILE'), /ulimit -n/)
   })
 })

@@ -90,7 +90,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
     writeFileSync(join(folder, 'nats.conf'), `jetstream { limits { duplicate_window: "1s" } }\n${account}`)
     const strict = await Nats.make('-c', join(folder, 'nats.conf'))
     try {
-      await rejects(strict.open({ user: 'a', pass: 'b' }), /Set the option maxBytes/)
+      await rejects(strict.open({ user: 'a', pass: 'b' }), /Set the maxBytes option/)
       await using queue = openAndServe(await strict.open({ user: 'a', pass: 'b', maxBytes: 1_000_000 }))
       equal(String(await queue.map(twice, [1], { id: 'a' }).toArray()), '2')
     } finally {

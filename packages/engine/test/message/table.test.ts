@@ -59,7 +59,7 @@ describe('Table', () => {
       readonly numRows = 0
       getChild(): void {}
     })()
-    throws(() => roundTrip(arrow), /is a table of apache-arrow, .* Convert it with Table\.from/)
+    throws(() => roundTrip(arrow), /is an apache-arrow table, .* Convert it with Table\.from/)
   })
 
   it('rejects invalid columns and rows', () => {

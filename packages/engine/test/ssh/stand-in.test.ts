@@ -26,7 +26,12 @@ describe('Engines.ssh refuses', () => {
     ['hosts that are no names', [7], {}, /A host must be a name such as 'n1' or 'ada@n1', not 7/],
     ['one name in the place of a list', 'n1', {}, /hosts must be a list/],
     ['no host at all', [], {}, /hosts must be a list of at least one name/],
-    ['commands of two lines', ['n1'], { command: 'python3\nid' }, /command must be a path without line ends/],
+    [
+      'commands of two lines',
+      ['n1'],
+      { command: 'python3\nid' },
+      /command must be a path without line breaks/,
+    ],
     [
       'deadlines that are over',
       ['n1'],

@@ -46,7 +46,7 @@ export function installInProject(machine, folder, npmOptions) {
 }
 
 /**
- * Returns the compiled files of the clone that czmq loads: the addon, and czmq's own libczmq if it is used.
+ * Returns the binaries that czmq loads from this clone: the addon, and czmq's own libczmq if it is used.
  *
  * @param {Machine} machine
  * @returns {string[]} paths relative to the clone

@@ -76,8 +76,8 @@ export function zigLibraryFolder(machine) {
 }
 
 /**
- * Throws unless the pinned packages are installed. micromamba has checked each download against the digest
- * that it records.
+ * Throws unless the pinned packages are installed. Comparing the recorded digests is enough, because
+ * micromamba has verified each download against them.
  *
  * @param {string} folder the conda environment
  */

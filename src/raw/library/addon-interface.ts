@@ -176,6 +176,6 @@ export interface Addon {
 export const TRACKED_KIND = { plain: 0, counted: 1, zsock: 2, monitor: 3 } as const
 export type TrackedKind = (typeof TRACKED_KIND)[keyof typeof TRACKED_KIND]
 
-/** Why the handshakes of a socket are watched. */
+/** The role of a socket whose handshakes are watched: a client, or a server that connects. */
 export const WATCH_ROLE = { client: 1, connectingServer: 2 } as const
 export type WatchRole = (typeof WATCH_ROLE)[keyof typeof WATCH_ROLE]

@@ -34,7 +34,7 @@ export class SetNode {
     return this.nodesAlong(path)[path.length - 1]?.verbs.has(verb) ?? false
   }
 
-  /** The words that follow in `set` lines. */
+  /** The names of the children that occur in a `set` line. */
   get names(): string[] {
     return [...this.children].flatMap(([name, { isSet }]) => (isSet ? [name] : []))
   }

@@ -7,7 +7,7 @@ const CONTROL_SEQUENCE = new RegExp(String.raw`\r?\n|[\r\x00\x07\x08]|${ESCAPE_S
 /** Matches the invisible characters that devices send as keepalives. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
 const KEEPALIVE_ONLY = /^[\x00\x07]*$/
-/** The number of leading characters that are also kept as received, for `head`. */
+/** How many characters from the start of the raw input are kept for `head`. */
 const HEAD_LENGTH = 4096
 /** The number of recent lines that are kept as separate strings. Older lines are joined to save memory. */
 const RECENT_LINE_COUNT = 256

@@ -1,4 +1,4 @@
-// Finds hosts through nameservers. Their engines join the container when a host appears, and leave with it.
+// Finds hosts through nameservers. Adds a host's engines when it appears, and removes them when it disappears.
 
 import { randomUUID } from 'node:crypto'
 import type { Context, NameChange } from '@czmq/remote'

@@ -328,8 +328,8 @@ export class RunningCalls {
 
   /**
    * Reports a timeout before the method's own outcome. The caller's timer may fire slightly later than ours,
-   * and the caller must not mistake the outcome of an aborted method for a complete one. It ignores the reply
-   * that follows, like any late reply.
+   * so the caller could otherwise mistake an aborted method's result for a complete one. The caller ignores
+   * the later reply.
    */
   #reportTimeout(id: number, { timeout }: CallContext, { oneway }: MethodTraits): void {
     if (timeout && !oneway) this.#responder.sendError(id, timeout)

@@ -3,7 +3,7 @@ import type { FlushMarker } from '../server-socket.ts'
 
 type Counter = ReturnType<typeof C.zmq_atomic_counter_new>
 
-/** The counters of passed markers, kept for reuse. */
+/** Reusable counters of marker frames that libzmq has freed. */
 const freeCounters: Counter[] = []
 /** A reusable `zmq_msg_t`. libzmq takes over its content when it is sent. */
 const message = Buffer.alloc(zmq.MSG_T_SIZE)

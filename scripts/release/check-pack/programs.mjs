@@ -194,19 +194,19 @@ export function testOtherPackages(runNode, folder, arch = machine.arch) {
     expectOutput('installed: czmq keygen', runNode(folder, [command, 'keygen', 'mine']), /^\S{40}\n$/),
     expectOutput(
       'installed: czmq send and recv',
-      runNode(folder, receiveCommand(command), sendCommand(command)),
+      runNode(folder, buildReceiveArguments(command), buildSendArguments(command)),
       /^a line\n$/,
     ),
   ]
 }
 
 /** @param {string} command */
-function sendCommand(command) {
+function buildSendArguments(command) {
   return [command, 'send', 'ipc://lines', '--message', 'a line', '--timeout', '1m']
 }
 
 /** @param {string} command */
-function receiveCommand(command) {
+function buildReceiveArguments(command) {
   return [command, 'recv', '@ipc://lines', '--count', '1', '--timeout', '1m']
 }
 

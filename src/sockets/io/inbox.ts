@@ -48,7 +48,7 @@ const moreFlag = new Int32Array(1)
  * not need one each. Busy sockets get their own: otherwise each retained frame of a quiet socket would keep a
  * whole slab alive.
  */
-const sharedFrames = newFrames()
+const sharedSlab = newFrames()
 const SHARED_SLAB_ALLOWANCE = 4096
 
 function newFrames(): Frames {
@@ -76,8 +76,8 @@ export type ReceivedMessage = Buffer[]
  */
 export abstract class Inbox implements WaitQueue {
   readonly #core: Core
-  #frames = sharedFrames
-  /** How many more bytes of {@link sharedFrames} this socket may use. */
+  #frames = sharedSlab
+  /** How many more bytes of {@link sharedSlab} this socket may use. */
   #allowance = SHARED_SLAB_ALLOWANCE
   /** Messages that were drained but not yet returned. */
   #messages: ReceivedMessage[] = []
@@ -289,7 +289,7 @@ export abstract class Inbox implements WaitQueue {
       nextLarge === 0
     this.#isDrained = hadSpace && this.#messages.length < (this.#isReadAheadDisabled ? 1 : this.prefetchLimit)
     if (nextLarge > 0) this.#chargeLarge()
-    if (this.#frames === sharedFrames) this.#useAllowance(used)
+    if (this.#frames === sharedSlab) this.#useAllowance(used)
   }
 
   #useAllowance(bytes: number): void {

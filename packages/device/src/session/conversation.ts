@@ -103,7 +103,7 @@ export class Conversation {
       const { questions } = dialogue
       // The outer shell may be of a different kind
       if (EXIT_COMMAND.test(line)) this.longLines = null
-      if (end === 'new') await this.learn(rules, limits, this.prompts.isShell ? 'shell' : 'other')
+      if (end === 'new') await this.detectPrompt(rules, limits, this.prompts.isShell ? 'shell' : 'other')
       // A rule may have changed the state
       dialogue.enter(this.mode)
       const { lacksCharacters } = exchange.echo
@@ -147,7 +147,11 @@ export class Conversation {
   }
 
   /** Learns the prompt. If it belongs to a shell, replaces it with our own. */
-  async learn(rules: Rules, limits: Limits, before: 'login' | 'shell' | 'other' = 'login'): Promise<void> {
+  async detectPrompt(
+    rules: Rules,
+    limits: Limits,
+    before: 'login' | 'shell' | 'other' = 'login',
+  ): Promise<void> {
     const { terminal, dialogue, settle, isShell } = this.#options
     const { modes, logs } = this.#behaviour
     const prompt = await learnPrompt({ terminal, dialogue, modes, logs, settle }, rules, limits)

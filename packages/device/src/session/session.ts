@@ -147,7 +147,10 @@ export class Session {
     await transport.open(this.#terminal, signal === undefined ? opening : anySignal(signal, opening))
     this.#opening = null
     this.#dialogue.enter('login')
-    await this.#conversation.learn([deviceRules, ...behaviour.rules], { timeout: connectTimeout, signal })
+    await this.#conversation.detectPrompt([deviceRules, ...behaviour.rules], {
+      timeout: connectTimeout,
+      signal,
+    })
   }
 
   /** Switches to another driver's behaviour. */

@@ -3,7 +3,7 @@
 import { encode } from '../message/encode.ts'
 import { KIND } from '../message/message.ts'
 import { copyFrames } from '../message/snapshot.ts'
-import { captureCallOrigin, type Origin } from '../schedule/errors.ts'
+import { type CallOrigin, captureCallOrigin } from '../schedule/errors.ts'
 import type { TaskOptions } from '../schedule/options.ts'
 import type { TaskParts } from '../schedule/task.ts'
 import { type AnyFunction, bindFunction, checkNamedLast, type RegisteredFunction } from '../tasks/known.ts'
@@ -49,7 +49,7 @@ export function buildStreamOpener(
   task: AnyFunction,
   args: readonly unknown[],
   options: TaskOptions,
-  origin: Origin,
+  origin: CallOrigin,
 ): (key: string) => TaskParts {
   const known = resolveFunction(task)
   const callee = streamBindings.get(known) ?? bindFunction(known, 'stream')
@@ -66,7 +66,7 @@ export function buildCall(
   name: string,
   args: readonly unknown[],
   options: TaskOptions,
-  origin: Origin,
+  origin: CallOrigin,
 ): TaskParts {
   const frames: Uint8Array[] = []
   const argumentNames = ARGUMENT_NAMES[name]

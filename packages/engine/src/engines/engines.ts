@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { type InspectOptions, inspect } from 'node:util'
 import { checkOptionNames, type OptionNames } from '../common/option-names.ts'
-import { addAsyncStack, captureOrigin, type Origin } from '../schedule/errors.ts'
+import { addAsyncStack, type CallOrigin, captureOrigin } from '../schedule/errors.ts'
 import { canRun, createNoEngineError } from '../schedule/languages.ts'
 import { MapRun } from '../schedule/map.ts'
 import {
@@ -266,7 +266,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     )
   }
 
-  #map<T>(callee: RegisteredFunction, items: Items, options: MapOptions, origin: Origin): Results<T> {
+  #map<T>(callee: RegisteredFunction, items: Items, options: MapOptions, origin: CallOrigin): Results<T> {
     const { pool } = this.#state
     if (![...pool.engineQueues].some((each) => canRun(callee, each)))
       throw createNoEngineError(callee, pool.engineQueues)

@@ -5,7 +5,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ResultRun } from '../engines/results.ts'
-import type { Origin } from '../schedule/errors.ts'
+import type { CallOrigin } from '../schedule/errors.ts'
 import { ProgressMeter } from '../schedule/progress.ts'
 import { ItemSource, type Items } from '../schedule/source.ts'
 import { getAbortReason } from '../schedule/stop-reasons.ts'
@@ -22,7 +22,7 @@ const RECHECK_INTERVAL_MS = 30_000
 const MAX_BUFFERED_BYTES = 64_000_000
 const ITEMS_PER_TAKE = 16
 
-export interface BatchParts {
+export interface BatchRunOptions {
   store: Store
   /** The subject token for the batch's id. */
   batch: string
@@ -34,7 +34,7 @@ export interface BatchParts {
   pack?(index: number, item: unknown): Uint8Array
   /** Returns whether the batch is older than `keep`, so that some of its results may have expired. */
   mayHaveExpired?(): boolean
-  origin: Origin
+  origin: CallOrigin
 }
 
 /** An item that has no result yet. */
@@ -47,7 +47,7 @@ interface PendingItem {
 }
 
 export class BatchRun implements ResultRun {
-  readonly #parts: BatchParts
+  readonly #parts: BatchRunOptions
   readonly #source: ItemSource
   readonly #progress: ProgressMeter
   readonly #window: number
@@ -67,7 +67,7 @@ export class BatchRun implements ResultRun {
   /** Whether the server may have results or tasks for this batch that this run has not seen. */
   #mayHaveRecords = false
 
-  constructor(parts: BatchParts) {
+  constructor(parts: BatchRunOptions) {
     const { items, options } = parts
     this.#parts = parts
     this.#source = new ItemSource(items, () => this.#fill())

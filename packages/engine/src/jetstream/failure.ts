@@ -3,7 +3,7 @@
 import { hostname } from 'node:os'
 import { SerializationError } from '../message/encode.ts'
 import type { ErrorBody } from '../message/message.ts'
-import { EngineDied, type Origin, TaskError } from '../schedule/errors.ts'
+import { type CallOrigin, EngineDied, TaskError } from '../schedule/errors.ts'
 import { type Failure, findMissingFeature, type TaskBody } from './payload.ts'
 
 /** The details of a failed attempt. */
@@ -66,7 +66,7 @@ function describeAttempts(attempts: number): string {
  * @param origin the call site that requested the result
  * @param item the item's index
  */
-export function toError(failure: Failure, origin: Origin, item: number): Error {
+export function toError(failure: Failure, origin: CallOrigin, item: number): Error {
   const feature = failure.kind === 'thrown' && findMissingFeature(failure.error)
   if (feature)
     return new Error(

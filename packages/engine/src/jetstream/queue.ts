@@ -5,7 +5,7 @@ import { Results } from '../engines/results.ts'
 import { captureOrigin } from '../schedule/errors.ts'
 import { type AnyFunction, bindFunction } from '../tasks/known.ts'
 import { resolveFunction } from '../tasks/source.ts'
-import { type BatchParts, BatchRun } from './batch-run.ts'
+import { BatchRun, type BatchRunOptions } from './batch-run.ts'
 import { Connection } from './connection.ts'
 import { encodeBatchId, QueueNames } from './names.ts'
 import {
@@ -197,7 +197,7 @@ export class JetStreamQueue implements AsyncDisposable {
     }
   }
 
-  #createResults<T>(parts: Omit<BatchParts, 'store'>): Results<T, SettledItem<T>> {
+  #createResults<T>(parts: Omit<BatchRunOptions, 'store'>): Results<T, SettledItem<T>> {
     const options = { ...parts.options, signal: this.#withCloseSignal(parts.options.signal) }
     return new Results(new BatchRun({ ...parts, store: this.#store, options }), toSettledItem)
   }

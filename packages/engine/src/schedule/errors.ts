@@ -17,7 +17,7 @@ export class TaskError extends Error {
   readonly #body: ErrorBody
 
   /** @internal */
-  constructor(body: ErrorBody, engine: string, origin: Origin, item?: number) {
+  constructor(body: ErrorBody, engine: string, origin: CallOrigin, item?: number) {
     const { type, message, stack, code, fields = {}, cause, errors } = body
     const inner = (each: ErrorBody) => new TaskError(each, engine, UNKNOWN_ORIGIN, item)
     super(message || type, cause && { cause: inner(cause) })
@@ -63,7 +63,7 @@ export class TaskError extends Error {
 }
 
 /** The call site of a task. V8 formats the stack only when it is read. */
-export interface Origin {
+export interface CallOrigin {
   stack?: string
 }
 
@@ -72,7 +72,7 @@ export interface Origin {
  * task.
  */
 const MAX_CAPTURED_STACKS = 100
-const UNKNOWN_ORIGIN: Origin = {}
+const UNKNOWN_ORIGIN: CallOrigin = {}
 const NO_CALLERS_SUFFIX = ' by the program'
 let pendingTaskCount = 0
 
@@ -81,9 +81,9 @@ let pendingTaskCount = 0
  *
  * @param entryPoint the function whose caller is the top frame
  */
-export function captureOrigin(entryPoint: (...args: never[]) => unknown): Origin {
+export function captureOrigin(entryPoint: (...args: never[]) => unknown): CallOrigin {
   if (pendingTaskCount >= MAX_CAPTURED_STACKS) return UNKNOWN_ORIGIN
-  const origin: Origin = {}
+  const origin: CallOrigin = {}
   Error.captureStackTrace(origin, entryPoint)
   return origin
 }
@@ -99,7 +99,7 @@ const callCounts = new WeakMap<object, number>()
 export function captureCallOrigin(
   callee: { averageMs: number | null },
   entryPoint: (...args: never[]) => unknown,
-): Origin {
+): CallOrigin {
   if (callee.averageMs === null || callee.averageMs > SHORT_CALL_MS) return captureOrigin(entryPoint)
   const count = callCounts.get(callee) ?? 0
   if (count === MAX_CAPTURED_STACKS) return UNKNOWN_ORIGIN
@@ -128,13 +128,13 @@ export function countPending(change: 1 | -1): void {
 /** Matches this package's stack frames, which are hidden from users. */
 const INTERNAL_FRAME = /[/\\](?:packages[/\\]engine[/\\]src|@czmq[/\\]engine[/\\]dist)[/\\]/
 
-function formatCallers({ stack = '' }: Origin): string {
+function formatCallers({ stack = '' }: CallOrigin): string {
   const lines = stack.split('\n').filter((line) => /^\s+at /.test(line) && !INTERNAL_FRAME.test(line))
   return lines.length > 0 ? `\n${lines.join('\n')}` : NO_CALLERS_SUFFIX
 }
 
 /** Replaces an error's stack, which shows this package's internals, with the task's call site. */
-export function setCallSite<E extends Error>(error: E, origin: Origin): E {
+export function setCallSite<E extends Error>(error: E, origin: CallOrigin): E {
   if (origin.stack !== undefined) error.stack = `${error}${formatCallers(origin)}`
   return error
 }

@@ -5,7 +5,7 @@ import type { DeathBody, ErrorBody } from '../message/message.ts'
 import type { RegisteredFunction } from '../tasks/known.ts'
 import { invokeCallback } from './callbacks.ts'
 import type { EngineQueue, Job, JobSource } from './engine-queue.ts'
-import { EngineDied, type Origin, setCallSite } from './errors.ts'
+import { type CallOrigin, EngineDied, setCallSite } from './errors.ts'
 import { ItemBatch, type ItemListener } from './item-batch.ts'
 import { canRun, createNoEngineError } from './languages.ts'
 import type { MapOptions } from './options.ts'
@@ -27,7 +27,7 @@ export class MapRun implements JobSource, ItemListener {
   readonly #pool: Pool
   readonly #callee: RegisteredFunction
   readonly #options: MapOptions
-  readonly #origin: Origin
+  readonly #origin: CallOrigin
   readonly #source: ItemSource
   readonly #window: Window
   readonly #results: ResultBuffer
@@ -50,7 +50,7 @@ export class MapRun implements JobSource, ItemListener {
   #lastWantedIndex = Number.POSITIVE_INFINITY
 
   /** @param origin the call site of the map */
-  constructor(pool: Pool, callee: RegisteredFunction, items: Items, options: MapOptions, origin: Origin) {
+  constructor(pool: Pool, callee: RegisteredFunction, items: Items, options: MapOptions, origin: CallOrigin) {
     this.ahead = options.ahead ?? DEFAULT_AHEAD_MS
     this.timeout = options.timeout
     this.#pool = pool

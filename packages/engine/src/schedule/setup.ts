@@ -1,6 +1,6 @@
 import { type DeathBody, type IncomingMessage, KIND } from '../message/message.ts'
 import type { RegisteredFunction } from '../tasks/known.ts'
-import { EngineDied, type Origin } from './errors.ts'
+import { type CallOrigin, EngineDied } from './errors.ts'
 import type { Job } from './job.ts'
 import { type EngineDetails, toTaskError } from './task-error.ts'
 
@@ -8,7 +8,7 @@ import { type EngineDetails, toTaskError } from './task-error.ts'
 export interface Setup {
   readonly callee: RegisteredFunction
   /** The call site that started the engines. */
-  readonly origin: Origin
+  readonly origin: CallOrigin
 }
 
 /** The first job of a process. */
@@ -21,7 +21,7 @@ export class SetupJob implements Job<EngineDetails> {
   readonly calls = 0
   readonly estimatedMs: number = Number.POSITIVE_INFINITY
   readonly timeout = undefined
-  readonly #origin: Origin
+  readonly #origin: CallOrigin
   readonly #onEnd: (error: Error | null) => void
 
   /** @param onEnd called with the setup's error, or with null on success */

@@ -3,7 +3,7 @@
 import { SerializationError } from '../message/encode.ts'
 import { type ErrorBody, MIN_PROTOCOL } from '../message/message.ts'
 import type { RegisteredFunction } from '../tasks/known.ts'
-import { type Origin, setCallSite, TaskError } from './errors.ts'
+import { type CallOrigin, setCallSite, TaskError } from './errors.ts'
 
 /** The details of an engine that error messages use. */
 export interface EngineDetails {
@@ -28,7 +28,7 @@ export function createOutdatedHostError(engine: string, feature: string): Error 
 
 /** Identifies the task that failed. */
 interface FailedTask {
-  origin: Origin
+  origin: CallOrigin
   callee: RegisteredFunction | null
   /** The item's index, if the task is part of a map. */
   item?: number

@@ -5,7 +5,7 @@ import { type DeathBody, type ErrorBody, type IncomingMessage, KIND } from '../m
 import type { RegisteredFunction } from '../tasks/known.ts'
 import { invokeCallback } from './callbacks.ts'
 import type { EngineQueue, Job } from './engine-queue.ts'
-import { countPending, EngineDied, type Origin, setCallSite } from './errors.ts'
+import { type CallOrigin, countPending, EngineDied, setCallSite } from './errors.ts'
 import type { StreamOwner } from './job.ts'
 import type { TaskOptions } from './options.ts'
 import { toTaskError } from './task-error.ts'
@@ -17,7 +17,7 @@ export interface TaskParts {
   body: string
   frames: readonly Uint8Array[]
   callee: RegisteredFunction | null
-  origin: Origin
+  origin: CallOrigin
   options: TaskOptions
 }
 
@@ -32,7 +32,7 @@ export class Task implements Job {
   readonly callee: RegisteredFunction | null
   readonly options: TaskOptions
   readonly result: Promise<unknown>
-  readonly #origin: Origin
+  readonly #origin: CallOrigin
   #deathCount = 0
   #resolve: (value: unknown) => void = noop
   #reject: (reason: unknown) => void = noop

@@ -1,7 +1,7 @@
 // Records calls of a proxy, sends them in one message, and returns their results. `session/batch.ts` executes
 // them at the peer.
 
-import { thrownFromJson } from '../protocol/error-codec.ts'
+import { decodeCallError } from '../protocol/error-codec.ts'
 import { sendBatch } from '../session/traced-calls.ts'
 import { createRecorder, getBinding, onewayBindings } from './proxy.ts'
 import type { Overloaded, Received, Signatures } from './remote-types.ts'
@@ -107,5 +107,5 @@ function findCallIndexes(list: unknown, indexes: ReadonlyMap<unknown, number>): 
 }
 
 function decodeFailure({ failure }: BatchOutcome): Error {
-  return thrownFromJson(failure ?? {}, (data) => data)
+  return decodeCallError(failure ?? {}, (data) => data)
 }

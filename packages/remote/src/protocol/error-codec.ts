@@ -242,7 +242,7 @@ export function errorFromJson(
  * instance of that class, whose default cause is the result of {@link errorFromJson}. Otherwise it returns
  * the result of {@link errorFromJson}.
  */
-export function thrownFromJson(json: { own?: unknown }, decode: (data: unknown) => unknown): Error {
+export function decodeCallError(json: { own?: unknown }, decode: (data: unknown) => unknown): Error {
   const created = errorFromJson(json, decode)
   const own = json.own === undefined ? undefined : tryDecode(json.own, decode)
   if (!(own instanceof Error)) return created

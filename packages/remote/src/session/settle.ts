@@ -1,5 +1,5 @@
 import { Decoder } from '../protocol/decoder.ts'
-import { thrownFromJson } from '../protocol/error-codec.ts'
+import { decodeCallError } from '../protocol/error-codec.ts'
 import type { Packet } from '../protocol/messages.ts'
 import type { References } from '../protocol/type-codecs.ts'
 import type { PendingCall } from './pending-calls.ts'
@@ -23,7 +23,7 @@ export function settleCall(
     const annotations = pending.annotated && decodeAnnotations(header, decode)
     if (annotations) pending.annotated?.(annotations)
     if (header.code === 0) pending.resolve(applyStreamOptions(decode(result), pending))
-    else pending.reject(thrownFromJson(header, decode))
+    else pending.reject(decodeCallError(header, decode))
   } catch (error) {
     pending.reject(error)
   }

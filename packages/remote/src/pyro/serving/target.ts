@@ -7,7 +7,7 @@ import { membersOf } from '../../interface/expose.ts'
 import type { Introspection } from '../../interface/introspection.ts'
 import { type Arguments, invokeMember } from '../../interface/invoke.ts'
 import { createMethodMember, type Member, type Members } from '../../interface/members.ts'
-import { thrownFromJson } from '../../protocol/error-codec.ts'
+import { decodeCallError } from '../../protocol/error-codec.ts'
 import { findBinding, type ProxyBinding } from '../../session/references/forwarding.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import { sendBatch, sendCall } from '../../session/traced-calls.ts'
@@ -75,7 +75,7 @@ export function createProxyTarget(proxy: object, about: Introspection, name: str
 
 function* unwrapResults(entries: unknown): Generator<unknown> {
   for (const { value, failure } of (entries ?? []) as { value?: unknown; failure?: object }[]) {
-    if (failure) throw thrownFromJson(failure, (each) => each)
+    if (failure) throw decodeCallError(failure, (each) => each)
     yield value
   }
 }

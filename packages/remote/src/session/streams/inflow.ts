@@ -1,6 +1,6 @@
 import { createAbortError, onAbort } from '../../common/abort-signals.ts'
 import { BadRequest, ConnectionLost, type RemoteError } from '../../common/errors.ts'
-import { rejectWithCallerStack, thrownFromJson } from '../../protocol/error-codec.ts'
+import { decodeCallError, rejectWithCallerStack } from '../../protocol/error-codec.ts'
 import type { Header } from '../../protocol/messages.ts'
 import { type Annotations, decodeAnnotations } from '../reply-annotations.ts'
 import { INITIAL_WINDOW_ITEMS, MAX_WINDOW_ITEMS, type StreamPort, WINDOW_BYTES } from './stream-port.ts'
@@ -218,7 +218,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     const isFailure = typeof header.code === 'number'
     if (!isFailure && header.result !== undefined) this.#result = decode(header.result)
     if (!isFailure) this.#lastAnnotations = decodeAnnotations(header, decode)
-    this.cancel(isFailure ? thrownFromJson(header, decode) : null)
+    this.cancel(isFailure ? decodeCallError(header, decode) : null)
   }
 
   /** Ends the stream at both ends. The reader gets `error` after the buffered items. */

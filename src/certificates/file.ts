@@ -135,7 +135,7 @@ export function checkLoadOptions(value: unknown): LoadOptions {
 /**
  * Validates the path of a certificate, and returns it.
  *
- * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, also if the path is too long for CZMQ.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`, such as for a path too long for CZMQ.
  */
 export function checkCertificatePath(name: string, value: unknown): string {
   return boundedText(name, value, MAX_PATH_BYTES)

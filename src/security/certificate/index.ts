@@ -119,7 +119,7 @@ export class Certificate {
    * @param path - The path of the public file, at most 248 bytes, because CZMQ would truncate a longer one.
    * @throws TypeError (rejects with) `ERR_INVALID_ARG_VALUE` for an unknown option, or if the keys in the
    *   file are not a pair.
-   * @throws {@link CzmqError} (rejects with) `ENOENT`, `EACCES`, `EISDIR`, …, also if the secret file exists
+   * @throws {@link CzmqError} (rejects with) `ENOENT`, `EACCES`, `EISDIR`, …, even if the secret file exists
    *   and cannot be read; `EBADMSG` if the file is not a certificate, `EINVAL` if it is a device or a pipe,
    *   `EFBIG` if it exceeds 64 KiB, `ERR_CZMQ_EXPOSED` if every user of the system can read or change the
    *   secret key.

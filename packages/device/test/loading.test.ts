@@ -12,7 +12,7 @@ async function listLoadedNativeCode(entry: string): Promise<string[]> {
 }
 
 describe('programs that import @czmq/device', () => {
-  it('load no native code, unless they import its agents', async () => {
+  it('load no native code, unless they import the agent entry point', async () => {
     deepEqual(await listLoadedNativeCode('index.ts'), [])
     // This proves that the check would detect @czmq/remote, which needs czmq
     notDeepEqual(await listLoadedNativeCode('agent.ts'), [])

@@ -26,7 +26,7 @@ describe('the built package', () => {
     deepEqual([status, stdout, stderr], [0, '1 4 9\n', ''])
   })
 
-  it('has a command that exits quietly if the reader of its output has exited', async () => {
+  it('has a CLI that exits quietly if its stdout pipe is closed', async () => {
     const child = spawn(process.execPath, [join(import.meta.dirname, '../dist/cli/main.js'), '--help'])
     child.stdout.destroy()
     deepEqual(await Promise.all([text(child.stderr), once(child, 'exit')]), ['', [0, null]])

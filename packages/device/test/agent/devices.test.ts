@@ -9,7 +9,7 @@ import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
-describe('devices that an agent drives', () => {
+describe('devices used through an agent', () => {
   const { path, remove } = testFolder()
   const nameserver = `ipc://${path}/names`
   let names: Nameserver
@@ -61,7 +61,7 @@ describe('devices that an agent drives', () => {
     remove()
   })
 
-  it('are detected, backed up and saved', async () => {
+  it('support detect(), backup() and save()', async () => {
     equal(await sw7.detect(), 'cisco-ios')
     equal(await sw7.backup(), 'enable secret word\nend')
     equal(await sw7.backup({ secrets: 'hide' }), 'enable secret <hidden>\nend')
@@ -92,7 +92,7 @@ describe('devices that an agent drives', () => {
     })
   })
 
-  it('are not saved after a line that was probably refused', async () => {
+  it('reject save() after configure() got an unclear reply', async () => {
     await captureWarnings(() => sw7.configure('odd'))
     await rejects(sw7.save(), /Nothing was saved/)
   })
@@ -126,7 +126,7 @@ describe('devices that an agent drives', () => {
     await rejects(sw7.configure('version', { confirm: -1 }), RangeError)
   })
 
-  it("have their questions answered, even with the caller's secrets", async () => {
+  it('support the answers option with strings and secrets, and reject a slow pattern', async () => {
     for (const answer of ['letters', secret('letters')])
       match(await sw7('login', { answers: [[/licence: $/, answer]] }), /7 letters$/)
     // A slow pattern would block all of the agent's devices
@@ -142,7 +142,7 @@ describe('devices that an agent drives', () => {
     match(await sw7('version'), /^Version 1\n/)
   })
 
-  it('can change mode and be closed remotely, but do not expose their rules', async () => {
+  it('support enter() and close(), but throw when rules is accessed', async () => {
     await sw7.enter('privileged')
     equal(sw7.mode, 'privileged')
     await sw7.close()
@@ -155,10 +155,10 @@ describe('devices that an agent drives', () => {
     deepEqual(await all.list(), [{ name: 'sw7', agent: agent.service, facts: { version: 'Version 1' } }])
   })
 
-  it('reject with a RangeError if no agent has their name', () =>
+  it('reject with a RangeError if no agent has a device of that name', () =>
     rejects(all.get('sw8')('version'), { name: 'RangeError', message: 'No agent has a device "sw8"' }))
 
-  it('do not affect other devices if their inventory row is invalid', async () => {
+  it('stay usable if the inventory row of another device is invalid', async () => {
     const file = `${path}/devices.csv`
     const rows = [`sw1,telnet://127.0.0.1:${box.port},ios`, `sw2,telnet://127.0.0.1:${box.port},cisco-ois`]
     writeFileSync(file, ['name,url,platform', ...rows].join('\n'))

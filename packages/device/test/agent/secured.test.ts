@@ -37,7 +37,7 @@ describe('agents with certificates', () => {
     equal(agents.flatMap(({ driving }) => driving).join(), 'sw7')
   })
 
-  it('reject all other clients', async () => {
+  it('reject a client whose key is not allowed', async () => {
     await using com = new Context({ nameserver, certificate: eve, connectTimeout: 1000 })
     const before = box.typed.length
     await rejects(devices(com).get('sw7')('version'), {

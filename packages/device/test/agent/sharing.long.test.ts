@@ -84,7 +84,7 @@ describe('agents that share devices', () => {
     for (const text of texts) ok(text.startsWith('Version 1'))
   }
 
-  it('never drive a device from two agents, even if an agent fails', async () => {
+  it('never control one device from two agents at once, even if an agent fails', async () => {
     const [first, second, third] = agents
     const agentOf = await areDrivenBy(agents)
     const ended = new AbortController()

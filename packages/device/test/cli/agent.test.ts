@@ -25,7 +25,7 @@ describe('czmq-device agent', () => {
     deepEqual([out, err, code], [`/agent/rome is at ${address}\n`, '', 0])
   })
 
-  it('accepts a secret key that all users can read only with --allow-exposed', async () => {
+  it('requires --allow-exposed if all users can read the secret key file', async () => {
     const certificate = `${path}/mounted`
     await Certificate.generate().save(certificate)
     chmodSync(`${certificate}_secret`, 0o444)

@@ -24,7 +24,7 @@ describe('a backup folder', () => {
     )
   })
 
-  it('gives each device a distinct file inside the folder, which stays the same in runs with fewer devices', () => {
+  it('gives each device a unique, safe file name that stays stable in runs with fewer devices', () => {
     const unit = fc.constantFrom(...'aA./\\%2F~: \n\0é*ß', 'e\u0301', 'ss', '界'.repeat(40))
     fc.assert(
       fc.property(
@@ -44,7 +44,7 @@ describe('a backup folder', () => {
     )
   })
 
-  it('replaces a file only if it has changed, and keeps it private', async () => {
+  it('rewrites a file only if its content has changed, and sets its mode to 0600', async () => {
     const folder = await BackupFolder.open(join(top(), 'new/configs'), ['r1'])
     const file = join(folder.path, 'r1')
     deepEqual(await folder.save('r1', 'a\nb'), { file: 'r1', change: 'new', added: 2, removed: 0 })
@@ -61,7 +61,7 @@ describe('a backup folder', () => {
     deepEqual([readFileSync(file, 'utf8'), readdirSync(folder.path)], ['a\nc\nc\n', ['r1']])
   })
 
-  it('does not write through a link, and leaves nothing behind if a file cannot be replaced', async () => {
+  it('does not follow a symlink, and leaves no temporary file after a failed save', async () => {
     const folder = await BackupFolder.open(join(top(), 'configs'), ['r1', 'r2'])
     writeFileSync(join(top(), 'outside'), 'old')
     symlinkSync(join(top(), 'outside'), join(folder.path, 'r1'))

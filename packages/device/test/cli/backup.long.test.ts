@@ -43,7 +43,7 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
     await one.configure(line).finally(() => one.close())
   }
 
-  it('commits what has changed, and keeps the last file of a device that fails', async () => {
+  it('commits changed files with --git, and keeps the previous backup of a failing device', async () => {
     const file = inventory('r1,frr,zebra', '../r2,frr,zebra')
     const first = await backup(file, ['--git'])
     match(
@@ -73,7 +73,7 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
     match(readFileSync(join(configs(), '%2E.%2Fr2'), 'utf8'), /^hostname /m)
   })
 
-  it('hides secrets, prints JSON, and fails for a driver that has no backup', async () => {
+  it('supports --secrets hide and --json, and fails for a driver without a backup command', async () => {
     const { out, code } = await backup(inventory('r1,frr,zebra', 'r2,common,zebra'), [
       '--secrets',
       'hide',
@@ -92,7 +92,7 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
     deepEqual([code, readdirSync(configs())], [1, ['r1']])
   })
 
-  it('uses an enclosing repository only if it tracks files in the folder, and commits nothing else to it', async () => {
+  it('commits to a parent git repository only if the backup folder is tracked there, and commits only the backups', async () => {
     const file = inventory('r1,frr,zebra')
     git(top(), 'init')
     await backup(file, ['--git'])
@@ -127,7 +127,7 @@ describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function (
     match((await czmqDevice(['backup', file, '-i', file])).err, /cannot be used as a folder/)
   })
 
-  it('repeats until Ctrl-C, using the command line from the docs', async () => {
+  it('repeats with --every until Ctrl-C, using the command line from the docs', async () => {
     const [, line = ''] = /^npx --no-install czmq-device backup configs (.*--every) 1h$/m.exec(page) ?? []
     const file = inventory('r1,frr,')
     const args = [...line.replace('routers.csv', file).split(' '), '200ms']

@@ -68,7 +68,7 @@ describe('czmq-device', () => {
     equal((await czmqDevice([...args, '--strict', '--remark', 'moon'])).code, 0)
   })
 
-  it('confirms a trial commit only with the confirm command, and only if this package made it', async () => {
+  it('confirm confirms a pending trial commit once, and configure with an empty file does not', async () => {
     const host = ['-H', urlOf('eos')]
     match(
       (await czmqDevice(['configure', file('lines', 'line\n'), '--confirm', '5m', ...host])).out,
@@ -80,7 +80,7 @@ describe('czmq-device', () => {
     deepEqual([code, /Nothing was confirmed/.test(err)], [1, true])
   })
 
-  it('refuses --confirm before any line is sent if the commit would end with the session', async () => {
+  it('configure --confirm sends no lines on IOS XR, where closing the session would roll back the commit', async () => {
     const { code, err } = await czmqDevice([
       'configure',
       file('lines', 'never\n'),
@@ -100,17 +100,22 @@ describe('czmq-device', () => {
     match(stderr, /CZMQ_DEVICE_ROLLED_BACK.*before the process exits/)
   })
 
-  itNeeding(['git'], 'does not commit an old file with secrets in a run that hides them', async () => {
-    const folder = join(path, 'configs')
-    await czmqDevice(['backup', folder, '-i', hosts('ios', 'ios')])
-    equal(
-      (await czmqDevice(['backup', folder, '-i', hosts('ios', 'common'), '--git', '--secrets', 'hide'])).code,
-      1,
-    )
-    const history = execFileSync('git', ['-C', folder, 'log', '--patch'], { encoding: 'utf8' })
-    match(history, /<hidden>/)
-    doesNotMatch(history, /Tulip/)
-  })
+  itNeeding(
+    ['git'],
+    'backup --git --secrets hide does not commit an earlier backup that contains secrets',
+    async () => {
+      const folder = join(path, 'configs')
+      await czmqDevice(['backup', folder, '-i', hosts('ios', 'ios')])
+      equal(
+        (await czmqDevice(['backup', folder, '-i', hosts('ios', 'common'), '--git', '--secrets', 'hide']))
+          .code,
+        1,
+      )
+      const history = execFileSync('git', ['-C', folder, 'log', '--patch'], { encoding: 'utf8' })
+      match(history, /<hidden>/)
+      doesNotMatch(history, /Tulip/)
+    },
+  )
 
   itNeeding(
     ['git'],

@@ -33,7 +33,7 @@ describeWith('frr', HAS_FRR, 'czmq-device configure', () => {
       /^ip route.*$/gm,
     )
 
-  it("fills in each device's values, and sends nothing if one is missing", async () => {
+  it('fills in the placeholders for each device, and sends nothing if a value is missing', async () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: it is what templates have
     const line = 'ip route ${network} Null0\n'
     const missing = await configure(line)
@@ -43,7 +43,7 @@ describeWith('frr', HAS_FRR, 'czmq-device configure', () => {
     deepEqual(await routes(), ['ip route 10.9.0.0/16 Null0'])
   })
 
-  it('looks up fields by column name, and never sends an Ansible template', async () => {
+  it('resolves placeholders by inventory column name, and rejects a value that is an Ansible template', async () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: it is what templates have
     const line = 'ip route ${Network} ${host}\n'
     match((await configure(line, '-f', 'name=sw1', '--diff')).out, /^ip route 10\.9\.0\.0\/16 127\.0\.0\.1$/m)
@@ -54,7 +54,7 @@ describeWith('frr', HAS_FRR, 'czmq-device configure', () => {
     equal(code, 2)
   })
 
-  it('prints the diff against a whole configuration, and any refused lines', async () => {
+  it('prints the diff with --diff, and reports refused lines on stderr', async () => {
     const { out, code } = await configure('ip route 10.8.0.0/16 Null0\n', '-f', 'name=sw1', '--diff')
     match(out, /^ip route 10\.8\.0\.0\/16 Null0$/m)
     equal(code, 0)

@@ -58,7 +58,7 @@ describeNeeding(SSH_LOGIN, 'czmq-device run', () => {
     deepEqual(server.forwarded, [`127.0.0.1:${box.port}`])
   })
 
-  it('prints equal outputs once, and failures on stderr', async () => {
+  it('prints identical output from several devices once, and failures on stderr', async () => {
     const { out, err, code } = await czmqDevice([
       'run',
       'version',

@@ -12,7 +12,7 @@ describe('the diff of block configurations', () => {
     deepEqual(diff(running, 'router a\r\n    one\r\n    block\r\n        two\r\n', plain), [])
   })
 
-  it('does not treat the final end as closing a block', () => {
+  it('does not treat the final "end" line as the end of a block', () => {
     deepEqual(diff('a\nend\n', 'a\nb\nend\n', plain), ['b'])
   })
 
@@ -93,7 +93,7 @@ interface GigabitEthernet0/2
     ])
   })
 
-  it('brings interfaces and neighbours up after everything else', () => {
+  it('enables interfaces and BGP neighbours after all other changes', () => {
     const running = 'interface Gi0/1\n shutdown\nrouter bgp 1\n neighbor a remote-as 2\n neighbor a shutdown'
     const wanted = `interface Gi0/1\n ip access-group A in\ninterface Vlan7\n no shutdown
 router bgp 1\n neighbor a remote-as 2\nip access-list extended A\n deny ip any any`
@@ -147,7 +147,7 @@ router bgp 1\n neighbor a remote-as 2\nip access-list extended A\n deny ip any a
     deepEqual(ios(`${one}\n${three}`, `${one}\n${two}\n${three}`), ['no access-list 7', one, two, three])
   })
 
-  it('resends the lines that are removed together with a neighbour', () => {
+  it('resends the settings of a BGP neighbour that has to be removed and recreated', () => {
     const running = `
 router bgp 65000
  neighbor 10.0.0.2 remote-as 65001
@@ -185,7 +185,7 @@ router bgp 65000
     deepEqual(ios(port('1-9'), port()), ['interface Gi0/1', ' no switchport trunk allowed vlan', 'exit'])
   })
 
-  it('treats a banner as one text', () => {
+  it('treats a multi-line banner as a single statement', () => {
     const banner = (text: string) => `banner motd ^C\n${text}\n no entry\n^C\nhostname r1`
     deepEqual(ios(banner('one'), banner('one')), [])
     deepEqual(ios(banner('one'), banner('! two')), ['banner motd ^C', '! two', ' no entry', '^C'])

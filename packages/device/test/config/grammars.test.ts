@@ -21,20 +21,26 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
     'vlan 300',
   ],
   [
-    'changes the protocols of a line without closing it first',
+    'replaces "transport input" without negating it first',
     'ios',
     'line vty 0 4| transport input telnet ssh',
     'line vty 0 4| transport input ssh',
     'line vty 0 4| transport input ssh|exit',
   ],
   [
-    'removes the type of a port without naming it',
+    'negates "spanning-tree port type" without its value',
     'nxos',
     'interface Ethernet1/1|  spanning-tree port type edge trunk',
     'interface Ethernet1/1',
     'interface Ethernet1/1| no spanning-tree port type|exit',
   ],
-  ['names one VLAN of a list', 'ios', 'vlan 10,20', 'vlan 10| name a|vlan 20', 'vlan 10| name a|exit'],
+  [
+    'sets the name of one VLAN in a VLAN list',
+    'ios',
+    'vlan 10,20',
+    'vlan 10| name a|vlan 20',
+    'vlan 10| name a|exit',
+  ],
   ['removes a range of VLANs', 'eos', 'vlan 1-99', 'vlan 2-9,50', 'no vlan 51-99|no vlan 10-49'],
   [
     'changes a list of VLANs in a setting',
@@ -44,22 +50,22 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
     'no ip dhcp snooping vlan 5|ip dhcp snooping vlan 7',
   ],
   [
-    'keeps the settings of lines that are grouped otherwise',
+    'keeps the settings of vty lines whose ranges are grouped differently',
     'ios',
     'line vty 0 4| login local|line vty 5 15| login local| length 0',
     'line vty 0 15| login local',
     'line vty 5 15| no length 0|exit',
   ],
   [
-    'writes a banner of EOS as a whole',
+    'resends a changed banner in full',
     'eos',
     'banner login|on|EOF',
     'banner login| off|EOF',
     'banner login| off|EOF',
   ],
-  ['removes a banner of NX-OS as a whole', 'nxos', 'banner motd ^|logging on|^', '', 'no banner motd'],
+  ['removes a banner with a single command', 'nxos', 'banner motd ^|logging on|^', '', 'no banner motd'],
   [
-    'knows the banners of AAA',
+    'treats an AAA fail-message as a banner',
     'ios',
     'aaa authentication fail-message ^C|a|^C',
     '',
@@ -73,56 +79,56 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
     '',
   ],
   [
-    'does not indent a text in a block',
+    'does not indent multi-line text inside a block',
     'ios',
     'line con 0',
     'line con 0| vacant-message #|free|#',
     'line con 0| vacant-message #|free|#|exit',
   ],
   [
-    'writes a macro as a whole',
+    'resends a changed macro in full',
     'ios',
     'macro name m|shutdown|@',
     'macro name m|reload|@',
     'macro name m|reload|@',
   ],
   [
-    'writes the address again behind a VRF',
+    'resends the IP address after an interface joins a VRF',
     'ios',
     'interface Gi1| ip address a m',
     'interface Gi1| ip address a m| vrf forwarding B',
     'interface Gi1| vrf forwarding B| ip address a m|exit',
   ],
   [
-    'makes a routed port a switch port',
+    'converts a routed port to a switch port',
     'eos',
     'interface Ethernet1| no switchport',
     'interface Ethernet1| switchport mode trunk',
     'interface Ethernet1| switchport|exit|interface Ethernet1| switchport mode trunk|exit',
   ],
   [
-    'keeps hardware and the version',
+    'never removes physical interfaces or the version line',
     'nxos',
     'version 9.3(8) Bios:version|interface Ethernet1/3|  mtu 9216|interface Vlan7',
     '',
     'no interface Vlan7|interface Ethernet1/3| no mtu 9216|exit',
   ],
   [
-    'compares the version of a protocol',
+    'does not ignore the version line of a routing protocol',
     'ios',
     'router rip| network a',
     'router rip| version 2| network a',
     'router rip| version 2|exit',
   ],
   [
-    'removes the secret of one level',
+    'removes the enable secret of a single privilege level',
     'ios',
     'enable secret 9 a|enable secret level 7 9 b',
     'enable secret 9 c',
     'no enable secret level 7|enable secret 9 c',
   ],
   [
-    'takes a privilege from a user',
+    'recreates a user to remove its privilege level',
     'ios',
     'username a privilege 15 secret 9 x',
     'username a secret 9 x',
@@ -136,50 +142,56 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
     'username a privilege 15 secret 9 y',
   ],
   [
-    'keeps and compares spaces in a description',
+    'treats spaces in a description as significant',
     'ios',
     'interface Gi1| description a b',
     'interface Gi1| description a  b',
     'interface Gi1| description a  b|exit',
   ],
-  ['compares no spaces elsewhere', 'ios', 'access-list 1 deny   any', 'access-list 1 deny any', ''],
   [
-    'defines a list, applies it, and then removes the old one',
+    'ignores repeated spaces in an access list entry',
+    'ios',
+    'access-list 1 deny   any',
+    'access-list 1 deny any',
+    '',
+  ],
+  [
+    'defines and applies a new access list before removing the old one',
     'ios',
     'interface Gi1| ip access-group A in|ip access-list extended A| permit ip any any',
     'interface Gi1| ip access-group B in|ip access-list extended B| deny ip any any',
     'ip access-list extended B| deny ip any any|exit|interface Gi1| ip access-group B in|exit|no ip access-list extended A',
   ],
   [
-    'removes a remark without its entry',
+    'removes an access list remark, and keeps its entry',
     'ios',
     'ip access-list standard A| 10 remark x| 10 permit any',
     'ip access-list standard A| 10 permit any',
     'ip access-list standard A| no 10 remark x|exit',
   ],
   [
-    'writes the remark of a changed entry again',
+    'resends the remark of a changed access list entry',
     'ios',
     'ip access-list standard A| 10 remark x| 10 permit any',
     'ip access-list standard A| 10 remark x| 10 deny any',
     'ip access-list standard A| no 10|exit|ip access-list standard A| 10 remark x| 10 deny any|exit',
   ],
   [
-    'inserts a numbered entry alone',
+    'inserts a numbered access list entry without resending the others',
     'nxos',
     'ip access-list A| 20 deny ip any any',
     'ip access-list A| 10 permit tcp any any| 20 deny ip any any',
     'ip access-list A| 10 permit tcp any any|exit',
   ],
   [
-    'writes a community list again for a new first entry',
+    'recreates a community list to insert an entry at the start',
     'ios',
     'ip community-list 1 permit 1:1',
     'ip community-list 1 deny 1:2|ip community-list 1 permit 1:1',
     'no ip community-list 1|ip community-list 1 deny 1:2|ip community-list 1 permit 1:1',
   ],
   [
-    'returns a negation once',
+    'emits each command only once when a "no" prefix is added or removed',
     'ios',
     'ip http server|no ip domain lookup',
     'no ip http server|ip domain lookup',
@@ -187,15 +199,15 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
   ],
   ['keeps certificates', 'ios', 'crypto pki certificate chain A| certificate 01|  3082|  quit', '', ''],
   [
-    'reports a certificate that it leaves out',
+    'omits a new certificate, and says so in a comment',
     'ios',
     '',
     'crypto pki certificate chain A| certificate 01|  3082|  quit',
     '! Left out, because it has to be created at the device: line 2, "crypto pki certificate chain A"',
   ],
-  ['keeps the administrator', 'nxos', 'username admin password 5 a role network-admin', '', ''],
-  ['keeps the control plane', 'eos', 'control-plane', '', ''],
-  ['keeps the version', 'junos', 'set version 21.4R3', '', ''],
+  ['never removes the admin user', 'nxos', 'username admin password 5 a role network-admin', '', ''],
+  ['never removes the control-plane block', 'eos', 'control-plane', '', ''],
+  ['never deletes the version statement', 'junos', 'set version 21.4R3', '', ''],
   [
     'reads lists, quotes and comments',
     'junos',
@@ -204,13 +216,19 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
     '',
   ],
   [
-    'writes a chain again for a new first policy',
+    'recreates a policy chain to insert a policy at the start',
     'junos',
     'set p import A',
     'set p import B|set p import A',
     'delete p import|set p import B|set p import A',
   ],
-  ['unprotects what it deletes', 'junos', 'set p q r|protect p q', '', 'unprotect p q|delete p'],
+  [
+    'unprotects a statement before deleting it',
+    'junos',
+    'set p q r|protect p q',
+    '',
+    'unprotect p q|delete p',
+  ],
 ]
 
 /** The driver, the wanted lines, and the message. */
@@ -236,7 +254,7 @@ const refusedCases: readonly (readonly [string, string, RegExp])[] = [
   ['junos', 'set snmp community <hidden>', /in place of a secret/],
 ]
 
-describe('the grammar of a driver', () => {
+describe("diff with a driver's grammar", () => {
   for (const [what, driver, running, wanted, lines] of cases)
     it(`${what} (${driver})`, () => deepEqual(difference(driver, running, wanted), lines))
 
@@ -246,7 +264,7 @@ describe('the grammar of a driver', () => {
       throws(() => difference(driver, running, wanted), { name: 'InvalidTemplate', message })
     })
 
-  it('is required for diff, which throws for a driver without one', () => {
+  it('throws InvalidDriver if the driver has no grammar', () => {
     const others = builtInDrivers.filter(
       ({ name }) => !/^(frr|cisco-(ios|nxos)|arista-eos|junos)$/.test(name),
     )
@@ -254,7 +272,7 @@ describe('the grammar of a driver', () => {
       throws(() => diff('a', 'b', configuration), { name: 'InvalidDriver', message: /no grammar/ })
   })
 
-  it('names an invalid line of the running configuration without showing its secret', () => {
+  it('reports the number of an invalid line in the running configuration, without showing its secret', () => {
     throws(
       () => difference('junos', 'secret "hidden";', ''),
       (error: Error) => {

@@ -30,18 +30,26 @@ const configurationPair =
 const shapes: readonly (readonly [string, string, (count: number) => string[]])[] = [
   ['neighbours are removed', 'ios', (count) => [bgp(count), bgp(count / 2)]],
   ['users change', 'ios', configurationPair((n, side) => `username u${n} secret 9 ${side}`)],
-  ['numbered lists change', 'ios', configurationPair((n, side) => `access-list ${n} permit ${side}`)],
-  ['negations change', 'nxos', configurationPair((n, side) => (side === 0 ? `no a ${n}` : `a ${n} b`))],
-  ['a list is reversed', 'eos', configurationPair((n) => ` permit ${n}`, 'ip access-list A\n')],
+  ['numbered access lists change', 'ios', configurationPair((n, side) => `access-list ${n} permit ${side}`)],
+  [
+    'negated commands change',
+    'nxos',
+    configurationPair((n, side) => (side === 0 ? `no a ${n}` : `a ${n} b`)),
+  ],
+  ['an access list is reversed', 'eos', configurationPair((n) => ` permit ${n}`, 'ip access-list A\n')],
   [
     'interfaces are replaced',
     'ios',
     configurationPair((n, side) => `interface Vlan${n}.${side}\n vrf forwarding A`),
   ],
-  ['terms are reversed', 'junos', configurationPair((n) => `set firewall filter F term t${n} then accept`)],
+  [
+    'firewall filter terms are reversed',
+    'junos',
+    configurationPair((n) => `set firewall filter F term t${n} then accept`),
+  ],
 ]
 
-describe('the time for a diff', () => {
+describe('the running time of diff', () => {
   for (const [what, driver, make] of shapes)
     it(`is linear if ${what}`, () => {
       checkLinear((count) => {
@@ -51,16 +59,16 @@ describe('the time for a diff', () => {
       }, 16_000)
     })
 
-  it('is bounded by a limit on expanded ranges', () => {
+  it('is bounded, because ranges may expand to at most 500000 lines', () => {
     const wanted = repeatLines(10_000, () => 'vlan 1-4094')
     throws(() => diff('', wanted, findDriver('ios').configuration ?? { show: '' }), /more than 500000 lines/)
   })
 })
 
-describe('the time for a template', () => {
+describe('the running time of template()', () => {
   const { path, remove } = testFolder()
   after(remove)
-  it('is linear', () => {
+  it('is linear in the number of lines', () => {
     checkLinear((count) => {
       const file = join(path, String(count))
       writeFileSync(

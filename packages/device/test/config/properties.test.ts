@@ -14,7 +14,7 @@ const junos: Configuration = { show: '', grammar: 'set' }
 
 describe('the diff of random configurations', () => {
   for (const platform of ['ios', 'nxos', 'eos'] as const)
-    it(`converts one into the other in a model of ${platform}, without removing a VLAN that stays`, () => {
+    it(`turns the running configuration into the desired one on a simulated ${platform} device, without removing a VLAN that is still needed`, () => {
       const configuration = { show: '', grammar: GRAMMARS[platform] }
       const property = fc.property(iosConfiguration(platform), iosConfiguration(platform), (a, b) => {
         deepEqual(diff(a, a, configuration), [])
@@ -26,7 +26,7 @@ describe('the diff of random configurations', () => {
       fc.assert(property, PROPERTY_OPTIONS)
     })
 
-  it('converts one into the other in a model of Junos', () => {
+  it('turns the running configuration into the desired one on a simulated Junos device', () => {
     const property = fc.property(junosConfiguration, junosConfiguration, (a, b) => {
       deepEqual(diff(a, a, junos), [])
       const model = new JunosModel(a)

@@ -7,7 +7,7 @@ import { testFolder } from '../bed/folder.ts'
 
 const invalidTemplateError = (message: RegExp) => ({ name: 'InvalidTemplate', message })
 
-describe('config', () => {
+describe('the config template tag', () => {
   const port = (...values: [string, Value]) => config`
     interface ${values[0]}
      description ${values[1]}
@@ -130,7 +130,7 @@ describe('template', () => {
     )
   })
 
-  it('keeps other dollar signs, and supports an escaped placeholder', () => {
+  it('leaves dollar signs outside placeholders unchanged, and supports escaping a placeholder', () => {
     const hash = template(save('enable secret 5 $1$mERr$\necho $HOME $$ $${HOME} ${x}', 'hash'))
     deepEqual(hash({ x: '$&' }), ['enable secret 5 $1$mERr$', 'echo $HOME $$ ${HOME} $&'])
   })

@@ -1,7 +1,7 @@
 import { equal, rejects } from 'node:assert/strict'
 import { fixedScript, withScript } from '../bed/scripted.ts'
 
-describe('the backup of a platform', () => {
+describe('backup() on specific platforms', () => {
   for (const [driver, prompt, command, output, message] of [
     ['nxos', 'r1#', 'show running-config', 'The system is not ready.\nTry again later.', /not ready/],
     ['routeros', '[ops@r] > ', '/export show-sensitive', '#error exporting /ip pool\n/ip dns', /\/ip pool/],
@@ -18,7 +18,7 @@ describe('the backup of a platform', () => {
         rejects(host.backup(), { name: 'CommandFailed', message }),
       ))
 
-  it('masks a secret that only its context identifies on ArubaOS', () => {
+  it('masks the VRRP authentication password on ArubaOS', () => {
     const text = 'vrrp 7\n  authentication Xyzzy\nend'
     return withScript(
       fixedScript('(c1) #', { 'show running-config': text }),

@@ -2,7 +2,7 @@ import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
-describe('a backup hides the secrets in ordinary settings of', () => {
+describe("backup({ secrets: 'hide' }) masks secrets in the settings of", () => {
   const cases: Record<string, [driver: string, prompt: string, lines: string[], last: string]> = {
     'an Aruba controller': [
       'aruba-os',
@@ -59,13 +59,13 @@ describe('a backup', () => {
     ],
   }
   for (const [driver, [prompt, outputs]] of Object.entries(withheld))
-    it(`warns if secrets were requested but the device withheld them: ${driver}`, () =>
+    it(`warns if the device itself has masked the secrets, except with secrets: 'hide': ${driver}`, () =>
       withScript(fixedScript(prompt, outputs), { driver }, async ({ host }) => {
         match((await captureWarnings(() => host.backup())).join(), /cannot restore the device/)
         deepEqual(await captureWarnings(() => host.backup({ secrets: 'hide' })), [])
       }))
 
-  it('does not mistake asterisks in a banner for a withheld secret', () =>
+  it('does not mistake asterisks in a banner for a masked secret', () =>
     withScript(
       fixedScript('r1#', { show: 'hostname r1\nbanner motd ^C\n ***** Keep out *****\n^C\nend' }),
       { driver: 'ios' },

@@ -19,7 +19,7 @@ describe('a backup', () => {
 
   const failures = { refused: '% Authorization failed.', cut: HEAD + BODY.slice(0, -4), empty: '' }
   for (const [name, output] of Object.entries(failures))
-    it(`rejects, without secrets in the error, if it is ${name}`, () =>
+    it(`rejects with a CommandFailed that contains no secrets if the output is ${name}`, () =>
       withScript(ios(output), { driver: 'ios' }, ({ host }) =>
         rejects(
           host.backup(),
@@ -130,13 +130,13 @@ describe('hiding secrets', () => {
       deepEqual([hidden[0], hidden.at(-1), hidden.length], ['first', 'last', line.split('\n').length + 2])
     })
 
-  it('leaves other lines unchanged', () =>
+  it('leaves lines without secrets unchanged', () =>
     deepEqual(hideSecrets(harmlessLines.join('\n'), {}), harmlessLines.join('\n')))
 
-  it('masks a community that is named like a keyword', () =>
+  it('masks an SNMP community whose name is a keyword', () =>
     doesNotMatch(hideSecrets('snmp-server community write RW', {}), /write/))
 
-  it('masks a name only in an SNMP community', () => {
+  it('masks the name field of an SNMP community, but not other name fields', () => {
     const hide = (driver: string, text: string) => hideSecrets(text, backupOf(findDriver(driver)) ?? {})
     const fortios =
       'config system snmp community\n edit 1\n  set name "a"\n next\nend\nconfig x\n  set name "b"\nend'

@@ -55,7 +55,7 @@ const platforms: Record<string, Platform> = {
     commit: ['commit', 'exit'],
     discard: ['revert config', 'exit'],
   },
-  'the MD-CLI, by the name of the classic one': {
+  'the SR OS MD-CLI, with the driver name nokia_sros': {
     driver: 'nokia_sros',
     prompt: mdCli('[/]'),
     prompts: {
@@ -125,7 +125,7 @@ function buildScript({ prompt, prompts, outputs, refusal, failure }: Platform, i
   }
 }
 
-describe('a candidate configuration is committed, confirmed and discarded:', () =>
+describe('configure() commits, confirms and discards a candidate configuration on', () =>
   itConcurrently(platforms, async (platform) => {
     const { driver, enter, commit, discard, confirm } = platform
     const typed = (calls: Calls, isFailing = false) =>
@@ -151,7 +151,7 @@ describe('a candidate configuration is committed, confirmed and discarded:', () 
 describe('configure', () => {
   const modePrompts = { 'configure terminal': 'sw(config)#', end: 'sw#' }
 
-  it('works on an EOS without configuration sessions, unless an option requires one', async () => {
+  it('falls back to "configure terminal" if EOS has no configuration sessions, but then rejects the confirm option', async () => {
     const script = fixedScript('sw#', {}, modePrompts)
     const entered = ['configure session NAME', 'configure terminal']
     deepEqual(await collectTypedLines(script, 'eos', [[['line 1'], {}]]), [...entered, 'line 1', 'end'])
@@ -161,7 +161,7 @@ describe('configure', () => {
     ])
   })
 
-  it("confirms another program's commit on EOS only if this package made it", async () => {
+  it('confirms a pending EOS session from an earlier run only if its name starts with czmq-', async () => {
     const script = fixedScript('sw#', {
       show: '  Name    State\n  early   completed\n  late    pendingCommitTimer\n  czmq-0a1b2c3d pendingCommitTimer',
     })
@@ -170,7 +170,7 @@ describe('configure', () => {
     deepEqual(await collectTypedLines(foreign, 'eos', [[[], {}]]), ['show configuration sessions'])
   })
 
-  it('refuses to save an unconfirmed commit', async () =>
+  it('rejects the combination of confirm and save with a TypeError', async () =>
     deepEqual(
       await collectTypedLines(fixedScript('sw#'), 'eos', [
         [['line 1'], { confirm: 5, save: true }, /TypeError/],
@@ -178,7 +178,7 @@ describe('configure', () => {
       [],
     ))
 
-  it('exits all FortiOS tables after a refusal', async () => {
+  it('exits all nested FortiOS config blocks after a refused line', async () => {
     const levels = ['fw # ', 'fw (policy) # ', 'fw (sub) # ']
     let level = 0
     const reply: Script['reply'] = (line, console) => {
@@ -208,7 +208,7 @@ describe('configure', () => {
   })
 })
 
-describe('a save has to report success:', () => {
+describe('save() resolves only if the device reports success:', () => {
   const saves: Record<string, [prompt: string, command: string, success: string, failure: string]> = {
     cisco_ios: ['r#', 'write memory', 'Building configuration...\n[OK]', 'Building configuration...'],
     cisco_nxos: [
@@ -250,8 +250,8 @@ describe('a save has to report success:', () => {
   })
 })
 
-describe('a change on Cisco IOS', () => {
-  it('confirms the removal of a user', () => {
+describe('configure() on Cisco IOS', () => {
+  it('answers the confirmation prompt of "no username"', () => {
     const question =
       'This operation will remove all username related configurations with same name.Do you want to continue? [confirm]'
     const script = fixedScript('r1#', {}, { configure: 'r1(config)#', end: 'r1#' })

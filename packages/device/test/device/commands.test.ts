@@ -93,7 +93,7 @@ describeWith('sshd', HAS_SSHD, 'commands on a host', () => {
     equal(await host('echo b'), 'b')
   })
 
-  it('log in again after exit', async () => {
+  it('start a new session after the shell has exited', async () => {
     await host.run('exit')
     equal(host.mode, null)
     equal(await host('echo a'), 'a')

@@ -3,7 +3,7 @@ import { type CommandFailed, config, type Device, device } from '../../src/index
 import { startBox } from '../bed/box.ts'
 import { startSimulatedIos, startSimulatedJunos } from '../bed/composed.ts'
 
-describe('the configuration of a simulated Junos device', () => {
+describe('configure() on a simulated Junos device', () => {
   let mx: Awaited<ReturnType<typeof startSimulatedJunos>>
   let router: Device
   before(async () => {
@@ -15,7 +15,7 @@ describe('the configuration of a simulated Junos device', () => {
     await mx.stop()
   })
 
-  it('takes effect when it is committed', async () => {
+  it('applies and commits the lines from diff()', async () => {
     const wanted = 'set system host-name mx2\nset interfaces ge-0/0/1 disable'
     deepEqual(await router.diff(wanted), [
       'delete system host-name',
@@ -29,7 +29,7 @@ describe('the configuration of a simulated Junos device', () => {
     equal(router.mode, 'exec')
   })
 
-  it('is discarded if a line is refused or the commit fails', async () => {
+  it('discards the candidate if a line is refused or the commit fails', async () => {
     const before = mx.running
     for (const last of ['set bogus', 'set interfaces ge-0/0/1 mtu 1']) {
       await rejects(
@@ -45,7 +45,7 @@ describe('the configuration of a simulated Junos device', () => {
     }
   })
 
-  it('can be committed on trial and then confirmed', async () => {
+  it('makes a trial commit with the confirm option, which configure([]) confirms', async () => {
     const replies = await router.configure('set system services ssh', { confirm: 5 })
     match(replies.at(-1)?.text ?? '', /rolled back in 5 minutes/)
     await router.configure([])
@@ -55,7 +55,7 @@ describe('the configuration of a simulated Junos device', () => {
     ])
   })
 
-  it('is refused if another user has uncommitted changes', async () => {
+  it('rejects if another user has uncommitted changes', async () => {
     mx.candidate.push('system services ftp')
     await rejects(router.configure('set system services netconf'), {
       name: 'CommandFailed',
@@ -66,7 +66,7 @@ describe('the configuration of a simulated Junos device', () => {
   })
 })
 
-describe('the configuration of a simulated Cisco IOS device', () => {
+describe('configure() on a simulated Cisco IOS device', () => {
   let r1: Awaited<ReturnType<typeof startSimulatedIos>>
   let router: Device
   before(async () => {
@@ -78,7 +78,7 @@ describe('the configuration of a simulated Cisco IOS device', () => {
     await r1.stop()
   })
 
-  it('can contain multi-line banners, and be saved', async () => {
+  it('sends a multi-line banner, and saves with save: true', async () => {
     await router.configure(
       config`
         banner motd ^C
@@ -99,12 +99,12 @@ describe('the configuration of a simulated Cisco IOS device', () => {
     equal(router.mode, 'privileged')
   })
 
-  it("answers the device's question about a line", async () => {
+  it('answers a confirmation prompt with the answers option', async () => {
     await router.configure('no username bob', { answers: [[/\[confirm\]$/, '']] })
     equal(r1.running.at(-1), 'no username bob')
   })
 
-  it('distinguishes remarks from errors', async () => {
+  it('distinguishes informational messages from errors', async () => {
     const lines = ['interface Gi0/3', ' switchport access vlan 10', ' ip address 10.0.0.1 255.0.0.0']
     const replies = await router.configure(lines, { onError: 'continue' })
     deepEqual(
@@ -123,7 +123,7 @@ describe('the configuration of a simulated Cisco IOS device', () => {
   })
 })
 
-describe('a save on IOS after an upgrade', () => {
+describe('save() on IOS after an upgrade', () => {
   it("confirms overwriting the old version's configuration", async () => {
     const box = await startBox({
       prompt: 'r1#',

@@ -4,7 +4,7 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type CommandFailed, config, type Device, device, secret } from '../../src/index.ts'
 import { HAS_FRR, startRouter } from '../bed/frr.ts'
 
-describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () => {
+describeWith('frr', HAS_FRR, 'configuring an FRRouting router', () => {
   let router: Awaited<ReturnType<typeof startRouter>>
   let sw1: Device
   const running = async () => (await sw1('show running-config')).split('\n').filter((line) => line !== '!')
@@ -18,7 +18,7 @@ describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () 
     await router.stop()
   })
 
-  it('is changed line by line, and the previous mode is restored', async () => {
+  it('configure() sends the lines one by one, and restores the previous mode', async () => {
     const replies = await sw1.configure(config`
       ! a comment
       vrf red
@@ -44,14 +44,14 @@ describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () 
     )
   })
 
-  it('is backed up, and its driver is detected', async () => {
+  it('detect() identifies the driver, and backup() returns the configuration', async () => {
     equal(await sw1.detect(), 'frr')
     const backup = await sw1.backup()
     match(backup, /^!\nfrr version [\s\S]*\nenable password zebrapw\n[\s\S]*\nend$/)
     equal(await sw1.backup({ secrets: 'hide' }), backup.replace(/(?<=password )zebra.*/g, '<hidden>'))
   })
 
-  it('stops at a refused line, and reports the earlier replies', async () => {
+  it('configure() stops at a refused line, and its error includes the earlier replies', async () => {
     await rejects(
       sw1.configure('ip route 10.8.0.0/16 Null0\nbogus\nip route 10.7.0.0/16 Null0'),
       (error: CommandFailed) => {
@@ -79,7 +79,7 @@ describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () 
     )
   })
 
-  it('does not treat an error message as success', async () => {
+  it('configure() rejects with CommandFailed if a save or a line fails', async () => {
     chmodSync(router.folder, 0o755)
     await rejects(sw1.configure([], { save: true }), {
       name: 'CommandFailed',
@@ -89,7 +89,7 @@ describeWith('frr', HAS_FRR, 'the configuration of a router with FRRouting', () 
     equal(sw1.mode, 'privileged')
   })
 
-  it('rejects invalid lines before anything is sent', async () => {
+  it('configure() rejects invalid lines before sending anything', async () => {
     const before = await running()
     const route = 'ip route 10.6.0.0/16 Null0'
     await rejects(sw1.configure([route, 'description x\nreload']), {

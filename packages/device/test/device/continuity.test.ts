@@ -6,7 +6,7 @@ import { fixedScript, withScript } from '../bed/scripted.ts'
 const router = fixedScript('r1>', {}, { enable: 'r1#', configure: 'r1(config)#', end: 'r1#' })
 
 describe('after a session has ended', () => {
-  it('the privileged mode is entered again', () =>
+  it('the next command re-enters privileged mode', () =>
     withScript(router, { driver: 'cisco-ios' }, async ({ host, hangUp }) => {
       await host.enter('privileged')
       await hangUp()
@@ -15,7 +15,7 @@ describe('after a session has ended', () => {
     }))
 
   for (const driver of ['cisco-ios', 'common'])
-    it(`a configuration line is not sent in another mode: ${driver}`, () =>
+    it(`a command meant for config mode rejects with ConnectionLost and is not sent: ${driver}`, () =>
       withScript(router, { driver }, async ({ host, hangUp, typed }) => {
         await host('enable')
         await host('configure terminal')
@@ -25,16 +25,20 @@ describe('after a session has ended', () => {
         await host('show clock')
       }))
 
-  itNeeding(['script'], "a shell's directory is restored, or reported as lost", async () => {
-    await using host = device('local:///bin/sh')
-    await host('cd /usr')
-    await host.enter('exec')
-    await host('cd lib')
-    await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
-    equal(await host('pwd'), '/usr/lib')
-    await host('cd "$(dirname /usr/share/x)"')
-    await host('name=1')
-    await rejects(host('cat', { timeout: 50 }), { name: 'Timeout', message: /variables are lost/ })
-    await rejects(host('pwd'), { name: 'ConnectionLost', delivered: false, message: /directory/ })
-  })
+  itNeeding(
+    ['script'],
+    "the shell's working directory is restored, or the next command reports it as lost",
+    async () => {
+      await using host = device('local:///bin/sh')
+      await host('cd /usr')
+      await host.enter('exec')
+      await host('cd lib')
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+      equal(await host('pwd'), '/usr/lib')
+      await host('cd "$(dirname /usr/share/x)"')
+      await host('name=1')
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout', message: /variables are lost/ })
+      await rejects(host('pwd'), { name: 'ConnectionLost', delivered: false, message: /directory/ })
+    },
+  )
 })

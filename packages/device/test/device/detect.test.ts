@@ -9,16 +9,22 @@ import { fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
 const IOS = 'Cisco IOS Software, C2960 Software, Version 15.0(2)'
 const ASA = 'Cisco Adaptive Security Appliance Software Version 9.8(4)'
 
-describe('detect identifies the driver with read-only commands:', () => {
+describe('detect(), using only read-only commands,', () => {
   const cases: Record<string, [driver: string, outputs: Record<string, string>]> = {
-    'IOS XR is not IOS': ['cisco-xr', { 'show version': 'Cisco IOS XR Software, Version 7.3.2' }],
-    'Threat Defense is not an ASA': [
+    'distinguishes IOS XR from IOS': ['cisco-xr', { 'show version': 'Cisco IOS XR Software, Version 7.3.2' }],
+    'distinguishes Threat Defense from ASA': [
       'cisco-ftd',
       { 'show version': `Model   : Cisco Threat Defense\n${ASA}` },
     ],
-    'a later command': ['huawei-vrp', { 'display version': 'Huawei Versatile Routing Platform Software' }],
-    'an unknown device': ['common', { 'show version': 'Acme OS 1, compatible with Cisco IOS Software' }],
-    'two matching drivers': ['common', { 'show version': `${IOS}\nFRRouting 8.4` }],
+    'identifies VRP by "display version"': [
+      'huawei-vrp',
+      { 'display version': 'Huawei Versatile Routing Platform Software' },
+    ],
+    'returns common for an unknown device': [
+      'common',
+      { 'show version': 'Acme OS 1, compatible with Cisco IOS Software' },
+    ],
+    'returns common if two drivers match': ['common', { 'show version': `${IOS}\nFRRouting 8.4` }],
   }
   itConcurrently(cases, ([driver, outputs]) =>
     withScript(fixedScript('r1#', outputs), {}, async ({ host, typed }) => {
@@ -30,14 +36,14 @@ describe('detect identifies the driver with read-only commands:', () => {
     }),
   )
 
-  itNeeding(['script'], 'a shell', async () => {
+  itNeeding(['script'], 'identifies a shell as linux', async () => {
     await using host = device({ url: 'local:///bin/sh', driver: 'autodetect' })
     equal(await host.detect(), 'linux')
     equal((await host.run('false')).status, 1)
   })
 })
 
-describe('the platform autodetect', () => {
+describe("driver: 'autodetect'", () => {
   const { path, remove } = testFolder()
   after(remove)
   const router = fixedScript('r1#', { 'show version': IOS, 'show running-config': 'hostname r1\nend' })
@@ -55,7 +61,7 @@ describe('the platform autodetect', () => {
     equal(await again.backup(), 'hostname r1\nend')
   })
 
-  it('replays a transcript without detection commands as common', async () => {
+  it('falls back to the common driver when replaying a transcript that has no detection commands', async () => {
     const file = join(path, 'old.txt')
     await withScript(router, {}, async ({ host }) => {
       host.record(file)

@@ -18,7 +18,7 @@ function pathsOf(text: string): string[] {
 }
 
 describeWith('frr', HAS_FRR, 'the diff of random FRRouting configurations', () => {
-  it('converts the router from each configuration to the next', async () => {
+  it('brings a real router to each configuration in turn', async () => {
     const router = await startRouter('bgpd')
     const sw1 = device({
       url: `telnet://:zebra@127.0.0.1:${router.port}/frr`,

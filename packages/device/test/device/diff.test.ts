@@ -98,7 +98,7 @@ describeWith('frr', HAS_FRR, 'the diff of FRRouting configurations', () => {
     await router.stop()
   })
 
-  it('converts one configuration into the other, after which the diff is empty', async () => {
+  it('brings the router to the desired configuration, and is empty afterwards', async () => {
     for (const wanted of [ROME, OSLO, ROME]) {
       await sw1.configure(await sw1.diff(wanted))
       deepEqual(await sw1.diff(wanted), [])
@@ -107,15 +107,15 @@ describeWith('frr', HAS_FRR, 'the diff of FRRouting configurations', () => {
     deepEqual(linesOf(await sw1('show running-config')), linesOf(ROME))
   })
 
-  it('refuses to remove everything', async () => {
+  it('rejects an empty desired configuration, which would remove everything', async () => {
     await rejects(sw1.diff('\n! nothing\n'), {
       name: 'InvalidTemplate',
       message: /everything would be removed/,
     })
   })
 
-  describeWith('frr-reload.py', HAS_FRR_RELOAD, "and FRRouting's frr-reload.py", () => {
-    it('agree that no difference remains', async () => {
+  describeWith('frr-reload.py', HAS_FRR_RELOAD, 'checked against frr-reload.py', () => {
+    it('leaves no difference once it has been applied', async () => {
       match(await router.reload(OSLO), /^Lines To/)
       await sw1.configure(await sw1.diff(OSLO))
       equal(await router.reload(OSLO), '')

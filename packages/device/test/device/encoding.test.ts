@@ -4,7 +4,7 @@ import { device } from '../../src/index.ts'
 import { encodingOf } from '../../src/target/encoding.ts'
 import { withScript } from '../bed/scripted.ts'
 
-describe('the encoding of a device', () => {
+describe('the encoding option', () => {
   const texts = [
     ['gbk', '上海', '\xc9\xcf\xba\xa3'],
     ['latin-1', 'Zürich', 'Z\xfcrich'],
@@ -22,7 +22,7 @@ describe('the encoding of a device', () => {
       equal(await host('show'), 'K\\xf6ln é'),
     ))
 
-  it('sends nothing if a command or configuration has a character that it cannot encode', () =>
+  it('makes a command or configure() reject without sending anything if a character cannot be encoded', () =>
     withScript({ prompt: 'sw#' }, { encoding: 'latin1', driver: 'ios' }, async ({ host, typed }) => {
       await rejects(host('echo 上'), { name: 'InvalidTemplate', delivered: false })
       await rejects(host.configure(['vlan 2', 'name 上']), { name: 'InvalidTemplate' })

@@ -20,7 +20,7 @@ async function interruptConnecting(target: Target, command: string): Promise<str
 }
 
 describe('hanging up while telnet connects', () => {
-  it('fails the command, and the next one connects again', async () => {
+  it('fails the pending command, and the next command reconnects', async () => {
     const box = await startBox({ prompt: 'r1> ', commands: { name: (talk) => talk.say('r1\r\n') } })
     try {
       equal(await interruptConnecting(`telnet://127.0.0.1:${box.port}`, 'name'), 'r1')
@@ -40,7 +40,7 @@ describe('hanging up while a transcript is read', () => {
 
 describeWith('sshd', HAS_SSHD, 'hanging up while ssh connects', () => {
   for (const transport of ['openssh', 'ssh2'] as const)
-    it(`fails the command, and the next one connects again, with ${transport}`, async () => {
+    it(`fails the pending command, and the next command reconnects (${transport})`, async () => {
       const server = await startSshd()
       try {
         equal(await interruptConnecting({ ...server.place, transport }, 'echo a'), 'a')

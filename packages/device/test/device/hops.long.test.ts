@@ -21,7 +21,7 @@ import { type PasswordOptions, type PasswordServer, startPasswordServer } from '
 import { describeChildProcesses } from '../bed/processes.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
 
-describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
+describeWith('sshd', HAS_SSHD, 'connecting through jump hosts', () => {
   const { path, remove } = testFolder()
   const started: { stop(): Promise<void> }[] = []
   const opened: Device[] = []
@@ -54,7 +54,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     return made
   }
 
-  it('and its jump host each get their own password', async () => {
+  it('sends the jump host and the device only their own passwords', async () => {
     const gate = await passwords({ user: 'ops', password: 'opensesame' })
     const target = await passwords()
     const host = through([
@@ -68,7 +68,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     deepEqual(gate.forwarded, [`127.0.0.1:${target.port}`])
   })
 
-  it('is named in the error if its password is wrong, and the password is tried only once', async () => {
+  it('names the hop that rejected its password in AuthenticationFailed, and tries the password only once', async () => {
     const gate = await passwords({ user: 'ops', password: 'opensesame' })
     const target = await passwords()
     const host = through([
@@ -88,7 +88,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     deepEqual([gate.attempts, target.attempts], [['opensesame', 'wrong'], ['wrong']])
   })
 
-  it('is reported as refusing the connection if all jump hosts are up', async () => {
+  it('names the device in ConnectionRefused if all jump hosts are reachable', async () => {
     const [first, second, port] = [await passwords(), await sshd(), await freePort('tcp')]
     const host = through([`ada:lovelace@127.0.0.1:${first.port}`, second.place, `127.0.0.1:${port}`])
     await rejects(host('id'), {
@@ -109,7 +109,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     })
   })
 
-  it('shares one jump host login with other devices, until the last of them closes', async () => {
+  it('shares one jump host login between devices, until the last device is closed', async () => {
     const [gate, target] = [await passwords(), await passwords()]
     const urls = [`ada:lovelace@127.0.0.1:${gate.port}`, `ada:lovelace@127.0.0.1:${target.port}`]
     const hosts = Array.from({ length: 40 }, () => through(urls))
@@ -121,7 +121,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     await left
   })
 
-  it('fails a running command without resending it if the jump host dies, and then reconnects', async () => {
+  it('fails the running command without resending it if the jump host dies, and reconnects for the next command', async () => {
     const [gate, target] = [await passwords(), await passwords()]
     const host = through([gate, target].map(({ port }) => `ada:lovelace@127.0.0.1:${port}`))
     await host.open()
@@ -137,7 +137,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     equal(await host(`cat '${file}'`), 'x')
   })
 
-  it('can use a jump host from ssh_config, which gets only its own password', async () => {
+  it("supports ProxyJump in ssh_config, and does not send the device's password to the jump host", async () => {
     const [gate, target] = [await passwords({ user: 'ops', password: 'opensesame' }), await passwords()]
     const sshConfig = join(path, 'ssh_config')
     const common = [`UserKnownHostsFile ${join(path, 'known_hosts')}`, `IdentityFile ${join(path, 'none')}`]
@@ -177,7 +177,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     doesNotMatch(inspect(failure, { depth: 9 }) + JSON.stringify(failure), /love-lace|open-sesame/)
   })
 
-  it('shares the jump host login with earlier and later devices of a run', async () => {
+  it('logs in to the jump host only once during an Inventory.run()', async () => {
     const [gate, target] = [await passwords(), await passwords()]
     const url = `ssh://ada:lovelace@127.0.0.1:${target.port}`
     const jump = place(`ssh://ada:lovelace@127.0.0.1:${gate.port}`)
@@ -192,7 +192,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     deepEqual([failed, gate.attempts.length], [['a', 'b', 'c'], 2])
   })
 
-  it('can have an IPv6 address', async () => {
+  it('supports IPv6 addresses', async () => {
     const [gate, target] = [await sshd(['ListenAddress ::1']), await sshd(['ListenAddress ::1'])]
     const [hop, last] = [gate, target].map((server) => ({
       ...server.place,
@@ -203,7 +203,7 @@ describeWith('sshd', HAS_SSHD, 'a device reached through jump hosts', () => {
     equal(host.reached, `[::1]:${target.port}`)
   })
 
-  it('can be a telnet router behind two jump hosts', async function () {
+  it('reaches a telnet router behind two jump hosts', async function () {
     if (!HAS_FRR) skipWithout(this, 'frr')
     const [first, second, router] = [await passwords(), await sshd(), await startRouter()]
     started.push(router)

@@ -74,12 +74,12 @@ for (const transport of ['openssh', 'ssh2'] as const)
         deepEqual(server.attempts, ['wrong'])
       })
 
-    it('is not misled by a banner', async () => {
+    it('ignores "Permission denied" and "password:" in the server\'s banner', async () => {
       const { port } = await passwords({ banner: 'Permission denied to strangers. password:\n' })
       equal(await at(`ada:lovelace@127.0.0.1:${port}`)('echo a'), 'a')
     })
 
-    it('names the missing secret', async () => {
+    it('rejects with SecretMissing if no password is given', async () => {
       const { port } = await passwords()
       await rejects(at(`ada@127.0.0.1:${port}`)('id'), {
         name: 'SecretMissing',
@@ -87,7 +87,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       })
     })
 
-    it('distinguishes a refused connection from a silent host', async () => {
+    it('rejects with ConnectionRefused for a closed port, and with Timeout for a silent host', async () => {
       await rejects(at(`127.0.0.1:${await freePort('tcp')}`)('id'), { name: 'ConnectionRefused' })
       const silent = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1')
       await once(silent, 'listening')

@@ -5,7 +5,7 @@ import { device, Inventory } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 
-describe('rows() uses the templates of the platform that the user named:', () => {
+describe("rows() selects the TextFSM templates by the user's platform name:", () => {
   const { path, remove } = testFolder()
   const { NTC_TEMPLATES_DIR } = process.env
   const known = ['ruckus_fastiron', 'brocade_fastiron', 'extreme_exos', 'cisco_ios', 'cisco_wlc_ssh']

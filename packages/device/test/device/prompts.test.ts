@@ -59,7 +59,7 @@ describe('the prompt of a device', () => {
       equal(await host('version'), version)
     })
 
-  it('is learned with a single return', async () => {
+  it('is learned by sending a single empty line', async () => {
     const { box, host } = await start({ prompt: 'sw1>' })
     await host('version')
     deepEqual(box.typed, ['', 'version'])
@@ -86,7 +86,7 @@ describe('the prompt of a device', () => {
     equal(await host('page'), 'one\ntwo\nthree')
   })
 
-  it('is recognised after a telnet login, whose password is tried only once', async () => {
+  it('is recognised after a telnet login; a wrong password is tried only once', async () => {
     const options = { prompt: 'sw1#', login: { user: 'ada', password: 'lovelace' } }
     const { host } = await start(options, 'telnet://ada:lovelace@')
     match(await host('version'), /^Version 1/)

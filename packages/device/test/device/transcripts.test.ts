@@ -76,7 +76,7 @@ describe('the events of a device', () => {
     doesNotMatch(output, /lovelace/)
   })
 
-  it('hide a partial secret at the end of a session, as errors do', async () => {
+  it('mask a secret that is cut off by the end of the session, and so does error.screen', async () => {
     const half = ({ say, end }: CommandContext) => {
       say('the password is lovel')
       end()
@@ -93,7 +93,7 @@ describe('the events of a device', () => {
     match(output, /the password is <password>$/)
   })
 
-  itNeeding(SSH_LOGIN, 'show a plain prompt for a shell', async () => {
+  itNeeding(SSH_LOGIN, 'show a shell\'s prompt as "$ " in the output', async () => {
     const { port } = await trackServer(startPasswordServer())
     const place = { url: `ssh://ada:lovelace@127.0.0.1:${port}`, knownHosts: join(path, 'known') }
     const host = createDevice({ ...place, identity: '/dev/null' })
@@ -124,7 +124,7 @@ describe('the events of a device', () => {
     match(String(warnings), /Error: another mistake/)
   })
 
-  it('reject an unknown event name', () => {
+  it('cannot be subscribed to with an unknown name or without a listener', () => {
     const host = device('telnet://127.0.0.1')
     throws(() => Reflect.apply(host.on, host, ['data', () => {}]), {
       name: 'TypeError',
@@ -138,7 +138,7 @@ describe('a transcript of a device', () => {
   afterEach(closeAll)
   after(remove)
 
-  it('is private, holds several sessions without secrets, and can be replayed', async () => {
+  it('has mode 0600, holds several sessions without secrets, and can be replayed', async () => {
     const { port } = await box({ login: { user: 'ada', password: 'lovelace' } })
     const file = join(path, 'box.txt')
     writeFileSync(file, '# What r1 said\n')
@@ -162,7 +162,7 @@ describe('a transcript of a device', () => {
     deepEqual([await replayed('page'), await replayed('version')], ['one\ntwo\nthree', version])
   })
 
-  it('begins with the prompt if a session is open', async () => {
+  it('begins with the prompt if record() is called during a session', async () => {
     const { port } = await box()
     const file = join(path, 'open.txt')
     const host = createDevice(`telnet://127.0.0.1:${port}`)
@@ -172,7 +172,7 @@ describe('a transcript of a device', () => {
     match(readFileSync(file, 'utf8'), /^=== .*\n\S+ < r1# \n\S+ > version\n\S+ < version\n/)
   })
 
-  it('prevents commands from running if it cannot be written', async () => {
+  it('that cannot be written makes record() and commands fail with TranscriptFailed', async () => {
     const { port, typed } = await box()
     const host = createDevice(`telnet://127.0.0.1:${port}`)
     throws(() => host.record(join(path, 'missing', 'file')), { name: 'TranscriptFailed', message: /ENOENT/ })
@@ -207,7 +207,7 @@ describe('a transcript of a device', () => {
     await other('version')
   })
 
-  it('explains why it cannot be replayed', async () => {
+  it('that is missing, malformed or does not match the commands fails the replay with an explanation', async () => {
     const file = join(path, 'short.txt')
     await rejects(createDevice('replay:///nowhere/r1.txt')('id'), {
       name: 'TranscriptFailed',

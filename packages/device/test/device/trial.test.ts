@@ -44,7 +44,7 @@ describe('a trial commit of Junos', () => {
         })
       })
 
-  it('is refused if its lines contain a commit, and causes a warning if a later change confirms it', () =>
+  it('is rejected if its lines include "commit"; a later configure() that confirms it emits a warning', () =>
     withScript(junos(), { driver: 'junos' }, async ({ host, typed }) => {
       await rejects(host.configure(['set a', 'commit'], { confirm: 5 }), /would be permanent/)
       equal(typed.includes('set a'), false)
@@ -52,7 +52,7 @@ describe('a trial commit of Junos', () => {
       match((await captureWarnings(() => host.configure('set b'))).join(), /has also confirmed/)
     }))
 
-  it('is not confirmed by a text without settings, or by an empty diff', () => {
+  it('is not confirmed by configure() with only comments, "end" or an empty diff', () => {
     const state = { isWaiting: true }
     return withScript(junos(state), { driver: 'junos' }, async ({ host }) => {
       for (const lines of ['', ['# a comment'], 'end', await host.diff('set system host-name r1')])
@@ -73,7 +73,7 @@ describe('a trial commit of Junos', () => {
   })
 })
 
-describe('a trial commit that needs its session', () => {
+describe('a trial commit on IOS XR, which lasts only as long as its session,', () => {
   it('is confirmed in the same session without a warning', () =>
     withScript(XR, { driver: 'iosxr' }, async ({ host, typed }) => {
       const warnings = await captureWarnings(async () => {
@@ -111,7 +111,7 @@ describe('a trial commit that needs its session', () => {
       equal(host.mode, 'exec')
     }))
 
-  it('makes an inventory run fail if the run closes the session', async () => {
+  it('is reported as an error by Inventory.run(), which closes the session', async () => {
     const box = await startBox({
       prompt: 'pe#',
       commands: { configure: (talk) => (talk.prompt = 'pe(config)#') },

@@ -41,60 +41,110 @@ const PORTFAST = `%Warning: portfast should only be enabled on ports connected t
 %Portfast has been configured on GigabitEthernet0/1 but will only
  have effect when the interface is in a non-trunking mode.`
 
-describe('the verdict on a reply:', () => {
+describe('configure() classifies a reply', () => {
   const cases: Record<string, [driver: string, command: string, reply: string, verdict?: string]> = {
-    'a mask on IOS': ['ios', 'line', 'Bad mask /28 for address 192.0.2.64', 'refused'],
-    'an access list on NX-OS': [
+    'as refused: a bad mask on IOS': ['ios', 'line', 'Bad mask /28 for address 192.0.2.64', 'refused'],
+    'as refused: an access list that NX-OS cannot apply': [
       'nxos',
       'line',
       'Cannot apply ACL to an interface that is a port-channel member',
       'refused',
     ],
-    'a sequence number on NX-OS': ['nxos', 'line', 'Duplicate sequence number', 'refused'],
-    'a long refusal of Junos': [
+    'as refused: a duplicate sequence number on NX-OS': [
+      'nxos',
+      'line',
+      'Duplicate sequence number',
+      'refused',
+    ],
+    'as refused: an ambiguous command on Junos': [
       'junos',
       'line',
       "'d' is ambiguous.\nPossible completions:\n  a\n  b\n  c",
       'refused',
     ],
-    'a subnet on Comware': ['comware', 'line', 'This subnet overlaps with another interface!', 'refused'],
-    'a permission on RouterOS': ['routeros', 'line', 'not enough permissions (9)', 'refused'],
-    'a commit of VyOS': ['vyos', 'commit', 'Failed to generate committed config', 'refused'],
-    'a commit of Garderos': ['garderos', 'commit', 'Try later', 'refused'],
-    'a save of Garderos': ['garderos', 'write startup-configuration', 'Try later', 'refused'],
-    'a refusal after a remark': ['ios', 'line', `${PORTFAST}\n% Invalid input`, 'refused'],
-    'a refusal above many lines': ['ios', 'line', '% Invalid input\na\nb\nc\nd', 'refused'],
-    'a violated constraint': ['ios', 'line', '% This feature is not available on a trunk', 'refused'],
-    'a warning that reports a failure': [
+    'as refused: an overlapping subnet on Comware': [
+      'comware',
+      'line',
+      'This subnet overlaps with another interface!',
+      'refused',
+    ],
+    'as refused: missing permissions on RouterOS': [
+      'routeros',
+      'line',
+      'not enough permissions (9)',
+      'refused',
+    ],
+    'as refused: a failed commit on VyOS': [
+      'vyos',
+      'commit',
+      'Failed to generate committed config',
+      'refused',
+    ],
+    'as refused: a failed commit on Garderos': ['garderos', 'commit', 'Try later', 'refused'],
+    'as refused: a failed save on Garderos': [
+      'garderos',
+      'write startup-configuration',
+      'Try later',
+      'refused',
+    ],
+    'as refused: an error after an informational message': [
+      'ios',
+      'line',
+      `${PORTFAST}\n% Invalid input`,
+      'refused',
+    ],
+    'as refused: an error followed by more lines': ['ios', 'line', '% Invalid input\na\nb\nc\nd', 'refused'],
+    'as refused: an unavailable feature': [
+      'ios',
+      'line',
+      '% This feature is not available on a trunk',
+      'refused',
+    ],
+    'as unclear: a warning that states a requirement': [
       'ios',
       'line',
       '%Warning: the peer must have this key, too',
       'unclear',
     ],
-    'an error on the way to the mode config': ['ios', 'configure', '% Failed to lock', 'unclear'],
-    'unknown text': ['ios', 'line', '% The moon is full', 'unclear'],
-    'unknown text after a remark': ['ios', 'line', `${PORTFAST}\nThe moon is full`, 'unclear'],
-    'a warning that a line is ignored': ['ios', 'line', 'Warning: the line is ignored', 'unclear'],
-    'unknown text in reply to end': ['ios', 'end', 'The moon is full', 'unclear'],
-    'unknown text in reply to a commit': ['junos', 'commit', 'The moon is full\ncommit complete', 'unclear'],
-    'unknown text in reply to a save': ['vyos', 'save', 'The moon is full', 'unclear'],
-    portfast: ['ios', 'line', PORTFAST],
-    'a new key': [
+    'as unclear: an error on entering config mode': ['ios', 'configure', '% Failed to lock', 'unclear'],
+    'as unclear: unknown text': ['ios', 'line', '% The moon is full', 'unclear'],
+    'as unclear: unknown text after an informational message': [
+      'ios',
+      'line',
+      `${PORTFAST}\nThe moon is full`,
+      'unclear',
+    ],
+    'as unclear: a warning that the line is ignored': [
+      'ios',
+      'line',
+      'Warning: the line is ignored',
+      'unclear',
+    ],
+    'as unclear: unknown text after "end"': ['ios', 'end', 'The moon is full', 'unclear'],
+    'as unclear: unknown text after a commit': [
+      'junos',
+      'commit',
+      'The moon is full\ncommit complete',
+      'unclear',
+    ],
+    'as unclear: unknown text after a save': ['vyos', 'save', 'The moon is full', 'unclear'],
+    'as ok: the portfast warning': ['ios', 'line', PORTFAST],
+    'as ok: the messages of key generation': [
       'ios',
       'line',
       'The name for the keys will be: r1\n% The key modulus size is 2048 bits\n[OK] (1 s)',
     ],
-    'a save of IOS': [
+    'as ok: a successful save on IOS': [
       'ios',
       'write',
       'Building configuration...\nCompressed configuration from 9 bytes to 5 bytes[OK]',
     ],
-    'a commit of two routing engines': [
+    'as ok: a Junos commit on two routing engines': [
       'junos',
       'commit',
       're0:\nconfiguration check succeeds\nre1:\ncommit complete',
     ],
-    'a line of Garderos': ['garderos', 'line', 'Set.'],
+    'as ok: "Set." on Garderos': ['garderos', 'line', 'Set.'],
   }
   itConcurrently(cases, async ([name, command, reply, verdict]) => {
     const { outcome } = await runConfigure(name, { [command]: reply }, { save: true, onUnclear: 'stop' })
@@ -107,20 +157,20 @@ describe('the verdict on a reply:', () => {
   })
 })
 
-describe('an unclear reply that begins like an error', () => {
+describe('an unclear reply that starts with %', () => {
   const outputs = { line: '% The moon is full' }
   const failure = 'CommandFailed: line unclear'
   const cases: Record<string, [driver: string, options: ConfigureOptions, outcome: unknown, last: string]> = {
-    'does not stop the lines': ['ios', {}, ['line unclear'], 'end'],
-    'prevents the save of IOS': ['ios', { save: true }, failure, 'end'],
-    'prevents the save of FRRouting': ['frr', { save: true }, failure, 'end'],
-    "is saved with onUnclear: 'warn'": [
+    'does not stop configure() from sending the remaining lines': ['ios', {}, ['line unclear'], 'end'],
+    'prevents saving on IOS': ['ios', { save: true }, failure, 'end'],
+    'prevents saving on FRRouting': ['frr', { save: true }, failure, 'end'],
+    "does not prevent saving with onUnclear: 'warn'": [
       'ios',
       { save: true, onUnclear: 'warn' },
       ['line unclear'],
       'write memory',
     ],
-    "is saved with onError: 'continue'": [
+    "does not prevent saving with onError: 'continue'": [
       'ios',
       { save: true, onError: 'continue' },
       ['line unclear'],
@@ -135,7 +185,7 @@ describe('an unclear reply that begins like an error', () => {
       }),
     )
 
-  it('prevents the commit on IOS XR, and is a failure if the commit itself gets it', () =>
+  it('prevents the commit on IOS XR; as the reply to "commit", it causes CommandFailed', () =>
     captureWarnings(async () => {
       const { outcome, typed } = await runConfigure('cisco-xr', outputs)
       deepEqual([outcome, typed.slice(0, 3)], [failure, ['line', 'next', 'abort']])
@@ -145,7 +195,7 @@ describe('an unclear reply that begins like an error', () => {
       )
     }))
 
-  it('prevents the next save(), once', () =>
+  it('makes the first save() reject, but not the second', () =>
     withScript(
       fixedScript(IOS_MODES[0], outputs, IOS_MODES[1]),
       { driver: 'ios' },
@@ -162,7 +212,7 @@ describe('an unclear reply that begins like an error', () => {
 describe('an unclear reply', () => {
   const outputs = { line: 'The moon is full' }
 
-  it('is not ok, causes one warning, and does not stop the change', async () => {
+  it('has ok: false and causes one warning, but does not stop configure()', async () => {
     const warnings = await captureWarnings(async () =>
       deepEqual(await runConfigure('ios', outputs, { save: true }), {
         outcome: ['line unclear'],
@@ -173,14 +223,14 @@ describe('an unclear reply', () => {
     match(warnings.join(), /^127\.0\.0\.1: The reply to "line" is unclear: "The moon is full"/)
   })
 
-  it("discards the candidate with onUnclear: 'stop'", async () =>
+  it("makes configure() discard the candidate with onUnclear: 'stop'", async () =>
     deepEqual((await runConfigure('junos', outputs, { onUnclear: 'stop' })).typed, [
       'line',
       'rollback 0',
       'exit configuration-mode',
     ]))
 
-  it('is accepted if the call or the driver declares it as a remark', async () => {
+  it('is accepted if it matches the remarks option of the call or the driver', async () => {
     driver({ name: 'ios-at-night', extends: 'cisco-ios', remarks: [/moon/] })
     const results = await Promise.all([
       runConfigure(
@@ -196,7 +246,7 @@ describe('an unclear reply', () => {
     )
   })
 
-  it('causes a warning that hides the secret in its line', () =>
+  it("causes a warning in which the command's secret is masked", () =>
     withScript(
       fixedScript(IOS_MODES[0], { username: 'Hm' }, IOS_MODES[1]),
       { driver: 'ios' },
@@ -206,7 +256,7 @@ describe('an unclear reply', () => {
       },
     ))
 
-  it('is not reported for a display command, or a command that the caller runs in the mode config', () =>
+  it('does not fail "do show" in configure(), or a direct command in config mode', () =>
     withScript(
       fixedScript(IOS_MODES[0], { do: 'Up', ping: 'Up', odd: '% Odd' }, IOS_MODES[1]),
       { driver: 'ios' },
@@ -219,16 +269,16 @@ describe('an unclear reply', () => {
     ))
 })
 
-describe('a failure in reply to the step that leaves a block', () => {
+describe('an error in reply to "end"', () => {
   const end = '% Failed to create VLANs 2500\nExtended VLAN(s) not allowed in current VTP mode.'
 
-  it('is CommandFailed, and nothing is saved', async () =>
+  it('makes configure() reject with CommandFailed without saving', async () =>
     deepEqual(await runConfigure('ios', { end }, { save: true }), {
       outcome: 'CommandFailed: end refused',
       typed: ['line', 'next', 'end'],
     }))
 
-  it("also prevents a save that leaves the caller's block", () =>
+  it('makes save() reject without saving if the caller entered config mode', () =>
     withScript(
       fixedScript(IOS_MODES[0], { end }, IOS_MODES[1]),
       { driver: 'ios' },
@@ -240,9 +290,9 @@ describe('a failure in reply to the step that leaves a block', () => {
     ))
 })
 
-describe('a change fails if', () => {
+describe('a command fails if', () => {
   const cases: Record<string, [driver: string, command: string, success: string, failure: string]> = {
-    'IOS aborts a replacement': [
+    'IOS aborts "configure replace"': [
       'ios',
       'configure replace flash:a force',
       'Rollback Done',

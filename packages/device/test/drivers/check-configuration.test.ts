@@ -1,7 +1,7 @@
 import { throws } from 'node:assert/strict'
 import { type Configuration, driver } from '../../src/index.ts'
 
-describe('the configuration of a driver', () => {
+describe('driver() with an invalid configuration field', () => {
   const mistakes: [object | string, RegExp][] = [
     ['show run', /configuration is not an object/],
     [{}, /configuration\.show is missing/],
@@ -21,7 +21,7 @@ describe('the configuration of a driver', () => {
     ],
   ]
   for (const [configuration, message] of mistakes)
-    it(`is refused with a message like ${message}`, () => {
+    it(`throws InvalidDriver matching ${message}`, () => {
       const data = { name: 'wrong', configuration: configuration as Configuration }
       throws(() => driver(data), { name: 'InvalidDriver', message })
     })

@@ -72,7 +72,7 @@ describe('the validation of a driver', () => {
     /[a+]+(\*)+/,
     /(?:a|b)+$/u,
   ])
-    it(`allows other repetitions: ${pattern.source}`, () => {
+    it(`accepts a safe pattern: ${pattern.source}`, () => {
       equal(findSlowPart(pattern), null)
     })
 })

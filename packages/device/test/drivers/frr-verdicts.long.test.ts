@@ -12,7 +12,7 @@ import { captureWarnings } from '../bed/warnings.ts'
 
 const VTYSH = '/usr/bin/vtysh'
 
-describeWith('frr and script', HAS_FRR && hasProgram('script'), 'the verdict on a line', function () {
+describeWith('frr and script', HAS_FRR && hasProgram('script'), 'configure() on FRRouting', function () {
   this.timeout(600_000)
   // Two routers get the same lines: one from the package, and one from vtysh
   const [own, oracle] = [testFolder(), testFolder()]
@@ -38,7 +38,7 @@ describeWith('frr and script', HAS_FRR && hasProgram('script'), 'the verdict on 
       execFile(VTYSH, [...argumentsFor(oracle), ...commands], options, (error) => resolve(error === null))
     })
 
-  it('is not ok if a daemon would drop a part of the line', async () => {
+  it('rejects an overlong line, and marks a line with non-ASCII text as unclear', async () => {
     const router = await startRouter('bgpd')
     routers.push(router)
     await using host = device({
@@ -54,7 +54,7 @@ describeWith('frr and script', HAS_FRR && hasProgram('script'), 'the verdict on 
     )
   })
 
-  it('is not ok if vtysh fails, and not a refusal if it succeeds', async () => {
+  it('never reports ok for a line that vtysh rejects, or a refusal for a line that vtysh accepts', async () => {
     await using host = device({
       url: `local:///usr/bin/env VTYSH_HISTFILE=/dev/null ${VTYSH} ${argumentsFor(own).join(' ')}`,
       driver: 'frr',

@@ -42,7 +42,7 @@ describeWith('frr', HAS_FRR, 'a router with FRRouting', () => {
     remove()
   })
 
-  it('can be configured with plain commands, and reports the one that it refuses', async () => {
+  it('can be configured with plain commands; a refused line rejects with CommandFailed', async () => {
     await sw1('enable\nconfigure terminal\nip route 10.9.0.0/16 Null0')
     // Lines after a refused one are not sent, because they could apply to the wrong block
     await rejects(sw1('bogus\nip route 10.8.0.0/16 Null0'), {
@@ -56,7 +56,7 @@ describeWith('frr', HAS_FRR, 'a router with FRRouting', () => {
     deepEqual(routes, ['ip route 10.9.0.0/16 Null0'])
   })
 
-  it('enters each mode, even from an unexpected one', async () => {
+  it('switches modes with enter(), and tracks mode changes made by commands', async () => {
     equal(await sw1('show version').then(() => sw1.mode), 'privileged')
     await sw1.enter('config')
     equal(sw1.mode, 'config')
@@ -70,7 +70,7 @@ describeWith('frr', HAS_FRR, 'a router with FRRouting', () => {
     equal(sw1.mode, 'privileged')
   })
 
-  it('stays in the login mode if the secret for another mode is missing', async () => {
+  it('stays in exec mode without an enable secret, and enter() rejects with SecretMissing', async () => {
     const other = device(`telnet://:zebra@127.0.0.1:${router.port}/frr`)
     match(await other('show version'), /^FRRouting/)
     equal(other.mode, 'exec')

@@ -102,7 +102,7 @@ describe('a router with Junos', () => {
     deepEqual((await mx.run('bogus')).ok, false)
   })
 
-  it('refuses to leave the mode config with uncommitted changes', async () => {
+  it("rejects enter('exec') while config mode has uncommitted changes", async () => {
     await mx.enter('config')
     await mx('set system host-name mx2')
     await rejects(mx.enter('exec'), { name: 'CommandFailed', message: /Exit with uncommitted changes/ })
@@ -114,7 +114,7 @@ describe('a router with Junos', () => {
 })
 
 describe('a custom driver', () => {
-  it('enters modes with arbitrary prompts, using their secrets', async () => {
+  it('can define modes with custom prompts and secrets', async () => {
     const { name } = driver({
       name: 'olt',
       modes: {

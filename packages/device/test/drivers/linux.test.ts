@@ -19,7 +19,7 @@ describeWith('sshd', HAS_SSHD, 'a host with Linux', () => {
     await server.stop()
   })
 
-  it('derives its mode from the current user, however the user was changed', async () => {
+  it('is in privileged mode as root and in exec mode otherwise, including after su and sudo', async () => {
     const isRoot = (await host('id -u')) === '0'
     equal(host.mode, isRoot ? 'privileged' : 'exec')
     if (!isRoot) return

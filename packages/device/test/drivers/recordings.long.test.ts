@@ -91,10 +91,10 @@ const DETECTION_EXCEPTIONS: Readonly<Record<string, string>> = {
   broadcom_icos: 'common',
 }
 
-describe('the outputs that ntc-templates has recorded', function () {
+describe('the sample outputs of ntc-templates', function () {
   this.timeout(180_000)
   if (NTC_TEMPLATES_TESTS === undefined) return void it('NTC_TEMPLATES_TESTS names no folder')
-  it("are detected as their platform's driver, or as common if it has none", async () => {
+  it("are detected as their platform's driver, or as common for a platform without a driver", async () => {
     const folder = join(NTC_TEMPLATES_TESTS, 'tests')
     const found = new Set<string>()
     for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {

@@ -2,18 +2,18 @@ import { deepEqual, equal, throws } from 'node:assert/strict'
 import { behaviourOf, driver, findDriver } from '../../src/drivers/registry.ts'
 import { device } from '../../src/index.ts'
 
-describe('a driver', () => {
-  it('is found by name, and an unknown name gets a suggestion', () => {
+describe('the driver registry', () => {
+  it('finds a driver by name, and suggests a correction for an unknown name', () => {
     equal(findDriver('Unix').name, 'linux')
     throws(() => device('ssh://h/linus'), { name: 'DriverNotFound', message: /Did you mean "linux"\?/ })
   })
 
-  it('is found by the names that other tools use for it', () => {
+  it('finds a driver by the platform names that other tools use', () => {
     for (const name of ['cisco_ios', 'Cisco_IOS_telnet', 'cisco.ios.ios', 'ios', 'cisco_xe_ssh'])
       equal(findDriver(name).name, 'cisco-ios')
   })
 
-  it("falls back to the family's driver, or to common, for a platform without its own", () => {
+  it('falls back to a related driver or to common for a known platform without a driver', () => {
     const names = ['f5_linux', 'dell_os10', 'extreme_exos_telnet', 'dellemc.os10.os10', 'Juniper Junos']
     deepEqual(
       names.map((name) => findDriver(name).name),
@@ -26,14 +26,14 @@ describe('a driver', () => {
     })
   })
 
-  it('can extend the driver that it replaces', () => {
+  it('lets a driver extend the registered driver of the same name', () => {
     driver({ name: 'twice', extends: 'frr' })
     const own = driver({ name: 'twice', extends: 'twice', setUp: ['page off'] })
     equal(findDriver('twice'), own)
     equal(behaviourOf(own).modes.findPath('exec', 'config')?.length, 2)
   })
 
-  it('inherits everything that it does not override', () => {
+  it('lets a driver inherit every field that it does not override', () => {
     const before = behaviourOf(findDriver('linux'))
     const more = { when: /Press any key$/, send: { key: ' ' } }
     const own = behaviourOf(driver({ name: 'own', extends: 'linux', rules: { more } }))

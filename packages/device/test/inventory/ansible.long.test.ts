@@ -81,7 +81,7 @@ function filesOf(
   ])
 }
 
-describeWith('ansible-inventory', HAS_ANSIBLE, 'an inventory, compared with the real Ansible,', function () {
+describeWith('ansible-inventory', HAS_ANSIBLE, 'Inventory.read, compared with Ansible,', function () {
   this.timeout(120_000)
   const { save } = useInventoryFolder()
   const ansible = async (program: string, ...args: string[]) => {
@@ -126,7 +126,7 @@ describeWith('ansible-inventory', HAS_ANSIBLE, 'an inventory, compared with the 
     }
   }
 
-  it('has the same hosts, groups and variables in 100 random sites', async () => {
+  it('reads the same hosts, groups and variables from 100 random inventories', async () => {
     const sites = fc.sample(site, { seed: 25, numRuns: 100 }).map((each, index) => filesOf(each, `s${index}`))
     const shared = {
       zz: 'lone\ns0h1\n[all:vars]\nx=all\ny=all\n[ungrouped:vars]\nw=ungrouped',

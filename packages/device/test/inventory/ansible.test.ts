@@ -44,7 +44,7 @@ describe('an Ansible inventory', () => {
     ])
   })
 
-  it('is recognised by its content under any name', async () => {
+  it('is recognised by its content, regardless of the file name', async () => {
     for (const name of ['inventory', 'lab.cfg', 'hosts.txt', 'site.prod', 'config'])
       deepEqual(Object.keys(await read({ [name]: '[edge]\nr1\n' })), ['r1'])
     deepEqual(Object.keys(await read({ staging: '# lab\nall:\n  hosts:\n    r1:2222:\n' })), ['r1'])
@@ -73,13 +73,13 @@ describe('an Ansible inventory', () => {
     match(warnings.join('\n'), /a\.yml:4: "a" appears twice.*\n.*a\.yml:3: "host" is left out/)
   })
 
-  it('warns about a comment that is part of a value, and rejects a key with a no-break space', async () => {
+  it('warns if a trailing comment becomes part of an INI value, and rejects a YAML key with a no-break space', async () => {
     const folder = save({ hosts: 'r1\n[all:vars]\na=x # note\nb="x" # note\nc="x # y"' })
     match((await Inventory.read(folder)).warnings.join(), /^[^,]*hosts:3: as in Ansible,[^,]*$/)
     await rejects(read({ 'a.yml': 'all:\n hosts: r1\n vars:\n  a:\u00a0b' }), /a\.yml:4: .*no-break space/)
   })
 
-  it('evaluates templates that only name a variable, and keeps secrets secret', async () => {
+  it('evaluates simple variable templates, and does not expose the secrets in them', async () => {
     process.env.DEVICE_TEST_USER = 'ada'
     const { r1 } = await read({
       hosts: 'r1',
@@ -132,7 +132,7 @@ describe('an Ansible inventory', () => {
     match(describeLogin(r3), /locked\.yml cannot be read: it is encrypted .*--vault-password-file/)
   })
 
-  it('follows the proxy commands of paramiko and libssh, and the user and port among the arguments', async () => {
+  it('takes jump hosts from paramiko and libssh proxy commands, and the user and port from ssh arguments', async () => {
     const lines = [
       `a ansible_paramiko_proxy_command='-o ProxyCommand="ssh -W %h:%p -q gate"'`,
       `b ansible_libssh_proxy_command='ssh %r@gate -W %h:830' ansible_user=ada`,

@@ -31,7 +31,7 @@ oslo: {platform: eos, port: 2022, data: {site: oslo, rack: 1}}`,
     match(describeLogin(r3), /hosts\.yaml:7: the group "missing" is not in/)
   })
 
-  it('is also found by its folder, and by config.yaml', async () => {
+  it('can be read from its folder or its config.yaml', async () => {
     const options = '{host_file: hosts.yaml, defaults_file: other.yaml}'
     const folder = save({
       ...files,
@@ -56,7 +56,7 @@ describe('a YAML file of devices', () => {
     )
   })
 
-  it('may have its devices below one key', async () => {
+  it('may nest its devices under a single top-level key', async () => {
     for (const text of ['devices: {r1: , r2: }', 'routers: {r1: {ip: a}, r2: }', 'lab: [{name: r1}, r2]'])
       deepEqual(Object.keys(await read({ 'a.yml': text })), ['r1', 'r2'])
     await rejects(
@@ -65,7 +65,7 @@ describe('a YAML file of devices', () => {
     )
   })
 
-  it('may use an anchor any number of times, but not to expand exponentially', async () => {
+  it('may reuse an anchor many times, but is rejected if aliases expand exponentially', async () => {
     const devices = Array.from({ length: 500 }, (_, index) => `sw${index}: {user: ada, <<: *usual}`)
     const { sw499 } = await read({
       'a.yml': ['r1: &usual {user: x, port: 2, pass: 01}', ...devices].join('\n'),
@@ -79,14 +79,14 @@ describe('a YAML file of devices', () => {
     await rejects(read({ 'a.yml': '['.repeat(201) + ']'.repeat(201) }), /nested more than 200 deep/)
   })
 
-  it('is refused before it is parsed if it has far too many entries', async () => {
+  it('is rejected before parsing if it has more than 200000 entries', async () => {
     const names = Array.from({ length: 200_002 }, (_, index) => `d${index}`)
     for (const text of [`${names.join(':\n')}:`, `- ${names.join('\n- ')}`, `[${names}]`])
       await rejects(read({ 'a.yml': text }), /more than 200000 entries\. At most 100000 devices/)
   })
 })
 
-describe('a table of devices', () => {
+describe('a CSV inventory', () => {
   const { read, save } = useInventoryFolder()
   const open = (text: string) => Inventory.read(join(save({ 'a.csv': text }), 'a.csv'))
 
@@ -112,7 +112,7 @@ describe('a table of devices', () => {
     equal((await read({ 'a.csv': 'name,host,address\nr1,a,192.0.2.1' })).r1?.target.url, 'ssh://a')
   })
 
-  it("sets each device's encoding, and keeps it in data", async () => {
+  it("sets each device's encoding from the Encoding column, and keeps the column in data", async () => {
     const files = { 'a.csv': 'name,Encoding\na,GBK\nb,h264\nc,' }
     const entries = Object.values(await read(files, { defaults: { encoding: 'latin1' } }))
     deepEqual(
@@ -122,7 +122,7 @@ describe('a table of devices', () => {
     equal((await read({ hosts: 'r1\n[all:vars]\nencoding=gbk' })).r1?.target.encoding, 'gbk')
   })
 
-  it('fails only the devices that are unusable', async () => {
+  it('fails only the devices whose rows are invalid', async () => {
     const inventory = await open(
       'name,platform,protocol,port\nr1,ios,,\nr2,cisco_iso,,\nr3,ios,netconf,\nr4,ios,,x\nr5,,ansible.builtin.ssh,',
     )
@@ -138,7 +138,7 @@ describe('a table of devices', () => {
     throws(() => device([...inventory][2]?.target ?? 'r3'), { name: 'UnsupportedProtocol' })
   })
 
-  it('matches only the given platform when filtering by one without a driver', async () => {
+  it('can be filtered by a platform that has no driver, without matching other such platforms', async () => {
     const inventory = await open('name,platform\na,dell_os10\nb,extreme_exos\nc,\nd,autodetect')
     deepEqual(namesOf(inventory.filter({ platform: 'dell_os10' })), ['a'])
     deepEqual(namesOf(inventory.filter({ driver: 'common' })), ['a', 'b', 'c', 'd'])

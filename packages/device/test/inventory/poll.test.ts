@@ -30,7 +30,7 @@ describe('Inventory.poll', () => {
 
   itNeeding(
     SSH_LOGIN,
-    'never overlaps polls of a device, and uses one session that closes with the loop',
+    'never overlaps polls of a device, reuses one session, and closes it when the loop ends',
     async () => {
       const password = secret('lovelace')
       const knownHosts = join(folder.path, 'known_hosts')

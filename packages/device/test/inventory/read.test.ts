@@ -101,25 +101,25 @@ describe('Inventory.read', () => {
     .replace('<>', 'love, lace')
   const same: readonly [title: string, name: string, content: string | Buffer][] = [
     ['YAML', 'a.yaml', YAML],
-    ['the form of Ansible', 'a.ini', INI],
-    ['YAML of Ansible', 'a.yml', ANSIBLE_YAML],
+    ['Ansible INI syntax', 'a.ini', INI],
+    ['Ansible YAML syntax', 'a.yml', ANSIBLE_YAML],
     ['the output of ansible-inventory --list', 'a.json', LIST],
-    ['a byte order mark and line ends of Windows', 'a.csv', `\ufeff${CSV.replaceAll('\n', '\r\n')}`],
+    ['a byte order mark and CRLF line endings', 'a.csv', `\ufeff${CSV.replaceAll('\n', '\r\n')}`],
     ['UTF-16', 'a.csv', wide],
     ['semicolons', 'a.csv', semicolons],
-    ['the separator in the first line', 'a.csv', `sep=;\r\n${semicolons}`],
+    ['a sep= line', 'a.csv', `sep=;\r\n${semicolons}`],
     ['tabs', 'a.TXT', semicolons.replaceAll(';', '\t')],
     ['a title and empty lines', 'a.csv', `Devices,,,\n\n${CSV.replaceAll('\n', '\n,,,,,,,\n\n')}`],
     [
-      'spaces around values and names in capitals',
+      'spaces around values and upper-case column names',
       'a.csv',
       CSV.replaceAll(',ada,', ' , ada ,').replace(/^.*/, (names) => names.toUpperCase()),
     ],
-    ['ports that were numbers with a point', 'a.csv', CSV.replace('2201', '2201.0')],
-    ['accents as macOS writes them', 'a.csv', CSV.normalize('NFD')],
+    ['ports written as 2201.0', 'a.csv', CSV.replace('2201', '2201.0')],
+    ['decomposed (NFD) accents', 'a.csv', CSV.normalize('NFD')],
   ]
   for (const [title, name, content] of same)
-    it(`reads the same from a file with ${title}`, async () => {
+    it(`reads the same devices from a file with ${title}`, async () => {
       // Each tool has its own name for the platform
       const plain = (entries: Awaited<ReturnType<typeof contentOf>>) =>
         entries.map((each) => ({ ...each, target: { ...each.target, platform: undefined } }))

@@ -37,7 +37,7 @@ describe('Inventory.run', () => {
     equal(new Set(worked).size, 9)
   })
 
-  it('never exceeds its limit, and closes the sessions that it opened', async () => {
+  it('never exceeds the concurrency limit, and closes only the sessions that it opened', async () => {
     const open = inventory.get('sw1')
     await open.open()
     let [now, most] = [0, 0]
@@ -95,7 +95,7 @@ describe('Inventory.run', () => {
     throws(() => Inventory.of(['gate', 'gate']), /Targets 1 and 2 are both called "gate"/)
   })
 
-  it('names local programs and transcripts, and gives them no user', () => {
+  it('derives device names from local:// and replay:// URLs, and does not add the default username', () => {
     const all = Inventory.of(['local://', 'local:///bin/sh -i', 'replay://sw1.txt'], {
       defaults: { username: 'ada', port: 22 },
     })
@@ -111,7 +111,7 @@ describe('Inventory.run', () => {
 })
 
 describeWith('sshd', HAS_SSHD, 'an ssh_config as inventory', () => {
-  it('leaves addresses, ports and keys to ssh', async () => {
+  it('connects with the HostName, Port and IdentityFile from that file', async () => {
     const [sshd, folder] = [await startSshd(), testFolder()]
     try {
       const file = join(folder.path, 'ssh_config')

@@ -5,7 +5,7 @@ import { join, relative } from 'node:path'
 import { Inventory } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 
-describe('the hosts of an ssh_config', () => {
+describe('reading an ssh_config as an inventory', () => {
   const folder = testFolder()
   after(() => folder.remove())
   const save = (name: string, content: string) => {
@@ -16,13 +16,13 @@ describe('the hosts of an ssh_config', () => {
   const namesIn = async (content: string) =>
     [...(await Inventory.read(save('ssh_config', content)))].map(({ name }) => name)
 
-  it('are all names except patterns, including quoted ones', async () => {
+  it('lists all Host names, quoted or not, and skips patterns', async () => {
     const text =
       'Host web1 "web2" *.org !web3 # web4\nHost=db1\n  HostName 127.0.0.1\nhost db2 web1\nMatch host x\n'
     deepEqual(await namesIn(text), ['web1', 'web2', 'db1', 'db2'])
   })
 
-  it('include the hosts of included files, in order', async () => {
+  it('follows Include directives in order', async () => {
     mkdirSync(join(folder.path, 'parts/deep'), { recursive: true })
     save('parts/20-b.conf', 'Host b\n')
     save('parts/10-a.conf', `Host a\nInclude "${folder.path}/parts/deep/[!x]?.txt"\n`)
@@ -34,7 +34,7 @@ describe('the hosts of an ssh_config', () => {
     deepEqual(await namesIn(text), ['a', 'c', 'b', 'last'])
   })
 
-  it('are rejected with the file and line of an error', async () => {
+  it('reports an error with its file and line', async () => {
     save('one', `\nInclude ${folder.path}/ssh_config\n`)
     await rejects(namesIn(`Include ${folder.path}/one\n`), /one:2: .*ssh_config includes itself/)
     save('two', '\nHost a&b\n')

@@ -48,7 +48,7 @@ describe('an output of many megabytes', () => {
       equal(long < 30 * short, true, `${short} and ${long} µs`)
     })
 
-  it('uses less than twice its allowed size in memory', async () => {
+  it('uses less than twice maxOutput in memory', async () => {
     const source = new URL('../../src/index.ts', import.meta.url)
     const program = `
       import { device } from '${source}'

@@ -55,7 +55,7 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
     it('arrives whole between other commands', async () =>
       equal(await host(`echo "one"\necho '${'x'.repeat(4999)}' | wc -c\necho three`), 'one\n5000\nthree'))
 
-    it('is rejected above the limit, before any earlier line is sent', async () => {
+    it("is rejected if it exceeds the length limit, and none of the command's lines are sent", async () => {
       await rejects(host(`touch ${path}/early\necho ${'x'.repeat(LINE_LIMIT_BYTES)}`), {
         name: 'InvalidTemplate',
         message: /the limit is 262144\. Nothing was sent/,
@@ -83,7 +83,7 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
   })
 
 describeNeeding(['script'], 'a long line', () => {
-  it('is rejected for a program that may read from a plain terminal', async () => {
+  it('is rejected if the terminal of the running program could truncate it', async () => {
     await using host = device('local:///bin/sh')
     await rejects(host('read x', { answers: [[/^/, 'x'.repeat(4096)]] }), /may cut an answer/)
     await host(`sh -c 'while printf "app> "; read -r line; do test -z "$line" || echo \${#line}; done'`, {

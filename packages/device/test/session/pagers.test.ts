@@ -37,7 +37,7 @@ const questions = [
   'Is there more to delete? [yes] ',
 ]
 
-describe('pages of an output', () => {
+describe('pager handling', () => {
   const started: { box: Box; host: Device }[] = []
   afterEach(async () => {
     for (const { box, host } of started.splice(0)) {
@@ -54,7 +54,7 @@ describe('pages of an output', () => {
   }
 
   for (const [line, removed] of pagers)
-    it(`are joined: ${JSON.stringify(line)}`, async () => {
+    it(`joins the pages at the pager prompt ${JSON.stringify(line)}`, async () => {
       const show: BoxOptions['commands'] = {
         show: async ({ ask, say }) => {
           for (const each of ['one', 'two']) {
@@ -72,7 +72,7 @@ describe('pages of an output', () => {
     })
 
   for (const question of questions)
-    it(`are not confused with a question: ${question}`, async () => {
+    it(`does not mistake a question for a pager prompt: ${question}`, async () => {
       const { box, host } = await start({})
       await rejects(host(`ask ${question}`), { name: 'Timeout' })
       deepEqual(box.typed, ['', `ask ${question}`])

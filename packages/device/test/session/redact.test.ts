@@ -30,7 +30,7 @@ describe("secrets in a device's output", () => {
       equal([...text].map((letter) => redaction.push(letter)).join('') + redaction.flush(), shown)
     })
 
-  it('are hidden if one is a prefix of another', () => {
+  it('are hidden if one secret is a prefix of another', () => {
     const redactor = new Redactor()
     redactor.add('pass', 'short')
     redactor.add('password', 'long')

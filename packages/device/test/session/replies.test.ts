@@ -8,7 +8,7 @@ const LOG = `Jun  9 08:15:44.120: ${EVENT}`
 const LONG_COMMAND = `show interfaces ${'Ethernet1/1,'.repeat(8)}Ethernet2/2 counters`
 const output = (line: string) => (line.startsWith('show') ? `${line.length} letters` : undefined)
 
-describe('each command gets its own output, if its echo', () => {
+describe('a command returns the correct output even if its echo', () => {
   const echoes: Record<string, (line: string, console: Console) => unknown> = {
     'follows a message and another prompt': async (line, { stall, write }) => {
       await stall(`\n${LOG}\ncore#`)
@@ -25,7 +25,7 @@ describe('each command gets its own output, if its echo', () => {
     'restarts after a log message': (line, { write }) => write(`${line.slice(0, 6)}\n${LOG}\ncore#${line}\n`),
     'is wrapped': (line, { write }) => write(`${line.replace(/.{40}/g, '$&\n')}\n`),
     'is wrapped in the style of readline': (line, { write }) => write(`${line.replace(/.{40}/g, '$& \r')}\n`),
-    'shows only its end': (line, { write }) =>
+    'shows only the end of the command': (line, { write }) =>
       write(line.length > 60 ? `\rcore#$${line.slice(-60)}\n` : `${line}\n`),
     'has its end masked': (line, { write }) => write(`${line.replace(/(?<=^show ).*/, '******')}\n`),
     'ends without a line feed': (line, { write }) => write(`${line}\x1b[24;0H\x1bE\x1b[24;1H`),
@@ -56,17 +56,20 @@ describe('an output is complete and clean despite', () => {
     return null
   }
   const cases: Record<string, [reply: (console: Console) => Promise<string> | null, second?: string]> = {
-    'a pager in a line': [
+    'a pager prompt in the middle of a line': [
       paged('key abc ', '--More--', `${'\b'.repeat(8)}        ${'\b'.repeat(8)}`),
       'key abc rest',
     ],
-    'a pager with blanks in a line': [paged('ab', ' --More-- ', '\x1b[10D\x1b[K'), 'abrest'],
-    'a pager after a wrapped line': [paged('ab', '\x1b[7mlines 1-23 \x1b[m', '\r\x1b[K'), 'abrest'],
-    'a pager that is not erased': [paged('ab', '<--- More --->', ''), 'abrest'],
-    'a pager whose end arrives late': [paged('', '--More--', ' or (q)uit\r\x1b[K'), 'rest'],
+    'a space-padded pager prompt in the middle of a line': [
+      paged('ab', ' --More-- ', '\x1b[10D\x1b[K'),
+      'abrest',
+    ],
+    'a pager prompt after a wrapped line': [paged('ab', '\x1b[7mlines 1-23 \x1b[m', '\r\x1b[K'), 'abrest'],
+    'a pager prompt that is not erased': [paged('ab', '<--- More --->', ''), 'abrest'],
+    'a pager prompt that arrives in two parts': [paged('', '--More--', ' or (q)uit\r\x1b[K'), 'rest'],
     'a pause after the word "more"': [stalled(' name lab (more', ' later)'), ' name lab (more later)'],
     'a pause after a colon': [stalled(':', ' Serial Number'), ': Serial Number'],
-    'a pause after a range of lines': [stalled(' remark lines 1-4', ' only'), ' remark lines 1-4 only'],
+    'a pause after the text "lines 1-4"': [stalled(' remark lines 1-4', ' only'), ' remark lines 1-4 only'],
     'a pause after a prompt-like line': [stalled('uplink#', '2'), 'uplink#2'],
     'a numbered log message after the prompt': [logged(`\n000912: ${LOG}\n`)],
     'an unterminated log message after the prompt': [logged(`\n1w2d: ${EVENT}`)],
@@ -133,7 +136,7 @@ describe('a reply', () => {
     equal(await host('echo next'), 'next')
   })
 
-  it('is a refusal if the device redisplays the line, which is then erased', () => {
+  it('counts as a refusal if the device redisplays the command at the prompt, and the next command still works', () => {
     const reply: Script['reply'] = (line, { write }) => {
       if (line !== 'bogus') return output(line)
       write('Try again\n> bogus')
@@ -154,17 +157,29 @@ describe('a reply', () => {
   })
 })
 
-describe('a prompt with another name is accepted:', () => {
+describe('a session recognises the changed prompt after a command that', () => {
   const cases: Record<
     string,
     [driver: string, before: string, command: string, after: string, mode: string]
   > = {
-    'a context of a firewall': ['cisco-asa', 'fw/admin# ', 'changeto system', 'fw# ', 'privileged'],
-    'a name that ends with the old one': ['cisco-nxos', 'leaf# ', 'rollback x', 'new-leaf# ', 'privileged'],
-    'a name in brackets': ['huawei-vrp', '<old>', 'rollback x', '<branch>', 'exec'],
-    'no name': ['cisco-xr', 'RP/0/RP0/CPU0:pe#', 'go', 'RP/0/RP0/CPU0:(config-bgp-vrf)#', 'config'],
-    'a name from the command, without a driver': ['common', '[old]', 'sysname branch', '[branch]', 'exec'],
-    'a directory of PowerShell': ['common', 'PS C:\\Users\\ops> ', 'cd ..\\..', 'PS C:\\> ', 'exec'],
+    'switches the firewall context': ['cisco-asa', 'fw/admin# ', 'changeto system', 'fw# ', 'privileged'],
+    'adds a prefix to the host name': ['cisco-nxos', 'leaf# ', 'rollback x', 'new-leaf# ', 'privileged'],
+    'changes a host name in angle brackets': ['huawei-vrp', '<old>', 'rollback x', '<branch>', 'exec'],
+    'removes the host name from the prompt': [
+      'cisco-xr',
+      'RP/0/RP0/CPU0:pe#',
+      'go',
+      'RP/0/RP0/CPU0:(config-bgp-vrf)#',
+      'config',
+    ],
+    'sets the host name, with the common driver': ['common', '[old]', 'sysname branch', '[branch]', 'exec'],
+    'changes the directory in PowerShell': [
+      'common',
+      'PS C:\\Users\\ops> ',
+      'cd ..\\..',
+      'PS C:\\> ',
+      'exec',
+    ],
   }
   itConcurrently(cases, ([driver, before, command, after, mode]) =>
     withScript(fixedScript(before, { show: 'up' }, { [command]: after }), { driver }, async ({ host }) => {
@@ -173,14 +188,22 @@ describe('a prompt with another name is accepted:', () => {
   )
 })
 
-describe('at a login, the password', () => {
+describe('during login, a session', () => {
   const questions: Record<string, [question: string, driver: string, answer: string | null]> = {
-    'answers a question for it': ["ops@new-york's password: ", 'common', 'word'],
-    'does not answer an offer to change it': ['The password is old. Change now? [Y/N]:', 'huawei-vrp', 'N'],
-    'does not answer that offer before the device is detected': ['Change now? [Y/N]:', 'autodetect', 'N'],
-    'does not answer yes or no': ['Keep this password (yes/no):', 'common', null],
-    'is not the new password': ['Enter new password:', 'common', null],
-    'is not repeated': ['Retype password:', 'common', null],
+    'sends the password at a password prompt': ["ops@new-york's password: ", 'common', 'word'],
+    'declines an offer to change the password': [
+      'The password is old. Change now? [Y/N]:',
+      'huawei-vrp',
+      'N',
+    ],
+    'declines an offer to change the password with the driver autodetect': [
+      'Change now? [Y/N]:',
+      'autodetect',
+      'N',
+    ],
+    'does not send the password to a yes/no question': ['Keep this password (yes/no):', 'common', null],
+    'does not send the password at "Enter new password:"': ['Enter new password:', 'common', null],
+    'does not send the password at "Retype password:"': ['Retype password:', 'common', null],
   }
   itConcurrently(questions, ([question, driver, answer]) => {
     const place = {
@@ -217,7 +240,7 @@ describe('a login succeeds', () => {
     ),
   )
 
-  it('at a console that needs several returns', () => {
+  it('on a console that shows its prompt only after Enter is pressed several times', () => {
     const greet = async ({ key }: Console) => [await key(), await key(), await key()]
     return withScript({ prompt: 'r1#', greet }, { options: { connectTimeout: 150 } }, ({ host }) => {
       host.rules.set('wake', { when: 'silence', send: '', times: 50 })

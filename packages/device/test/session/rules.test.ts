@@ -23,7 +23,7 @@ describe('dialogue rules', () => {
     return { box, host }
   }
 
-  it('move through the states that they name', async () => {
+  it('move the session between states with the in and to fields', async () => {
     const { box, host } = await start(
       {
         greet: async ({ ask }) => {
@@ -66,13 +66,13 @@ describe('dialogue rules', () => {
   })
 
   for (const question of ['Enter the token: ', 'Accept the terms (yes/no) ', 'Terminal type? '])
-    it(`are required for login questions, which are never answered by accident: ${question}`, async () => {
+    it(`do not answer a login question that no rule matches: ${question}`, async () => {
       const { box, host } = await start({ greet: async ({ ask }) => void (await ask(question)) })
       await rejects(host('log'), { name: 'Timeout', screen: new RegExp(`^${question.slice(0, 8)}`) })
       deepEqual(box.typed, [])
     })
 
-  it('can wake a silent device, and do so only once', async () => {
+  it("with when: 'silence' wake a silent device, and fire only once by default", async () => {
     const silent =
       (times: number) =>
       async ({ ask }: CommandContext) => {
@@ -85,7 +85,7 @@ describe('dialogue rules', () => {
     await rejects(other('log'), { name: 'Timeout' })
   })
 
-  it('are not needed for a device that ends the session after a wrong password', async () => {
+  it('are not needed to report AuthenticationFailed if the device disconnects after a wrong password', async () => {
     const greet: BoxOptions['greet'] = async ({ ask, say, end }) => {
       await ask('Password: ')
       say('% Bad passwords\r\n')
@@ -118,7 +118,7 @@ describe('dialogue rules', () => {
     equal(other.mode, null)
   })
 
-  it('make a command fail, with or without an answer to the device', async () => {
+  it('with the fail field make the command fail, whether or not they send an answer', async () => {
     const commands: BoxOptions['commands'] = {
       copy: async ({ ask, say }) => say(`\r\n${await ask('Overwrite? ')}\r\n`),
     }

@@ -26,7 +26,7 @@ const deviceOutput = fc.array(fc.oneof(word, movement), { maxLength: 30 }).map((
 const trimLines = (all: readonly string[]) => all.map((line) => line.trimEnd())
 
 describe('the screen', () => {
-  it('shows what xterm.js shows', async () => {
+  it('renders the same text as xterm.js', async () => {
     const terminal = new xterm.Terminal({ cols: 400, rows: 32, allowProposedApi: true })
     const shown = async (text: string): Promise<string[]> => {
       await new Promise<void>((resolve) => terminal.write(`\x1bc${text}`, resolve))
@@ -50,7 +50,7 @@ describe('the screen', () => {
     fc.assert(fc.property(deviceOutput, fc.integer({ min: 1, max: 5 }), same), { seed: 7, numRuns: 500 })
   })
 
-  it('starts a new line if a switch inserts one or writes to another row', () => {
+  it('starts a new line on an insert-line sequence or a cursor move to another row', () => {
     deepEqual(renderLines('one\x1b[1M\x1b[24;1H\x1b[1Ltwo'), ['one', 'two'])
     deepEqual(renderLines('\x1b[3;1Hone\x1b[1;1H\x1b[3;4H!\x1b[4;3Htwo'), ['one!', '  two'])
   })

@@ -11,11 +11,11 @@ const shells: readonly [shell: string, title: string, file: string, text: string
   ['zsh', 'its usual prompt', '.zshrc', "PROMPT='%m%% '"],
   ['zsh', "root's prompt", '.zshrc', "PROMPT='%m# '"],
   ['zsh', 'a theme', '.zshrc', "setopt prompt_subst; precmd() { PROMPT=$'%~\\n%(?.+.-) > ' RPROMPT=%T }"],
-  ['zsh', 'no mark for missing line breaks', '.zshrc', "unsetopt prompt_sp; PROMPT='%m%% '"],
+  ['zsh', 'prompt_sp turned off', '.zshrc', "unsetopt prompt_sp; PROMPT='%m%% '"],
   ['tcsh', 'its usual prompt', '.tcshrc', "set prompt='%m:%~> '"],
   ['fish', 'its usual prompt', FISH, ''],
   ['fish', 'a theme', FISH, "function fish_prompt; echo 'go > '; end"],
-  ['bash', 'an arrow', '.bashrc', "PS1='\\W ❯ '"],
+  ['bash', 'a Unicode arrow in the prompt', '.bashrc', "PS1='\\W ❯ '"],
 ]
 const commands: readonly [command: string, text: string, status: number][] = [
   ['echo one; echo two', 'one\ntwo', 0],

@@ -18,20 +18,23 @@ const quirks: readonly [name: string, options: Partial<BoxOptions>][] = [
   ],
   ['non-ASCII characters', { pieces: 1, prompt: '➜ schöner-switch ❯ ' }],
   ['a prompt of two lines', { prompt: '\r\n~/src on main [!?]\r\n❯ ' }],
-  ['a branch in the prompt', { prompt: 'ada@sw1 ~/src (main *)> ' }],
-  ['a clock', { prompt: (count) => `[13:0${count % 10}:${10 + (count % 50)}.${count * 7}] sw1> ` }],
+  ['a git branch in the prompt', { prompt: 'ada@sw1 ~/src (main *)> ' }],
+  [
+    'a clock in the prompt',
+    { prompt: (count) => `[13:0${count % 10}:${10 + (count % 50)}.${count * 7}] sw1> ` },
+  ],
   ['a clock at the right margin', { prompt: (count) => `sw1> \x1b[60C13:00:${10 + count}\x1b[68D` }],
-  ['a part at the right margin', { prompt: '\r\x1b[0m\x1b[Jsw1> \x1b[K\x1b[52C~/here\x1b[58D' }],
+  ['a right-aligned prompt segment', { prompt: '\r\x1b[0m\x1b[Jsw1> \x1b[K\x1b[52C~/here\x1b[58D' }],
   ['a marker for a missing final newline', { prompt: `\x1b[7m%\x1b[0m${' '.repeat(79)}\r \r\rsw1> \x1b[K` }],
   ['a cursor position query', { prompt: '\x1b[6nsw1> ' }],
   ['a tab after the prompt', { prompt: 'sw1>\t' }],
-  ['a prompt of one letter', { prompt: '#' }],
+  ['a single-character prompt', { prompt: '#' }],
   [
     'a line with a clock before the prompt',
     { prompt: (count) => `\r\nMon 13:0${count % 10}:1${count % 7}\r\nsw1#` },
   ],
   ['a prompt that ends like a question', { prompt: 'sw1: ' }],
-  ['a prompt of a menu', { prompt: 'Command: ' }],
+  ['a menu prompt', { prompt: 'Command: ' }],
   ['a prompt without a closing symbol', { prompt: 'my switch ready ' }],
   [
     'a console that waits for a key',
@@ -82,7 +85,7 @@ describe('a session works on a device with', () => {
     equal(await host('print'), 'one')
   })
 
-  it('bells to keep the session open', async () => {
+  it('periodic BEL characters as a keepalive', async () => {
     const bells: NodeJS.Timeout[] = []
     const host = await start({
       greet: async ({ say }) => void bells.push(setInterval(() => say('\x07'), 1)),

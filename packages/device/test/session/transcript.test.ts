@@ -68,7 +68,7 @@ describe('a transcript', () => {
     ])
   })
 
-  it('names the invalid line', () => {
+  it('with a syntax error is rejected with the line number', () => {
     throws(() => parseTranscript('< a\nb\n'), { name: 'SyntaxError', message: /^line 2 does not begin with/ })
     throws(() => parseTranscript('< a\n< C:\\Users\n'), { message: /^line 2 has \\U\. Write \\\\/ })
   })

@@ -3,7 +3,7 @@ import { device, Inventory } from '../../src/index.ts'
 import { fixedScript, withScript } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
-describe('an unknown name', () => {
+describe('option validation', () => {
   const url = 'replay:///nonexistent'
   const host = device(url)
   const inventory = Inventory.of([url])
@@ -33,16 +33,16 @@ describe('an unknown name', () => {
     poll: [(given) => inventory.poll('a', given), 'Every', 'every'],
   }
   for (const [title, [call, written, meant]] of Object.entries(calls))
-    it(`is a TypeError if it is a misspelling of a known one: ${title}`, () =>
+    it(`throws a TypeError for a misspelt option name: ${title}`, () =>
       rejects(async () => call({ [written]: 1 } as never), {
         name: 'TypeError',
         message: new RegExp(`^"${written}" .* Write ${meant}$`),
       }))
 
-  it('is a TypeError if a string is passed as the options', () =>
+  it('rejects a string in place of the options object', () =>
     rejects(host.backup('hide' as never), /Pass an object/))
 
-  it('causes one warning otherwise, and the call works', async () => {
+  it('warns once about each unknown option, and ignores it', async () => {
     const place = { rack: 'tulip', options: { colour: 'red' } } as never
     const warnings = await captureWarnings(async () => {
       for (const _ of [1, 2])
@@ -59,7 +59,7 @@ describe('an unknown name', () => {
 })
 
 describe("a target in netmiko's format", () => {
-  it('is rejected with the correct form, without its passwords', () =>
+  it('is rejected with an error that shows the equivalent device() call without the passwords', () =>
     throws(
       () =>
         device({

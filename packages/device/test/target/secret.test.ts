@@ -1,8 +1,8 @@
 import { equal } from 'node:assert/strict'
 import { readSecret, secret } from '../../src/target/secret.ts'
 
-describe('the command of a secret', () => {
-  it('does not inherit variables that hold secrets', async () => {
+describe('secret.command()', () => {
+  it('does not pass environment variables registered with secret.env() to the command', async () => {
     process.env.DEVICE_TEST_OTHER = 'hidden'
     try {
       const line = 'echo "a$DEVICE_TEST_OTHER"'

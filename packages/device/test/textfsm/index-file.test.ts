@@ -31,7 +31,7 @@ describe('A template index', () => {
   for (const [command, found] of cases)
     it(`finds ${found || 'nothing'} for "${command}"`, () => deepEqual(find(command), found))
 
-  it('uses the first platform name that it knows', () => {
+  it('uses the first of the given platform names that appears in the index', () => {
     deepEqual(find('show version', ['acme', 'acme-xr', 'acme_os']), 'version')
   })
 
@@ -46,7 +46,7 @@ describe('A template index', () => {
     deepEqual(own.find({ platforms: ['other'], command: 'sh clock' }), [])
   })
 
-  it('names the invalid line', () => {
+  it('with an error is rejected with the line number', () => {
     throws(() => find('show version', ['acme_nt']), { message: 'index:9: in sh(ow, a ( has no )' })
     const message = 'index:2: there is no column "platform"; the first line must name the columns'
     throws(() => new TemplateIndex('#\nTemplate, Command\n', 'index'), { name: 'InvalidTemplate', message })

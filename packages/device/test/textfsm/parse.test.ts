@@ -62,7 +62,7 @@ describe('parse', () => {
     ])
   })
 
-  it('changes the state, continues with a line, and clears values', () => {
+  it('supports state transitions, Continue, Clear and Clearall', () => {
     const values = ['Filldown A (a\\d)', 'B (b\\d)']
     const rules = [
       '  ^$A -> Continue',
@@ -91,7 +91,7 @@ describe('parse', () => {
     )
   })
 
-  it('stops a pattern that would take forever', () => {
+  it('aborts a rule with catastrophic backtracking', () => {
     const run = () => rows(['A (a)'], ['  ^$A$$', '  ^(a|aa)+!$$'], `a\n${'a'.repeat(60)}`)
     throws(run, /^InvalidTemplate: test\.textfsm:5: this rule takes too long.* line 2 of the output: "aaa/)
   })

@@ -32,7 +32,7 @@ describe('A Python regular expression', () => {
   ]
   for (const [title, pattern, text, found] of cases) it(title, () => equal(match(pattern, text), found))
 
-  it('fails quickly on a line that is not a table rule', () => {
+  it('for a row of dashes fails to match without catastrophic backtracking', () => {
     const patterns = [
       '(-+\\s*)+',
       '(\\s*-*)*\\s*',
@@ -48,13 +48,13 @@ describe('A Python regular expression', () => {
     }
   })
 
-  it('gives an empty string to an optional group that matches nothing', () => {
+  it('captures an empty string in an optional group that matches zero characters', () => {
     equal(toRegExp('(a*)?b').exec('b')?.[1], '')
     equal(toRegExp('(a*)*b').exec('b')?.[1], '')
     equal(toRegExp('(a)?b').exec('b')?.[1], undefined)
   })
 
-  it('keeps what a group has matched in an earlier repetition', () => {
+  it("keeps a group's capture from an earlier repetition", () => {
     const groups = (pattern: string, text: string) => ({ ...toRegExp(pattern).exec(text)?.groups })
     deepEqual(groups(String.raw`\d+\s+((?P<x>\w+)?\s)+\s+(?P<y>\S+)`, '120  BR      Eth1'), {
       x: 'BR',
@@ -87,6 +87,6 @@ describe('A Python regular expression', () => {
     [String.raw`(?i)(a)\1`, /references/],
   ]
   for (const [pattern, cause] of refused)
-    it(`is refused as ${pattern}`, () =>
+    it(`is rejected with InvalidPattern: ${pattern}`, () =>
       throws(() => toRegExp(pattern), { name: 'InvalidPattern', message: cause }))
 })

@@ -22,7 +22,7 @@ const IMAGE = randomBytes(9_000_001)
 
 for (const protocol of ['sftp', 'scp'] as const)
   for (const transport of ['openssh', 'ssh2'] as const)
-    describeWith('sshd', HAS_FILE_SERVER, `files by ${protocol} with ${transport}`, () => {
+    describeWith('sshd', HAS_FILE_SERVER, `file transfer by ${protocol} with ${transport}`, () => {
       const { path, remove } = testFolder()
       const [image, copy] = [join(path, 'image.bin'), join(path, 'copy')]
       const opened: Device[] = []
@@ -53,7 +53,7 @@ for (const protocol of ['sftp', 'scp'] as const)
         remove()
       })
 
-      it('are copied in both directions, with progress and a checksum', async () => {
+      it('uploads and downloads a file, with progress and a checksum', async () => {
         const host = at({ driver: 'linux' })
         const reports: TransferProgress[] = []
         const [bytes, checksum] = [IMAGE.length, `sha256:${createHash('sha256').update(IMAGE).digest('hex')}`]
@@ -85,7 +85,7 @@ for (const protocol of ['sftp', 'scp'] as const)
         equal(await host('pwd'), '/')
       })
 
-      it('have names that are never patterns, options or commands', async () => {
+      it('never interprets a file name as a glob, an option or a command', async () => {
         const host = at({ driver: 'linux' })
         const name = `-r a*'"; $(touch made) \`touch made\` ! \\ é`
         writeFileSync(copy, '')
@@ -95,7 +95,7 @@ for (const protocol of ['sftp', 'scp'] as const)
         equal((await host.download(name, copy, known)).bytes, 0)
       })
 
-      it('leave the local file unchanged if a download fails', async () => {
+      it('leaves the local file unchanged if a download fails', async () => {
         const host = at({ driver: 'linux' })
         const failure = { name: 'TransferFailed', device: '127.0.0.1' }
         await rejects(host.download('none', copy, known), {
@@ -122,7 +122,7 @@ for (const protocol of ['sftp', 'scp'] as const)
         equal(readFileSync(copy, 'utf8'), 'old')
       })
 
-      it('report a full disk, and a missing folder', async () => {
+      it('reports a full disk and a missing folder', async () => {
         await rejects(at().upload(image, '/dev/full', known), {
           name: 'TransferFailed',
           message: /full|No space/,
@@ -133,7 +133,7 @@ for (const protocol of ['sftp', 'scp'] as const)
         })
       })
 
-      it('pass through a jump host', async () => {
+      it('works through a jump host', async () => {
         const gate = await startPasswordServer()
         const jump = {
           url: `ssh://ada:lovelace@127.0.0.1:${gate.port}`,
@@ -150,7 +150,7 @@ for (const protocol of ['sftp', 'scp'] as const)
       })
 
       if (protocol === 'scp')
-        it('are confirmed even if the device first reports on an image check', async () => {
+        it('waits for the SCP acknowledgement if the device first prints the result of an image check', async () => {
           const take = `printf '\\0'; read -r mode size name; printf '\\0'; head -c $((size + 1)) >/dev/null`
           const upload = (end: string) => {
             server.install('scp', `${take}; printf 'Computed Hash SHA2: 1f\\r\\n${end}'`)
@@ -164,7 +164,7 @@ for (const protocol of ['sftp', 'scp'] as const)
         })
 
       if (protocol === 'scp')
-        it('fail clearly if the device has neither protocol, or stops responding', async () => {
+        it('fails with a clear error if the device supports neither SFTP nor SCP, or stops responding', async () => {
           await rejects(at().upload(image, 'a', { protocol: 'sftp' }), { message: /does not start SFTP/ })
           server.install('scp', 'echo "scp: not found" >&2; exit 127')
           match(String(await at().upload(image, 'a').catch(String)), /neither SFTP nor SCP.*scp: not found/)

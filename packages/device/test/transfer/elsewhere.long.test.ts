@@ -61,7 +61,7 @@ describeWith('sshd', HAS_FILE_SERVER, 'files', () => {
     equal((await czmqDevice(['upload', `${image}.none`, 'a', '--host', server.place.url])).code, 2)
   })
 
-  it('are downloaded by czmq-device into a folder for each device, whatever its name', async () => {
+  it('are downloaded by czmq-device into one folder per device, even if a device name contains ".."', async () => {
     const hosts = join(path, 'hosts.json')
     writeFileSync(join(server.home, 'log'), 'text')
     writeFileSync(hosts, JSON.stringify(['../a', '..'].map((name) => ({ name, url: server.place.url }))))

@@ -9,7 +9,7 @@ import { type FileServer, HAS_FILE_SERVER, startFileServer } from '../bed/file-s
 const INITIAL_CONTENT = Buffer.from('an old line\n'.repeat(50_000))
 
 for (const protocol of ['sftp', 'scp'] as const)
-  describeWith('sshd', HAS_FILE_SERVER, `a log that is downloaded by ${protocol}`, () => {
+  describeWith('sshd', HAS_FILE_SERVER, `downloading a log file by ${protocol}`, () => {
     let server: FileServer
     before(async () => {
       server = await startFileServer(protocol)
@@ -31,13 +31,13 @@ for (const protocol of ['sftp', 'scp'] as const)
     }
 
     for (const name of ['linux', 'whole-files']) {
-      it(`contains the initial content if the file grows: ${name}`, async () => {
+      it(`returns at least the initial content if the file grows meanwhile: ${name}`, async () => {
         const { copy, checksum } = await download(name, (log) => appendFileSync(log, 'a new line\n'))
         ok(copy.subarray(0, INITIAL_CONTENT.length).equals(INITIAL_CONTENT))
         equal(checksum, name === 'linux' ? `sha256:${createHash('sha256').update(copy).digest('hex')}` : null)
       })
 
-      it(`fails if the file is rewritten: ${name}`, () =>
+      it(`fails the checksum if the file is rewritten meanwhile: ${name}`, () =>
         rejects(
           download(
             name,

@@ -29,16 +29,16 @@ describe('the name of a file', () => {
     throws(() => quoteFileName('a | reload', {}), { name: 'TransferFailed' })
   })
 
-  it('loses its folder and file system when it is saved to a local folder', () => {
+  it('is reduced to its base name for a download into a local folder', () => {
     deepEqual(['flash:a.bin', '/var/a.bin', '..\\a.bin'].map(baseNameOf), ['a.bin', 'a.bin', 'a.bin'])
     for (const name of ['..', 'a/', 'flash:']) throws(() => baseNameOf(name), /is a folder/)
   })
 })
 
-describe('an invalid transfer', () => {
+describe('transfer validation', () => {
   const file = import.meta.filename
   const host = device('ssh://127.0.0.1:1')
-  it('is rejected before a connection is opened', async () => {
+  it('rejects invalid upload() and download() arguments before connecting', async () => {
     await rejects(host.upload(file, 'a\nb'), TypeError)
     await rejects(host.download('', 'a'), TypeError)
     await rejects(host.upload(file, 'a', { protocol: 'ftp' as 'scp' }), TypeError)
@@ -57,7 +57,7 @@ describe('an invalid transfer', () => {
     )
   })
 
-  it("is rejected in a driver's definition", () => {
+  it('rejects a driver whose checksum command lacks %f', () => {
     const checksum = { command: 'sum', algorithm: 'md5' } as const
     throws(() => driver({ name: 'wrong', transfer: { checksum } }), /transfer\.checksum\.command has no %f/)
   })

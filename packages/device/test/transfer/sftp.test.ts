@@ -103,7 +103,7 @@ describe('a download', () => {
     )
   })
 
-  it('fails with a DeviceError for arbitrary bytes', () =>
+  it('fails with a DeviceError if the server sends random bytes', () =>
     fc.assert(
       fc.asyncProperty(fc.uint8Array(), fc.constantFrom('sftp', 'scp'), async (bytes, protocol) => {
         const greeting = protocol === 'sftp' ? Buffer.concat([version, bytes]) : bytes

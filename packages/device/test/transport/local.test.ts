@@ -9,7 +9,7 @@ import { testFolder } from '../bed/folder.ts'
 
 const HAS_SCRIPT = spawnSync('script', ['--version'], { encoding: 'utf8' }).stdout?.includes('util-linux')
 
-describeWith('script of util-linux', HAS_SCRIPT, 'a program on this machine', () => {
+describeWith('script of util-linux', HAS_SCRIPT, 'a local:// device', () => {
   const { path, remove } = testFolder()
   const { HOME } = process.env
   // Bypass the startup files of the user who runs the tests
@@ -28,7 +28,7 @@ describeWith('script of util-linux', HAS_SCRIPT, 'a program on this machine', ()
   }
   afterEach(() => Promise.all(opened.splice(0).map((each) => each.close())))
 
-  it("is the user's shell by default, and replies as it would over ssh", async () => {
+  it("runs the user's shell by default, and behaves like a shell over ssh", async () => {
     const host = at('local://')
     equal(host.name, 'localhost')
     equal(await host('printf abc'), 'abc')
@@ -41,7 +41,7 @@ describeWith('script of util-linux', HAS_SCRIPT, 'a program on this machine', ()
     await rejects(host('kill -9 $$'), { name: 'ConnectionLost', delivered: 'unknown', hop: 'localhost' })
   })
 
-  it('gets a hangup on close, so that it can clean up', async () => {
+  it('sends its program a hangup on close(), so that exit traps run', async () => {
     const host = at('local:///bin/bash --norc')
     const file = join(path, 'lock')
     await host(`touch '${file}'; trap "rm '${file}'" EXIT`)
@@ -50,20 +50,20 @@ describeWith('script of util-linux', HAS_SCRIPT, 'a program on this machine', ()
     await until(() => !existsSync(file))
   })
 
-  it('is named in the error if its startup files block', async () => {
+  it('times out with an error that names the shell if its startup files block', async () => {
     writeFileSync(join(path, '.waits'), 'read -r line\n')
     const host = device(`local:///bin/bash --rcfile ${join(path, '.waits')}`, { connectTimeout: 300 })
     opened.push(host)
     await rejects(host('uname'), { name: 'Timeout', message: /bash .*startup files/ })
   })
 
-  it('can be any program with arguments', async () => {
+  it('can run any program with arguments', async () => {
     const host = at('local:///bin/bash --norc --noprofile')
     equal(host.name, 'bash')
     match(await host('echo $0'), /bash$/)
   })
 
-  it('is named in the error if it cannot be started', async () => {
+  it('fails with an error that names the program if it cannot be started', async () => {
     await rejects(at('local:///nowhere/vtysh')('id'), {
       name: 'DeviceError',
       message: /^\/nowhere\/vtysh cannot be started: .*not found$/,
@@ -72,7 +72,7 @@ describeWith('script of util-linux', HAS_SCRIPT, 'a program on this machine', ()
     throws(() => device(['ssh://gate', 'local://']), { name: 'InvalidUrl' })
   })
 
-  it('does not inherit secrets', async () => {
+  it('does not pass secret environment variables to its program', async () => {
     process.env.DEVICE_TEST_PASSWORD = 'lovelace'
     secret.env('DEVICE_TEST_PASSWORD')
     const password = await at('local://')('echo "<$DEVICE_TEST_PASSWORD>"')

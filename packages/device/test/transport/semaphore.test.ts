@@ -5,7 +5,7 @@ describe('Semaphore', () => {
   const { signal } = new AbortController()
   const cancelled = () => new Error('cancelled')
 
-  it('runs up to its limit at once, and the rest in order, even after a failure', async () => {
+  it('limits concurrency, and starts queued work in order, even after a failure', async () => {
     const semaphore = new Semaphore(2)
     const begun: number[] = []
     const ends: ((error?: Error) => void)[] = []

@@ -25,7 +25,7 @@ async function echo(place: Place): Promise<string> {
 }
 
 for (const transport of ['openssh', 'ssh2'] as const)
-  describeWith('sshd', HAS_SSHD, `ssh's configuration with ${transport}`, () => {
+  describeWith('sshd', HAS_SSHD, `ssh configuration with ${transport}`, () => {
     const { path, remove } = testFolder()
     const started: { stop(): Promise<void> }[] = []
     let sshd: Sshd
@@ -58,7 +58,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       'say "a"',
       "o'clock",
     ])
-      it(`refuses a changed key in the file ${name}`, async () => {
+      it(`refuses a changed host key if the known_hosts file is named ${name}`, async () => {
         const { server, place } = await withPassword()
         const knownHosts = file(name, `[127.0.0.1]:${server.port} ${sshd.hostKey}\n`)
         await rejects(echo({ ...place, knownHosts }), { name: 'HostKeyRefused', changed: true })
@@ -84,7 +84,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       equal(readFileSync(other, 'utf8'), '')
     })
 
-    it('expands the tokens in IdentityFile, but not a % in identity', async () => {
+    it('expands % tokens in IdentityFile, but not in the identity option', async () => {
       const { identity = '', ...place } = sshd.place
       copyFileSync(identity, file(`my keys/127.0.0.1-${sshd.port}`))
       const sshConfig = file('config', `IdentityFile "${path}/my keys/%h-%p"\n`)
@@ -117,7 +117,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       deepEqual(server.attempts, [])
     })
 
-    it('sends no password that the configuration forbids', async () => {
+    it('sends no password if ssh_config disables password authentication', async () => {
       const { server, known } = await withPassword()
       for (const text of [
         'PasswordAuthentication no\nKbdInteractiveAuthentication no',
@@ -127,7 +127,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       deepEqual(server.attempts, [])
     })
 
-    it('offers the configured algorithms, even with legacy', async () => {
+    it('offers the ciphers and MACs from ssh_config, even with legacy: true', async () => {
       const old = await startSshd(['Ciphers aes128-cbc', 'MACs hmac-md5-96'])
       started.push(old)
       const place = { ...old.place, transport }
@@ -142,28 +142,32 @@ for (const transport of ['openssh', 'ssh2'] as const)
       await rejects(echo({ ...sshd.place, transport, sshConfig }), { name: 'NegotiationFailed' })
     })
 
-    itNeeding(['openssl'], 'accepts a DSA key with legacy, or names a client that does', async () => {
-      const { privateKey } = generateKeyPairSync('dsa', { modulusLength: 1024, divisorLength: 160 })
-      const hostKey = execFileSync('openssl', ['dsa'], {
-        input: privateKey.export({ type: 'pkcs8', format: 'pem' }),
-        encoding: 'utf8',
-        stdio: 'pipe',
-      })
-      const { known } = await withPassword({ hostKey })
-      await rejects(echo(known), { name: 'NegotiationFailed', message: /Set legacy/ })
-      const result = await echo({ ...known, legacy: true }).catch(String)
-      if (transport === 'ssh2' || execFileSync('ssh', ['-Q', 'key']).includes('ssh-dss'))
-        return equal(result, 'a')
-      match(result, /transport to 'ssh2'/)
-      doesNotMatch(result, /Set legacy/)
-    })
+    itNeeding(
+      ['openssl'],
+      'accepts a DSA host key with legacy: true, or suggests a transport that supports DSA',
+      async () => {
+        const { privateKey } = generateKeyPairSync('dsa', { modulusLength: 1024, divisorLength: 160 })
+        const hostKey = execFileSync('openssl', ['dsa'], {
+          input: privateKey.export({ type: 'pkcs8', format: 'pem' }),
+          encoding: 'utf8',
+          stdio: 'pipe',
+        })
+        const { known } = await withPassword({ hostKey })
+        await rejects(echo(known), { name: 'NegotiationFailed', message: /Set legacy/ })
+        const result = await echo({ ...known, legacy: true }).catch(String)
+        if (transport === 'ssh2' || execFileSync('ssh', ['-Q', 'key']).includes('ssh-dss'))
+          return equal(result, 'a')
+        match(result, /transport to 'ssh2'/)
+        doesNotMatch(result, /Set legacy/)
+      },
+    )
 
     for (const user of ['ada:port07', 'ada#r1', '#1', 'josé', 'ada lovelace', 'CORP\\ada', '100%h', 'pc$'])
       it(`logs in as ${user}`, async () => {
         equal(await echo((await withPassword({ user })).known), 'a')
       })
 
-    it('explains why a server may close connections at once', async () => {
+    it('mentions PerSourcePenalties if the server closes the connection immediately', async () => {
       const server = createServer((socket) =>
         socket
           .on('error', () => {})

@@ -25,15 +25,15 @@ const logs: readonly [string, string][] = [
   ['', 'ConnectionLost'],
 ]
 
-describe("ssh's log", () => {
-  it('yields the cause of a lost connection instead of the transfer statistics', () => {
+describe('errorFromLog', () => {
+  it("reports the cause of a lost connection, not ssh's transfer statistics", () => {
     const log =
       'Authenticated to h\nConnection reset\nTransferred: sent 4, received 5 bytes\nBytes per second: sent 6820.0'
     match(errorFromLog(log, { hop: 'h' }).message, /was lost: Connection reset$/)
   })
 
   for (const [log, name] of logs)
-    it(`yields the right error: ${JSON.stringify(log.slice(0, 70))}`, () => {
+    it(`returns the matching error class for ${JSON.stringify(log.slice(0, 70))}`, () => {
       equal(errorFromLog(`debug1: Connecting\r\n${log}\r\n`, { hop: 'h' }).name, name)
     })
 })

@@ -7,46 +7,41 @@ import { HAS_BUSYBOX, startTelnetd } from '../bed/telnetd.ts'
 
 /** The received bytes, their text, and the expected reply. */
 const negotiations: readonly [string, number[], string, number[]][] = [
-  ['an echo at the far end is accepted', [255, 251, 1, 97], 'a', [255, 253, 1]],
-  ['an unknown offer is declined', [255, 251, 5], '', [255, 254, 5]],
-  ['an unknown request is declined', [97, 255, 253, 33, 98], 'ab', [255, 252, 33]],
+  ['accepts WILL ECHO', [255, 251, 1, 97], 'a', [255, 253, 1]],
+  ['declines WILL for an unknown option', [255, 251, 5], '', [255, 254, 5]],
+  ['declines DO for an unknown option', [97, 255, 253, 33, 98], 'ab', [255, 252, 33]],
   [
-    'the kind of terminal is told',
+    'reports the terminal type',
     [255, 250, 24, 1, 255, 240],
     '',
     [255, 250, 24, 0, 100, 117, 109, 98, 255, 240],
   ],
+  ['reports the window size', [255, 253, 31], '', [255, 251, 31, 255, 250, 31, 1, 254, 0, 200, 255, 240]],
+  ['acknowledges a repeated WILL only once', [255, 251, 1, 255, 251, 1], '', [255, 253, 1]],
   [
-    'the size of the terminal is told',
-    [255, 253, 31],
-    '',
-    [255, 251, 31, 255, 250, 31, 1, 254, 0, 200, 255, 240],
-  ],
-  ['nothing is confirmed twice', [255, 251, 1, 255, 251, 1], '', [255, 253, 1]],
-  [
-    'an option is turned off and on again',
+    'lets an option be turned off and on again',
     [255, 251, 1, 255, 252, 1, 255, 251, 1],
     '',
     [255, 253, 1, 255, 254, 1, 255, 253, 1],
   ],
   [
-    'our own option is turned off once',
+    'acknowledges a repeated DONT only once',
     [255, 253, 3, 255, 254, 3, 255, 254, 3],
     '',
     [255, 251, 3, 255, 252, 3],
   ],
   [
-    'a doubled byte 255 does not end a subnegotiation',
+    'does not end a subnegotiation at an escaped IAC',
     [255, 250, 99, 255, 255, 240, 97, 255, 240, 98],
     'b',
     [],
   ],
-  ['a doubled byte 255 is text', [255, 255], '\xff', []],
+  ['decodes an escaped IAC as the byte 255', [255, 255], '\xff', []],
 ]
 
-describe('telnet negotiation', () => {
+describe('TelnetDecoder, with chunks of any size,', () => {
   for (const [name, input, text, reply] of negotiations)
-    it(`is separated from text in chunks of any size: ${name}`, () => {
+    it(name, () => {
       for (const size of [1, 2, input.length]) {
         const decoder = new TelnetDecoder()
         const pieces = Array.from({ length: Math.ceil(input.length / size) }, (_, index) =>
@@ -73,7 +68,7 @@ describeWith('busybox', HAS_BUSYBOX, 'telnet', () => {
     }
   })
 
-  it('may lead to a shell without a login', async () => {
+  it('works with a server that starts a shell without a login', async () => {
     const server = await startTelnetd('#!/bin/sh\nexec busybox sh\n')
     const host = device(`telnet://127.0.0.1:${server.port}`)
     try {

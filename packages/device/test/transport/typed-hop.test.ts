@@ -16,7 +16,7 @@ import { startTerminalServer } from '../bed/terminal-server.ts'
 
 describeNeeding(
   [...SSH_LOGIN, 'busybox', 'which'],
-  'a device that is reached from the shell of another host',
+  'connecting onward from the command line of a hop',
   () => {
     const { path, remove } = testFolder()
     const started: { stop(): Promise<void> }[] = []
@@ -56,7 +56,7 @@ describeNeeding(
     /** A shell in which telnet is available. */
     const gate = () => run(startTelnetd(`#!/bin/sh\nPATH=${programs} PS1='gate$ ' exec busybox sh\n`))
 
-    it('can use telnet after a telnet hop', async () => {
+    it('reaches a telnet device from a telnet hop', async () => {
       const [hop, target] = [await gate(), await run(startTelnetd())]
       const host = through(`telnet://127.0.0.1:${hop.port}`, `telnet://ada:lovelace@127.0.0.1:${target.port}`)
       equal(await host('echo a'), 'a')
@@ -67,7 +67,7 @@ describeNeeding(
       equal(await host('echo b'), 'b')
     })
 
-    it('can be reached from a hop without a shell, and the two prompts are never confused', async () => {
+    it("works from a terminal server, without confusing its prompt with the device's", async () => {
       const hop = await run(startTerminalServer('gate>'))
       const login = { user: 'ada', password: 'lovelace' }
       const box = await run(startBox({ prompt: 'sw1#', login }))
@@ -82,7 +82,7 @@ describeNeeding(
       deepEqual(hop.typed, ['', `telnet 127.0.0.1 ${box.port}`, '', `telnet 127.0.0.1 ${port}`])
     })
 
-    it('gets no command if it disconnects during the login, and neither does the hop', async () => {
+    it('sends the command to neither the device nor the hop if the device disconnects during login', async () => {
       const hop = await run(startTerminalServer('gate>'))
       const greet: BoxOptions['greet'] = async ({ ask, say, end }) => {
         await ask('Password: ')
@@ -97,7 +97,7 @@ describeNeeding(
       deepEqual(hop.typed, ['', `telnet 127.0.0.1 ${box.port}`])
     })
 
-    it("can be reached from an ssh hop with onward: 'shell'", async () => {
+    it("reaches an ssh device from an ssh hop with onward: 'shell'", async () => {
       const hop = await run(startPasswordServer({ programs }))
       const target = await run(startPasswordServer({ password: 'byron' }))
       const next = `ssh://ada:byron@127.0.0.1:${target.port}`
@@ -113,7 +113,7 @@ describeNeeding(
       deepEqual(target.attempts, ['byron', 'wrong'])
     })
 
-    it("keeps its session if its prompt differs from the hop's only in digits", async () => {
+    it('keeps the session if the prompts of the device and the hop differ only in digits', async () => {
       const [hop, target] = [await run(startPasswordServer({ programs })), await run(startPasswordServer())]
       const host = through(ssh(hop.port, { onward: 'shell' }), `ssh://ada:lovelace@127.0.0.1:${target.port}`)
       // The prompt that a shell is given has the first 8 characters of a UUID
@@ -130,7 +130,7 @@ describeNeeding(
       deepEqual([hop.attempts, target.attempts], [['lovelace'], ['lovelace']])
     })
 
-    it("is reported with the client's message if the hop's shell exits with the client", async () => {
+    it("reports the ssh or telnet client's error if the hop's shell exits together with the client", async () => {
       const [hop, port] = [await run(startPasswordServer({ programs })), await freePort('tcp')]
       for (const protocol of ['telnet', 'ssh'])
         await rejects(through(ssh(hop.port, { onward: 'shell' }), `${protocol}://127.0.0.1:${port}`)('id'), {
@@ -139,7 +139,7 @@ describeNeeding(
         })
     })
 
-    it('must have the host key that was given for it', async () => {
+    it('enforces the hostKey option of the device', async () => {
       const [hop, target] = [await run(startPasswordServer({ programs })), await run(startSshd())]
       const to = (hostKey: NonNullable<Place['hostKey']>) =>
         through(ssh(hop.port, { onward: 'shell' }), { url: `ada@127.0.0.1:${target.port}`, hostKey })

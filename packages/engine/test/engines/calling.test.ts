@@ -99,7 +99,7 @@ for (const language of ['node', 'python'] as const)
       )
     })
 
-    it('map passes a snapshot of args after the item', async () => {
+    it('map passes args after the item, and ignores later changes to the args array', async () => {
       const args = ['a', 1]
       const results = engines().map(join, range(500), { args })
       args[0] = 'changed'
@@ -262,7 +262,7 @@ for (const language of ['node', 'python'] as const)
       })
     }
 
-    it('a restart fails open streams, and later errors explain the missing variables', async () => {
+    it('restart() fails open streams, and a later get() explains that the variables were lost', async () => {
       const items = engines().stream(count, 1e9)
       await items.next()
       await engine().restart()

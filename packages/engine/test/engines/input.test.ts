@@ -100,7 +100,7 @@ describe('argument validation', () => {
   })
 })
 
-describeEngines('argument checks of Engines methods', { count: 2 }, (engines) => {
+describeEngines('an Engines instance', { count: 2 }, (engines) => {
   const first = () => engines().at(0) as Engine
 
   for (const [name, [call, message]] of Object.entries(INVALID_CALLS))
@@ -155,7 +155,7 @@ describeEngines('argument checks of Engines methods', { count: 2 }, (engines) =>
     throws(() => results.settled(), /can be read only once/)
   })
 
-  it('does not close the engines when a selection of them is closed', async () => {
+  it('keeps its engines running when a slice or a copy of it is closed', async () => {
     await rejects(
       engines().fastest(unchecked('memory')),
       /^TypeError: Engines are compared by 'processor' or 'network'/,

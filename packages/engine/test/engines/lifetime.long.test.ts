@@ -131,7 +131,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
         notEqual(await engines.run(grow, 1), third)
       })
 
-      it('polls in both the program and the engine if the spin option is set', async function () {
+      it('busy-polls in both the program and the engine if the spin option is set', async function () {
         if (availableParallelism() === 1) skipWithout(this, 'a second CPU core')
         const engine = (await start({ language, spin: 10_000 })).at(0) as Engine
         const immediates = () =>
@@ -196,7 +196,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     equal(stdout.match(/\| bye\n/g)?.length, 3, stdout)
   })
 
-  it('pauses a printing engine while the program cannot write its output', async () => {
+  it("blocks an engine that prints while the program's stdout is backed up", async () => {
     const { stdout, stderr } = await program(`
       const engines = await Engines.start({ language: 'python', count: 1 })
       const echo = (await import('node:net')).createServer().listen(0, '127.0.0.1').unref()
@@ -212,7 +212,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     equal(stdout.split('\n').length, 2001)
   })
 
-  it('flushes a stdout wrapper before sending the result', async () => {
+  it('flushes a replaced sys.stdout before sending the result', async () => {
     const lines: string[] = []
     const engines = await local({ language: 'python', output: ({ text }) => lines.push(text) })
     const code =
@@ -221,7 +221,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     deepEqual(lines, ['wrapped', 'wrapped'])
   })
 
-  it('gives up an engine whose setup fails in its replacements', async () => {
+  it("fails a map if setup keeps failing in the engine's replacement processes", async () => {
     const once = python<UntypedFunction>('lambda path: open(path, "x").close()')
     const engines = await local({ language: 'python', setup: [once, join(folder(), 'once')], maxTasks: 1 })
     await rejects(
@@ -230,7 +230,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     )
   })
 
-  it('warns when it gives up an engine, and keeps using the others', async () => {
+  it('warns and drops an engine whose setup fails after restart(), and keeps using the other engines', async () => {
     const path = join(folder(), 'broken')
     const engines = await local({ count: 2, setup: [failIfExists, path] })
     writeFileSync(path, '')
@@ -254,7 +254,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     deepEqual(await Promise.all([...engines].map((engine) => engine.run(() => factor))), [7, 7])
   })
 
-  it('fails a whole batch with advice if one item kills its engine, but only that item if retries is set', async () => {
+  it('fails the whole batch if an item kills its engine, or only that item if retries is set', async () => {
     const engines = await local({})
     const exit = (n: number) => (n === 5000 ? process.exit(3) : n)
     const failures = async (retries: number) =>

@@ -6,7 +6,7 @@ describeEngines('the variables of Node.js engines', { count: 1 }, (engines) => {
   const engine = () => engines().at(0) as Engine
   afterEach(() => engine().clear())
 
-  it('include assignments, var and function declarations, but not let, const and class', async () => {
+  it('include those from assignments, var and function, but not from let, const and class', async () => {
     const code = 'let y = 5; const c = 1; class K {}; z = y; var v = 2; function f() { return y }'
     await engine().execute(code)
     await engine().execute(code)

@@ -16,7 +16,7 @@ describeEngines('a python() source', options, (engines) => {
   const run = (source: string, ...args: unknown[]) => engines().run(python<UntypedFunction>(source), ...args)
   before(() => engine().set({ ten: 10 }))
 
-  it('defines classes that can be unpickled in engines that ran the source; other engines suggest module()', async () => {
+  it('has classes that unpickle only in engines that ran it; elsewhere the error suggests module()', async () => {
     const source = 'import pickle\nclass Box: pass\ndef dump(): return pickle.dumps(Box())'
     const [pickled, load] = [
       await run(source),
@@ -37,19 +37,19 @@ describeEngines('a python() source', options, (engines) => {
       'level = 1\ndef raise_it():\n  global level\n  level = TEN\ndef f():\n  raise_it()\n  return level',
     'a ClassVar in a dataclass':
       'from __future__ import annotations\nfrom dataclasses import dataclass\nfrom typing import ClassVar\n@dataclass\nclass Box:\n  all: ClassVar[list] = []\n  size: int\ndef f(): return Box(TEN).size',
-    'imports that eval sees':
+    'imported names inside eval()':
       'import math\ndef f(x=1): return eval("[math.isqrt(100) for _ in [x]][0] * TEN // 10")',
-    'imports that exec sees':
+    'imported names inside exec()':
       'import math\ndef f():\n  found = []\n  exec("found.append(math.floor(TEN))")\n  return found[0]',
-    'a comprehension whose variable has the same name':
+    'a comprehension variable named like an engine variable':
       'others = [ten for ten in (1, 2)]\ndef f(): return TEN',
     'import *': 'from operator import *\ndef f(): return mul(TEN, 1)',
     'import from __future__':
       '"""Doc."""\nfrom __future__ import annotations\ndef f(x: Unknown = TEN): return x',
     'a guard for __main__': 'def f(): return TEN\nif __name__ == "__main__": raise SystemExit',
-    'classes that pickle finds':
+    'pickling instances of its classes':
       'import pickle\nclass Box:\n  size = TEN\ndef f(): return pickle.loads(pickle.dumps(Box())).size',
-    'functions that a Pool finds':
+    'passing its functions to a multiprocessing Pool':
       'import multiprocessing\ndef inner(n): return n * TEN\ndef f():\n  with multiprocessing.get_context("fork").Pool(1) as pool: return pool.apply(inner, (1,))',
   }
   for (const [what, source] of Object.entries(sources))
@@ -70,7 +70,7 @@ describeEngines('a python() source', options, (engines) => {
     deepEqual(await engine().names(), ['ten'])
   })
 
-  it('never resolves a global to a local of an outer function', async () => {
+  it('fails if an inner function declares a global that is a local of the outer function, instead of using the local', async () => {
     const source = 'n = 1\ndef f():\n  n = 2\n  def inner():\n    global n\n    return n\n  return inner() * '
     equal(await run(`${source}10`), 10)
     await rejects(run(`${source}ten`), /inner declares global n, but a function around it has a local n/)
@@ -81,7 +81,7 @@ describeEngines('a python() source', options, (engines) => {
     await rejects(run(source), /several keys that are 1 in JavaScript/)
   })
 
-  it('assigns to engine variables through global names that the source does not define', async () => {
+  it('can set engine variables with a global statement or globals()', async () => {
     await run('def f():\n  global maths, ten\n  import math as maths\n  ten = 10')
     await run('def f(): globals()["made"] = 2')
     equal(await run('lambda: maths.sqrt(made * 8)'), 4)
@@ -107,12 +107,12 @@ describeEngines('a python() source', options, (engines) => {
     equal(await run(source), 0)
   })
 
-  it('is named after its last def', () => {
+  it('takes its task name from the last top-level def', () => {
     const source = '\n  def first(): pass\n  async def läst():\n    def inner(): """\n  def text(): """'
     equal(resolveFunction(python(source)).name, 'läst')
   })
 
-  it('loads modules by relative path or with dots in their names, and explains missing ones', async () => {
+  it('module() loads Python files by relative path or with dots in their names, and explains missing files', async () => {
     const folder = temporaryFolder()
     try {
       mkdirSync(join(folder, 'lib'))

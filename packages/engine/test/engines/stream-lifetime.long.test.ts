@@ -12,7 +12,7 @@ async function readNextPid(stream: AsyncIterator<number>): Promise<number> {
   return (await stream.next()).value
 }
 
-describe('an engine that reaches its limit with open streams', () => {
+describe('an engine that reaches maxTasks or maxMemory with open streams', () => {
   it('sends new work to a new process, and stops the old process after its last stream', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 2 })
     const [one, two, three] = [engines.stream(pids), engines.stream(pids), engines.stream(pids)]
@@ -30,7 +30,7 @@ describe('an engine that reaches its limit with open streams', () => {
     await waitForExit(successor)
   })
 
-  it('fails only the streams of a retired process if that process dies', async () => {
+  it("fails only the old process's streams if the old process dies", async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 1 })
     const [one, two] = [engines.stream(pids), engines.stream(pids)]
     const [old] = [await readNextPid(one), await readNextPid(two)]
@@ -39,7 +39,7 @@ describe('an engine that reaches its limit with open streams', () => {
     equal((await collect(two)).length, 199)
   })
 
-  it('serves old streams while the new process is busy, and fails them on restart', async () => {
+  it("serves the old process's streams while the new process is busy, and fails them on restart()", async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 2 })
     const [one, two] = [engines.stream(pids), engines.stream(pids)]
     await Promise.all([readNextPid(one), readNextPid(two)])
@@ -65,7 +65,7 @@ describe('an engine that reaches its limit with open streams', () => {
     notEqual(await engines.run(() => process.pid), old)
   })
 
-  it('fails the streams of a retired process on close', async () => {
+  it("fails the old process's streams on close()", async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 1 })
     const stream = engines.stream(pids)
     await readNextPid(stream)

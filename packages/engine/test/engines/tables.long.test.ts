@@ -4,7 +4,7 @@ import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { type Engine, Engines, float, module, python, Table } from '../../src/index.ts'
 import { hasPackage } from '../started.ts'
 
-describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
+describeWith('pandas', hasPackage('pandas'), 'Table conversion in Python engines', function () {
   this.timeout(180_000)
   let pythons: Engines
   let engine: Engine
@@ -258,7 +258,7 @@ describeWith('pandas', hasPackage('pandas'), 'tables and pandas', function () {
     deepEqual(await engine.evaluate('Model(day="2024-01-02")'), { day: '2024-01-02' })
   })
 
-  it('explains that a Table needs pandas if it is missing', async () => {
+  it('explains how to install pandas if it is missing', async () => {
     await using bare = await Engines.start({ language: 'python', count: 1, args: ['-S', '-I'] })
     await rejects(
       (bare.at(0) as Engine).set({ table: Table.from([{ n: 1 }]) }),

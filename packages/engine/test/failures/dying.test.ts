@@ -8,7 +8,7 @@ async function waitForReplacement(engine: Engine, pid: number): Promise<void> {
   await until(() => engine.info.pid !== pid)
 }
 
-describeBoth('the death of an engine', (language, tasks) => {
+describeBoth('an engine that dies', (language, tasks) => {
   let engines: Engines
   let engine: Engine
   before(async () => {
@@ -17,7 +17,7 @@ describeBoth('the death of an engine', (language, tasks) => {
   })
   after(() => engines.close())
 
-  it('is reported with exit code and the last lines of stderr', async () => {
+  it('fails its task with an EngineDied that has the exit code and the last lines of stderr', async () => {
     await rejects(engines.run(tasks.fail), (error) => {
       ok(error instanceof EngineDied)
       deepEqual([error.exitCode, error.signal, error.engine], [7, null, engine.name])
@@ -27,7 +27,7 @@ describeBoth('the death of an engine', (language, tasks) => {
     })
   })
 
-  it('is reported even if a detached subprocess keeps its output pipes open', async () => {
+  it('is detected even if a detached subprocess keeps its output pipes open', async () => {
     let daemon = 0
     const report = (pid: unknown) => {
       daemon = Number(pid)
@@ -36,7 +36,7 @@ describeBoth('the death of an engine', (language, tasks) => {
     process.kill(daemon)
   })
 
-  it('fails no task if the engine was idle, but loses its variables', async () => {
+  it('while idle fails no task, but loses its variables', async () => {
     await engine.set({ kept: 1 })
     const { pid } = engine.info
     process.kill(pid, 'SIGKILL')
@@ -45,7 +45,7 @@ describeBoth('the death of an engine', (language, tasks) => {
     await rejects(engine.get('kept'), (error) => error instanceof TaskError && /kept/.test(error.message))
   })
 
-  it('delays idle() until the new process has finished the remaining tasks', async () => {
+  it('does not resolve idle() until its replacement has finished the queued tasks', async () => {
     const fatal = rejects(engine.run(tasks.die, true), EngineDied)
     const next = engine.run(tasks.rest, 50)
     await engine.idle()
@@ -54,7 +54,7 @@ describeBoth('the death of an engine', (language, tasks) => {
     await fatal
   })
 
-  it('is reported if its replies are malformed', async () => {
+  it('because of malformed replies fails its task with EngineDied, and is replaced', async () => {
     await rejects(engines.run(tasks.disturb), (error) => {
       ok(error instanceof EngineDied)
       match(error.message, /Its replies cannot be read/)

@@ -21,7 +21,7 @@ class NumberSource {
   }
 }
 
-describeBoth('maps', (language, tasks) => {
+describeBoth('engines.map()', (language, tasks) => {
   let engines: Engines
   before(async () => {
     engines = await Engines.start({ language, count: 2 })
@@ -31,7 +31,7 @@ describeBoth('maps', (language, tasks) => {
   after(() => engines.close())
 
   for (const kind of ['now', 'later'] as const)
-    it(`stop consuming an infinite source while results are not read (${kind})`, async () => {
+    it(`stops consuming an infinite source while results are not read (${kind})`, async () => {
       const numbers = new NumberSource()
       const results = engines.map(tasks.echo, numbers[kind](), { window: 100 })[Symbol.asyncIterator]()
       for (let index = 0; index < 500; index++) equal((await results.next()).value, index)
@@ -45,7 +45,7 @@ describeBoth('maps', (language, tasks) => {
     })
 
   for (const kind of ['now', 'later'] as const)
-    it(`cancel running items and close the source on break (${kind})`, async () => {
+    it(`cancels running items and closes the source on break (${kind})`, async () => {
       const numbers = new NumberSource()
       const pids = [...engines].map(({ info }) => info.pid)
       for await (const value of engines.map(tasks.rest, numbers[kind](), { ahead: 0 })) if (value === 3) break
@@ -58,7 +58,7 @@ describeBoth('maps', (language, tasks) => {
       )
     })
 
-  it('can be left with break while the source is blocked waiting for an item', async () => {
+  it('allows break while the source is still waiting for its next item', async () => {
     async function* stuck(): AsyncGenerator<number> {
       yield 1
       await new Promise(() => {})
@@ -69,7 +69,7 @@ describeBoth('maps', (language, tasks) => {
     }
   })
 
-  it('fail with the error that the source throws', async () => {
+  it('rejects with the error that the source throws', async () => {
     const error = new Error('no more disks')
     function* broken(): Generator<number> {
       yield 1
@@ -86,7 +86,7 @@ describeBoth('maps', (language, tasks) => {
     equal(await engines.run(tasks.echo, 5), 5)
   })
 
-  it('fail only the item that cannot be sent', async () => {
+  it('fails only the item that cannot be sent', async () => {
     const items = Array.from({ length: 100 }, (_, index) => (index === 50 ? Symbol('fifty') : index))
     const failed: number[] = []
     for await (const { status, index } of engines.map(tasks.echo, items as number[]).settled())
@@ -95,7 +95,7 @@ describeBoth('maps', (language, tasks) => {
     await rejects(engines.map(tasks.echo, items as number[]).toArray(), TypeError)
   })
 
-  it('fail only the item whose getter throws', async () => {
+  it('fails only the item whose getter throws', async () => {
     const broken = Object.defineProperty({}, 'value', {
       enumerable: true,
       get() {
@@ -108,7 +108,7 @@ describeBoth('maps', (language, tasks) => {
     deepEqual(statuses, ['fulfilled', 'rejected', 'fulfilled'])
   })
 
-  it('are stopped by their signal', async () => {
+  it('stops and closes the source when its signal is aborted', async () => {
     const numbers = new NumberSource()
     const controller = new AbortController()
     await rejects(
@@ -122,14 +122,14 @@ describeBoth('maps', (language, tasks) => {
     await waitUntilIdle(engines)
   })
 
-  it('continue after an item times out', async () => {
+  it('continues after an item times out', async () => {
     const results: unknown[] = []
     for await (const result of engines.map(tasks.rest, [1, 1e6, 2], { timeout: 200 }).settled())
       results.push(result.status === 'fulfilled' ? result.value : (result.reason as Error).name)
     deepEqual(results, [1, 'TimeoutError', 2])
   })
 
-  it('continue if a callback throws', async () => {
+  it('continues if the progress callback throws', async () => {
     // Mocha has a listener of its own, which would fail the test
     const listeners = process.listeners('uncaughtException')
     process.removeAllListeners('uncaughtException')
@@ -147,7 +147,7 @@ describeBoth('maps', (language, tasks) => {
     }
   })
 
-  it('do not time out tasks while the event loop of the program is blocked', async () => {
+  it("does not time out tasks because the program's event loop is blocked", async () => {
     const pids = [...engines].map(({ info }) => info.pid)
     const results = engines.map(tasks.rest, [10, 20, 30, 40], { timeout: 500 }).toArray()
     const call = engines.with({ timeout: 300 }).run(tasks.rest, 5)
@@ -164,7 +164,7 @@ describeBoth('maps', (language, tasks) => {
 })
 
 describeBoth('engines with concurrency', (language, tasks) => {
-  it('overlap asynchronous tasks, and fail all running tasks when they die', async () => {
+  it('run asynchronous tasks concurrently, and fail all running tasks if the process dies', async () => {
     await using engines = await Engines.start({ language, count: 1, concurrency: 4 })
     await engines.run(tasks.rest, 1)
     const start = performance.now()

@@ -40,7 +40,7 @@ describeBoth('engines that cannot start', (language, tasks) => {
     )
   })
 
-  it('are restarted three times after a death, and then reject their queued tasks', async () => {
+  it('after a crash are retried three times, and then reject their queued tasks', async () => {
     const command = join(folder(), 'interpreter')
     const interpreter = language === 'node' ? process.execPath : 'python3'
     const starts = join(folder(), 'starts')
@@ -70,8 +70,8 @@ function checkLossError(error: Error): boolean {
   return true
 }
 
-describeBoth('closed engines', (language, tasks) => {
-  it('reject their running and queued tasks', async () => {
+describeBoth('closing or removing engines', (language, tasks) => {
+  it('close() rejects the running and queued tasks', async () => {
     const engines = await Engines.start({ language, count: 2 })
     const calls = Array.from({ length: 20 }, () => engines.run(tasks.wait))
     const mapped = engines
@@ -87,7 +87,7 @@ describeBoth('closed engines', (language, tasks) => {
     await engines.close()
   })
 
-  it('tell the caller to await results before close()', async () => {
+  it('a task cut off by close() rejects with advice to await results first', async () => {
     const engines = await Engines.start({ language, count: 1 })
     const forgotten = rejects(engines.run(tasks.wait), (error: Error) => {
       match(error.message, /It was closed before the task finished: await results before close\(\)/)
@@ -98,7 +98,7 @@ describeBoth('closed engines', (language, tasks) => {
     await forgotten
   })
 
-  it('finish their current tasks when removed, and reject queued tasks if no engine remains', async () => {
+  it('remove() lets running tasks finish, and rejects queued tasks if no engine remains', async () => {
     await using started = await Engines.start({ language, count: 1 })
     const engines = new Engines(started)
     await engines.run(tasks.rest, 1)

@@ -162,7 +162,7 @@ describeWithPython('cancelling Python tasks that are blocked in C code', () => {
     await assertSameProcess(engine, pid)
   })
 
-  it('kills an engine that holds the GIL, and reports that as the cause', async () => {
+  it('kills an engine that holds the GIL, and sets EngineDied as the cause of the TimeoutError', async () => {
     const count = python<() => number>('lambda: sum(range(10**11))')
     const start = performance.now()
     await rejects(engines.with({ timeout: 50 }).run(count), (error: Error) => {

@@ -74,7 +74,7 @@ for (const [language, { isThere, double, square, kind }] of Object.entries(LANGU
       equal(group.status.length, 1)
     })
 
-    it('report a death to each program, with its lost tasks', async () => {
+    it("report an engine's death to each program, with the tasks that the program lost", async () => {
       const [one, other] = [new Program(group, options), new Program(group, options)]
       await one.receive(KIND.READY)
       one.send(KIND.CALL, 5, ['ping'])

@@ -6,7 +6,7 @@ import { buildCommand, createSpawnError } from '../../src/host/command.ts'
 import { buildEnvironment, computeThreadLimit } from '../../src/host/environment.ts'
 import { inheritFlags, inheritNodeOptions } from '../../src/host/node-flags.ts'
 
-describe('the environment of an engine', () => {
+describe('spawning an engine', () => {
   it('omits the Node.js flags that apply only to the program', () => {
     const own = [
       '--eval=1',
@@ -31,7 +31,7 @@ describe('the environment of an engine', () => {
     equal(inheritNodeOptions('--inspect --require "/a b/c.js" --title=x', undefined), '--require "/a b/c.js"')
   })
 
-  it('resolves preloaded files to the same paths in another working directory', () => {
+  it('resolves --require and --import paths, so that they work with a different cwd', () => {
     const file = resolve('package.json')
     const flags = inheritFlags(
       ['-r', './package.json', '--import=./package.json', '--import=node:fs'],
@@ -59,7 +59,7 @@ describe('the environment of an engine', () => {
     ])
   })
 
-  it('is mentioned in the error if the interpreter cannot be spawned', () => {
+  it('adds advice to ENOENT and EMFILE errors', () => {
     const options = { language: 'python', concurrency: 1, command: 'venv/bin/python', cwd: tmpdir() } as const
     const problem = (code: string) =>
       createSpawnError(Object.assign(new Error(code), { code }), buildCommand(options, ''), options).message

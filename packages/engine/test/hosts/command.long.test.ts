@@ -5,7 +5,7 @@ import { Certificate } from 'czmq'
 import { until } from '../../../../test/helpers/until.ts'
 import { COMMAND, useMachines } from './machines.ts'
 
-describe('The command czmq-engine', () => {
+describe('the czmq-engine command', () => {
   const { nameserver, host, command, program, find, folder } = useMachines()
 
   const run = async (...args: string[]) => {

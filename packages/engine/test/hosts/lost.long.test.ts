@@ -39,7 +39,7 @@ describe('A lost connection', function () {
     equal(await engine?.get('a'), 5)
   })
 
-  it('fails the running tasks after the grace period; the host is reused once it is reachable', async () => {
+  it('fails the running tasks after the grace period, and the host is used again after reconnecting', async () => {
     const { forwarder, service, engines } = await connectThroughForwarder(50)
     const before = engines.at(0)
     const endless = engines.run(() => new Promise(() => {}))
@@ -54,7 +54,7 @@ describe('A lost connection', function () {
     equal((await service.status()).engines.length, 1)
   })
 
-  it('stops the private engines of a killed program, but not its session engines', async () => {
+  it("to a killed program makes the host stop that program's private engines, but not session engines", async () => {
     const names = await nameserver()
     const service = await host({ nameserver: names.address, linger: 100 })
     const client = program(join(import.meta.dirname, 'client.ts'), names.address)

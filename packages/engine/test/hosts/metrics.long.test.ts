@@ -31,7 +31,7 @@ async function startComputing(engines: Engines): Promise<() => Promise<void>> {
   }
 }
 
-describe('the tasks of a host', () => {
+describe('the metrics of a host', () => {
   const { nameserver, host, find, also } = useMachines()
 
   async function start() {
@@ -43,7 +43,7 @@ describe('the tasks of a host', () => {
     return { service, engines, url }
   }
 
-  it('appear in its metrics, with their error classes', async () => {
+  it('count tasks and their error classes', async () => {
     const { service, engines, url } = await start()
     const metrics = async () => (await fetch(`${url}metrics`)).text()
     await collect(engines.map(download, range(1000)).settled())

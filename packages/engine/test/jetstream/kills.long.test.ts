@@ -11,7 +11,7 @@ import type * as Tasks from './tasks.ts'
 const { note, endProgram } = module<typeof Tasks>(new URL('./tasks.ts', import.meta.url))
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index)
 
-describeNats('A queue whose programs are killed', function (nats) {
+describeNats('a JetStreamQueue whose processes are killed', function (nats) {
   this.timeout(180_000)
   const folder = freshFolder()
 

@@ -11,7 +11,7 @@ import { describeNats, Nats } from './nats.ts'
 
 const twice = (n: number) => 2 * n
 
-describeNats('the limits of a JetStreamQueue', (nats) => {
+describeNats('JetStreamQueue edge cases', (nats) => {
   let engines: Engines
   before(async () => {
     engines = await Engines.start({ count: 1 })
@@ -36,7 +36,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
     )
   })
 
-  it('fails a malformed task message, and supports tables', async () => {
+  it('keeps working after a malformed task message, and supports tables', async () => {
     const options = nats().createQueueOptions()
     await using queue = await JetStreamQueue.open(options)
     await queue.submit(twice, [], { id: 'none' })
@@ -72,7 +72,7 @@ describeNats('the limits of a JetStreamQueue', (nats) => {
     }
   })
 
-  it('rejects different items under the same id, and unknown options', async () => {
+  it('rejects a batch id that is reused with different items, and unknown options', async () => {
     await using queue = openAndServe(await nats().open())
     await queue.map(twice, [1, 2], { id: 'a' }).toArray()
     await rejects(queue.map(twice, [1, 5], { id: 'a' }).toArray(), /its item 1 is different\. Use a new id/)

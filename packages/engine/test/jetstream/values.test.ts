@@ -64,7 +64,7 @@ describeNats('values in a queue', (nats) => {
     deepEqual(statuses, ['rejected', 'fulfilled'])
   })
 
-  it('match the fingerprints of earlier versions, whose tables have no column types', () => {
+  it('keep the fingerprint that earlier versions computed for a Table without column types', () => {
     const pack = (name: readonly unknown[]) =>
       packTask(resolveFunction(show), 0, new Table({ name }), { retries: 0, timeout: undefined })
     const stored = computeFingerprint(pack(['a']))
@@ -72,7 +72,7 @@ describeNats('values in a queue', (nats) => {
     throws(() => checkSameItem(0, pack(setColumnType(['b'], 'str')), stored), /its item 0 is different/)
   })
 
-  it('make workers of earlier versions fail with the name of the missing feature', () => {
+  it('that need a newer feature make an earlier worker fail with the name of that feature', () => {
     const known = resolveFunction(show)
     const cases = [
       [known, kwargs({}), /lacks kwargs\(\)/],

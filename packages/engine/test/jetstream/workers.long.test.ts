@@ -35,7 +35,7 @@ describeNats('workers of a queue', (nats) => {
     await served
   })
 
-  it('requeue the tasks that are waiting for an engine blocked by an endless task', async () => {
+  it('requeue tasks that are stuck behind a task that never finishes', async () => {
     await using queue = await nats().open({ ackWait })
     await using engines = await Engines.start({ count: 2 })
     const work = (value: number) => (value === 100 ? new Promise<number>(() => {}) : value)
@@ -50,7 +50,7 @@ describeNats('workers of a queue', (nats) => {
     equal(count, 129)
   })
 
-  it('isolate a task that has lost its worker, so that only the task that kills workers fails', async () => {
+  it('retry a task on its own after a worker dies, so that only the task that kills workers fails', async () => {
     const options = nats().createQueueOptions({ ackWait: 2000 })
     await using queue = await JetStreamQueue.open(options)
     const work = async (kills: boolean) => {

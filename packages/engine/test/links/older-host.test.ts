@@ -38,7 +38,7 @@ describeWith('python3', HAS_PYTHON, 'a host with an earlier protocol version', (
     await rejects(startWithOldProtocol({ maxTasks: 5 }), /which lacks maxTasks/)
   })
 
-  it('rejects tuples in args on protocol version 2, and replaces an engine only after its streams end', async () => {
+  it('rejects tuple() in args with protocol 2, and applies maxTasks only after the open streams end', async () => {
     await using engines = new Engines()
     engines.adopt(await startWithOldProtocol({ maxTasks: 1 }, ',"protocol":2'))
     throws(

@@ -18,7 +18,7 @@ describe('NdArray', () => {
     equal(new NdArray(data, [2, 3]) instanceof Image, false)
   })
 
-  it('is sent to and from a module that imports it from the package', async () => {
+  it('round-trips through a module() function that imports NdArray from the package', async () => {
     await using engines = await Engines.start({ count: 1 })
     const { transposed } = module<typeof Matrix>(new URL('../modules/matrix.ts', import.meta.url))
     const { data: values, shape } = await engines.run(transposed, new NdArray(data, [2, 3]))

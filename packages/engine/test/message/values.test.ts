@@ -98,7 +98,7 @@ describe('values in messages', () => {
     'a proxy': [new Proxy(new Map(), {}), /is a proxy, /],
   }
   for (const [name, [what, message]] of Object.entries(refused))
-    it(`cannot be ${name}, and the error includes its path`, () => {
+    it(`are rejected with the path of the value if they contain ${name}`, () => {
       throws(() => roundTrip({ rows: [0, { 'a key': what }] }), message)
     })
 })

@@ -147,7 +147,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine with concurrency', () => {
   })
 })
 
-describeWith('python3', HAS_PYTHON, 'children of a Python engine', () => {
+describeWith('python3', HAS_PYTHON, 'child processes of a Python engine', () => {
   const start = usePythonEngines()
 
   it('do not send messages to the program', async () => {
@@ -160,7 +160,7 @@ describeWith('python3', HAS_PYTHON, 'children of a Python engine', () => {
     assert.equal(await engine.evaluate('pid > 0'), true)
   })
 
-  it('trigger the fork warning only if a task has started a thread', async () => {
+  it("cause Python's fork DeprecationWarning only if a task has started a thread", async () => {
     const engine = await start()
     await engine.execute(`
 import os, sys, threading, warnings
@@ -181,7 +181,7 @@ def warns():
     assert.deepEqual(await engine.evaluate('squares'), [0, 1, 4, 9])
   })
 
-  it('inherit no message descriptors, and have an empty stdin', async () => {
+  it("do not inherit the engine's message pipes, and have an empty stdin", async () => {
     const engine = await start()
     await engine.execute(
       'from subprocess import check_output\nrun = lambda *a: check_output(a, text=True, close_fds=False)',

@@ -206,7 +206,7 @@ describeWith('python3', HAS_PYTHON, 'arrays of a Python engine without numpy', (
     assert.deepEqual(await engine.run('lambda a: a', new Float64Array()), new Float64Array())
   })
 
-  it('need numpy if they have a shape', async () => {
+  it('are rejected with advice to install numpy if they are NdArrays', async () => {
     const matrix = new NdArray(new Float64Array(4), [2, 2])
     await assert.rejects(engine.run('len', matrix), {
       message: /needs numpy\. Install it with: .* -m pip install numpy/,

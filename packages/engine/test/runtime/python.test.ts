@@ -48,7 +48,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       assert.deepEqual(await engine.call('get', ['a', 'c', 'd', 'k']), { a: 1, c: 10, d: 11, k: 1 })
     })
 
-    it('are restored after volatile', async () => {
+    it('are restored after a volatile() call', async () => {
       await engine.call('set', { a: 1, gone: 2 })
       const values = await engine.call('volatile', 'a += z\nnew = a * 2\ndel gone', ['new'], { z: 10 })
       assert.deepEqual(values, { new: 22 })
@@ -172,7 +172,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       await assert.rejects(engine.run('1 + 1'), { message: /gives a value of type int/ })
     })
 
-    it('can be the last def of an indented source, without creating engine variables', async () => {
+    it('can be the last def of an indented source, whose other definitions do not become engine variables', async () => {
       await engine.call('set', { factor: 3 })
       const source = `
         import functools
@@ -225,7 +225,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       })
     })
 
-    it('fail every task that uses them if their definition is invalid', async () => {
+    it('with an invalid definition fail every task that calls them', async () => {
       const wrong = engine.define({ kind: 'source', code: 'x => x' })
       for (let time = 0; time < 2; time++)
         await assert.rejects(engine.run(wrong), { message: /JavaScript function/ })
@@ -293,7 +293,7 @@ describeWith('python3', HAS_PYTHON, 'a Python engine', () => {
       )
     })
 
-    it('goes through streams that behave like files', async () => {
+    it('streams support buffer, flush(), isatty() and fileno() like regular files', async () => {
       const code =
         'import sys; write = sys.stdout.buffer.write; write(b"bytes \\xc3"); write(b"\\xa9"); sys.stdout.flush(); out = sys.stdout'
       const task = engine.send(KIND.CALL, ['execute', code, null])

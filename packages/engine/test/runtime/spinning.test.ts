@@ -71,7 +71,7 @@ describe('spinning', () => {
     equal(await pollsInThreeIterations(), 1)
   })
 
-  it('rejects a value that is not an integer from 0 to 10000', async () => {
+  it('Engines.start rejects a spin option that is not an integer from 0 to 10000', async () => {
     const message = /^spin must be a whole number of microseconds from 0 to 10000, not /
     for (const spin of [-1, 0.5, 10_001, Number.NaN, Number.POSITIVE_INFINITY])
       await rejects(Engines.start({ spin }), { name: 'RangeError', code: 'ERR_OUT_OF_RANGE', message })
@@ -79,7 +79,7 @@ describe('spinning', () => {
       await rejects(Engines.start({ spin }), { name: 'TypeError', code: 'ERR_INVALID_ARG_TYPE', message })
   })
 
-  it('is refused for the engines of a session', async () => {
+  it('Engines.find rejects the spin option together with session', async () => {
     const options = { nameserver: 'tcp://127.0.0.1:1', session: 'shared', spin: 200 }
     await rejects(Engines.find(options), /session cannot have maxTasks, maxMemory or spin/)
   })

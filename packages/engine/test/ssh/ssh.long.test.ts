@@ -137,7 +137,7 @@ describeWith(missingPrerequisite ?? 'sshd', missingPrerequisite === null, 'Engin
     await waitForExit(engine.info.pid)
   })
 
-  it('lets the program exit, and stops its engines if the program is killed', async () => {
+  it('does not keep the program alive, and stops the remote engines when the program exits or is killed', async () => {
     for (const [host, isKilled] of [
       ['p2', false],
       ['p1', true],

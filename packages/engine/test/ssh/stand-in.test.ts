@@ -16,24 +16,24 @@ describe('Engines.ssh refuses', () => {
   const nothing = { command: '/bin/false' }
   const cases: [string, unknown, object, RegExp][] = [
     [
-      'options in the place of hosts',
+      'a host that is an ssh option',
       ['-oProxyCommand=id'],
       {},
       /"-oProxyCommand=id" is an option, not a host/,
     ],
-    ['options behind a user', ['ada@-oProxyCommand=id'], {}, /is an option, not a host/],
-    ['spaces in hosts', ['n1 n2'], {}, /The host "n1 n2" contains a space/],
-    ['hosts that are no names', [7], {}, /A host must be a name such as 'n1' or 'ada@n1', not 7/],
-    ['one name in the place of a list', 'n1', {}, /hosts must be a list/],
-    ['no host at all', [], {}, /hosts must be a list of at least one name/],
+    ['an ssh option after user@', ['ada@-oProxyCommand=id'], {}, /is an option, not a host/],
+    ['a host that contains a space', ['n1 n2'], {}, /The host "n1 n2" contains a space/],
+    ['a host that is not a string', [7], {}, /A host must be a name such as 'n1' or 'ada@n1', not 7/],
+    ['a string instead of a list of hosts', 'n1', {}, /hosts must be a list/],
+    ['an empty list of hosts', [], {}, /hosts must be a list of at least one name/],
     [
-      'commands of two lines',
+      'a command that contains a line break',
       ['n1'],
       { command: 'python3\nid' },
       /command must be a path without line breaks/,
     ],
     [
-      'deadlines that are over',
+      'an ssh.timeout of 0',
       ['n1'],
       { ssh: { ...nothing, timeout: 0 } },
       /ssh\.timeout must be a number of milliseconds/,

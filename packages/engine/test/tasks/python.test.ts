@@ -26,7 +26,7 @@ describeEngines('functions in Python', { language: 'python', count: 1 }, (engine
   for (const [name, source] of Object.entries(DOUBLES))
     it(`can be ${name}`, async () => equal(await engines().run(python<Double>(source), 21), 42))
 
-  it('accept named arguments, including in a map', async () => {
+  it('accept named arguments through kwargs(), which must come last', async () => {
     const named = python<(value: number, options?: never) => number[]>(
       'def f(a, b=0, *, c=0): return [a, b, c]',
     )

@@ -155,7 +155,7 @@ describeEngines('functions that are sent as source', { count: 1, output: 'ignore
     )
   })
 
-  it('kill their engine if they cause an uncaught exception, whose message appears in EngineDied', async () => {
+  it("kill their engine with an uncaught exception, and EngineDied includes the exception's message", async () => {
     const failing = async () => {
       setTimeout(() => {
         throw new RangeError('too late')

@@ -41,7 +41,7 @@ const files: readonly [string, Verdict][] = [
   ['HOST ssh-rsa AAAAC3NzaC1lZDI1NTE5', 'new'],
 ]
 
-describeWith('sshd', HAS_SSHD, 'the lines of known_hosts', () => {
+describeWith('sshd', HAS_SSHD, 'checking a host key against known_hosts', () => {
   const { path, remove } = testFolder()
   let server: Sshd
   let fill: (text: string) => string
@@ -68,13 +68,13 @@ describeWith('sshd', HAS_SSHD, 'the lines of known_hosts', () => {
   })
 
   for (const [text, verdict] of files)
-    it(`classify a key as ${verdict}: ${JSON.stringify(text)}`, () => {
+    it(`returns ${verdict} for ${JSON.stringify(text)}`, () => {
       const content = `${fill(text)}\n`
       const key = Buffer.from(fill('RIGHT').split(' ')[1] ?? '', 'base64')
       equal(checkHostKey(parseKnownHosts(content), '127.0.0.1', server.port, key), verdict)
     })
 
-  it('give the same results in OpenSSH', async () => {
+  it('gives the same results as OpenSSH', async () => {
     const verdicts = files.map(([text], index) => {
       const file = join(path, `known-${index}`)
       writeFileSync(file, `${fill(text)}\n`)
@@ -86,7 +86,7 @@ describeWith('sshd', HAS_SSHD, 'the lines of known_hosts', () => {
     )
   })
 
-  it('may name a certificate authority, which ssh2 cannot check', () => {
+  it("returns 'certified' for a host with a @cert-authority line", () => {
     const content = fill('@cert-authority HOST WRONG')
     equal(checkHostKey(parseKnownHosts(content), '127.0.0.1', server.port, Buffer.alloc(40)), 'certified')
   })

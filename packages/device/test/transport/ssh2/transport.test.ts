@@ -10,7 +10,7 @@ import { testFolder } from '../../bed/folder.ts'
 import { startPasswordServer } from '../../bed/passwords.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../../bed/sshd.ts'
 
-describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
+describeWith('sshd', HAS_SSHD, 'the ssh2 transport', () => {
   const { path, remove } = testFolder()
   const file = (name: string, text?: string): string => {
     if (text !== undefined) writeFileSync(join(path, name), text, { mode: 0o600 })
@@ -51,7 +51,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     }
   })
 
-  it("uses the agent and the host aliases from ssh's configuration", async () => {
+  it('uses IdentityAgent and host aliases from ssh_config', async () => {
     const socket = file('agent')
     const agent: ChildProcess = spawn('ssh-agent', ['-D', '-a', socket], {
       stdio: ['ignore', 'pipe', 'ignore'],
@@ -101,7 +101,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     })
   })
 
-  it('appends a key to a file without a final newline, and refuses a revoked key', async () => {
+  it('appends a host key to a known_hosts file that lacks a final newline, and refuses a revoked key', async () => {
     const knownHosts = file('unfinished', `other ${server.hostKey}`)
     const sshConfig = file('plain', 'HashKnownHosts no\n')
     equal(await at({ knownHosts, sshConfig })('echo a'), 'a')
@@ -146,7 +146,7 @@ describeWith('sshd', HAS_SSHD, 'the transport ssh2', () => {
     }
   })
 
-  it('reports that its package is missing', () => {
+  it('explains how to install the ssh2 package if it is missing', () => {
     // A copy of this package without ssh2 next to it
     cpSync(join(import.meta.dirname, '../../../dist'), file('dist'), { recursive: true })
     const place = JSON.stringify({ ...server.place, transport: 'ssh2' })

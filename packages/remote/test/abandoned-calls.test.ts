@@ -119,7 +119,7 @@ describe('a call that is queued in a daemon', () => {
 describe('the deadline of a call', () => {
   const { context, daemon } = useFixtures()
 
-  it("does not change when the system's clock is set", async () => {
+  it('does not move when the system clock is changed', async () => {
     const service = await daemon()
     service.provide('test.clock', {
       remainingAfter(step: number) {

@@ -42,7 +42,7 @@ for (const { name, options } of TRANSPORTS)
       )
     })
 
-    it('gives a listener the store of its subscriber, not of the emitter', async () => {
+    it('runs a listener with the store of the caller that subscribed, not of the caller that emitted', async () => {
       const listeners: { hear: Ask }[] = []
       const { proxy } = await serve({
         on: (listener: { hear: Ask }) => void listeners.push(listener),
@@ -78,7 +78,7 @@ for (const { name, options } of TRANSPORTS)
         assert.deepEqual(await store.run(each, () => proxy.distinct(items())), [each])
     })
 
-    it('keeps the store that a hook sets in a stream, its cleanup and a returned function', async () => {
+    it('keeps a store set by a hook while a stream runs and cleans up, and inside a returned function', async () => {
       const closed = deferred<string>()
       const { service, proxy } = await serve({
         *rows() {
@@ -110,7 +110,7 @@ for (const { name, options } of TRANSPORTS)
       assert.deepEqual(await Promise.all(streams.map(collectItems)), [['one'], ['two']])
     })
 
-    it('does not leak the store in which a daemon was started into its methods', async () => {
+    it("does not expose the store that was active at Daemon.start() to the daemon's methods", async () => {
       const { proxy } = await store.run('ada', () => serve({ read }))
       assert.equal(await store.run('bob', () => proxy.read()), 'none')
     })

@@ -37,7 +37,7 @@ describe('the backlog of a daemon', () => {
     return count
   }
 
-  it('handles one-way calls in groups of 16 for 50 ms, then yields to the event loop', async () => {
+  it('handles one-way calls for 50 ms, in groups of 16, before it yields to the event loop', async () => {
     assert.equal(await firstSlice('CAST'), 64)
   })
 

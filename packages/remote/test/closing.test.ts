@@ -36,7 +36,7 @@ describe('a daemon that is closed by its own method', () => {
     await daemon.close()
   })
 
-  it('replies to several closing calls and their callers, after all other calls finish', async () => {
+  it('replies to concurrent calls that await close(), directly or through a nested call, once all other calls have finished', async () => {
     const [gate, together] = [deferred(), deferred()]
     let stopping = 0
     let isDone = false
@@ -62,13 +62,13 @@ describe('a daemon that is closed by its own method', () => {
     assert.deepEqual(await answers, [undefined, true, true, true])
   })
 
-  it('sends the rest of the stream that closed it', async () => {
+  it('sends the remaining items of a stream whose generator called close()', async () => {
     const items: string[] = []
     for await (const each of connect().stopped()) items.push(each)
     assert.deepEqual(items, ['stopping', 'stopped'])
   })
 
-  it('also replies to ZeroJSON 1.0 clients', async () => {
+  it('replies to that call if the caller uses ZeroJSON 1.0', async () => {
     const request = also(new Request({ linger: 0 }))
     request.connect(daemon.address)
     await request.send(['CALL', '{"interface":"com.foo.control","method":"stop","args":[]}'])
@@ -76,7 +76,7 @@ describe('a daemon that is closed by its own method', () => {
     assert.equal(JSON.parse(String(answer)).result, 'stopped')
   })
 
-  it('replies even if another call never ends', async () => {
+  it('replies to that call even if another call never ends', async () => {
     daemon = await start({ grace: 50 })
     const begun = deferred()
     daemon.provide('com.foo.control', service)
@@ -107,7 +107,7 @@ describe('a daemon that is closed by its own method', () => {
     await daemon.close()
   })
 
-  it('can belong to a nameserver', async () => {
+  it("replies to that call if the daemon is a nameserver's and the method calls Nameserver.close()", async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...LONG_GRACE }))
     const control = {
       stop: async () => {

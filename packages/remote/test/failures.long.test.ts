@@ -53,7 +53,7 @@ interface Worker {
 const SERVICE = join(import.meta.dirname, 'helpers/service.ts')
 const HEARTBEAT = { interval: 200, timeout: 2000 }
 
-describe('when a service', function () {
+describe('service failures', function () {
   this.timeout(180_000)
   const { context, also } = useFixtures()
 
@@ -61,7 +61,7 @@ describe('when a service', function () {
   const client = (options: ContextOptions = {}): Context =>
     context({ heartbeat: HEARTBEAT, patience: 300, ...options })
 
-  it('is killed, calls in flight fail at once, and new calls go to its successor', async () => {
+  it('when a service is killed, calls in flight fail at once, and new calls go to its successor', async () => {
     const first = program(await freeAddress())
     const address = await first.readLine()
     const com = client({ connectTimeout: 100_000 })
@@ -89,7 +89,7 @@ describe('when a service', function () {
     }, ConnectionLost)
   })
 
-  it('is suspended, the heartbeat detects it without mistaking a busy service for dead', async () => {
+  it('the heartbeat detects a service that is suspended, but does not treat a busy service as dead', async () => {
     const peer = program()
     const worker = client().connect<Worker>(await peer.readLine(), 'com.foo.worker')
     assert.equal(await worker.busy(2500), 'done')
@@ -101,7 +101,7 @@ describe('when a service', function () {
     assert.equal(await call(worker, { timeout: 60_000 }).pid(), peer.process.pid)
   })
 
-  it('receives SIGTERM, it shuts down gracefully and unregisters', async () => {
+  it('a service that receives SIGTERM shuts down gracefully and unregisters', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const peers = [program(await freeAddress(), names.address), program(await freeAddress(), names.address)]
     for (const each of peers) await each.readLine()
@@ -118,7 +118,7 @@ describe('when a service', function () {
     assert.equal((await com.lookup('com.foo.worker')).length, 1)
   })
 
-  it('is killed, idempotent calls fail over to another instance', async () => {
+  it('when a service is killed, idempotent calls fail over to another instance', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const peers = [program(await freeAddress(), names.address), program(await freeAddress(), names.address)]
     for (const each of peers) await each.readLine()
@@ -182,7 +182,7 @@ describe('when one of several services is down', function () {
     assert.deepEqual(await threeOf(cart), [1, 2, 3])
   })
 
-  it('the others take its calls at once, although it is still registered', async () => {
+  it('the others take its calls at once, although the dead service is still registered', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const daemon = await start({ nameserver: names.address })
     daemon.provide('com.foo.desk', { who: () => 'the other' })
@@ -354,7 +354,7 @@ describe('when a connection breaks', function () {
     assert.equal(daemon.statistics.sessions, 1)
   })
 
-  it('a call that carries an acknowledgement (every 64th) is not executed twice', async () => {
+  it('a call that carries the periodic acknowledgement (every 64th call) is not executed twice', async () => {
     while (calls < 63) await worker.count()
     const running = worker.gated()
     await until(() => calls === 64)
@@ -470,7 +470,7 @@ describe('when a connection breaks', function () {
     gate.resolve()
   })
 
-  it('and is not restored, calls fail with ConnectionLost', async () => {
+  it('calls reject with ConnectionLost if the connection is not restored', async () => {
     const com = context({ heartbeat: HEARTBEAT, patience: 100 })
     const other = com.connect<{ gated(): Promise<number> }>(
       await also(new Forwarder(daemon.address)).start(),
@@ -483,7 +483,7 @@ describe('when a connection breaks', function () {
   })
 })
 
-describe('when a client', function () {
+describe('resources of a lost client', function () {
   this.timeout(180_000)
   const { daemon: start, also } = useFixtures()
 
@@ -515,8 +515,8 @@ describe('when a client', function () {
     assert.deepEqual(events.sort(), ['aborted', 'released', 'released', 'stream ended', 'stream ended'])
   }
 
-  it('is killed, all its resources are released', ends('SIGKILL'))
-  it('is suspended, all its resources are released', ends('SIGSTOP'))
+  it('are all released when a client is killed', ends('SIGKILL'))
+  it('are all released when a client is suspended', ends('SIGSTOP'))
 })
 
 describe('when a daemon shuts down', function () {
@@ -538,7 +538,7 @@ describe('when a daemon shuts down', function () {
     await closing
   })
 
-  it('one-way calls and streams finish too', async () => {
+  it('running one-way calls and streams are allowed to finish', async () => {
     const daemon = await start({ grace: 20_000 })
     const gate = deferred()
     let finished = 0
@@ -572,7 +572,7 @@ describe('when a daemon shuts down', function () {
     assert.equal(finished, 5)
   })
 
-  it('an infinite grace period is honoured, as are infinite client timeouts', async () => {
+  it("grace: Infinity never expires, and neither does a client's timeout or connectTimeout of Infinity", async () => {
     const forEver = Number.POSITIVE_INFINITY
     const daemon = await start({ grace: forEver })
     const gate = deferred()
@@ -598,7 +598,7 @@ describe('when a daemon shuts down', function () {
     await closing
   })
 
-  it('endless calls and streams are notified through the signal current().ending', async () => {
+  it('the signal current().ending is aborted, which lets endless calls and streams return', async () => {
     const daemon = await start({ grace: 1_000_000 })
     let late = (): AbortSignal => assert.fail()
     daemon.provide('com.foo.news', {
@@ -638,7 +638,7 @@ describe('when a daemon shuts down', function () {
     ])
   })
 
-  it('batches fail over to another daemon, and fail at once if their own context is closed', async () => {
+  it("batches fail over to another daemon, but reject at once if the client's context is closed", async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const gate = deferred()
     const daemons: Daemon[] = []
@@ -678,11 +678,11 @@ describe('when a daemon shuts down', function () {
   })
 })
 
-describe('clients', function () {
+describe('a daemon', function () {
   this.timeout(180_000)
   const { daemon: start, context, also } = useFixtures()
 
-  it('release an object only once if they send the same release twice', async () => {
+  it('releases an object only once if a client sends the same release message twice', async () => {
     const daemon = await start()
     const shared = expose({ use: () => 1 })
     daemon.provide('com.foo.lender', { lend: () => shared })
@@ -709,7 +709,7 @@ describe('clients', function () {
     assert.equal((await ask('CALL', { id: 4, ...use })).code, 10)
   })
 
-  it('get a session-expired error if they call without a session', async () => {
+  it('replies with SessionExpired to a call from a client without a session', async () => {
     const daemon = await start()
     const stranger = also(new Dealer({ linger: 0 }))
     stranger.connect(daemon.address)
@@ -720,7 +720,7 @@ describe('clients', function () {
     assert.equal(new SessionExpired('').code, 6)
   })
 
-  it('apply backpressure to a stream of large items when they read slowly', async () => {
+  it('applies backpressure to a stream of large items if the client reads slowly', async () => {
     const daemon = await start()
     let made = 0
     const large = { text: 'x'.repeat(2 ** 20) }

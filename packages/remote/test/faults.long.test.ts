@@ -201,7 +201,7 @@ describe('fault tolerance', function () {
     assert.deepEqual(counts, [3, 3])
   })
 
-  it('does not retry a started call on another service if a nested call was refused', async () => {
+  it('does not retry a call on another service if the method has started and a nested call was refused', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const full = await start()
     full.provide('com.foo.store', {
@@ -231,7 +231,7 @@ describe('fault tolerance', function () {
     assert.equal(paid, 2)
   })
 
-  it('sends a pipelined call to the service that has the result, and propagates its failure', async () => {
+  it('sends a pipelined call to the service that ran the first call, and rejects it if the first call fails', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const daemons: Daemon[] = []
     for (const which of [0, 1]) {

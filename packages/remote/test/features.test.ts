@@ -81,7 +81,7 @@ describe('arguments and results with schemas', () => {
     await assert.rejects(async () => order('book', 13), { code: 1, message: /returned an invalid result/ })
   })
 
-  it('use the default of the method for a missing argument, unless the schema has a default', async () => {
+  it("fall back to the method's default for a missing argument, unless the schema has a default", async () => {
     const daemon = await start()
     const euro: Schema<string> = {
       '~standard': {
@@ -116,7 +116,7 @@ describe('interface versions', () => {
     }
   }
 
-  it('match if the major version is the same and the service is at least as new', async () => {
+  it("match if the major versions are equal and the service's version is at least the one in 'wants'", async () => {
     const daemon = await start()
     daemon.provide(Old)
     daemon.provide('com.foo.none', { who: () => 'none' })
@@ -135,10 +135,10 @@ describe('interface versions', () => {
   })
 })
 
-describe('calls by method name', () => {
+describe('invoke()', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('take arguments by position or by name, and read and set attributes', async () => {
+  it('takes arguments by position or by name, and reads and sets attributes', async () => {
     @provides('com.foo.counter')
     class Counter {
       @method accessor count = 1
@@ -290,7 +290,7 @@ describe('token authentication', () => {
     await assert.rejects(async () => other.ask(daemon.address), { name: 'AccessDenied' })
   })
 
-  it('also works with ZeroJSON 1.0', async () => {
+  it('works with ZeroJSON 1.0 clients', async () => {
     const options = { version: '1.0' } as const
     await com.authenticate('ada', "ada's", daemon.address)
     assert.equal(await com.connect<Hall>(daemon.address, 'com.foo.hall', options).who(), 'ada')
@@ -436,7 +436,7 @@ describe('daemon metrics and logs', () => {
 describe('the demo services', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('echo, fail, stream, wait and call back', async () => {
+  it('provide methods that echo, throw, stream, wait and invoke a callback', async () => {
     const { promise: noted, resolve: note } = deferred<string>()
     const { promise: ended, resolve: shutdown } = deferred()
     const daemon = await start()

@@ -37,7 +37,7 @@ describe('many services with the same interface', () => {
     return called
   }
 
-  it('are split into subsets, so that different clients call different services', async () => {
+  it('are split into subsets: each client calls at most 32 services, and clients get different subsets', async () => {
     const located = await Promise.all(
       [1, 2].map(() =>
         context({ nameserver: names.address }).locate<Who>('com.foo.who', { balance: 'roundRobin' }),
@@ -48,7 +48,7 @@ describe('many services with the same interface', () => {
     assert.notDeepEqual([...one].sort(), [...other].sort())
   })
 
-  it('map a sticky key to the same service for all clients', async () => {
+  it('are chosen by sticky key, and the same key selects the same service for all clients', async () => {
     const balance = { sticky: 'ada' }
     const located = await Promise.all(
       [1, 2].map(() => context({ nameserver: names.address }).locate<Who>('com.foo.who', { balance })),

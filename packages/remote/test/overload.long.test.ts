@@ -80,7 +80,7 @@ for (const { name, options } of TRANSPORTS)
         assert.equal(await busy.saved(), 0)
       })
 
-    it('measures deadlines from arrival, even if the caller is too busy to cancel', async () => {
+    it("measures each deadline from the call's arrival, even if the caller is too busy to send a cancellation", async () => {
       const { busy, gate } = await start()
       const calls = Promise.allSettled(Array.from({ length: 600 }, () => call(busy, { timeout: 300 }).work()))
       oneway(busy).open()

@@ -34,7 +34,7 @@ describe('the manual of @czmq/remote', function () {
       assert.equal(text, readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8'), name)
   })
 
-  it('shows the NestJS module that the packed package is tested with', () => {
+  it('shows the same NestJS module that the package test uses', () => {
     const module = readFileSync(join(ROOT, '../../test/package/remote-tools/nestjs/shop.module.ts'), 'utf8')
     assert.equal(/<!-- shop.module.ts -->\n```typescript\n(.*?)```/s.exec(manual)?.[1], module)
   })

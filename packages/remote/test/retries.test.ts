@@ -74,14 +74,14 @@ describe('a retried call', () => {
     })
 
   for (const [what, make] of Object.entries(STREAMS))
-    it(`sends all items of ${what} in a call pipelined on a refused call`, async () => {
+    it(`sends all items of ${what} if the call is pipelined on a call that the daemon refused`, async () => {
       const { old, proxy } = await start()
       const result = proxy.open().upload(make())
       void old.close()
       assert.deepEqual(await result, ['new', [1, 2]])
     })
 
-  it('keeps its stream across refusals, and closes it after the last attempt', async () => {
+  it('keeps its stream argument open across Busy replies, and closes the stream after the last attempt', async () => {
     const [service, gate] = [await daemon({ maxInFlight: 1 }), deferred()]
     service.provide('test.retry', { ...serviceNamed('one'), wait: () => gate.promise })
     const proxy = context().connect<Service & { wait(): void }>(service.address, 'test.retry')
@@ -95,7 +95,7 @@ describe('a retried call', () => {
     assert.deepEqual(await patient, ['one', [1, 2]])
   })
 
-  it('is not repeated after part of its stream was read, even if it is idempotent', async () => {
+  it('is not sent again once part of its stream argument has been read, even if the call is idempotent', async () => {
     const { forwarder, proxy } = await start()
     async function* yieldAcrossReset(): AsyncGenerator<number> {
       yield 1
@@ -191,7 +191,7 @@ describe('a one-way call that waits for a connection', () => {
     return { notes: oneway(object), reconnect }
   }
 
-  it('sends a stream that can be read only once', async () => {
+  it('delivers all items of a stream argument that can be read only once', async () => {
     const { notes, reconnect } = await start()
     notes.items(Readable.toWeb(Readable.from(numbers())) as AsyncIterable<number>)
     assert.deepEqual(await reconnect(), ['notes', [1, 2]])
@@ -226,7 +226,7 @@ describe('calls that wait for a lookup', () => {
     return { com, notes, proxy: com.proxy<{ note(value: number): void }>('name:test.notes') }
   }
 
-  it('keep their order among batches and one-way calls, as later calls do', async () => {
+  it('keep their order relative to batches and one-way calls, both during and after the lookup', async () => {
     const { notes, proxy } = await start()
     for (const _ of ['waiting', 'connected']) {
       const first = proxy.note(1)
@@ -236,7 +236,7 @@ describe('calls that wait for a lookup', () => {
     }
   })
 
-  it('share one abort listener with each other and with watches', async () => {
+  it('add only one abort listener to a signal that they share with each other and with watch()', async () => {
     const { com, proxy } = await start()
     const { signal } = new AbortController()
     const calls = [1, 2, 3].map((each) => call(proxy, { signal }).note(each))

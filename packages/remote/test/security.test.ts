@@ -15,7 +15,7 @@ describe('security', () => {
   const ada = Certificate.generate()
   const who = { who: () => current().caller.key }
 
-  it('refuses to listen on a public address without CURVE, unless insecure is set', async () => {
+  it("a daemon refuses to listen on a public address without CURVE, unless 'insecure' is set", async () => {
     for (const address of ['tcp://*:*', 'tcp://0.0.0.0:*', 'tcp://eth0:*', 'tcp://[::]:*'])
       await assert.rejects(Daemon.start({ address }), (error) => {
         assert(error instanceof ConfigurationError)
@@ -28,7 +28,7 @@ describe('security', () => {
     assert.match(secure.address, /^tcp:\/\/0\.0\.0\.0:\d+$/)
   })
 
-  it('requires a certificate if access is restricted by client key', async () => {
+  it('restricting access by client key requires a certificate', async () => {
     const isRefused = { name: 'ConfigurationError', message: /certificate/ }
     const address = 'tcp://0.0.0.0:*'
     for (const clients of [[ada], [], '/some/directory'])
@@ -43,7 +43,7 @@ describe('security', () => {
     await start({ clients: '*', rules: [{ ...denied, allow: 'call' }] })
   })
 
-  it('requires a certificate for a daemon whose nameserver has one', async () => {
+  it('a daemon needs a certificate if its nameserver has a certificate', async () => {
     const nameserver = ['tcp://127.0.0.1:1', `tcp://127.0.0.1:2#${service.publicKey}`]
     await assert.rejects(start({ nameserver }), {
       name: 'ConfigurationError',
@@ -51,12 +51,12 @@ describe('security', () => {
     })
   })
 
-  it('requires advertise to register a wildcard address', async () => {
+  it("a daemon on a wildcard address needs the 'advertise' option to register", async () => {
     const options = { address: 'tcp://0.0.0.0:*', insecure: true, nameserver: 'tcp://127.0.0.1:1' }
     await assert.rejects(Daemon.start(options), /Set advertise to an address that they can reach/)
   })
 
-  it('warns about an advertised address without a host', async () => {
+  it('a daemon warns if its advertised address has no host', async () => {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     for (const advertise of ['tcp://:2013', 'tcp://0.0.0.0:2013', 'tcp://*:2013']) {
       const warned = once(process, 'warning')
@@ -67,7 +67,7 @@ describe('security', () => {
     }
   })
 
-  it('recognises local addresses', () => {
+  it('isLocal() accepts only loopback, IPC and inproc addresses', () => {
     for (const each of [
       'tcp://127.0.0.1:1',
       'tcp://127.1.2.3:*',
@@ -89,7 +89,7 @@ describe('security', () => {
     assert.deepEqual(splitKey(`tcp://10.0.0.2:2012#${key}`), { endpoint: 'tcp://10.0.0.2:2012', key })
   })
 
-  it('gives methods the public key of the caller', async () => {
+  it("a method can read the caller's public key", async () => {
     const daemon = await start({ certificate: service, clients: [ada] })
     daemon.provide('com.foo.who', who)
     const com = context({ certificate: ada })
@@ -100,7 +100,7 @@ describe('security', () => {
     assert.equal(await where.where(), '127.0.0.1')
   })
 
-  it('identifies each of many concurrent callers', async () => {
+  it('each of many concurrent callers is identified by its own key', async () => {
     const everybody = Array.from({ length: 20 }, () => Certificate.generate())
     const daemon = await start({ certificate: service, clients: everybody })
     daemon.provide('com.foo.who', who)
@@ -120,7 +120,7 @@ describe('security', () => {
     )
   })
 
-  it('rejects callers without a key if the daemon has a certificate', async () => {
+  it('a daemon with a certificate rejects callers without a key', async () => {
     const sockets = also(new Context())
     const daemon = await start({ address: 'inproc://keys', certificate: service, context: sockets })
     daemon.provide('com.foo.who', who)
@@ -134,7 +134,7 @@ describe('security', () => {
     assert.equal(daemon.statistics.sessions, 0)
   })
 
-  it('does not give a session to another key that reuses its routing id', async () => {
+  it('a client with a different key cannot take over a session by reusing its routing id', async () => {
     const daemon = await start({ certificate: service })
     daemon.provide('com.foo.who', who)
     const eve = Certificate.generate()
@@ -170,7 +170,7 @@ describe('security', () => {
     assert.equal(welcome.session_id, 'a'.repeat(32))
   })
 
-  it('rejects unknown clients, and clients that expect a different server key', async () => {
+  it("calls fail if the client's key is unknown, or if the client expects a different server key", async () => {
     const daemon = await start({ certificate: service, clients: [ada] })
     daemon.provide('com.foo.who', who)
     const theirs = context().connect<Who>(`${daemon.address}#${service.publicKey}`, 'com.foo.who')
@@ -196,7 +196,7 @@ describe('security', () => {
     assert.equal(daemon.statistics.sessions, 0)
   })
 
-  it('needs only the key of the nameserver, which supplies the keys of services', async () => {
+  it("a client needs only the nameserver's key, because lookups return the keys of services", async () => {
     const root = Certificate.generate()
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate: root }))
     const nameserver = `${names.address}#${root.publicKey}`
@@ -213,7 +213,7 @@ describe('security', () => {
     await assert.rejects(async () => com.nameserver().unregister('/com/foo/who'), AccessDenied)
   })
 
-  it('requires a key for a remote nameserver if a certificate is used', async () => {
+  it('a client or daemon with a certificate requires the key of a remote nameserver', async () => {
     for (const nameserver of ['tcp://10.255.0.1:2012', 'lan']) {
       assert.throws(() => context({ nameserver, certificate: ada }), ConfigurationError)
       await assert.rejects(start({ nameserver, certificate: service }), ConfigurationError)
@@ -226,7 +226,7 @@ describe('security', () => {
     }
   })
 
-  it('sends no stack traces from a daemon on a public address', async () => {
+  it('a daemon on a public address sends no stack traces', async () => {
     const daemon = await start({ address: 'tcp://0.0.0.0:*', certificate: service })
     daemon.provide('com.foo.fails', {
       fail: () => {
@@ -240,7 +240,7 @@ describe('security', () => {
     assert.deepEqual([error.type, error.message, error.remoteStack], ['TypeError', 'wrong', undefined])
   })
 
-  it('sends no client stack traces to services on other machines', async () => {
+  it('a client sends no stack traces to services on other machines', async () => {
     const daemon = await start()
     daemon.provide('com.foo.asks', {
       ask: async (callback: () => unknown) => {

@@ -33,7 +33,7 @@ describe('the test bed', () => {
     assert.equal(liveHandles(), before)
   })
 
-  it('advances time so that leases expire', async () => {
+  it('expires leases when advance() moves the clock past them', async () => {
     await using bed = await TestBed.start({ daemon: { lease: 10_000 } })
     bed.daemon.provide('com.foo.who', who('one'))
     await bed.locate('com.foo.who')
@@ -52,7 +52,7 @@ describe('the test bed', () => {
     })
   })
 
-  it('starts more daemons, and sticky calls stay with one while it is running', async () => {
+  it('starts additional daemons, and a sticky key stays on one daemon for as long as that daemon runs', async () => {
     await using bed = await TestBed.start()
     const daemons = [bed.daemon, await bed.start(), await bed.start()]
     for (const [index, each] of daemons.entries()) each.provide('com.foo.who', who(String(index)))
@@ -71,7 +71,7 @@ describe('the test bed', () => {
       else assert.notEqual(await ask(key), '1')
   })
 
-  it('balances by latency to the faster of two services', async () => {
+  it("prefers the faster of two services with balance: 'latency'", async () => {
     const forwarder = new Forwarder()
     forwarder.through = () => mapChunks((chunk) => sleep(30, chunk))
     try {

@@ -23,7 +23,7 @@ interface Who {
 const itOnPosix = itIf('a POSIX system', process.platform !== 'win32')
 
 for (const { name, options } of TRANSPORTS)
-  describe(`either transport (${name})`, () => {
+  describe(`the ${name} transport`, () => {
     const { also, context, daemon } = useFixtures()
     const folder = freshFolder()
 
@@ -63,7 +63,7 @@ for (const { name, options } of TRANSPORTS)
       return `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`
     }
 
-    it('is reported by the daemon and the context', async () => {
+    it('is reported by daemon.transport and context.transportTo()', async () => {
       const { service } = await serve('one', { heartbeat: { timeout: 8000 } })
       assert.deepEqual([service.transport, context(options).transportTo(service.address)], [name, name])
     })
@@ -75,7 +75,7 @@ for (const { name, options } of TRANSPORTS)
       assert.doesNotMatch(message, /key/)
     })
 
-    it('does not treat calls as delivered if it connects to a web server or to itself', async () => {
+    it("rejects with ServiceNotAvailable if the peer is a web server or echoes the client's own bytes", async () => {
       const page = `HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\n\r\n${'Bad request. '.repeat(9)}`
       const web = await plainServer((socket) => socket.once('data', () => socket.end(page)))
       // A connection to itself returns whatever is sent
@@ -98,18 +98,21 @@ for (const { name, options } of TRANSPORTS)
       await first
     })
 
-    itOnPosix('replaces only a stale socket at a path', async () => {
-      const address = `ipc://${folder()}/socket`
-      const results = await Promise.allSettled([serve('one', { address }), serve('one', { address })])
-      const refusals = results.flatMap((each) => (each.status === 'rejected' ? [each.reason.code] : []))
-      assert.deepEqual([refusals, await connect(address).who()], [['EADDRINUSE'], 'one'])
-      for (const each of results) if (each.status === 'fulfilled') await each.value.service.close()
-      await serve('two', { address })
-      assert.equal(await connect(address).who(), 'two')
-      writeFileSync(`${folder()}/file`, 'a novel')
-      await assert.rejects(serve('three', { address: `ipc://${folder()}/file` }), { code: 'EADDRINUSE' })
-      assert.equal(readFileSync(`${folder()}/file`, 'utf8'), 'a novel')
-    })
+    itOnPosix(
+      'replaces only a stale socket at an ipc:// path, and fails with EADDRINUSE if a daemon is listening there',
+      async () => {
+        const address = `ipc://${folder()}/socket`
+        const results = await Promise.allSettled([serve('one', { address }), serve('one', { address })])
+        const refusals = results.flatMap((each) => (each.status === 'rejected' ? [each.reason.code] : []))
+        assert.deepEqual([refusals, await connect(address).who()], [['EADDRINUSE'], 'one'])
+        for (const each of results) if (each.status === 'fulfilled') await each.value.service.close()
+        await serve('two', { address })
+        assert.equal(await connect(address).who(), 'two')
+        writeFileSync(`${folder()}/file`, 'a novel')
+        await assert.rejects(serve('three', { address: `ipc://${folder()}/file` }), { code: 'EADDRINUSE' })
+        assert.equal(readFileSync(`${folder()}/file`, 'utf8'), 'a novel')
+      },
+    )
 
     it('sends new calls to the successor at the same address while a daemon drains', async () => {
       const [old, next] = [await serve('old'), await serve('new')]
@@ -138,7 +141,7 @@ for (const { name, options } of TRANSPORTS)
       assert.equal(await connect(await forwarder.start()).who(), 'healthy')
     })
 
-    it('finds the successor of its only service while a call waits', async () => {
+    it('finds the successor of a closed service through the nameserver, and sends it the waiting call', async () => {
       const { address: nameserver } = also(
         await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }),
       )
@@ -152,7 +155,7 @@ for (const { name, options } of TRANSPORTS)
       assert.equal(await waiting, 'new')
     })
 
-    it('delivers one-way calls before a context closes, including first and large calls', async () => {
+    it('delivers one-way calls before close() resolves, including large calls and calls made before connecting', async () => {
       const { address: nameserver } = also(
         await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }),
       )
@@ -217,7 +220,7 @@ describe('a client', () => {
   const { also, context, daemon } = useFixtures()
   const folder = freshFolder()
 
-  it('without a certificate keeps its key and its session when the connection is restored', async () => {
+  it('keeps its generated key and its session across a reconnection if it has no certificate', async () => {
     const certificate = Certificate.generate()
     const service = await daemon({ certificate })
     const forwarder = also(new Forwarder())
@@ -265,7 +268,7 @@ describe('a client', () => {
     assert.match(message, /no reply within .*ENOENT/)
   })
 
-  it('waits longer after each failed attempt, up to about a second', () => {
+  it('waits longer after each failed connection attempt, up to about a second', () => {
     const [first = 0, fourth = 0, last = 0] = [1, 4, 5000].map(getRetryDelay)
     assert.ok(first <= 120 && fourth > 2 * first && last >= 800 && last <= 1200)
   })

@@ -32,10 +32,10 @@ describe('errors in a batch', () => {
   })
 })
 
-describe('one-way batches', () => {
+describe('one-way calls in a batch', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('resolve without waiting for their methods, as do one-way calls in a normal batch', async () => {
+  it('do not make batch() wait for their methods, whether the batch is one-way or normal', async () => {
     const daemon = await start()
     const gate = deferred()
     const notes: string[] = []

@@ -56,7 +56,7 @@ describe('the context of a call', () => {
     assert.throws(() => current(), /only be used during a remote call/)
   })
 
-  it('cancels nested calls', async () => {
+  it('propagates a timeout to nested calls, and aborts their signal', async () => {
     const daemon = await start()
     stockEvents.length = 0
     daemon.provide(Stock)
@@ -71,7 +71,7 @@ describe('the context of a call', () => {
     )
   })
 
-  it('closes tracked resources when the session ends', async () => {
+  it('closes resources registered with track() when the session ends', async () => {
     const daemon = await start()
     const released = deferred()
     daemon.provide('com.foo.tracker', { track: () => current().track({ close: released.resolve }) })

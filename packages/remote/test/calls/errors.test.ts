@@ -14,7 +14,7 @@ describe('errors of registered classes', () => {
     }
   }
 
-  it('arrive as instances of their class if the client has registered it, and as RemoteError otherwise', async () => {
+  it('arrive as instances of their own class if the client has registered that class, and as RemoteError otherwise', async () => {
     const daemon = await start()
     daemon.provide('com.foo.shop', {
       sell: () => {

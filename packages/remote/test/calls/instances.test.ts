@@ -40,7 +40,7 @@ describe('instances of a service class', () => {
     assert.deepEqual([await one?.count(), await one?.count(), await other?.count()], [1, 2, 1])
   })
 
-  it('are lost with their session, and each proxy gets SessionExpired once', async () => {
+  it('are lost with their session when the daemon restarts, and each proxy rejects once with SessionExpired', async () => {
     const address = `inproc://instances-${++inprocs}`
     const [first, com] = [await start({ address }), context()]
     first.provide(Stock)
@@ -122,7 +122,7 @@ describe('instances of a service class', () => {
     await until(() => stockEvents.length === 11)
   })
 
-  it("fail the call in 'percall' mode if disposal throws, whatever the method returned", async () => {
+  it("make the call reject in 'percall' mode if their dispose method throws, whatever the result type", async () => {
     class Transaction {
       @method number(): number {
         return 1
@@ -153,7 +153,7 @@ describe('instances of a service class', () => {
   })
 })
 
-describe('plain objects', () => {
+describe('plain objects as services', () => {
   const { daemon: start, context } = useFixtures()
 
   it('accept arguments by position or by name, and check declared arguments', async () => {
@@ -170,7 +170,7 @@ describe('plain objects', () => {
     assert.equal(loose._hidden, undefined)
   })
 
-  it('are rejected if they have no methods, or an invalid or duplicate name', async () => {
+  it('are rejected by provide() if they have no methods, or if a name is invalid or already provided', async () => {
     const daemon = await start()
     assert.throws(() => daemon.provide('com.foo.nothing', { value: 1 }), /no functions to expose/)
     assert.throws(() => daemon.provide('com foo', { run: () => 1 }), /not a valid interface name/)

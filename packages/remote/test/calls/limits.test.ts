@@ -25,7 +25,7 @@ interface Untyped {
 describe('limits', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('reject calls beyond maxInFlight', async () => {
+  it('a call beyond maxInFlight rejects with Busy', async () => {
     const daemon = await start({ maxInFlight: 2 })
     const gate = deferred()
     daemon.provide('com.foo.gate', { wait: () => gate.promise })
@@ -37,7 +37,7 @@ describe('limits', () => {
     await Promise.all(running)
   })
 
-  it('are reported with a retry delay, after which the client retries automatically', async () => {
+  it('Busy carries a retry delay, and the client retries automatically after that delay', async () => {
     const daemon = await start({ maxInFlight: 1 })
     const gate = deferred()
     let tried = 0
@@ -73,7 +73,7 @@ describe('limits', () => {
     assert.equal(tried, 5)
   })
 
-  it('also apply to one-way calls and ZeroJSON 1.0 clients', async () => {
+  it('maxInFlight applies to one-way calls and to ZeroJSON 1.0 clients', async () => {
     const daemon = await start({ maxInFlight: 2 })
     const gate = deferred()
     let begun = 0
@@ -109,7 +109,7 @@ describe('limits', () => {
     await proxy.wait()
   })
 
-  it('apply per connection, even if several clients share it through a proxy', async () => {
+  it('maxInFlight applies per connection, even if several clients share the connection through a proxy', async () => {
     const daemon = await start({ maxInFlight: 3 })
     const gate = deferred()
     daemon.provide('com.foo.gate', { wait: () => gate.promise })
@@ -154,7 +154,7 @@ describe('limits', () => {
     assert.deepEqual(await answer(), { client: 'client 4', code: 0, refused: undefined })
   })
 
-  it('defer the calls of a client that does not read its replies, and run them once it reads', async () => {
+  it('maxUnread defers the calls of a client that does not read its replies, until the client reads again', async () => {
     const daemon = await start({ maxUnread: 1e6 })
     let made = 0
     const page = (): string => {
@@ -205,7 +205,7 @@ describe('limits', () => {
     assert.equal(daemon.statistics.running, 0)
   })
 
-  it('queue callbacks to a client that does not read, and reject them with Busy when the queue is full', async () => {
+  it('services queue callbacks to a client that does not read, and get Busy once the queue is full', async () => {
     const daemon = await start({ maxUnread: 1e6 })
     interface Listener {
       tell(text: string): string
@@ -247,7 +247,7 @@ describe('limits', () => {
     assert.equal(await last, 'heard')
   })
 
-  it('reject calls after connectTimeout, each with the stack of its caller', async () => {
+  it("calls reject with ServiceNotAvailable after connectTimeout, each with its caller's stack trace", async () => {
     const com = context({ connectTimeout: 100 })
     const stacks: string[] = []
     const nobody = com.connect<{ run(): void }>('tcp://127.0.0.1:1', 'com.foo.nobody')
@@ -268,7 +268,7 @@ describe('limits', () => {
     assert.match(stacks[1] ?? '', /at async other /)
   })
 
-  it('leak no timers when calls cannot connect', async () => {
+  it('calls that exceed connectTimeout leak no timers', async () => {
     const com = context({ connectTimeout: 1 })
     const nobody = com.connect<{ run(): void }>('tcp://127.0.0.1:1', 'com.foo.nobody')
     const timers: WeakRef<object>[] = []
@@ -283,7 +283,7 @@ describe('limits', () => {
     await collectUntil(() => timers.filter((each) => each.deref() !== undefined).length < 10)
   })
 
-  it('reject values that cannot be serialised before they are sent', async () => {
+  it('a call rejects with TypeError if an argument cannot be serialised', async () => {
     const daemon = await start()
     daemon.provide(Stock)
     const loose = context().connect<Untyped>(daemon.address, 'com.foo.stock')

@@ -53,7 +53,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
     })
 
     if (transport.startsWith('tcp'))
-      it('run in order with 10,000 in flight', async () => {
+      it('run in order when 10,000 calls are in flight', async () => {
         const patient = call(stock, { timeout: 60_000 })
         const counts = await Promise.all(Array.from({ length: 10_000 }, () => patient.count()))
         assert.deepEqual(
@@ -131,7 +131,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       })
     })
 
-    it('include the caller in the stack of an error', async () => {
+    it('reject with an error whose stack trace includes the calling function', async () => {
       const asks = async (): Promise<void> => {
         await stock.fail()
       }
@@ -189,7 +189,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert(left > 0 && left <= 60_000)
     })
 
-    it('fail with Timeout if the daemon notices first, whatever the aborted method returns', async () => {
+    it('reject with Timeout if the deadline passes first in the daemon, even if the aborted method returns a value', async () => {
       await ping(stock)
       // The client's deadline never passes
       const now = performance.now()
@@ -237,7 +237,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.deepEqual([settled[0]?.status, settled[1]], ['rejected', { status: 'fulfilled', value: 4 }])
     })
 
-    it('return batch results in the order of the returned array, not of the calls', async () => {
+    it('return batch results in the order of the array that the batch() callback returns', async () => {
       const list = await batch(stock, (each) => {
         each.count()
         const [a, b] = [each.price('A'), each.price('B')]
@@ -253,7 +253,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.deepEqual([settled.length, settled[1]?.status], [2, 'rejected'])
     })
 
-    it('are not sent if a batch returns anything but an array of its calls', async () => {
+    it('are not sent if the batch() callback returns anything other than an array of its own calls', async () => {
       const before = await stock.count()
       const others = [undefined, 'text', { result: 1 }, stock.price('A')]
       for (const other of others)
@@ -277,7 +277,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.deepEqual([methods.price?.idempotent, methods.log?.oneway], [true, true])
     })
 
-    it('use a proxy that is not thenable, and can be stringified and inspected', async () => {
+    it('are made through a proxy that is not thenable and supports JSON.stringify() and inspect()', async () => {
       assert.equal(await Promise.resolve(stock), stock)
       assert.equal(JSON.stringify({ stock }), '{"stock":{}}')
       assert.equal(inspect(stock), `Remote { com.foo.stock at ${daemon.address} }`)

@@ -10,7 +10,7 @@ import { useFixtures } from '../helpers/fixtures.ts'
 describe('a stream of jobs', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('produces items on demand, and prefetches as many as the option ahead allows', async () => {
+  it("produces items on demand, and prefetches no more than the 'ahead' option allows", async () => {
     const daemon = await start()
     let made = 0
     async function* jobs(): AsyncGenerator<number> {
@@ -47,7 +47,7 @@ describe('a returned file stream', () => {
   const { daemon: start, context } = useFixtures()
   const folder = freshFolder()
 
-  it('fails the read if the file is missing, and is closed if it is never read', async () => {
+  it('rejects on reading if the file is missing, and is closed if the client never reads it', async () => {
     const path = join(folder(), 'file')
     writeFileSync(path, 'x'.repeat(200_000))
     const daemon = await start()
@@ -78,10 +78,10 @@ describe('a returned file stream', () => {
   })
 })
 
-describe('streams that fail', () => {
+describe('reading a stream', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('report a generator error, an item that cannot be serialised, or a closed daemon', async () => {
+  it('rejects if the generator throws, an item cannot be serialised, or the daemon closes', async () => {
     const daemon = await start({ grace: 10 })
     daemon.provide('com.foo.streams', {
       *thrown() {

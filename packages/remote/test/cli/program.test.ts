@@ -165,7 +165,7 @@ describe('the command czmq-remote', () => {
     assert.match(readFileSync(join(folder, 'names'), 'utf8'), /"\/a"/)
   })
 
-  it('serves the interfaces of a module, and calls them', async () => {
+  it("serves a module's interfaces with 'run', and calls them with 'call'", async () => {
     const names = await begin('ns', '-a', 'tcp://127.0.0.1:*').address()
     // Use a child process. In this process, bundled or not, the module would load a second copy of the
     // library
@@ -217,7 +217,7 @@ describe('the command czmq-remote', () => {
     await fails(1, /not there/, 'run', './not there.js')
   })
 
-  it('starts and stops services before the nameserver is running', async () => {
+  it('lets a service start, and stop cleanly, while the nameserver is not yet running', async () => {
     const address = `ipc://${join(folder, 'names')}`
     // A short lease also makes connection attempts time out quickly
     const early = ['echo', '-n', address, '--lease', '300']
@@ -385,7 +385,7 @@ describe('the command czmq-remote', () => {
     )
   })
 
-  it('reports that a service is not registered with a nameserver', async () => {
+  it('warns on stderr if a service is started without a nameserver', async () => {
     const echo = begin('echo')
     await until(() =>
       /is not registered with a nameserver.*--nameserver or CZMQ_REMOTE_NAMESERVER/.test(echo.err),

@@ -71,7 +71,7 @@ describe('a proxy that is passed to another peer', () => {
   const meet = (com: Context, other: Daemon, key: string = ''): Remote<KeeperApi> =>
     com.connect<KeeperApi>(`${other.address}${key}`, 'com.foo.keeper')
 
-  it('connects directly to the service, so its sender can disconnect', async () => {
+  it('connects directly to the service, and keeps working after the sender disconnects', async () => {
     const [one, other] = [await stock(), await keeper()]
     const [giver, asker] = [context(), context()]
     await meet(giver, other).keep(giver.connect<Stock>(one.address, 'com.foo.stock'))
@@ -88,7 +88,7 @@ describe('a proxy that is passed to another peer', () => {
     await until(async () => /No service responds at/.test(await keeps.price('ZMQ').catch(String)))
   })
 
-  it('uses the same nameserver if it was created by locate()', async () => {
+  it("uses the sender's nameserver if the proxy was created by locate()", async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const [one, other] = [await stock({ nameserver: names.address }), await keeper()]
     await one.registered
@@ -98,7 +98,7 @@ describe('a proxy that is passed to another peer', () => {
     assert.equal(await meet(com, other).uri(), `name:com.foo.stock@${names.address}`)
   })
 
-  it('carries the key of the service, which must also authorise the recipient', async () => {
+  it("carries the service's public key, and works only if the service accepts the recipient's key", async () => {
     const [a, b, c] = [Certificate.generate(), Certificate.generate(), Certificate.generate()]
     const [open, closed, other] = [
       await stock({ certificate: a, clients: [b, c] }),
@@ -120,7 +120,7 @@ describe('a proxy that is passed to another peer', () => {
     })
   })
 
-  it('cannot point to a local address if a remote peer sends it', async () => {
+  it('is refused if it comes from another machine and points to a local address', async () => {
     const one = await stock()
     const [{ address: outside } = { address: undefined }] = Object.values(networkInterfaces())
       .flatMap((each) => each ?? [])
@@ -194,7 +194,7 @@ describe('a proxy that is passed to another peer', () => {
     assert.equal(await keeps.stock().price('A'), 'A in EUR')
   })
 
-  it('can refer to an object or a function while its sender is connected', async () => {
+  it('can refer to a remote object or a function for as long as the sender stays connected', async () => {
     const [one, other] = [await stock(), await keeper()]
     const [giver, asker] = [context(), context()]
     const given = meet(giver, other)
@@ -224,7 +224,7 @@ describe('a proxy that is passed to another peer', () => {
     )
   })
 
-  it('does not leak memory when many services are named', async () => {
+  it('uses bounded memory when proxies for 20,000 different addresses are created', async () => {
     const one = await stock()
     const com = context()
     const early = com.connect<Stock>(one.address, 'com.foo.stock')
@@ -242,7 +242,7 @@ describe('a proxy that is passed to another peer', () => {
     await assert.rejects(async () => early.price('ZMQ'), { message: /closed/ })
   })
 
-  it('can be provided by another daemon, which forwards calls to the service', async () => {
+  it('can be passed to provide(), so that a second daemon forwards calls to the service', async () => {
     const [one, front] = [await stock(), await start()]
     const inside = context()
     const behind = inside.connect<Stock>(one.address, 'com.foo.stock')
@@ -279,7 +279,7 @@ describe('a proxy that is passed to another peer', () => {
     assert.equal(front.unprovide(behind), true)
     await assert.rejects(async () => proxy.price('A'), { name: 'Moved' })
   })
-  it('forwards the prefetch limit of streams, and annotations in both directions', async () => {
+  it("forwards the 'ahead' option of streams, and forwards annotations in both directions", async () => {
     const [one, front] = [await start(), await start()]
     let made = 0
     one.provide('com.foo.queue', {

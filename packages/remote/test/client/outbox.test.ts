@@ -62,7 +62,7 @@ describe('a one-way call that cannot be delivered', () => {
     assert.match(String(warnings[0]), pattern)
   }
 
-  it('causes only one warning for several calls', async () => {
+  it('causes a single warning, even if several such calls fail', async () => {
     const proxy = context({ connectTimeout: 20 }).connect<Notes>(await freeAddress(), 'test.notes')
     for (const each of [1, 2, 3]) oneway(proxy).note(each)
     await assert.rejects(ping(proxy, { timeout: 60_000 }), { name: 'ServiceNotAvailable' })
@@ -87,7 +87,7 @@ describe('a one-way call that cannot be delivered', () => {
     assert.deepEqual(notes, ['in time'])
   })
 
-  it('is reported once if the context closes while it waits', async () => {
+  it('causes a single warning if the context closes while the call waits for a connection', async () => {
     const com = context({ timeout: 20 })
     const proxy = com.connect<Notes>(await freeAddress(), 'test.notes')
     oneway(call(proxy, { timeout: 60_000 })).note(1)
@@ -95,7 +95,7 @@ describe('a one-way call that cannot be delivered', () => {
     await assertOneWarning(/^A context was closed, .* not confirmed within 20 ms$/)
   })
 
-  it('causes no warning in a batch, which rejects', async () => {
+  it('makes batch() reject, and causes no warning, if the call is part of a batch', async () => {
     const proxy = context({ connectTimeout: 20 }).connect<Notes>(await freeAddress(), 'test.notes')
     const sent = batch(oneway(proxy), (each) => [each.note(1)])
     await assert.rejects(sent, { name: 'ServiceNotAvailable' })
@@ -119,7 +119,7 @@ describe('a one-way call that cannot be delivered', () => {
     await assertOneWarning(/no credentials/)
   })
 
-  it("includes the peer's reason as one short line in the warning from close()", async () => {
+  it("causes a warning from close() that quotes the peer's reason, shortened to one line", async () => {
     const handshake = (): never => {
       throw new AccessDenied('a\n'.repeat(10_000))
     }
@@ -138,7 +138,7 @@ describe('a one-way call that cannot be delivered', () => {
       await assertOneWarning(/^A one-way call was not executed: "MethodNotFound: Method 'nose'/)
     })
 
-  it('causes no warning in the daemon if its caller gets the error', async () => {
+  it('causes no warning in the daemon if the call is a normal one, whose caller receives the error', async () => {
     const proxy = context().connect<Notes>((await serve()).address, 'test.notes')
     await assert.rejects(invoke(proxy, 'nose'), { name: 'MethodNotFound' })
     await setImmediate()
@@ -156,7 +156,7 @@ describe('a one-way call that cannot be delivered', () => {
     assert.deepEqual(service.metrics().find((each) => each.method === 'wait')?.errors, { 9: 2 })
   })
 
-  it('causes a warning in a service whose client has too much unread data', async () => {
+  it("causes a warning in the sending service if the client's unread data exceeds maxUnread", async () => {
     const service = await daemon({ maxUnread: 1000 })
     service.provide('test.news', {
       tell: (listener: (text: string) => void) => {
@@ -209,7 +209,7 @@ describe('a one-way call that cannot be delivered', () => {
       await assertOneWarning(/^A one-way call may not have arrived/)
     })
 
-    it('causes no warning if it arrives and its method throws', async () => {
+    it('causes no warning if the call was in fact delivered and the method threw', async () => {
       const proxy = await connect()
       oneway(proxy).fail()
       await ping(proxy)

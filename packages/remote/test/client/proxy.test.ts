@@ -26,7 +26,7 @@ describe('a proxy', () => {
     assert.deepEqual(counted, [['test.echo', 'introspect', 1]])
   })
 
-  it('sends keys named constructor and prototype, unless they could pollute prototypes', async () => {
+  it('sends objects with a "constructor" or "prototype" key, but rejects constructor.prototype', async () => {
     const service = await daemon()
     service.provide('test.echo', { echo: (value: unknown) => value })
     const proxy = context().connect<{ echo(value: unknown): unknown }>(service.address, 'test.echo')

@@ -18,7 +18,7 @@ describe('callbacks', () => {
     return call(news, { timeout }) as never
   }
 
-  it('inherit the remaining time of their call by default, and use their own timeout after it ends', async () => {
+  it('inherit the remaining time of the enclosing call, and use their own timeout once that call has ended', async () => {
     const late = deferred()
     const lefts: unknown[] = []
     const left = (): number => current().remaining

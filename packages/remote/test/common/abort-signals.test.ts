@@ -7,7 +7,7 @@ describe('an AbortSignal shared by calls', () => {
   const { daemon: start, context } = useFixtures()
 
   // Node keeps a signal of AbortSignal.any alive for as long as it has a listener
-  it('has one listener while they run, and none afterwards', async () => {
+  it('has a single abort listener while the calls run, and none afterwards', async () => {
     const daemon = await start()
     const service = { echo: (value: number) => value, items: () => [1, 2].values() }
     daemon.provide('com.foo.echo', service)

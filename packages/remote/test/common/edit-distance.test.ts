@@ -17,7 +17,7 @@ function distanceByTable(one: string, other: string): number {
 }
 
 describe('the edit distance', () => {
-  it('matches a reference implementation, also for strings longer than 32 characters', () => {
+  it('matches a reference implementation, including for strings longer than 32 characters', () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', 'c', '.'), maxLength: 100 })
     const pairs = fc.property(text, text, text, (one, other, third) => {
       const distance = distanceTo(one)

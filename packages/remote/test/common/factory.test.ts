@@ -4,8 +4,8 @@ import { Daemon, EtcdStore, JournalStore, Nameserver } from '../../src/index.ts'
 import { PyroGateway } from '../../src/pyro.ts'
 import { TestBed } from '../../src/testing.ts'
 
-describe('a class that is created asynchronously', () => {
-  it('throws an error that names its factory method if it is called with new', () => {
+describe('a class with an asynchronous factory method', () => {
+  it('throws ERR_ILLEGAL_CONSTRUCTOR when called with new, and the message names the factory method', () => {
     for (const Class of [Daemon, Nameserver, HttpGateway, PyroGateway, TestBed, JournalStore, EtcdStore])
       assert.throws(() => Reflect.construct(Class, [{ address: 'tcp://127.0.0.1:*' }]), {
         code: 'ERR_ILLEGAL_CONSTRUCTOR',

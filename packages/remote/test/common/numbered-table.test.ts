@@ -8,7 +8,7 @@ interface Item {
 }
 
 describe('NumberedTable', () => {
-  it('behaves like a Map, also with long-lived entries', () => {
+  it('behaves like a Map, even if some entries are never deleted', () => {
     const random = new Random(7)
     const table = new NumberedTable<Item>()
     const map = new Map<number, Item>()
@@ -52,7 +52,7 @@ describe('ResponseCache', () => {
     assert.deepEqual(replies.find(2), ['', 'OK', '{}'])
   })
 
-  it('reports evicted and oversized replies as lost rather than unknown', () => {
+  it("returns 'lost', not undefined, from find() for an evicted or oversized reply", () => {
     const replies = new ResponseCache()
     for (let id = 1; id <= 25_001; id++) replies.store(id, ['', 'OK', '{}'])
     assert.equal(replies.find(1), 'lost')

@@ -21,7 +21,7 @@ import { useFixtures } from '../helpers/fixtures.ts'
 const NUMERIC_STRING = '5000' as unknown as number
 const ADDRESS = 'tcp://127.0.0.1:*'
 
-describe('options of the wrong type', () => {
+describe('invalid options', () => {
   const { daemon: start, context, also } = useFixtures()
 
   const isRefused = async (name: string, make: () => unknown): Promise<void> => {
@@ -35,14 +35,14 @@ describe('options of the wrong type', () => {
     )
   }
 
-  it('are rejected with the option name, the expected type and the value', async () => {
+  it('are rejected with a message that gives the option name, the expected type and the value', async () => {
     await assert.rejects(async () => new Context({ timeout: NUMERIC_STRING }), {
       message:
         "The option 'timeout' must be a number of milliseconds, but it is the string '5000': convert it with Number()",
     })
   })
 
-  it('are rejected by every function that takes options', async () => {
+  it('are rejected by every function that takes options, if they have the wrong type', async () => {
     const names = also(await Nameserver.start({ address: ADDRESS }))
     const com = context({ nameserver: names.address })
     const proxy = com.connect<{ add(): void }>((await start()).address, 'com.foo.adder')
@@ -85,7 +85,7 @@ describe('options of the wrong type', () => {
     await isRefused('timeout', () => HttpGateway.start({ context: com, timeout: NUMERIC_STRING }))
   })
 
-  it('are not printed in the error if they may be secret', async () => {
+  it('are not quoted in the error message if their value may be a secret', async () => {
     const com = context()
     const options = { token: ['swordfish'] as never }
     assert.throws(
@@ -99,7 +99,7 @@ describe('options of the wrong type', () => {
     )
   })
 
-  it('cause only a warning for an unknown name that is safe to ignore', async () => {
+  it('cause only a warning if connect() is given an unknown option name', async () => {
     const warned = once(process, 'warning')
     context().connect('tcp://127.0.0.1:1', 'com.foo', { vershun: '2.0' } as object)
     const [warning] = await warned
@@ -151,7 +151,7 @@ describe('options that are null', () => {
 })
 
 describe('an address', () => {
-  it('is checked for syntax before it is checked for network exposure', async () => {
+  it('is rejected with a ConfigurationError that explains the syntax if its scheme or port is missing', async () => {
     const wrong: [string, RegExp][] = [
       ['127.0.0.1:2013', /write tcp:\/\/127\.0\.0\.1:2013$/],
       ['localhost:*', /write tcp:\/\/localhost:\*$/],

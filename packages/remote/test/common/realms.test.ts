@@ -35,7 +35,7 @@ describe('a value from another realm', () => {
     }
   })
 
-  it('is recognised as an error when an error is thrown or returned', async () => {
+  it('is recognised as an error if it is an Error that a method throws or returns', async () => {
     const daemon = await start({ metrics: true })
     const service = ofRealm(`({
       answer: () => new RangeError('too far', { cause: new Error('why') }),
@@ -51,7 +51,7 @@ describe('a value from another realm', () => {
     assert.deepEqual(daemon.metrics().find(({ method }) => method === 'fail')?.errors, { 1: 1 })
   })
 
-  it('converts to the same plain JSON', () => {
+  it('gives the same toPlainJson() output as a value from this realm', () => {
     for (const [code, value] of values) assert.equal(toPlainJson(ofRealm(code)), toPlainJson(value), code)
     assert.equal(toPlainJson(ofRealm('new Error("why")')), '{"name":"Error","message":"why"}')
   })

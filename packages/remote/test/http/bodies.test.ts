@@ -18,7 +18,7 @@ function sendHeadOnly(gateway: HttpGateway, length: number = 10): Socket {
 describe('request bodies in the HTTP gateway', () => {
   const { start } = useGateway({ size: (bytes: Uint8Array) => bytes.length, one: () => 1 })
 
-  it('are rejected with a 413 that the client can read if they are too large', async () => {
+  it('get a 413 response if they exceed maxBody, and the client can read that response', async () => {
     const gateway = await start({ maxBody: 1000 })
     const url = `${gateway.url}call/com.foo.x/size`
     for (let round = 0; round < 10; round++) {

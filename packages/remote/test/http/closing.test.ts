@@ -42,7 +42,7 @@ describe('a closing gateway', () => {
     }
   })
 
-  it('receives a body that is still in transit', async () => {
+  it('finishes a request whose body is still in transit', async () => {
     const gateway = await start({ grace: 60_000 })
     const socket = connectTo(gateway)
     const head =

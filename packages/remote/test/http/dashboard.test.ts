@@ -55,7 +55,7 @@ describe('the dashboard API', () => {
   }
   const offering = (name: string): Partial<DaemonOptions> => ({ data: { [TABLES]: name } })
 
-  it('lists failing instances first, with errors by class and without call data', async () => {
+  it('lists failing instances first, groups errors by class, and omits call arguments', async () => {
     await start('/a/10', { 'com.foo.a': { run: () => 1 } }, { metadata: ['Fast'] })
     await start('/a/9', { 'com.foo.a': { run: () => 1 } }, { metrics: false })
     const { address } = await start('/z', { 'com.foo.z': { run: fail } })
@@ -103,7 +103,7 @@ describe('the dashboard API', () => {
     )
   })
 
-  it('reads the metrics of an early 0.1.0 daemon, which does not accept a listener', async () => {
+  it('reads the metrics of an early 0.1.0 daemon, whose read() takes no listener', async () => {
     const methods = [
       {
         interface: 'com.foo.a',
@@ -127,7 +127,7 @@ describe('the dashboard API', () => {
     assert.deepEqual([(await rows())[0]?.figures?.calls, refused], [7, 1])
   })
 
-  it('does not mistake an unrelated BadRequest for an early 0.1.0 daemon', async () => {
+  it('keeps passing a listener to read() after an unrelated BadRequest', async () => {
     const given: number[] = []
     const read = (...args: unknown[]): unknown => {
       if (given.push(args.length) === 1) throw new BadRequest('Not now')
@@ -163,7 +163,7 @@ describe('the dashboard API', () => {
     })
   })
 
-  it('reports no nameserver and fails the health check if the nameserver rejects its key', async () => {
+  it("reports hasNameserver: false, and /health returns 503, if the nameserver rejects the gateway's key", async () => {
     const [certificate, known] = [Certificate.generate(), Certificate.generate()]
     await using names = await Nameserver.start({
       address: 'tcp://127.0.0.1:*',
@@ -176,7 +176,7 @@ describe('the dashboard API', () => {
     assert.equal((await get('summary')).summary.hasNameserver, false)
   })
 
-  it('does not wait for an unresponsive instance, and shows an instance that has shut down', async () => {
+  it("does not wait for an unresponsive instance, and marks an instance that has shut down as 'gone'", async () => {
     const silent = await start('/a', { 'com.foo.a': { run: () => 1 } })
     silent.use(() => new Promise(() => {}))
     const other = await start('/b', { 'com.foo.a': { run: () => 1 } })

@@ -78,7 +78,7 @@ describe('server-sent events of the gateway', () => {
     assert.match(String(data[1]), /ConnectionLost/)
   })
 
-  it('are sent again to a client that does not send Last-Event-ID', async () => {
+  it('restart from the beginning for a client that sends no Last-Event-ID', async () => {
     const { url } = await start()
     const headers = { 'last-event-id': 'end' }
     assert.equal(await (await fetch(`${url}call/com.foo.x/ends`, { headers })).text(), '1\n', 'lines')

@@ -58,7 +58,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     assert.match(warnings[0] ?? '', /^A reader .* could not be notified .*first\\nline"$/)
   })
 
-  it('causes no warning if its reader has read the metrics again', async () => {
+  it('causes no warning if it rejects after a later read() has replaced it', async () => {
     const { promise, resolve } = deferred()
     await metrics.read(() => promise.then(() => Promise.reject(new Error('late'))))
     await fail()
@@ -69,7 +69,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     assert.deepEqual(warnings, [])
   })
 
-  it('causes no warning if its reader disconnects', async () => {
+  it('causes no warning if the client disconnects while being notified', async () => {
     const other = context()
     const [called, left] = [deferred(), deferred()]
     made.provide('com.foo.b', { track: () => current().track({ close: left.resolve }) })
@@ -86,7 +86,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     assert.deepEqual(warnings, [])
   })
 
-  it('must be a function, and ignores failed calls to the metrics interface', async () => {
+  it('must be a function, and is not triggered by failed calls to the metrics interface itself', async () => {
     await listen('first')
     await assert.rejects(async () => metrics.read('text'), BadRequest)
     await metrics.read()

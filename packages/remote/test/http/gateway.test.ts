@@ -143,7 +143,7 @@ describe('the HTTP gateway', () => {
     assert.deepEqual(await ask('call/com.foo.shop/open'), { status: 200, value: 7 })
   })
 
-  it('keeps all digits of long ids', async () => {
+  it('keeps all digits of an integer in the query that exceeds Number.MAX_SAFE_INTEGER', async () => {
     for (const id of ['1234567890123456789', '-1234567890123456789', '9007199254740993'])
       assert.deepEqual(await ask(`call/com.foo.shop/price?symbol=${id}`), { status: 200, value: `1 ${id}` })
   })
@@ -159,7 +159,7 @@ describe('the HTTP gateway', () => {
     assert.equal((await ask('call/com.foo.shop/introspect')).status, 200)
   })
 
-  it('gives stable results for a name filter with the flags g and y', async () => {
+  it("matches every request the same way if the 'names' RegExp has the g and y flags", async () => {
     await start({ names: /^com\.foo/gy })
     for (let each = 0; each < 3; each++)
       assert.equal((await ask('call/com.foo.shop/price?symbol=1')).status, 200)
@@ -327,7 +327,7 @@ describe('the HTTP gateway', () => {
     assert.equal((await ask('services')).status, 200)
   })
 
-  it('checks its key, and requires one on a public address', async () => {
+  it('checks the gateway key of requests, and refuses to start on a public address without a key', async () => {
     const slip = HttpGateway.start({ context: bed.context, keys: KEY } as never)
     await assert.rejects(slip, {
       name: 'ConfigurationError',
@@ -356,7 +356,7 @@ describe('the HTTP gateway', () => {
     return answer
   }
 
-  it('rejects cross-origin requests unless cors allows them', async () => {
+  it("rejects cross-origin requests unless the 'cors' option allows their origin", async () => {
     assert.equal((await raw({ origin: 'https://evil.example' })).statusCode, 403)
     assert.equal((await raw({ 'sec-fetch-site': 'cross-site' })).statusCode, 403)
     assert.equal((await raw({ host: 'evil.example' })).statusCode, 421)

@@ -11,7 +11,7 @@ import { deferred, useFixtures } from '../helpers/fixtures.ts'
 describe("the gateway's CURVE handshakes", () => {
   const { also, context } = useFixtures()
 
-  it('are limited in concurrency, and do not delay instances without a key', async () => {
+  it('run only a limited number at a time, and do not delay requests to instances without CURVE', async () => {
     const queue = new HandshakeQueue()
     const replies = Array.from({ length: MAX_CONCURRENT_HANDSHAKES + 2 }, () => deferred<number>())
     let begun = 0
@@ -29,7 +29,7 @@ describe("the gateway's CURVE handshakes", () => {
     assert.deepEqual(await Promise.all(results), [...replies.keys()])
   })
 
-  it('are paced for the dashboard and /metrics, and continue if instances do not respond', async () => {
+  it('are spread over time for the dashboard and /metrics, and are not blocked by unresponsive instances', async () => {
     const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
     const client = context({ nameserver })
     const times: number[] = []

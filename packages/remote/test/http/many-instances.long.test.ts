@@ -15,7 +15,7 @@ describe('the dashboard with many instances', function () {
   this.timeout(120_000)
   const { also, context, daemon } = useFixtures()
 
-  it('marks a killed instance and a failing one long before their next poll', async () => {
+  it('detects a killed instance and a failing instance long before their next scheduled poll', async () => {
     const nameserver = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 })).address
     const client = context({ nameserver })
     const program = join(import.meta.dirname, 'killed-service.ts')

@@ -196,7 +196,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await until(() => hasEnded)
   })
 
-  it('polls services once for all viewers, and only while a viewer is connected', async () => {
+  it('polls each service about once a second however many viewers there are, and stops when none is connected', async () => {
     const watched = await start('/1', { run: () => 1 })
     const reads = (): number => watched.metrics().find((each) => each.interface === METRICS)?.calls ?? 0
     const begin = performance.now()

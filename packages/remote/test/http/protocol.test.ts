@@ -67,7 +67,7 @@ describe("the gateway's HTTP handling", () => {
     assert.equal(status, 200)
   })
 
-  it('recognises its own host in any spelling', async () => {
+  it('accepts any spelling of the loopback address in the Host header, and responds with 421 to other hosts', async () => {
     const own = ['LOCALHOST:80', 'localhost.', '127.0.0.1.:8080', '[::1]', '[0:0:0:0:0:0:0:1]:1', '127.1']
     const others = ['127.0.0.1.example', 'localhost.example:80', '[::2]', '10.0.0.1', '0.0.0.0']
     for (const host of own)
@@ -94,7 +94,7 @@ describe("the gateway's HTTP handling", () => {
     assert.equal((await sendRawRequest(gateway, 'GET /services HTTP/1.1', ...page)).status, 200)
   })
 
-  it('normalises the origins in cors, and refuses to start with invalid ones', async () => {
+  it("normalises the origins in the 'cors' option, and refuses to start with an invalid origin", async () => {
     gateway = await start({ cors: ['HTTPS://Good.example:443/', 'chrome-extension://abc'] })
     for (const origin of ['https://good.example', 'chrome-extension://abc'])
       assert.equal(
@@ -121,7 +121,7 @@ describe("the gateway's HTTP handling", () => {
     assert.deepEqual([unknown.status, JSON.parse(unknown.body).error], [501, 'The method is unknown'])
   })
 
-  it('explains why a request is malformed', async () => {
+  it('responds with 400 and an explanation if the URL is not percent-encoded', async () => {
     const { status, body } = await sendRawRequest(gateway, 'GET /call/com.foo.x/echo?value=é HTTP/1.1', HOST)
     assert.equal(status, 400)
     assert.match(JSON.parse(body).error, /must be percent-encoded/)
@@ -209,7 +209,7 @@ describe("the gateway's HTTP handling", () => {
       assert.equal(await typeFor(accept), 'application/x-ndjson', accept)
   })
 
-  it('sends 100 Continue only if it will read the body', async () => {
+  it('sends 100 Continue only if the request body will be read', async () => {
     const send = async (path: string, length: number): Promise<string> => {
       const socket = connectTo(gateway)
       const head = [`POST ${path} HTTP/1.1`, HOST, 'Expect: 100-continue', `Content-Length: ${length}`]

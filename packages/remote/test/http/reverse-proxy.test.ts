@@ -9,7 +9,7 @@ describe('a gateway behind a reverse proxy', () => {
   })
   const key = 'a key of sufficient length'
 
-  it('accepts same-origin requests with a rewritten Host header only if it has a key', async () => {
+  it("accepts same-origin requests with a rewritten Host header only if the 'key' option is set", async () => {
     const statusOf = async (options: { key?: string }, site: string, given = key): Promise<number> => {
       const from = ['Host: 127.0.0.1', 'Origin: https://ops.example', `Sec-Fetch-Site: ${site}`]
       return (

@@ -21,7 +21,7 @@ describe("the dashboard's polling schedule", () => {
     assert.deepEqual(new Set(countPolls(1000)), new Set([1]))
   })
 
-  it('polls prioritised instances early, within the same limit and without starving the others', () => {
+  it('polls prioritised instances more often, without exceeding the rate limit or starving other instances', () => {
     assert.deepEqual(countPolls(1000, 2).slice(0, 3), [20, 20, 1])
     const counts = countPolls(200, 100)
     assert.equal(
@@ -31,7 +31,7 @@ describe("the dashboard's polling schedule", () => {
     assert(Math.min(...counts) > 0)
   })
 
-  it('polls new instances on top of the limit, and skips those with a pending request', () => {
+  it('exempts new instances from the rate limit, and skips instances with a pending request', () => {
     const all = [NEVER, ...new Array<number>(100).fill(-NEVER), ...new Array<number>(100).fill(0)]
     const due = selectBatch(
       all.map((polledAt) => ({ polledAt, pollDueAt: NEVER })),

@@ -7,7 +7,7 @@ import { TopErrorTracker } from '../../src/http/dashboard/top-error.ts'
 const counts = (calls: number, failed = 0): Counts => ({ calls, failed, inFlight: 0, buckets: [0, calls] })
 
 describe("the dashboard's statistics", () => {
-  it('cover the last ten seconds, or else the latest calls, or else all calls since the start', () => {
+  it('cover the last ten seconds, and fall back to earlier calls or to the totals if the instance is idle', () => {
     const series = new Series()
     const at = (second: number, calls: number, failed: number): unknown[] => {
       const { rate, errors, period } = series.add(second * 1000, counts(calls, failed))
@@ -36,7 +36,7 @@ describe("the dashboard's statistics", () => {
     )
   })
 
-  it('estimate the 95th percentile within its bucket', () => {
+  it('estimate the 95th percentile by interpolating within a histogram bucket', () => {
     assert.equal(estimateP95(counts(0)), null)
     assert.equal(estimateP95({ ...counts(100), buckets: [90, 10] }), 0.00075)
     assert.equal(estimateP95({ ...counts(1), buckets: [...new Array<number>(14).fill(0), 1] }), 10)
@@ -44,7 +44,7 @@ describe("the dashboard's statistics", () => {
 })
 
 describe('the most frequent error of an instance', () => {
-  it('is taken from the last ten seconds, not from the last sample or the total', () => {
+  it('is computed over the last ten seconds, not from the latest sample or the totals', () => {
     const main = new TopErrorTracker()
     const read = (seconds: number, ...counts: number[]): string => {
       const errorClasses = counts.map((count, index) => ({ name: 'Error', code: `E${index}`, count }))

@@ -59,7 +59,7 @@ describe("the gateway's routes for tools", () => {
     assert.deepEqual(Object.keys(unavailable), ['com.foo.closed'])
   })
 
-  it('report an unresponsive service as down, and the gateway as healthy until the nameserver closes', async () => {
+  it('report an unresponsive service as down in /metrics, while /health stays ok until the nameserver closes', async () => {
     const silent = await bed.start({ service: '/silent', metrics: true, grace: 0 })
     for (const each of [bed.daemon, silent]) each.provide('com.foo.a', { run: () => 1 })
     silent.use(() => new Promise(() => {}))
@@ -79,7 +79,7 @@ describe("the gateway's routes for tools", () => {
     await until(async () => (await fetch(`${gateway.url}health`)).status === 503)
   })
 
-  it('call the instance named in a header, and describe a protected interface only with a valid token', async () => {
+  it('call the instance named in x-czmq-service, and require a valid token to describe a protected interface', async () => {
     const validate = (token: string) => (token === 'good' ? { name: 'ada', roles: [] } : null)
     const other = await bed.start({ service: '/två', authentication: { policy: 'required', validate } })
     for (const each of [bed.daemon, other])

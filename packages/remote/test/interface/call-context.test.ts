@@ -53,7 +53,7 @@ describe('work that outlives its call', () => {
     assert.equal(contexts[0]?.signal.aborted, false)
   })
 
-  it('can make calls after the stream that started it was closed', async () => {
+  it('can make calls after the stream that started the work was closed', async () => {
     const gate = deferred()
     const prices: Promise<number>[] = []
     const left = deferred()
@@ -73,7 +73,7 @@ describe('work that outlives its call', () => {
     assert.equal(await prices[0], 42)
   })
 
-  it('has no deadline in a one-way call', async () => {
+  it('has no deadline and is not aborted if a one-way call started it', async () => {
     const ran: [remaining: number, isAborted: boolean][] = []
     const run = (): void => void ran.push([current().remaining, current().signal.aborted])
     daemon.provide('com.foo.jobs', { run, told: run }, { methods: { told: { oneway: true } } })
@@ -88,7 +88,7 @@ describe('work that outlives its call', () => {
     )
   })
 
-  it('keeps a daemon registered if a cancelled call started it', async () => {
+  it('can start and register a daemon, even if the original call is cancelled', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 1000 }))
     const started = deferred<Daemon>()
     const supervisor = {
@@ -112,7 +112,7 @@ describe('work that outlives its call', () => {
     await until(async () => (await com.lookup('com.foo.worker')).some((each) => each.service === service))
   })
 
-  it('is not cancelled with the first caller if it is a shared lookup or runs in outsideCalls()', async () => {
+  it('continues for other callers when the first caller cancels, if it is a name lookup or runs in outsideCalls()', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 1000 }))
     const listed = await start({ nameserver: names.address })
     listed.provide('com.foo.listed', { price: () => 43 })

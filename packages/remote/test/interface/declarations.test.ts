@@ -51,7 +51,7 @@ describe('a subclass of a service class', () => {
     }
   }
 
-  it('inherits the authentication requirement, however it is named or provided', async () => {
+  it('inherits the authentication requirement, however the subclass is named or passed to provide()', async () => {
     @provides('com.foo.savings')
     class Savings extends Accounts {
       @method interest(): number {

@@ -67,7 +67,7 @@ describe('with experimentalDecorators', () => {
     assert.equal(await settable.level, 2)
   })
 
-  it('the option settable also applies to a setter of a plain object', async () => {
+  it("the 'settable' option works for a setter of a plain object", async () => {
     let level = 1
     const accessor = { enumerable: true, get: () => level, set: (value: number) => (level = value) }
     const object = Object.defineProperties({ fixed: 1 }, { level: accessor, hidden: accessor })
@@ -89,7 +89,7 @@ describe('with experimentalDecorators', () => {
     assert.throws(() => decorate(Stock, 'make', method), /make cannot be exposed/)
   })
 
-  it('a service warns about a method that is named like a lifecycle hook', async () => {
+  it('expose() warns about a method that is named like a NestJS lifecycle hook', async () => {
     const warned = once(process, 'warning')
     expose({ onModuleInit: () => 1 })
     assert.match(String((await warned)[0]), /invoke\(proxy, 'onModuleInit'\)/)

@@ -64,7 +64,7 @@ describe('the schemas of arguments and results', () => {
     com = context({ nameserver: names.address })
   })
 
-  it('are published as JSON Schema if they support it', async () => {
+  it('are published by introspect() as JSON Schema if the schema library can convert them', async () => {
     const { methods, data } = await introspect(com.connect(daemon.address, 'com.foo.stock'))
     assert.deepEqual(data, { owner: 'ada' })
     assert.equal(methods.plain?.schema, null)

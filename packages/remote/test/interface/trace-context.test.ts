@@ -11,7 +11,7 @@ const entries = (count: number, length: number, name: string = 'k'): string[] =>
   Array.from({ length: count }, (_, index) => `${name}${index}=`.padEnd(length, 'v'))
 
 describe('W3C Trace Context', () => {
-  it('forwards a traceparent of version 00 as it is, and one of a later version as version 00', () => {
+  it('forwards a version 00 traceparent unchanged, and downgrades later versions to 00', () => {
     assert.deepEqual(readTraceContext({ traceparent }), { traceparent })
     assert.deepEqual(readTraceContext({ traceparent: `00-${IDS}-03` }), { traceparent: `00-${IDS}-03` })
     for (const later of [`01-${IDS}-01`, `cc-${IDS}-01-what-comes-later`, `fe-${IDS}-ff-`])
@@ -46,7 +46,7 @@ describe('W3C Trace Context', () => {
     for (const none of ['', undefined, 7]) assert.equal(stateOf(none), undefined)
   })
 
-  it('shortens a longer tracestate by dropping entries over 128 characters first, then the last ones', () => {
+  it('shortens a tracestate over 512 characters by dropping entries over 128 characters, then trailing entries', () => {
     const short = entries(10, 60)
     assert.equal(stateOf(short.join()), short.slice(0, 8).join())
     const [long = '', other = ''] = entries(2, 200, 'long')

@@ -23,7 +23,7 @@ describeEtcd('names in etcd', function (etcd) {
     return etcd().ask('kv/range', { key, range_end }) as Promise<Range>
   }
 
-  it('are renewed without a write, through any nameserver', async () => {
+  it('are renewed through any nameserver without creating a new etcd revision', async () => {
     const [one, other] = [await etcd().fresh(), await etcd().open()]
     await register(one, 'a')
     await until(() => other.get('a') !== undefined)
@@ -44,7 +44,7 @@ describeEtcd('names in etcd', function (etcd) {
     for (const each of [one, other]) await each.close()
   })
 
-  it('are stored with a one-day lease, for nameservers that expect a write on each renewal', async () => {
+  it('are stored with a one-day lease field, for compatibility with nameservers that expect a write on each renewal', async () => {
     const store = await etcd().fresh()
     await register(store, 'a')
     const { lease } = JSON.parse(atob((await all()).kvs[0]?.value ?? '')) as NameRecord
@@ -134,7 +134,7 @@ describeEtcd('names in etcd', function (etcd) {
       for (const each of [store, other]) await each.close()
     })
 
-    it('are registered while a member dies', async () => {
+    it('can be registered while one member is killed', async () => {
       const store = await open(...members)
       const names = Array.from({ length: 200 }, (_, index) => `service ${index}`)
       const registered = Promise.all(names.map((each) => register(store, each)))

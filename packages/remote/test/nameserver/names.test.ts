@@ -217,14 +217,14 @@ describe('a nameserver', () => {
     )
   })
 
-  it('reports that no service provides an interface, or waits for one with lookupDelay', async () => {
+  it('makes locate() reject if no service provides an interface, or wait if lookupDelay is set', async () => {
     await assert.rejects(com.locate('com.foo.who'), ServiceNotFound)
     const waiting = com.locate<Who>('com.foo.who', { lookupDelay: 60_000 })
     await service('/com/foo/who/1')
     assert.equal(await (await waiting).who(), '/com/foo/who/1')
   })
 
-  it('removes a service when it closes or its lease expires', async () => {
+  it('removes a service when the service closes or its lease expires', async () => {
     const daemon = await service('/com/foo/who/1')
     await daemon.close()
     assert.equal(await com.nameserver().count(), 0)
@@ -262,7 +262,7 @@ describe('a nameserver', () => {
     }
   })
 
-  it('gets services to register again at once after it restarts empty', async () => {
+  it('has its services register again at once after it restarts empty', async () => {
     const address = `ipc://${join(folder(), 'names')}`
     const first = also(await Nameserver.start({ address }))
     await service('/com/foo/who/1', { nameserver: address, lease: 3_600_000 })
@@ -272,7 +272,7 @@ describe('a nameserver', () => {
     assert.equal(await who.who(), '/com/foo/who/1')
   })
 
-  it('rejects a taken name with AccessDenied, or with NameTaken if safe is set', async () => {
+  it("rejects a name that is already registered with AccessDenied, or with NameTaken if 'safe' is set", async () => {
     await service('/com/foo/who/1')
     const nameserver = com.nameserver()
     const take = (options: object) => async () =>
@@ -298,7 +298,7 @@ describe('a nameserver', () => {
     await take('one')
   })
 
-  it('reassigns a name if its previous owner is unreachable', async () => {
+  it("reassigns a name if the name's previous owner is unreachable", async () => {
     const killed = 'tcp://127.0.0.1:1'
     await com.nameserver().register(killed, ['com.foo.who'], '/com/foo/who/1', { boot: 'killed' })
     const { address } = await service('/com/foo/who/1')
@@ -418,7 +418,7 @@ describe('a nameserver', () => {
     assert.equal(await busy.who(), '/com/foo/who/3')
   })
 
-  it('is not needed by connected clients, which fail over when a service closes', async () => {
+  it('can be down while clients that have already located an interface fail over between its services', async () => {
     const one = await service('/com/foo/who/1')
     const two = await service('/com/foo/who/2')
     const who = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
@@ -433,7 +433,7 @@ describe('a nameserver', () => {
     assert.equal(two.statistics.malformed, 0)
   })
 
-  it('does not delay lookups or shutdowns after it has closed', async () => {
+  it('does not delay lookups or daemon shutdowns after it has closed, if a second nameserver is running', async () => {
     const other = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const nameserver = [names.address, other.address]
     const daemons = []
@@ -460,7 +460,7 @@ describe('a nameserver', () => {
     assert.equal((await both.lookup('com.foo.who')).length, 0)
   })
 
-  it('is retried soon if it refuses a registration, and a warning gives the reason', async () => {
+  it('causes a RegistrationWarning when it refuses a registration, and the daemon keeps retrying', async () => {
     await com.nameserver().register(names.address, ['x'], '/com/foo/who/1')
     const warned = once(process, 'warning')
     const daemon = await start({ service: '/com/foo/who/1', nameserver: names.address, grace: 100 })
@@ -477,7 +477,7 @@ describe('a nameserver', () => {
     assert.equal(await who.who(), 'ada')
   })
 
-  it('may start after its services, which keep retrying until they close', async () => {
+  it('may start after its services, which keep trying to register until they are closed', async () => {
     const warnings: Error[] = []
     const note = (warning: Error): number => warnings.push(warning)
     process.on('warning', note)
@@ -499,7 +499,7 @@ describe('a nameserver', () => {
     assert(warnings.every((each) => each.name === 'RegistrationWarning'))
   })
 
-  it('does not delay a shutdown if it was never reached', async () => {
+  it('does not delay daemon.close() if the nameserver was never reached', async () => {
     const daemon = await start({ nameserver: [await freeAddress(), names.address] })
     daemon.provide('com.foo.who', { who: () => 'ada' })
     await until(async () => (await com.lookup('com.foo.who')).length > 0)
@@ -529,7 +529,7 @@ describe('a nameserver', () => {
     }
   })
 
-  it('is not queried to print a proxy, and an unsendable one-way call causes no unhandled rejection', async () => {
+  it('is not queried by String(proxy), and an unserialisable one-way call that awaits a lookup causes no unhandled rejection', async () => {
     const rejections: unknown[] = []
     const note = (reason: unknown): number => rejections.push(reason)
     process.on('unhandledRejection', note)
@@ -548,7 +548,7 @@ describe('a nameserver', () => {
     assert.deepEqual(rejections, [])
   })
 
-  it('is skipped for the next one in the list if it is down', async () => {
+  it("is skipped for the next one in the 'nameserver' list if it is down", async () => {
     await service('/com/foo/who/1')
     const patient = context({ nameserver: ['tcp://127.0.0.1:1', names.address], connectTimeout: 2000 })
     assert.equal(await (await patient.locate<Who>('com.foo.who')).who(), '/com/foo/who/1')

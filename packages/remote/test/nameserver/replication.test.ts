@@ -80,7 +80,7 @@ describe('replication between nameservers', () => {
     assert.deepEqual(one.get('a')?.version, three.get('a')?.version)
   })
 
-  it('propagates deletions, also to a nameserver that has seen only the registration', async () => {
+  it('propagates deletions, even to a nameserver that still holds the old registration', async () => {
     const [one, two, three] = [make(), make(), make()]
     await one.put('a', () => draft('first'))
     await tell(one, two)
@@ -225,7 +225,7 @@ describe('peered nameservers', () => {
     }
   })
 
-  it('load the records of their peers at startup, before they reply', async () => {
+  it("load their peers' records at startup, before replying to any request", async () => {
     const com = context()
     await start('a', [])
     await batch(ask(com, 'a'), (a) =>
@@ -268,7 +268,7 @@ describe('peered nameservers', () => {
     )
   })
 
-  it('let a watcher fail over to the next one without duplicate events', async () => {
+  it('let watch() fail over to another nameserver without duplicate events', async () => {
     const one = await start('a', ['b'])
     const two = await start('b', ['a'])
     await until(() => one.peers.heard === 1 && two.peers.heard === 1)

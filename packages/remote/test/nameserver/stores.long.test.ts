@@ -57,7 +57,7 @@ function defineStoreTests(open: () => Promise<Store>): void {
     assert.deepEqual(changes, ['registered', 'changed', 'gone'])
   })
 
-  it('writes conditionally only if the record is unchanged', async () => {
+  it('applies a conditional put() or delete() only if the stored record matches the expected one', async () => {
     const [first, second] = [1, 2].map((count) => record('a', { version: { epoch: 1, count, origin: '' } }))
     assert(first && second)
     assert.equal(await store.put(first, null), true)
@@ -174,7 +174,7 @@ describe('JournalStore', function () {
     await store.close()
   })
 
-  it('rejects a huge file that is not a journal by its first bytes', async () => {
+  it('rejects a 3 GiB file that is not a journal with EBADMSG, without reading all of it', async () => {
     writeFileSync(path(), 'a film')
     // The file is larger than Node can read at once
     truncateSync(path(), 3 * 2 ** 30)
@@ -190,7 +190,7 @@ describe('JournalStore', function () {
     assert.deepEqual(readdirSync(folder()), ['names'])
   })
 
-  it('is locked against a second open, through any path', async () => {
+  it('rejects a second open() with ELOCKED, even through a symlink or a differently spelt path', async () => {
     const store = await JournalStore.open(path())
     symlinkSync(path(), join(folder(), 'other'))
     for (const each of [path(), join(folder(), 'other'), `${folder()}/./names`])
@@ -233,7 +233,7 @@ describe('JournalStore', function () {
     await store.close()
   })
 
-  it('ignores a lock from an earlier boot, even if its pid is in use', async () => {
+  it('ignores a lock file from an earlier boot, even if the recorded pid is in use', async () => {
     const store = await JournalStore.open(path())
     const lock = readFileSync(`${path()}.lock`, 'utf8')
     await store.close()
@@ -298,7 +298,7 @@ describeEtcd('EtcdStore', function (etcd) {
     for (const each of stores) await each.close()
   })
 
-  it('notifies all watchers, and expires a record even after its nameserver has closed', async () => {
+  it('notifies all watchers, and expires a record even after the store that wrote it has closed', async () => {
     const [one, other] = [await etcd().fresh(), await etcd().open()]
     const seen: string[] = []
     other.watch(({ type, record: { service } }) => seen.push(`${type} ${service}`))

@@ -95,7 +95,7 @@ describe('errors that cannot be converted to a string or serialised', () => {
     ['circular', /^round$/],
   ]
 
-  it('still reject the call, also in a batch', async () => {
+  it('still make the call reject, whether it is a single call or part of a batch', async () => {
     for (const [name, message] of told)
       await assert.rejects(async () => proxy[name](WITHOUT_TEXT), { name: 'RemoteError', message })
     // The reply to a batch is encoded as one value, so this error would make the whole batch fail
@@ -104,7 +104,7 @@ describe('errors that cannot be converted to a string or serialised', () => {
     assert(settled.every((each) => each.status === 'rejected'))
   })
 
-  it('end the stream that throws them', async () => {
+  it("make the reader's loop reject if a stream's generator throws them", async () => {
     const daemon = await start()
     daemon.provide('com.foo.counter', {
       async *count(): AsyncGenerator<number> {
@@ -120,14 +120,14 @@ describe('errors that cannot be converted to a string or serialised', () => {
     assert.deepEqual(seen, [1])
   })
 
-  it('reject the client if the handshake throws them', async () => {
+  it("make the client's call reject if the daemon's handshake function throws them", async () => {
     const daemon = await start({ handshake: failures.fleeting })
     daemon.provide('com.foo.failures', failures)
     const refused = context().connect<typeof failures>(daemon.address, 'com.foo.failures')
     await assert.rejects(async () => refused.circular(), /cannot be sent/)
   })
 
-  it('are also reported to ZeroJSON 1.0 peers', async () => {
+  it('are reported to ZeroJSON 1.0 clients with code 1', async () => {
     const request = new Request({ linger: 0 })
     request.connect(address)
     try {

@@ -65,7 +65,7 @@ describe('the custom properties of an error', () => {
       (error: RemoteError) => error,
     )
 
-  it('arrive in fields, and on the error itself if the name is not taken', async () => {
+  it('arrive in error.fields, and directly on the error unless the name clashes with an existing property', async () => {
     const found = await failure('status')
     assert.deepEqual(found.fields, { status: 404, details: { id: 7, at: new Date(0) } })
     assert.equal(found.status, 404)
@@ -78,7 +78,7 @@ describe('the custom properties of an error', () => {
     assert.deepEqual((await failure('elsewhere')).fields, { status: 400 })
   })
 
-  it('can be collections and dates, also from another realm', async () => {
+  it('can be collections and dates, including those from another realm', async () => {
     const values = new Map<string, unknown>([
       ['name', new Set(['short'])],
       ['pattern', '/a+/'],
@@ -87,7 +87,7 @@ describe('the custom properties of an error', () => {
     assert.deepEqual((await failure('collections')).fields, { at: new Date(1), fields: values })
   })
 
-  it('arrive for a thrown plain object, which the message describes', async () => {
+  it('arrive if a plain object is thrown, and the error message describes that object', async () => {
     const { message, fields, type } = await failure('object')
     assert.match(message, /status: 404, reason: 'missing'/)
     assert.deepEqual([fields, type], [{ status: 404, reason: 'missing' }, 'object'])

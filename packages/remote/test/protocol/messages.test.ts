@@ -3,15 +3,15 @@ import { BadRequest } from '../../src/common/errors.ts'
 import { COMMANDS, parseCommand, quoteName, unpack } from '../../src/protocol/messages.ts'
 import { toAddressKey } from '../../src/server/client-sessions.ts'
 
-describe('frames', () => {
-  it('are parsed as commands only on an exact match', () => {
+describe('message framing', () => {
+  it('parseCommand() accepts only an exact command name', () => {
     for (const each of COMMANDS) assert.equal(parseCommand(Buffer.from(each)), each)
     for (const each of ['', 'call', 'CAL', 'CALLS', '\0CALL', 'CALL\0', '\0\0OK', 'CANCELL', 'ÿÿÿÿ'])
       assert.equal(parseCommand(Buffer.from(each, 'latin1')), undefined, JSON.stringify(each))
     assert.throws(() => unpack([Buffer.from('\0CALL'), Buffer.from('{}')]), BadRequest)
   })
 
-  it('quote names like JSON.stringify, also after thousands of different names', () => {
+  it('quoteName() matches JSON.stringify(), even after thousands of different names', () => {
     const names = [
       'add',
       'say "hi"',
@@ -23,7 +23,7 @@ describe('frames', () => {
     for (const each of [...names, ...names]) assert.equal(quoteName(each), JSON.stringify(each))
   })
 
-  it('distinguish clients, whatever routing ids they choose', () => {
+  it('toAddressKey() gives distinct keys to distinct routing envelopes', () => {
     const empty = Buffer.alloc(0)
     const addresses = [
       [Buffer.from([0, 1, 2, 3, 4]), empty],

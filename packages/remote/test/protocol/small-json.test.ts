@@ -14,7 +14,7 @@ function tryJsonParse(json: string): unknown {
 }
 
 describe('the fast path for small JSON', () => {
-  it('parses like JSON.parse, or falls back to it', () => {
+  it('gives the same result as JSON.parse() for any input that it accepts', () => {
     fc.assert(
       fc.property(fc.json(), (json) => {
         const value = read(json)
@@ -51,7 +51,7 @@ describe('the fast path for small JSON', () => {
       assert.deepStrictEqual(read(JSON.stringify(header)), header)
   })
 
-  it('falls back for input that it could misread', () => {
+  it('declines unusual or invalid input, such as floats, escapes and __proto__ keys', () => {
     for (const json of [
       '01',
       '-0',

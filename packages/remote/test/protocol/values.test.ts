@@ -21,8 +21,8 @@ function roundTrip(value: unknown): unknown {
   ).decode(JSON.parse(json))
 }
 
-describe('values', () => {
-  it('take little memory if their keys are numbers', () => {
+describe('encoded values', () => {
+  it('take little memory for objects with numeric keys', () => {
     const values = JSON.parse(`[${Array(20_000).fill('{"1000":0}')}]`) as Record<string, number>[]
     for (const each of values) each[1000] = Number.NaN
     const before = process.memoryUsage().heapUsed
@@ -61,7 +61,7 @@ describe('values', () => {
     )
   })
 
-  it('may use each attachment only once, which prevents memory amplification', () => {
+  it('are rejected with BadRequest if they use an attachment twice, which would amplify memory use', () => {
     const attachments = [Buffer.alloc(8), Buffer.alloc(8)]
     const decode = (json: string): unknown => new Decoder(attachments, NO_REFERENCES).decode(JSON.parse(json))
     assert.throws(
@@ -90,7 +90,7 @@ describe('values', () => {
     assert(Buffer.isBuffer(roundTrip(Buffer.from('x'))))
   })
 
-  it('of registered classes arrive as instances', () => {
+  it('are decoded as instances of their class if registerType() has registered it', () => {
     class Point {
       readonly x: number
       constructor(x: number) {

@@ -37,7 +37,7 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     uri = await python().run('serve()')
   })
 
-  it('fails one call after the daemon has ended the session', async () => {
+  it('rejects one call with SessionExpired after the daemon closes the connection, then starts a new session', async () => {
     const lab = client().proxy<Lab>(uri)
     const hangUp = async (): Promise<void> => {
       await lab.run('notes.append(api.current_context.client.sock)')
@@ -78,7 +78,7 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     assert.deepEqual(parts.slice(0, 2), ['one', 'two'])
   })
 
-  it("reads NumPy's floats and strings, and reports unknown text from serpent", async () => {
+  it('decodes NumPy floats and strings, and rejects a repr from serpent that it cannot parse', async () => {
     const lab = client().proxy<Lab>(uri)
     await python().run("def shown(text): return type('Shown', (float,), {'__repr__': lambda _: text})()")
     const texts = ['np.float64(1.5)', 'np.float64(-inf)', 'np.float64(1e-07)', "np.str_('a)')"]
@@ -87,7 +87,7 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     await assert.rejects(lab.run("shown('Metres(3)')"), /serpent has written 'Metres'.*json or msgpack/)
   })
 
-  it('calls a method named introspect, and gives a message to an exception without arguments', async () => {
+  it('can call a remote method named introspect, and keeps the message of an exception without arguments', async () => {
     await python().run(`@api.expose
 class Odd:
     def introspect(self): return 'mine'
@@ -166,7 +166,7 @@ class Odd:
         assert.equal(await lab.count(), 5)
       })
 
-      it('sends and receives values, also compressed', async () => {
+      it('round-trips values, including with compression', async () => {
         const numbers = [0, -0, -33, 2 ** 40, 0.1, 1e21, 2 ** 53, Number.NaN, -1 / 0, 2n ** 63n, -(2n ** 70n)]
         const texts = ['', '\ufeff\'"\\\n\0\x7f\u2028é😀'.repeat(50)]
         const values = [
@@ -223,7 +223,7 @@ class Odd:
         assert.deepEqual(new Date(time as string), new Date(1e12))
       })
 
-      it('reports exceptions', async () => {
+      it('converts Python exceptions to errors with type, message, data, fields and traceback', async () => {
         const error = (await lab
           .run("e = ValueError('bad', 2); e.unit = 'mm'; raise e")
           .catch((each: unknown) => each)) as RemoteError
@@ -325,7 +325,7 @@ class Odd:
     assert.equal(await next, 1)
   })
 
-  it('releases a connection only after earlier calls finish', async () => {
+  it('closes the connection on release() only after earlier calls have finished', async () => {
     const lab = client().proxy<Lab>(uri)
     const before = [lab.count(), lab.count()]
     release(lab)
@@ -357,7 +357,7 @@ class Odd:
     assert.equal(isKept, false)
   })
 
-  it('sends queued one-way calls when it closes, and rejects other calls', async () => {
+  it('sends queued one-way calls on close(), and rejects all other pending calls', async () => {
     const pyro = client()
     const [lab, busy] = [pyro.proxy<Lab>(uri), pyro.proxy<Lab>(uri)]
     await ping(lab)
@@ -379,7 +379,7 @@ class Odd:
     assert.match(String(warnings[0]), /^A one-way call may not have arrived: "MethodNotFound/)
   })
 
-  it('sends its handshake only to the daemon that the user specified', async () => {
+  it('sends handshake data only to the daemon that the user specified, not to daemons of returned proxies', async () => {
     const guarded = await python().run('notes.clear(); serve(Lab, Guarded)')
     await assert.rejects(client().proxy<Lab>(guarded).count(), {
       name: 'AccessDenied',
@@ -394,7 +394,7 @@ class Odd:
     await assert.rejects(client({ handshake: { check } }).proxy<Lab>(uri).count(), assert.AssertionError)
   })
 
-  it('refuses unknown objects, and replies that are too large', async () => {
+  it('rejects with ServiceNotFound for an unknown object, and with TooLarge for a reply above maxMessageSize', async () => {
     await assert.rejects(client().proxy<Lab>(uri.replace('obj_', 'no')).count(), { name: 'ServiceNotFound' })
     const lab = client({ maxMessageSize: 5000 }).proxy<Lab>(uri)
     for (const compression of ['True', 'False']) {
@@ -421,7 +421,7 @@ class Odd:
     await assert.rejects(lab.count(), { name: 'ServiceNotFound' })
   })
 
-  it('creates proxies that a daemon can provide and return', async () => {
+  it('creates proxies that a czmq daemon can pass to provide() or return from a method', async () => {
     const python = client().proxy<Lab>(uri)
     const front = await daemon()
     front.provide('com.lab', python)

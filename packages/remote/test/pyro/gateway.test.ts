@@ -136,7 +136,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     return gateway
   }
 
-  it('offers special methods, rest parameters, floats and tuples', async () => {
+  it('supports Python special methods such as __len__, rest parameters, floats and tuples', async () => {
     const gateway = await start()
     const validate = (value: unknown) => (Array.isArray(value) && value[0] === 3 ? { value } : { issues: [] })
     const result: Schema = { '~standard': { version: 1, vendor: 'test', validate } }
@@ -242,7 +242,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       })
     })
 
-  it('uses one session per proxy, and ends it after its one-way calls finish', async () => {
+  it('uses one session per proxy, and ends the session only after pending one-way calls have finished', async () => {
     await start()
     await expect('other = proxy(uri); shop.count(), shop.count(), other.count()', '(1, 2, 1)')
     await python().run(
@@ -273,7 +273,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
       await waitForEvent('second')
     })
 
-  it('counts a connection towards the limit until its calls finish', async () => {
+  it("counts a closed connection towards maxConnections until that connection's calls finish", async () => {
     await start({ maxConnections: 1 }, { maxInFlight: 1 })
     const isAccepted = async (): Promise<boolean> => (await python().run('shop._pyroBind()')) === 'True'
     await python().run("shop.queue('first'); shop.queue('second'); shop._pyroRelease()")
@@ -314,7 +314,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     )
   })
 
-  it('combines positional and keyword arguments, even if an optional one comes first', async () => {
+  it('combines positional and keyword arguments, even if an optional parameter comes first', async () => {
     await start()
     await expect("proxy(uri.replace('shop', 'secret')).list(7, 8, c=9)", '[7, 8, 9]')
   })
@@ -354,7 +354,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await expect("shop._pyroInvoke('list', [], {}, objectId='com.foo.secret')", /^SecurityError/)
   })
 
-  it('rejects callers without its key', async () => {
+  it('rejects callers whose handshake lacks the gateway key', async () => {
     const key = 'a key of some length'
     await start({ key })
     for (const each of ["'hello'", "{'key': 'wrong'}"])
@@ -413,7 +413,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     assert(!events.includes('denied'))
   })
 
-  it('enforces its limits, and refuses marshal and blobs', async () => {
+  it('enforces maxMessageSize and maxConnections, and refuses the marshal serializer and SerializedBlob', async () => {
     await start({ maxMessageSize: 10_000, maxConnections: 1 })
     await expect(
       "shop._pyroSerializer = 'marshal'; shop.count()",
@@ -440,7 +440,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await withStoppedClock(() => expect('shop.count()', '2'))
   })
 
-  it('lets a running call finish when it is closed', async () => {
+  it('lets a running call finish after close()', async () => {
     const gateway = await start({ grace: 60_000 })
     let closed: Promise<void> | undefined
     com.use(async (call, next) => {

@@ -54,7 +54,7 @@ function valuesFor({ name }: Serializer): fc.Arbitrary<unknown> {
   })).value
 }
 
-describeWithPyro('the values that real serializers write', () => {
+describeWithPyro("values exchanged with Python's serializers", () => {
   const python = sharedPython()
   for (const serializer of Object.values(SERIALIZERS))
     it(`round-trip through ${serializer.name}`, async () => {
@@ -160,14 +160,14 @@ describe('the Pyro parsers', () => {
   })
 })
 
-describe('Pyro addresses, options and handshakes', () => {
+describe('Pyro input validation', () => {
   const { also, context } = useFixtures()
   const start = async (): Promise<PyroGateway> => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     return also(await PyroGateway.start({ context: context({ nameserver: names.address }) }))
   }
 
-  it('are validated', async () => {
+  it('rejects invalid URIs and options with a ConfigurationError', async () => {
     const wrong = { name: 'ConfigurationError' }
     for (const each of [
       'PYRO:a',
@@ -200,7 +200,7 @@ describe('Pyro addresses, options and handshakes', () => {
       await assert.rejects(PyroGateway.start({ context: com, ...each }), wrong)
   })
 
-  it('cannot point to localhost if a remote peer sends them', async () => {
+  it('refuses a loopback address that was received from another machine', async () => {
     const { port } = await start()
     const refused = { name: 'AccessDenied', message: /advertise localhost/ }
     assert.throws(() => checkNotLoopback({ path: 'socket' }), refused)
@@ -209,7 +209,7 @@ describe('Pyro addresses, options and handshakes', () => {
       await assert.rejects(dial({ host, port }, options), refused, host)
   })
 
-  it('need callbacks.host for a daemon on another machine', async () => {
+  it('requires callbacks.host to pass a callback to a daemon on another machine', async () => {
     const callbacks = also(new Callbacks({ maxMessageSize: 1, importerFor: () => () => null }))
     const connection = { socket: { remoteAddress: '192.0.2.1' } as Socket } as Connection
     await assert.rejects(
@@ -218,7 +218,7 @@ describe('Pyro addresses, options and handshakes', () => {
     )
   })
 
-  it('are refused if their header is invalid or they are too large', async () => {
+  it('refuses a handshake that has an invalid header or exceeds 64 KiB', async () => {
     const { port } = await start()
     const reply = async (bytes: Buffer): Promise<string> => {
       const socket = connect(port, '127.0.0.1')

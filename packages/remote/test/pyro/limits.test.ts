@@ -22,7 +22,7 @@ const message = (type: number, data: string): Buffer =>
 const handshake = (object: string): Buffer =>
   message(MESSAGE_TYPE.CONNECT, `{'handshake':'hello','object':'${object}'}`)
 
-describeWithPyro('the limits of a PyroGateway', () => {
+describeWithPyro('a PyroGateway at its limits', () => {
   const { also, daemon, context } = useFixtures()
   const python = sharedPython()
   const expect = (code: string, expected: string | RegExp): Promise<void> => python().expect(code, expected)
@@ -61,7 +61,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
 
   afterEach(() => python().run('api.config.reset()'))
 
-  it('reject a large call while incomplete calls use up the memory budget', async () => {
+  it('rejects a large call while partly received calls use up the memory budget', async () => {
     const gateway = await start({ maxMessageSize: 100_000 })
     const begun = message(MESSAGE_TYPE.CALL, ' '.repeat(100_000)).subarray(0, 100)
     const sockets = await Promise.all(
@@ -78,7 +78,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
     await expect("[desk.size('x' * 90_000) for _ in range(20)][-1]", '90000')
   })
 
-  it('end a connection whose large call has stalled', async () => {
+  it('closes a connection that stalls in the middle of a large call', async () => {
     const gateway = await start()
     const accepted: Socket[] = []
     const note = (message: unknown): void => void accepted.push((message as { socket: Socket }).socket)
@@ -91,7 +91,7 @@ describeWithPyro('the limits of a PyroGateway', () => {
     await until(() => socket.destroyed)
   })
 
-  it('count the decoded and decompressed arguments of a running call towards the memory budget', async () => {
+  it('counts the decoded and decompressed arguments of a running call towards the memory budget', async () => {
     await start({ maxMessageSize: 200_000 })
     await python().run(`api.config.COMPRESSION = True; api.config.SERIALIZER = 'msgpack'
 holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder.start()`)
@@ -101,13 +101,13 @@ holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder
     await expect("holder.join(); desk.size('x' * 90_000)", '90000')
   })
 
-  it('reject large calls from a caller without the key', async () => {
+  it('rejects calls above 64 KiB from a caller without the gateway key', async () => {
     await start({ key: 'a key of some length' })
     for (const each of ["'x' * 70_000", '[[]] * 2000'])
       await expect(`api.locate_ns('127.0.0.1', port).lookup(${each})`, /^MessageTooLargeError.*65536 bytes/)
   })
 
-  it('close the oldest of more than 1,000 unauthenticated connections, so that callers can still connect', async () => {
+  it('closes the oldest unauthenticated connection when there are more than 1,000, and accepts the new caller', async () => {
     const key = 'a key of some length'
     const gateway = await start({ key, maxConnections: 1 })
     const sockets: Socket[] = []
@@ -117,7 +117,7 @@ holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder
     assert.equal(sockets.filter((each) => each.destroyed).length, 1)
   })
 
-  it('allow 100 connections, and another one when one has ended', async () => {
+  it('refuses the 101st connection until an earlier connection closes', async () => {
     const gateway = await start()
     const sockets = await Promise.all(
       Array.from({ length: 100 }, () => connectAndSend(gateway, handshake('Pyro.NameServer'))),
@@ -127,7 +127,7 @@ holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder
     await until(async () => (await python().run("desk.size('')")) === '0')
   })
 
-  it('allow 100 streams for each connection, and another one when one has ended', async () => {
+  it('refuses the 101st stream of a connection until an earlier stream ends', async () => {
     await start()
     await expect(
       'streams = [desk.items() for _ in range(100)]; desk.items()',
@@ -139,7 +139,7 @@ holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder
     )
   })
 
-  it('do not exhaust the threads of a Python daemon, however many callbacks a service keeps', async () => {
+  it('does not exhaust the threads of a Python daemon, however many callbacks a service keeps', async () => {
     await start()
     await expect(
       `api.config.THREADPOOL_SIZE = 30; own = started(api.Daemon('127.0.0.1')); listeners = [Listener() for _ in range(60)]
@@ -167,14 +167,14 @@ describe("the limits of Pyro's sessions and connections", () => {
     return sessions
   }
 
-  it('keep the latest 10,000 references', () => {
+  it('a session keeps only its latest 10,000 references', () => {
     const [index, released] = [new Map(), [] as object[]]
     const references = new References(index, null, (each) => released.push(each))
     for (let each = 0; each <= 10_000; each++) references.export({ each }, caller.location)
     assert.deepEqual([index.size, released], [10_000, [{ each: 0 }]])
   })
 
-  it('keep references for 30 s after their last connection', () => {
+  it('a session keeps its references for 30 s after its last connection closes', () => {
     const sessions = newSessions()
     const session = new GatewaySession(sessions, greeting)
     mock.timers.enable({ apis: ['setTimeout'] })
@@ -194,7 +194,7 @@ describe("the limits of Pyro's sessions and connections", () => {
     }
   })
 
-  it('end the oldest of more than 1,000 idle sessions that hold references', async () => {
+  it('the oldest idle session with references is ended when there are more than 1,000', async () => {
     const sessions = newSessions()
     for (let each = 0; each <= 1000; each++) {
       const access = new GatewaySession(sessions, greeting).attach(caller, open)
@@ -205,7 +205,7 @@ describe("the limits of Pyro's sessions and connections", () => {
     assert.deepEqual([...sessions.references.values()][0]?.value, { each: 1 })
   })
 
-  it('pause reading while a message is handled, and then reply to all queued messages', async () => {
+  it('a connection pauses reading while it handles a message, then replies to all queued messages', async () => {
     const server = also(createServer().listen(0, '127.0.0.1'))
     await once(server, 'listening')
     const client = connect((server.address() as AddressInfo).port, '127.0.0.1')

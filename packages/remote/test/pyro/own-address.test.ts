@@ -7,7 +7,7 @@ const isRemotePeer = (remoteAddress: string, localAddress: string): boolean =>
   isRemote({ remoteAddress, localAddress } as Socket)
 
 describe('a Pyro peer', () => {
-  it('is local if it has any address of this machine', () => {
+  it('counts as local if its address belongs to any network interface of this machine', () => {
     assert.equal(isRemotePeer('192.0.2.7', '192.0.2.7'), false)
     assert.equal(isRemotePeer('192.0.2.8', '192.0.2.7'), true)
     for (const { address, family } of Object.values(networkInterfaces()).flatMap((each = []) => each))

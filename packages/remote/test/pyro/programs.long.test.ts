@@ -16,13 +16,13 @@ import { describeWithPyro, PYTHON, Python } from './python.ts'
 const ROOT = join(import.meta.dirname, '../..')
 const LONG_TIMEOUTS = { timeout: 60_000, connectTimeout: 60_000 }
 
-describeWithPyro('programs with Pyro5', () => {
+describeWithPyro('interoperation with Pyro5', () => {
   const { also, daemon, context } = useFixtures()
   const folder = freshFolder()
   const node = (file: string, ...args: string[]): Program => also(startTypeScript(join(ROOT, file), args))
   const page = readFileSync(join(ROOT, 'docs/python.md'), 'utf8')
 
-  it('appear verbatim in the documentation', () => {
+  it('the Python examples appear verbatim in the documentation', () => {
     for (const each of ['examples/laser.py', 'examples/stock_client.py'])
       assert(
         page.includes(`<!-- ${each} -->\n\`\`\`python\n${readFileSync(join(ROOT, each), 'utf8')}\`\`\``),
@@ -30,7 +30,7 @@ describeWithPyro('programs with Pyro5', () => {
       )
   })
 
-  it('call Python from a program and from the CLI', async () => {
+  it('the example program and the CLI can call a Python daemon', async () => {
     const uri = await also(new Program(PYTHON, [join(ROOT, 'examples/laser.py'), '0'])).readLine()
     const program = node('examples/calls-python.ts', uri)
     for (const line of ['moved to 3.0, fast: True', '0', '0.5']) assert.equal(await program.readLine(), line)
@@ -40,7 +40,7 @@ describeWithPyro('programs with Pyro5', () => {
     assert.equal(await command.waitForExit(), 0)
   })
 
-  it("call a service through the CLI's gateway, and list its names with nsc", async () => {
+  it("Python calls a service through 'czmq-remote pyro', and Pyro's nsc lists the service", async () => {
     const { address } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     assert.equal(await node('examples/service.ts', address).readLine(), 'the service is ready')
     const gateway = node('src/cli/main.ts', 'pyro', '--nameserver', address, '--pyro-port', '0')
@@ -59,7 +59,7 @@ describeWithPyro('programs with Pyro5', () => {
     assert.equal(await gateway.waitForExit(), 0)
   })
 
-  it('report a daemon that is full, or that exits', async () => {
+  it('PyroClient reports a daemon that has no free workers or has exited', async () => {
     const python = also(new Python())
     const pyro = also(new PyroClient(LONG_TIMEOUTS))
     const local = await python.run(`serve(Lab(), unixsocket='${join(folder(), 'socket')}')`)
@@ -73,7 +73,7 @@ describeWithPyro('programs with Pyro5', () => {
     await assert.rejects(lab.count(), { name: 'ServiceNotAvailable' })
   })
 
-  it('report that Pyro4 is unsupported, in both directions', async () => {
+  it('PyroClient and PyroGateway report that Pyro4 is unsupported', async () => {
     const python = also(new Python())
     const uri = await python.run("import Pyro4; started(Pyro4.Daemon('127.0.0.1')).uriFor('Pyro.Daemon')")
     await assert.rejects(also(new PyroClient(LONG_TIMEOUTS)).proxy<Lab>(uri).count(), {
@@ -84,7 +84,7 @@ describeWithPyro('programs with Pyro5', () => {
     await python.expect(`Pyro4.Proxy('${gateway.uri('any')}').count()`, /rejected: This is a Pyro5 daemon/)
   })
 
-  it('are not blocked by a connection without a handshake, which times out', async () => {
+  it('a connection that sends no handshake times out, and does not block other callers of the gateway', async () => {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const { port } = also(await PyroGateway.start({ context: context({ nameserver }), maxConnections: 1 }))
     const silent = connect(port, '127.0.0.1').resume()
@@ -94,7 +94,7 @@ describeWithPyro('programs with Pyro5', () => {
     await ended
   })
 
-  it('use TLS with client certificates in both directions', async () => {
+  it('TLS with client certificates works in both directions', async () => {
     const [keyFile, certFile] = [join(folder(), 'key.pem'), join(folder(), 'cert.pem')]
     const request =
       'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=test'.split(' ')

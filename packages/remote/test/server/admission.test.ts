@@ -78,7 +78,7 @@ describe('a handshake', () => {
     await assert.rejects(async () => old.count(), { code: 5, message: /requires a handshake/ })
   })
 
-  it('fails an in-process call if its data function throws, and leaks no timer', async () => {
+  it('makes an inproc call reject, without leaking a timer, if handshake.data() throws', async () => {
     const daemon = await start({ address: 'inproc://admission' })
     const data = (): never => {
       throw new Error('no credentials')
@@ -92,7 +92,7 @@ describe('a handshake', () => {
     assert.equal(added, 0)
   })
 
-  it('queues calls in order until it completes', async () => {
+  it('holds back calls until the handshake completes, then runs them in order', async () => {
     const { promise, resolve } = deferred()
     const daemon = await room(() => promise)
     const proxy = connect(daemon, context())

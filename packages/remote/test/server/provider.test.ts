@@ -54,7 +54,7 @@ describe('instances from an asynchronous factory', () => {
     daemon = await start()
   })
 
-  it('are awaited by all concurrent calls, and created again after a failure', async () => {
+  it('are shared by concurrent calls that wait for the factory, which runs again after a failure', async () => {
     daemon.provide('com.foo.users', Users, { create })
     const users = connect()
     const first = [users.find('Ada'), connect().find('Bob')]
@@ -135,7 +135,7 @@ describe('a class without decorators', () => {
     daemon = await start()
   })
 
-  it('exposes the members listed in the option methods, with one instance per session', async () => {
+  it("exposes the members listed in the 'methods' option, with one instance per session", async () => {
     const methods = { price: { idempotent: true }, itself: {}, limit: {} }
     daemon.provide('com.foo.stock', Stock, { instance: 'session', methods })
     Stock.made.length = 0
@@ -164,7 +164,7 @@ describe('a class without decorators', () => {
       await assert.rejects(async () => each(), { name: 'MethodNotFound' })
   })
 
-  it('does not expose members through one interface that only another interface lists', async () => {
+  it("exposes only each interface's own 'methods' if one instance is provided under several interfaces", async () => {
     const made = new Stock('one')
     const create = (): Stock => made
     const all = { methods: { price: {}, hidden: {}, itself: {} } }
@@ -185,13 +185,13 @@ describe('a class without decorators', () => {
     assert.throws(() => daemon.provide('com.foo.others', made), { message: /exposes nothing/ })
   })
 
-  it('has instances that are passed by reference after expose()', async () => {
+  it('has its instances passed by reference if they are marked with expose()', async () => {
     daemon.provide('com.foo.stocks', { open: (name: string) => expose(new Stock(name), { price: {} }) })
     const stocks = context().connect<{ open(name: string): Stock }>(daemon.address, 'com.foo.stocks')
     assert.equal(await stocks.open('new').price('A'), 'new: A in EUR')
   })
 
-  it('is rejected if the option methods lists a missing or forbidden member', () => {
+  it("is rejected if the 'methods' option lists a missing or forbidden member", () => {
     const refused: [methods: object, why: RegExp][] = [
       [{ prcie: {} }, /Stock has no method 'prcie'.*did you mean 'price'/],
       [{ toString: {} }, /Stock has no method 'toString'/],
@@ -210,7 +210,7 @@ describe('a class without decorators', () => {
 describe('an exposed object', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('causes a warning if it has options for an unknown method', async () => {
+  it("causes a warning if the 'methods' option names an unknown method", async () => {
     const daemon = await start()
     const warned = once(process, 'warning')
     daemon.provide('com.foo.adder', { add: () => 1 }, { methods: { addd: {}, _hidden: {} } as object })
@@ -218,7 +218,7 @@ describe('an exposed object', () => {
     assert.equal(await context().connect<{ add(): number }>(daemon.address, 'com.foo.adder').add(), 1)
   })
 
-  it('keeps its earlier method options unless they are overridden', async () => {
+  it('keeps the method options given to expose(), unless provide() overrides them', async () => {
     const adder = expose({ add: (a: number) => a }, { add: { doc: 'Adds', idempotent: true } })
     const daemon = await start()
     daemon.provide('com.foo.adder', adder, { methods: { add: { idempotent: false } } })

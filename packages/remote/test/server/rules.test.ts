@@ -214,7 +214,7 @@ describe('access control', () => {
     return { nameserver, as: (certificate: Certificate) => context({ nameserver, certificate }) }
   }
 
-  it('restricts who may register, look up and manage names and interfaces at a nameserver', async () => {
+  it('rules restrict which clients may register, look up and manage names and interfaces at a nameserver', async () => {
     const { as } = await secured({
       rules: [
         { allow: '*', keys: [admin.publicKey] },
@@ -250,7 +250,7 @@ describe('access control', () => {
     assert.equal(await as(admin).nameserver().unregister('/com/secret'), true)
   })
 
-  it("lets only the owner's key register a name again or move it", async () => {
+  it("only the owner's key may register a name again or change its address", async () => {
     const { as } = await secured({})
     const register = (who: Certificate, address: string) =>
       as(who).nameserver().register(address, ['com.stock'], '/com/stock')
@@ -261,7 +261,7 @@ describe('access control', () => {
     await assert.rejects(async () => as(admin).nameserver().unregister('/com/stock'), AccessDenied)
   })
 
-  it('restricts who may call each method of a daemon', async () => {
+  it('rules restrict which clients may call each method of a daemon', async () => {
     const made = await daemon({
       certificate: stock,
       rules: [
@@ -285,7 +285,7 @@ describe('access control', () => {
     await assert.rejects(async () => api(root).price(), AccessDenied)
   })
 
-  it('uses the users and roles from an authenticator', async () => {
+  it('rules match the users and roles that an authenticator returns', async () => {
     const people = new TokenAuthenticator({
       verify: (name, password) =>
         password === 'x' ? { name, roles: name === 'bob' ? ['trader'] : [] } : null,
@@ -311,7 +311,7 @@ describe('access control', () => {
     await assert.rejects(async () => (await api(null)).price(), AccessDenied)
   })
 
-  it('refuses to start with invalid rules, and leaks nothing', async () => {
+  it('invalid rules make Daemon.start() and Nameserver.start() reject, and leak nothing', async () => {
     const rules = [{ allow: 'cal' as never }]
     await assert.rejects(Daemon.start({ address: 'tcp://127.0.0.1:*', rules }), ConfigurationError)
     for (const each of [rules, [{ deny: 'lookup' as const, users: ['eve'] }]])

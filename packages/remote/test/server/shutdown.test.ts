@@ -70,7 +70,7 @@ describe('a draining daemon', () => {
     assert.deepEqual(totals, [42, 42])
   })
 
-  it('refuses calls on objects if only the closing call and later one-way calls are running', async () => {
+  it('rejects a call on a remote object with Moved if only the call that awaits close() and later one-way calls are running', async () => {
     const { gate, draining, shop } = await start()
     const order = await shop.order()
     const stopped = shop.stop()
@@ -84,7 +84,7 @@ describe('a draining daemon', () => {
     await stopped
   })
 
-  it('refuses calls on objects if their session has no earlier call running', async () => {
+  it("rejects a call on a remote object with Moved if the caller's session has no running call", async () => {
     const { service, shop } = await start()
     const order = await shop.order()
     void service.close()

@@ -94,7 +94,7 @@ describe('local variables in stack traces', () => {
     return error.remoteStack ?? ''
   }
 
-  it('are included on request, with secrets hidden under any variable name', async () => {
+  it("are included with stacks: 'variables', and secret values are hidden whatever the variable is named", async () => {
     const stack = await stackOf(await bankOf({ stacks: 'variables' }))
     const [, ...lines] = stack.slice(stack.indexOf('\n  variables:')).trim().split('\n')
     assert.equal(lines.length, 2, stack)
@@ -139,7 +139,7 @@ describe('local variables in stack traces', () => {
     )
   })
 
-  it('are not captured for other daemons, or after the daemon closes', async () => {
+  it("are not captured for a daemon without stacks: 'variables', or after the capturing daemon has closed", async () => {
     const daemon = await start({ stacks: 'variables' })
     assert.doesNotMatch(await stackOf(await bankOf({})), /variables:/)
     assert.equal(await stackOf(await bankOf({ stacks: false })), '')
@@ -181,7 +181,7 @@ describe('local variables in stack traces', () => {
     await until(areFreed(last))
   })
 
-  it("are enabled only by the option value 'variables'", async () => {
+  it("require stacks: 'variables', and Daemon.start() rejects an unknown value such as 'all'", async () => {
     await assert.rejects(Daemon.start({ address: 'inproc://x', stacks: 'all' as never }), ConfigurationError)
     await assert.rejects(Daemon.start({ address: 'nowhere', stacks: 'variables' }))
   })

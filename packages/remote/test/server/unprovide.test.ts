@@ -49,7 +49,7 @@ describe('a withdrawn interface', () => {
     return daemon
   }
 
-  it('is unregistered, and callers fail over or get an error if no provider is left', async () => {
+  it('is removed from the nameserver, and callers fail over to another provider or get an error if none is left', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const [one, two] = [await named(names, '/one'), await named(names, '/two')]
     const com = context({ nameserver: names.address })
@@ -126,7 +126,7 @@ describe('an interface that is provided after clients have connected', () => {
     return daemon
   }
 
-  it('keeps a session on one service, even if others also provide it', async () => {
+  it('has all calls of a session sent to one service, even if several services provide the interface', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const com = context({ nameserver: names.address })
     const both = [await counting(names, com), await counting(names, com)]

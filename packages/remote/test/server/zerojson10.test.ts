@@ -75,7 +75,7 @@ const call = (fields: object): string => JSON.stringify({ ...fields, version: '1
 const demo = (methodName: string, args: unknown = null): string =>
   call({ interface: 'org.pycom.demo', method: methodName, args })
 
-describe('ZeroJSON 1.0, frame by frame', () => {
+describe('a daemon that serves ZeroJSON 1.0', () => {
   const { daemon: start, also } = useFixtures()
   let daemon: Daemon
   let socket: Request
@@ -167,7 +167,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     assert.deepEqual(await ask('CALL', again), ['OK', `{"code":0,"result":2,"session_id":"${session_id}"}`])
   })
 
-  it('passes an attachment each way', async () => {
+  it('receives an attachment with the request, and sends an attachment with the reply', async () => {
     assert.deepEqual(await ask('CALL', demo('attach', {}), 'abc'), [
       'OK',
       '{"code":0,"result":{"size":3}}',
@@ -186,7 +186,7 @@ describe('ZeroJSON 1.0, frame by frame', () => {
     }
   })
 
-  it('defers calls while a client has unread replies, and eventually replies to all', async () => {
+  it('defers calls while a client has unread replies, and eventually replies to every call', async () => {
     const small = await start({ maxUnread: 1e6 })
     let made = 0
     const page = (): string => {
@@ -279,7 +279,7 @@ describe('calls to a ZeroJSON 1.0 service', () => {
 const interpreter = findPython()
 const pythonSuiteTitle = 'ZeroJSON 1.0 with a program in Python'
 
-describeWith('Python with the package zmq', interpreter !== null, pythonSuiteTitle, () => {
+describeWith('a ZeroJSON 1.0 peer written with pyzmq', interpreter !== null, pythonSuiteTitle, () => {
   const { daemon: start, context, also } = useFixtures()
 
   const peer = (...args: string[]): Program =>
@@ -341,7 +341,7 @@ describeWith('Python with the package zmq', interpreter !== null, pythonSuiteTit
     assert.equal((JSON.parse(second) as { result: number }).result, 2)
   })
 
-  it('registers at our nameserver, finds services there and can be found', async () => {
+  it('can register with a czmq nameserver, look up services and be looked up', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const server = peer('server')
     const address = await server.readLine()
@@ -377,7 +377,7 @@ describeWith('Python with the package zmq', interpreter !== null, pythonSuiteTit
     assert.deepEqual(await proxy.echo(1), { x: 1 })
   })
 
-  it('makes calls fail within their timeout after its server exits', async () => {
+  it("causes ServiceNotAvailable within the call's timeout if the peer's process has exited", async () => {
     const server = peer('server', await freeAddress())
     const address = await server.readLine()
     await server.close()

@@ -47,7 +47,7 @@ describe('release messages', () => {
     assert.deepEqual(again(releases), [])
   })
 
-  it('do not pile up on an idle connection, which requests one confirmation at a time', async () => {
+  it('do not pile up on an idle connection, and only one confirmation request is pending at a time', async () => {
     const releases = made()
     for (let each = 0; each < 100; each++) releases.send([`${each}`])
     assert.equal(asked, 1)

@@ -8,7 +8,7 @@ interface Numbers {
 describe('an iterable result', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('can be iterated before it arrives, whether it is a generator or a collection', async () => {
+  it('can be used in for await without awaiting the call first, whether it is a generator or a collection', async () => {
     const values = {
       *generator() {
         yield* [1, 2]

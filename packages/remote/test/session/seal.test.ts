@@ -71,7 +71,7 @@ describe('a sealed value', () => {
     assert.notEqual(answer.open(), answer.open())
   })
 
-  it('cannot contain references, and is rejected on opening if it is malformed', async () => {
+  it('cannot contain references, and open() throws if its content is malformed', async () => {
     const daemon = await start()
     daemon.provide('com.foo.box', { open: (box: Sealed<unknown>) => box.open(), pass: (box: unknown) => box })
     const box = context().connect<{ open(box: Sealed<unknown>): unknown }>(daemon.address, 'com.foo.box')
@@ -129,7 +129,7 @@ describe('a sealed value', () => {
     assert.deepEqual(await old.bytes(), Buffer.from(bytes))
   })
 
-  it('is not affected by changes to a previously opened copy', () => {
+  it('is not affected by changes to a value that open() returned earlier', () => {
     const original = { small: Buffer.alloc(1), large: new Uint8Array(2 ** 16), buffer: Buffer.alloc(2 ** 16) }
     const sealed = seal(original)
     for (const each of Object.values(sealed.open())) each.fill(7)

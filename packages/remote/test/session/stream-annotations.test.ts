@@ -22,14 +22,14 @@ describe('the annotations of a stream', () => {
     return context().connect<typeof files>(service.address, 'com.foo.files')
   }
 
-  it('arrive just before their item, and before the end', async () => {
+  it("are passed to the 'annotated' callback just before the item or stream end that they belong to", async () => {
     const seen: unknown[] = []
     const proxy = call(await connect(), { annotated: (each) => void seen.push({ ...each }) })
     for await (const each of proxy.read()) seen.push(each)
     assert.deepEqual(seen, [0, { part: Buffer.from([1]) }, 1, 2, { part: Buffer.from([3]) }, 3, { sum: 6 }])
   })
 
-  it('fail the read for which `annotated` throws', async () => {
+  it("make reading the stream reject if the 'annotated' callback throws", async () => {
     const seen: unknown[] = []
     const proxy = call(await connect(), { annotated: () => assert.fail('no room') })
     await assert.rejects(async () => {

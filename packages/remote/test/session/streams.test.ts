@@ -60,7 +60,7 @@ describe('streams', () => {
     assert.equal(Buffer.concat(blocks).toString('hex'), '01010202030304040505')
   })
 
-  it('report the error of a generator, including binary data', async () => {
+  it("reject with the generator's error, including binary values in error.data", async () => {
     const data = { sum: Buffer.from('abcd') }
     const streams = connect({
       *read() {
@@ -71,7 +71,7 @@ describe('streams', () => {
     await assert.rejects(collect(streams.read()), { message: 'the checksum is wrong', data })
   })
 
-  it('end with the return value of the generator, also when another service forwards them', async () => {
+  it("end with the generator's return value, even if another service forwards the stream", async () => {
     const streams = connect({
       async *load() {
         yield 'half'
@@ -202,14 +202,14 @@ describe('streams', () => {
       }
     }
 
-    it('fail at the client, after all items before it', async () => {
+    it('reject in a reading client after all earlier items have been delivered', async () => {
       const seen: unknown[] = []
       await assert.rejects(collect(connect({ points }).points(), seen), /no such point/)
       assert.equal(seen.length, 700)
       await until(() => ended === 1)
     })
 
-    it('fail at the service', async () => {
+    it("reject in a reading service, and close the client's generator", async () => {
       const streams = connect({
         count: async (items: AsyncIterable<unknown>) => (await collect(items)).length,
       })

@@ -24,7 +24,7 @@ describe('a subscriber of czmq:remote:call', () => {
     channel.asyncEnd.unsubscribe(end)
   })
 
-  it('can set the trace of every kind of call, and sees the address', async () => {
+  it("can set the trace of every kind of call, and receives the service's address", async () => {
     const daemon = await start()
     const seen: unknown[] = []
     const note = (): void => void seen.push(current().trace)
@@ -53,7 +53,7 @@ describe('a subscriber of czmq:remote:call', () => {
     ])
   })
 
-  it('sees the end of a one-way call that throws at once', async () => {
+  it('receives an end event with the error if a one-way call throws synchronously', async () => {
     const shop = context().connect<{ note(value: unknown): void }>((await start()).address, 'com.foo.shop')
     assert.throws(() => oneway(shop).note(Symbol()), /A symbol cannot be sent/)
     await until(() => ended[0]?.error instanceof TypeError)

@@ -32,7 +32,7 @@ describe('the key in an address', () => {
     assert.equal(await context().proxy<{ run(): 1 }>(`name:com.foo.x@${names.address}#${path}`).run(), 1)
   })
 
-  it('is reported without being printed if it is invalid, wherever an address is accepted', async () => {
+  it('causes an error that does not quote the key if it is invalid, in every API that takes an address', async () => {
     writeFileSync(join(folder(), 'other'), 'not a certificate')
     const cases = [
       [KEY.slice(0, 37), /not 40 characters of Z85: it has 37/],
@@ -61,11 +61,11 @@ describe('the key in an address', () => {
     }
   })
 
-  it('is not parsed from an inproc name', () => {
+  it("is not split off an inproc name that contains '#'", () => {
     assert.equal(uriOf(context().connect('inproc://a#1', 'com.foo.x')), 'com.foo.x@inproc://a#1')
   })
 
-  it('is not read from a file that a peer names', async () => {
+  it('is not read from a file if the address was received from a peer', async () => {
     const path = join(folder(), 'names')
     await Certificate.generate().save(path)
     const uri = `com.foo.x@inproc://a#${path}`

@@ -29,20 +29,23 @@ describe('a connector', () => {
   const { context, daemon } = useFixtures()
   const folder = freshFolder()
 
-  itWithFifos('reports a pending host name lookup, and connects when it finishes', async () => {
-    const service = await daemon()
-    service.provide('test.one', { one: () => 1 })
-    const address = service.address.replace('127.0.0.1', 'localhost')
-    const connect = (connectTimeout: number) =>
-      context({ connectTimeout, timeout: 60_000 }).connect<{ one(): number }>(address, 'test.one')
-    let patient: Promise<number> | undefined
-    await withBlockedPool(join(folder(), 'fifo'), async () => {
-      patient = connect(60_000).one()
-      await assert.rejects(connect(20).one(), {
-        name: 'ServiceNotAvailable',
-        message: `No service responds at ${address}: the lookup of its host name has not finished`,
+  itWithFifos(
+    'names a pending DNS lookup in its timeout error, and connects once the lookup finishes',
+    async () => {
+      const service = await daemon()
+      service.provide('test.one', { one: () => 1 })
+      const address = service.address.replace('127.0.0.1', 'localhost')
+      const connect = (connectTimeout: number) =>
+        context({ connectTimeout, timeout: 60_000 }).connect<{ one(): number }>(address, 'test.one')
+      let patient: Promise<number> | undefined
+      await withBlockedPool(join(folder(), 'fifo'), async () => {
+        patient = connect(60_000).one()
+        await assert.rejects(connect(20).one(), {
+          name: 'ServiceNotAvailable',
+          message: `No service responds at ${address}: the lookup of its host name has not finished`,
+        })
       })
-    })
-    assert.equal(await patient, 1)
-  })
+      assert.equal(await patient, 1)
+    },
+  )
 })

@@ -83,7 +83,7 @@ describe('discovery', () => {
       })
   })
 
-  it('ignores a forged announcement whose sender cannot prove the key', async () => {
+  it("ignores a forged announcement whose sender does not hold the nameserver's secret key", async () => {
     const honest = await start({ certificate: root })
     const evil = await start({ certificate: mallory, announce: false })
     const open = await start({ announce: false })
@@ -119,7 +119,7 @@ describe('discovery', () => {
     assert.deepEqual(await client('lan').list(), [])
   })
 
-  it('must have run before nameserver() is called', () => {
+  it('makes nameserver() throw a ConfigurationError until a nameserver has been found', () => {
     assert.throws(() => client('lan').nameserver(), ConfigurationError)
   })
 })

@@ -44,7 +44,7 @@ describe('messages with many attachments', function () {
   const { daemon: start, context } = useFixtures()
   const attachments = (count: number): Uint8Array[] => Array.from({ length: count }, () => new Uint8Array(1))
 
-  it('are rejected on both sides above the limit', async () => {
+  it('are rejected with TooLarge above MAX_ATTACHMENTS, as arguments and as results', async () => {
     const daemon = await start()
     daemon.provide('com.foo.store', { count: (all: Uint8Array[]) => all.length, make: attachments })
     const store = context().connect<{ count(all: Uint8Array[]): number; make(count: number): Uint8Array[] }>(
@@ -56,7 +56,7 @@ describe('messages with many attachments', function () {
     await assert.rejects(async () => store.make(MAX_ATTACHMENTS + 1), TooLarge)
   })
 
-  it('do not exceed the limit when stream items are grouped', async () => {
+  it('stay within MAX_ATTACHMENTS when several stream items are sent in one message', async () => {
     const daemon = await start()
     const make = function* (): Generator<Uint8Array[]> {
       for (let item = 0; item < 64; item++) yield attachments(MAX_ATTACHMENTS / 50)
@@ -69,11 +69,11 @@ describe('messages with many attachments', function () {
   })
 })
 
-describe('large frames', function () {
+describe('fragmentation of large frames', function () {
   this.timeout(180_000)
   const { daemon: start, context, also } = useFixtures()
 
-  it("restart the call's timeout with each part, in both directions", async () => {
+  it("restarts the call's timeout with each part, in both directions", async () => {
     const daemon = await start()
     daemon.provide('com.foo.store', { turn: (bytes: Uint8Array) => bytes })
     const { address, forwarder } = await startSlowForwarder(daemon.address)
@@ -85,7 +85,7 @@ describe('large frames', function () {
     assert(performance.now() - begin > 5000)
   })
 
-  it('are rejected above 64 MiB of JSON by default', async () => {
+  it('rejects a message above 64 MiB of JSON with TooLarge by default', async () => {
     const daemon = await start()
     daemon.provide('com.foo.text', { size: ({ length }: string) => length })
     const text = context().connect<{ size(text: string): number }>(daemon.address, 'com.foo.text')
@@ -93,7 +93,7 @@ describe('large frames', function () {
     await assert.rejects(async () => text.size('x'.repeat(65 * MEGABYTE)), { name: 'TooLarge', message })
   })
 
-  it('are split into parts and reassembled intact', () => {
+  it('splits a message into parts, and reassembles it intact', () => {
     const cases: [text: number, attachments: number[]][] = [
       [10, [MEGABYTE]],
       [10, [MEGABYTE + 1]],
@@ -138,7 +138,7 @@ describe('large frames', function () {
 
   const large = [Buffer.alloc(3 * MEGABYTE)]
 
-  it('let other messages overtake them, except messages that depend on them', () => {
+  it('lets independent messages overtake a fragmented message, and keeps dependent messages in order', () => {
     const call = pack('CALL', { id: 9, interface: 'a.b', method: 'm' })
     const free = [
       call,
@@ -169,7 +169,7 @@ describe('large frames', function () {
     for (const message of ordered) assert.deepEqual(sendAfterLarge(message, free), [[], free])
   })
 
-  it('are not affected by changes to the buffer after the reply is queued', () => {
+  it('sends the original bytes if the buffer is modified after the reply was queued', () => {
     const messages: Frame[][] = []
     const outgoing = new FragmentSender(
       (frames) => messages.push(frames.map((each) => Buffer.from(each as string))) > 0,
@@ -181,7 +181,7 @@ describe('large frames', function () {
     assert(reassemble(messages)?.attachments[0]?.equals(Buffer.alloc(3 * MEGABYTE, 1)))
   })
 
-  it('count as unsent if the connection is lost before their last part', () => {
+  it('reports a call as unsent if the connection is lost before the last part is sent', () => {
     const unsent: number[] = []
     const outgoing = new FragmentSender(
       () => true,
@@ -194,7 +194,7 @@ describe('large frames', function () {
     assert.deepEqual(unsent, [5, 7])
   })
 
-  it('are sent completely if an unrelated call or stream is cancelled', () => {
+  it('sends all parts of a message even if an unrelated call or stream is cancelled', () => {
     const cases = [
       [pack('CAST', { interface: 'a.b', method: 'm' }, large), { stream: 5 }],
       // Each side numbers its calls from 1. This is a reply to the peer's call 1
@@ -210,7 +210,7 @@ describe('large frames', function () {
     }
   })
 
-  it('fail their message if their parts are inconsistent or too large', () => {
+  it('rejects a message whose parts are inconsistent or too large', () => {
     const part = (header: object, size: number = 1): Frame[] => pack('PART', header, [Buffer.alloc(size)])
     const call = (parts: unknown): Frame[] => pack('CALL', { id: 1, parts }, [Buffer.alloc(0)])
     const first = { first: true, at: 0, size: 2 }
@@ -234,7 +234,7 @@ describe('large frames', function () {
     assert.equal(reassemble([part(first), part(first, 2), call([0])])?.attachments[0]?.length, 2)
   })
 
-  it('are rejected above maxMessageSize, without affecting other calls or the connection', async () => {
+  it('rejects a message above maxMessageSize, without affecting other calls or the connection', async () => {
     const daemon = await start({ maxMessageSize: 1000 })
     const gate = deferred()
     daemon.provide('com.foo.store', {
@@ -272,7 +272,7 @@ describe('large frames', function () {
     await assert.rejects(async () => old.size(Buffer.alloc(1001)), TooLarge)
   })
 
-  it('do not block heartbeats, however slow the connection is', async () => {
+  it('does not block heartbeats, however slow the connection is', async () => {
     const daemon = await start({ heartbeat: HEARTBEAT, maxMessageSize: 8 * MEGABYTE, grace: 90_000 })
     let calls = 0
     daemon.provide('com.foo.store', {
@@ -311,7 +311,7 @@ describe('large frames', function () {
     }
   })
 
-  it('from ZeroJSON 1.0 clients use a separate address without a heartbeat timeout', async () => {
+  it('is not needed by ZeroJSON 1.0 clients, which use legacyAddress, where there is no heartbeat timeout', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const daemon = await start({
       heartbeat: HEARTBEAT,

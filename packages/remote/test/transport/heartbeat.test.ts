@@ -49,7 +49,7 @@ describe('the option heartbeat', () => {
       assert.equal(await proxy.get(), 1)
     })
 
-  it('is rejected with a negative time', () => {
+  it('is rejected if its timeout is negative', () => {
     assert.throws(
       () => context({ heartbeat: { timeout: -1 } }),
       /'heartbeat.timeout' must be .* not negative/,
@@ -57,7 +57,7 @@ describe('the option heartbeat', () => {
   })
 })
 
-describe("a client's request for less frequent heartbeats", () => {
+describe('the heartbeat interval that a client requests', () => {
   const { also, daemon } = useFixtures()
 
   it('is clamped, and ignored unless it is a positive number', () => {
@@ -70,7 +70,7 @@ describe("a client's request for less frequent heartbeats", () => {
     [6000, 2000],
     [300, 1000],
   ] as const)
-    it(`asks for ${interval} ms when a daemon registers with a lease of ${lease} ms`, async () => {
+    it(`is ${interval} ms when a daemon registers with a lease of ${lease} ms`, async () => {
       using nameserver = new Router({ linger: 0 })
       const service = await daemon({ nameserver: await nameserver.bind('tcp://127.0.0.1:*'), lease })
       service.provide('test.one', { get: () => 1 })

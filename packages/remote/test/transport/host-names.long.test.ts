@@ -18,7 +18,7 @@ const START = `const { Context, Daemon, call } = require('@czmq/remote')
   const end = (text) => process.stdout.write(text, () => process.exit())`
 
 for (const { name } of TRANSPORTS)
-  describeWith('unshare or ip', canIsolate, `a client in a network of its own (${name})`, function () {
+  describeWith('unshare or ip', canIsolate, `a client in its own network namespace (${name})`, function () {
     this.timeout(180_000)
     const folder = freshFolder()
 
@@ -30,17 +30,17 @@ for (const { name } of TRANSPORTS)
       return (await promisify(execFile)('unshare', args, { timeout: 80_000 })).stdout
     }
 
-    it('tries each address of a name', async () => {
+    it('tries each address of a host name', async () => {
       const body = `await serve('tcp://127.0.0.6:2013'); return connect('tcp://many.test:2013').where()`
       assert.equal(await run('127.0.0.5 many.test\n127.0.0.6 many.test\n', body), 'tcp://127.0.0.6:2013')
     })
 
-    it('tries each address of a name with ZeroJSON 1.0, too', async () => {
+    it('tries each address of a host name with ZeroJSON 1.0', async () => {
       const body = `await serve('tcp://127.0.0.6:2013'); return connect('tcp://many.test:2013', { version: '1.0' }).where()`
       assert.equal(await run('127.0.0.5 many.test\n127.0.0.6 many.test\n', body), 'tcp://127.0.0.6:2013')
     })
 
-    it('resolves a name again while its old address does not respond', async () => {
+    it('resolves a name again if the previously resolved address does not respond', async () => {
       const body = `await serve('tcp://127.0.0.6:2013')
         const move = () => writeFileSync('/etc/hosts', '127.0.0.6 moved.test\\n')
         await new Promise((resolve) => require('node:net').createServer(move).listen(2013, '127.0.0.5', resolve))

@@ -8,7 +8,7 @@ import { useFixtures } from '../helpers/fixtures.ts'
 describe("a daemon's libzmq socket", () => {
   const { also } = useFixtures()
 
-  it('warns with the cause when an error stops it from receiving', async () => {
+  it('warns with the cause when an error stops its receive loop', async () => {
     const socket = also(
       await LibzmqServerSocket.listen({
         addresses: ['tcp://127.0.0.1:*'],

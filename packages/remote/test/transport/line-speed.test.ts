@@ -5,7 +5,7 @@ import { FragmentSender } from '../../src/transport/fragment-sender.ts'
 describe('frames of less than 1 MiB', () => {
   const photo = pack('CALL', { id: 1, interface: 'a.b' }, [Buffer.alloc(900_000)])
 
-  it('are sent in small, ordered parts until the connection speed is known, and again after a reconnection', () => {
+  it('are split into 16 KiB parts while the connection speed is unknown, including after a reconnection', () => {
     const sent: Frame[][] = []
     const sender = new FragmentSender((frames) => sent.push(frames) > 0)
     const largest = (): number =>

@@ -71,7 +71,7 @@ describe('URIs', () => {
     })
   })
 
-  it('from a daemon contain its advertised address and its key', async () => {
+  it('contain the advertised address and the public key when daemon.uriOf() creates them', async () => {
     const [certificate, own] = [Certificate.generate(), Certificate.generate()]
     const daemon = await start({ certificate, advertise: ['tcp://localhost:*', 'tcp://10.0.0.1:5'] })
     const adder = { add: (a: number, b: number) => a + b }
@@ -85,7 +85,7 @@ describe('URIs', () => {
     assert.equal(plain.uriOf('com.foo.adder'), `com.foo.adder@${plain.address}`)
   })
 
-  it('use the port of the TCP address, even if it is not the first address', async () => {
+  it("use the TCP port for an advertised wildcard port, even if the daemon's first address is not TCP", async () => {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const options = { nameserver, advertise: 'tcp://127.0.0.1:*' }
     const daemon = await start({ ...options, address: ['inproc://adder7', 'tcp://127.0.0.1:*'] })
@@ -116,7 +116,7 @@ describe('URIs', () => {
     assert.match(told.uriOf('com.foo.adder'), /^com\.foo\.adder@tcp:\/\/localhost:\d+$/)
   })
 
-  it('are resolved by the first call, and again if no service was found', async () => {
+  it('are resolved on the first call, and again on the next call if no service was found', async () => {
     const proxy = context({ nameserver: names.address }).proxy<Who>('name:com.late')
     await service('/x/1', [], ['com.lane'])
     await assert.rejects(proxy.who(), (error) => {

@@ -254,7 +254,7 @@ suite('direct sockets', () => {
     }
   })
 
-  it("echo the context of each PING, and disconnect after the peer's time to live", async () => {
+  it("echo each PING's context in a PONG, and disconnect once the peer's time to live has passed", async () => {
     const peer = plainPeer(
       await echoServer(),
       DEALER.opening,
@@ -264,7 +264,7 @@ suite('direct sockets', () => {
     for (const each of ['a', 'b', 'c']) assert.ok(peer.bytes.includes(encodeCommand('PONG', each)), each)
   })
 
-  it('disconnect a peer whose frame exceeds the limit', async () => {
+  it('disconnect a peer whose frame exceeds maxMessageSize', async () => {
     const peer = plainPeer(
       await echoServer(TCP, { maxMessageSize: 1 }),
       DEALER.opening,
@@ -283,7 +283,7 @@ suite('direct sockets', () => {
     await until(() => first.bytes.includes('one\x04\0end'))
   })
 
-  it('receive the last message before a reset, and then report the loss', async () => {
+  it('deliver the last message sent before a TCP reset, and then report the lost connection', async () => {
     const { peers, address } = await plainServer(ROUTER.opening)
     const { events, messages, ready } = client(address)
     await ready()
@@ -309,7 +309,7 @@ suite('direct sockets', () => {
     assert.equal(messages.length, taken)
   })
 
-  it('keep trying until the daemon listens', async () => {
+  it('retry connecting until the daemon listens', async () => {
     const address = `ipc://${folder()}/later`
     const { events, ready } = client(address)
     await until(() => events.includes('failed'))
@@ -338,7 +338,7 @@ suite('direct sockets', () => {
     await until(() => count === 500)
   })
 
-  it('are closed with a worker thread that is terminated', async () => {
+  it('are closed when their worker thread is terminated', async () => {
     const program = `require('@czmq/remote').Daemon.start({ address: '${TCP}' }).then((daemon) => {
       const { parentPort } = require('node:worker_threads')
       daemon.provide('com.foo.busy', { spin() { parentPort.postMessage(''); for (;;); } })

@@ -63,7 +63,7 @@ describe('a directory of certificates', () => {
     assert.deepEqual(read().skipped, ['loop: EISDIR'])
   })
 
-  itWithC('uses the first of two files with the same key, where C aborts', () => {
+  itWithC('uses the first of two files with the same key, whereas CZMQ aborts', () => {
     put('b', formatCertificate(KEY_A, { from: 'b' }))
     put('a', formatCertificate(KEY_A, { from: 'a' }))
     assert.equal(read().found.get(KEY_A)?.get('from'), 'a')

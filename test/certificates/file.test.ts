@@ -32,7 +32,7 @@ describe('a certificate file', () => {
     ['in UTF-16 without a mark', Buffer.from(text, 'utf16le'), /line 1 looks like UTF-16/],
   ]
   for (const [how, content, line] of refused)
-    it(`is refused with its path and line when it was saved ${how}`, () => {
+    it(`is refused with EBADMSG, naming the path and line, when it was saved ${how}`, () => {
       writeFileSync(path(), content)
       assert.throws(() => readCertificate(path()), { code: 'EBADMSG', message: line })
       assert.throws(() => readCertificate(path()), {
@@ -40,7 +40,7 @@ describe('a certificate file', () => {
       })
     })
 
-  it('may contain only the public key of a server', () => {
+  it('that contains only a bare key is accepted by readPublicKey, but not by readCertificate', () => {
     for (const content of [KEY, `${KEY}\n`, `\ufeff${KEY}\r\n`, Buffer.from(`\ufeff${KEY}\n`, 'utf16le')]) {
       writeFileSync(path(), content)
       assert.equal(readPublicKey(path()).publicKey, KEY)

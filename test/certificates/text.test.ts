@@ -10,7 +10,7 @@ function metadataIn(line: string): Record<string, string> {
   return Object.fromEntries(parseCertificate(Buffer.from(text, 'latin1')).metadata)
 }
 
-describe('the text of a certificate', () => {
+describe('parsing a certificate', () => {
   const accepted: [string, Record<string, string>][] = [
     ['    name = "Joe"', { name: 'Joe' }],
     ['    name = \'Joe "x"\' # comment', { name: 'Joe "x"' }],
@@ -28,7 +28,7 @@ describe('the text of a certificate', () => {
     ['    a = 1\0 garbage', { a: '1' }],
   ]
   for (const [line, metadata] of accepted) {
-    it(`yields ${JSON.stringify(metadata)} for ${JSON.stringify(line)}`, () => {
+    it(`reads the metadata ${JSON.stringify(line)} as ${JSON.stringify(metadata)}`, () => {
       assert.deepEqual(metadataIn(line), metadata)
     })
   }
@@ -48,19 +48,19 @@ describe('the text of a certificate', () => {
     [`    name = ${'x'.repeat(509)}`, /at most 512 bytes/],
   ]
   for (const [line, message] of refused) {
-    it(`is refused with ${JSON.stringify(line).slice(0, 40)}`, () => {
+    it(`throws for the metadata ${JSON.stringify(line).slice(0, 40)}`, () => {
       assert.throws(() => metadataIn(line), { message })
     })
   }
 
-  it('is refused with a line number if an unquoted key contains #', () => {
+  it('throws with the line number if an unquoted key contains #', () => {
     const text = Buffer.from(`curve\n    public-key = ${KEY.slice(0, -1)}#\n`)
     assert.throws(() => parseCertificate(text), {
       message: 'line 2 has a public-key that is not 40 characters of Z85 in quotes',
     })
   })
 
-  it('is either parsed as in C or refused, for any input', async () => {
+  it('either agrees with CZMQ or throws, for fuzzed input', async () => {
     const { stdout, stderr, code } = await runCode(DIFFERENTIAL_PROGRAM)
     assert.equal(code, 0, stderr)
     const { same, refused: strict, different } = JSON.parse(stdout.slice(stdout.lastIndexOf('{')))

@@ -78,10 +78,10 @@ function call(callable: unknown, ...args: unknown[]): unknown {
   return Reflect.apply(callable as Callable, undefined, args)
 }
 
-describe('arguments that only the C function has', () => {
+describe('extra C-style arguments to namespace functions', () => {
   const functions = functionsOfNamespaces()
 
-  it('are used or refused by every function of the namespaces', () => {
+  it('are never silently ignored', () => {
     const shorter = [...functions].filter(([name, { length }]) => length < parametersInC(name))
     assert.ok(shorter.length > 50)
     const ignoring = shorter
@@ -108,7 +108,7 @@ describe('arguments that only the C function has', () => {
     assert.deepEqual(zmsg.frames(message).map(zframe.strdup), ['12345678', '100%', 'no format'])
   })
 
-  it('are not confused with the extra arguments of map and forEach', () => {
+  it('are not confused with the index and array that map and forEach pass', () => {
     const frames = [data, data, data].map(zframe.new)
     assert.deepEqual(frames.map(zframe.size), [8, 8, 8])
     frames.forEach(zframe.destroy)
@@ -140,7 +140,7 @@ describe('arguments that only the C function has', () => {
     assert.deepEqual(settings(), before)
   })
 
-  describe('are used', () => {
+  describe('are honoured:', () => {
     let context: czmq.Zctx
     let sender: czmq.Zsocket
     let receiver: czmq.Zsocket
@@ -153,13 +153,13 @@ describe('arguments that only the C function has', () => {
     })
     afterEach(() => zctx.destroy(context))
 
-    it('as the flags of zsocket.sendmem', () => {
+    it('zsocket.sendmem accepts a size and flags', () => {
       call(zsocket.sendmem, sender, Buffer.from('a'), 1, zframe.MORE)
       call(zsocket.sendmem, sender, Buffer.from('b'), 1, 0)
       assert.deepEqual(zstr.recvx(receiver), ['a', 'b'])
     })
 
-    it('as the count and the timeout of zmq.poll', () => {
+    it('zmq.poll accepts an item count before the timeout', () => {
       zstr.send(sender, 'a')
       const items = [receiver, receiver].map((socket) => zmq.pollitem({ socket }))
       assert.equal(zmq.poll(items, 1, -1), 1)
@@ -167,7 +167,7 @@ describe('arguments that only the C function has', () => {
       assert.throws(() => zmq.poll(items, 3, 0), { code: 'ERR_OUT_OF_RANGE' })
     })
 
-    it('as the arg of the handlers of zloop', () => {
+    it('zloop passes the arg parameter to its handlers', () => {
       using loop = zloop.new()
       const seen = new Set<string>()
       const note = (_loop: unknown, _source: unknown, arg: string) => seen.add(arg).size < 4
@@ -183,8 +183,8 @@ describe('arguments that only the C function has', () => {
   })
 })
 
-describe('as in C', () => {
-  it('every destroy accepts null', () => {
+describe('the namespaces follow CZMQ:', () => {
+  it('every destroy function accepts null', () => {
     using context = zctx.new()
     const destroyers = [...functionsOfNamespaces()].filter(([name]) => name.endsWith('.destroy'))
     assert.ok(destroyers.length > 15)

@@ -74,7 +74,7 @@ describe('error messages', () => {
       it(`as ${expected}`, () => assert.equal(received(value), expected))
     }
 
-    it('without running any of its code', () => {
+    it("without running any of the value's own code", () => {
       const { value, runs } = createHostileObject()
       assert.equal(received(value), 'an object')
       assert.equal(runs(), 0)
@@ -108,7 +108,7 @@ describe('error messages', () => {
         message(() => push.connect(address), 'EINVAL', /only bind accepts \*; connect needs/)
     })
 
-    it('without a guess if the cause is unknown', () => {
+    it('without guessing the cause if it is unknown', () => {
       const push = open(new Push())
       message(() => push.connect('tcp://no such:1'), 'EINVAL', /zmq_connect 'tcp:\/\/no such:1'$/)
     })
@@ -118,7 +118,7 @@ describe('error messages', () => {
     const cannot = (call: () => void, reason: string) =>
       assert.throws(call, { code: 'ENOTSUP', message: new RegExp(`: ${reason}$`) })
 
-    it('because of its type', () => {
+    it('when its socket type does not support the operation', () => {
       using context = zctx.new()
       const [push, pull] = [zsocket.new(context, zmq.PUSH), zsocket.new(context, zmq.PULL)]
       zsocket.bind(push, 'inproc://there')
@@ -132,7 +132,7 @@ describe('error messages', () => {
       cannot(() => zframe.send(frame, pull), 'a PULL socket cannot send')
     })
 
-    it('because it must alternate between the two', async () => {
+    it('when a Request or Reply socket is used out of turn (EFSM)', async () => {
       const [reply, request] = [open(new Reply()), open(new Request())]
       await connectBoth(reply, request, 'inproc')
       const not = (next: string) => ({
@@ -148,7 +148,7 @@ describe('error messages', () => {
       assert.throws(() => zstr.recv(reply.handle), not('send the reply first'))
     })
 
-    it('because the argument is not a message', async () => {
+    it('when the argument is not a valid message', async () => {
       const push = open(new Push())
       const one =
         'must be a string, a number, null, a buffer or an array of these; sendJson sends other values'
@@ -161,7 +161,7 @@ describe('error messages', () => {
     })
   })
 
-  it('name the argument that a constructor expects', () => {
+  it('name the argument type that zframe.new and zsocket.new expect', () => {
     assert.throws(() => zframe.new('x' as never), {
       code: 'ERR_INVALID_ARG_TYPE',
       message: /a Uint8Array; for a string, use zframe.from/,
@@ -191,7 +191,7 @@ describe('error messages', () => {
       })
     })
 
-    it('do not occur for a store whose directory does not exist yet', () => {
+    it('are not raised for a CertificateStore whose directory does not exist yet', () => {
       using context = new Context()
       const store = new CertificateStore(missing)
       const server = open(new Pull({ context }))

@@ -32,12 +32,12 @@ async function linesIn(bytes: Buffer, size: number): Promise<string[]> {
   return lines
 }
 
-describe('text from users', () => {
+describe('decoding user-supplied text', () => {
   for (const [how, bytes] of Object.entries(encodeVariants('Zürich\n\u{1f600} 4\n')))
-    it(`is read from ${how}`, () => assert.equal(decodeText(bytes), 'Zürich\n\u{1f600} 4\n'))
+    it(`reads ${how}`, () => assert.equal(decodeText(bytes), 'Zürich\n\u{1f600} 4\n'))
 
   for (const [how, text] of Object.entries({ Windows: 'a\r\n\r\nb\r\n', 'classic Mac OS': 'a\r\rb\r' }))
-    it(`may have the line endings of ${how}`, () => assert.equal(decodeText(Buffer.from(text)), 'a\n\nb\n'))
+    it(`normalises the line endings of ${how}`, () => assert.equal(decodeText(Buffer.from(text)), 'a\n\nb\n'))
 
   it('keeps a carriage return inside a line', () => {
     assert.equal(decodeText(Buffer.from('a\rb\nc\r')), 'a\rb\nc\r')
@@ -56,15 +56,15 @@ describe('text from users', () => {
     ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), /^line 1 is UTF-32/],
   ]
   for (const [what, bytes, message] of refused)
-    it(`is refused with its line when it is ${what}`, () => {
+    it(`throws EILSEQ with the line number for ${what}`, () => {
       assert.throws(() => decodeText(bytes), { code: 'EILSEQ', message })
     })
 
-  it('keeps invalid UTF-8 when it is only normalised', () => {
+  it('with normalizeText leaves invalid UTF-8 unchanged', () => {
     assert.deepEqual(normalizeText(Buffer.from('\xfc\r\n', 'latin1')), Buffer.from('\xfc\n', 'latin1'))
   })
 
-  it('decodes to the same lines in any encoding, whole or in chunks', async () => {
+  it('yields the same lines in any encoding, whole or in chunks', async () => {
     const line = fc.string({ unit: 'grapheme', maxLength: 12 }).filter((each) => !/[\r\n\0\ufeff]/.test(each))
     const property = fc.asyncProperty(
       fc.array(line, { minLength: 1, maxLength: 6 }),
@@ -81,8 +81,8 @@ describe('text from users', () => {
   })
 })
 
-describe('lines of a stream', () => {
-  it('are yielded without waiting for more input to detect a byte order mark', async () => {
+describe('linesOf', () => {
+  it('yields a short first line without waiting for more input', async () => {
     const chunks = (async function* () {
       yield Buffer.from('a\n')
       assert.fail('the first line was complete')
@@ -90,14 +90,14 @@ describe('lines of a stream', () => {
     assert.equal(String((await linesOf(chunks).next()).value), 'a')
   })
 
-  it('keep bytes that are not text', async () => {
+  it('preserves bytes that are not valid UTF-8', async () => {
     const lines = []
     for await (const each of linesOf(streamOf([0xff], [0x0a, 0xef], [0x0a, 0xfe])))
       lines.push(each.toString('hex'))
     assert.deepEqual(lines, ['ff', 'ef', 'fe'])
   })
 
-  it('fail with EILSEQ on truncated UTF-16', async () => {
+  it('rejects with EILSEQ on truncated UTF-16', async () => {
     const next = linesOf(streamOf([0xff, 0xfe, 0x61])).next()
     await assert.rejects(next, { code: 'EILSEQ' })
   })
@@ -107,24 +107,24 @@ describe('lines of a stream', () => {
   }
 })
 
-describe('a duration', () => {
-  it('is parsed to milliseconds, with or without a unit', () => {
+describe('parseDuration', () => {
+  it('returns milliseconds, with or without a unit', () => {
     const texts = ['2000', '2000ms', '2s', '1.5m', '1h', '', 's', '-1', '2 s', '2d', '1e3']
     assert.deepEqual(texts.map(parseDuration), [2000, 2000, 2000, 90_000, 3_600_000, ...Array(6).fill(null)])
   })
 
-  it('is a finite number or null for any text', () => {
+  it('returns a finite number or null for any text', () => {
     const isValid = (text: string): boolean => Number.isFinite(parseDuration(text) ?? 0)
     fc.assert(fc.property(fc.stringMatching(/^[\d.]{0,400}[msh]{0,2}$/), isValid), { seed: 1 })
   })
 })
 
-describe('text on a terminal', () => {
-  it('is aligned in columns after escaping', () => {
+describe('terminal output:', () => {
+  it('alignColumns measures cells after escaping them', () => {
     assert.deepEqual(alignColumns([['A', 'B'], ['x\n', 'y'], ['z']]), ['A    B', 'x\\n  y', 'z'])
   })
 
-  it('has escapes in place of control and direction characters', () => {
+  it('escapeControls escapes control and bidirectional characters', () => {
     assert.equal(escapeControls('a\t\r\n\u001b[2K\u009b\u202eb'), 'a\\t\\r\\n\\u001b[2K\\u009b\\u202eb')
     assert.equal(
       escapeControls('Zürich, \u{1f469}\u200d\u{1f4bb}, مرحبا'),
@@ -132,11 +132,11 @@ describe('text on a terminal', () => {
     )
   })
 
-  it('keeps its newlines with escapeLines', () => {
+  it('escapeLines preserves newlines', () => {
     assert.equal(escapeLines('a\r\n\u0007b'), 'a\\r\n\\u0007b')
   })
 
-  it('remains equivalent JSON after escaping', () => {
+  it('escapeControls does not change the value of JSON text', () => {
     const property = fc.property(fc.string({ unit: 'binary' }), (text) => {
       const shown = escapeControls(JSON.stringify(text))
       assert.equal(JSON.parse(shown), text)

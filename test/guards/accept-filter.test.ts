@@ -38,7 +38,7 @@ describe('tcpAcceptFilter', () => {
   ]
 
   for (const [filter, expected] of filters) {
-    it(`${expected ? 'accepts' : 'rejects'} 127.0.0.1 by ${filter}, with and without ipv6, in either order`, async () => {
+    it(`${filter} ${expected ? 'accepts' : 'rejects'} 127.0.0.1, whether ipv6 is set before, after or not at all`, async () => {
       const orders = [
         { tcpAcceptFilter: filter },
         { ipv6: true, tcpAcceptFilter: filter },
@@ -51,7 +51,7 @@ describe('tcpAcceptFilter', () => {
     })
   }
 
-  it('accepts IPv6 clients', async function () {
+  it('filters IPv6 clients by address and range', async function () {
     if (!hasIpv6) skipWithout(this, 'IPv6')
     for (const [filter, expected] of [
       ['::1', true],
@@ -74,7 +74,7 @@ describe('tcpAcceptFilter', () => {
     assert.equal(await accepts(context, open), true)
   })
 
-  it('works the same in the namespaces', async () => {
+  it('is enforced when set through the namespace functions', async () => {
     const setters = [
       (server: Pull) => zsocket.setTcpAcceptFilter(server.handle, '10.0.0.0/8'),
       (server: Pull) => zmq.setsockopt(server.handle, zmq.TCP_ACCEPT_FILTER, Buffer.from('10.0.0.0/8')),

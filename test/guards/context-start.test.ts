@@ -10,7 +10,7 @@ class Numbered extends Context {
 
 describe('startup options of a context', () => {
   for (const name of ['ioThreads', 'maxSockets', 'threadPriority', 'threadSchedulingPolicy'] as const) {
-    it(`${name} is refused after the first socket was created`, () => {
+    it(`setting ${name} throws EBUSY after the first socket was created`, () => {
       using context = new Context()
       new Push({ context }).close()
       assert.throws(
@@ -22,7 +22,7 @@ describe('startup options of a context', () => {
     })
   }
 
-  it('keep their values when they are refused', () => {
+  it('keep their values when a change throws EBUSY', () => {
     using context = new Numbered({ maxSockets: 3 })
     zsocket.new(context.handle, zmq.PUSH)
     assert.throws(() => Object.assign(context, { maxSockets: 10 }), { code: 'EBUSY' })
@@ -36,7 +36,7 @@ describe('startup options of a context', () => {
     Object.assign(context, { maxSockets: 3, ioThreads: 2 })
   })
 
-  it('do not prevent changes to other options', () => {
+  it('do not prevent changes to ipv6, blocky or maxMessageSize after the first socket', () => {
     using context = new Context()
     new Push({ context }).close()
     Object.assign(context, { ipv6: true, blocky: false, maxMessageSize: 1000 })
@@ -44,7 +44,7 @@ describe('startup options of a context', () => {
     assert.deepEqual([push.ipv6, push.linger, push.maxMessageSize], [true, 0, 1000])
   })
 
-  it('refuse a maxSockets on which libzmq would abort', () => {
+  it('reject a maxSockets value that would make libzmq abort', () => {
     for (const maxSockets of [0, 2 ** 20 + 1, 2 ** 31 - 1])
       assert.throws(() => new Context({ maxSockets }), { code: 'ERR_OUT_OF_RANGE' })
     using context = new Context({ maxSockets: 2 ** 20 })

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 import { isPatched } from '../helpers/patched.ts'
 
-describe("heartbeats of a receiver with a system's libzmq", () => {
-  it('cause one warning, and only if the queue can fill up', async () => {
+describe('the CZMQ_HEARTBEAT warning for an unpatched libzmq', () => {
+  it('is emitted once, and only for a socket whose receive queue can fill up', async () => {
     const { stdout } = await runCode(`
       import { setImmediate } from 'node:timers/promises'
       import { Pull, Push, Request, Router, Subscriber } from '$src/index.ts'
@@ -28,7 +28,7 @@ describe("heartbeats of a receiver with a system's libzmq", () => {
     assert.equal(stdout, isPatched ? '' : 'first CZMQ_HEARTBEAT true\n')
   })
 
-  it('cause the warning before a program with blocking calls continues', async () => {
+  it('is printed synchronously by zsock.connect', async () => {
     const { stderr } = await runCode(`
       import { zmq, zsock } from '$src/index.ts'
       const socket = zsock.new(zmq.PULL)

@@ -21,7 +21,7 @@ for (const address of ['tcp://127.0.0.1:*', 'inproc://router']) {
     })
     afterEach(() => context.close())
 
-    it('refuses that routing id for another peer', async () => {
+    it('refuses connect() with a routingId that the peer already uses', async () => {
       using other = new Dealer({ context, linger: 0 })
       const there = await other.bind('tcp://127.0.0.1:*')
       assert.throws(() => router.connect(there, { routingId: 'ada' }), taken)
@@ -30,7 +30,7 @@ for (const address of ['tcp://127.0.0.1:*', 'inproc://router']) {
       assert.equal(String(await other.receive(wait)), 'hello')
     })
 
-    it('sends nothing to the peer when it refuses the routing id', async () => {
+    it('sends nothing to the peer when connect() refuses a duplicate routingId', async () => {
       for (let attempt = 0; attempt < 3; attempt++)
         assert.throws(() => router.connect('tcp://127.0.0.1:9', { routingId: 'ada' }), taken)
       await router.send(['ada', 'first'])
@@ -38,7 +38,7 @@ for (const address of ['tcp://127.0.0.1:*', 'inproc://router']) {
     })
 
     for (const mandatory of [true, false]) {
-      it(`stays ${mandatory ? '' : 'not '}mandatory`, async () => {
+      it(`keeps mandatory = ${mandatory} after connect() has checked a routingId`, async () => {
         router.mandatory = mandatory
         assert.throws(() => router.connect('tcp://127.0.0.1:9', { routingId: 'ada' }), taken)
         router.connect('tcp://127.0.0.1:9', { routingId: 'bob' })
@@ -50,7 +50,7 @@ for (const address of ['tcp://127.0.0.1:*', 'inproc://router']) {
   })
 }
 
-it('a peer that has sent nothing keeps its routing id', async () => {
+it('a Router treats a routing id as taken even if its peer has sent nothing', async () => {
   using context = new Context()
   using router = new Router({ context, linger: 0, mandatory: true })
   using ada = new Dealer({ context, linger: 0, routingId: 'ada' })
@@ -66,7 +66,7 @@ it('a peer that has sent nothing keeps its routing id', async () => {
 })
 
 describe('setConnectRid', () => {
-  it('refuses a routing id in use, and connect refuses one that a peer has taken in the meantime', () => {
+  it('throws for a routing id in use; connect throws if a peer takes the id afterwards', () => {
     const context = zctx.new()
     const apis = [
       { api: zsocket, router: zsocket.new(context, zmq.ROUTER) },

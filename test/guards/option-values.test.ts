@@ -34,12 +34,12 @@ class Numbered extends Push {
 }
 
 describe('the limits of numeric options', () => {
-  it('are found for more than 40 cases', () => {
+  it('yield more than 40 test cases', () => {
     assert.ok(extremes.length > 40)
   })
 
   for (const [name, value] of extremes) {
-    it(`let sockets with ${name} ${value} connect over TCP`, async () => {
+    it(`are usable: sockets connect over TCP with ${name} = ${value}`, async () => {
       const push = pushWith({ tcpKeepalive: 1, [name]: value })
       if (!push) return
       using pull = new Pull({ tcpKeepalive: 1, ...(name in Pull.prototype && { [name]: value }) })

@@ -12,7 +12,7 @@ const serverOptions = [
 
 for (const { name, withSocket } of apis) {
   describe(`security options of ${name}`, () => {
-    it('keep a CURVE server when the other server options are set to false', () => {
+    it('a CURVE server stays CURVE when the other server options are set to false', () => {
       withSocket(zmq.PULL, (socket) => {
         socket.set('curve_secretkey', secretKey)
         socket.set('curve_server', true)
@@ -21,7 +21,7 @@ for (const { name, withSocket } of apis) {
       })
     })
 
-    it('keep a CURVE client when all server options are set to false', () => {
+    it('a CURVE client stays CURVE when all server options are set to false', () => {
       withSocket(zmq.PUSH, (socket) => {
         socket.set('curve_serverkey', publicKey)
         for (const option of serverOptions) socket.set(option, false)
@@ -29,7 +29,7 @@ for (const { name, withSocket } of apis) {
       })
     })
 
-    it('keep a PLAIN client when all server options are set to false', () => {
+    it('a PLAIN client stays PLAIN when all server options are set to false', () => {
       withSocket(zmq.PUSH, (socket) => {
         socket.set('plain_username', 'ada')
         for (const option of serverOptions) socket.set(option, false)
@@ -37,14 +37,14 @@ for (const { name, withSocket } of apis) {
       })
     })
 
-    it('enable no mechanism when they are set to false', () => {
+    it('setting the server options to false enables no mechanism', () => {
       withSocket(zmq.PUSH, (socket) => {
         for (const option of serverOptions) socket.set(option, false)
         assert.equal(socket.mechanism(), 0)
       })
     })
 
-    it('disable the active mechanism when its option is set to false', () => {
+    it('setting plain_server or curve_server back to false disables the mechanism', () => {
       withSocket(zmq.PULL, (socket) => {
         for (const option of ['plain_server', 'curve_server'] as const) {
           socket.set(option, true)
@@ -55,7 +55,7 @@ for (const { name, withSocket } of apis) {
     })
   })
 
-  it(`${name} refuse a routing id that starts with a zero byte`, () => {
+  it(`${name}: setting a routing id that starts with a zero byte throws`, () => {
     withSocket(zmq.DEALER, (socket) => {
       for (const id of ['\0ada', Buffer.from([0, 1, 2, 3, 4])])
         assert.throws(() => socket.set('identity', id), {
@@ -83,7 +83,7 @@ describe('PLAIN credentials', () => {
     assert.equal(client.securityMechanism, null)
   })
 
-  it('cannot disable CURVE through zmq.setsockopt', () => {
+  it('do not disable CURVE when they are cleared through zmq.setsockopt', () => {
     using server = new Pull({ curveServer: true, curveSecretKey: secretKey })
     zmq.setsockopt(server.handle, zmq.PLAIN_USERNAME, new Uint8Array(0))
     assert.equal(server.securityMechanism, 'curve')

@@ -11,9 +11,9 @@ const servers: Record<string, Partial<Record<OptionName, unknown>>> = {
 }
 
 for (const { name, withSocket } of apis) {
-  describe(`zapEnforceDomain without zapDomain: ${name}`, () => {
+  describe(`zapEnforceDomain without zapDomain (${name})`, () => {
     for (const [title, options] of Object.entries(servers)) {
-      it(`neither bind nor connect a ${title}`, () => {
+      it(`makes bind and connect throw on a ${title}`, () => {
         withSocket(zmq.DEALER, (socket) => {
           for (const [option, value] of Object.entries(options)) socket.set(option as OptionName, value)
           socket.set('zap_enforce_domain', true)
@@ -37,7 +37,7 @@ describe('zapEnforceDomain', () => {
     }
   })
 
-  it('rejects the promise of bind', async () => {
+  it('makes bind() reject on a server without zapDomain', async () => {
     using server = new Pull({ plainServer: true, zapEnforceDomain: true })
     await assert.rejects(server.bind('tcp://127.0.0.1:*'), { code: 'ERR_INVALID_ARG_VALUE' })
   })

@@ -28,7 +28,7 @@ async function runUnprivileged(code: string): Promise<string> {
   return stdout.trim()
 }
 
-describe('the threads of a context', () => {
+describe('the thread scheduling options of a Context', () => {
   before(function () {
     if (!isLinux) skipWithout(this, 'Linux')
   })
@@ -42,7 +42,7 @@ describe('the threads of a context', () => {
     ['{ threadSchedulingPolicy: 5 }', 'ok'],
     ['{ threadSchedulingPolicy: 99 }', 'ERR_INVALID_ARG_VALUE'],
   ]) {
-    it(`without privileges: ${options} is ${expected}`, async () => {
+    it(`${options} without privileges: ${expected}`, async () => {
       assert.equal(
         await runUnprivileged(`new Push({ context: new Context(${options}), linger: 0 }).close()`),
         expected,
@@ -50,18 +50,18 @@ describe('the threads of a context', () => {
     })
   }
 
-  it('refuse an unknown policy, and SCHED_DEADLINE', () => {
+  it('refuse SCHED_DEADLINE and unknown policies', () => {
     for (const threadSchedulingPolicy of [6, 99])
       assert.throws(() => new Context({ threadSchedulingPolicy }), { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
-  it('need a real-time priority with a real-time policy', () => {
+  it('throw EINVAL for a real-time policy without a valid priority', () => {
     using context = new Context({ threadSchedulingPolicy: 1 })
     assert.throws(() => new Push({ context }), { code: 'EINVAL' })
     assert.throws(() => new Context({ threadSchedulingPolicy: 1, threadPriority: 100 }), { code: 'EINVAL' })
   })
 
-  it('accept permitted settings, and leave the calling thread unchanged', async function () {
+  it('are accepted for root, and do not affect the calling thread', async function () {
     if (!isRoot) skipWithout(this, 'root')
     const { stdout, signal } = await runCode(`
       import { readFileSync } from 'node:fs'
@@ -74,7 +74,7 @@ describe('the threads of a context', () => {
     assert.deepEqual([stdout, signal], ['true\n', null])
   })
 
-  it('can be pinned only to CPUs that exist', () => {
+  it('throw EINVAL for an affinity to a CPU that does not exist', () => {
     class Pinned extends Context {
       constructor(processor: number) {
         super()
@@ -88,8 +88,8 @@ describe('the threads of a context', () => {
   })
 })
 
-describe('the packet priority', () => {
-  it('is probed before it is passed to libzmq', async function () {
+describe('probePacketPriority', () => {
+  it('returns EPERM for a priority that needs privileges, and otherwise 0', async function () {
     if (!isLinux) skipWithout(this, 'Linux')
     assert.equal(probePacketPriority(6), 0)
     assert.equal(

@@ -57,7 +57,7 @@ describe('the exit hook', () => {
     assert.equal(code, 1)
   })
 
-  it('runs after listeners that were added later, even just before exit', async () => {
+  it('runs after exit listeners that were added later, even just before exit', async () => {
     const { stdout, code } = await run(`
       addExitHook(ending('hook'))
       process.on('exit', () => console.log('first'))
@@ -67,7 +67,7 @@ describe('the exit hook', () => {
     assert.deepEqual([stdout, code], ['first\nsecond\nhook\n', 4])
   })
 
-  it('runs after the listeners in each of two copies of the package', async () => {
+  it('runs after the exit listeners when two copies of the package are loaded', async () => {
     const { stdout } = await run(`
       const copy = await import('$src/handles/exit-hook.ts?copy')
       addExitHook(ending('hook'))

@@ -68,7 +68,7 @@ describe('A handle', () => {
       assert.deepEqual(released, ['parent 1234 asked'])
     })
 
-    it('is destroyed at the end of a block', () => {
+    it('is destroyed at the end of a using block', () => {
       {
         using _handle = adopt(parent, ADDRESS)
         assert.deepEqual(released, [])
@@ -76,7 +76,7 @@ describe('A handle', () => {
       assert.deepEqual(released, ['parent 1234 asked'])
     })
 
-    it('counts as alive until it is destroyed or taken', () => {
+    it('is counted by liveHandles() until it is destroyed', () => {
       const handles = [adopt(parent, ADDRESS), adopt(parent, OTHER_ADDRESS), adopt(child, ADDRESS)]
       assert.equal(liveHandles(), 3)
       assert.equal(liveHandles('parent'), 2)
@@ -98,7 +98,7 @@ describe('A handle', () => {
     })
   })
 
-  describe('that is taken', () => {
+  describe('after markTaken()', () => {
     it('becomes invalid without destroying its object', () => {
       const handle = adopt(parent, ADDRESS)
       markTaken(handle)
@@ -125,7 +125,7 @@ describe('A handle', () => {
   })
 
   describe('that is borrowed', () => {
-    it('is not counted as alive, and cannot be transferred or destroyed', () => {
+    it('is not counted by liveHandles(), and cannot be transferred or destroyed', () => {
       const owner = adopt(parent, ADDRESS)
       const lent = borrow(child, OTHER_ADDRESS, owner)
       assert.equal(liveHandles('child'), 0)
@@ -183,7 +183,7 @@ describe('A handle', () => {
   })
 
   describe('whose pointer is replaced', () => {
-    it('refers to the new object, and returns the old pointer', () => {
+    it('refers to the new object; replacePointer() returns the old pointer', () => {
       const thing = kindOf('thing')
       const handle = adopt(thing, ADDRESS)
       assert.equal(replacePointer(handle, OTHER_ADDRESS), ADDRESS)
@@ -195,7 +195,7 @@ describe('A handle', () => {
     })
   })
 
-  describe('that belongs to another', () => {
+  describe('that is owned by another handle', () => {
     it('is destroyed before its owner, in reverse order of creation', () => {
       const owner = adopt(parent, ADDRESS)
       const handles = [adopt(child, 1n as Pointer, owner), adopt(child, 2n as Pointer, owner)]
@@ -205,7 +205,7 @@ describe('A handle', () => {
       assert.ok(handles.every((each) => each.destroyed))
     })
 
-    it('can be destroyed earlier', () => {
+    it('can be destroyed on its own, and is not freed again with its owner', () => {
       const owner = adopt(parent, ADDRESS)
       adopt(child, OTHER_ADDRESS, owner).destroy()
       owner.destroy()
@@ -213,15 +213,15 @@ describe('A handle', () => {
     })
   })
 
-  describe('that is a socket', () => {
-    it('returns the underlying socket while it is alive', () => {
+  describe('passed to socketOf()', () => {
+    it('yields the underlying socket, or ERR_CZMQ_DESTROYED once destroyed', () => {
       const handle = adopt(plug, ADDRESS)
       assert.equal(socketOf(handle, 'dest'), OTHER_ADDRESS)
       handle.destroy()
       assert.throws(() => socketOf(handle, 'dest'), { code: 'ERR_CZMQ_DESTROYED' })
     })
 
-    it('is distinguished from other handles and values', () => {
+    it('causes ERR_INVALID_ARG_TYPE if it is not a socket', () => {
       using handle = adopt(parent, ADDRESS)
       for (const each of [handle, null, undefined, {}, 1n]) {
         assert.throws(() => socketOf(each, 'dest'), {
@@ -234,7 +234,7 @@ describe('A handle', () => {
   })
 
   describe('of another class', () => {
-    it('is refused, like any other value', () => {
+    it('is refused by pointerOf(), as are values that are not handles', () => {
       using handle = adopt(parent, ADDRESS)
       const twin = kindOf('parent')
       const others = [
@@ -271,7 +271,7 @@ describe('A handle', () => {
       assert.throws(() => Reflect.construct(Handle, [Symbol('make'), {}, null]), TypeError)
     })
 
-    it('ignores an overridden pointer property', () => {
+    it('is resolved by pointerOf() even if its pointer property is overridden', () => {
       using handle = adopt(parent, ADDRESS)
       Object.defineProperty(handle, 'pointer', { value: OTHER_ADDRESS })
       assert.equal(pointerOf(parent, handle), ADDRESS)
@@ -279,7 +279,7 @@ describe('A handle', () => {
   })
 
   describe('with a destroy listener', () => {
-    it('calls it before its object and its children are destroyed', () => {
+    it('calls the listener before the object and its children are freed', () => {
       const owner = adopt(parent, ADDRESS)
       adopt(child, OTHER_ADDRESS, owner)
       onDestroy(owner, () => released.push(`watched ${owner.destroyed}`))
@@ -295,7 +295,7 @@ describe('A handle', () => {
       assert.equal(released.length, 1)
     })
 
-    it('must be alive', () => {
+    it('makes onDestroy() throw if the handle is already destroyed', () => {
       const handle = adopt(parent, ADDRESS)
       handle.destroy()
       assert.throws(() => onDestroy(handle, () => {}), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -348,7 +348,7 @@ describe('CZMQ_DEBUG=handles', () => {
     )
   })
 
-  it('reports sockets that are open at exit, although the exit closes them', async () => {
+  it('reports open sockets before the exit hook closes them', async () => {
     const program = `import { Push } from '$src/index.ts'
       function makeSocket() { return new Push() }
       globalThis.kept = makeSocket()`

@@ -30,7 +30,7 @@ function exportsOf(library: string, kinds: string): string[] {
 
 const isCallable = (name: string) => name in C && typeof C[name as keyof typeof C] === 'function'
 
-describeWithC('the functions of C', () => {
+describeWithC('the raw C bindings', () => {
   it('cover all exports of libczmq, except those listed with a reason', () => {
     const exported = exportsOf('libczmq', 'TW')
     assert.ok(exported.length > 700, `${exported.length}`)
@@ -51,7 +51,7 @@ describeWithC('the functions of C', () => {
     for (const name of dataSymbols) assert.equal(C[name], 0)
   })
 
-  it('are listed as unbound only if they are exported and not bound', () => {
+  it('list only exported functions without a binding in unboundSymbols', () => {
     const exported = new Set(exportsOf('libczmq', 'TW'))
     for (const [name, reason] of Object.entries(unboundSymbols)) {
       assert.ok(exported.has(name), `${name} is not exported any more`)

@@ -8,7 +8,7 @@ const WRONG_TYPE = { name: 'TypeError', code: 'ERR_INVALID_ARG_TYPE' }
 const OUT_OF_RANGE = { name: 'RangeError', code: 'ERR_OUT_OF_RANGE' }
 
 describe('C memory', () => {
-  it('is read as a copy of its bytes, as a string and as a pointer', () => {
+  it('can be read with readBytes (as a copy), readString and readPointer', () => {
     const text = C.strdup('é1') as Pointer
     const cell = C.malloc(8) as Pointer
     C.memcpy(cell, new Uint8Array(BigUint64Array.of(text).buffer), 8)
@@ -46,8 +46,8 @@ describe('C memory', () => {
   })
 })
 
-describe('the parameters of C', () => {
-  it('accept NULL where C does', () => {
+describe('the parameters of raw C functions', () => {
+  it('accept null wherever CZMQ accepts NULL', () => {
     const copying = ['zchunk', 'zdir_patch', 'zfile', 'zhash', 'zhashx', 'zlist', 'zlistx', 'zuuid'] as const
     for (const name of copying) assert.equal(C[`${name}_dup`](null), null, name)
     for (const type of ['pub', 'req', 'rep', 'dealer', 'router', 'xpub', 'xsub', 'pair', 'stream'] as const) {
@@ -57,7 +57,7 @@ describe('the parameters of C', () => {
     }
   })
 
-  it('accept only 0 and 1 as numbers for a bool', () => {
+  it('of type bool accept 0 and 1, but no other number', () => {
     const armour = C.zarmour_new()
     for (const flag of [0, 1] as const) {
       C.zarmour_set_pad(armour, flag)
@@ -67,13 +67,13 @@ describe('the parameters of C', () => {
     C.zarmour_destroy([armour])
   })
 
-  it('report the missing field of a poll item', () => {
+  it('are refused for a poll item without a socket or an fd', () => {
     assert.throws(() => C.zmq_poll([{ socket: null, events: 1, revents: 0 }], 1, 0), /a socket or an fd/)
   })
 })
 
-describe('the functions of the C library', () => {
-  it('compare, fill and measure memory, but not past the end of a buffer', () => {
+describe('the libc bindings', () => {
+  it('memcmp, memset and strlen work, and refuse sizes beyond the buffer', () => {
     const bytes = Buffer.alloc(4)
     C.memset(bytes, 0x61, 3)
     assert.deepEqual(
@@ -85,7 +85,7 @@ describe('the functions of the C library', () => {
     assert.throws(() => C.memcmp(bytes, 'a', 3), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('write, seek and read a file, but not past the end of a buffer', () => {
+  it('fwrite, fseek and fread work, and refuse sizes beyond the buffer', () => {
     const folder = temporaryFolder()
     const file = C.fopen(join(folder, 'data'), 'w+b') as Pointer<'FILE'>
     try {
@@ -103,7 +103,7 @@ describe('the functions of the C library', () => {
   })
 })
 
-describe('an error for an array', () => {
+describe('the error for an invalid array argument', () => {
   it('names the invalid element', () => {
     assert.throws(() => C.zstr_free(['text' as never]), /"string_p\[0\]".*need not be freed/)
     assert.throws(() => C.zmq_poll([{ fd: 0 } as never], 1, 0), /"items\[0\]"/)
@@ -111,7 +111,7 @@ describe('an error for an array', () => {
 })
 
 describe('the functions that CZMQ 4 has removed', () => {
-  it('zhash_foreach visits items until a result is not 0, and the callback may delete its item', () => {
+  it('zhash_foreach stops at the first non-zero result, and lets the callback delete the current item', () => {
     const table = C.zhash_new()
     for (const key of ['a', 'b', 'c']) C.zhash_insert(table, key, key.toUpperCase())
     const seen: string[] = []

@@ -28,7 +28,7 @@ describe('the self-tests of libczmq', () => {
     assert.equal(exportedTests.length, 30)
   })
 
-  it('pass through C, except those that are slow or not isolated', async () => {
+  it('pass when called through the raw API (slow or non-isolated ones are skipped)', async () => {
     const folder = temporaryFolder()
     const fast = exportedTests.filter((each) => !SKIPPED_TESTS.includes(each))
     const outcome = await runChild('test/raw/children/self-tests.ts', { args: fast, cwd: folder })

@@ -34,7 +34,7 @@ describeIf('the addon', hasAddon)('blocking calls of C', () => {
     timeouts: '70 70',
   }
 
-  it('do not shorten waits, even in a worker or under a profiler; a waiting worker can be terminated', async () => {
+  it('wait for their full timeout, even in a worker or under a profiler, and let a worker be terminated', async () => {
     assertPrinted(await runChild('test/raw/children/waits.ts'), {
       main: RESULTS,
       worker: RESULTS,
@@ -47,7 +47,7 @@ describeIf('the addon', hasAddon)('blocking calls of C', () => {
 for (const eventLoop of EVENT_LOOPS) {
   const env = { CZMQ_EVENT_LOOP: eventLoop }
   describe(`a worker (${eventLoop})`, () => {
-    it('sends as C does, never a last frame alone, and can be terminated in a duplicator', async () => {
+    it("sends like CZMQ, never sends only a message's last frame, and can be terminated inside a duplicator callback", async () => {
       assertPrinted(await runChild('test/raw/children/worker-sends.ts', { env }), {
         firstFrames: ['next message'],
         strings: [[0, 0, 0, 0], ['', 'é€', 'cut', '', 'const'], 'text'],
@@ -56,7 +56,7 @@ for (const eventLoop of EVENT_LOOPS) {
   })
 
   describePosix(`zsys.catchInterrupts (${eventLoop})`, () => {
-    it('sets the flag while the program blocks, and ends the next wait', async () => {
+    it('sets the interrupted flag without the event loop, and makes the next wait return', async () => {
       const body = `
         import { spawn } from 'node:child_process'
         import { C, zctx, zmq, zpoller, zsock, zstr, zsys } from '$src/index.ts'
@@ -101,7 +101,7 @@ for (const eventLoop of EVENT_LOOPS) {
   })
 }
 
-describe('the callbacks of containers that a worker uses', () => {
+describe('container callbacks that a worker triggers', () => {
   it("run in the main thread's event loop", async () => {
     const outcome = await runCode(`
       import { C, readString, zthread } from '$src/index.ts'

@@ -40,7 +40,7 @@ describe("C's zarmour, as in CZMQ's self-test", () => {
     return copy
   }
 
-  it('has settings', () => {
+  it('gets and sets its mode, padding and line settings', () => {
     assert.equal(C.zarmour_mode(armour), zarmour.MODE_BASE64_STD)
     C.zarmour_set_mode(armour, zarmour.MODE_BASE64_URL)
     assert.equal(C.zarmour_mode(armour), zarmour.MODE_BASE64_URL)

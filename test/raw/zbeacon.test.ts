@@ -27,7 +27,7 @@ describe('C.zbeacon', () => {
       assert.ok(name in C, name)
   })
 
-  it('is NULL without a usable interface', async () => {
+  it('zbeacon_new returns NULL without a usable interface', async () => {
     const { stdout, code } = await runCode(`
       import { C } from '$src/index.ts'
       C.zsys_set_interface('none such')
@@ -154,7 +154,7 @@ describeNetwork('C.zbeacon in a network', () => {
     assert.deepEqual(receiveBeacon(listener), ['10.77.0.1', String(data)])
   })
 
-  it('is NULL if another socket has bound the port exclusively', async () => {
+  it('zbeacon_new returns NULL if another socket has bound the port exclusively', async () => {
     const { createSocket } = await import('node:dgram')
     const taker = createSocket('udp4')
     await new Promise<void>((resolve) => taker.bind(PORT + 1, '10.77.0.1', resolve))
@@ -223,7 +223,7 @@ describeNetwork('C.zbeacon, the actor of CZMQ 4', () => {
     assert.equal(C.zsock_send(self, 'sb', 'SUBSCRIBE', Buffer.from(filter), filter.length), 0)
   }
 
-  it('announces from a speaker to a listener', () => {
+  it('delivers a published beacon to a subscriber', () => {
     const [speaker, listener] = [node(PORT), node(PORT)]
     publish(speaker, Buffer.of(0xca, 0xfe))
     subscribe(listener, '')
@@ -235,7 +235,7 @@ describeNetwork('C.zbeacon, the actor of CZMQ 4', () => {
     assert.equal(C.zstr_sendx(speaker, 'SILENCE', null), 0)
   })
 
-  it('filters the beacons of three nodes, and drops its own', () => {
+  it("filters beacons among three nodes, and does not echo a node's own beacon", () => {
     const nodes = [node(5670), node(5670), node(5670)]
     for (const [index, data] of ['NODE/1', 'NODE/2', 'RANDOM'].entries())
       publish(nodes[index] ?? assert.fail(), Buffer.from(data))

@@ -14,7 +14,7 @@ function countOfKeys(cert: Pointer<'zcert_t'>): number {
   return size
 }
 
-describe('C: certificates', () => {
+describe('C.zcert and C.zcertstore', () => {
   const folder = freshFolder()
 
   it('pass the self-test of zcert', () => {
@@ -64,7 +64,7 @@ describe('C: certificates', () => {
     C.zcertstore_destroy([store])
   })
 
-  it('are owned by an in-memory store after insertion', () => {
+  it('transfer ownership of a certificate to the store on zcertstore_insert', () => {
     const store = C.zcertstore_new(null)
     const cert = C.zcert_new()
     const key = C.zcert_public_txt(cert)
@@ -77,7 +77,7 @@ describe('C: certificates', () => {
     assert.deepEqual(stores, [null])
   })
 
-  it('are printed by the CZMQ 2 function', async () => {
+  it("print the certificates with CZMQ 2's zcertstore_dump", async () => {
     const { stdout, stderr } = await runCode(
       `import { C } from '$src/raw/index.ts'
       const store = C.zcertstore_new(null)

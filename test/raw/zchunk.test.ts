@@ -53,7 +53,7 @@ describe("C's zchunk, as in CZMQ's self-test", () => {
     for (const each of [unpacked, copy, chunk]) C.zchunk_destroy([each])
   })
 
-  it('is extended', () => {
+  it('grows with zchunk_extend', () => {
     const chunk = createChunk(null, 0)
     for (const each of ['12345678', '90ABCDEF', 'GHIJKLMN'])
       C.zchunk_extend(chunk, Buffer.from(each), each.length)
@@ -62,7 +62,7 @@ describe("C's zchunk, as in CZMQ's self-test", () => {
     C.zchunk_destroy([chunk])
   })
 
-  it('is consumed', () => {
+  it('is read piece by piece with zchunk_consume', () => {
     const copy = createChunk('1234567890abcdefghij', 20)
     const chunk = createChunk(null, 8)
     for (const [text, over] of [

@@ -18,13 +18,13 @@ describe('C.zctx', () => {
     return shadow
   }
 
-  it('creates the ZeroMQ context with the first socket', () => {
+  it('creates the libzmq context lazily, when the first socket is created', () => {
     assert.equal(C.zctx_underlying(context), null)
     assert.ok(C.zsocket_new(context, PUSH))
     assert.equal(typeof C.zctx_underlying(context), 'bigint')
   })
 
-  it('creates the ZeroMQ context with the first shadow', () => {
+  it('creates the libzmq context lazily, when zctx_shadow is called', () => {
     const shadow = shadowOf(context)
     assert.equal(C.zctx_underlying(shadow), C.zctx_underlying(context))
     assert.notEqual(C.zctx_underlying(context), null)
@@ -43,7 +43,7 @@ describe('C.zctx', () => {
     assert.equal(empty[0], null)
   })
 
-  it('accepts the number of I/O threads only before the first socket', () => {
+  it('ignores zctx_set_iothreads after the first socket is created', () => {
     C.zctx_set_iothreads(context, 3)
     C.zsocket_new(context, PUSH)
     const underlying = C.zctx_underlying(context) as Pointer
@@ -105,7 +105,7 @@ describe('C.zctx', () => {
     C.zmq_ctx_term(foreign)
   })
 
-  it('overrides the linger of its sockets', async () => {
+  it('overrides the linger of its sockets on destroy', async () => {
     const { code, stdout } = await runCode(`
       import { C } from '$src/index.ts'
       const context = C.zctx_new()

@@ -58,7 +58,7 @@ describe('C.zframe_*', () => {
     assert.equal(count, 10)
   })
 
-  it('copies a frame that outlives the original', () => {
+  it('zframe_dup returns a copy that outlives the original', () => {
     const frame: [Pointer<'zframe_t'> | null] = [frameOf('Hi')]
     const copy = C.zframe_dup(frame[0] ?? null)
     assert.ok(copy)
@@ -81,7 +81,7 @@ describe('C.zframe_*', () => {
     C.zframe_destroy([text])
   })
 
-  it('returns its content as hex and as text, also after a reset', () => {
+  it('returns the content that zframe_reset has set, as hex and as text', () => {
     const frame = frameOf('ABC')
     C.zframe_reset(frame, Buffer.from('xyz!'), 4)
     assert.equal(C.zframe_size(frame), 4)
@@ -105,7 +105,7 @@ describe('C.zframe_*', () => {
     assert.equal(C.zframe_recv_nowait(input), null)
   })
 
-  it('keeps a frame that could not be sent', () => {
+  it('zframe_send leaves the frame with the caller if it fails', () => {
     const socket = C.zsock_new(0)
     assert.ok(socket)
     C.zsock_set_sndtimeo(socket, 0)

@@ -48,7 +48,7 @@ describe("C's zloop, as in CZMQ's self-test", () => {
     assert.deepEqual(calls, ['PING'])
   })
 
-  it('stops on zsys_interrupted, unless it is nonstop', () => {
+  it('stops on zsys_interrupted, unless nonstop is enabled', () => {
     let calls = 0
     const call = () => {
       calls++

@@ -40,7 +40,7 @@ describe('C.zmsg_*', () => {
   })
   afterEach(() => closePair(pair))
 
-  it('sends one frame, and takes ownership of frame and message', () => {
+  it('zmsg_prepend takes ownership of the frame, and zmsg_send of the message', () => {
     const message: Reference<Message> = [C.zmsg_new()]
     const frame: Reference<Pointer<'zframe_t'>> = [frameOf('alone')]
     assert.equal(C.zmsg_prepend(message[0] as Message, frame), 0)
@@ -69,7 +69,7 @@ describe('C.zmsg_*', () => {
     assert.equal(C.zmsg_recv_nowait(input), null)
   })
 
-  it('sends a message in two halves', () => {
+  it('sends one message in two calls, zmsg_sendm and zmsg_send', () => {
     assert.equal(C.zmsg_sendm([messageOf('a', 'b')], output), 0)
     assert.equal(C.zmsg_send([messageOf('c')], output), 0)
     assert.deepEqual(textsOf(C.zmsg_recv(input)), ['a', 'b', 'c'])
@@ -142,7 +142,7 @@ describe('C.zmsg_*', () => {
     assert.deepEqual(textsOf(message), ['body'])
   })
 
-  it('encodes frames of all sizes into one, and decodes them', () => {
+  it('zmsg_encode and zmsg_decode round-trip frames of all sizes', () => {
     const sizes = [0, 1, 253, 254, 255, 256, 65_535, 65_536, 65_537]
     const message = C.zmsg_new()
     for (const size of sizes) assert.equal(C.zmsg_addmem(message, Buffer.alloc(size), size), 0)
@@ -155,7 +155,7 @@ describe('C.zmsg_*', () => {
     C.zframe_destroy([frame])
   })
 
-  it('nests messages, and drops a frame that is not a nested message', () => {
+  it('zmsg_addmsg nests a message; zmsg_popmsg discards a frame that is not an encoded message', () => {
     const message = messageOf('matter')
     const inner: Reference<Message> = [messageOf('within')]
     assert.equal(C.zmsg_addmsg(message, inner), 0)
@@ -184,7 +184,7 @@ describe('C.zmsg_*', () => {
     for (const each of [one, same, other, empty, nothing]) C.zmsg_destroy([each])
   })
 
-  it('recognises signals by their content', () => {
+  it('zmsg_signal returns the status of a signal message, and -1 for other messages', () => {
     for (const [status, expected] of [
       [0, 0],
       [7, 7],
@@ -200,7 +200,7 @@ describe('C.zmsg_*', () => {
     C.zmsg_destroy([other])
   })
 
-  it('finds no frame in an empty message, and destroys it on send without sending', () => {
+  it('an empty message has no frames; zmsg_send destroys it and transmits nothing', () => {
     const message: Reference<Message> = [C.zmsg_new()]
     const empty = message[0] as Message
     assert.equal(C.zmsg_size(empty), 0)
@@ -220,7 +220,7 @@ describe('C.zmsg_*', () => {
     assert.equal(C.zmsg_recv_nowait(input), null)
   })
 
-  it('keeps a message that could not be sent', () => {
+  it('zmsg_send leaves the message with the caller if it fails', () => {
     const socket = C.zsock_new(0)
     assert.ok(socket)
     C.zsock_set_sndtimeo(socket, 0)

@@ -93,7 +93,7 @@ describe('C.zpoller', () => {
     })
   })
 
-  it('is terminated while zsys_interrupted is set, unless it is nonstop', () => {
+  it('reports zpoller_terminated while zsys_interrupted is set, unless nonstop is enabled', () => {
     const [receiver, sender] = pipeline()
     withPoller([receiver], (poller) => {
       C.zstr_send(sender, 'hello')

@@ -128,7 +128,7 @@ describe('C.zsock_*', () => {
     assert.equal(C.zsock_type_str(writer), 'PUSH')
   })
 
-  it('signals and waits', () => {
+  it('zsock_wait returns the status that zsock_signal sent', () => {
     assert.equal(C.zsock_signal(writer, 123), 0)
     assert.equal(C.zsock_wait(reader), 123)
     C.zstr_send(writer, 'no signal')
@@ -152,7 +152,7 @@ describe('C.zsock_*', () => {
     assert.equal(C.zsock_rcvhwm(writer), 0)
   })
 
-  it('sends and receives pictures of every letter', () => {
+  it('zsock_send and zsock_recv support every picture letter', () => {
     const chunk = C.zchunk_new(Buffer.from('HELLO'), 5)
     const frame = C.zframe_new(Buffer.from('WORLD'), 5)
     const uuid = C.zuuid_new()
@@ -207,7 +207,7 @@ describe('C.zsock_*', () => {
     assert.deepEqual([string, data, Number(size), chunk, frame, pointer], [null, null, 0, null, null, null])
   })
 
-  it('sends and receives whole messages after other values', () => {
+  it('sends and receives a zmsg as the last element of a picture', () => {
     const message = C.zmsg_new()
     C.zmsg_addstr(message, 'frame 1')
     C.zmsg_addstr(message, 'frame 2')
@@ -271,7 +271,7 @@ describe('C.zsock_*', () => {
     }
   })
 
-  it('aborts at the limit of sockets, as C does', async () => {
+  it('aborts the process at the socket limit, as CZMQ does', async () => {
     const { signal, stdout } = await runCode(`
       import { C } from '$src/index.ts'
       C.zsys_set_max_sockets(5)

@@ -50,14 +50,14 @@ describe('C.zsocket', () => {
     assert.equal(C.zsocket_last_endpoint(receiver), `tcp://127.0.0.1:${ports.at(-1)}`)
   })
 
-  it('returns -1 if the port is in use', () => {
+  it('zsocket_bind returns -1 if the port is in use', () => {
     const other = C.zsocket_new(context, PULL)
     const port = C.zsocket_bind(other, 'tcp://127.0.0.1:*')
     assert.equal(C.zsocket_bind(receiver, 'tcp://127.0.0.1:%d', port), -1)
     assert.equal(C.zmq_errno(), errno.EADDRINUSE)
   })
 
-  it('returns 0 for transports without ports', () => {
+  it('zsocket_bind returns 0 for transports without ports', () => {
     assert.equal(C.zsocket_bind(receiver, 'inproc://a'), 0)
     assert.equal(C.zsocket_bind(receiver, 'inproc://%s-%d', 'b', 5), 0)
     assert.equal(C.zsocket_last_endpoint(receiver), 'inproc://b-5')
@@ -105,7 +105,7 @@ describe('C.zsocket', () => {
     assert.equal(C.zsocket_type_str(sender), 'UNKNOWN')
   })
 
-  it('sends memory as frames', () => {
+  it('zsocket_sendmem sends buffers as frames', () => {
     C.zsocket_connect(sender, bound())
     assert.equal(C.zsocket_sendmem(sender, Buffer.from('a\0b'), 3, MORE), 0)
     assert.equal(C.zsocket_sendmem(sender, Buffer.from('cd'), 1, 0), 0)
@@ -115,12 +115,12 @@ describe('C.zsocket', () => {
     C.zmsg_destroy([message])
   })
 
-  it('does not wait with DONTWAIT', () => {
+  it('zsocket_sendmem fails with EAGAIN instead of blocking with DONTWAIT', () => {
     assert.equal(C.zsocket_sendmem(sender, Buffer.from('a'), 1, DONTWAIT), -1)
     assert.equal(C.zmq_errno(), errno.EAGAIN)
   })
 
-  it('signals with an empty frame, for which the peer waits', () => {
+  it('zsocket_signal sends an empty frame that zsocket_wait receives', () => {
     const [one, two] = [C.zsocket_new(context, PAIR), C.zsocket_new(context, PAIR)]
     C.zsocket_set_rcvtimeo(two, 30_000)
     C.zsocket_bind(one, 'inproc://signal')
@@ -131,7 +131,7 @@ describe('C.zsocket', () => {
     assert.equal(C.zsocket_wait(two), -1)
   })
 
-  it('exchanges messages with an identity', () => {
+  it('a ROUTER receives the identity set with zsocket_set_identity', () => {
     const [router, dealer] = [C.zsocket_new(context, ROUTER), C.zsocket_new(context, DEALER)]
     C.zsocket_set_rcvtimeo(router, 30_000)
     C.zsocket_set_identity(dealer, 'dealer')

@@ -38,13 +38,13 @@ const CZMQ_2_READS =
 const CZMQ_2_WRITES =
   'ipv6 immediate router_raw ipv4only delay_attach_on_connect router_mandatory probe_router req_relaxed req_correlate conflate plain_server plain_username plain_password curve_server curve_publickey curve_publickey_bin curve_secretkey curve_secretkey_bin curve_serverkey curve_serverkey_bin zap_domain sndhwm rcvhwm affinity subscribe unsubscribe identity rate recovery_ivl sndbuf rcvbuf linger reconnect_ivl reconnect_ivl_max backlog maxmsgsize multicast_hops rcvtimeo sndtimeo xpub_verbose tcp_keepalive tcp_keepalive_idle tcp_keepalive_cnt tcp_keepalive_intvl tcp_accept_filter hwm'
 
-describe('C.zsocket options', () => {
-  it('include every option of CZMQ 2', () => {
+describe('the option API of C.zsocket', () => {
+  it('includes every option of CZMQ 2', () => {
     for (const name of CZMQ_2_READS.split(' ')) assert.ok(`zsocket_${name}` in C, name)
     for (const name of CZMQ_2_WRITES.split(' ')) assert.ok(`zsocket_set_${name}` in C, name)
   })
 
-  it('have getters and setters only as the option table allows', () => {
+  it('has a getter for each readable option and a setter for each writable one, and no others', () => {
     for (const name of names) {
       assert.equal(`zsocket_${name}` in C, option(name).access.includes('r'), name)
       assert.equal(`zsocket_set_${name}` in C, option(name).access.includes('w'), `set_${name}`)
@@ -77,14 +77,14 @@ describe('C.zsocket options', () => {
     })
   }
 
-  it('sets both high-water marks with hwm, and reads back the send mark', () => {
+  it('sets both high-water marks with zsocket_set_hwm; zsocket_hwm returns sndhwm', () => {
     withSocket(zmq.DEALER, (socket) => {
       C.zsocket_set_hwm(socket, 7)
       assert.deepEqual([C.zsocket_sndhwm(socket), C.zsocket_rcvhwm(socket), C.zsocket_hwm(socket)], [7, 7, 7])
     })
   })
 
-  it('truncates 64 bits to an int, as C does', () => {
+  it('truncates 64-bit values to an int, as CZMQ does', () => {
     withSocket(zmq.SUB, (socket) => {
       C.zmq_setsockopt(socket, zmq.MAXMSGSIZE, new Uint8Array(BigInt64Array.of(2n ** 32n + 5n).buffer), 8)
       assert.equal(C.zsocket_maxmsgsize(socket), 5)
@@ -141,7 +141,7 @@ describe('C.zsocket options', () => {
     })
   })
 
-  it('does not convert values', () => {
+  it('throws ERR_INVALID_ARG_TYPE instead of coercing values', () => {
     withSocket(zmq.DEALER, (socket) => {
       for (const value of [undefined, null, '5', true, {}]) {
         assert.throws(() => call('zsocket_set_sndhwm')(socket, value), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -161,7 +161,7 @@ describe('C.zsocket options', () => {
     C.zctx_destroy([context])
   })
 
-  it('ignores a set while the context is terminating, as C does', () => {
+  it('ignores setters while the context is terminating, as CZMQ does', () => {
     const context = C.zmq_ctx_new()
     const socket = C.zmq_socket(context, zmq.PUSH) as Pointer
     C.zmq_ctx_shutdown(context)

@@ -29,7 +29,7 @@ describe('C.zstr_*', () => {
     assert.deepEqual(strings.slice(10), ['This', 'is', 'almost', 'the', 'very', 'END'])
   })
 
-  it('sends parts with MORE, and formats them', () => {
+  it('sends a multipart message with zstr_sendm and zstr_sendfm', () => {
     assert.equal(C.zstr_sendm(output, 'a'), 0)
     assert.equal(C.zstr_sendfm(output, '%s-%d', 'b', 1), 0)
     assert.equal(C.zstr_send(output, '%s%n'), 0)

@@ -6,7 +6,7 @@ import { runCode } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 
 describe('C.zsys', () => {
-  it('always returns the same context', () => {
+  it('zsys_init always returns the same context', () => {
     assert.ok(C.zsys_init())
     assert.equal(C.zsys_init(), C.zsys_init())
   })
@@ -29,13 +29,13 @@ describe('C.zsys', () => {
     assert.equal(C.zsys_sockname(zmq.ROUTER), 'ROUTER')
   })
 
-  it('makes and closes sockets of its own context', () => {
+  it('creates and closes sockets with zsys_socket and zsys_close', () => {
     const socket = C.zsys_socket(zmq.PAIR, null, 0)
     assert.ok(socket)
     assert.equal(C.zsys_close(socket, null, 0), 0)
   })
 
-  it('makes pipes', () => {
+  it('creates a connected socket pair with zsys_create_pipe', () => {
     const back: Ref<Pointer<'zsock_t'>> = [null]
     const front = C.zsys_create_pipe(back)
     assert.ok(front && back[0])
@@ -46,7 +46,7 @@ describe('C.zsys', () => {
     assert.equal(back[0], null)
   })
 
-  it('reads and writes its variables', () => {
+  it('exposes zsys_interrupted and zctx_interrupted as writable variables', () => {
     assert.equal(C.zsys_interrupted, 0)
     C.zsys_interrupted = 1
     C.zctx_interrupted = 1
@@ -75,7 +75,7 @@ describe('C.zsys', () => {
     assert.equal(stdout, '')
   })
 
-  describe('with files', () => {
+  describe('file functions', () => {
     let folder: string
     let file: string
 
@@ -85,7 +85,7 @@ describe('C.zsys', () => {
       writeFileSync(file, 'four')
     })
 
-    it('returns their attributes', () => {
+    it('return the existence, size, mode and modification time of a file', () => {
       assert.equal(C.zsys_file_exists(file), true)
       assert.equal(C.zsys_file_size(file), 4)
       assert.equal(C.zsys_file_mode(file), statSync(file).mode)
@@ -96,7 +96,7 @@ describe('C.zsys', () => {
       assert.equal(C.zsys_file_modified(join(folder, 'no')), 0)
     })
 
-    it('creates and deletes them', () => {
+    it('create and delete directories, and delete files', () => {
       assert.equal(C.zsys_dir_create('%s/one/%s', folder, 'two'), 0)
       assert.ok(statSync(join(folder, 'one/two')).isDirectory())
       assert.equal(C.zsys_dir_delete('%s/one/two', folder), 0)

@@ -7,12 +7,12 @@ import { collect, join, nextWarning, useSockets } from './sockets.ts'
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index))
 
-describe('messages of version 5', () => {
+describe('v5-compat messages', () => {
   const socket = useSockets()
   const sent = (from: zmq.Socket, message: unknown) =>
     new Promise<Error | undefined>((resolve) => from.send(message, null, resolve))
 
-  it('are emitted as one Buffer for each frame, whatever was sent', async () => {
+  it('are emitted as one Buffer per frame, for any type of value sent', async () => {
     const [push, pull] = [socket('push'), socket('pull')]
     join(pull, push)
     push
@@ -41,7 +41,7 @@ describe('messages of version 5', () => {
     assert.deepEqual(await collect(req, 50), numbers(50))
   })
 
-  it('are never emitted during a call on the socket', async () => {
+  it('are never emitted synchronously from a socket method', async () => {
     const [push, pull] = [socket('push'), socket('pull')]
     await nextIteration()
     push.connect('inproc://v5').send('early')
@@ -49,7 +49,7 @@ describe('messages of version 5', () => {
     assert.deepEqual(await collect(pull, 1), ['early'])
   })
 
-  it('stop at pause, even within a batch, and can then be read one by one', async () => {
+  it('are not emitted after pause(), even mid-batch, and can then be fetched with read()', async () => {
     const [push, pull] = [socket('push'), socket('pull')]
     pull.bindSync('inproc://v5-pause')
     push.connect('inproc://v5-pause')
@@ -64,7 +64,7 @@ describe('messages of version 5', () => {
     assert.equal(pull.read(), null)
   })
 
-  it('are held back by a paused sender', async () => {
+  it('are not sent until a paused sender calls resume()', async () => {
     const [push, pull] = [socket('push').pause(), socket('pull').pause()]
     pull.bindSync('inproc://v5-held')
     push.connect('inproc://v5-held').send('held')
@@ -81,7 +81,7 @@ describe('messages of version 5', () => {
     assert.deepEqual(await collect(sub, 1), ['berry'])
   })
 
-  it("report a failure with libzmq's text, to the callback or as an event", async () => {
+  it("that cannot be sent yield libzmq's error text, in the callback or an error event", async () => {
     const router = socket('router').setsockopt(zmq.ZMQ_ROUTER_MANDATORY, 1)
     const error = await sent(router, ['nobody', 'hello'])
     assert.match(String(error?.message), /^(Host unreachable|No route to host)$/)
@@ -91,7 +91,7 @@ describe('messages of version 5', () => {
     assert.deepEqual(codes, ['EHOSTUNREACH'])
   })
 
-  it('continue after a listener or a callback has thrown, which is emitted as an error', async () => {
+  it('keep flowing after a listener or callback throws; the exception is emitted as an error event', async () => {
     const [push, pull] = [socket('push'), socket('pull')]
     const errors: string[] = []
     for (const each of [push, pull]) each.on('error', ({ message }: Error) => errors.push(message))
@@ -114,7 +114,7 @@ describe('messages of version 5', () => {
     ])
   })
 
-  it('are forwarded by each send, and can be read, without an event loop iteration', () => {
+  it('are flushed by send() and can be fetched with read() without yielding to the event loop', () => {
     const push = socket('push').setsockopt(zmq.ZMQ_SNDHWM, 2).bindSync('inproc://v5-busy')
     const [confirmed, received]: [string[], string[]] = [[], []]
     const send = (text: string) => push.send(text, 0, () => confirmed.push(text))
@@ -130,7 +130,7 @@ describe('messages of version 5', () => {
     assert.equal(pull.close().read(), null)
   })
 
-  it('are passed to libzmq on close, if it has room', async () => {
+  it('that are still queued are flushed to libzmq on close(), up to the high-water mark', async () => {
     const push = socket('push', { linger: -1 }).bindSync('inproc://v5-close')
     for (const each of numbers(900)) push.send(each)
     const pull = socket('pull').connect('inproc://v5-close')
@@ -138,7 +138,7 @@ describe('messages of version 5', () => {
     assert.deepEqual(await collect(pull, 900), numbers(900))
   })
 
-  it('can be sent from their callbacks without recursion', () => {
+  it('can be sent from a send callback without overflowing the stack', () => {
     const pub = socket('pub')
     let left = 20_000
     const sendNext = (): unknown => left-- > 0 && pub.send('news', 0, sendNext)
@@ -146,7 +146,7 @@ describe('messages of version 5', () => {
     assert.equal(left, -1)
   })
 
-  it('call back in the async context of their send call', async () => {
+  it('have their send callback run in the async context of the send() call', async () => {
     const [store, push] = [new AsyncLocalStorage<string>(), socket('push')]
     const seen = ['ada', 'bob'].map((name) =>
       store.run(name, () => new Promise((resolve) => push.send(name, 0, () => resolve(store.getStore())))),
@@ -155,7 +155,7 @@ describe('messages of version 5', () => {
     assert.deepEqual(await Promise.all(seen), ['ada', 'bob'])
   })
 
-  it('are reported to their callback, or by a warning, if close discards them', async () => {
+  it('that close() discards cause EBADF in their callback, or a warning if they have none', async () => {
     const push = socket('push', { linger: 100 })
     const [result, warning] = [sent(push, 'first'), nextWarning()]
     push.send('second').close()

@@ -7,10 +7,10 @@ import * as zmq from '../../src/v5-compat.ts'
 import { runCode } from '../helpers/child.ts'
 import { collect, join, nextWarning, useSockets } from './sockets.ts'
 
-describe('sockets of version 5', () => {
+describe('v5-compat sockets', () => {
   const socket = useSockets()
 
-  it("have every export and member of zeromq.js's layer, with the same constants", () => {
+  it('have every export, member and constant of zeromq/v5-compat', () => {
     const require = createRequire(`${process.cwd()}/`)
     const theirs = require('zeromq/v5-compat') as Record<string, unknown> & { Socket: typeof zmq.Socket }
     const [ours, main]: Record<string, unknown>[] = [{ ...zmq }, { ...czmq }]
@@ -25,7 +25,7 @@ describe('sockets of version 5', () => {
     assert.deepEqual([czmq.proxy, czmq.curveKeypair], [czmq.v5.proxy, czmq.v5.curveKeypair])
   })
 
-  it('have their state and their options in _zmq', async () => {
+  it('expose state, getsockopt and setsockopt on _zmq', async () => {
     const pub = socket('pub')
     const states = [pub._zmq.state, pub.bind('tcp://127.0.0.1:*')._zmq.state]
     await new Promise((resolve) => pub.once('bind', () => resolve(states.push(pub._zmq.state))))
@@ -36,7 +36,7 @@ describe('sockets of version 5', () => {
     assert.deepEqual(states, [zmq.STATE_READY, zmq.STATE_BUSY, zmq.STATE_READY, zmq.STATE_CLOSED])
   })
 
-  it('exist for each type, and for no other', () => {
+  it('can be created for every name in zmq.types, and throw for other names', () => {
     for (const [type, number] of Object.entries(zmq.types)) {
       const made = socket(type as zmq.SocketType)
       assert.deepEqual([made.type, made.getsockopt(zmq.ZMQ_TYPE)], [type, number])
@@ -58,7 +58,7 @@ describe('sockets of version 5', () => {
     assert.ok(pull.close().closed && push.close() instanceof zmq.Socket)
   })
 
-  it('have options by number, by name and as properties, and keep properties of the program', () => {
+  it('accept options by number, by name and as properties, and keep user-defined properties', () => {
     const pub = socket('pub', { identity: Buffer.from('kernel'), own: 1, backlog: 30 })
     assert.deepEqual([pub.identity, pub.own, pub.getsockopt('backlog')], ['kernel', 1, 30])
     assert.equal(pub.setsockopt(zmq.ZMQ_IPV4ONLY, 0).getsockopt(zmq.ZMQ_IPV6), 1)
@@ -66,7 +66,7 @@ describe('sockets of version 5', () => {
     assert.throws(() => pub.getsockopt('nothing' as 'rate'), { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
-  it('truncate fractions, and warn about context settings that are set too late', async () => {
+  it('truncate fractional option values, and warn if Context.setMaxThreads is called too late', async () => {
     assert.equal(socket('req', { reconnect_ivl: 150.5 }).reconnect_ivl, 150)
     const [before, warning] = [zmq.Context.getMaxThreads(), nextWarning()]
     zmq.Context.setMaxThreads(before + 2)
@@ -95,7 +95,7 @@ describe('sockets of version 5', () => {
     assert.deepEqual(await once(rep.unbind(address), 'unbind'), [address])
   })
 
-  it('emit monitor events, even if monitoring starts just after the call', async () => {
+  it('emit monitor events, even if monitor() is called just after bind() or connect()', async () => {
     const [rep, req] = [socket('rep').bind('tcp://127.0.0.1:*').monitor(), socket('req')]
     const address = String(rep.last_endpoint)
     const events = [once(rep, 'listen'), once(rep, 'accept'), once(req.connect(address).monitor(), 'connect')]
@@ -113,7 +113,7 @@ describe('sockets of version 5', () => {
     req.unmonitor()
   })
 
-  it('keep working after unmonitor of a closed socket, which still delivers its messages', async () => {
+  it('still deliver pending messages after close().unmonitor(), without affecting other sockets', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { once } from 'node:events'
       import { socket } from '$src/v5-compat.ts'
@@ -145,7 +145,7 @@ describe('sockets of version 5', () => {
     assert.deepEqual([code, stdout, stderr], [0, 'busy\nidle\n', ''])
   })
 
-  it('keep the process alive if they can receive, even paused, until unref', async () => {
+  it('that can receive keep the process alive until unref(), even while paused', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { socket } from '$src/v5-compat.ts'
       const sockets = [socket('pull').monitor(), socket('sub').pause(), socket('pub').ref()]

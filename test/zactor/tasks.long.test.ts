@@ -12,8 +12,8 @@ async function run(body: string): Promise<Outcome> {
     ${body}`)
 }
 
-describe('the start of a task', () => {
-  it('throws an error from loading or from before the signal, and does not print it', async () => {
+describe('starting an actor task', () => {
+  it('throws, without printing, if the task fails to load or fails before zsock.signal', async () => {
     const { code, stdout, stderr } = await run(`
       const outer = 1
       const recursive = moduleOf('import { zthread } from "$src/index.ts"; zthread.new(() => 0)')
@@ -50,10 +50,10 @@ describe('the start of a task', () => {
   })
 })
 
-describe('a task that fails later', () => {
+describe('an actor task that throws after startup', () => {
   const FAILING = `(pipe) => { zsock.signal(pipe, 0); zstr.recv(pipe); throw new Error('too late') }`
 
-  it('prints its error and signals 255, and destroy throws the error', async () => {
+  it('prints the error and signals status 255; zactor.destroy rethrows the error', async () => {
     const { code, stdout, stderr } = await run(`
       const actor = zactor.new(${FAILING})
       zstr.send(actor, 'go')
@@ -70,15 +70,15 @@ describe('a task that fails later', () => {
     ['in a forked thread', `zstr.recv(zthread.fork(zctx.new(), () => { throw new Error('too late') }))`],
     ['in a nested actor', `zactor.destroy(zactor.new(() => { zactor.new(${FAILING}).destroy() }))`],
   ] as const)
-    it(`makes the exit code 1 if it fails ${where}`, async () => {
+    it(`sets the exit code to 1 when it fails ${where}`, async () => {
       const { code, stderr } = await run(body)
       assert.equal(code, 1)
       assert.equal(stderr.match(/czmq: an actor has failed: Error: too late/g)?.length, 1)
     })
 })
 
-describe('the end of a task', () => {
-  it('closes its sockets before destroy returns', async () => {
+describe('actor shutdown', () => {
+  it("closes the task's sockets before zactor.destroy returns", async () => {
     // CZMQ allows this call only while no socket is open
     const { code, stderr } = await run(`
       zactor.destroy(zactor.new((pipe) => { zsock.newPull('inproc://name'); zsock.signal(pipe, 0); zstr.recv(pipe) }))
@@ -86,7 +86,7 @@ describe('the end of a task', () => {
     assert.equal(code, 0, stderr)
   })
 
-  it('is forced by process exit, whatever it waits for', async () => {
+  it('is forced at process exit, even if the task is blocked', async () => {
     const { code, stdout, stderr } = await run(`
       zactor.new((pipe) => { zsock.signal(pipe, 0); for (;;) zstr.recv(pipe) })
       zactor.new((pipe) => { zsock.signal(pipe, 0); console.log(zstr.recv(pipe)) })
@@ -97,7 +97,7 @@ describe('the end of a task', () => {
     assert.doesNotMatch(stderr, /dangling/)
   })
 
-  it('is requested by the destructor set with zactor_set_destructor', async function () {
+  it('uses the destructor set with zactor_set_destructor', async function () {
     if (!('zactor_set_destructor' in C)) skipWithout(this, 'draft functions in CZMQ')
     const { code, stdout } = await run(`
       const actor = C.zactor_new((pipe) => { C.zsock_signal(pipe, 0); console.log(C.zstr_recv(pipe)) }, null)
@@ -107,7 +107,7 @@ describe('the end of a task', () => {
     assert.deepEqual({ code, stdout }, { code: 0, stdout: 'goodbye\ndestroyed\n' })
   })
 
-  it('is not awaited after a signal, once the warning is printed', async function () {
+  it('warns about a task that ignores $TERM, and stops waiting on SIGINT', async function () {
     if (process.platform === 'win32') skipWithout(this, 'POSIX signals')
     const { stdout, stderr } = await runCode(
       `import { zactor, zsock, zstr } from '$src/index.ts'

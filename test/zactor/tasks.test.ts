@@ -4,8 +4,8 @@ import { runCode } from '../helpers/child.ts'
 
 // Tasks run in child processes, because the tests' bundler renames the imports that a function uses.
 
-describe('a task', () => {
-  it('runs as an actor and as a thread, with handles and with pointers, while its caller blocks', async () => {
+describe('a JavaScript task', () => {
+  it('runs in zactor and zthread, through the namespaces and the raw API, while the main thread blocks', async () => {
     const { code, stdout } = await runCode(`
       import { C, zactor, zctx, zmq, zmsg, zpoller, zsock, zsocket, zstr, zthread } from '$src/index.ts'
       const results = zsock.newPull('inproc://results')
@@ -61,7 +61,7 @@ describe('a task', () => {
     assert.deepEqual({ code, stdout }, { code: 0, stdout: [...lines, 'hwm 7!', 'detached', ''].join('\n') })
   })
 
-  it('is refused if it is not a function with a source or a URL', () => {
+  it('is refused unless it is a URL or a function with source code', () => {
     using context = zctx.new()
     const notATask = 'tasks.js' as never
     const wrongType = { code: 'ERR_INVALID_ARG_TYPE' }

@@ -16,8 +16,8 @@ const decision: DecisionReport = {
   question: null,
 }
 
-describe('decisions from the agent', () => {
-  it('are reported from the moment that reading starts', async () => {
+describe('authentication decisions of the ZAP agent', () => {
+  it('are reported only after read() has been called', async () => {
     const port = new AgentPort()
     const link = new Link(port.link, () => {})
     const untold = () => assert.fail('nobody wants to hear of it')

@@ -10,7 +10,7 @@ describe('a rate limit', () => {
     ['any other address string', 'localhost', 'localhost', 'nonsense'],
   ]
   for (const [what, one, same, other] of cases) {
-    it(`applies to ${what} as a whole`, () => {
+    it(`is shared by all clients of ${what}`, () => {
       const limit = new RateLimit(1)
       assert.deepEqual(
         [one, same, other].map((each) => limit.tryAcquire(each, 0)),

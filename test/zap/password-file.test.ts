@@ -46,7 +46,7 @@ describe('a password file', () => {
     'without a final newline': text.slice(0, -1),
   }
   for (const [how, content] of Object.entries(saved))
-    it(`lets its users connect when it was saved ${how}`, () => {
+    it(`authenticates its users when it was saved ${how}`, () => {
       const file = open(content)
       assert.ok(accepts(file, 'ada', 'correct horse'))
       assert.ok(accepts(file, 'bob', 'Zürich 42'))
@@ -86,7 +86,7 @@ describe('a password file', () => {
     assert.match(warnings.join(), /^Passwords in 'FILE', line 2: not UTF-8, .*; save the file as UTF-8$/)
   })
 
-  it('warns about only a few invalid lines, and again only if they change', () => {
+  it('limits the warning to the first few invalid lines, and repeats it only if they change', () => {
     const file = open('a= x\n'.repeat(100))
     assert.ok(!accepts(file, 'a', 'x'))
     assert.ok(!accepts(file, 'a', 'x'))
@@ -139,7 +139,7 @@ describe('a password file', () => {
     assert.deepEqual(warnings, [])
   })
 
-  it('has the same entries whether it is read at once or while it changes', () => {
+  it('yields the same entries whether it is read in full or incrementally', () => {
     const piece = fc.constantFrom('a=1\n', 'a=2\n', 'b=1\n', 'b=', 'a', '=', '\n', '#', 'x=1\r\n')
     const versions = fc.array(fc.array(piece, { maxLength: 6 }), { minLength: 2, maxLength: 5 })
     const growing = versions.map((all) => all.map((_, index) => all.slice(0, index + 1).flat()))

@@ -18,7 +18,7 @@ const OPERATIONS: Record<string, (armour: Zarmour) => unknown> = {
   setPadChar: (armour) => zarmour.setPadChar(armour, '='),
 }
 
-describe('zarmour in all its states', () => {
+describe('zarmour lifecycle:', () => {
   for (const [name, operation] of Object.entries(OPERATIONS)) {
     it(`${name} works until the object is destroyed, and then throws`, () => {
       const armour = zarmour.new()

@@ -173,7 +173,7 @@ describe('zarmour', () => {
     }
   })
 
-  it('decodes or refuses any input, and agrees with other decoders', () => {
+  it('either throws or agrees with other decoders, for random input', () => {
     const unit = fc.constantFrom(...'AaBbMZz0127/+-_=.#!\n \u00e4')
     const text = fc.oneof(fc.string({ unit, maxLength: 40 }), fc.base64String(), fc.string())
     const others: Record<number, BufferEncoding> = {
@@ -202,7 +202,7 @@ describe('zarmour', () => {
     assert.ok(decodedCount > 1000, String(decodedCount))
   })
 
-  it('refuses sizes that are invalid for Z85, and undecodable settings', () => {
+  it('refuses invalid Z85 input sizes, and settings whose output could not be decoded', () => {
     zarmour.setMode(armour, zarmour.MODE_Z85)
     for (const size of [1, 2, 3, 5])
       assert.throws(() => zarmour.encode(armour, Buffer.alloc(size)), { code: 'ERR_INVALID_ARG_VALUE' })
@@ -214,7 +214,7 @@ describe('zarmour', () => {
       assert.throws(() => zarmour.setLineLength(armour, length), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('refuses more than a string can hold', () => {
+  it('throws ERR_OUT_OF_RANGE if the encoded text would exceed the maximum string length', () => {
     zarmour.setMode(armour, zarmour.MODE_BASE16)
     const large = new Uint8Array(2 ** 28)
     assert.throws(() => zarmour.encode(armour, large), { code: 'ERR_OUT_OF_RANGE' })

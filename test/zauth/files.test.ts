@@ -155,7 +155,7 @@ describe('zauth', () => {
     assert.ok(!curve(zmq.curveKeypair().publicKey))
   })
 
-  it('uses the latest configuration', () => {
+  it('replaces the CURVE configuration on each call of configureCurve', () => {
     const { publicKey } = zmq.curveKeypair()
     zauth.configureCurve(auth, '*', zauth.CURVE_ALLOW_ANY)
     assert.ok(curve(publicKey))

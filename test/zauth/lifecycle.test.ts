@@ -21,10 +21,10 @@ const STATES: Record<string, { enter: (auth: Zauth, context: Zctx) => void; code
   },
 }
 
-describe('zauth in all its states', () => {
+describe('zauth lifecycle:', () => {
   for (const [state, { enter, code }] of Object.entries(STATES)) {
     for (const [name, operation] of Object.entries(OPERATIONS)) {
-      it(`${name}, ${state}`, () => {
+      it(`${name} ${code === null ? 'succeeds' : `throws ${code}`} (${state})`, () => {
         using context = zctx.new()
         const auth = zauth.new(context)
         enter(auth, context)
@@ -33,7 +33,7 @@ describe('zauth in all its states', () => {
       })
     }
 
-    it(`destroy, ${state}`, () => {
+    it(`destroy can be called twice (${state})`, () => {
       using context = zctx.new()
       const auth = zauth.new(context)
       enter(auth, context)
@@ -43,7 +43,7 @@ describe('zauth in all its states', () => {
     })
   }
 
-  it('exists once per context, and frees its endpoint on destroy', () => {
+  it('a second zauth.new on a context throws EADDRINUSE until the first zauth is destroyed', () => {
     using context = zctx.new()
     const first = zauth.new(context)
     assert.throws(() => zauth.new(context), { code: 'EADDRINUSE' })
@@ -55,13 +55,13 @@ describe('zauth in all its states', () => {
     zauth.destroy(zauth.new(shadow))
   })
 
-  it('is refused if the program has bound the ZAP endpoint itself', () => {
+  it('zauth.new throws EADDRINUSE if the program has bound the ZAP endpoint itself', () => {
     using context = zctx.new()
     zsocket.bind(zsocket.new(context, zmq.REP), 'inproc://zeromq.zap.01')
     assert.throws(() => zauth.new(context), { code: 'EADDRINUSE' })
   })
 
-  it("is refused without an abort if CZMQ's own zauth is running", async () => {
+  it("zauth.new throws instead of aborting if CZMQ's own zauth actor is running", async () => {
     const { code, stdout, stderr } = await runCode(
       `import { C, zauth, zctx } from '$src/index.ts'
       const actor = C.zactor_new(C.zauth, null)
@@ -72,7 +72,7 @@ describe('zauth in all its states', () => {
     assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: 'EADDRINUSE\n', stderr: '' })
   })
 
-  it('is independent in each context', () => {
+  it('each context has its own policy', () => {
     using one = zctx.new()
     using other = zctx.new()
     const decided = (context: Zctx) => {
@@ -85,7 +85,7 @@ describe('zauth in all its states', () => {
     assert.deepEqual([decided(one), decided(other), decided(one)], ['400', '200', '400'])
   })
 
-  it('lives as long as its context, even without references', async () => {
+  it('an unreferenced zauth lives as long as its context', async () => {
     const { stdout, stderr } = await runCode(
       `import { zauth, zctx, liveHandles } from '$src/index.ts'
       import { collectRepeatedly } from '$test/helpers/gc.ts'
@@ -102,7 +102,7 @@ describe('zauth in all its states', () => {
     assert.deepEqual({ stdout, stderr }, { stdout: '2\n1 0\n', stderr: '' })
   })
 
-  it('is NULL in C if one exists, and is destroyed with its C context', () => {
+  it('C.zauth_new returns NULL for a second zauth; C.zctx_destroy destroys the first', () => {
     const context = C.zctx_new()
     const auth = C.zauth_new(context)
     assert.ok(auth)
@@ -119,7 +119,7 @@ describe('zauth in all its states', () => {
     C.zctx_destroy([context])
   })
 
-  it('logs decisions without secrets in verbose mode', async () => {
+  it('verbose mode logs decisions without secrets', async () => {
     const { stdout, stderr, code } = await runCode(
       `import { zauth, zctx } from '$src/index.ts'
       import { receiveReply, sendRequest, askerOf } from '$src/../test/zauth/client.ts'

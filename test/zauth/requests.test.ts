@@ -4,7 +4,7 @@ import { decodeKey } from '../../src/certificates/curve-keys.ts'
 import { type Zauth, type Zctx, type Zsocket, zauth, zctx, zmq } from '../../src/index.ts'
 import { askerOf, receiveReply, sendFrames, sendRequest } from './client.ts'
 
-describe('zauth, for ZAP requests,', () => {
+describe('the ZAP handler of zauth', () => {
   let context: Zctx
   let auth: Zauth
   let asker: Zsocket
@@ -77,7 +77,7 @@ describe('zauth, for ZAP requests,', () => {
     assert.deepEqual(Object.fromEntries(found), expected)
   })
 
-  it('matches IPv4 addresses against IPv6 ranges only if those are IPv4-mapped, and vice versa', () => {
+  it('matches IPv4 and IPv6 against each other only for IPv4-mapped addresses and ranges', () => {
     zauth.deny(auth, '::/0')
     const addresses = [
       '192.0.2.1',
@@ -102,13 +102,13 @@ describe('zauth, for ZAP requests,', () => {
     )
   })
 
-  it('refuses an address with a zone, which would match on all interfaces', () => {
+  it('refuses an IPv6 zone id in allow() and deny()', () => {
     for (const each of ['fe80::1%eth0', '127.0.0.1%lo', 'fe80::%eth0/10'])
       for (const say of [zauth.allow, zauth.deny])
         assert.throws(() => say(auth, each), { code: 'ERR_INVALID_ARG_VALUE' }, each)
   })
 
-  it('accepts only allowed addresses, even if they are also denied', () => {
+  it('accepts only addresses on the allow list, which takes precedence over the deny list', () => {
     zauth.deny(auth, '10.0.0.1')
     zauth.allow(auth, '10.0.0.0/24')
     const addresses = ['10.0.0.1', '10.0.0.2', '10.0.1.1', '::1', '']
@@ -118,7 +118,7 @@ describe('zauth, for ZAP requests,', () => {
     )
   })
 
-  it("uses the domain's configuration, or else the default", () => {
+  it("uses the configuration of the request's domain, and falls back to the default", () => {
     zauth.configurePlain(auth, 'one', new Map([['user', '1']]))
     zauth.configurePlain(auth, '', new Map([['user', '*']]))
     const cases = [
@@ -134,7 +134,7 @@ describe('zauth, for ZAP requests,', () => {
     )
   })
 
-  it('distinguishes similar passwords', () => {
+  it('requires an exact match of user name and password', () => {
     zauth.configurePlain(
       auth,
       '*',

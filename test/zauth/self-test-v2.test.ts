@@ -69,7 +69,7 @@ describe('zauth, as in the self-test of CZMQ 2:', () => {
     assert.ok(!plain(false, 'Bogus'))
   })
 
-  it('CURVE rejects all keys until any key is allowed', () => {
+  it('CURVE rejects all keys until CURVE_ALLOW_ANY is configured', () => {
     assert.ok(!curve(false))
     zauth.configureCurve(auth, '*', zauth.CURVE_ALLOW_ANY)
     assert.ok(curve(true))

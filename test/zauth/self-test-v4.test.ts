@@ -93,7 +93,7 @@ describe('zauth, as in the self-test of CZMQ 4:', () => {
     assert.ok(connects(true, curve))
   })
 
-  it('a normal connection works after destroy', () => {
+  it('a denied address is accepted after zauth.destroy', () => {
     zauth.deny(auth, '127.0.0.1')
     zauth.destroy(auth)
     assert.ok(connects(true, domain))

@@ -36,7 +36,7 @@ const SCENE = `
 `
 
 describe('when the authentication thread has exited,', () => {
-  it('all clients are rejected, commands fail at once, and a new zauth can replace it', async () => {
+  it('all clients are rejected, commands fail at once, and a new zauth can be created', async () => {
     const { stdout, stderr, code } = await runCode(`
       ${SCENE}
       const context = zctx.new()
@@ -88,7 +88,7 @@ describe('when the authentication thread has exited,', () => {
     assert.deepEqual({ stdout, code }, { stdout: expected.join('\n'), code: 0 })
   })
 
-  it('creation fails at once if the thread was not ready yet', async () => {
+  it('zauth.new fails at once if the thread was not ready yet', async () => {
     const { stdout, code } = await runCode(`
       ${SCENE}
       import workerThreads from 'node:worker_threads'
@@ -110,7 +110,7 @@ describe('when the authentication thread has exited,', () => {
     assert.deepEqual({ stdout, code }, { stdout: 'first EPIPE soon\nsecond done soon\n', code: 0 })
   })
 
-  it('iterations over decisions end, and the context can be destroyed', async () => {
+  it('async iteration of an Authenticator ends, and the context can be destroyed', async () => {
     const { stdout, code } = await runCode(`
       ${SCENE}
       const context = new Context()
@@ -129,7 +129,7 @@ describe('when the authentication thread has exited,', () => {
   })
 })
 
-describe('zauth while descriptors are missing', () => {
+describe('zauth, when the process is out of file descriptors,', () => {
   it('temporarily refuses clients whose files it cannot read, and accepts them later', async () => {
     const { stdout, stderr, code } = await runCode(`
       import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs'
@@ -173,7 +173,7 @@ describe('zauth while descriptors are missing', () => {
   })
 })
 
-describe('zauth without descriptors for its thread', () => {
+describe('zauth.new without file descriptors for its thread', () => {
   it('throws EMFILE at once, and works once descriptors are free', async () => {
     const { stdout, stderr, code } = await runCode(`
       ${SCENE}
@@ -198,8 +198,8 @@ describe('zauth without descriptors for its thread', () => {
   })
 })
 
-describe('when the list of threads omits the authentication thread,', () => {
-  it('zauth does not assume that it has exited', async () => {
+describe('when /proc/self/task omits the authentication thread,', () => {
+  it('zauth does not assume that the thread has exited', async () => {
     const { stdout, stderr, code } = await runCode(`
       import fs from 'node:fs'
       import { syncBuiltinESMExports } from 'node:module'

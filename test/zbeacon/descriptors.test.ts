@@ -22,7 +22,7 @@ function attempt(make: string): string {
     console.log(JSON.stringify(outcomes))`
 }
 
-describeNetwork('beacons without descriptors', () => {
+describeNetwork('beacons with few free file descriptors:', () => {
   useNetwork()
 
   const makers = {

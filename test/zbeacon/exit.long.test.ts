@@ -6,7 +6,7 @@ const EXIT_CODES = { 'a normal end': 0, 'process.exit': 7, 'an uncaught exceptio
 const PLACES = ['the main thread', 'a worker', 'a terminated worker']
 const SITUATIONS = ['a beacon', 'a beacon without context', 'a raw beacon']
 
-describeNetwork('a process with beacons exits normally and silently', function () {
+describeNetwork('a process with beacons', function () {
   this.timeout(180_000)
 
   useNetwork()
@@ -24,12 +24,14 @@ describeNetwork('a process with beacons exits normally and silently', function (
   }
 
   for (const situation of SITUATIONS)
-    for (const place of PLACES) it(`with ${situation} of ${place}`, () => assertEnds(situation, place))
+    for (const place of PLACES)
+      it(`exits cleanly with ${situation} open in ${place}`, () => assertEnds(situation, place))
 
   for (const place of PLACES.slice(1))
-    it(`with ${place} blocked in zbeacon.recv`, () => assertEnds('blocked in zbeacon.recv', place))
+    it(`exits cleanly with ${place} blocked in zbeacon.recv`, () =>
+      assertEnds('blocked in zbeacon.recv', place))
 
-  it('by a signal while it is blocked in zbeacon.recv, or runs the listener', async () => {
+  it('is terminated by a signal while blocked in zbeacon.recv, unless the signal has a listener', async () => {
     const args = ['blocked in zbeacon.recv', 'none', 'the main thread']
     for (const listener of ['', '1']) {
       const { code, signal, stdout } = await runChild('test/zbeacon/children/beacon-exit.ts', {
@@ -44,7 +46,7 @@ describeNetwork('a process with beacons exits normally and silently', function (
     }
   })
 
-  it('and keeps sending beacons after signals that have a listener', async () => {
+  it('keeps sending beacons after a signal that has a listener', async () => {
     const { stdout, code } = await runCode(`
       import { zbeacon, zsocket } from '$src/index.ts'
       import { setTimeout } from 'node:timers/promises'
@@ -65,7 +67,7 @@ describeNetwork('a process with beacons exits normally and silently', function (
     assert.deepEqual({ stdout, code }, { stdout: 'true here\n', code: 0 })
   })
 
-  it('and unreferenced beacons are garbage-collected', async () => {
+  it('does not leak: unreferenced beacons are garbage-collected', async () => {
     const { stdout, stderr, code } = await runCode(
       `
       import { liveHandles, zbeacon, zctx } from '$src/index.ts'
@@ -85,7 +87,7 @@ describeNetwork('a process with beacons exits normally and silently', function (
     assert.deepEqual({ stdout, stderr, code }, { stdout: '0 true\n', stderr: '', code: 0 })
   })
 
-  it('and the beacon of a terminated worker stops sending', async () => {
+  it('stops sending the beacon of a terminated worker', async () => {
     const { stdout, stderr, code } = await runChild('test/zbeacon/children/beacon-worker.ts')
     assert.deepEqual({ stdout, stderr, code }, { stdout: 'silent\nsilent\n', stderr: '', code: 0 })
   })

@@ -6,7 +6,7 @@ import { Peer } from './peer.ts'
 
 const PORT = 5670
 
-describeNetwork('zbeacon and a program in C', () => {
+describeNetwork('zbeacon', () => {
   let beacon: Zbeacon
   let peer: Peer | null
 
@@ -28,7 +28,7 @@ describeNetwork('zbeacon and a program in C', () => {
   }
 
   for (const [where, host] of Object.entries(hosts)) {
-    it(`receives its announcements on ${where}`, async () => {
+    it(`receives announcements from a C program on ${where}`, async () => {
       peer = new Peer(host(), PORT, 'from C', 'nothing')
       assert.equal(await peer.waitForLine(), host().address)
       zbeacon.noecho(beacon)
@@ -38,7 +38,7 @@ describeNetwork('zbeacon and a program in C', () => {
       for (let count = 0; count < 3; count++) assert.deepEqual(zbeacon.recv(beacon), expected)
     })
 
-    it(`announces to it on ${where}`, async () => {
+    it(`sends announcements to a C program on ${where}`, async () => {
       peer = new Peer(host(), PORT, '', 'ZRE')
       assert.equal(await peer.waitForLine(), host().address)
       zbeacon.publish(beacon, Buffer.from('ZRE\x01\x00\xff', 'latin1'))
@@ -46,7 +46,7 @@ describeNetwork('zbeacon and a program in C', () => {
     })
   }
 
-  itWithC('talks with several of them at once', async () => {
+  itWithC('exchanges announcements with several C programs at once', async () => {
     const peers = network().hosts.map((each) => new Peer(each, PORT, `from ${each.address}`, 'mine'))
     try {
       for (const each of peers) await each.waitForLine()

@@ -69,12 +69,12 @@ const STATES: Record<string, { enter: (scene: Scene) => void; expected: Record<s
   },
 }
 
-describeNetwork('zbeacon in all its states', () => {
+describeNetwork('zbeacon lifecycle:', () => {
   const network = useNetwork()
 
   for (const [state, { enter: begin, expected }] of Object.entries(STATES)) {
     for (const [name, operation] of Object.entries(OPERATIONS)) {
-      it(`${name}, ${state}`, () =>
+      it(`${name} gives the expected result or error (${state})`, () =>
         inScene((scene) => {
           begin(scene)
           assertOutcome(expected[name], () => operation(scene))
@@ -82,7 +82,7 @@ describeNetwork('zbeacon in all its states', () => {
     }
   }
 
-  it('recovers when its interface is removed and restored', () =>
+  it('a beacon recovers when its interface is removed and restored', () =>
     inScene(({ context, beacon }) => {
       const host = network().hosts[0] ?? assert.fail()
       const listener = zbeacon.new(context, 9999)

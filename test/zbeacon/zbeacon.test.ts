@@ -30,7 +30,7 @@ describe('zbeacon', () => {
     assert.throws(() => zbeacon.new({} as never, 9999), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
-  it('throws ENODEV without a usable interface, and leaves nothing behind', () => {
+  it('throws ENODEV without a usable interface, and leaks nothing', () => {
     const before = zsys.interface()
     const context = zctx.new()
     try {
@@ -196,7 +196,7 @@ describeNetwork('zbeacon in a network', () => {
     assert.ok(receiveUntil(self, 'x').length > 0)
   })
 
-  it('announces a copy', () => {
+  it('copies the data passed to publish()', () => {
     const self = beacon()
     const data = Buffer.from('before')
     zbeacon.publish(self, data)

@@ -36,7 +36,7 @@ describe('zcert.apply', () => {
     return socket
   }
 
-  it('sets its keys on sockets of every class', () => {
+  it("sets the certificate's keys on every class of socket", () => {
     const context = zctx.new()
     server(zsocket.new(context, zmq.PULL))
     zctx.destroy(context)
@@ -52,7 +52,7 @@ describe('zcert.apply', () => {
     push.close()
   })
 
-  itWithC('lets a client in C connect to a server, both with certificates from JavaScript', () => {
+  itWithC('lets a client in C connect, using certificates generated in JavaScript', () => {
     const path = join(folder(), 'client')
     const source = join(folder(), 'client.c')
     execFileSync('cc', ['-x', 'c', '-o', `${source}.out`, '-', '-lczmq', '-lzmq'], { input: CLIENT })
@@ -90,12 +90,12 @@ describe('zcert.apply', () => {
     assert.throws(() => zcert.apply(cert, socket), { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it("throws libzmq's error", async () => {
+  it('throws the error of a failed zmq_setsockopt', async () => {
     const call = 'zcert.apply(zcert.new(), socket)'
     assert.equal(await captureFailure('zmq_setsockopt', '-1', call), 'CzmqError EINVAL zmq_setsockopt')
   })
 
-  it('throws ENOTSUP when libzmq has no CURVE, and so does zcert.new', async () => {
+  it('throws ENOTSUP when libzmq has no CURVE, as does zcert.new', async () => {
     const without = (call: string) => captureFailure('zmq_has', 'null', call)
     assert.equal(await without('zcert.new()'), 'CzmqError ENOTSUP zcert_new')
     const keys = 'new Uint8Array(32).fill(1)'

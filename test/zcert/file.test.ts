@@ -67,7 +67,7 @@ describe('the files of a zcert', () => {
     assert.equal(loadInC(path).secretKey, '0'.repeat(40))
   })
 
-  it('can be written one at a time', () => {
+  it('can be written separately with savePublic and saveSecret', () => {
     zcert.savePublic(cert, path)
     assert.deepEqual(readdirSync(folder()), ['cert.txt'])
     using publicOnly = zcert.load(path)
@@ -79,7 +79,7 @@ describe('the files of a zcert', () => {
     assert.ok(zcert.eq(direct, cert))
   })
 
-  it('are read without the secret key with secret: false', () => {
+  it('are loaded without the secret key if the secret option is false', () => {
     zcert.save(cert, path)
     for (const each of [path, `${path}_secret`]) {
       using loaded = zcert.load(each, { secret: false })
@@ -107,7 +107,7 @@ describe('the files of a zcert', () => {
     if (!isWindows) assert.equal(mode(`${path}_secret`), 0o600)
   })
 
-  it('are not written without a secret key, so that an existing one is kept', () => {
+  it('are not overwritten by save or saveSecret if the certificate has no secret key', () => {
     zcert.save(cert, path)
     using publicOnly = zcert.load(path, { secret: false })
     for (const save of [zcert.save, zcert.saveSecret])
@@ -116,7 +116,7 @@ describe('the files of a zcert', () => {
     assert.ok(zcert.eq(loaded, cert))
   })
 
-  itWithC("have paths that fit into CZMQ's 256-byte buffer", () => {
+  itWithC("must have paths that fit into CZMQ's 256-byte buffer", () => {
     const longest = `${folder()}/${'x'.repeat(248 - folder().length - 1)}`
     zcert.save(cert, longest)
     using loaded = zcert.load(longest)
@@ -148,7 +148,7 @@ describe('the files of a zcert', () => {
     }
   })
 
-  describe('that cannot be read', () => {
+  describe('passed to zcert.load:', () => {
     const cases: [string, string, (path: string) => void][] = [
       ['does not exist', 'ENOENT', () => {}],
       ['is a folder', 'EISDIR', (each) => mkdirSync(each)],
@@ -165,7 +165,7 @@ describe('the files of a zcert', () => {
       ['is a loop of links', 'ELOOP', (each) => symlinkSync(each, each)],
     ]
     for (const [situation, code, make] of cases) {
-      it(`throws ${code} when it ${situation}`, () => {
+      it(`the path causes ${code} when it ${situation}`, () => {
         make(path)
         assert.throws(() => zcert.load(path), {
           name: 'CzmqError',
@@ -175,21 +175,21 @@ describe('the files of a zcert', () => {
       })
     }
 
-    it('throws if the secret file is damaged, even if the public file is intact', () => {
+    it('a damaged secret file causes EBADMSG, even if the public file is intact', () => {
       zcert.save(cert, path)
       writeFileSync(`${path}_secret`, 'damaged!')
       assert.throws(() => zcert.load(path), { code: 'EBADMSG', message: /cert.txt_secret/ })
       zcert.destroy(zcert.load(path, { secret: false }))
     })
 
-    it('refuses a secret key without a public key', () => {
+    it('a secret file without a public key causes EBADMSG', () => {
       zcert.save(cert, path)
       const secret = readFileSync(`${path}_secret`, 'utf8')
       writeFileSync(`${path}_secret`, secret.replace(/ {4}public-key.*\n/, ''))
       assert.throws(() => zcert.load(path), { code: 'EBADMSG', message: /no public key/ })
     })
 
-    it('names the invalid line, but no key', () => {
+    it('the error names the invalid line without revealing a key', () => {
       zcert.save(cert, path)
       const secret = readFileSync(`${path}_secret`, 'utf8')
       const cut = secret.slice(0, -5)
@@ -218,7 +218,7 @@ describe('the files of a zcert', () => {
     }
   })
 
-  it('are not read with unknown options', () => {
+  it('are not loaded if zcert.load gets an unknown or mistyped option', () => {
     zcert.save(cert, path)
     const misspelt = { refuseExpsed: true } as object
     assert.throws(() => zcert.load(path, misspelt), { code: 'ERR_INVALID_ARG_VALUE' })

@@ -40,7 +40,7 @@ describe('the metadata of a zcert', () => {
     assert.deepEqual(zcert.metaKeys(cert), [])
   })
 
-  it('is replaced by a second set, unlike in C', () => {
+  it('is overwritten by a second setMeta, unlike in CZMQ', () => {
     using cert = zcert.new()
     const keys = [zcert.publicTxt(cert), zcert.secretTxt(cert)]
     zcert.setMeta(cert, 'other', '%d')
@@ -51,7 +51,7 @@ describe('the metadata of a zcert', () => {
     assert.deepEqual([zcert.publicTxt(cert), zcert.secretTxt(cert)], keys)
   })
 
-  it('can be removed, even twice', () => {
+  it('is removed by unsetMeta, which can be called twice', () => {
     using cert = zcert.new()
     zcert.setMeta(cert, 'a', '1')
     zcert.setMeta(cert, 'b', '2')
@@ -61,7 +61,7 @@ describe('the metadata of a zcert', () => {
     }
   })
 
-  it('is independent of an earlier copy', () => {
+  it('is not shared with a copy made by zcert.dup', () => {
     using cert = zcert.new()
     zcert.setMeta(cert, 'a', '1')
     using copy = zcert.dup(cert)
@@ -124,7 +124,7 @@ describe('the metadata of a zcert', () => {
   }
 
   for (const name of ['a/b', '$-_@.&+', '0', '__proto__', 'constructor', 'curve', 'x'.repeat(255)]) {
-    itWithC(`can be named ${name.slice(0, 20)}`, () => {
+    itWithC(`accepts the name ${name.slice(0, 20)}`, () => {
       const path = join(folder(), 'cert')
       using cert = zcert.new()
       zcert.setMeta(cert, name, 'value')

@@ -92,7 +92,7 @@ describe('zcert', () => {
     })
   }
 
-  it('refuses an invalid key without showing it', () => {
+  it('refuses an invalid key without revealing it in the error', () => {
     const { publicKey, secretKey } = zmq.curveKeypair()
     for (const wrong of ['', secretKey.slice(1), `${secretKey}0`, `~${secretKey.slice(1)}`, '#'.repeat(40)]) {
       const isHidden = (error: Error) => wrong === '' || !inspect(error).includes(wrong)
@@ -123,7 +123,7 @@ describe('zcert', () => {
     assert.match(zcert.print(other), /secret-key: none$/)
   })
 
-  it('can be destroyed twice, and then its functions throw', () => {
+  it('can be destroyed twice; other functions throw after destroy', () => {
     const cert = zcert.new()
     using other = zcert.new()
     zcert.destroy(cert)

@@ -60,7 +60,7 @@ describe('zcertstore', () => {
     assert.equal(found && zcert.publicTxt(found), key)
   })
 
-  it('starts empty in memory, and contains inserted certificates', () => {
+  it('without a directory starts empty, and stores inserted certificates', () => {
     using store = zcertstore.new(null)
     assert.deepEqual(zcertstore.certs(store), [])
     const keys = ['a', 'b', 'c'].map((name) => insert(store, name))
@@ -87,7 +87,7 @@ describe('zcertstore', () => {
     assert.equal(zcertstore.certs(store).map(zcert.destroy).length, 1)
   })
 
-  it('refuses a duplicate key, on which C aborts', () => {
+  it('throws for a duplicate key, whereas CZMQ aborts', () => {
     using store = zcertstore.new(null)
     using cert = certificate('first')
     zcertstore.insert(store, zcert.dup(cert))
@@ -145,7 +145,7 @@ describe('zcertstore', () => {
       assert.equal(zcert.secretTxt(again), null)
     })
 
-    it('tolerates two files with the same key, on which C aborts', () => {
+    it('tolerates two files with the same key, whereas CZMQ aborts', () => {
       using store = zcertstore.new(folder())
       using cert = certificate('a')
       zcert.savePublic(cert, join(folder(), 'a'))
@@ -199,7 +199,7 @@ describe('zcertstore', () => {
       assert.equal(calls, 3)
     })
 
-    it('rethrows its error, and calls it again next time', () => {
+    it("rethrows the loader's error, and calls the loader again on the next access", () => {
       using store = zcertstore.new(null)
       const failure = new Error('no network')
       let fails = true
@@ -214,7 +214,7 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store), ['late'])
     })
 
-    it('does not call it recursively when it accesses the store', () => {
+    it('does not recurse when the loader accesses the store', () => {
       using store = zcertstore.new(null)
       zcertstore.setLoader(store, (self) => {
         if (namesIn(self).length === 0) insert(self, 'only')
@@ -223,7 +223,7 @@ describe('zcertstore', () => {
       assert.deepEqual(namesIn(store), ['only'])
     })
 
-    it('lets it destroy the store', () => {
+    it('throws ERR_CZMQ_DESTROYED if the loader destroys the store', () => {
       const store = zcertstore.new(null)
       zcertstore.setLoader(store, zcertstore.destroy)
       assert.throws(() => zcertstore.lookup(store, '1'.repeat(40)), { code: 'ERR_CZMQ_DESTROYED' })
@@ -249,7 +249,7 @@ describe('zcertstore', () => {
     assert.ok(!shown.includes(zcert.secretTxt(cert) ?? ''))
   })
 
-  it('can be destroyed twice, and then its functions throw', () => {
+  it('can be destroyed twice; other functions throw after destroy', () => {
     const store = zcertstore.new(folder())
     using cert = zcert.new()
     zcertstore.destroy(store)

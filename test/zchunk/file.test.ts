@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { type Zchunk, zchunk } from '../../src/index.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 
-describe('chunks and files', () => {
+describe('zchunk file functions', () => {
   let folder: string
   let file: string
 
@@ -29,7 +29,7 @@ describe('chunks and files', () => {
     }
   }
 
-  it('are written and read, whole or in parts', () => {
+  it('write and read a file, whole or in parts', () => {
     write('hello world')
     assert.equal(readFileSync(file, 'utf8'), 'hello world')
     assert.equal(content(zchunk.slurp(file)), 'hello world')
@@ -42,7 +42,7 @@ describe('chunks and files', () => {
     zchunk.destroy(read)
   })
 
-  it('keep the rest of the file when they are written at an offset', () => {
+  it('preserve the rest of the file when writing at an offset', () => {
     write('hello world')
     write('HELL', 0)
     assert.equal(readFileSync(file, 'utf8'), 'HELLo world')
@@ -52,14 +52,14 @@ describe('chunks and files', () => {
     assert.equal(readFileSync(file, 'utf8'), 'x')
   })
 
-  it('are read from large files', () => {
+  it('read large files', () => {
     const large = 'x'.repeat(300_001)
     writeFileSync(file, large)
     assert.equal(content(zchunk.slurp(file)), large)
     assert.equal(content(zchunk.slurp(file, 200_000)).length, 200_000)
   })
 
-  it('are read from files whose size is not known', () => {
+  it('read from files whose size is not known', () => {
     assert.match(content(zchunk.slurp('/proc/self/status')), /^Name:/)
   })
 

@@ -41,7 +41,7 @@ const ENDS: Record<string, { end: (chunk: Zchunk) => void; code: string }> = {
   taken: { end: (chunk) => zframe.destroy(zchunk.packx(chunk)), code: 'ERR_CZMQ_TAKEN' },
 }
 
-describe('zchunk in all its states', () => {
+describe('zchunk lifecycle:', () => {
   for (const [name, operation] of Object.entries(OPERATIONS)) {
     it(`${name} works twice on a live chunk`, () => {
       const chunk = zchunk.new('abc')
@@ -59,7 +59,7 @@ describe('zchunk in all its states', () => {
     }
   }
 
-  it('can be destroyed twice', () => {
+  it('destroy can be called twice', () => {
     const chunk = zchunk.new('abc')
     assert.equal(zchunk.is(chunk), true)
     zchunk.destroy(chunk)
@@ -69,7 +69,7 @@ describe('zchunk in all its states', () => {
     assert.equal(liveHandles('zchunk'), 0)
   })
 
-  it('is garbage-collected when it is unreferenced', async () => {
+  it('an unreferenced chunk is garbage-collected', async () => {
     const { stdout, stderr } = await runCode(
       `import { liveHandles, zchunk } from '$src/index.ts'
       import { collectUntil } from '$test/helpers/gc.ts'

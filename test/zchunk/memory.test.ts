@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
-describe('chunks when memory is short', () => {
-  it('throw ENOMEM, and stay unchanged unless they are reallocated', async function () {
+describe('zchunk functions, when memory is short,', () => {
+  it('throw ENOMEM, and leave the chunk unchanged unless they reallocate it', async function () {
     if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const { stdout, stderr, code } = await runCode(`
       import { execFileSync } from 'node:child_process'

@@ -13,7 +13,7 @@ function withChunks(chunks: Zchunk[], use: (...chunks: Zchunk[]) => void): void 
 }
 
 describe('zchunk', () => {
-  it('ignores a forged length of the array', () => {
+  it('ignores a forged length property on a Uint8Array', () => {
     const lying = () =>
       Object.defineProperties(Uint8Array.of(1, 2), { length: { value: 5000 }, byteLength: { value: 5000 } })
     using chunk = zchunk.new(lying())
@@ -79,7 +79,7 @@ describe('zchunk', () => {
     })
   })
 
-  it('keeps its capacity and its consumed position when it is copied', () => {
+  it('dup preserves the capacity and the read position of consume', () => {
     withChunks([zchunk.new(10), zchunk.new(1)], (chunk, sink) => {
       zchunk.append(chunk, 'ab')
       zchunk.consume(sink, chunk)
@@ -92,7 +92,7 @@ describe('zchunk', () => {
     })
   })
 
-  it('resets its consumed position when it gets new content', () => {
+  it('set resets the read position of consume', () => {
     withChunks([zchunk.new('abcdefgh'), zchunk.new(100)], (source, sink) => {
       zchunk.consume(sink, source)
       assert.equal(zchunk.exhausted(source), true)

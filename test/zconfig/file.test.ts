@@ -53,7 +53,7 @@ describe('configuration files', () => {
     assert.equal(zconfig.filename(root), file)
   })
 
-  it('are reloaded only for the root of a tree that was loaded from a file', () => {
+  it('can be reloaded only through the root of a tree that was loaded from a file', () => {
     const wrong = { code: 'ERR_INVALID_ARG_VALUE' }
     assert.throws(() => zconfig.reload(zconfig.locate(root, 'server') as Zconfig), wrong)
     const made = zconfig.new('root')

@@ -38,7 +38,7 @@ const ENDS: Record<string, (root: Zconfig, item: Zconfig) => void> = {
   'after the whole subtree was removed': (root) => zconfig.removeSubtree(root),
 }
 
-describe('zconfig in all its states', () => {
+describe('zconfig lifecycle:', () => {
   function open(): { root: Zconfig; item: Zconfig } {
     const root = zconfig.strLoad('a\n    b = 1\n        c = 2\nd\n')
     return { root, item: zconfig.locate(root, 'a/b') as Zconfig }
@@ -62,7 +62,7 @@ describe('zconfig in all its states', () => {
     }
   }
 
-  it('can be destroyed only at the root, and ignores a second destroy', () => {
+  it('destroy throws for a child item, and can be called twice on the root', () => {
     const { root, item } = open()
     assert.throws(() => zconfig.destroy(item), { code: 'ERR_CZMQ_BORROWED' })
     assert.throws(() => item[Symbol.dispose](), { code: 'ERR_CZMQ_BORROWED' })
@@ -75,7 +75,7 @@ describe('zconfig in all its states', () => {
     assert.equal(liveHandles('zconfig'), 0)
   })
 
-  it('invalidates a running walk on destroy', () => {
+  it('a running walk throws once the tree is destroyed', () => {
     const { root } = open()
     const walk = zconfig.walk(root)
     walk.next()
@@ -84,7 +84,7 @@ describe('zconfig in all its states', () => {
     assert.throws(() => zconfig.walk(root), { code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('is garbage-collected only when none of its items is referenced', async () => {
+  it('a tree is garbage-collected only when none of its items is referenced', async () => {
     const { stdout, stderr } = await runCode(
       `import { liveHandles, zconfig } from '$src/index.ts'
       import { collectUntil } from '$test/helpers/gc.ts'
@@ -98,7 +98,7 @@ describe('zconfig in all its states', () => {
     assert.deepEqual([stdout, stderr], ['1 1\n', ''])
   })
 
-  it('destroys wide and deep trees on the small stack of a worker thread', async () => {
+  it('wide and deep trees can be destroyed on the small stack of a worker thread', async () => {
     const { stdout, stderr, code, signal } = await runChild('test/zconfig/children/zconfig-worker.ts')
     assert.deepEqual(
       { stdout, stderr, code, signal },

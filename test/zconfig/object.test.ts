@@ -34,8 +34,8 @@ const { tree } = fc.letrec<{ tree: Record<string, unknown>; item: unknown }>((ti
   ),
 }))
 
-describe('configuration trees and plain objects', () => {
-  it('convert to each other', () => {
+describe('zconfig.fromObject and toObject', () => {
+  it('convert between plain objects and trees', () => {
     const object = {
       context: { iothreads: '1', verbose: null },
       main: { '': 'zqueue', bind: ['inproc://a', 'inproc://b'], option: { hwm: '' } },

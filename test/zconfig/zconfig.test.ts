@@ -176,7 +176,7 @@ describe("zconfig, in CZMQ's self-test", () => {
 })
 
 describe('zconfig', () => {
-  it('gives each item one handle', () => {
+  it('returns the same handle for the same item', () => {
     withTree(zconfig.strLoad(QUEUE), (root) => {
       const main = zconfig.next(zconfig.child(root) as Zconfig)
       assert.equal(main, zconfig.locate(root, '/main'))
@@ -269,7 +269,7 @@ describe('zconfig', () => {
     })
   })
 
-  it('does not walk through the siblings of the item at which it starts', () => {
+  it('walk does not visit the siblings of the starting item', () => {
     withTree(zconfig.strLoad(MALAMUTE), (root) => {
       const names = (path: string) =>
         [...zconfig.walk(requireItem(root, path))].map(({ item }) => zconfig.name(item))
@@ -322,7 +322,7 @@ describe('zconfig', () => {
     })
   })
 
-  it('refuses lines that C would truncate, at exactly that length', () => {
+  it("accepts lines up to CZMQ's 1024-byte limit, and refuses longer ones", () => {
     withTree(zconfig.new('root'), (root) => {
       const room = 1024 - '    b = ""'.length
       zconfig.put(root, 'a/b', 'ä'.repeat(room / 2))

@@ -19,13 +19,13 @@ describe('zctx', () => {
     return found
   }
 
-  it('creates the ZeroMQ context with the first socket', () => {
+  it('creates the libzmq context lazily, when the first socket is created', () => {
     assert.equal(zctx.underlying(context), null)
     zsocket.new(context, PUSH)
     assert.equal(typeof zctx.underlying(context), 'bigint')
   })
 
-  it('creates the ZeroMQ context with the first shadow, which shares it', () => {
+  it('creates the libzmq context on zctx.shadow, and shares it with the shadow', () => {
     const shadow = zctx.shadow(context)
     assert.equal(zctx.underlying(shadow), underlying(context))
     zctx.destroy(shadow)
@@ -60,7 +60,7 @@ describe('zctx', () => {
     for (const attempt of attempts) assert.throws(attempt, { name: 'CzmqError', code: 'ERR_CZMQ_DESTROYED' })
   })
 
-  it('destroys its shadows with it', () => {
+  it('destroys its shadow contexts when it is destroyed', () => {
     const shadow = zctx.shadow(context)
     const socket = zsocket.new(shadow, PUSH)
     zctx.destroy(context)
@@ -84,14 +84,14 @@ describe('zctx', () => {
     assert.equal(zsocket.sndhwm(before), 1000)
   })
 
-  it('accepts the number of I/O threads only before the first socket', () => {
+  it('ignores setIothreads after the first socket is created', () => {
     zctx.setIothreads(context, 2)
     zsocket.new(context, PUSH)
     zctx.setIothreads(context, 5)
     assert.equal(C.zmq_ctx_get(underlying(context), IO_THREADS), 2)
   })
 
-  it('has inproc endpoints of its own', () => {
+  it('does not share inproc endpoints with other contexts', () => {
     const other = zctx.new()
     const [here, there] = [zsocket.new(context, PULL), zsocket.new(other, PULL)]
     const sender = zsocket.new(other, PUSH)
@@ -105,7 +105,7 @@ describe('zctx', () => {
     zctx.destroy(other)
   })
 
-  it('shares inproc endpoints with its shadow, which closes only its own sockets', () => {
+  it("shares inproc endpoints with a shadow; destroying the shadow closes only the shadow's sockets", () => {
     const shadow = zctx.shadow(context)
     const [receiver, sender] = [zsocket.new(context, PULL), zsocket.new(shadow, PUSH)]
     zsocket.setRcvtimeo(receiver, 30_000)
@@ -171,7 +171,7 @@ describe('zctx', () => {
     assert.ok(zctx.global().pointer)
   })
 
-  it('overrides the linger of its sockets', async () => {
+  it('overrides the linger of its sockets on destroy', async () => {
     const outcome = await runCode(`
       import { zctx, zsocket, zstr } from '$src/index.ts'
       const context = zctx.new()
@@ -184,7 +184,7 @@ describe('zctx', () => {
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'done\n', stderr: '' })
   })
 
-  it('waits for an undeliverable message for its linger time', () => {
+  it('blocks in destroy for the linger time if a message is undeliverable', () => {
     zctx.setLinger(context, 100)
     const socket = zsocket.new(context, PUSH)
     zsocket.setLinger(socket, 0)
@@ -222,14 +222,14 @@ describe('zctx', () => {
     assert.throws(() => zctx.setLinger(context, -2), { code: 'ERR_OUT_OF_RANGE' })
   })
 
-  it('refuses invalid addresses', () => {
+  it('shadowZmqCtx refuses invalid pointers', () => {
     for (const value of [0n, -1n, 2n ** 64n]) {
       assert.throws(() => zctx.shadowZmqCtx(value as Pointer), { code: 'ERR_OUT_OF_RANGE' })
     }
     assert.throws(() => zctx.shadowZmqCtx(1 as unknown as Pointer), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
-  it('works as in its example', () => {
+  it('closes a PUSH socket on destroy, as in the documented example', () => {
     const sender = zsocket.new(context, PUSH)
     zctx.destroy(context)
     assert.ok(sender.destroyed)

@@ -3,7 +3,7 @@ import { runCode } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
 describe('A frame that exceeds the available memory', () => {
-  it('throws ENOMEM in every function that copies it', async function () {
+  it('causes ENOMEM in every function that copies it', async function () {
     if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const outcome = await runCode(
       `import { execFileSync } from 'node:child_process'

@@ -75,7 +75,7 @@ describe('zframe', () => {
       assert.equal(zframe.strdup(frame), 'b')
     })
 
-    it('returns null after rcvtimeo', () => {
+    it('returns null from recv when rcvtimeo expires', () => {
       setTimeouts(pair.input, 1)
       assert.equal(zframe.recv(pair.input), null)
     })
@@ -124,7 +124,7 @@ describe('zframe', () => {
   })
 
   describe('new and from', () => {
-    it('copies the bytes', () => {
+    it('copy the input bytes', () => {
       const bytes = Buffer.from('abc')
       using frame = zframe.new(bytes)
       bytes.fill(0)
@@ -133,12 +133,12 @@ describe('zframe', () => {
       assert.deepEqual(zframe.data(frame), Buffer.from('abc'))
     })
 
-    it('copies only the range of a subarray', () => {
+    it('copy only the range of a subarray', () => {
       using frame = zframe.new(new Uint8Array(Buffer.from('abcdef')).subarray(2, 4))
       assert.equal(zframe.strdup(frame), 'cd')
     })
 
-    it('creates an empty frame from no argument, an empty string or a detached array', () => {
+    it('create an empty frame from no argument, an empty string or a detached array', () => {
       const detached = new Uint8Array(8)
       structuredClone(detached.buffer, { transfer: [detached.buffer] })
       for (const make of [
@@ -155,7 +155,7 @@ describe('zframe', () => {
       }
     })
 
-    it('ignores a forged length or byteLength', () => {
+    it('ignore a forged length or byteLength', () => {
       const bytes = new Uint8Array([1, 2, 3])
       Object.defineProperty(bytes, 'byteLength', { value: 1e9 })
       Object.defineProperty(bytes, 'length', { value: 1e9 })
@@ -163,7 +163,7 @@ describe('zframe', () => {
       assert.equal(zframe.size(frame), 3)
     })
 
-    it('refuses arguments of the wrong type', () => {
+    it('refuse arguments of the wrong type', () => {
       for (const each of ['text', null, 1, new ArrayBuffer(1), new Uint16Array(1), [1]]) {
         assert.throws(() => Reflect.apply(zframe.new, null, [each]), { code: 'ERR_INVALID_ARG_TYPE' })
       }
@@ -172,7 +172,7 @@ describe('zframe', () => {
       }
     })
 
-    it('keeps NUL and non-ASCII text', () => {
+    it('preserve NUL and non-ASCII text', () => {
       const text = 'a\0ü€😀%s%n'
       using frame = zframe.from(text)
       assert.equal(zframe.size(frame), Buffer.byteLength(text))
@@ -182,8 +182,8 @@ describe('zframe', () => {
     })
   })
 
-  describe('dup and eq', () => {
-    it('copies a frame that outlives the original', () => {
+  describe('copying and comparing:', () => {
+    it('dup returns a copy that outlives the original', () => {
       const frame = zframe.from('Hi')
       using copy = zframe.dup(frame)
       assert.equal(zframe.eq(frame, copy), true)
@@ -191,7 +191,7 @@ describe('zframe', () => {
       assert.equal(zframe.strdup(copy), 'Hi')
     })
 
-    it('distinguishes frames by size and content', () => {
+    it('eq compares size and content', () => {
       using frame = zframe.from('Hi')
       using longer = zframe.from('Hi!')
       using other = zframe.from('Ho')
@@ -202,15 +202,15 @@ describe('zframe', () => {
       assert.equal(zframe.eq(null, null), false)
     })
 
-    it('copies an empty frame', () => {
+    it('dup copies an empty frame', () => {
       using frame = zframe.newEmpty()
       using copy = zframe.dup(frame)
       assert.equal(zframe.eq(frame, copy), true)
     })
   })
 
-  describe('reset, strhex, strdup', () => {
-    it('gives a frame new content', () => {
+  describe('content:', () => {
+    it('reset replaces the bytes that strhex and strdup return', () => {
       using frame = zframe.from('ABC')
       zframe.reset(frame, Buffer.from('xyz!'))
       assert.equal(zframe.size(frame), 4)
@@ -220,7 +220,7 @@ describe('zframe', () => {
       assert.equal(zframe.size(frame), 0)
     })
 
-    it('decodes invalid UTF-8 as U+FFFD', () => {
+    it('strdup decodes invalid UTF-8 as U+FFFD', () => {
       using frame = zframe.new(Buffer.from([0x41, 0xff, 0x42]))
       assert.equal(zframe.strdup(frame), 'A\ufffdB')
       assert.equal(zframe.strhex(frame), '41FF42')
@@ -228,7 +228,7 @@ describe('zframe', () => {
   })
 
   describe('send', () => {
-    it('leaves the frame to the caller, unchanged, when it throws', () => {
+    it('does not consume or change the frame if sending fails', () => {
       const { context, socket } = openUnconnected()
       using frame = zframe.from('Hi')
       for (const flags of [0, zframe.DONTWAIT, zframe.MORE, zframe.REUSE + zframe.DONTWAIT]) {
@@ -242,7 +242,7 @@ describe('zframe', () => {
       zctx.destroy(context)
     })
 
-    it('throws ENOTSUP on a socket that cannot send, and recv on one that cannot receive', () => {
+    it('and recv throw ENOTSUP if the socket type does not support them', () => {
       const pull = openUnconnected(PULL)
       const push = openUnconnected(PUSH)
       using frame = zframe.from('Hi')
@@ -271,7 +271,7 @@ describe('zframe', () => {
     })
   })
 
-  describe('is', () => {
+  describe('is()', () => {
     it('is true only for live frames', () => {
       const frame = zframe.from('Hi')
       assert.equal(zframe.is(frame), true)
@@ -281,7 +281,7 @@ describe('zframe', () => {
     })
   })
 
-  describe('drafts', () => {
+  describe('draft API:', () => {
     const drafts: Record<string, (frame: zframe.Zframe) => unknown> = {
       zframe_routing_id: zframe.routingId,
       zframe_set_routing_id: (frame) => zframe.setRoutingId(frame, 1),
@@ -296,7 +296,7 @@ describe('zframe', () => {
       })
     }
 
-    it('refuses invalid routing ids and groups', () => {
+    it('setRoutingId and setGroup refuse invalid values', () => {
       using frame = zframe.from('Hi')
       assert.throws(() => zframe.setRoutingId(frame, -1), { code: 'ERR_OUT_OF_RANGE' })
       assert.throws(() => zframe.setRoutingId(frame, 2 ** 32), { code: 'ERR_OUT_OF_RANGE' })

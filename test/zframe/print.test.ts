@@ -39,13 +39,13 @@ describe('zframe.fprint', () => {
     })
   }
 
-  it('lets write destroy the frame', () => {
+  it("allows the target's write() to destroy the frame", () => {
     const frame = zframe.from('Hi')
     zframe.fprint(frame, '', { write: () => zframe.destroy(frame) })
     assert.equal(frame.destroyed, true)
   })
 
-  it('rethrows an error from write', () => {
+  it("rethrows an error from the target's write()", () => {
     using frame = zframe.from('Hi')
     const error = new Error('full')
     const write = () => {

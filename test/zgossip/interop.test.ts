@@ -3,7 +3,7 @@ import { C, type Pointer, type Zgossip, zgossip, zmq, zpoller, zsock, zstr } fro
 import { Random } from '../helpers/random.ts'
 
 /** Tests with CZMQ's own nodes, and with peers that violate the protocol. */
-describe('zgossip and other peers', () => {
+describe('a zgossip node', () => {
   let node: Zgossip
   let address: string
   beforeEach(() => {

@@ -58,7 +58,7 @@ describe('zgossip', () => {
   })
 
   for (const transport of ['tcp', 'ipc']) {
-    it(`works over ${transport}, also with values that change`, () => {
+    it(`propagates new and changed values over ${transport}`, () => {
       const folder = temporaryFolder()
       const base = node()
       const port = zgossip.bind(base, transport === 'tcp' ? 'tcp://127.0.0.1:*' : `ipc://${folder}/base`)
@@ -89,7 +89,7 @@ describe('zgossip', () => {
     })
   }
 
-  it('spreads through a ring', () => {
+  it('propagates a tuple around a ring of nodes', () => {
     const ring = [node(), node(), node()]
     ring.forEach((each, index) => void zgossip.bind(each, `inproc://gossip-ring-${index}`))
     ring.forEach((each, index) => void zgossip.connect(each, `inproc://gossip-ring-${(index + 1) % 3}`))
@@ -124,7 +124,7 @@ describe('zgossip', () => {
     assert.equal(zgossip.status(other), 3000)
   })
 
-  it('encrypts, and accepts only nodes that know its key', () => {
+  it('with CURVE keys accepts only nodes that know its public key', () => {
     const keys = zmq.curveKeypair()
     const base = node()
     zgossip.setPublickey(base, keys.publicKey)
@@ -186,7 +186,7 @@ describe('zgossip', () => {
     zgossip.destroy(self)
   })
 
-  it('works as a socket that delivers DELIVER, the key and the value', () => {
+  it('can be read as a socket, yielding DELIVER, key and value frames', () => {
     const self = node()
     zgossip.publish(self, 'key', 'value')
     assert.deepEqual(zstr.recvx(self), ['DELIVER', 'key', 'value'])

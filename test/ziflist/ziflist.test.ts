@@ -29,7 +29,7 @@ describe('ziflist', () => {
     return found
   }
 
-  it('lists the same interfaces by cursor and as an array, matching its size', () => {
+  it('first() and next() agree with interfaces() and size()', () => {
     assert.equal(walk().length, ziflist.size(list))
     assert.deepEqual(walk(), ziflist.interfaces())
   })
@@ -42,7 +42,7 @@ describe('ziflist', () => {
     }
   })
 
-  it('has no address before the first interface and after the last', () => {
+  it('returns null addresses while the cursor is before the first interface or after the last', () => {
     for (const call of [ziflist.address, ziflist.broadcast, ziflist.netmask]) assert.equal(call(list), null)
     walk()
     for (const call of [ziflist.address, ziflist.broadcast, ziflist.netmask]) assert.equal(call(list), null)
@@ -78,7 +78,7 @@ describe('ziflist', () => {
 describeNetwork('ziflist in a network', () => {
   const network = useNetwork()
 
-  it('has the interface with its addresses, and not the loopback', () => {
+  it('lists the network interface with its addresses, and omits loopback', () => {
     assert.deepEqual(ziflist.interfaces(), [
       { name: 'net0', address: '10.77.0.1', broadcast: '10.77.0.255', netmask: '255.255.255.0' },
     ])

@@ -47,10 +47,10 @@ const STATES: Record<string, { enter: (scene: Scene) => void; isGone: (operation
   disposed: { enter: ({ loop }) => loop[Symbol.dispose](), isGone: () => true },
 }
 
-describe('zloop in all its states', () => {
+describe('zloop lifecycle:', () => {
   for (const [state, { enter, isGone }] of Object.entries(STATES)) {
     for (const [name, operation] of Object.entries(OPERATIONS)) {
-      it(`${name}, ${state}`, () => {
+      it(`${name} ${isGone(name) ? 'throws ERR_CZMQ_DESTROYED' : 'succeeds'} (${state})`, () => {
         const scene = open()
         try {
           enter(scene)
@@ -65,7 +65,7 @@ describe('zloop in all its states', () => {
     }
   }
 
-  it('leaves its sockets usable when it is destroyed first', () => {
+  it('sockets stay usable after their loop is destroyed', () => {
     const { context, socket, loop } = open()
     zloop.destroy(loop)
     zloop.destroy(loop)
@@ -118,7 +118,7 @@ describe('garbage collection of zloop', () => {
     assert.equal(stdout, '0 0')
   })
 
-  it('keeps otherwise unreferenced sockets exactly as long as the loop', async () => {
+  it('keeps registered sockets alive until the loop is gone', async () => {
     const stdout = await captureOutput(`
       const loop = (() => {
         const loop = zloop.new()
@@ -139,7 +139,7 @@ describe('garbage collection of zloop', () => {
   })
 })
 
-describe('a zloop that is interrupted', () => {
+describe('zloop.start', () => {
   function signalled(code: string): Promise<Outcome> {
     return runCode(code, { interrupt: 'SIGTERM' })
   }
@@ -152,7 +152,7 @@ describe('a zloop that is interrupted', () => {
     ['sockets', 'zloop.reader(loop, zsocket.new(zctx.new(), zmq.PULL), () => 0)'],
     ['timers only', 'zloop.timer(loop, 1_000_000, 1, () => 0)'],
   ] as const) {
-    it(`returns 0, so that the listener can run, when it waits for ${what}`, async () => {
+    it(`interrupted while waiting for ${what} returns 0, so that the listener can run`, async () => {
       const { stdout, code } = await signalled(`${PRELUDE}
         ${source}
         process.on('SIGTERM', () => { console.log('listener'); process.exit(0) })
@@ -164,7 +164,7 @@ describe('a zloop that is interrupted', () => {
     })
   }
 
-  it('lets the signal kill the process if there is no listener', async () => {
+  it('lets SIGTERM kill the process if there is no listener', async () => {
     const { stdout, signal } = await signalled(`${PRELUDE}
       zloop.reader(loop, zsocket.new(zctx.new(), zmq.PULL), () => 0)
       writeSync(1, 'waiting\\n')
@@ -187,7 +187,7 @@ describe('a zloop that is interrupted', () => {
     assert.deepEqual([stdout, stderr, code], ['', '', 7])
   })
 
-  it('refuses more sockets than the descriptor limit, which would abort the process', async function () {
+  it('throws instead of aborting if the loop has more sockets than the descriptor limit', async function () {
     if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const { stdout, stderr } = await runCode(`
       import { execFileSync } from 'node:child_process'

@@ -112,7 +112,7 @@ describe('zloop', () => {
     assert.ok(performance.now() - before >= 100)
   })
 
-  it('repeats a timer with a count of 0 until it ends itself, and runs readers in between', () => {
+  it('repeats a timer with a count of 0 until timerEnd, and runs readers in between', () => {
     let calls = 0
     zloop.reader(loop, input, (_, socket) => void zstr.recv(socket))
     zloop.timer(loop, 0, 0, (itself, id) => {
@@ -125,7 +125,7 @@ describe('zloop', () => {
     assert.equal(zstr.recvNowait(input), null)
   })
 
-  it('can be restarted, which restarts the delays', () => {
+  it('restarts timer delays each time start is called', () => {
     let calls = 0
     const count = () => {
       calls++
@@ -211,7 +211,7 @@ describe('zloop', () => {
     closeSync(fd)
   })
 
-  it('calls the handler of a broken descriptor once, unless it is tolerated', () => {
+  it('calls the handler of a broken descriptor once, unless the poller is set to tolerant', () => {
     const item = zmq.pollitem({ fd: openSync('/dev/null', 'r') })
     closeSync(item.fd)
     let calls = 0

@@ -104,7 +104,7 @@ for (const [what, open] of Object.entries(scenes)) {
       zmonitor.destroy(clientMonitor)
     })
 
-    it('returns null once the socket is destroyed', () => {
+    it('returns null from recv once the socket is destroyed', () => {
       zmonitor.listen(monitor, 'LISTENING')
       zmonitor.start(monitor)
       scene.bind()
@@ -114,7 +114,7 @@ for (const [what, open] of Object.entries(scenes)) {
       assert.equal(zmonitor.recv(monitor), null)
     })
 
-    it('reports MONITOR_STOPPED on request', () => {
+    it('reports MONITOR_STOPPED if that event is listened for', () => {
       zmonitor.listen(monitor, 'MONITOR_STOPPED')
       zmonitor.start(monitor)
       scene.server.destroy()
@@ -137,7 +137,7 @@ for (const [what, open] of Object.entries(scenes)) {
       zmonitor.destroy(clientMonitor)
     })
 
-    it('can be replaced by another monitor after it is destroyed', () => {
+    it('makes a second monitor throw EBUSY on start until the first is destroyed', () => {
       zmonitor.listen(monitor, 'LISTENING')
       zmonitor.start(monitor)
       const other = zmonitor.new(scene.server)
@@ -189,7 +189,7 @@ describe('zmonitor', () => {
     assert.throws(() => zmonitor.listen(monitor, 'ALL'), { code: 'EALREADY' })
   })
 
-  it('returns null before it is started, and if there is no event', () => {
+  it('returns null from recv before start, and from recvNowait without an event', () => {
     assert.equal(zmonitor.recv(monitor), null)
     zmonitor.listen(monitor, 'ALL')
     zmonitor.start(monitor)

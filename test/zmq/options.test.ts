@@ -61,7 +61,7 @@ describe('zmq.getsockopt and zmq.setsockopt', () => {
     }
   })
 
-  it('survive every option with values of every size, and using the socket afterwards', async () => {
+  it('do not crash for any option and value size, nor when the socket is used afterwards', async () => {
     const { stdout, stderr, code } = await runCode(FUZZ)
     assert.equal(stdout, 'survived\n', stderr)
     assert.equal(code, 0)

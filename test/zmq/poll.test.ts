@@ -44,7 +44,7 @@ describe('zmq.poll', () => {
     closeSync(fd)
   })
 
-  it('returns 0 for an empty list, and refuses to wait for it indefinitely', () => {
+  it('returns 0 for an empty list, and throws if the timeout is infinite', () => {
     assert.equal(zmq.poll([], 0), 0)
     assert.throws(() => zmq.poll([], -1), { code: 'ERR_INVALID_ARG_VALUE' })
   })

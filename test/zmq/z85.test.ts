@@ -33,7 +33,7 @@ describe('Z85', () => {
     }
   })
 
-  it('refuses more bytes than a string can hold', () => {
+  it('refuses data whose encoding would exceed the maximum string length', () => {
     const size = Math.ceil(constants.MAX_STRING_LENGTH / 5) * 4
     assert.throws(() => zmq.z85Encode(new Uint8Array(size)), { code: 'ERR_OUT_OF_RANGE' })
   })
@@ -74,7 +74,7 @@ describe('CURVE keys', () => {
     assert.notEqual(zmq.curveKeypair().secretKey, secretKey)
   })
 
-  it('derive the public key from the secret key', () => {
+  it('curvePublic derives the public key from the secret key', () => {
     const { publicKey, secretKey } = zmq.curveKeypair()
     assert.equal(zmq.curvePublic(secretKey), publicKey)
   })

@@ -45,7 +45,7 @@ describe('zmsg.encode and zmsg.decode', () => {
     C.zmsg_destroy([decoded])
   })
 
-  it('write a length of up to 254 in one byte, and larger ones in five', () => {
+  it('use a one-byte length prefix up to 254 bytes, and a five-byte prefix above', () => {
     using small = createMessage([254])
     using large = createMessage([255])
     using smallFrame = zmsg.encode(small)
@@ -63,7 +63,7 @@ describe('zmsg.encode and zmsg.decode', () => {
     assert.equal(zmsg.size(decoded), 0)
   })
 
-  it('accept a short length in the long form, as C does', () => {
+  it('accept a five-byte length prefix for a short frame, as CZMQ does', () => {
     using message = decodeBytes(Buffer.from([255, 0, 0, 0, 1, 65, 255, 0, 0, 0, 0]))
     assert.ok(message)
     assert.deepEqual(textsOf(message), ['A', ''])
@@ -82,14 +82,14 @@ describe('zmsg.encode and zmsg.decode', () => {
     it(`return null for ${what}`, () => assert.equal(decodeBytes(Buffer.from(bytes)), null))
   }
 
-  it('refuse millions of frames within a second', () => {
+  it('throw EMSGSIZE quickly for input that encodes millions of frames', () => {
     using frame = zframe.new(new Uint8Array(8 * 2 ** 20))
     const start = process.cpuUsage()
     assert.throws(() => zmsg.decode(frame), { name: 'CzmqError', code: 'EMSGSIZE', syscall: 'zmsg_decode' })
     assert.ok(process.cpuUsage(start).user < 1_000_000)
   })
 
-  it('carry 100 000 frames, and not one more', () => {
+  it('support at most 100 000 frames', () => {
     for (const bytes of [new Uint8Array(100_000), Buffer.from('\x01x'.repeat(100_000))]) {
       using message = decodeBytes(bytes)
       assert.ok(message)
@@ -147,7 +147,7 @@ describe('zmsg.addmsg and zmsg.popmsg', () => {
     assert.equal(zmsg.popmsg(message), null)
   })
 
-  it('drop a frame that is not a nested message, and invalidate its handle', () => {
+  it("discard a frame that is not an encoded message, and invalidate the frame's handle", () => {
     using message = messageOf('matter', 'rest')
     const frame = zmsg.first(message)
     assert.ok(frame)

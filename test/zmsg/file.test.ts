@@ -27,7 +27,7 @@ describe('zmsg.save and zmsg.load', () => {
     assert.equal(zmsg.eq(message, loaded), true)
   })
 
-  it('keep empty frames and empty messages, which C cannot', () => {
+  it('preserve empty frames and empty messages, unlike CZMQ', () => {
     for (const texts of [[], [''], ['a', '', 'b', '']]) {
       using message = messageOf(...texts)
       zmsg.save(message, path)
@@ -45,7 +45,7 @@ describe('zmsg.save and zmsg.load', () => {
     assert.deepEqual(textsOf(loaded), ['a'])
   })
 
-  it('write what C reads', () => {
+  it('write files that C.zmsg_load can read', () => {
     using message = messageOf('a', 'bc', 'def')
     zmsg.save(message, path)
     const file = C.fopen(path, 'rb')
@@ -57,7 +57,7 @@ describe('zmsg.save and zmsg.load', () => {
     C.zmsg_destroy([loaded])
   })
 
-  it('read what C writes, and write the same bytes', () => {
+  it('read the files of C.zmsg_save, and write identical bytes', () => {
     using message = messageOf('a', 'bc', 'def')
     const file = C.fopen(path, 'wb')
     assert.ok(file)
@@ -101,7 +101,7 @@ describe('zmsg.save and zmsg.load', () => {
     assert.throws(() => zmsg.load(path), { code: 'EINVAL', syscall: 'zmsg_load' })
   })
 
-  it('refuse an endless device', function () {
+  it('throw EINVAL for /dev/zero', function () {
     if (!existsSync('/dev/zero')) skipWithout(this, '/dev/zero')
     assert.throws(() => zmsg.load('/dev/zero'), { code: 'EINVAL' })
   })
@@ -112,14 +112,14 @@ describe('zmsg.save and zmsg.load', () => {
     assert.throws(() => zmsg.load(path), { name: 'CzmqError', code: 'EFBIG' })
   })
 
-  it('throw EMSGSIZE for millions of frames within a second', () => {
+  it('throw EMSGSIZE quickly for a file with millions of frames', () => {
     writeFileSync(path, new Uint8Array(8 * 2 ** 20))
     const start = process.cpuUsage()
     assert.throws(() => zmsg.load(path), { name: 'CzmqError', code: 'EMSGSIZE', syscall: 'zmsg_load' })
     assert.ok(process.cpuUsage(start).user < 1_000_000)
   })
 
-  it('load 100 000 frames, and not one more', () => {
+  it('load at most 100 000 frames', () => {
     writeFileSync(path, new Uint8Array(8 * 100_000))
     using loaded = zmsg.load(path)
     assert.equal(zmsg.size(loaded), 100_000)

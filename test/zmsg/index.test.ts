@@ -23,7 +23,7 @@ describe('zmsg', () => {
     })
     afterEach(() => closePair(pair))
 
-    it('sends one frame, and takes ownership of frame and message', () => {
+    it('prepend takes ownership of the frame, and send of the message', () => {
       const message = zmsg.new()
       const frame = zframe.from('alone')
       zmsg.prepend(message, frame)
@@ -52,7 +52,7 @@ describe('zmsg', () => {
       assert.equal(zmsg.recvNowait(pair.input), null)
     })
 
-    it('sends a message in two halves', () => {
+    it('sends one message in two calls, sendm and send', () => {
       zmsg.sendm(messageOf('a', 'b'), pair.output)
       zmsg.send(messageOf('c'), pair.output)
       using answer = receiveMessage(pair)
@@ -69,7 +69,7 @@ describe('zmsg', () => {
       assert.deepEqual(textsOf(answer), ['a', 'b'])
     })
 
-    it('takes ownership of an empty message, and sends nothing', () => {
+    it('send and sendm consume an empty message without transmitting anything', () => {
       for (const send of [zmsg.send, zmsg.sendm]) {
         const message = zmsg.new()
         send(message, pair.output)
@@ -78,12 +78,12 @@ describe('zmsg', () => {
       assert.equal(zmsg.recvNowait(pair.input), null)
     })
 
-    it('returns null after rcvtimeo', () => {
+    it('returns null from recv when rcvtimeo expires', () => {
       setTimeouts(pair.input, 1)
       assert.equal(zmsg.recv(pair.input), null)
     })
 
-    it('understands the signal of CZMQ 4', () => {
+    it('exchanges signals with C.zsock_signal and C.zsock_wait', () => {
       zmsg.send(zmsg.newSignal(3), pair.output)
       assert.equal(C.zsock_wait(pair.input.pointer), 3)
       C.zsock_signal(pair.output.pointer, 4)
@@ -92,8 +92,8 @@ describe('zmsg', () => {
     })
   })
 
-  describe('that cannot be sent', () => {
-    it('stays unchanged, and is still owned by the caller', () => {
+  describe('send failures:', () => {
+    it('the message stays unchanged and owned by the caller after EAGAIN', () => {
       const { context, socket } = openUnconnected()
       using message = messageOf('a', 'b')
       const first = zmsg.first(message)
@@ -111,7 +111,7 @@ describe('zmsg', () => {
       zctx.destroy(context)
     })
 
-    it('loses the frames that libzmq had accepted, and their handles', () => {
+    it('frames that libzmq has already accepted are removed, and their handles invalidated', () => {
       const { context } = openUnconnected()
       const underlying = zctx.underlying(context)
       assert.ok(underlying)
@@ -129,7 +129,7 @@ describe('zmsg', () => {
       zctx.destroy(context)
     })
 
-    it('throws ENOTSUP on sockets that cannot send, and recv on those that cannot receive', () => {
+    it('send and recv throw ENOTSUP if the socket type does not support them', () => {
       const pull = openUnconnected(PULL)
       const push = openUnconnected(PUSH)
       using message = messageOf('a')
@@ -140,7 +140,7 @@ describe('zmsg', () => {
       zctx.destroy(push.context)
     })
 
-    it('refuses a destroyed socket', () => {
+    it('send and recv throw ERR_CZMQ_DESTROYED for a destroyed socket', () => {
       const { context, socket } = openUnconnected(PAIR)
       zctx.destroy(context)
       using message = messageOf('a')
@@ -149,8 +149,8 @@ describe('zmsg', () => {
     })
   })
 
-  describe('frames', () => {
-    it('are removed from the middle', () => {
+  describe('frame operations:', () => {
+    it('remove takes a frame out of the middle', () => {
       using message = messageOf('0', '1', '2', '3')
       for (let count = 0; count < 2; count++) {
         zmsg.first(message)
@@ -163,7 +163,7 @@ describe('zmsg', () => {
       assert.deepEqual(textsOf(message), ['0', '3'])
     })
 
-    it('are unchanged by the removal of a frame that is not in the message', () => {
+    it('remove returns null for a frame that is not in the message', () => {
       using message = messageOf('a', 'bc')
       using other = messageOf('a')
       using stranger = zframe.from('a')
@@ -176,7 +176,7 @@ describe('zmsg', () => {
       assert.deepEqual(textsOf(other), ['a'])
     })
 
-    it('are added at both ends, and popped from the front', () => {
+    it('frames can be added at both ends, and popped from the front', () => {
       using message = messageOf('body')
       zmsg.pushstr(message, 'b')
       zmsg.pushmem(message, Buffer.from('a'))
@@ -196,7 +196,7 @@ describe('zmsg', () => {
       assert.equal(zmsg.popstr(message), null)
     })
 
-    it('keep NUL and non-ASCII text', () => {
+    it('string frames preserve NUL and non-ASCII text', () => {
       const text = 'a\0ü€😀'
       using message = messageOf(text)
       zmsg.pushstr(message, text)
@@ -205,7 +205,7 @@ describe('zmsg', () => {
       assert.equal(zmsg.popstr(message), text)
     })
 
-    it('can be empty', () => {
+    it('frames can be empty', () => {
       using message = messageOf('')
       zmsg.addmem(message, Buffer.alloc(0))
       zmsg.pushmem(message, new Uint8Array())
@@ -214,7 +214,7 @@ describe('zmsg', () => {
       assert.equal(zmsg.popstr(message), '')
     })
 
-    it('are wrapped in an address, and unwrapped', () => {
+    it('wrap prepends an address and a delimiter, and unwrap removes them', () => {
       using message = messageOf('body')
       zmsg.wrap(message, zframe.from('address'))
       assert.deepEqual(textsOf(message), ['address', '', 'body'])
@@ -227,14 +227,14 @@ describe('zmsg', () => {
       assert.throws(() => zframe.data(delimiter), { code: 'ERR_CZMQ_DESTROYED' })
     })
 
-    it('are unwrapped without a delimiter, too', () => {
+    it('unwrap works without a delimiter', () => {
       using message = messageOf('address', 'body')
       using address = zmsg.unwrap(message)
       assert.ok(address)
       assert.deepEqual(textsOf(message), ['body'])
     })
 
-    it('are walked with a cursor that restarts after the last frame', () => {
+    it('next returns null after the last frame, and then restarts at the first', () => {
       using message = messageOf('a', 'b')
       const walk = [zmsg.next, zmsg.next, zmsg.next, zmsg.next, zmsg.last, zmsg.next].map((step) => {
         const frame = step(message)
@@ -243,7 +243,7 @@ describe('zmsg', () => {
       assert.deepEqual(walk, ['a', 'b', null, 'a', 'b', null])
     })
 
-    it('are not found in an empty message', () => {
+    it('all frame accessors return null for an empty message', () => {
       using message = zmsg.new()
       assert.equal(zmsg.size(message), 0)
       assert.equal(zmsg.contentSize(message), 0)
@@ -262,8 +262,8 @@ describe('zmsg', () => {
     })
   })
 
-  describe('eq and dup', () => {
-    it('compare messages frame by frame', () => {
+  describe('comparing and copying:', () => {
+    it('eq compares messages frame by frame', () => {
       using one = messageOf('a', 'b')
       using same = zmsg.dup(one)
       using other = messageOf('a', 'c')
@@ -279,7 +279,7 @@ describe('zmsg', () => {
       assert.equal(zmsg.eq(null, null), false)
     })
 
-    it('copy a message that outlives the original', () => {
+    it('dup returns a copy that outlives the original', () => {
       const message = messageOf('a', '', 'b')
       using copy = zmsg.dup(message)
       zmsg.destroy(message)
@@ -287,8 +287,8 @@ describe('zmsg', () => {
     })
   })
 
-  describe('signal', () => {
-    it('recognises signals by their content', () => {
+  describe('signal messages:', () => {
+    it('signal returns the status, or null for other messages', () => {
       for (const status of [0, 7, 255]) {
         using message = zmsg.newSignal(status)
         assert.equal(zmsg.signal(message), status)
@@ -299,13 +299,13 @@ describe('zmsg', () => {
       assert.equal(zmsg.signal(empty), null)
     })
 
-    it('refuses a status that is not a byte', () => {
+    it('newSignal refuses a status that is not a byte', () => {
       for (const status of [-1, 256, 0.5])
         assert.throws(() => zmsg.newSignal(status), { code: 'ERR_OUT_OF_RANGE' })
     })
   })
 
-  describe('is', () => {
+  describe('is()', () => {
     it('is true only for live messages', () => {
       const message = zmsg.new()
       assert.equal(zmsg.is(message), true)
@@ -315,7 +315,7 @@ describe('zmsg', () => {
     })
   })
 
-  describe('drafts', () => {
+  describe('draft API:', () => {
     const drafts: Record<string, (message: zmsg.Zmsg) => unknown> = {
       zmsg_routing_id: zmsg.routingId,
       zmsg_set_routing_id: (message) => zmsg.setRoutingId(message, 1),
@@ -328,7 +328,7 @@ describe('zmsg', () => {
       })
     }
 
-    it('refuses invalid routing ids', () => {
+    it('setRoutingId refuses invalid ids', () => {
       using message = zmsg.new()
       for (const id of [-1, 2 ** 32]) {
         assert.throws(() => zmsg.setRoutingId(message, id), { code: 'ERR_OUT_OF_RANGE' })

@@ -186,8 +186,8 @@ function transfer(real: Real): void {
   replace(real, zmsg.recv(real.pair.input))
 }
 
-describe('A zmsg and an array of buffers', () => {
-  it('are the same after any sequence of operations', () => {
+describe('A zmsg', () => {
+  it('matches a model array of buffers after any sequence of operations', () => {
     const pair = openPair()
     fc.assert(
       fc.property(fc.commands(steps, { maxCommands: 60 }), (commands) => {

@@ -164,7 +164,7 @@ describe('Ownership', () => {
   }
 
   for (const [state, { make, ...expected }] of Object.entries(frameStates)) {
-    describe(`of a frame that is ${state}`, () => {
+    describe(`of a frame that is ${state}:`, () => {
       for (const [group, calls] of Object.entries({ reads, gives, destroys })) {
         const outcome = expected[group as keyof typeof expected]
         for (const [name, call] of Object.entries(calls)) {
@@ -247,14 +247,14 @@ describe('Ownership', () => {
   }
 
   for (const [state, { make, outcome }] of Object.entries(messageStates)) {
-    describe(`of a message that is ${state}`, () => {
+    describe(`of a message that is ${state}:`, () => {
       for (const [name, call] of Object.entries(messageCalls)) {
         it(`${name} ${outcome === 'works' ? outcome : `throws ${outcome}`}`, () => {
           const message = keep(make())
           check(outcome, () => call(message))
         })
       }
-      it('destroy works, twice', () => {
+      it('destroy can be called twice', () => {
         const message = make()
         zmsg.destroy(message)
         zmsg.destroy(message)
@@ -288,7 +288,7 @@ describe('Ownership', () => {
       assert.notEqual(zmsg.last(message), first)
     })
 
-    it('does not pass to another message, nor to the same one', () => {
+    it('cannot be taken by append, which throws ERR_CZMQ_BORROWED', () => {
       using message = messageOf('a')
       using other = zmsg.new()
       const frame = borrowFirstFrame(message)

@@ -9,8 +9,8 @@ async function run(what: string): Promise<unknown> {
   return JSON.parse(stdout)
 }
 
-describe('Frames and messages in a Worker', () => {
-  it('do not keep it from being terminated while they wait', async () => {
+describe('Blocking zframe and zmsg calls in a Worker', () => {
+  it('do not prevent the Worker from being terminated', async () => {
     assert.deepEqual(await run('terminate'), {
       'zframe.recv': 1,
       'zmsg.recv': 1,

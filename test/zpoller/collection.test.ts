@@ -45,7 +45,7 @@ describe('garbage collection of zpoller', () => {
     assert.equal(stdout, '1 1 null true')
   })
 
-  it('keeps otherwise unreferenced readers exactly as long as the poller', async () => {
+  it('keeps readers alive until their poller is gone', async () => {
     const stdout = await captureOutput(`
       let poller = (() => zpoller.new(pull('inproc://reader')))()
       await collectRepeatedly(50)

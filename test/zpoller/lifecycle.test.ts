@@ -62,10 +62,10 @@ const STATES: Record<string, { enter: (scene: Scene) => void; expected: Record<s
   },
 }
 
-describe('zpoller in all its states', () => {
+describe('zpoller lifecycle:', () => {
   for (const [state, { enter, expected }] of Object.entries(STATES)) {
     for (const [name, operation] of Object.entries(OPERATIONS)) {
-      it(`${name}, ${state}`, () =>
+      it(`${name} gives the expected result or error (${state})`, () =>
         inScene((scene) =>
           assertOutcome(
             expected[name],
@@ -76,7 +76,7 @@ describe('zpoller in all its states', () => {
     }
   }
 
-  it('leaves a reader usable when the poller is destroyed first', () =>
+  it('a reader stays usable after its poller is destroyed', () =>
     inScene(({ context, reader, poller }) => {
       zpoller.destroy(poller)
       const sender = zsocket.new(context, zmq.PUSH)
@@ -86,7 +86,7 @@ describe('zpoller in all its states', () => {
       zsocket.destroy(context, reader)
     }))
 
-  it('polls the other readers after one was destroyed', () =>
+  it('the remaining readers are still polled after one is destroyed', () =>
     inScene(({ context, reader, poller }) => {
       const other = zsocket.new(context, zmq.PULL)
       zsocket.bind(other, 'inproc://other')

@@ -5,8 +5,8 @@ function runAndSignal(code: string): Promise<Outcome> {
   return runCode(code, { interrupt: 'SIGTERM' })
 }
 
-describe('a wait for sockets that a signal interrupts', () => {
-  it('returns null, so that the listener can run', async () => {
+describe('SIGTERM during a blocking poll', () => {
+  it('makes zpoller.wait return null, so that the listener can run', async () => {
     const { stdout, code } = await runAndSignal(`
       import { writeSync } from 'node:fs'
       import { zctx, zmq, zpoller, zsocket } from '$src/index.ts'
@@ -19,7 +19,7 @@ describe('a wait for sockets that a signal interrupts', () => {
     assert.equal(code, 0)
   })
 
-  it('returns 0 from zmq.poll', async () => {
+  it('makes zmq.poll return 0', async () => {
     const { stdout, code } = await runAndSignal(`
       import { writeSync } from 'node:fs'
       import { zctx, zmq, zsocket } from '$src/index.ts'
@@ -32,7 +32,7 @@ describe('a wait for sockets that a signal interrupts', () => {
     assert.equal(code, 0)
   })
 
-  it('lets the signal kill the process if there is no listener', async () => {
+  it('kills the process if there is no listener', async () => {
     const { stdout, signal } = await runAndSignal(`
       import { writeSync } from 'node:fs'
       import { zctx, zmq, zpoller, zsocket } from '$src/index.ts'

@@ -43,7 +43,7 @@ describe('zpoller', () => {
     }
   }
 
-  it('returns the first reader that has a message, and the next one after a read', () => {
+  it('returns ready readers in the order in which they were added', () => {
     withPoller([first, second], (poller) => {
       zstr.send(toSecond, 'two')
       assert.equal(zpoller.wait(poller, 1000), second)
@@ -168,7 +168,7 @@ describe('zpoller', () => {
       })
     })
 
-    it('waits as usual with nonstop', () => {
+    it('waits as usual after setNonstop(true)', () => {
       withPoller([first], (poller) => {
         zpoller.setNonstop(poller, true)
         zstr.send(toFirst, 'one')

@@ -40,9 +40,9 @@ function configureBothSides(proxy: Zproxy): void {
   OPERATIONS.backend?.(proxy)
 }
 
-describe('zproxy in all its states', () => {
+describe('zproxy lifecycle:', () => {
   for (const [state, { enter, expected }] of Object.entries(STATES)) {
-    it(`${state}`, () => {
+    it(`each operation succeeds or throws the expected error (${state})`, () => {
       const proxy = zproxy.new()
       try {
         enter(proxy)
@@ -57,7 +57,7 @@ describe('zproxy in all its states', () => {
     })
   }
 
-  it('loses nothing and keeps the order when a socket is replaced under traffic', () => {
+  it('no message is lost or reordered when a socket is replaced under traffic', () => {
     const proxy = zproxy.new()
     configureBothSides(proxy)
     const faucet = zsock.newPush('>inproc://lifecycle-front')
@@ -74,7 +74,7 @@ describe('zproxy in all its states', () => {
     finish(proxy, faucet, sink)
   })
 
-  it('forwards queued messages to a sink that connects late', () => {
+  it('queued messages are forwarded to a sink that connects late', () => {
     const proxy = zproxy.new()
     configureBothSides(proxy)
     const faucet = zsock.newPush('>inproc://lifecycle-front')
@@ -85,7 +85,7 @@ describe('zproxy in all its states', () => {
     finish(proxy, faucet, sink)
   })
 
-  it('waits for a full capture socket, and then continues', () => {
+  it('forwarding pauses while the capture socket is full, and then resumes', () => {
     const proxy = zproxy.new()
     configureBothSides(proxy)
     const capture = zsock.new(zmq.PULL)

@@ -126,7 +126,7 @@ describe('zproxy', () => {
     assert.equal(zstr.recv(sink), 'still')
   })
 
-  it('attaches one end to several endpoints', () => {
+  it('attaches the frontend to several endpoints', () => {
     const upstream = use(zsock.newPush('@inproc://zproxy-upstream'))
     zproxy.frontend(proxy, zmq.PULL, '@inproc://zproxy-front,>inproc://zproxy-upstream')
     zproxy.backend(proxy, zmq.PUSH, 'inproc://zproxy-back')
@@ -137,7 +137,7 @@ describe('zproxy', () => {
     assert.equal(zstr.recv(sink), 'bound')
   })
 
-  it('accepts only clients that know its key', () => {
+  it('with CURVE accepts only clients that know its public key', () => {
     const server = zmq.curveKeypair()
     zproxy.curve(proxy, 'frontend', server.publicKey, server.secretKey)
     const port = zproxy.frontend(proxy, zmq.PULL, 'tcp://127.0.0.1:*')

@@ -62,7 +62,7 @@ describe('zsock.bsend and brecv', () => {
     assert.deepEqual(zsock.recv(input, 'b'), [Buffer.from(expected, 'hex')])
   })
 
-  it('put an empty frame before frames when nothing is packed', () => {
+  it('send an empty first frame if the picture has no packed values', () => {
     using frame = frameOf('x')
     using message = messageOf('a', 'b')
     zsock.bsend(output, 'fm', frame, message)
@@ -96,7 +96,7 @@ describe('zsock.bsend and brecv', () => {
     c: [Buffer.alloc(0), Buffer.alloc(70_000, 'x')],
     p: [null, 1n],
   })) {
-    it(`carry the limits of ${letter}`, () => {
+    it(`carry the minimum and maximum of picture letter ${letter}`, () => {
       for (const value of values) {
         zsock.bsend(output, `${letter}${letter}` as string, value, value)
         assert.deepEqual(zsock.brecv(input, `${letter}${letter}` as string), [value, value])
@@ -116,7 +116,7 @@ describe('zsock.bsend and brecv', () => {
     ['f', 'ERR_INVALID_ARG_TYPE', ['text']],
     ['m', 'ERR_INVALID_ARG_TYPE', ['text']],
   ] as const) {
-    it(`refuse values that do not fit ${letter}: ${code}`, () => {
+    it(`throw ${code} for invalid values of picture letter ${letter}`, () => {
       for (const value of values) {
         assert.throws(() => zsock.bsend(output, `s${letter}` as string, 'first', value), { code })
       }
@@ -138,7 +138,7 @@ describe('zsock.bsend and brecv', () => {
     assert.throws(() => any.bsend(output, 1, 1), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
-  it('throw EAGAIN and ENOTSUP', () => {
+  it('throw EAGAIN on a send timeout, and ENOTSUP on a socket that cannot receive', () => {
     using lonely = zsock.newPush()
     setTimeouts(lonely, 0)
     assert.throws(() => zsock.bsend(lonely, '1', 1), { code: 'EAGAIN', syscall: 'zsock_bsend' })
@@ -166,7 +166,7 @@ describe('zsock.bsend and brecv', () => {
     ['fm1', ['0101', '02', '03']],
     ['m', ['01', '02']],
   ] as const) {
-    it(`attach the frames ${JSON.stringify(frames)} to the error if they do not match '${picture}'`, () => {
+    it(`throw ERR_CZMQ_PICTURE, with the frames attached, if ${JSON.stringify(frames)} does not match '${picture}'`, () => {
       const sent = frames.map((each) => Buffer.from(each, 'hex'))
       zsock.send(output, 'b'.repeat(sent.length) as string, ...sent)
       zsock.bsend(output, 's', 'next')

@@ -70,7 +70,7 @@ describe('zsock constructors', () => {
     }
   })
 
-  it('refuse a draft type if the library has no drafts, because a peer could abort it', function () {
+  it('refuse draft socket types if the library has no drafts', function () {
     if (capability.draft) skipWithout(this, 'a libzmq that lacks draft sockets')
     for (const type of [zmq.SERVER, zmq.DGRAM, zmq.PEER, 20]) {
       try {
@@ -86,7 +86,7 @@ describe('zsock constructors', () => {
 /** Coverage would be written to a file, for which there is no descriptor either. */
 const WITHOUT_FILES = { env: { NODE_V8_COVERAGE: '' } }
 
-describe('zsock at the limit', () => {
+describe('creating a zsock', () => {
   it("throws EMFILE at the context's socket limit, and works again below it", async () => {
     const { code, stdout, stderr } = await runCode(`
       import { zsock, C } from '$src/index.ts'
@@ -162,7 +162,7 @@ describe('zsock.wrap', () => {
     C.zsock_destroy([pointer])
   })
 
-  it('refuses invalid addresses', () => {
+  it('refuses invalid pointers', () => {
     for (const value of [0n, -1n, 2n ** 64n]) {
       assert.throws(() => zsock.wrap(value as never), { code: 'ERR_OUT_OF_RANGE' })
     }

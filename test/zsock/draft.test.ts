@@ -51,7 +51,7 @@ describe('draft functions of zsock', () => {
       }
     })
 
-    it(`${method.name} refuses wrong arguments first`, () => {
+    it(`${method.name} validates its arguments, with or without draft support`, () => {
       const call = method as (...args: unknown[]) => unknown
       assert.throws(() => call({}, 'group'), { code: 'ERR_INVALID_ARG_TYPE' })
       using self = zsock.newPull()

@@ -27,14 +27,14 @@ describe('zsock.bind', () => {
     ['![60000-60500]', 60000, 60500],
     ['*[-]', FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT],
   ] as const) {
-    it(`finds a port for ${ports}, and endpoint returns it`, () => {
+    it(`picks a port for ${ports}, which zsock.endpoint then reports`, () => {
       const port = zsock.bind(self, `tcp://127.0.0.1:${ports}`)
       assert.ok(port >= first && port <= last, String(port))
       assert.equal(zsock.endpoint(self), `tcp://127.0.0.1:${port}`)
     })
   }
 
-  it('returns the port that the system chose for 0', () => {
+  it('returns the port that the system chose for port 0', () => {
     const port = zsock.bind(self, 'tcp://127.0.0.1:0')
     assert.ok(port > 0 && port <= LAST_DYNAMIC_PORT)
     using peer = zsock.new(PULL)
@@ -86,7 +86,7 @@ describe('zsock.bind', () => {
     assert.ok(zsock.bind(other, `tcp://127.0.0.1:*[${port}-]`) > port)
   })
 
-  it('fails at once if the error does not depend on the port', () => {
+  it('does not try further ports after EADDRNOTAVAIL or ENODEV', () => {
     assert.throws(() => zsock.bind(self, 'tcp://192.0.2.1:*'), { code: 'EADDRNOTAVAIL' })
     assert.throws(() => zsock.bind(self, 'tcp://no..such:!'), { code: 'ENODEV' })
     assert.equal(zsock.endpoint(self), null)
@@ -163,7 +163,7 @@ describe('zsock.unbind, connect and disconnect', () => {
     assert.throws(() => zsock.connect(self, 'udp://127.0.0.1:1'), { code: 'ENOCOMPATPROTO' })
   })
 
-  it('refuse ports out of range, which C takes modulo 65536', () => {
+  it('refuse ports above 65535, which CZMQ would wrap around', () => {
     using self = zsock.new(PULL)
     for (const call of [zsock.connect, zsock.disconnect, zsock.unbind]) {
       assert.throws(() => call(self, 'tcp://127.0.0.1:70000'), { code: 'ERR_OUT_OF_RANGE' })
@@ -180,7 +180,7 @@ describe('zsock.attach', () => {
   })
   afterEach(() => zsock.destroy(self))
 
-  it('binds or connects according to each prefix, or else the default', () => {
+  it('binds for the prefix @, connects for >, and otherwise uses the default', () => {
     zsock.attach(self, '@inproc://attach.a,tcp://127.0.0.1:*,inproc://attach.b', 'bind')
     assert.equal(zsock.endpoint(self), 'inproc://attach.b')
     using peer = zsock.new(PAIR)
@@ -204,7 +204,7 @@ describe('zsock.attach', () => {
     assert.match(zsock.endpoint(self) ?? '', /^tcp:/)
   })
 
-  it('checks all endpoints before it does anything', () => {
+  it('validates all endpoints before attaching any', () => {
     for (const bad of ['b', ' c', '', ' ', '@', '>', '@@tcp://127.0.0.1:*', 'tcp://127.0.0.1:*[9-1]']) {
       assert.throws(() => zsock.attach(self, `@inproc://attach.d,${bad}`, 'bind'), {
         code: 'ERR_INVALID_ARG_VALUE',

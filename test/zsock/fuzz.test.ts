@@ -25,7 +25,7 @@ function end(values: unknown[]): void {
   for (const each of values) if (each instanceof HandleClass) (each as Handle).destroy()
 }
 
-describe('messages from hostile peers', () => {
+describe('fuzzed messages', () => {
   let left: Zsock
   let right: Zsock
 
@@ -43,7 +43,7 @@ describe('messages from hostile peers', () => {
     ['recv', (self: Zsock, which: string) => zsock.recv(self, which), 'i1248usbcfhUpzm'],
     ['brecv', (self: Zsock, which: string) => zsock.brecv(self, which), '1248sScufpm'],
   ] as const) {
-    it(`make ${name} return values, or throw ERR_CZMQ_PICTURE with all frames`, () => {
+    it(`make ${name} either return values or throw ERR_CZMQ_PICTURE with all frames attached`, () => {
       const outcomes = { values: 0, misfits: 0 }
       fc.assert(
         fc.property(picture(letters), frames, (which, sent) => {

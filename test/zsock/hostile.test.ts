@@ -138,7 +138,7 @@ describe('zsock with hostile arguments', () => {
     ['bsend', '1248sScufpm'],
   ] as const) {
     const call = zsock[name] as (...args: unknown[]) => void
-    it(`${name} survives hostile values for every letter`, () => {
+    it(`${name} survives hostile values for every picture letter`, () => {
       using self = zsock.newPair()
       setTimeouts(self, 0)
       for (const letter of picture) {

@@ -26,7 +26,7 @@ function valueIn(hash: Pointer<'zhashx_t'>, name: string): string | undefined {
   return bytes.subarray(0, bytes.indexOf(0)).toString()
 }
 
-describe('pictures between C and JavaScript', () => {
+describe('picture interoperability with CZMQ:', () => {
   let sockets: Sockets
   let output: Sockets['output']
   let input: Sockets['input']
@@ -38,7 +38,7 @@ describe('pictures between C and JavaScript', () => {
   })
   afterEach(() => closeSockets(sockets))
 
-  it('C.zsock_recv reads numbers, text, bytes and pointers of zsock.send', () => {
+  it('C.zsock_recv reads numbers, text, bytes and pointers sent by zsock.send', () => {
     const refs = Array.from({ length: 9 }, (): Ref<number> => [null])
     const string: Ref<string> = [null]
     const data: Ref<Uint8Array> = [null]
@@ -70,7 +70,7 @@ describe('pictures between C and JavaScript', () => {
     assert.equal(pointer[0], output.pointer)
   })
 
-  it('zsock.recv reads numbers, text, bytes and pointers of C.zsock_send', () => {
+  it('zsock.recv reads numbers, text, bytes and pointers sent by C.zsock_send', () => {
     const bytes = Buffer.from('a\0b')
     const sent = [-7, 255, 65535, 1, 2 ** 32 - 1, 2n, 2n ** 64n - 1n, 9, 'grüße', bytes, 3, output.pointer]
     assert.equal(C.zsock_send(output.pointer, 'i124488uszbp', ...sent), 0)
@@ -89,7 +89,7 @@ describe('pictures between C and JavaScript', () => {
     ])
   })
 
-  it('C.zsock_recv reads chunks, frames, UUIDs, dictionaries and messages of zsock.send', () => {
+  it('C.zsock_recv reads chunks, frames, UUIDs, dictionaries and messages sent by zsock.send', () => {
     const [chunk, frame, uuid, hash, message] = Array.from({ length: 5 }, (): Ref<Pointer> => [null]) as [
       Ref<Pointer>,
       Ref<Pointer>,
@@ -120,7 +120,7 @@ describe('pictures between C and JavaScript', () => {
     C.zmsg_destroy(message as Ref<Pointer<'zmsg_t'>>)
   })
 
-  it('zsock.recv reads chunks, frames, UUIDs, dictionaries and messages of C.zsock_send', () => {
+  it('zsock.recv reads chunks, frames, UUIDs, dictionaries and messages sent by C.zsock_send', () => {
     const chunk = C.zchunk_new(Buffer.from('HELLO'), 5)
     const frame = C.zframe_new(Buffer.from('WORLD'), 5)
     const uuid = C.zuuid_new_from(UUID_BYTES)
@@ -150,7 +150,7 @@ describe('pictures between C and JavaScript', () => {
     C.zmsg_destroy([message])
   })
 
-  it('C.zsock_brecv reads zsock.bsend', () => {
+  it('C.zsock_brecv reads values sent by zsock.bsend', () => {
     const numbers = Array.from({ length: 4 }, (): Ref<number> => [null])
     const texts: [Ref<string>, Ref<string>] = [[null], [null]]
     const pointers = Array.from({ length: 5 }, (): Ref<Pointer> => [null])
@@ -188,7 +188,7 @@ describe('pictures between C and JavaScript', () => {
     C.zmsg_destroy([cast<'zmsg_t'>(gotMessage as Pointer)])
   })
 
-  it('zsock.brecv reads C.zsock_bsend', () => {
+  it('zsock.brecv reads values sent by C.zsock_bsend', () => {
     const chunk = C.zchunk_new(Buffer.from('World'), 5)
     const frame = C.zframe_new(Buffer.from('Hello'), 5)
     const uuid = C.zuuid_new_from(UUID_BYTES)

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
-describe('A received message without memory for its handles', () => {
-  it('throws ENOMEM with its frames, and leaves no handle', async function () {
+describe('Receiving a picture when memory runs out', () => {
+  it('throws ENOMEM with the received frames attached, and leaks no handle', async function () {
     if (process.platform !== 'linux') skipWithout(this, 'Linux')
     const outcome = await runCode(
       `import { execFileSync } from 'node:child_process'

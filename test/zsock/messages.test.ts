@@ -67,7 +67,7 @@ describe('zsock.send and recv', () => {
     ])
   })
 
-  it('copy frames and messages, so that each side owns its own', () => {
+  it('copy frames and messages, so the sender keeps ownership of the originals', () => {
     using frame = frameOf('WORLD')
     using message = messageOf('frame 1', '')
     zsock.send(output, 'fszm', frame, 'header', message)
@@ -88,7 +88,7 @@ describe('zsock.send and recv', () => {
     assert.deepEqual(zstr.recvx(input), ['a', 'b', 'c', 'd'])
   })
 
-  it('return an empty message if no frames are left for it', () => {
+  it('return an empty zmsg for picture letter m if no frames are left', () => {
     using empty = messageOf()
     zsock.send(output, 'sm', 'a', empty)
     using message = zsock.recv(input, 'sm')?.[1] as Zmsg
@@ -107,7 +107,7 @@ describe('zsock.send and recv', () => {
     p: [null, 1n, 18446744073709551615n],
     h: [new Map(), new Map([['k', '']]), new Map([['x'.repeat(255), 'y'.repeat(100_000)]])],
   })) {
-    it(`carry the limits of ${letter}`, () => {
+    it(`carry the minimum and maximum of picture letter ${letter}`, () => {
       for (const value of values) {
         zsock.send(output, letter as string, value)
         assert.deepEqual(zsock.recv(input, letter as string), [value])
@@ -129,7 +129,7 @@ describe('zsock.send and recv', () => {
     assert.deepEqual(zsock.recv(input, '8UUUi'), [9007199254740991n, UUID, UUID, ones, 0])
   })
 
-  it('keep NUL in received text, and replace what is not UTF-8', () => {
+  it('preserve NUL in received text, and replace invalid UTF-8 with U+FFFD', () => {
     zsock.send(output, 'bb', Buffer.from('a\0b'), Buffer.of(0x61, 0xff))
     assert.deepEqual(zsock.recv(input, 'ss'), ['a\0b', 'a\uFFFD'])
   })
@@ -217,7 +217,7 @@ describe('zsock.send and recv', () => {
     ['f', 'ERR_INVALID_ARG_TYPE', ['text', Buffer.from('x'), {}]],
     ['m', 'ERR_INVALID_ARG_TYPE', ['text', Buffer.from('x'), []]],
   ] as const) {
-    it(`refuse values that do not fit ${letter}: ${code}`, () => {
+    it(`throw ${code} for invalid values of picture letter ${letter}`, () => {
       for (const value of values) {
         assert.throws(() => zsock.send(output, `s${letter}` as string, 'first', value), { code })
       }
@@ -270,7 +270,7 @@ describe('zsock.send and recv', () => {
     ['h', ['\0\0\0\x01\x01k\x7f\x7f\x7f\x7fv']],
     ['h', ['\0\0\0\x02\x01k\0\0\0\x01v\x01k\0\0\0\x01w']],
   ] as const) {
-    it(`attach the frames ${JSON.stringify(frames)} to the error if they do not match '${picture}'`, () => {
+    it(`throw ERR_CZMQ_PICTURE, with the frames attached, if ${JSON.stringify(frames)} does not match '${picture}'`, () => {
       const sent = frames.map((each) => Buffer.from(each, 'latin1'))
       zsock.send(output, 'b'.repeat(sent.length) as string, ...sent)
       zsock.send(output, 's', 'next')
@@ -292,7 +292,7 @@ describe('zsock.send and recv', () => {
     assert.deepEqual(zsock.recv(input, '1ii'), [7, 7, 0])
   })
 
-  it('refuse a frame that no string can hold', () => {
+  it('refuse a frame that exceeds the maximum string length', () => {
     const huge = Buffer.allocUnsafeSlow(2 ** 29)
     assert.throws(() => decode(parseRecvPicture('s'), [huge]), { message: /do not fit into a string/ })
   })

@@ -14,7 +14,7 @@ describe('zsock.signal and wait', () => {
   afterEach(() => closeSockets(sockets))
 
   for (const status of [0, 1, 123, 255]) {
-    it(`carry the status ${status}, to C and from C too`, () => {
+    it(`carry the status ${status} within JavaScript, to C and from C`, () => {
       const { output, input } = sockets
       zsock.signal(output, status)
       assert.equal(zsock.wait(input), status)
@@ -132,7 +132,7 @@ describe('zsock.is, resolve and typeStr', () => {
 })
 
 describe('an operating system signal with a listener', () => {
-  it('interrupts zsock.recv and brecv with null, zsock.wait with EINTR', async () => {
+  it('makes zsock.recv and brecv return null, and zsock.wait throw EINTR', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { spawn } from 'node:child_process'
       import { zsock } from '$src/index.ts'

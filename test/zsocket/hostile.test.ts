@@ -2,12 +2,12 @@ import assert from 'node:assert/strict'
 import { runChild } from '../helpers/child.ts'
 
 describe('zctx, zsocket and the options of zsock', () => {
-  it('survive every argument, and explain invalid ones', async () => {
+  it('throw descriptive errors instead of crashing on hostile arguments', async () => {
     const outcome = await runChild('test/zsocket/children/hostile-options.ts')
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'survived\n', stderr: '' })
   })
 
-  it('survive random options with random values between binding, connecting and sending', async () => {
+  it('do not crash when random options are set between bind, connect and send', async () => {
     const seed = Date.now() % 2 ** 31
     const outcome = await runChild('test/zsocket/children/option-fuzz.ts', { args: [String(seed), '60'] })
     const expected = { code: 0, signal: null, stdout: 'survived\n', stderr: '' }

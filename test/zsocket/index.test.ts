@@ -116,7 +116,7 @@ describe('zsocket', () => {
   })
 
   describe('wrap', () => {
-    it('borrows a socket, which it does not close', () => {
+    it('borrows a libzmq socket, and does not close it on destroy', () => {
       const foreign = C.zmq_ctx_new()
       const pointer = C.zmq_socket(foreign, PAIR) as Pointer
       const wrapped = zsocket.wrap(pointer)
@@ -146,7 +146,7 @@ describe('zsocket', () => {
       }
     })
 
-    it('returns the port that the system chose', () => {
+    it('returns the port that the system chose for port 0', () => {
       const port = zsocket.bind(receiver, 'tcp://127.0.0.1:0')
       assert.equal(zsocket.lastEndpoint(receiver), `tcp://127.0.0.1:${port}`)
     })
@@ -263,7 +263,7 @@ describe('zsocket', () => {
       assert.throws(() => zsocket.signal(sender), { name: 'CzmqError', code: 'EAGAIN' })
     })
 
-    it('throw EFSM in the wrong state', () => {
+    it('throw EFSM on a REP socket that has not received a request', () => {
       assert.throws(() => zsocket.signal(zsocket.new(context, REP)), { code: 'EFSM' })
     })
   })
@@ -282,7 +282,7 @@ describe('zsocket', () => {
     assert.throws(() => zsocket.sendmem(router, Buffer.from('nobody'), zframe.MORE), { code: 'EHOSTUNREACH' })
   })
 
-  it('connects to a peer under a routing id', () => {
+  it('addresses a peer by the routing id set with setConnectRid', () => {
     const [router, dealer] = [zsocket.new(context, ROUTER), zsocket.new(context, DEALER)]
     zsocket.setRcvtimeo(dealer, 30_000)
     zsocket.bind(dealer, 'inproc://dealer')
@@ -292,7 +292,7 @@ describe('zsocket', () => {
     assert.equal(zstr.recv(dealer), 'hello')
   })
 
-  it('refuses zsock sockets, and vice versa', () => {
+  it('functions refuse a zsock, and zsock functions refuse a zsocket', () => {
     const other = zsock.new(PUSH)
     assert.throws(() => zsocket.sndhwm(other as never), { code: 'ERR_INVALID_ARG_TYPE' })
     assert.throws(() => zsock.sndhwm(sender as never), { code: 'ERR_INVALID_ARG_TYPE' })

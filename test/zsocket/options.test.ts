@@ -31,8 +31,8 @@ function unlessMissing(name: OptionName, error: unknown): void {
   if (!(option(name).optional && error instanceof CzmqError && error.code === 'ENOTSUP')) throw error
 }
 
-describe('the index of a namespace', () => {
-  it('lists every option function', () => {
+describe('the index modules of zsocket and zsock', () => {
+  it('export every option function', () => {
     for (const [space, options] of [[zsocket, zsocketOptions] as const, [zsock, zsockOptions] as const]) {
       for (const [name, value] of Object.entries(options)) assert.equal(Reflect.get(space, name), value, name)
     }
@@ -45,8 +45,8 @@ for (const space of optionNamespaces) {
   const set = (name: OptionName, socket: unknown, value: unknown) =>
     findAccessor(space, setterName(name))(socket, value)
 
-  describe(`options of ${space.name}`, () => {
-    it('have getters and setters only as the option table allows', () => {
+  describe(`the option API of ${space.name}`, () => {
+    it('has a getter for each readable option and a setter for each writable one, and no others', () => {
       for (const name of names) {
         assert.equal(toCamelCase(name) in space.functions, option(name).access.includes('r'), name)
         assert.equal(setterName(name) in space.functions, option(name).access.includes('w'), `set ${name}`)
@@ -139,7 +139,7 @@ for (const space of optionNamespaces) {
       })
     }
 
-    it('names xpub_manual when subscribing an XPUB fails', () => {
+    it('mentions xpub_manual in the error when subscribe fails on an XPUB', () => {
       withSocket(zmq.XPUB, (socket) => {
         for (const name of ['subscribe', 'unsubscribe'] as const)
           assert.throws(() => set(name, socket, 'a'), { code: 'EINVAL', message: /xpub_manual/ })
@@ -173,7 +173,7 @@ for (const space of optionNamespaces) {
       })
     })
 
-    it('sets both high-water marks with hwm, and reads back the send mark', () => {
+    it('sets both high-water marks with setHwm; hwm returns sndhwm', () => {
       withSocket(zmq.DEALER, (socket) => {
         set('hwm', socket, 7)
         set('rcvhwm', socket, 8)
@@ -293,7 +293,7 @@ for (const space of optionNamespaces) {
       })
     })
 
-    it('throw ERR_CZMQ_DESTROYED for a destroyed socket', () => {
+    it('throws ERR_CZMQ_DESTROYED for a destroyed socket', () => {
       const gone: unknown[] = []
       withSocket(zmq.ROUTER, (socket) => gone.push(socket))
       for (const name of names) {
@@ -328,7 +328,7 @@ for (const space of optionNamespaces) {
       })
     })
 
-    it('trusts neither a detached buffer nor a redefined byteLength', () => {
+    it('handles a detached buffer, and ignores a forged byteLength', () => {
       withSocket(zmq.SUB, (socket) => {
         const detached = new Uint8Array(8)
         structuredClone(detached.buffer, { transfer: [detached.buffer] })
@@ -377,7 +377,7 @@ describe('useFd', () => {
   })
 
   for (const { name, withSocket, functions } of optionNamespaces) {
-    it(`of ${name} takes a listening socket`, () => {
+    it(`of ${name} accepts a listening socket`, () => {
       withSocket(zmq.PULL, (socket) => {
         findAccessor({ name, withSocket, functions }, 'setUseFd')(socket, descriptor(server))
         // inproc does not take the descriptor over, so that the server can close it
@@ -385,7 +385,7 @@ describe('useFd', () => {
       })
     })
 
-    it(`of ${name} does not bind a socket that does not listen`, async () => {
+    it(`of ${name} makes bind throw for a socket that is not listening`, async () => {
       const client = connect((server.address() as AddressInfo).port, '127.0.0.1')
       await once(client, 'connect')
       withSocket(zmq.PULL, (socket) => {

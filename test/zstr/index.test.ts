@@ -63,7 +63,7 @@ for (const [kind, open] of Object.entries(PAIRS)) {
       assert.deepEqual(zstr.recvx(pair.input), ['alone'])
     })
 
-    it('sends nothing when there are no strings', () => {
+    it('sends nothing for sendx without strings', () => {
       zstr.sendx(pair.output)
       zstr.send(pair.output, 'next')
       assert.deepEqual(zstr.recvx(pair.input), ['next'])
@@ -81,7 +81,7 @@ for (const [kind, open] of Object.entries(PAIRS)) {
       assert.deepEqual(zstr.recvx(pair.input), ['a\uFFFDb', '\uFFFD'])
     })
 
-    it('refuses NUL in what is sent, and sends nothing', () => {
+    it('throws for a string that contains NUL, and sends nothing', () => {
       for (const text of ['\0', 'a\0', 'a\0b']) {
         assert.throws(() => zstr.send(pair.output, text), { code: 'ERR_INVALID_ARG_VALUE' })
         assert.throws(() => zstr.sendm(pair.output, text), { code: 'ERR_INVALID_ARG_VALUE' })
@@ -91,14 +91,14 @@ for (const [kind, open] of Object.entries(PAIRS)) {
       assert.deepEqual(zstr.recvx(pair.input), ['next'])
     })
 
-    it('keeps NUL in what is received, and replaces what is not UTF-8', () => {
+    it('preserves NUL in received text, and replaces invalid UTF-8 with U+FFFD', () => {
       sendRaw(pair.output, Buffer.from('a\0b\0'))
       sendRaw(pair.output, Buffer.from([0x61, 0xff, 0xc3]))
       assert.equal(zstr.recv(pair.input), 'a\0b\0')
       assert.equal(zstr.recv(pair.input), 'a\uFFFD\uFFFD')
     })
 
-    it('receives frames after one of more than 64 KiB', () => {
+    it('correctly receives the frames that follow a frame of more than 64 KiB', () => {
       const large = 'x'.repeat(100_000)
       zstr.sendx(pair.output, large, 'b', large, 'd')
       assert.deepEqual(zstr.recvx(pair.input), [large, 'b', large, 'd'])
@@ -164,7 +164,7 @@ describe('errors of zstr:', () => {
     })
   }
 
-  it('throws ETERM when the context is terminating', async () => {
+  it('calls throw ETERM when the context is terminating', async () => {
     const { code, stdout, stderr } = await runCode(`
       import { C, zctx, zmq, zsocket, zstr } from '$src/index.ts'
       const context = zctx.new()
@@ -177,7 +177,7 @@ describe('errors of zstr:', () => {
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
   })
 
-  it('throws ETERM when the context ends in the middle of a message', async () => {
+  it('a receive throws ETERM when the context is shut down in the middle of a message', async () => {
     const { code, stdout } = await runCode(`
       import { C, zctx, zmq, zsock, zsocket, zstr } from '$src/index.ts'
       for (const call of [(self) => zstr.recvx(self), (self) => zsock.recv(self, 'm')]) {

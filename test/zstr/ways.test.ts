@@ -18,7 +18,7 @@ describe('zstr, with and without the addon,', () => {
     assert.deepEqual(JSON.parse(byAddon?.stdout ?? ''), JSON.parse(byKoffi?.stdout ?? ''))
   })
 
-  it('keeps a frame that is too large for a string', async () => {
+  it('throws EMSGSIZE for a frame that is too large for a string, without losing the frame', async () => {
     const { code, stderr, stdout } = await runChild('test/zstr/children/text-too-long.ts')
     assert.deepEqual([code, stderr, stdout], [0, '', 'EMSGSIZE 536870889\n300000000\n'])
   })

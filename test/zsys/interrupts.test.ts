@@ -3,7 +3,7 @@ import { runCode } from '../helpers/child.ts'
 
 describe('zsys.catchInterrupts', () => {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    it(`makes ${signal} set the interrupted flag, until it is undone`, async () => {
+    it(`makes ${signal} set the interrupted flag, until the returned function is called`, async () => {
       const outcome = await runCode(`
         import { writeSync } from 'node:fs'
         import { setImmediate } from 'node:timers/promises'

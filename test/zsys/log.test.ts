@@ -10,7 +10,7 @@ function stripTimestamps(log: string): string {
 }
 
 describe('the log of zsys', () => {
-  it('is off by default, and then writes each line with its level to the configured stream', async () => {
+  it('is off by default; after setLogstream it writes each line with its level', async () => {
     const { stdout, stderr } = await runCode(`
       import { zsys } from '$src/index.ts'
       zsys.error('nobody reads this')
@@ -120,7 +120,7 @@ describe('zsys.setLogsender', () => {
     })
   })
 
-  it('connects with > before the endpoint', () => {
+  it('connects instead of binding if the endpoint starts with >', () => {
     subscriber((socket) => {
       zsys.setLogsender(`>tcp://127.0.0.1:${zsocket.bind(socket, 'tcp://127.0.0.1:*')}`)
       assert.match(firstLine(socket) ?? '', /^I: .* published %s%n$/)
@@ -164,7 +164,7 @@ describe('zsys.setLogsender', () => {
     assert.equal(code, 0)
   })
 
-  it('refuses endpoints that CZMQ would not use literally', () => {
+  it('refuses malformed, wildcard, reserved and overlong endpoints, and endpoint lists', () => {
     const long = `inproc://${'x'.repeat(250)}`
     const bad = [
       '',

@@ -22,7 +22,7 @@ describe('zsys', () => {
     assert.ok(Number.isInteger(minor) && Number.isInteger(patch))
   })
 
-  it('always returns the context that zctx.global wraps', () => {
+  it('init always returns the context that zctx.global wraps', () => {
     assert.equal(zsys.init(), zctx.underlying(zctx.global()))
     assert.equal(zsys.init(), zsys.init())
   })
@@ -36,7 +36,7 @@ describe('zsys', () => {
     assert.equal(zsys.hasCurve(), zmq.has('curve'))
   })
 
-  it('names socket types, the stable ones only', () => {
+  it('sockname returns the names of stable socket types, and throws for other types', () => {
     for (const name of SOCKET_TYPE_NAMES) assert.equal(zsys.sockname(Reflect.get(zmq, name)), name)
     for (const type of [-1, 12, 99]) assert.throws(() => zsys.sockname(type), { code: 'ERR_OUT_OF_RANGE' })
   })
@@ -58,7 +58,7 @@ describe('zsys', () => {
     }
   })
 
-  it('refuses settings on which a beacon would abort', () => {
+  it('refuses settings that would make zbeacon abort', () => {
     const wrong = { code: 'ERR_INVALID_ARG_VALUE' }
     const missing = { code: 'ENODEV' }
     for (const each of ['a', '%s%n', '127.0.0.1', '::1%lo', 'fe80::1%']) {
@@ -125,7 +125,7 @@ describe('zsys', () => {
 })
 
 describe("the settings of CZMQ's own context", () => {
-  it('are refused while this thread has a zsock, and never abort the process', async () => {
+  it('throw while this thread has an open zsock, and never abort the process', async () => {
     const { stdout, code } = await runCode(`
       import { C, liveHandles, zsock, zsys } from '$src/index.ts'
       const raw = C.zsock_new(0) // nobody knows of this one: too late without a word

@@ -36,13 +36,13 @@ function createDetachedView(): DataView {
   return view
 }
 
-describe('C', () => {
+describe('the raw C API', () => {
   it('binds a function once', () => {
     assert.equal(C.zframe_new, C.zframe_new)
     assert.ok(Object.hasOwn(C, 'zframe_new'))
   })
 
-  it('throws an error with a code for an invalid argument, before it calls C', () => {
+  it('throws a coded error for an invalid argument before calling the native function', () => {
     const raw = C as unknown as Record<string, (...args: unknown[]) => unknown>
     const frame = C.zframe_new(Buffer.from('abc'), 3)
     const wrong: [name: string, code: string, ...args: unknown[]][] = [

@@ -49,7 +49,7 @@ describe('printf formats', () => {
   ]
 
   for (const [format, values, expected] of formats) {
-    it(`take the arguments of ${JSON.stringify(format)}`, () => {
+    it(`format the arguments of ${JSON.stringify(format)}`, () => {
       assert.equal(C.zsys_sprintf(format, ...values), expected)
     })
   }
@@ -82,7 +82,7 @@ describe('printf formats', () => {
   ]
 
   for (const [format, values] of refused) {
-    it(`are refused when they are ${JSON.stringify(format)} with ${values.length} arguments`, () => {
+    it(`throw for ${JSON.stringify(format)} with ${values.length} arguments`, () => {
       assert.throws(() => C.zsys_sprintf(format, ...values), invalid('ERR_INVALID_ARG_VALUE'))
     })
   }
@@ -100,7 +100,7 @@ describe('printf formats', () => {
     C.zconfig_destroy([config])
   })
 
-  it('build endpoints', () => {
+  it('work in the endpoints of zsock_bind and zsock_unbind', () => {
     const socket = C.zsock_new(7)
     const port = C.zsock_bind(socket, 'tcp://%s:*', '127.0.0.1')
     assert.ok(port > 0)
@@ -108,7 +108,7 @@ describe('printf formats', () => {
     C.zsock_destroy([socket])
   })
 
-  it('build endpoints in composed functions', () => {
+  it('work in the endpoints of zsocket_bind and zsocket_disconnect', () => {
     const context = C.zctx_new()
     const [one, other] = [C.zsocket_new(context, 0), C.zsocket_new(context, 0)]
     assert.equal(C.zsocket_bind(one, 'inproc://%s-%d', 'name', 7), 0)
@@ -120,7 +120,7 @@ describe('printf formats', () => {
   })
 })
 
-describe('lists of strings', () => {
+describe('variadic string arguments', () => {
   it('end at the last argument, or at null', () => {
     withPair((one, other) => {
       assert.equal(C.zstr_sendx(one, 'a', 'b', 'c'), 0)
@@ -139,7 +139,7 @@ describe('lists of strings', () => {
     })
   })
 
-  it('are received into references, and surplus references become null', () => {
+  it('are filled by zstr_recvx, which sets surplus references to null', () => {
     withPair((one, other) => {
       C.zstr_sendx(one, 'a', 'b', null)
       const refs: Ref<string>[] = [['x'], ['y'], ['z']]
@@ -162,7 +162,7 @@ describe('lists of strings', () => {
     assert.equal(stdout, 'true true\n')
   })
 
-  it('are fetched from the matches of a zrex', () => {
+  it('are filled by zrex_fetch with the matched groups', () => {
     const expression = C.zrex_new('(\\w+)-(\\w+)')
     assert.equal(C.zrex_matches(expression, 'left-right'), true)
     const [left, right, none]: [Ref<string>, Ref<string>, Ref<string>] = [[''], [''], ['']]
@@ -172,7 +172,7 @@ describe('lists of strings', () => {
   })
 })
 
-describe('pictures', () => {
+describe('zsock picture strings', () => {
   it('carry every kind of value', () => {
     withPair((one, other) => {
       assert.equal(C.zsock_send(one, 'i1248us', -7, 255, 65535, 4294967295, 2n ** 64n - 1n, 12, 'text'), 0)
@@ -193,7 +193,7 @@ describe('pictures', () => {
     })
   })
 
-  it('carry objects of CZMQ', () => {
+  it('carry frames, chunks and pointers', () => {
     withPair((one, other) => {
       const [frame, chunk] = [C.zframe_new(Buffer.from('f'), 1), C.zchunk_new(Buffer.from('cc'), 2)]
       assert.ok(chunk)
@@ -244,7 +244,7 @@ describe('pictures', () => {
     })
   })
 
-  it('take a va_list as an array', () => {
+  it('work with zsock_vsend and zsock_vrecv, which take the va_list as an array', () => {
     withPair((one, other) => {
       assert.equal(C.zsock_vsend(one, 'is', [7, 'text']), 0)
       const [number, text]: [Ref<number>, Ref<string>] = [[0], ['']]
@@ -253,7 +253,7 @@ describe('pictures', () => {
     })
   })
 
-  it('are refused if they have a letter that C does not know', () => {
+  it('are refused if they contain an unknown letter', () => {
     withPair((one, other) => {
       for (const picture of ['x', 'i?', '%s', '\0', 'S']) {
         assert.throws(() => C.zsock_send(one, picture, 1, 1), invalid('ERR_INVALID_ARG_VALUE'), picture)

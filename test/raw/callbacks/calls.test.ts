@@ -48,7 +48,7 @@ function itemsOf(list: Pointer<'zlist_t'>): bigint[] {
   return items
 }
 
-describe('JavaScript functions that C calls', () => {
+describe('JavaScript callbacks passed to C', () => {
   it('run as reactor timers, the given number of times', () => {
     withLoop((loop) => {
       const calls: unknown[][] = []
@@ -156,7 +156,7 @@ describe('JavaScript functions that C calls', () => {
     })
   })
 
-  it('throw from the innermost of nested calls', () => {
+  it('propagate errors to the innermost of nested C calls', () => {
     withLoop((loop) => {
       const list = C.zlist_new()
       for (const each of [2n, 1n]) C.zlist_append(list, toOpaquePointer(each))
@@ -178,7 +178,7 @@ describe('JavaScript functions that C calls', () => {
     })
   })
 
-  it('compare the items of a list', () => {
+  it('work as the comparator of zlist_sort', () => {
     const list = C.zlist_new()
     for (const each of [5n, 3n, 9n, 1n]) C.zlist_append(list, toOpaquePointer(each))
     C.zlist_sort(list, (one: bigint, other: bigint) => Number(one - other))
@@ -198,7 +198,7 @@ describe('JavaScript functions that C calls', () => {
     assert.deepEqual({ stdout, stderr, code }, { stdout: 'done\n', stderr: '', code: 0 })
   })
 
-  it('destroy the items of a table, at the latest when the table is destroyed', () => {
+  it('work as the item destructor of a zhashx', () => {
     const hash = C.zhashx_new()
     const destroyed: bigint[] = []
     C.zhashx_set_destructor(hash, (item: Pointer) => {
@@ -212,7 +212,7 @@ describe('JavaScript functions that C calls', () => {
     assert.deepEqual(destroyed, [1n, 2n])
   })
 
-  it('have their errors rethrown after the object is destroyed', () => {
+  it('that throw in zhashx_destroy have the error rethrown after the table is freed', () => {
     const hash = C.zhashx_new()
     const fail = () => {
       throw new Error('from the destructor')
@@ -237,7 +237,7 @@ describe('JavaScript functions that C calls', () => {
     assert.deepEqual({ stdout, stderr, code }, { stdout: 'done\n', stderr: '', code: 0 })
   })
 
-  it('are refused where another thread would call them', () => {
+  it('are refused by functions that would call them on another thread', () => {
     const callback = (() => undefined) as NativeFunction
     const refused = { name: 'TypeError', code: 'ERR_INVALID_ARG_TYPE' }
     assert.throws(() => C.zmq_threadstart(callback, null), refused)

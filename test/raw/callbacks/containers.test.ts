@@ -36,8 +36,8 @@ function recordIn(destroyed: (string | null)[]): (item: Pointer<'void *'>) => vo
   }
 }
 
-describe('the callbacks of containers', () => {
-  it('are unlimited in number, and outlive the callback that set them', () => {
+describe('container callbacks:', () => {
+  it("can outnumber koffi's trampolines, and outlive the handler that registered them", () => {
     const table = C.zhash_new()
     const lists = Array.from({ length: MORE_THAN_TRAMPOLINES }, () => C.zlistx_new())
     let sum = 0
@@ -57,7 +57,7 @@ describe('the callbacks of containers', () => {
     assert.equal(sum, MORE_THAN_TRAMPOLINES * (MORE_THAN_TRAMPOLINES - 1))
   })
 
-  it('free an item that is stored under two keys with the function of each key', () => {
+  it('zhash_freefn sets a separate function for each key, even for the same item', () => {
     const table = C.zhash_new()
     const calls: string[] = []
     for (const key of ['a', 'b']) {
@@ -69,7 +69,7 @@ describe('the callbacks of containers', () => {
     assert.deepEqual(calls, ['b', 'a'])
   })
 
-  it('still free the items of a queue from which many have been popped', () => {
+  it('zlist_freefn still frees the remaining items after many pops', () => {
     const queue = C.zlist_new()
     const freed: number[] = []
     for (let index = 1; index <= 300; index++) {
@@ -81,7 +81,7 @@ describe('the callbacks of containers', () => {
     assert.deepEqual(freed, [298, 299, 300])
   })
 
-  it('sort by fractions and large differences, and report a result that is not a number', () => {
+  it('zlist_sort accepts fractional and large comparator results, and throws for non-numbers', () => {
     const list = C.zlist_new()
     for (const each of ['2', '3', '1']) C.zlist_append(list, each)
     const difference = (a: Pointer, b: Pointer) => Number(readString(a)) - Number(readString(b))
@@ -93,7 +93,7 @@ describe('the callbacks of containers', () => {
     C.zlist_destroy([list])
   })
 
-  it('leave a list unchanged if its duplicator throws or returns nothing', () => {
+  it('a zlistx is unchanged if its duplicator throws or returns nothing', () => {
     const list = C.zlistx_new()
     const destroyed: string[] = []
     let refused = 'c'
@@ -113,7 +113,7 @@ describe('the callbacks of containers', () => {
     C.zlistx_destroy([list])
   })
 
-  it('leave no entry in a table if a duplicator throws', () => {
+  it('a zhashx gains no entry if a duplicator throws', () => {
     const table = C.zhashx_new()
     const destroyed: string[] = []
     let refused = 'refused'
@@ -136,7 +136,7 @@ describe('the callbacks of containers', () => {
     assert.deepEqual(destroyed, ['item'])
   })
 
-  it('can be functions that this package composes', () => {
+  it('C.zctx_destroy, which is implemented in JavaScript, works as a destructor', () => {
     const list = C.zlistx_new()
     const context = C.zctx_new()
     C.zlistx_set_destructor(list, C.zctx_destroy)
@@ -145,7 +145,7 @@ describe('the callbacks of containers', () => {
     assert.throws(() => C.zctx_underlying(context))
   })
 
-  it("refuse a destructor's argument in an array", () => {
+  it("wrapping a destructor's argument in an array throws", () => {
     const list = C.zlistx_new()
     const frame = C.zframe_from('item')
     C.zlistx_set_destructor(list, (item) => C.zframe_destroy([cast<'zframe_t'>(item)]))
@@ -156,7 +156,7 @@ describe('the callbacks of containers', () => {
 })
 
 describe('strings in containers', () => {
-  it('work as zhashx keys, as do buffers without a NUL', () => {
+  it('work as zhashx keys, as do buffers without a NUL terminator', () => {
     const table = C.zhashx_new()
     C.zhashx_insert(table, Buffer.from('keys').subarray(0, 3), 'item')
     assert.equal(readString(C.zhashx_lookup(table, 'key')), 'item')
@@ -164,7 +164,7 @@ describe('strings in containers', () => {
     C.zhashx_destroy([table])
   })
 
-  it('stay valid as keys that are not copied', () => {
+  it('stay valid as zhashx keys when the key duplicator is null', () => {
     const table = C.zhashx_new()
     C.zhashx_set_key_duplicator(table, null)
     C.zhashx_set_key_destructor(table, null)
@@ -183,7 +183,7 @@ describe('strings in containers', () => {
     C.zlistx_destroy([list])
   })
 
-  it('cause one warning if the constants take much memory, and none if they are copied', async () => {
+  it('cause one warning if uncopied strings retain much memory, and none with autofree', async () => {
     const { stderr } = await runCode(`
       import { writeSync } from 'node:fs'
       import { C } from '$src/index.ts'
@@ -196,7 +196,7 @@ describe('strings in containers', () => {
     assert.match(stderr, /^done\nczmq: strings whose addresses C has kept .*\ndone\n$/)
   })
 
-  it('cannot be given to C.free if they are constants', () => {
+  it('cannot have C.free as their zhash_freefn unless they were copied', () => {
     const table = C.zhash_new()
     C.zhash_insert(table, 'key', 'constant')
     assert.throws(() => C.zhash_freefn(table, 'key', C.free), /C\.strdup/)

@@ -28,7 +28,7 @@ describe('the handlers of C.zloop', () => {
     C.zsock_destroy([socket])
   })
 
-  it('do not stop the loop by returning a value that is not a number', () => {
+  it('do not stop the loop when they return a non-numeric value', () => {
     const results: unknown[] = [
       true,
       false,
@@ -60,7 +60,7 @@ describe('the handlers of C.zloop', () => {
     C.zloop_timer(loop, 1, 1, async () => 0, null)
   })
 
-  it('keep their argument alive while they can be called, and warn once about promises', async () => {
+  it('keep their arg alive while registered, and cause one warning if they return a promise', async () => {
     const program = `
       import { setImmediate } from 'node:timers/promises'
       import { C, readString } from '$src/index.ts'

@@ -72,7 +72,7 @@ const expected = {
 }
 
 describe('a call that a signal interrupts', () => {
-  it('continues if the signal has no listener, and completes if it is non-blocking', async function () {
+  it('is resumed if the signal has no listener; non-blocking calls always complete', async function () {
     if (!hasAddon) skipWithout(this, 'the addon')
     const { stdout, stderr } = await runCode(program)
     assert.deepEqual(JSON.parse(stdout || '{}'), expected, stderr)

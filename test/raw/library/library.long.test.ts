@@ -55,7 +55,7 @@ async function print(code: string, options: RunOptions = {}): Promise<string> {
   return stdout
 }
 
-describe('the library', () => {
+describe('libczmq', () => {
   before(() => {
     folder = temporaryFolder()
   })
@@ -70,7 +70,7 @@ describe('the library', () => {
     assert.equal(await print(mapped), 'false true\n')
   })
 
-  it('is the one that CZMQ_LIBRARY names', async () => {
+  it('is loaded from the path in CZMQ_LIBRARY', async () => {
     const copy = join(folder, 'some-other-name.so')
     copyFileSync(realPath(), copy)
     const program = `import { readFileSync } from 'node:fs'
@@ -128,7 +128,7 @@ describe('the library', () => {
     assert.equal(await print(program), 'ERR_CZMQ_LIBRARY\nbigint\n')
   })
 
-  itWithC('uses the functions of CZMQ 3 if it exports them', async () => {
+  itWithC('is used directly for the CZMQ 3 functions if it exports them', async () => {
     const [source, shim] = [join(folder, 'shim.c'), join(folder, 'shim.so')]
     writeFileSync(source, SHIM)
     execFileSync('cc', ['-shared', '-fPIC', '-Wl,--no-as-needed', '-o', shim, source, realPath()])
@@ -142,7 +142,7 @@ describe('the library', () => {
     assert.equal(await print(program, { env: { CZMQ_LIBRARY: shim } }), 'null null 1 8 1 bigint\n')
   })
 
-  it('leaves SIGINT to Node', async () => {
+  it('does not install its own SIGINT handler', async () => {
     const program = `import { C } from '$src/raw/index.ts'
       C.zsock_destroy([C.zsock_new(8)])
       C.zsys_info('%s', 'starts what is not started yet')

@@ -67,7 +67,7 @@ async function failure(path: string): Promise<string> {
   return text
 }
 
-describeWithC('the package for the platform', () => {
+describeWithC('the platform-specific native package', () => {
   let file = ''
 
   before(() => {
@@ -93,7 +93,7 @@ describeWithC('the package for the platform', () => {
     assert.doesNotMatch(text, / package /)
   })
 
-  it('does not provide an addon with a different interface version', async () => {
+  it('has its addon ignored if the interface version differs', async () => {
     install('other', (source) => source.replace(/INTERFACE_VERSION = \d+ /, 'INTERFACE_VERSION = 999 '))
     const text = await print(REPORT_PROGRAM, { NODE_PATH: join(folder, 'other') })
     assert.ok(text.startsWith(`arrived package ${libraryFile()} `), text)
@@ -101,7 +101,7 @@ describeWithC('the package for the platform', () => {
   })
 })
 
-describeWithC('the error without a library', () => {
+describeWithC('the error for a library that cannot be loaded', () => {
   before(() => {
     folder = temporaryFolder()
   })

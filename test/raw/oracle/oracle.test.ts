@@ -23,7 +23,7 @@ function sectionsOf(output: string): Map<string, string> {
   return new Map(sections.map(([, name = '', text = '']) => [name, text]))
 }
 
-describeWithC('a program in C and its port to `C`', () => {
+describeWithC('a C program and its JavaScript port', () => {
   let folder: string
   let assertSame: (name: string) => void
 
@@ -55,10 +55,10 @@ describeWithC('a program in C and its port to `C`', () => {
     assertSame = await runBoth(LOCAL_NAMES)
   })
 
-  for (const name of LOCAL_NAMES) it(`print the same: ${name}`, () => assertSame(name))
+  for (const name of LOCAL_NAMES) it(`produce identical output: ${name}`, () => assertSame(name))
 
   describeNetwork('in a network', () => {
-    it('print the same: beacon', async () => {
+    it('produce identical output: beacon', async () => {
       const network = makeNetwork(1)
       const leave = enter(network.hosts[0] ?? assert.fail())
       try {

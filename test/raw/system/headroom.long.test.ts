@@ -6,8 +6,8 @@ import { runChild } from '../../helpers/child.ts'
 
 const EMFILE = 24
 
-describe('a process without free descriptors or threads', () => {
-  it('gets EMFILE instead of a socket, however many descriptors are left', async () => {
+describe('descriptor and thread limits:', () => {
+  it('creating a socket throws EMFILE instead of aborting when too few descriptors are left', async () => {
     const { code, signal, stdout, stderr } = await runChild('test/raw/system/children/headroom.ts', {
       args: ['descriptors'],
     })
@@ -17,7 +17,7 @@ describe('a process without free descriptors or threads', () => {
     )
   })
 
-  it('gets EAGAIN instead of a socket when there are too many threads', async () => {
+  it('creating a socket throws EAGAIN when no thread can be started', async () => {
     const { code, signal, stdout, stderr } = await runChild('test/raw/system/children/headroom.ts', {
       args: ['threads'],
     })
@@ -27,13 +27,13 @@ describe('a process without free descriptors or threads', () => {
     )
   })
 
-  it('is detected before libzmq is called', () => {
+  it('hasRoomForContext detects a lack of descriptors without calling libzmq', () => {
     assert.equal(hasRoomForContext(2 ** 31 - 1), false)
     assert.equal(lastErrno(), EMFILE)
     assert.equal(hasRoomForContext(1), true)
   })
 
-  it('cannot create a socket in a context with too many I/O threads', () => {
+  it('zsocket_new fails with EMFILE if the context has too many I/O threads', () => {
     const context = C.zctx_new()
     C.zctx_set_iothreads(context, 2 ** 31 - 1)
     assert.equal(C.zsocket_new(context, 8), null)

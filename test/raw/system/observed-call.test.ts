@@ -3,8 +3,8 @@ import { C, zmq } from '../../../src/index.ts'
 import { join, runJoinable } from '../../../src/raw/system/native-threads.ts'
 import { createObservedCall } from '../../../src/raw/system/observed-call.ts'
 
-describe('an observed call', () => {
-  it('times out while the function runs, and reports when it has returned', () => {
+describe('createObservedCall:', () => {
+  it('returnsWithin() is false while the function runs, and true once it has returned', () => {
     const context = C.zmq_ctx_new() ?? assert.fail()
     const socket = C.zmq_socket(context, zmq.PUSH) ?? assert.fail()
     const call = createObservedCall('zmq_ctx_term', context)
@@ -16,7 +16,7 @@ describe('an observed call', () => {
     call.destroy()
   })
 
-  it('does not run if it is destroyed before a thread starts', () => {
+  it('the function never runs if the call is destroyed before a thread starts', () => {
     const counter = C.zmq_atomic_counter_new() ?? assert.fail()
     createObservedCall('zmq_atomic_counter_inc', counter).destroy()
     assert.equal(C.zmq_atomic_counter_value(counter), 0)

@@ -7,11 +7,11 @@ import { czmq, killRunningCommands, runCommand } from './command.ts'
 
 const lines = (most: number) => Array.from({ length: most }, (_, index) => `${index}\n`).join('')
 
-describe('messages that the command may lose', () => {
+describe('czmq push with undelivered messages', () => {
   const folder = freshFolder()
   afterEach(killRunningCommands)
 
-  it('are reported if the peer accepts none of them in time', async () => {
+  it('reports a timeout if the peer is too slow', async () => {
     const file = join(folder(), 'large')
     writeFileSync(file, Buffer.alloc(150_000))
     using receiver = new Pull({ receiveHighWaterMark: 1, linger: 0 })
@@ -24,7 +24,7 @@ describe('messages that the command may lose', () => {
     assert.equal(code, 1)
   })
 
-  it('are reported if the peer disconnects', async () => {
+  it('reports a timeout if the peer disconnects', async () => {
     const receiver = new Pull({ linger: 0 })
     const address = await receiver.bind('tcp://127.0.0.1:*')
     const push = czmq('push', address, '-v', '-t', '500ms')
@@ -37,7 +37,7 @@ describe('messages that the command may lose', () => {
     assert.equal(code, 1)
   })
 
-  it('are reported if one of two peers is absent', async () => {
+  it('reports a timeout if one of two peers is absent', async () => {
     using receiver = new Pull({ linger: 0 })
     const address = await receiver.bind('tcp://127.0.0.1:*')
     const absent = `ipc://${join(folder(), 'absent')}`
@@ -48,7 +48,7 @@ describe('messages that the command may lose', () => {
     assert.equal((await receiver.receiveMany(100)).length, 5)
   })
 
-  it('are dropped silently with --linger 0', async () => {
+  it('exits silently with --linger 0', async () => {
     const { code, stderr } = await runCommand(
       'push',
       `ipc://${join(folder(), 'nobody')}`,
@@ -60,7 +60,7 @@ describe('messages that the command may lose', () => {
     assert.deepEqual([code, stderr], [0, ''])
   })
 
-  it('do not delay exit on SIGTERM', async () => {
+  it('exits at once on SIGTERM', async () => {
     const push = czmq('push', `ipc://${join(folder(), 'nobody')}`, '-v').input('x\n')
     await push.prints(/waiting until all messages are sent/, 'stderr')
     push.child.kill('SIGTERM')

@@ -25,7 +25,7 @@ function stripNewline(line: Buffer): Buffer {
   return line.subarray(0, -1)
 }
 
-describe('the message formats of the command', () => {
+describe('CLI message formats', () => {
   for (const options of [{ json: true }, { hex: true }, { hex: true, separator: '|' }]) {
     it(`round-trip every message: ${JSON.stringify(options)}`, () => {
       const { decode, encode } = selectFormat(options)
@@ -44,7 +44,7 @@ describe('the message formats of the command', () => {
     assert.deepEqual(decode(Buffer.from('a::::b:c')), frames)
   })
 
-  it('send a line as one frame without a separator', () => {
+  it('decode a line as one frame if no separator is set', () => {
     const { decode, encode } = selectFormat({})
     assert.deepEqual(decode(Buffer.from('a\tb')), [Buffer.from('a\tb')])
     assert.equal(String(encode([Buffer.from('a'), Buffer.from('b')])), 'a\tb\n')
@@ -64,7 +64,7 @@ describe('the message formats of the command', () => {
     assert.deepEqual(decode(Buffer.from('a\n')), [Buffer.from('a\n')])
   })
 
-  it('escape control characters on a terminal, and keep them elsewhere', () => {
+  it('escape control characters only on a terminal', () => {
     const frames = ['\u001b[2K', 'Zürich\u202e\r'].map((each) => Buffer.from(each))
     assert.equal(String(selectFormat({ terminal: true }).encode(frames)), '\\u001b[2K\tZürich\\u202e\\r\n')
     assert.equal(String(selectFormat({ terminal: false }).encode(frames)), '\u001b[2K\tZürich\u202e\r\n')
@@ -83,7 +83,7 @@ describe('the message formats of the command', () => {
     assert.throws(() => selectFormat({ json: true }).decode(line), { message: /^not UTF-8/ })
   })
 
-  it('refuse a message without a recipient for a router', () => {
+  it('refuse a router message that has no recipient', () => {
     const problem = { message: /^the message has no recipient/ }
     assert.throws(() => selectFormat({}, true).decode(Buffer.from('no tab')), problem)
     assert.throws(() => selectFormat({ json: true }, true).decode(Buffer.from('["ada"]')), problem)

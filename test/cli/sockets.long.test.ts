@@ -20,13 +20,13 @@ import { czmq, killRunningCommands, runCommand } from './command.ts'
 
 const ANY_ENDPOINT = '@tcp://127.0.0.1:*'
 
-describe('sockets in the shell', () => {
+describe('the czmq command', () => {
   const folder = freshFolder()
   afterEach(killRunningCommands)
 
   const ipc = () => `ipc://${join(folder(), 'socket')}`
 
-  it('pass lines from push to pull in order, and exit', async () => {
+  it('passes lines from push to pull in order, and exits', async () => {
     const lines = Array.from({ length: 20_000 }, (_, index) => `line ${index}\n`).join('')
     // Uses TCP, because libzmq drops the last messages over IPC if the receiver is slow
     const pull = czmq('pull', ANY_ENDPOINT, '--count', '20000')
@@ -38,7 +38,7 @@ describe('sockets in the shell', () => {
     assert.deepEqual({ code, signal, stdout }, { code: 0, signal: null, stdout: lines })
   })
 
-  it('reach IPv6 addresses', async () => {
+  it('binds and connects to IPv6 addresses', async () => {
     const pull = czmq('pull', '@tcp://[::1]:*', '--count', '1')
     await czmq('push', await pull.endpoint())
       .input('hello\n')
@@ -47,7 +47,7 @@ describe('sockets in the shell', () => {
   })
 
   for (const status of [400, 500] as const) {
-    it(`give up when the only server permanently refuses the client, with status ${status}`, async () => {
+    it(`exits with 1 if its only server rejects it with status ${status}`, async () => {
       const certificate = Certificate.generate()
       using server = new Reply({ linger: 0 })
       using authenticator = curveServer(server, { certificate, allow: '*' })
@@ -61,14 +61,14 @@ describe('sockets in the shell', () => {
     })
   }
 
-  it('pass binary lines, and a last line without a newline', async () => {
+  it('passes binary lines, and a last line without a newline', async () => {
     const bytes = Buffer.from('ff00fe0a0d0a80', 'hex')
     const pull = czmq('pull', ipc(), '--count', '3', '--hex')
     await czmq('push', ipc()).input(bytes).ended()
     assert.equal((await pull.ended()).stdout, 'ff00fe\n\n80\n')
   })
 
-  it('pass any frames as JSON, to and from sockets of the library', async () => {
+  it('exchanges text and binary frames with library sockets using --json', async () => {
     using socket = new Push()
     const pull = czmq('pull', ANY_ENDPOINT, '--json', '--count', '1')
     socket.connect(await pull.endpoint())
@@ -84,7 +84,7 @@ describe('sockets in the shell', () => {
     )
   })
 
-  it('send files as messages, and write raw bytes', async () => {
+  it('sends files as messages, and writes raw bytes', async () => {
     const [one, other] = [join(folder(), 'one'), join(folder(), 'other')]
     const contents = [randomBytes(300_000), Buffer.from('second\n')]
     writeFileSync(one, contents[0] ?? '')
@@ -102,14 +102,14 @@ describe('sockets in the shell', () => {
     assert.equal((await pull.ended()).stdout, 'a\nb')
   })
 
-  it('publish once the subscribers of --wait have connected', async () => {
+  it('pub --wait publishes once that many subscribers have connected', async () => {
     const subscribers = ['n', 'news'].map((each) => czmq('sub', ipc(), '--subscribe', each, '--count', '2'))
     const sent = await czmq('pub', ipc(), '--wait', '2').input('other\nnews 1\nnews 2\n').ended()
     assert.equal(sent.code, 0, sent.stderr)
     for (const each of subscribers) assert.equal((await each.ended()).stdout, 'news 1\nnews 2\n')
   })
 
-  it('reply to requests with an echo, a fixed message or input lines', async () => {
+  it('rep replies with an echo, a fixed message or lines from stdin', async () => {
     const answering = [
       { args: ['--echo'], input: '', answers: 'one\ntwo\n' },
       { args: ['--message', 'same'], input: '', answers: 'same\nsame\n' },
@@ -130,7 +130,7 @@ describe('sockets in the shell', () => {
     )
   })
 
-  it('exchange messages between a dealer and a router, which prints routing ids', async () => {
+  it('router prints routing ids and exchanges messages with a dealer', async () => {
     const router = czmq('router', ANY_ENDPOINT, '--count', '2')
     const address = await router.endpoint()
     const named = czmq('send', '--type', 'dealer', '--identity', 'ada', address).input('hello\n')
@@ -152,13 +152,13 @@ describe('sockets in the shell', () => {
     assert.equal((await answering.ended()).signal, 'SIGTERM')
   })
 
-  it('fail with EHOSTUNREACH if a router does not know the recipient', async () => {
+  it('router fails with EHOSTUNREACH for an unknown recipient', async () => {
     const { code, stderr } = await runCommand('send', '--type', 'router', ANY_ENDPOINT, '-m', 'nobody\thello')
     assert.equal(code, 1)
     assert.match(stderr, /\nczmq: EHOSTUNREACH: Host unreachable/)
   })
 
-  it('repeat messages no faster than --rate', async () => {
+  it('repeats messages no faster than --rate', async () => {
     using receiver = new Pull()
     const address = await receiver.bind('tcp://127.0.0.1:*')
     const start = performance.now()
@@ -170,7 +170,7 @@ describe('sockets in the shell', () => {
     assert.equal((await push.ended()).code, 0)
   })
 
-  it('stop receiving while stdout is not read', async () => {
+  it('stops receiving while stdout is not read', async () => {
     const pull = czmq('pull', ANY_ENDPOINT)
     const address = await pull.endpoint()
     pull.child.stdout.removeAllListeners('data').pause()
@@ -191,7 +191,7 @@ describe('sockets in the shell', () => {
     await pull.ended()
   })
 
-  it('stop reading stdin while the socket is full', async () => {
+  it('stops reading stdin while the send queue is full', async () => {
     // Nothing is received, so only as much is read as fits into the socket, the pipe and the process
     const line = `${'x'.repeat(1023)}\n`
     using receiver = new Pull({ receiveHighWaterMark: 1, linger: 0 })
@@ -215,7 +215,7 @@ describe('sockets in the shell', () => {
     await push.ended()
   })
 
-  it('use certificates, and report a wrong key', async () => {
+  it('uses CURVE certificates, and reports a wrong key', async () => {
     const path = (name: string) => join(folder(), name)
     const { stdout, code } = await runCommand('keygen', path('server'))
     assert.equal(code, 0)
@@ -240,7 +240,7 @@ describe('sockets in the shell', () => {
     assert.equal((await pull.ended()).stdout, 'a secret\n')
   })
 
-  it('report each event as it happens, and explain a key error', async () => {
+  it('monitor prints each event as it happens, and explains a key error', async () => {
     const path = (name: string) => join(folder(), name)
     await Certificate.generate().save(path('server'))
     const server = czmq('pull', ANY_ENDPOINT, '--certificate', path('server'), '--allow', path('server'))
@@ -274,7 +274,7 @@ describe('sockets in the shell', () => {
     monitor.child.kill('SIGINT')
   })
 
-  it('keygen creates secret files with owner-only permissions, and overwrites none', async () => {
+  it('keygen creates secret files with owner-only permissions, and never overwrites a file', async () => {
     const file = join(folder(), 'mine')
     writeFileSync(`${file}_secret`, 'precious')
     const { code, stderr, stdout } = await runCommand('keygen', file)
@@ -335,7 +335,7 @@ describe('sockets in the shell', () => {
     assert.equal(String(await request.receive()), 'answer')
   })
 
-  it('proxy uses CURVE to connect to the source, and authenticates workers and listeners by key', async () => {
+  it('proxy connects to its source with CURVE, and authenticates workers and capture clients by key', async () => {
     const path = (name: string) => join(folder(), name)
     const { own, source, worker, listener } = await certificates('own', 'source', 'worker', 'listener')
     using push = new Push()
@@ -404,7 +404,7 @@ describe('sockets in the shell', () => {
     assert.equal((await speaks.ended()).signal, 'SIGINT')
   })
 
-  it('bench runs against another bench, and against any peer', async () => {
+  it('bench works with a second bench process or with an ordinary socket', async () => {
     const receive = czmq('bench', 'receive', ANY_ENDPOINT, '--count', '2000', '--json')
     const sent = await runCommand(
       'bench',

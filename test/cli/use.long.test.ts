@@ -43,7 +43,7 @@ async function runInProcess(...args: string[]): Promise<{ code: number; stderr: 
   }
 }
 
-describe('the command czmq', function () {
+describe('the czmq program', function () {
   this.timeout(180_000)
   const folder = freshFolder()
   afterEach(killRunningCommands)
@@ -200,7 +200,7 @@ describe('the command czmq', function () {
     assert.match(json ?? '', /^\{"czmq":.*"library":null\}\nwhy\n1 $/)
   })
 
-  it('exits quietly if the pipe for its help is closed, and continues if stderr is closed', async () => {
+  it('exits quietly if stdout is closed during --help, and keeps running if stderr is closed', async () => {
     const endpoint = `ipc://${join(folder(), 'socket')}`
     const result = await runShell(
       `exec 3> >(:); wait $!; czmq push --help 2>&1 >&3; echo "help $?"

@@ -20,7 +20,7 @@ const OPTIONS: DirectOptions = {
   isValid: ([first]) => String(first) === 'valid',
 }
 const block = (time: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, time)
-const suite = describeIf('the addon', isAvailable())
+const suite = describeIf('a direct connection in the addon', isAvailable())
 
 suite('a direct connection', () => {
   const closables: { close(): void }[] = []
@@ -58,7 +58,7 @@ suite('a direct connection', () => {
     }
   }
 
-  it('sends all replies of its listener before the read returns', async () => {
+  it('sends the replies of its message listener before the next tick', async () => {
     const isSent = await new Promise<boolean>((resolve, reject) => {
       const connect = serve({}, (_text, _waited, connection) => {
         let marker = connection.mark()
@@ -72,7 +72,7 @@ suite('a direct connection', () => {
     assert.equal(isSent, true)
   })
 
-  it('closes unless the peer finishes its handshake in time or sends a valid ZMTP 1.0 message', async () => {
+  it('closes after handshakeTimeout unless the peer has completed the handshake or sent a ZMTP 1.0 message', async () => {
     const connect = serve({ handshakeTimeout: 200 })
     const kept = [await connect(bytesOf('\x01\0\x06\0valid')), await connect(DEALER.opening)]
     const request = `GET /health HTTP/1.1\r\nHost: 127.0.0.1\r\nUser-Agent: ${'probe '.repeat(60)}\r\n\r\n`

@@ -36,7 +36,7 @@ function decode(parts: Uint8Array[], sizes = [Number.POSITIVE_INFINITY], largest
 }
 
 describe('the ZMTP decoder', () => {
-  it('allocates a huge frame as it arrives, not when it is announced', () => {
+  it('grows the buffer of a huge frame as data arrives, instead of allocating the declared size', () => {
     const frame = Buffer.alloc(30 * 2 ** 20, 'eleven byte')
     const bytes = Buffer.concat([DEALER.opening, ...encodeParts([frame], 3)])
     const decoder = new ZmtpDecoder(ROUTER, limits(-1))
@@ -57,7 +57,7 @@ describe('the ZMTP decoder', () => {
     }
   })
 
-  it('decodes messages of every protocol version, in any chunks', () => {
+  it('decodes messages of every protocol version, however the input is chunked', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...OPENINGS),
@@ -77,7 +77,7 @@ describe('the ZMTP decoder', () => {
     )
   })
 
-  it('gets the same bytes from both encoders', () => {
+  it('encodeInto and encodeParts produce the same bytes', () => {
     const target = Buffer.alloc(2 ** 20)
     fc.assert(
       fc.property(message, (frames) => {
@@ -89,7 +89,7 @@ describe('the ZMTP decoder', () => {
     )
   })
 
-  it('decodes damaged input the same way in any chunks, and throws only its own error', () => {
+  it('decodes corrupt input independently of chunking, and throws only protocol errors', () => {
     const damage = fc.array(fc.tuple(fc.nat(130), fc.nat(255)), { maxLength: 3 })
     fc.assert(
       fc.property(
@@ -112,14 +112,14 @@ describe('the ZMTP decoder', () => {
     )
   })
 
-  it('finds a PING between two frames, and cancels its TTL on the next frame', () => {
+  it("decodes a PING between two frames, and clears the PING's TTL when the next frame arrives", () => {
     const start = [DEALER.opening, bytesOf('\x01\x01a'), encodeCommand('PING', '\0\x1eabc')]
     assert.deepEqual(decode(start).pings, [{ timeToLive: 3000, context: 'abc' }])
     const { pings, messages } = decode([...start, bytesOf('\0\x01b')])
     assert.deepEqual([pings[0]?.timeToLive, messages], [0, [asBuffers(['a', 'b'])]])
   })
 
-  it('accepts a frame at the limit, and refuses a larger one by its header', () => {
+  it('accepts a frame at the size limit, and refuses a larger frame as soon as its header arrives', () => {
     const { messages, fault } = decode([DEALER.opening, bytesOf('\0\x03abc\0\x04')], [1], 3)
     assert.deepEqual([messages, fault], [[asBuffers(['abc'])], 'malformed'])
   })

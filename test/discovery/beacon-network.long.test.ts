@@ -81,7 +81,7 @@ describeNetwork('Beacon in a network', () => {
 
   const places: Record<string, number> = { 'the same host': 0, 'another host': 1 }
   for (const [where, index] of Object.entries(places)) {
-    it(`receives what a program in C announces on ${where}`, async () => {
+    it(`receives announcements from a C program on ${where}`, async () => {
       const self = beacon()
       self.subscribe('from')
       peer = new Peer(host(index), PORT, 'from C', 'nothing')
@@ -129,7 +129,7 @@ describeNetwork('Beacon in a network', () => {
     }
   })
 
-  it('uses all interfaces', async () => {
+  it("uses all interfaces with interface: '*'", async () => {
     execFileSync('ip', ['link', 'add', 'more0', 'type', 'bridge'])
     execFileSync('ip', ['addr', 'add', '10.78.0.1/16', 'dev', 'more0'])
     execFileSync('ip', ['link', 'set', 'more0', 'up'])

@@ -36,7 +36,7 @@ describe('Beacon', () => {
     return seen
   }
 
-  it('announces to others, with the address of the host', async () => {
+  it("delivers an announcement with the sender's address", async () => {
     const [service, client] = [beacon(), beacon()]
     assert.equal(service.hostname, LOCAL_ADDRESS)
     client.subscribe()
@@ -90,7 +90,7 @@ describe('Beacon', () => {
     await assertNothing(self)
   })
 
-  it('drops its own announcements with noEcho, but not identical ones from others', async () => {
+  it('ignores its own announcements with noEcho, but receives identical data from another beacon', async () => {
     const [self, other] = [beacon(), beacon()]
     assert.equal(self.noEcho, false)
     self.subscribe()
@@ -143,7 +143,7 @@ describe('Beacon', () => {
     assert.deepEqual(results, [1, 2, 3])
   })
 
-  it('rejects with EAGAIN after the timeout, and at once with a timeout of 0', async () => {
+  it('rejects receive() with EAGAIN after the timeout, or at once with a timeout of 0', async () => {
     const self = beacon()
     await assert.rejects(self.receive({ timeout: 10 }), { code: 'EAGAIN' })
     await assert.rejects(self.receive({ timeout: 0 }), { code: 'EAGAIN' })
@@ -196,7 +196,7 @@ describe('Beacon', () => {
     )
   })
 
-  it('announces a copy of 1 to 255 bytes', async () => {
+  it('copies the data passed to publish(), and accepts only 1 to 255 bytes', async () => {
     const self = beacon()
     self.subscribe()
     const data = Buffer.alloc(255, 'x')

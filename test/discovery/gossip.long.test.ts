@@ -78,7 +78,7 @@ describe('Gossip', () => {
     await assert.rejects(other.bind('inproc://gossip-face'), { code: 'EADDRINUSE' })
   })
 
-  it('encrypts with its keys', async () => {
+  it('encrypts its connections with CURVE if keys is set', async () => {
     const keys = zmq.curveKeypair()
     const base = node({ keys })
     const endpoint = await base.bind('tcp://127.0.0.1:*')

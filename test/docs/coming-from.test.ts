@@ -33,7 +33,7 @@ describe('the migration page for pyczmq', () => {
     assert.equal(new Set(names).size, 243)
   })
 
-  it('maps each function to an exported one', () => {
+  it('maps each pyczmq function to an exported function', () => {
     for (const [from, here] of rows) {
       assert.equal(namesIn(from).length, namesIn(here).length, from)
       for (const name of namesIn(here)) assert.ok(isExported(name), `${from}: ${name}`)

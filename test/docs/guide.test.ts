@@ -55,7 +55,7 @@ const commands = listPages()
   .flatMap(blocksOf)
   .filter(({ note }) => note.startsWith('runs: '))
 
-describe('the guide', () => {
+describe('the check of the guide', () => {
   let compiled: Compiled
   let reports: Map<string, Report>
 
@@ -66,12 +66,12 @@ describe('the guide', () => {
 
   after(() => rmSync(compiled.folder, { recursive: true, force: true }))
 
-  it('has programs that type-check, as does the reference', () => {
+  it('type-checks every program in the guide and the reference', () => {
     assert.deepEqual(compiled.problems, [])
   })
 
   for (const program of sharedPrograms) {
-    it(`has a program in ${program.name} that does what the page says`, () => {
+    it(`runs the program ${program.name} with the documented output`, () => {
       const report = reports.get(compiled.files.get(program) ?? '')
       assert.ok(report, 'it was not reached')
       assert.equal(report.error, null)
@@ -80,7 +80,7 @@ describe('the guide', () => {
   }
 
   for (const program of isolatedPrograms) {
-    it(`has a program in ${program.name} that does what the page says, in its own process`, () => {
+    it(`runs the program ${program.name} in its own process with the documented output`, () => {
       const file = compiled.files.get(program) ?? ''
       const { stdout, stderr, status } = spawnSync(process.execPath, ['--expose-gc', file], {
         env: { ...process.env, ...program.environment },
@@ -95,7 +95,7 @@ describe('the guide', () => {
   }
 
   for (const { page, line, note, text } of commands) {
-    it(`has commands in ${page}-${line} that do what the page says`, async () => {
+    it(`runs the commands at ${page}-${line} with the documented output`, async () => {
       const folder = mkdtempSync(join(compiled.folder, 'files-'))
       const files = filesOf(page)
       const substituted = await freePorts([...files.values()].join(''))
@@ -106,7 +106,7 @@ describe('the guide', () => {
     })
   }
 
-  it('shows exact copies of the example files', () => {
+  it('finds each quoted example identical to its file', () => {
     const shown = listPages()
       .flatMap(blocksOf)
       .filter(({ note }) => note.startsWith('examples/'))
@@ -114,14 +114,14 @@ describe('the guide', () => {
     for (const { note, text } of shown) assert.equal(text, readFileSync(join(ROOT, note), 'utf8'))
   })
 
-  it('has no code block in an unknown language', () => {
+  it('finds no code block in an unknown language', () => {
     const unknown = listPages()
       .flatMap(blocksOf)
       .filter(({ language }) => !['ts', 'js', 'sh', ...SKIPPED_LANGUAGES].includes(language))
     assert.deepEqual(unknown, [])
   })
 
-  it('has valid shell commands that name existing npm scripts', () => {
+  it('finds only valid shell commands and existing npm scripts', () => {
     const shell = listPages()
       .flatMap(blocksOf)
       .filter(({ language }) => language === 'sh')
@@ -145,7 +145,7 @@ describe('the pages of the guide', () => {
       }
   })
 
-  it('are all in its index', () => {
+  it('are all linked from the index', () => {
     const index = pageText('README.md')
     for (const page of listPages().filter((each) => each !== 'README.md'))
       assert.ok(index.includes(`](${page})`), page)

@@ -22,19 +22,19 @@ const declaredNames = Object.values(classes).flatMap(({ prototypes }) => Object.
 const isDeclared = (name: string) => declaredNames.some((each) => each.startsWith(`${name}_`))
 
 describe('the page of classes that have no namespace', () => {
-  it('lists classes that exist only in C', () => {
+  it('lists as raw-only the classes that are declared in C but have no namespace', () => {
     const names = readFirstColumn(rawOnly)
     assert.equal(names.length, 10)
     for (const each of names) assert.deepEqual([each, isDeclared(each), each in czmq], [each, true, false])
   })
 
-  it('lists draft classes that are not bound', () => {
+  it('lists as drafts only classes that have no binding', () => {
     const names = readFirstColumn(drafts)
     assert.equal(names.length, 7)
     for (const each of names) assert.deepEqual([each, isDeclared(each), each in czmq], [each, false, false])
   })
 
-  it('lists namespaces that are exported', () => {
+  it('lists as namespaces only names that are exported', () => {
     const names = readFirstColumn(namespaces)
     assert.equal(names.length, 6)
     for (const each of names) assert.ok(each in czmq, each)

@@ -45,8 +45,8 @@ function isBroken(page: string, link: string): boolean {
   return anchor !== undefined && !anchorsOf(proseOf(target)).includes(anchor)
 }
 
-describe('all Markdown pages', () => {
-  it('are found', () => {
+describe('Markdown pages', () => {
+  it('are collected from the root, docs and packages', () => {
     for (const page of ['README.md', 'docs/guide/sockets.md', 'packages/device/docs/login.md'])
       assert.ok(pages.includes(page), page)
   })

@@ -15,7 +15,7 @@ const EXPECTED_OUTPUTS = [
 
 describe('the page about threads', () => {
   EXPECTED_OUTPUTS.forEach((saying, index) => {
-    it(`has a program ${index + 1} that prints ${saying.trim()}`, async () => {
+    it(`prints ${saying.trim()} from program ${index + 1}`, async () => {
       const name = `test/docs/threads-page-${index}.ts`
       const source = (programs[index] ?? '').replace("'czmq'", "'../../src/index.js'")
       const file = compiledPath(name)
@@ -28,7 +28,7 @@ describe('the page about threads', () => {
     })
   })
 
-  it('has no other programs', () => {
+  it('has no program without an expected output', () => {
     assert.equal(programs.length, EXPECTED_OUTPUTS.length)
   })
 })

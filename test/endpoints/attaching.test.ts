@@ -79,7 +79,7 @@ async function isFree(address: string): Promise<boolean> {
   return isListening
 }
 
-describe('binding and connecting', () => {
+describe('a socket with endpoints', () => {
   const folder = freshFolder()
   const left: TestSocket[] = []
   afterEach(() => {
@@ -163,7 +163,7 @@ describe('binding and connecting', () => {
     }
   })
 
-  it("disconnects on unbind without waiting for the peer's port to be freed", async () => {
+  it('disconnects at once if unbind() is given a connected endpoint', async () => {
     using receiver = new Pull()
     using sender = new Push({ linger: 0 })
     const address = await receiver.bind('tcp://127.0.0.1:*')
@@ -173,14 +173,14 @@ describe('binding and connecting', () => {
     assert.ok(performance.now() - start < 900)
   })
 
-  it('fails at once, and with EADDRINUSE, when another socket has the port', async () => {
+  it('rejects bind() with EADDRINUSE if another socket has the port', async () => {
     using owner = new Pull()
     using socket = new Pull()
     const address = await owner.bind('tcp://127.0.0.1:*')
     await assert.rejects(socket.bind(address), { code: 'EADDRINUSE', address })
   })
 
-  it('fails with the same error code if the socket is monitored', async () => {
+  it('reports the same bind error code with and without a monitor', async () => {
     using taken = new Pull()
     const busy = await taken.bind('tcp://127.0.0.1:*')
     const reasons = { 'tcp://no..such:*': 'ENODEV', [busy]: 'EADDRINUSE', 'tcp://192.0.2.1:*': 'ENODEV' }
@@ -202,7 +202,7 @@ describe('binding and connecting', () => {
     }
   })
 
-  it('finds a free port for a monitored socket when the first ones are taken', () => {
+  it('skips ports in use when it binds to a port range while monitored', () => {
     using first = zsock.new(zmq.PULL)
     using second = zsock.new(zmq.PULL)
     const port = zsock.bind(first, 'tcp://127.0.0.1:*')

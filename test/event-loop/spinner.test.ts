@@ -5,7 +5,7 @@ import { Spinner } from '../../src/event-loop/spinner.ts'
 
 const LIMIT = 100
 
-describe('a spinner', () => {
+describe('Spinner', () => {
   /**
    * A fake clock in microseconds. Only yielding and the tests advance it, so that machine load has no effect.
    */
@@ -58,23 +58,23 @@ describe('a spinner', () => {
     return times
   }
 
-  it('spins until the message arrives, and at most for its limit', async () => {
+  it('spins until a message arrives or the time limit is reached', async () => {
     assert.deepEqual([await wait(21), await wait(5000), await wait(0)], [21, 105, 0])
   })
 
-  it("does not spin before the caller's code has run", () => {
+  it('does not spin synchronously in begin()', () => {
     spinner.begin()
     assert.equal(yields, 0)
     spinner.onMessage()
   })
 
-  it('pauses after three slow messages, for 32 times as long as they take', async () => {
+  it('stops spinning after three slow messages, for 32 message intervals', async () => {
     const spun = (await waits(45, 1000)).flatMap((time, index) => (time > 0 ? [index] : []))
     assert.deepEqual(spun.slice(0, 3), [0, 1, 2])
     assert.ok(spun.length === 6 && Number(spun[3]) >= 35, String(spun))
   })
 
-  it('does not pause for a lost time slice after many quick messages', async () => {
+  it('keeps spinning after one slow yield that follows many quick messages', async () => {
     await waits(150, 21)
     yieldTime = 3000
     await wait(21)
@@ -82,20 +82,20 @@ describe('a spinner', () => {
     assert.equal(await wait(21), 21)
   })
 
-  it('resumes after the pause, if messages are quick again', async () => {
+  it('spins again after a pause if messages arrive quickly', async () => {
     await waits(4, 1000)
     assert.deepEqual(await waits(2, 21), [0, 0])
     now += 40_000
     assert.deepEqual(await waits(2, 21), [21, 21])
   })
 
-  it('pauses if only every second message is quick', async () => {
+  it('pauses if every second message is slow', async () => {
     let spun = 0
     for (let count = 0; count < 100; count++) spun += (await wait(21)) + (await wait(500))
     assert.ok(spun < now / 10, `${spun} of ${now} µs`)
   })
 
-  it('stays paused however many waits begin', async () => {
+  it('stays paused however often begin() is called', async () => {
     await waits(4, 1000)
     const before = yields
     for (let count = 0; count < 100; count++) spinner.begin()
@@ -103,7 +103,7 @@ describe('a spinner', () => {
     assert.equal(yields, before)
   })
 
-  it('pauses if yielding loses time slices, even within its limit', async () => {
+  it('pauses after three slow yields, even if they are within the time limit', async () => {
     spinner = new Spinner(10_000, { poll, yieldCore })
     yieldTime = 3000
     assert.deepEqual(await waits(5, 21), [3000, 3000, 3000, 0, 0])

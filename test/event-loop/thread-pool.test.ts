@@ -30,7 +30,7 @@ describe('threads that wait with poll(2)', () => {
     )
   })
 
-  it('use a pool thread while messages keep arriving, or once one is released', () => {
+  it('use a pool thread while messages keep arriving, or when another waiter releases its pool thread', () => {
     const [first, second, third, last] = createPoolUsers(4) as [PoolUser, PoolUser, PoolUser, PoolUser]
     for (const each of [first, second, third]) each.begin(NOW)
     last.end(false)
@@ -50,7 +50,7 @@ describe('threads that wait with poll(2)', () => {
     assert.deepEqual(first?.begin(NOW + 401), LONG_WAIT)
   })
 
-  it('receive without a pool thread, and keep the process alive only until then', async () => {
+  it('receive while the pool is full, and let the process exit afterwards', async () => {
     const outcome = await runCode(
       `import { getEnvironmentData } from 'node:worker_threads'
        import { Pull, Push } from '$src/index.ts'

@@ -116,7 +116,7 @@ for (const [way, make] of loops) {
       })
     }
 
-    it("raises a callback's exception as uncaught, and continues", async () => {
+    it('reports an error thrown by the callback as an uncaught exception, and keeps watching', async () => {
       const outcome = await runCode(
         `import { ioBackend } from '$src/event-loop/index.ts'
          import { descriptorCalls } from '$src/raw/system/descriptors.ts'

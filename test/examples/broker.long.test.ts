@@ -4,7 +4,7 @@ import { endPrograms, start } from './program.ts'
 describe('the broker example', () => {
   afterEach(endPrograms)
 
-  it('replies to each request once, or the client reports the missing reply', async () => {
+  it('gives each request exactly one reply or a missing-reply report', async () => {
     const broker = start('broker/broker', 'tcp://127.0.0.1:*', 'tcp://127.0.0.1:*')
     const clientsAt = await broker.line(/clients at (.*)/)
     const workersAt = await broker.line(/workers at (.*)/)
@@ -37,7 +37,7 @@ describe('the broker example', () => {
     await broker.end()
   })
 
-  it('has workers that finish their current request before they exit', async () => {
+  it('lets a worker finish its current request before exiting', async () => {
     const broker = start('broker/broker', 'tcp://127.0.0.1:*', 'tcp://127.0.0.1:*')
     const client = start('broker/client', await broker.line(/clients at (.*)/), 60_000)
     const worker = start('broker/worker', await broker.line(/workers at (.*)/), 'Ada', 500)

@@ -8,7 +8,7 @@ const TIMEOUT_MS = 3000
 describe('the clone example', () => {
   afterEach(endPrograms)
 
-  it('gives all clients the same values, sub-trees, and keys that expire', async () => {
+  it('replicates values to all clients, and supports sub-trees and expiring keys', async () => {
     const [folder = ''] = createIpcAddresses(1)
     const address = `${folder}-10`
     const server = start('clone/server', address, INTERVAL_MS)
@@ -72,7 +72,7 @@ describe('the clone example', () => {
     await anew.end()
   })
 
-  it('speaks CHP', async () => {
+  it('uses the Clustered Hashmap Protocol on the wire', async () => {
     const [folder = ''] = createIpcAddresses(1)
     const server = start('clone/server', `${folder}-10`, INTERVAL_MS)
     const context = new Context()

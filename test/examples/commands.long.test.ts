@@ -48,10 +48,10 @@ async function assertPrints(commands: string, typed: string, lines: string[]): P
   }
 }
 
-describeNetwork('the commands on the pages of the examples', function () {
+describeNetwork('the commands in the example READMEs', function () {
   this.timeout(180_000)
   for (const { page, commands, typed, lines } of sessions)
-    it(`print what ${page} says`, () => assertPrints(commands, typed, lines))
+    it(`print the output shown in ${page}`, () => assertPrints(commands, typed, lines))
 
   it('are shown with their output for every example', () => assert.equal(sessions.length, folders.length))
 })

@@ -106,7 +106,7 @@ describe('the file transfer example', () => {
     await server.end()
   })
 
-  it('notices a file that was changed', async () => {
+  it('fails if the file has changed since the partial download', async () => {
     const folder = newFolder()
     const [address = ''] = createIpcAddresses(1)
     writeFileSync(join(folder, 'file'), 'the second version')
@@ -122,7 +122,7 @@ describe('the file transfer example', () => {
     await server.end('SIGINT')
   })
 
-  it('retries a digest that failed', async () => {
+  it("computes a file's digest again after a read error", async () => {
     const folder = newFolder()
     const [address = ''] = createIpcAddresses(1)
     const path = join(folder, 'later')

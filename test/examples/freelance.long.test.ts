@@ -34,7 +34,7 @@ describe('the freelance example', () => {
     await first.end()
   })
 
-  it('sends to all servers at once with a delay of 0, and reports if none replies', async () => {
+  it('queries all servers at once if the delay is 0, and reports a request that gets no reply', async () => {
     const places = createIpcAddresses(2)
     const lost = start('freelance/client', 0, 100, ...places)
     lost.say('one')

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { runExample } from './pipeline-process.ts'
 
 describe('the ironhouse example', () => {
-  it('accepts clients with a certificate, until it is revoked', async () => {
+  it('accepts a client until its certificate is revoked', async () => {
     const { code, stdout, stderr } = await runExample('ironhouse/main.js')
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
     const lines = stdout.trim().split('\n')
@@ -23,7 +23,7 @@ describe('the ironhouse example', () => {
     )
   })
 
-  it('leaves no keys behind', async () => {
+  it('removes its temporary key directory', async () => {
     const before = new Set(readdirSync(tmpdir()))
     const { code } = await runExample('ironhouse/main.js')
     assert.equal(code, 0)

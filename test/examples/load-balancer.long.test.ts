@@ -18,7 +18,7 @@ describe('the load-balancer example', () => {
     assert.equal(broker.lines.at(-1), 'stopped after 3 replies')
   })
 
-  it('passes a request to the idle worker, and forwards the replies before it stops', async () => {
+  it('passes each request to an idle worker, and forwards outstanding replies before stopping', async () => {
     const broker = start('load-balancer/broker', 'tcp://127.0.0.1:*', 2, 1000)
     const endpoint = await broker.line(/clients at (.*)/)
     const clients = ['a', 'b'].map((request) => {

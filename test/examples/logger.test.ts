@@ -43,7 +43,7 @@ describe('the logger example', () => {
     for (const source of log.values()) assert.deepEqual(source, { lines: expected, missing: [] })
   })
 
-  it('reports the lines that it missed when killed, and loses none from a killed source', async () => {
+  it('reports lines missed while the logger was down, and loses no line when a source is killed', async () => {
     const [address = ''] = createIpcAddresses(1)
     const file = join(newFolder(), 'log')
     const logger = start('logger/logger', file, address)
@@ -71,7 +71,7 @@ describe('the logger example', () => {
     }
   })
 
-  it('does not append to a line that a kill has truncated', async () => {
+  it('does not append to a truncated last line of the log', async () => {
     const folder = newFolder()
     const begun = { whole: 'a.1 1 something has happened at once\n', cut: 'a.1 23' }
     for (const [name, cut] of [

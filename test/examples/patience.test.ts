@@ -24,7 +24,7 @@ describe('the worker timeout of the pipeline example', () => {
 
   afterEach(() => patience.end())
 
-  it('gives up only on a worker with an outstanding reply', async () => {
+  it('expires only for a worker with an outstanding reply', async () => {
     const workers = [new FakeWorker(false), new FakeWorker(true)] as const
     patience = new Patience([...workers], 100)
     await once(workers[1], 'lost')

@@ -6,7 +6,7 @@ import { endPrograms } from './program.ts'
 
 const NEVER_MS = 600_000
 
-describe('the example of a pipeline with credit', () => {
+describe('the credit-based pipeline example', () => {
   let pipeline: CreditPipeline
 
   beforeEach(async () => {
@@ -19,7 +19,7 @@ describe('the example of a pipeline with credit', () => {
     pipeline.close()
   })
 
-  it('gives the tasks of a killed and of a stuck worker to another one', async () => {
+  it('reassigns the tasks of killed and stuck workers', async () => {
     const [sink, ventilator] = [pipeline.sink(), pipeline.ventilator(30, 500)]
     const [killed, stuck] = [pipeline.worker('bob', NEVER_MS), pipeline.worker('eve', NEVER_MS)]
     await Promise.all([killed.line(/working on/), stuck.line(/working on/)])
@@ -30,7 +30,7 @@ describe('the example of a pipeline with credit', () => {
     await sink.end()
   })
 
-  it("reassigns a stopping worker's tasks without a timeout, and rejects a worker whose key was removed", async () => {
+  it("reassigns a stopped worker's tasks at once, and rejects a worker whose key was removed", async () => {
     rmSync(join(pipeline.folder, 'clients', 'eve'))
     const [sink, ventilator] = [pipeline.sink(), pipeline.ventilator(500, NEVER_MS)]
     const [leaving, removed] = [pipeline.worker('bob', 100), pipeline.worker('eve', 0)]

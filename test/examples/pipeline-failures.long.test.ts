@@ -37,7 +37,7 @@ describe('the command line of the pipeline example', () => {
   })
 
   for (const number of ['0', '65', '1.5', 'x', '', ' 2', '1e1', '99999999999999999999']) {
-    it(`refuses ${JSON.stringify(number)} workers`, async () => {
+    it(`refuses ${JSON.stringify(number)} as the value of --workers`, async () => {
       assertRefused(
         await runPipeline([`--workers=${number}`]),
         /^--workers must be a whole number from 1 to 64, not "/,
@@ -116,7 +116,7 @@ describe('the pipeline example, when a file cannot be read,', () => {
   })
 })
 
-describe('the pipeline example, when a process is lost,', () => {
+describe('the pipeline example, when a process fails,', () => {
   afterEach(removeFolders)
 
   const files = { ...manyFiles(60), large: Buffer.alloc(30 * PART_BYTES, 'x\n') }
@@ -150,13 +150,13 @@ describe('the pipeline example, when a process is lost,', () => {
     )
   })
 
-  it('finishes with the last worker that is left', async () => {
+  it('finishes with one worker after the other two are killed', async () => {
     const loss =
       /^Worker 1 \(process \d+\) was ended by SIGKILL\nWorker 3 \(process \d+\) was ended by SIGKILL\n$/
     assertFinished(await run({ processes: [1, 3], at: 3, signal: 'SIGKILL' }), loss)
   })
 
-  it('finishes without a worker that does not start', async () => {
+  it('finishes if a worker fails to start', async () => {
     const outcome = await run({ processes: [1], at: 0 })
     assertFinished(outcome, /^Worker 1 \(process \d+\) ended with exit code 3\n$/)
     assert.equal(readWorkerRows(outcome)[0]?.files, 0)

@@ -39,7 +39,7 @@ describe('the pipeline example', () => {
   afterEach(removeFolders)
 
   for (const workers of [1, 2, 5]) {
-    it(`gets the same totals with ${workers} workers as a single process without sockets`, async () => {
+    it(`computes the correct totals with ${workers} workers`, async () => {
       const outcome = await runPipeline([makeFolder(ODD_FILES), '--workers', String(workers)])
       assert.deepEqual(totals(outcome), computeTotals(ODD_FILES))
       assert.equal(outcome.stderr, '')
@@ -110,7 +110,7 @@ describe('the pipeline example', () => {
     assert.equal(outcome.code, 0)
   })
 
-  it('excludes no names in a folder that is given explicitly', async () => {
+  it('does not skip .git, node_modules or build in a folder that is given explicitly', async () => {
     const files = { '.git/config': '\n', 'node_modules/x/index.js': '\n', 'build/x': '\n', '.hidden': '\n' }
     assert.deepEqual(totals(await runPipeline([makeFolder(files)])), computeTotals(files))
   })

@@ -13,10 +13,10 @@ function stream(isTTY: boolean): { isTTY: boolean; text: string; write: (text: s
   }
 }
 
-describe('the progress of the pipeline example', () => {
+describe('the progress display of the pipeline example', () => {
   const work = { folder: '/folder', workers: 2 }
 
-  it('is one line on a terminal that is redrawn, and cleared at the end', () => {
+  it('redraws one line on a terminal, and clears the line at the end', () => {
     const terminal = stream(true)
     const progress = new Progress(terminal, 200)
     progress.begin(work)

@@ -25,7 +25,7 @@ function getExpectedOutcome(name: string): Outcome {
 }
 
 describe('the README', () => {
-  it('shows one program at each API level, then CURVE, and no other program', () => {
+  it('shows exactly one program per API level, followed by a CURVE program', () => {
     assert.deepEqual(
       programs.map(({ name }) => name),
       README_EXAMPLES,
@@ -40,7 +40,7 @@ describe('the README', () => {
   })
 
   for (const { name, text } of programs) {
-    it(`shows examples/${name}.ts as it is`, () => {
+    it(`shows examples/${name}.ts verbatim`, () => {
       assert.equal(text, readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8'))
     })
   }
@@ -48,14 +48,14 @@ describe('the README', () => {
 
 describe('the short examples', () => {
   for (const name of Object.keys(expectedOutputs)) {
-    it(`${name} also runs as JavaScript`, () => {
+    it(`${name} is valid JavaScript`, () => {
       const text = readFileSync(join(ROOT, 'examples', `${name}.ts`), 'utf8')
       const options = ['--input-type=module', '--check', '-']
       const { status, stderr } = spawnSync(process.execPath, options, { input: text, encoding: 'utf8' })
       assert.equal(status, 0, stderr)
     })
 
-    it(`${name} prints what it should`, async () => {
+    it(`${name} prints the expected output`, async () => {
       assert.deepEqual(await runExample(`${name}.js`), getExpectedOutcome(name))
     })
 

@@ -14,8 +14,8 @@ import {
 
 const guide = readFileSync(join(import.meta.dirname, '../../docs/guide/security.md'), 'utf8')
 
-describe('the guide to security', () => {
-  describe('names the events that show', () => {
+describe('the security guide', () => {
+  describe('lists the handshake events', () => {
     const own = Certificate.generate()
     const [known, stranger, other] = [Certificate.generate(), Certificate.generate(), Certificate.generate()]
     let context: Context
@@ -63,7 +63,7 @@ describe('the guide to security', () => {
       assert.ok(row, parts.join())
     }
 
-    it("that the client's key is unknown", async () => {
+    it('for an unknown client key', async () => {
       const secure = (client: Push) =>
         curveClient(client, { serverKey: own.publicKey, certificate: stranger })
       const refused = 'handshake:error:auth 400'
@@ -71,13 +71,13 @@ describe('the guide to security', () => {
       told('`handshake:error:auth`, status 400 | `handshake:error:auth`, status 400', "client's key")
     })
 
-    it('that the client has the wrong server key', async () => {
+    it('for a wrong server key', async () => {
       const secure = (client: Push) => curveClient(client, { serverKey: other.publicKey, certificate: known })
       assert.deepEqual(await failures(secure), [LOST, 'handshake:error:protocol ERR_ZMTP_CRYPTOGRAPHIC'])
       told('`EPIPE` | `handshake:error:protocol`, `ERR_ZMTP_CRYPTOGRAPHIC`', 'wrong `serverKey`')
     })
 
-    it('that one side does not use CURVE', async () => {
+    it('for a peer that does not use CURVE', async () => {
       const mismatch = 'handshake:error:protocol ERR_ZMTP_MECHANISM_MISMATCH'
       const seen = await failures(
         () => {},

@@ -29,7 +29,7 @@ describe('the addon, given invalid arguments,', () => {
         assert.throws(() => addon[name]?.(each), Error, `${name} ${String(each)}`)
   })
 
-  it('throws from each of its functions', () => {
+  it('throws instead of crashing, in every function', () => {
     const values = [[], [null], [{}], ['x'], [new Uint8Array(8)], [1n, new Int32Array(1), 0, {}, [], 1]]
     for (const name of ['configure', 'watch', 'start', 'stop', 'reference', 'unreference', 'close', 'drain'])
       for (const each of [...values, [1n]]) assert.throws(() => addon[name]?.(...each), Error, name)

@@ -60,7 +60,7 @@ describeWith('Chromium', hasBrowser, 'ws:// with a web page', function () {
     assert.deepEqual(await page.evaluate('Promise.all([peer.text(), peer.text()])'), ['sum', '3'])
   })
 
-  it('publishes what the page has subscribed to', async () => {
+  it('delivers only the topics that the page has subscribed to', async () => {
     using feed = new Publisher({ linger: 0 })
     await connectPage(feed)
     await page.evaluate(`peer.send('\\x01sky')`)
@@ -68,7 +68,7 @@ describeWith('Chromium', hasBrowser, 'ws:// with a web page', function () {
     assert.equal(await page.evaluate('peer.text()').finally(() => clearInterval(timer)), 'sky clear')
   })
 
-  describePatched('and a native package', () => {
+  describePatched('using a native package', () => {
     it('passes frames that the browser splits into fragments', async () => {
       using server = new Router({ linger: 0 })
       await connectPage(server)
@@ -95,7 +95,7 @@ describeWith('Chromium', hasBrowser, 'ws:// with a web page', function () {
       assert.match(String(server.lastEndpoint), /^ws:\/\/127\.0\.0\.1:\d+\/api\/v1:feed$/)
     })
 
-    it('keeps a page that answers heartbeats', async () => {
+    it('stays connected to a page that answers heartbeats', async () => {
       using server = new Router({ linger: 0, heartbeatInterval: 10, heartbeatTimeout: 1000 })
       await connectPage(server)
       await assert.rejects(server.receive({ timeout: 1500 }), { code: 'EAGAIN' })

@@ -24,7 +24,7 @@ describePatched('the library of the native packages', () => {
     assert.equal(String(await receiver.receive({ timeout: 5000 })), 'late')
   })
 
-  it("sends heartbeats that fit a peer's smallest possible maxMessageSize", async () => {
+  it("does not exceed a peer's maxMessageSize of 26 bytes when heartbeats are enabled", async () => {
     using receiver = new Pull({ maxMessageSize: 26 })
     using sender = new Push({ linger: 0, heartbeatInterval: 2 ** 31 - 1 })
     sender.connect(await receiver.bind('tcp://127.0.0.1:*'))
@@ -58,7 +58,7 @@ describePatched('the library of the native packages', () => {
     assert.ok(publisher.trySend('a'))
   })
 
-  it('passes groups over UDP, and survives other datagrams', async () => {
+  it('delivers Radio messages over UDP, and ignores malformed datagrams', async () => {
     using dish = new Dish()
     using radio = new Radio({ linger: 0 })
     const group = 'g'.repeat(200)

@@ -29,15 +29,20 @@ function inOwnNetwork(...command: string[]) {
 }
 
 if (isPatched && process.platform === 'linux') {
-  describeWith('network namespace', inOwnNetwork('true').status === 0, 'a socket without a peer', () => {
-    it('never connects to itself, and leaves the port free', () => {
-      const { stderr, stdout } = inOwnNetwork(
-        process.execPath,
-        '--input-type=module',
-        '--eval',
-        program(PROGRAM),
-      )
-      assert.deepEqual([stderr, stdout], ['', 'tcp://127.0.0.1:40002\n'])
-    }).timeout(60_000)
-  })
+  describeWith(
+    'network namespace',
+    inOwnNetwork('true').status === 0,
+    'a socket that connects to an unused local port',
+    () => {
+      it('never connects to itself, and leaves the port free', () => {
+        const { stderr, stdout } = inOwnNetwork(
+          process.execPath,
+          '--input-type=module',
+          '--eval',
+          program(PROGRAM),
+        )
+        assert.deepEqual([stderr, stdout], ['', 'tcp://127.0.0.1:40002\n'])
+      }).timeout(60_000)
+    },
+  )
 }

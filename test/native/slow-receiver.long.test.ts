@@ -61,7 +61,7 @@ describePatched('a slow receiver with a native package', () => {
     await until(() => liveHandles() === 0)
   })
 
-  it('keeps its connection and its backlog, whichever side has heartbeats', async () => {
+  it('stays connected and loses no message, whichever side sends heartbeats', async () => {
     const cases = Object.entries(SIDES).flatMap(([side, [own, peer]]) =>
       ['tcp', 'ws'].flatMap((transport) =>
         [{ server: {}, client: {} }, keysOf().options].map(async ({ server, client }) => {
@@ -75,7 +75,7 @@ describePatched('a slow receiver with a native package', () => {
     await Promise.all(cases)
   })
 
-  it('receives a frame that takes longer than the timeout', async () => {
+  it('receives a frame whose transfer takes longer than heartbeatTimeout', async () => {
     const receiver = open(new Dealer(HEARTBEATS))
     const peer = await connectPeer(receiver)
     const text = 'x'.repeat(20)
@@ -87,7 +87,7 @@ describePatched('a slow receiver with a native package', () => {
     peer.destroy()
   })
 
-  it('disconnects a silent peer once it has caught up', async () => {
+  it('disconnects a silent peer after reading the backlog', async () => {
     const receiver = open(new Dealer({ ...SMALL_QUEUE, ...HEARTBEATS }))
     const peer = await connectPeer(receiver)
     const closed = once(peer, 'close')
@@ -97,7 +97,7 @@ describePatched('a slow receiver with a native package', () => {
   })
 
   for (const address of ['tcp://127.0.0.1:*', 'ipc://*']) {
-    it(`reads the system's buffer after the sender at ${address} has closed`, async function () {
+    it(`receives the messages left in the kernel buffer after the sender at ${address} has closed`, async function () {
       // Other systems discard the buffer after a reset
       if (process.platform !== 'linux') skipWithout(this, 'Linux')
       const receiver = open(new Dealer({ ...SMALL_QUEUE, heartbeatInterval: 300, heartbeatTimeout: 30_000 }))

@@ -9,11 +9,11 @@ const MECHANISMS = {
   CURVE: () => keysOf().options,
 }
 
-describePatched('a client that a native package refuses temporarily', () => {
+describePatched('a client that gets ZAP status 300, with a native package,', () => {
   for (const [mechanism, optionsOf] of Object.entries(MECHANISMS))
     for (const transport of ['tcp', 'ws'])
       for (const binder of ['server', 'client']) {
-        it(`tries again with ${mechanism} over ${transport}, if the ${binder} binds`, async () => {
+        it(`retries with ${mechanism} over ${transport} if the ${binder} binds`, async () => {
           using context = new Context()
           using authenticator = new Authenticator({ context })
           let requests = 0

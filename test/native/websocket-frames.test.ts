@@ -40,8 +40,8 @@ async function exchange(endpoint: string, frames: Buffer[], protocol = 'ZWS2.0')
   return Buffer.concat([head, await buffer(peer)])
 }
 
-describePatched('WebSocket frames of the native packages', () => {
-  it('joins any fragments, and echoes the data of a PING between them', async () => {
+describePatched('a ws:// socket of a native package', () => {
+  it('reassembles fragments, and answers a PING between fragments with the same payload', async () => {
     using server = new Pull()
     const endpoint = await server.bind('ws://127.0.0.1:*')
     const fragments = fc.array(fc.stringMatching(/^[a-z]{0,3}$/), { minLength: 1, maxLength: 4 })
@@ -62,7 +62,7 @@ describePatched('WebSocket frames of the native packages', () => {
   })
 
   for (const protocol of ['ZWS2.0', 'ZWS2.0/NULL']) {
-    it(`replies to PING and CLOSE at the start of ${protocol}, and ignores what follows`, async () => {
+    it(`answers PING and CLOSE as the first frames of ${protocol}, and ignores frames after CLOSE`, async () => {
       using server = new Pull({ maxMessageSize: 40 })
       const data = Buffer.alloc(125, 'p')
       const frames = [clientFrame(PING, data), clientFrame(CLOSE, STATUS), clientFrame(PING, 'late')]
@@ -88,7 +88,7 @@ describePatched('WebSocket frames of the native packages', () => {
     assert.equal(server.tryReceive(), null)
   })
 
-  it("gives a page's messages a Peer-Address, even if the queue is full", async () => {
+  it("sets Peer-Address on a WebSocket client's messages, even if the queue is full", async () => {
     using server = new Pull({ receiveHighWaterMark: 2 })
     const messages = Array<Buffer>(10).fill(clientFrame(FINAL | BINARY, '\0hello'))
     const closed = exchange(await server.bind('ws://127.0.0.1:*'), [
@@ -104,8 +104,8 @@ describePatched('WebSocket frames of the native packages', () => {
   })
 
   const hasWebsockets = isPatched && spawnSync(PYTHON, ['-c', 'import websockets']).status === 0
-  describeWith('python3-websockets', hasWebsockets, 'with Python', () => {
-    it('passes a ping, a message and the closing handshake', async () => {
+  describeWith('python3-websockets', hasWebsockets, 'with a Python websockets client', () => {
+    it('handles a ping, a message and the closing handshake', async () => {
       using server = new Dealer({ linger: 0 })
       const program = `
 import asyncio, sys, websockets

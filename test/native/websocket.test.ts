@@ -32,8 +32,8 @@ function upgrade(endpoint: string, connection: string, more = {}): Promise<unkno
   })
 }
 
-describePatched('ws:// of the native packages', () => {
-  it("accepts Firefox's form of the request, but no request without an upgrade", async () => {
+describePatched('the ws:// transport of a native package', () => {
+  it("accepts a Connection header that lists Upgrade, as Firefox's does, and refuses any other", async () => {
     using server = new Pull()
     const endpoint = await server.bind('ws://127.0.0.1:*')
     for (const each of ['keep-alive, Upgrade', 'upgrade,keep-alive', 'Upgrade'])
@@ -41,7 +41,7 @@ describePatched('ws:// of the native packages', () => {
     for (const each of ['keep-alive', 'upgraded']) assert.equal(await upgrade(endpoint, each), null, each)
   })
 
-  it('accepts long headers that it does not need, and white space in lists', async () => {
+  it('accepts long unrelated headers, and whitespace in header lists', async () => {
     using server = new Pull()
     const endpoint = await server.bind('ws://127.0.0.1:*')
     const long = 'x'.repeat(20_000)
@@ -67,7 +67,7 @@ describePatched('ws:// of the native packages', () => {
     assert.equal(String(await publisher.receive()), '\0news')
   })
 
-  it('lets no peer bypass authentication', async () => {
+  it('refuses an unauthenticated WebSocket upgrade if zapDomain is set', async () => {
     using server = new Pull({ zapDomain: 'staff' })
     assert.equal(await upgrade(await server.bind('ws://127.0.0.1:*'), 'Upgrade'), null)
   })

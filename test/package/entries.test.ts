@@ -15,7 +15,7 @@ describe('the entry points for zeromq.js programs', () => {
     for (const name of names) assert.equal(Reflect.get(all, name), Reflect.get(drafts, name), name)
   })
 
-  it('have a default export in ESM and CommonJS, and an alias with .js', () => {
+  it('have a default export in ESM and CommonJS, and can be imported with a .js suffix', () => {
     assert.deepEqual([zmq.Pull, draft.Dish, v5.createSocket], [all.Pull, all.Dish, createSocket])
     assert.ok(draftJs === draft && v5Js === v5)
     const required = require('czmq/v5-compat.js') as typeof v5 & { default: typeof v5 }

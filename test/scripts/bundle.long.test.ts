@@ -30,7 +30,7 @@ describe('the bundle', function () {
     assert.deepEqual(evaluate(code), { ...members(source), default: 'object' })
   })
 
-  it('loads later.cjs once, on the first use of a lazy namespace, and shares its classes', () => {
+  it('loads later.cjs once, on first use of a lazy namespace, without duplicating classes', () => {
     const code = `import { CzmqError, Handle, types, zframe, zmsg } from 'czmq'
       import { createRequire } from 'node:module'
       const loaded = () => Object.keys(createRequire(import.meta.url).cache).filter((each) => /later/.test(each)).length
@@ -45,7 +45,7 @@ describe('the bundle', function () {
     assert.deepEqual(evaluate(code), [0, 1, true, 'ERR_CZMQ_TAKEN', 1])
   })
 
-  it('binds, connects, sends, receives, reports events, fails and closes without loading later.cjs', () => {
+  it('does not load later.cjs for basic socket operations, events or errors', () => {
     const code = `import { Dealer, Router, Subscriber, zctx, zmq, zsocket, zstr } from 'czmq'
       import { createRequire } from 'node:module'
       const [dealer, router] = [new Dealer({ linger: 0, routingId: 'ada' }), new Router()]
@@ -262,7 +262,7 @@ describe('a bundled program', function () {
       assert.equal(runProgram(bundleProgram(gossip, format)), 'it runs\n')
     })
 
-    it(`reports a missing file beside the ${format} bundle, and names the guide page`, () => {
+    it(`reports a missing companion file of the ${format} bundle, and points to the guide`, () => {
       const told = (name: string) =>
         new RegExp(
           `^ERR_CZMQ_BUNDLE ${name} is missing .*${folder}/${name}\\. .*"Bundlers" of .*installing\\.md`,
@@ -286,7 +286,7 @@ describe('a bundled program', function () {
   })
 })
 
-describe('the split of the bundle', function () {
+describe('the check of the bundle split', function () {
   this.timeout(180_000)
   it('fails if an export would be lost', () => {
     assert.throws(() => checkExports(['Push'], ['Push', 'LIMIT']), /index\.js would not export LIMIT\./)
@@ -299,7 +299,7 @@ describe('the split of the bundle', function () {
     )
   })
 
-  it('succeeds if nothing is lost', () => {
+  it('passes if all exports are kept and all patterns match', () => {
     assert.doesNotThrow(() => checkExports(['Pull', 'Push'], ['Push', 'Pull']))
     assert.doesNotThrow(() => checkPatterns([/^src\/a/], ['src/a.ts', 'src/b.ts']))
   })

@@ -59,7 +59,7 @@ function loadAsJest(file: string): Record<string, unknown> {
 
 describe('CommonJS programs', () => {
   for (const name of ENTRIES)
-    it(`get the same exports from ${name} as ES modules`, () => {
+    it(`get the same exports from ${name} as ES modules do`, () => {
       assert.deepEqual(compareExports(name), [true, true, []])
     })
 
@@ -78,7 +78,7 @@ describe('CommonJS programs', () => {
   })
 })
 
-describe('the types', () => {
+describe('the type declarations', () => {
   const program = `import { Push } from 'czmq'
 ${ENTRIES.map((name, index) => `import * as all${index} from '${name}'`).join('\n')}
 export const socket: Push = new Push()

@@ -38,7 +38,7 @@ function readOne(text: string): Headers['prototypes'][number] {
   return prototype
 }
 
-describeWithC('reading headers', () => {
+describeWithC('the C header parser', () => {
   it('finds a function, its class and its parameters', () => {
     assert.deepEqual(
       readOne('CZMQ_EXPORT int\n    zthing_count (zthing_t *self, const char *name, size_t size);'),
@@ -111,7 +111,7 @@ describeWithC('reading headers', () => {
     )
   })
 
-  it('lists a function once if it is declared twice', () => {
+  it('lists a function only once if it is declared twice', () => {
     readOne('CZMQ_EXPORT int zthing_one (void);\nCZMQ_EXPORT int zthing_one (void);')
   })
 
@@ -222,7 +222,7 @@ describeWithC('the TypeScript declarations', () => {
   })
 })
 
-describeWithC('the check of the function notes', () => {
+describeWithC('reviewNotes', () => {
   const review = (text: string, reviewed: Parameters<typeof reviewNotes>[1]) =>
     reviewNotes(read(text), reviewed)
 
@@ -240,7 +240,7 @@ describeWithC('the check of the function notes', () => {
     ])
   })
 
-  it('reports a parameter that does not exist', () => {
+  it('reports a note that names an unknown parameter', () => {
     for (const word of ['takes', 'keeps', 'nullable']) {
       assert.deepEqual(
         review('CZMQ_EXPORT int zthing_one (int a);', { zthing_one: { [word]: ['a', 'b'] } }),
@@ -261,7 +261,7 @@ describeWithC('the check of the function notes', () => {
     ])
   })
 
-  it('reports a callback whose note does not say when it runs', () => {
+  it('reports a callback parameter without a note on when the callback is called', () => {
     assert.deepEqual(
       review(
         'typedef void (zthing_free_fn) (void *data);\nCZMQ_EXPORT int zthing_free (zthing_free_fn handler);',

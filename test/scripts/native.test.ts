@@ -55,7 +55,7 @@ describe('setup of the addon', () => {
     assert.equal(isAddonBuildCurrent(sandbox.machine), true)
   })
 
-  it('prints why the addon is missing again, until it has been built', () => {
+  it('repeats the reason for a missing addon until the addon is built', () => {
     tryBuildAddon(sandbox.machine)
     reportAddonProblem(sandbox.machine)
     sandbox.program('cc')

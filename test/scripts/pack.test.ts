@@ -52,7 +52,7 @@ function project(): {
 describe('the pinned compiler', () => {
   const environment = freshFolder()
 
-  it('is rejected if a package is missing or has another digest', () => {
+  it('is rejected if one of its packages is missing or has the wrong digest', () => {
     const install = (change: object) => {
       for (const pin of pins) {
         const file = join(environment(), `conda-meta/${pin.name}-${pin.version}-${pin.build}.json`)

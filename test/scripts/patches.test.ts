@@ -10,7 +10,7 @@ function patch(from: string, to: string): string {
   return `Calls ${to}.\n\nDetails.\n\n--- a/a.c\n+++ b/a.c\n@@ -1,3 +1,3 @@\n {\n-${from}\n+${to}\n }\n`
 }
 
-describeWith('library patches', findProgram(thisMachine(), 'patch') !== null, 'patches of libraries', () => {
+describeWith('library patches', findProgram(thisMachine(), 'patch') !== null, 'library patches', () => {
   const folder = freshFolder()
   const machine = () => ({ ...thisMachine(), project: folder() })
 
@@ -37,7 +37,7 @@ describeWith('library patches', findProgram(thisMachine(), 'patch') !== null, 'p
       assert.throws(() => applyPatches(machine(), folder()), /lib\/1\.patch does not apply/)
     })
 
-  it('are described by their first line', () => {
+  it('take their description from their first line', () => {
     assert.deepEqual(readPatches(machine()).map(describePatch), [
       { package: 'lib', file: 'a.c', why: 'Calls better.' },
       { package: 'lib', file: 'a.c', why: 'Calls right.' },

@@ -41,7 +41,7 @@ describe('the release check', () => {
     assert.deepEqual(findVersionProblems(readManifests(thisMachine())), [])
   })
 
-  it('requires a changelog entry, and detects its date', () => {
+  it('requires a changelog entry, and detects whether the entry has a release date', () => {
     const write = (text: string): void =>
       writeFileSync(join(folder, 'CHANGELOG.md'), `# Changelog\n\n${text}`)
     write('## 1.2.0 (unreleased)\n\nNew sockets.\n\n## 1.1.0 (2026-01-02)\n\n## 1.0.0\n\nThe first.\n')
@@ -122,7 +122,7 @@ describe('the release check', () => {
     assert.doesNotMatch(listManualSteps('1.2.0', true).join('\n'), /the date/)
   })
 
-  it('only prints the publish commands without --dry-run', () => {
+  it('prints the publish commands but never publishes when run without --dry-run', () => {
     const script = join(import.meta.dirname, '../../scripts/release/main.mjs')
     const { version } = JSON.parse(readFileSync(join(import.meta.dirname, '../../package.json'), 'utf8'))
     assert.throws(

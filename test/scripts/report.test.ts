@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { followReport } from '../../scripts/test/report.mjs'
 import { temporaryFolder } from '../helpers/folder.ts'
 
-describe('the report of a mocha process', () => {
-  it('applies each line once, even if a read ends inside a character', () => {
+describe('followReport', () => {
+  it('parses each line once, even if a read ends inside a multi-byte character', () => {
     const file = join(temporaryFolder(), 'report.jsonl')
     const readReport = followReport(file)
     const reports = [readReport()]

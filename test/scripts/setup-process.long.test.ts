@@ -73,7 +73,7 @@ describe('node scripts/setup.mjs', () => {
     assert.ok(Number(stderr) > 0 && Number(stderr) < 500, stderr)
   })
 
-  it('makes a second setup wait for the first, without repeating its work', async () => {
+  it('makes a second run wait for the first, and does not build twice', async () => {
     const gate = join(sandbox.machine.root, 'gate')
     const env = { ...environment(), GATE: gate }
     const first = startSetup(env)
@@ -123,7 +123,7 @@ describe('node scripts/setup.mjs', () => {
     assert.deepEqual(sandbox.calls(), ['tsc src', 'tsc examples'])
   })
 
-  it('respects a fresh lock from another machine', async () => {
+  it('waits for a recent lock from another machine', async () => {
     createLock({ pid: 1, host: 'elsewhere', started: '' })
     const child = startSetup(environment())
     await waitForOutput(child, 'Waiting for another setup (process 1)')

@@ -29,7 +29,7 @@ describe('setup', () => {
   const aptInstalls = (): string =>
     `case "$*" in *install*) /bin/mkdir -p "${sandbox.machine.root}${libraryFolder}"; : > "${sandbox.machine.root}${libraryFolder}/libczmq.so.4";; esac`
 
-  describe('version of Node', () => {
+  describe('Node version check', () => {
     const range = '^20.19.0 || >=22.12.0'
     for (const version of ['20.19.0', '20.20.2', '22.12.0', '24.9.0']) {
       it(`accepts ${version}`, () => assert.equal(satisfiesRange(version, range), true))
@@ -38,26 +38,26 @@ describe('setup', () => {
       it(`rejects ${version}`, () => assert.equal(satisfiesRange(version, range), false))
     }
 
-    it('names the required version', () => {
+    it('names the required version in its error', () => {
       resetSandbox({ nodeVersion: '18.20.0' })
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.equal(report(), 'setup: this is Node 18.20.0, and czmq needs Node ^20.19.0 || >=22.12.0')
     })
   })
 
-  describe('profile', () => {
-    it('must have a known name', () => {
+  describe('profiles:', () => {
+    it('an unknown profile is refused', () => {
       assert.equal(setUp('dance', sandbox.machine), 1)
       assert.match(report(), /unknown profile "dance"; the profiles are start, test, benchmark, build/)
     })
 
-    it('start requires neither headers nor a compiler', () => {
+    it('"start" requires neither headers nor a compiler', () => {
       installPackages(sandbox)
       sandbox.writeSystem(`${libraryFolder}/libczmq.so.4`)
       assert.equal(setUp('start', sandbox.machine), 0)
     })
 
-    it('build requires no system package', () => {
+    it('"build" requires no system package', () => {
       installPackages(sandbox)
       assert.equal(setUp('build', sandbox.machine), 0)
       assert.deepEqual(sandbox.said, ['Building czmq', 'Building the examples'])
@@ -68,7 +68,7 @@ describe('setup', () => {
       benchmark: ['', '', 1],
     }
     for (const [profile, [extra, title, exitCode]] of Object.entries(extras)) {
-      it(`${profile} installs headers and a compiler`, () => {
+      it(`"${profile}" installs headers and a compiler`, () => {
         installPackages(sandbox)
         sandbox.writeSystem(`${libraryFolder}/libczmq.so.4`)
         sandbox.writeSystem('var/lib/apt/lists/x_Packages')
@@ -82,7 +82,7 @@ describe('setup', () => {
       })
     }
 
-    it('test requires the ip command only for root on systems with apt', () => {
+    it('"test" requires the ip command only for root on systems with apt', () => {
       for (const [uid, programs] of [
         [1000, ['apt-get']],
         [0, []],
@@ -96,7 +96,7 @@ describe('setup', () => {
       }
     })
 
-    it("test tries to install Python's zmq with apt, unless Python already finds it", () => {
+    it('"test" tries to install python3-zmq with apt, unless Python can already import zmq', () => {
       const complete = () => {
         installPackages(sandbox)
         installSystem(sandbox)
@@ -120,7 +120,7 @@ describe('setup', () => {
       assert.equal(setUp('test', sandbox.machine), 0)
     })
 
-    it('test installs nothing on a complete machine', () => {
+    it('"test" installs nothing if all requirements are met', () => {
       installPackages(sandbox)
       installSystem(sandbox)
       assert.equal(setUp('test', sandbox.machine), 0)
@@ -128,7 +128,7 @@ describe('setup', () => {
       assert.deepEqual(sandbox.said, ['Building czmq', 'Building the examples'])
     })
 
-    it('test finds headers in other locations with pkg-config', () => {
+    it('"test" finds headers in non-standard locations with pkg-config', () => {
       installPackages(sandbox)
       sandbox.writeSystem(`${libraryFolder}/libczmq.so.4`)
       sandbox.writeSystem('usr/include/stdio.h')
@@ -142,18 +142,18 @@ describe('setup', () => {
   describe('looking for libczmq', () => {
     beforeEach(() => installPackages(sandbox))
 
-    it('finds it in a folder of LD_LIBRARY_PATH', () => {
+    it('finds the library through LD_LIBRARY_PATH', () => {
       sandbox.write('native/libczmq.so.4', '')
       sandbox.machine.env.LD_LIBRARY_PATH = `/nowhere:${join(sandbox.machine.project, 'native')}`
       assert.equal(setUp('start', sandbox.machine), 0)
     })
 
-    it("finds it in the loader's cache", () => {
+    it('finds the library in the ldconfig cache', () => {
       sandbox.program('ldconfig', 'echo "	libczmq.so.4 (libc6,x86-64) => /opt/lib/libczmq.so.4"')
       assert.equal(setUp('start', sandbox.machine), 0)
     })
 
-    it('finds ldconfig in /sbin, which need not be in PATH', () => {
+    it('uses /sbin/ldconfig if ldconfig is not in PATH', () => {
       sandbox.program('ldconfig', 'echo "	libczmq.so.4 (libc6,x86-64) => /opt/lib/libczmq.so.4"')
       sandbox.writeSystem('sbin/ldconfig')
       const ldconfig = join(sandbox.machine.env.PATH ?? '', 'ldconfig')
@@ -221,7 +221,7 @@ describe('setup', () => {
       assert.deepEqual(sandbox.calls().slice(0, 3), expected)
     })
 
-    it('prints the output of apt-get and the command if the retry fails', () => {
+    it("prints apt-get's output and the install command if the retry fails", () => {
       sandbox.program('apt-get', 'echo "E: no network for $*" >&2; exit 100')
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /E: no network for .*update\nE: no network for .*install/)
@@ -229,7 +229,7 @@ describe('setup', () => {
       assert.ok(report().endsWith(`libczmq missing. Run: ${command}`), report())
     })
 
-    it('only prints the command if sudo needs a password', () => {
+    it('prints the install command instead of running it if sudo needs a password', () => {
       resetSandbox({ uid: 1000 })
       installPackages(sandbox)
       sandbox.program('apt-get')
@@ -242,20 +242,20 @@ describe('setup', () => {
       assert.deepEqual([...new Set(sandbox.calls())], ['sudo -n true'])
     })
 
-    it('installs the library for the tests even if an optional package cannot be installed', () => {
+    it('installs libczmq for the test profile even if an optional package fails to install', () => {
       sandbox.program('apt-get', `case "$*" in *python3-zmq*) exit 100;; esac\n${aptInstalls()}`)
       assert.equal(setUp('test', sandbox.machine), 0, report())
       assert.match(report(), /^apt-get failed:.*^Some tests are skipped without the headers/ms)
     })
 
-    it('prints the command if sudo is missing', () => {
+    it('prints the install command if sudo is missing', () => {
       resetSandbox({ uid: 1000 })
       sandbox.program('apt-get')
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /libczmq missing\. Run: sudo apt-get update && sudo apt-get install/)
     })
 
-    it('uses sudo if it needs no password', () => {
+    it('uses sudo if no password is needed', () => {
       resetSandbox({ uid: 1000 })
       installPackages(sandbox)
       sandbox.program('apt-get')
@@ -280,7 +280,7 @@ describe('setup', () => {
       apk: 'sudo apk add czmq',
       zypper: 'sudo zypper install libczmq4',
     }))
-      it(`prints the command for ${manager}`, () => {
+      it(`prints the install command for ${manager}`, () => {
         sandbox.program(manager)
         assert.equal(setUp('start', sandbox.machine), 1)
         assert.deepEqual([report(), sandbox.calls()], [`setup: libczmq missing. Run: ${command}`, []])
@@ -297,7 +297,7 @@ describe('setup', () => {
       assert.match(report(), /^setup: libczmq missing\. .* WSL, or install the tarballs/)
     })
 
-    it("builds the project's own library once, and again when a patch changes", () => {
+    it('builds libczmq from source once, and again when a patch changes', () => {
       for (const name of ['apt-get', 'g++']) sandbox.program(name)
       sandbox.write(OWN_LIBRARY, '')
       sandbox.write(
@@ -313,7 +313,7 @@ describe('setup', () => {
       assert.equal(sandbox.read(OWN_LIBRARY), 'built built ')
     })
 
-    it('prints the command if building the library fails', () => {
+    it('prints the install command if building libczmq fails', () => {
       for (const name of ['apt-get', 'g++']) sandbox.program(name)
       sandbox.write('scripts/prebuild/local.mjs', 'process.exitCode = 1')
       assert.equal(setUp('start', sandbox.machine), 1)
@@ -353,13 +353,13 @@ describe('setup', () => {
       assert.equal(sandbox.calls().includes('brew install czmq'), false)
     })
 
-    it('prints the output of brew and the command if brew fails', () => {
+    it("prints brew's output and the install command if brew fails", () => {
       sandbox.program('brew', 'echo "Error: no bottle" >&2; exit 1')
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /Error: no bottle\nlibczmq missing\. Run: brew install czmq$/)
     })
 
-    it('suggests installing Homebrew if it is missing', () => {
+    it('suggests installing Homebrew if brew is missing', () => {
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /Install Homebrew, then run: brew install czmq$/)
     })
@@ -370,7 +370,7 @@ describe('setup', () => {
     })
   })
 
-  describe('npm packages', () => {
+  describe('of npm packages', () => {
     const npmInstalls = (): string => {
       const folder = join(sandbox.machine.project, 'node_modules')
       return `/bin/mkdir -p ${folder}; /bin/cp ${sandbox.machine.project}/ready.json ${folder}/.package-lock.json`
@@ -381,7 +381,7 @@ describe('setup', () => {
       sandbox.write('ready.json', sandbox.read('package-lock.json'))
     })
 
-    it('are installed if node_modules is missing, including devDependencies', () => {
+    it('runs npm ci with devDependencies if node_modules is missing', () => {
       sandbox.program('npm', npmInstalls())
       sandbox.write('node_modules/typescript/package.json', '{}')
       setUp('start', sandbox.machine)
@@ -395,7 +395,7 @@ describe('setup', () => {
       ['version', { version: '6.0.1', integrity: 'sha512-a' }],
       ['content', { version: '6.0.0', integrity: 'sha512-b' }],
     ] as const) {
-      it(`are installed when the lock file names another ${change}`, () => {
+      it(`runs npm ci if the lock file has a different ${change}`, () => {
         installPackages(sandbox)
         sandbox.write('package-lock.json', lockFile({ 'node_modules/typescript': entry }))
         sandbox.write('ready.json', sandbox.read('package-lock.json'))
@@ -405,7 +405,7 @@ describe('setup', () => {
       })
     }
 
-    it('are not installed a second time by the prepare script', () => {
+    it('does not run npm ci again from the prepare script', () => {
       installPackages(sandbox)
       rmSync(join(sandbox.machine.project, 'node_modules/.package-lock.json'))
       sandbox.program('npm')
@@ -419,7 +419,7 @@ describe('setup', () => {
       assert.deepEqual([isNpmRunFor('6.0.0'), isNpmRunFor('5.0.0')], [false, true])
     })
 
-    it('are installed when a folder is missing', () => {
+    it('runs npm ci if a package folder is missing', () => {
       installPackages(sandbox)
       rmSync(join(sandbox.machine.project, 'node_modules/typescript'), { recursive: true })
       sandbox.program('npm')
@@ -427,7 +427,7 @@ describe('setup', () => {
       assert.match(report(), /npm ci succeeded, but node_modules is incomplete/)
     })
 
-    it('may be missing only if they are for another platform', () => {
+    it('tolerates a missing package only if the package is for another platform', () => {
       installPackages(sandbox)
       const { packages } = JSON.parse(sandbox.read('package-lock.json'))
       const mac = { version: '1.0.0', optional: true, os: ['darwin'], cpu: ['arm64'] }
@@ -438,14 +438,14 @@ describe('setup', () => {
       assert.equal(setUp('start', sandbox.machine), 1)
     })
 
-    it('report the output of npm if their installation fails', () => {
+    it("prints npm's output if npm ci fails", () => {
       sandbox.program('npm', 'echo "npm error code ENOTFOUND" >&2; exit 1')
       assert.equal(setUp('start', sandbox.machine), 1)
       assert.match(report(), /setup: npm ci failed:\nnpm error code ENOTFOUND$/)
       assert.equal(sandbox.has('dist'), false)
     })
 
-    it('report only the first and last lines of a long npm error', () => {
+    it('prints only the first and last lines of a long npm error', () => {
       const body = 'i=0; while [ $i -lt 99 ]; do i=$((i + 1)); echo "line $i."; done; exit 1'
       sandbox.program('npm', body)
       assert.equal(setUp('start', sandbox.machine), 1)
@@ -470,14 +470,14 @@ describe('setup', () => {
       assert.deepEqual(rebuild(), [])
     })
 
-    it('compiles both again when the library changes', () => {
+    it('recompiles the library and the examples when the library changes', () => {
       rebuild()
       sandbox.write('src/index.ts', 'inde2')
       assert.deepEqual(rebuild(), ['tsc src', 'tsc examples'])
       assert.equal(sandbox.read('dist/index.js'), 'inde2')
     })
 
-    it('recompiles only the examples when they change', () => {
+    it('recompiles only the examples when an example changes', () => {
       rebuild()
       sandbox.write('examples/pipeline/main.ts', 'mai2')
       assert.deepEqual(rebuild(), ['tsc examples'])
@@ -549,7 +549,7 @@ describe('setup', () => {
       assert.deepEqual([sandbox.has('dist/rest.js'), sandbox.has('dist.old')], [false, false])
     })
 
-    it('prints compiler errors, and fails until they are fixed', () => {
+    it('prints compiler errors, and fails on every run until the source is fixed', () => {
       sandbox.write('src/index.ts', 'BROKEN')
       assert.equal(setUp('build', sandbox.machine), 1)
       assert.equal(setUp('build', sandbox.machine), 1)

@@ -60,7 +60,7 @@ describe('node scripts/test.mjs', () => {
     assert.equal(spawnSync(process.execPath, ['scripts/test.mjs', '--no-build', file], { env }).status, 0)
   })
 
-  it('counts a failing hook', () => {
+  it('counts a failing hook as a failure', () => {
     const { status, last } = run(`before('hook', () => { throw new Error('no') })\n${passing}`)
     assert.deepEqual([status, last], [1, '0 passed, 1 failed'])
   })
@@ -105,7 +105,7 @@ describe('node scripts/test.mjs', () => {
     assert.equal(stderr, 'mocha: ended by SIGKILL in the test "crashes"')
   })
 
-  it('kills a test that blocks beyond its own timeout, names it, and runs the following files', () => {
+  it('kills and names a test that blocks past its timeout, and runs the remaining files', () => {
     const next = join(folder, 'next.test.ts')
     writeFileSync(next, `describe('next', () => { ${passing} })`)
     const block = 'this.timeout(500); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)'
@@ -123,7 +123,7 @@ describe('node scripts/test.mjs', () => {
     assert.equal(run(source, next).last, '2 passed, 1 failed')
   })
 
-  it('kills a child that hangs before its test times out, and shows its output', () => {
+  it("kills a hanging child process before the test times out, and shows the child's output", () => {
     const helper = JSON.stringify(join(import.meta.dirname, '../helpers/child.ts'))
     const { stdout, stderr } = run(`import { runCode } from ${helper}
       before(() => runCode(''))
@@ -132,7 +132,7 @@ describe('node scripts/test.mjs', () => {
     assert.equal(stderr, '')
   })
 
-  it('accepts a file pattern, even if one process has no matching tests', () => {
+  it('accepts a glob with -g, even if one mocha process has no matching tests', () => {
     const tests = join(folder, 'many')
     mkdirSync(tests)
     for (let index = 0; index < 12; index++)
@@ -198,7 +198,7 @@ describe('the jobs of a test run', () => {
     assert.deepEqual(run.sort(), files.sort())
   })
 
-  it('start with the exit tests at low priority, and have only a few long test files each', () => {
+  it('start with the exit tests at low priority, and otherwise have at most four long test files each', () => {
     const [exits, ...others] = planJobs(listTestFiles('long'))
     assert.ok(exits?.nice && exits.files.includes('test/sockets/exit.long.test.ts'))
     assert.ok(others.every(({ files, nice }) => files.length <= 4 && nice === undefined))

@@ -47,7 +47,7 @@ describe('the GitHub workflow', () => {
     ['macos', 'native-darwin-'],
     ['alpine', 'native-linux-x64-musl'],
   ] as const)
-    it(`tests ${job} with the native package that was built for it`, () => {
+    it(`runs the job ${job} with the native package built for its platform`, () => {
       const { needs = '', steps } = jobs[job] ?? { steps: [] }
       assert([needs, jobs[needs]?.needs].includes('natives'))
       assert(steps.some((step) => step.with?.name?.startsWith(native)))

@@ -130,7 +130,7 @@ describe('an authenticator', () => {
     assert.equal(await tell(plain('secret')), null)
   })
 
-  it('honours domains', async () => {
+  it('applies credentials only to their own ZAP domain', async () => {
     make({ domain: 'other', plain: new Map([['admin', 'secret']]) })
     assert.equal(await tell(plain('secret')), null)
     authenticator.plain(new Map([['admin', 'secret']]), { domain: 'test' })
@@ -138,7 +138,7 @@ describe('an authenticator', () => {
   })
 
   describe('with a handler', () => {
-    it('calls it, and passes its user id and metadata to the application', async () => {
+    it("passes the handler's user id and metadata to the application", async () => {
       let asked: AuthenticationRequest | undefined
       make().use(async (request) => {
         asked = request
@@ -163,14 +163,14 @@ describe('an authenticator', () => {
         assert.doesNotMatch(shown, /secret/)
     })
 
-    it('keeps the configured user id and metadata unless it overrides them', async () => {
+    it('keeps the configured user id and metadata unless the handler overrides them', async () => {
       const keys = keysOf()
       const certificate = { publicKey: keys.publicKey, metadata: new Map([['Name', 'client']]) }
       make({ curve: [certificate] }).use(({ accepted }) => ({ status: accepted ? 200 : 400 }))
       assert.deepEqual(await tell(keys.options, 'User-Id', 'Name'), [keys.publicKey, 'client'])
     })
 
-    it("merges its metadata with the certificate's, and ignores the client's claims", async () => {
+    it("merges the handler's metadata with the certificate's, and ignores metadata sent by the client", async () => {
       const keys = keysOf()
       const metadata = new Map([
         ['Name', 'client'],
@@ -183,7 +183,7 @@ describe('an authenticator', () => {
       assert.deepEqual(await tell(keys.options, 'Group', 'Name', 'Role'), ['staff', 'other', 'guest'])
     })
 
-    it('does not call it for clients that the address lists or credentials reject', async () => {
+    it('does not call the handler for clients rejected by address or credentials', async () => {
       let asked = 0
       make({ plain: new Map([['admin', 'secret']]) }).use(() => {
         asked++
@@ -222,7 +222,7 @@ describe('an authenticator', () => {
       })
     }
 
-    it('temporarily refuses the client if it times out', async () => {
+    it('temporarily refuses the client if the handler times out', async () => {
       make().use(() => new Promise(() => {}), { timeout: 20 })
       assert.equal(await tell({}), null)
       assert.ok(authenticator.counters.later > 0)
@@ -237,7 +237,7 @@ describe('an authenticator', () => {
       for (const each of [server, ...clients]) each.close()
     })
 
-    it('stops calling it after use(null)', async () => {
+    it('stops calling the handler after use(null)', async () => {
       make().use(() => ({ status: 400 }))
       assert.equal(await tell({}), null)
       authenticator.use(null)
@@ -326,7 +326,7 @@ describe('an authenticator', () => {
     await decisions.return?.()
   })
 
-  it('ends iterations when it or its context is closed', async () => {
+  it('ends its async iterators when the authenticator or its context is closed', async () => {
     for (const close of [() => authenticator.close(), () => context.close()]) {
       make()
       const seen: Decision[] = []
@@ -339,7 +339,7 @@ describe('an authenticator', () => {
     }
   })
 
-  it("throws EADDRINUSE until the context's previous authenticator is closed", () => {
+  it('cannot be created (EADDRINUSE) while the context has another open authenticator', () => {
     make()
     assert.throws(() => new Authenticator({ context }), { code: 'EADDRINUSE' })
     authenticator.close()

@@ -76,7 +76,7 @@ describe('CertificateStore', () => {
         assert.deepEqual(namesIn(await store.list()), ['Joe'])
       })
 
-      it('reports existing certificates, and then changes', async () => {
+      it('yields existing certificates from changes(), and then later changes', async () => {
         const store = make()
         const joe = generateNamed('Joe')
         await store.add(joe)
@@ -138,8 +138,8 @@ describe('CertificateStore', () => {
     })
   }
 
-  describe('and its directory', () => {
-    it('is created with the first certificate', async () => {
+  describe('with a directory', () => {
+    it('creates the directory when the first certificate is added', async () => {
       const store = new CertificateStore(path('a/b'))
       assert.equal(store.directory, path('a/b'))
       assert.equal(new CertificateStore().directory, null)
@@ -157,7 +157,7 @@ describe('CertificateStore', () => {
       assert.deepEqual([found?.metadata.get('name'), found?.secretKey], ['Eve', null])
     })
 
-    it('may change at any time', async () => {
+    it('sees files that are replaced or moved after it was created', async () => {
       const store = new CertificateStore(folder())
       const [joe, eve] = [generateNamed('Joe'), generateNamed('Eve')]
       await joe.toPublic().save(path('one'))
@@ -238,7 +238,7 @@ describe('CertificateStore', () => {
       })
     }
 
-    it('never overwrites a file with another certificate of the same name', async () => {
+    it('rejects add() with EEXIST if the file name is taken', async () => {
       const store = new CertificateStore(folder())
       const joe = generateNamed('Joe')
       await store.add(joe, { name: 'user@example.org' })
@@ -290,7 +290,7 @@ describe('CertificateStore', () => {
       assert.ok(existsSync(path('joe')))
     })
 
-    it('serves concurrent calls, each of which sees all earlier changes', async () => {
+    it('returns up-to-date results to concurrent lookups', async () => {
       const store = new CertificateStore(folder())
       const early: Promise<unknown>[] = []
       for (let round = 0; round < 50; round++) {

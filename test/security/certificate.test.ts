@@ -37,7 +37,7 @@ describe('Certificate', () => {
     assert.deepEqual(one.secretKeyBytes, zmq.z85Decode(one.secretKey ?? ''))
   })
 
-  it('encrypts between sockets', async () => {
+  it('provides keys that work for a CURVE connection', async () => {
     const server = Certificate.generate()
     const client = Certificate.generate()
     const pull = new Pull({ curveServer: true, curveSecretKey: server.secretKey })
@@ -65,7 +65,7 @@ describe('Certificate', () => {
     assert.equal(certificate.metadata.size, 3)
   })
 
-  it('is created from keys in every form', () => {
+  it('can be created from Z85 or binary keys, or from a single key', () => {
     const { publicKey, secretKey } = curveKeyPair()
     const forms = [
       Certificate.fromKeys({ publicKey, secretKey }),
@@ -161,7 +161,7 @@ describe('Certificate', () => {
       assert.deepEqual(readdirSync(folder()).length, 4)
     })
 
-    it('names a missing file whose path is as long as a key', async () => {
+    it('names the missing file in the error even if the path has the length of a key', async () => {
       for (const start of ['/run/credentials/absent.service/', 'absent/secret/'])
         for (const length of [36, 40, 44]) {
           const missing = start.padEnd(length, 'x')
@@ -184,7 +184,7 @@ describe('Certificate', () => {
       assert.deepEqual([publicOnly.publicKey, publicOnly.secretKey], [publicKey, null])
     })
 
-    it('writes no secret file if it has no secret key', async () => {
+    it('leaves the secret file untouched when a public-only certificate is saved', async () => {
       const certificate = Certificate.generate()
       await certificate.save(path())
       const secret = readFileSync(path('cert_secret'))
@@ -313,7 +313,7 @@ describe('Certificate', () => {
       })
     }
 
-    it('is never a mixture of concurrent saves', async () => {
+    it('stays intact after concurrent saves to the same path', async () => {
       const certificates = Array.from({ length: 20 }, () => Certificate.generate({ metadata }))
       await Promise.all(certificates.map((each) => each.toPublic().save(path())))
       const found = await Certificate.load(path())

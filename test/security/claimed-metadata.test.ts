@@ -13,7 +13,7 @@ const CLAIMS = Buffer.concat([
 ])
 const NAMES = ['User-Id', 'Group', 'Peer-Address']
 
-describe('metadata that a client claims', () => {
+describe('metadata that a client sends in its handshake', () => {
   let context: Context
 
   beforeEach(() => {

@@ -21,7 +21,7 @@ import { temporaryFolder } from '../helpers/folder.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { until } from '../helpers/until.ts'
 
-describe('a CURVE server and client', () => {
+describe('curveServer() and curveClient()', () => {
   const own = Certificate.generate({ metadata: { Name: 'server' } })
   const known = Certificate.generate({ metadata: { Name: 'Jürgen' } })
   const stranger = Certificate.generate()
@@ -64,7 +64,7 @@ describe('a CURVE server and client', () => {
     return properties.map((each) => message.metadata(each))
   }
 
-  it("exchange messages, and the server sees the sender's identity", async () => {
+  it("let the peers exchange messages, and expose the client's identity to the server", async () => {
     const { server, address } = await serve([known])
     assert.deepEqual(await nameOf(server, connect(address), 'User-Id', 'Name'), [known.publicKey, 'Jürgen'])
   })
@@ -123,7 +123,7 @@ describe('a CURVE server and client', () => {
     await until(() => authenticator.counters.accepted > 1)
   })
 
-  it('read certificates whose paths look like keys', async () => {
+  it('treat a 40-character path as a file, not as a key', async () => {
     const path = (name: string) => `${folder}/${name}`.padEnd(40, 'x')
     assert.equal(path('s').length, 40)
     await own.save(path('s'))
@@ -135,7 +135,7 @@ describe('a CURVE server and client', () => {
     ])
   })
 
-  it('follow the changes of a store', async () => {
+  it('follow changes to a CertificateStore', async () => {
     const store = new CertificateStore(join(folder, 'clients'))
     await store.add(known)
     const { server, authenticator, address } = await serve(store)
@@ -147,7 +147,7 @@ describe('a CURVE server and client', () => {
     authenticator.curve(await store.list())
   })
 
-  it('are independent of other servers in the context', async () => {
+  it('keep the allowed keys of two servers in one context separate', async () => {
     const [first, second] = [await serve([known]), await serve([stranger])]
     assert.equal(first.authenticator, second.authenticator)
     assert.deepEqual(await nameOf(first.server, connect(first.address), 'Name'), ['Jürgen'])
@@ -177,7 +177,7 @@ describe('a CURVE server and client', () => {
     while (!type.startsWith('handshake:error')) ({ type } = await server.events.receive({ timeout: 30_000 }))
   })
 
-  it("ignore a later authenticator's default for all domains, but not its setting for their domain", async () => {
+  it("ignore a later authenticator's settings for all domains, but apply those for the server's domain", async () => {
     const { server, authenticator, address } = await serve([known])
     authenticator.close()
     const later = new Authenticator({ context, curve: '*' }).use(() => ({ status: 200 }))
@@ -189,7 +189,7 @@ describe('a CURVE server and client', () => {
     assert.deepEqual(await nameOf(server, connect(address), 'Name'), ['Jürgen'])
   })
 
-  it('have domains that cannot be guessed', async () => {
+  it('give each server a random ZAP domain', async () => {
     const domains = [await serve('*'), await serve('*')].map(({ server }) => server.zapDomain)
     for (const each of domains)
       assert.match(each ?? '', /^czmq\.private\.[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/)
@@ -277,7 +277,7 @@ describe('a CURVE server and client', () => {
         assert.throws(asClient({ serverKey }), { code: 'ERR_INVALID_ARG_TYPE' })
     })
 
-    it('quoted keys, hexadecimal keys and file contents, without showing them', () => {
+    it('quoted keys, hexadecimal keys and file contents, without printing the key in the error', () => {
       // The second key has few characters that are unusual in paths, like one key in a hundred
       const secrets = [own.secretKey ?? '', '8I1B8NQGxr2GAt-vXidWjy5kDzt+vIiTUPiBNFw?']
       const texts = secrets.flatMap((secret) => [

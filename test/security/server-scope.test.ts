@@ -17,7 +17,7 @@ const allowOnly =
   (...known: Certificate[]): AuthenticationHandler =>
   ({ userId }) => ({ status: known.some(({ publicKey }) => publicKey === userId) ? 200 : 400 })
 
-describe('the settings of a CURVE server', () => {
+describe('curveServer()', () => {
   let scene: Scene
   beforeEach(() => {
     scene = new Scene()
@@ -28,7 +28,7 @@ describe('the settings of a CURVE server', () => {
     Promise.all([ada, guest].map((each) => statusAt(scene.connect(address, each))))
 
   describe('with a handler', () => {
-    it('apply to that server only', async () => {
+    it('applies the handler to that server only', async () => {
       const admins = await scene.serve({ allow: '*', handler: allowOnly(ada) })
       const guests = await scene.serve({ allow: '*', handler: allowOnly(guest) })
       const open = await scene.serve({ allow: '*' })
@@ -37,12 +37,12 @@ describe('the settings of a CURVE server', () => {
       assert.deepEqual(await statuses(open.address), [200, 200])
     })
 
-    it('accept no client that allow rejects', async () => {
+    it('rejects a client that allow excludes, even if the handler would accept it', async () => {
       const { address } = await scene.serve({ allow: [ada], handler: () => ({ status: 200 }) })
       assert.deepEqual(await statuses(address), [200, 400])
     })
 
-    it('accept a client only if the shared handler does, too', async () => {
+    it("accepts a client only if both its own handler and the authenticator's handler accept", async () => {
       const { address, authenticator } = await scene.serve({ allow: '*', handler: allowOnly(ada) })
       authenticator.use(allowOnly(ada, guest))
       assert.deepEqual(await statuses(address), [200, 400])
@@ -50,7 +50,7 @@ describe('the settings of a CURVE server', () => {
       assert.deepEqual(await statuses(address), [400, 400])
     })
 
-    it('add to the identity that the shared handler has set', async () => {
+    it("passes the identity from the authenticator's handler to its own handler, and merges the metadata", async () => {
       const { server, address, authenticator } = await scene.serve({
         allow: '*',
         handler: ({ userId, metadata }) => ({
@@ -65,21 +65,21 @@ describe('the settings of a CURVE server', () => {
       assert.deepEqual(found, ['ada', 'staff', 'ada staff'])
     })
 
-    it('keep the handler under the next authenticator', async () => {
+    it('keeps the handler when the authenticator is replaced', async () => {
       const { server, address, authenticator } = await scene.serve({ allow: '*', handler: allowOnly(ada) })
       authenticator.close()
       new Authenticator({ context: scene.context, curve: '*', domain: server.zapDomain ?? '' })
       assert.deepEqual(await statuses(address), [200, 400])
     })
 
-    it('do not open a PLAIN server of the same domain', async () => {
+    it('does not let the handler accept clients of a PLAIN server in the same domain', async () => {
       await scene.serve({ allow: '*', handler: () => ({ status: 200 }) }, { zapDomain: 'shop' })
       const address = await scene.pull({ zapDomain: 'shop', plainServer: true }).bind('tcp://127.0.0.1:*')
       const client = greet(scene.push({ plainUsername: 'ada', plainPassword: 'any' }), address)
       assert.equal(await statusAt(client), 400)
     })
 
-    it("never apply one peer's decision to the next if the server connects, or else warn of that risk", async () => {
+    it("never applies one peer's decision to the next peer of a connecting server, or warns if libzmq might", async () => {
       const address = `tcp://127.0.0.1:${await freePort('tcp')}`
       const listen = async (certificate: Certificate) => {
         const peer = scene.pull()
@@ -107,7 +107,7 @@ describe('the settings of a CURVE server', () => {
       assert.equal(await statusAt(second), 400)
     })
 
-    it('are refused if the handler is not a function', async () => {
+    it('throws if the handler is not a function', async () => {
       await assert.rejects(scene.serve({ allow: '*', handler: null as never }), {
         code: 'ERR_INVALID_ARG_TYPE',
       })
@@ -121,7 +121,7 @@ describe('the settings of a CURVE server', () => {
       message: /another open socket with the zapDomain "shop"/,
     }
 
-    it('are refused if they differ, and change nothing', async () => {
+    it("throws and changes nothing if allow or handler differs from the first server's", async () => {
       const { address } = await scene.serve({ allow: [ada] }, shop)
       const second = scene.pull(shop)
       for (const other of [
@@ -134,24 +134,24 @@ describe('the settings of a CURVE server', () => {
       assert.deepEqual(await statuses(address), [200, 400])
     })
 
-    it("are refused if they would remove another server's handler", async () => {
+    it("throws instead of removing another server's handler", async () => {
       await scene.serve({ allow: '*', handler: allowOnly(ada) }, shop)
       await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
     })
 
-    it('are refused if they would restore a key that was removed', async () => {
+    it('throws instead of restoring a key that was removed', async () => {
       const { authenticator } = await scene.serve({ allow: [ada, guest] }, shop)
       authenticator.curve([ada], { domain: 'shop' })
       await assert.rejects(scene.serve({ allow: [ada, guest] }, shop), conflict)
     })
 
-    it('are refused if they would open a server that was set up by its options', async () => {
+    it('throws instead of widening access to a server configured through socket options', async () => {
       new Authenticator({ context: scene.context, curve: [ada] })
       scene.pull({ ...shop, curveServer: true, curveSecretKey: service.secretKey })
       await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
     })
 
-    it('are refused if they would undo a setting of zauth, or the removal of all keys', async () => {
+    it('throws instead of overriding zauth.configureCurve() or authenticator.curve(null)', async () => {
       const { authenticator } = await scene.serve({ allow: '*' }, shop)
       zauth.configureCurve(authenticator.handle, 'shop', [ada.publicKey])
       await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
@@ -159,28 +159,28 @@ describe('the settings of a CURVE server', () => {
       await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
     })
 
-    it('warn if they open a server that had no allowed clients', async () => {
+    it('warns if allow also affects a server that had no allowed clients', async () => {
       scene.pull({ ...shop, curveServer: true, curveSecretKey: service.secretKey })
       await scene.serve({ allow: '*' }, shop)
       await scene.warning(/also applies to another open socket with the zapDomain "shop"/)
     })
 
-    it('are accepted if they list the same clients in another form', async () => {
+    it('accepts an equivalent allow list in a different form', async () => {
       const handler = allowOnly(ada)
       await scene.serve({ allow: [ada, guest], handler }, shop)
       const allow = new Set([guest.publicKey, ada.publicKey]).values()
       assert.deepEqual(await statuses((await scene.serve({ allow, handler }, shop)).address), [200, 400])
     })
 
-    it('may differ once the other socket is closed', async () => {
+    it('accepts different settings once the other server is closed', async () => {
       const { server } = await scene.serve({ allow: [ada], handler: allowOnly(ada) }, shop)
       server.close()
       assert.deepEqual(await statuses((await scene.serve({ allow: [guest] }, shop)).address), [400, 200])
     })
   })
 
-  describe('on the shared authenticator', () => {
-    it('warn once if authenticator.use replaces the handler of several servers', async () => {
+  describe('with the shared authenticator', () => {
+    it('warns once if authenticator.use() replaces the handler of several servers', async () => {
       const { authenticator } = await scene.serve({ allow: '*' })
       authenticator.use(allowOnly(guest)).use(allowOnly(ada))
       assert.deepEqual(await scene.messages(), [])
@@ -192,7 +192,7 @@ describe('the settings of a CURVE server', () => {
       )
     })
 
-    it('warn once if authenticator.curve affects no server', async () => {
+    it('warns once if authenticator.curve() affects no server', async () => {
       const { server, address, authenticator } = await scene.serve({ allow: [guest] })
       authenticator.curve([ada, guest], { domain: server.zapDomain ?? '' })
       authenticator.curve([ada], { domain: 'later' })
@@ -203,7 +203,7 @@ describe('the settings of a CURVE server', () => {
       assert.deepEqual(await statuses(address), [200, 200])
     })
 
-    it('do not warn if authenticator.curve affects a server without a setting of its own', async () => {
+    it('does not warn if authenticator.curve() affects a server without its own allow list', async () => {
       const { authenticator } = await scene.serve({ allow: '*' })
       scene.pull({ curveServer: true, curveSecretKey: service.secretKey })
       authenticator.curve([ada])
@@ -211,13 +211,13 @@ describe('the settings of a CURVE server', () => {
     })
   })
 
-  it('reject all clients once they were removed', async () => {
+  it('rejects all clients after authenticator.curve(null) for its domain', async () => {
     const { server, address, authenticator } = await scene.serve({ allow: '*' })
     authenticator.curve(null, { domain: server.zapDomain ?? '' })
     assert.deepEqual(await statuses(address), [400, 400])
   })
 
-  it('warn of a changed key only if no bind or connect follows', async () => {
+  it('warns about a changed curveSecretKey only if no bind or connect follows', async () => {
     const { server } = await scene.serve({ allow: '*' })
     server.curveSecretKey = guest.secretKey
     const address = await server.bind('tcp://127.0.0.1:*')
@@ -233,7 +233,7 @@ describe('the settings of a CURVE server', () => {
     await scene.warning(/curveSecretKey will not take effect/)
   })
 
-  it('are refused with a clear error for an unawaited promise or a missing file', () => {
+  it('throws a descriptive error for an unawaited promise or a missing file', () => {
     const promise = Promise.resolve(service) as never
     for (const options of [
       { certificate: promise, allow: '*' },

@@ -7,7 +7,7 @@ import { until } from '../helpers/until.ts'
 import { askerOf, receiveReply, sendRequest } from '../zauth/client.ts'
 import { ada, assertGreeted, greet, guest, Scene, service, statusAt } from './scene.ts'
 
-describe('a server that cannot know whether a client is allowed', () => {
+describe('a server whose authentication is temporarily unavailable', () => {
   const folder = freshFolder()
   let scene: Scene
   beforeEach(() => {
@@ -30,7 +30,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     return String(receiveReply(asker)?.[2])
   }
 
-  it('accepts the client once its directory is back, and warns once', async () => {
+  it('warns once about a missing certificate directory, and accepts the client when the directory is restored', async () => {
     const directory = await clientsDirectory()
     const { server, address, authenticator } = await scene.serve({ allow: directory })
     renameSync(directory, `${directory}.old`)
@@ -44,7 +44,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     assert.equal(await statusAt(stranger), 400)
   })
 
-  it('rejects unknown keys only while no certificate is damaged', async () => {
+  it('answers unknown keys with status 300 instead of 400 while a certificate file is truncated', async () => {
     const directory = await clientsDirectory()
     const path = join(directory, 'guest')
     await guest.toPublic().save(path)
@@ -63,7 +63,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     await scene.warning(/README' is not a certificate/)
   })
 
-  it('does not reject while a link has no target, or the directory is a file', async () => {
+  it('answers with status 300 while a link has no target, or the certificate directory is a file', async () => {
     const directory = await clientsDirectory()
     const auth = zauth.new(scene.context.handle)
     zauth.configureCurve(auth, '*', directory)
@@ -90,7 +90,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     assert.equal(statusOf('', 'PLAIN', 'ada', 'wrong'), '400')
   })
 
-  it('accepts a client with C.zauth once its directory exists', async () => {
+  it('accepts a client through C.zauth once the certificate directory exists', async () => {
     const context = scene.context.handle
     const auth = C.zauth_new(context.pointer as never)
     assert.ok(auth)
@@ -133,7 +133,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     assert.equal(scene.warnings.length, 1)
   })
 
-  it('lets a client without a mechanism retry', async () => {
+  it('lets a NULL client retry after status 300', async () => {
     let calls = 0
     new Authenticator({ context: scene.context }).use(() => ({ status: ++calls > 1 ? 200 : 300 }))
     const server = scene.pull({ zapDomain: 'retrying' })
@@ -141,7 +141,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     await assertGreeted(server)
   })
 
-  it('keeps its queue if it connects, even after it was closed', async () => {
+  it('delivers its queued message after status 300 if it is the connecting side, even after close()', async () => {
     const client = scene.pull({ handshakeInterval: 1000 })
     curveClient(client, { serverKey: service.publicKey, certificate: ada })
     const server = scene.push({ linger: 30_000 })
@@ -157,7 +157,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     await assertGreeted(client)
   })
 
-  it('does not permanently reject a client that connects while it closes', async () => {
+  it('answers with status 300 for the domain of a closed server', async () => {
     const { server } = await scene.serve({ allow: '*' })
     const domain = server.zapDomain ?? ''
     server.close()
@@ -167,7 +167,7 @@ describe('a server that cannot know whether a client is allowed', () => {
   })
 
   for (const options of [{}, { zapDomain: 'replaced' }])
-    it(`waits for the keys of the next authenticator, with ${JSON.stringify(options)}`, async () => {
+    it(`accepts the client once a new authenticator has its key, with ${JSON.stringify(options)}`, async () => {
       const { server, address, authenticator } = await scene.serve({ allow: [ada] }, options)
       // `bind` monitors the socket for one iteration. A monitor can make libzmq stall a handshake that finds no
       // authenticator, because sending its event sets errno to EAGAIN
@@ -181,7 +181,7 @@ describe('a server that cannot know whether a client is allowed', () => {
       assert.deepEqual([next.counters.refused, scene.warnings.length], [0, 1])
     })
 
-  it('applies the options of a new authenticator to the first request', () => {
+  it("applies a new authenticator's options to requests that were already queued", () => {
     // Its request waits until the endpoint is bound
     using asker = askerOf(scene.context.handle)
     sendRequest(asker, '1.0', '1', '', '127.0.0.1', '', 'CURVE', ada.publicKeyBytes)
@@ -193,7 +193,7 @@ describe('a server that cannot know whether a client is allowed', () => {
     )
   })
 
-  it('decides after a new zauth has been configured', async () => {
+  it('defers a CURVE request until a new zauth has been configured', async () => {
     using asker = askerOf(scene.context.handle)
     const auth = zauth.new(scene.context.handle)
     sendRequest(asker, '1.0', 'early', '', '127.0.0.1', '', 'CURVE', ada.publicKeyBytes)

@@ -48,7 +48,7 @@ describe('asynchronous sockets under adverse conditions', function () {
     for (const each of children) await kill(each)
   })
 
-  it('receive all that a peer sent before it was killed, in order and once', async () => {
+  it("receive a killed peer's messages in order and without duplicates", async () => {
     const pull = open(new Pull({ receiveTimeout: 20_000 }))
     const address = await pull.bind('tcp://127.0.0.1:*')
     const ledger = new Ledger()
@@ -169,7 +169,7 @@ describe('asynchronous sockets under adverse conditions', function () {
   })
 
   for (const transport of transports) {
-    it(`settle all calls, whenever they are closed, over ${transport}`, async () => {
+    it(`settle all pending calls on close() at any moment, over ${transport}`, async () => {
       for (const moment of upTo(12)) {
         const [one, other] = [open(new Dealer({ linger: 0 })), open(new Dealer({ linger: 0 }))]
         await join(one, other, transport)

@@ -50,7 +50,7 @@ describe('prefetched messages', () => {
       assert.equal(String(await subscriber.receive()), expected)
   })
 
-  it('are filtered by subscriptions that were set as options', async () => {
+  it('are filtered by subscriptions that were set through numeric socket options', async () => {
     const publisher = open(new Publisher())
     const subscriber = open(new NumberedSubscriber({ receiveTimeout: 30_000 }))
     const address = await publisher.bind(freeAddress('inproc'))
@@ -89,7 +89,7 @@ describe('prefetched messages', () => {
     assert.equal(String(await subscriber.receive()), 'news')
   })
 
-  it('are not taken by a manual XPublisher, which subscribes the latest sender', async () => {
+  it('are not used by a manual XPublisher, so subscribe() applies to the last sender', async () => {
     const publisher = open(new Manual())
     const address = await publisher.bind(freeAddress('inproc'))
     const subscribers = ['a', 'b'].map((topic) => {
@@ -112,7 +112,7 @@ describe('prefetched messages', () => {
     assert.deepEqual(warnings, [])
   })
 
-  it('stay intact when the buffer of one is transferred', async () => {
+  it("stay intact when another message's ArrayBuffer is transferred", async () => {
     const [pull, push] = [open(new Pull({ receiveTimeout: 30_000 })), open(new Push())]
     await join(pull, push, 'inproc')
     const { port1, port2 } = new MessageChannel()
@@ -134,10 +134,10 @@ describe('prefetched messages', () => {
   })
 })
 
-describe('calls on a socket that must alternate between send and receive', () => {
+describe('receive calls on a Request or Reply', () => {
   afterEach(closeAll)
 
-  it('wait for their turn when they are queued behind others', async () => {
+  it('stay queued until the previous request has been answered', async () => {
     const [reply, request] = [open(new Reply()), open(new Request())]
     const questions = [reply.receive(), reply.receive()]
     await join(reply, request)
@@ -150,7 +150,7 @@ describe('calls on a socket that must alternate between send and receive', () =>
     }
   })
 
-  it('wait for their turn when they start before the peer has sent', async () => {
+  it("wait for the socket's next send if they are made too early", async () => {
     const [reply, request] = [open(new Reply()), open(new Request())]
     await join(reply, request)
     const answering = async () => {

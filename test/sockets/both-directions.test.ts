@@ -3,7 +3,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { internals } from '../../src/sockets/base/socket.ts'
 import { Dealer } from '../../src/sockets/classes/index.ts'
 
-describe('a socket that waits in both directions', () => {
+describe('a socket with both a pending send and a pending receive', () => {
   it('stays idle until an event occurs', async () => {
     const dealer = new Dealer()
     const { core } = internals(dealer)

@@ -85,7 +85,7 @@ describe('the diagnostics channels of sockets', () => {
     ])
   })
 
-  it('report connects and disconnects, and keep nothing alive', async () => {
+  it('report connects and disconnects without keeping anything alive', async () => {
     const [pull, push] = [new Pull(), new Push({ linger: 0 })]
     const next = async (name: Name) => {
       while (tracesOf(name).length === 0) await turn()
@@ -186,7 +186,7 @@ describe('the diagnostics channels of sockets', () => {
     for (const each of [reply, other, request]) each.close()
   })
 
-  it('report sockets that wrap handles, and their closing by the context', async () => {
+  it('report the creation of a socket from a handle, and its closing when the context is destroyed', async () => {
     const context = zctx.new()
     const pull = Pull.from(zsocket.new(context, zmq.PULL))
     context.destroy()
@@ -236,7 +236,7 @@ describe('the diagnostics channels of sockets', () => {
     assert.equal(tracesOf('czmq:socket:create').length, 4)
   })
 
-  it('let a subscriber use the socket, and close it or its context', async () => {
+  it('let a channel subscriber use the socket, and close the socket or the context', async () => {
     const context = new Context()
     const [one, other] = [new Pair({ context }), new Pair({ context })]
     other.connect(await one.bind('inproc://subscriber'))

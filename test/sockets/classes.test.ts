@@ -36,7 +36,7 @@ const senders = [Dealer, Pair, Publisher, Push, Reply, Request, Router, Stream, 
 
 describe('socket classes', () => {
   for (const Class of Object.values(classes)) {
-    it(`${Class.name} has the methods that its type can use, and no others`, () => {
+    it(`${Class.name} has only the methods that its socket type supports`, () => {
       using socket = new Class()
       for (const name of [
         'receive',
@@ -107,7 +107,7 @@ describe('Push and Pull', () => {
 })
 
 describe('Request and Reply', () => {
-  it('take turns', async () => {
+  it('must alternate between send and receive', async () => {
     using request = new Request()
     using reply = new Reply()
     await join(reply, request)
@@ -120,7 +120,7 @@ describe('Request and Reply', () => {
     }
   })
 
-  it('serves many requests at once in order', async () => {
+  it('match each reply to its request with many concurrent clients', async () => {
     using reply = new Reply()
     const endpoint = await reply.bind(address)
     const requests = Array.from({ length: 20 }, () => new Request())
@@ -173,7 +173,7 @@ describe('Subscriber', () => {
     assert.deepEqual(texts(requests.flat()), ['\x01a', '\x01b', '\x00a'])
   })
 
-  it('changes nothing when one of the prefixes is refused', async () => {
+  it('subscribes to no prefix if any prefix is invalid', async () => {
     using publisher = new XPublisher()
     using subscriber = new Subscriber()
     for (const bad of [1, null, undefined, {}, Symbol('x'), new Proxy(Buffer.from('a'), {})]) {
@@ -188,7 +188,7 @@ describe('Subscriber', () => {
     assert.deepEqual(texts(await publisher.receive(wait)), ['\x01b'])
   })
 
-  it('cannot subscribe when it is closed', () => {
+  it('throws EBADF from subscribe() and unsubscribe() after close()', () => {
     const subscriber = new Subscriber()
     subscriber.close()
     assert.throws(() => subscriber.subscribe('a'), { code: 'EBADF' })
@@ -247,10 +247,11 @@ describe('XPublisher and XSubscriber', () => {
     return seen.filter((each) => each.endsWith('a'))
   }
 
-  it('see each subscription once', async () => assert.deepEqual(await requestsAfter(null), ['\x01a']))
-  it('see duplicate subscriptions with allSubs', async () =>
+  it('report a duplicate subscription only once by default', async () =>
+    assert.deepEqual(await requestsAfter(null), ['\x01a']))
+  it('report duplicate subscriptions with verbosity allSubs', async () =>
     assert.deepEqual(await requestsAfter('allSubs'), ['\x01a', '\x01a']))
-  it('see duplicate subscriptions and unsubscriptions with allSubsUnsubs', async () =>
+  it('report duplicate subscriptions and unsubscriptions with verbosity allSubsUnsubs', async () =>
     assert.deepEqual(await requestsAfter('allSubsUnsubs'), ['\x01a', '\x01a', '\x00a']))
 
   it('let the program subscribe peers in manual mode', async () => {
@@ -268,13 +269,13 @@ describe('XPublisher and XSubscriber', () => {
     assert.deepEqual(texts(await subscriber.receive(wait)), ['b'])
   })
 
-  it('cannot be subscribed by the program unless manual is set', () => {
+  it('throw EINVAL from XPublisher.subscribe() unless manual is set', () => {
     using publisher = new XPublisher()
     for (const change of ['subscribe', 'unsubscribe'] as const)
       assert.throws(() => publisher[change]('a'), { code: 'EINVAL', message: /manual/ })
   })
 
-  it('deliver what an XSubscriber has sent before it was closed, but do not wait for its subscriptions', async () => {
+  it('linger on close for messages that an XSubscriber has sent, but not for subscriptions', async () => {
     using publisher = new XPublisher()
     const endpoint = await publisher.bind(address)
     await publisher.unbind(endpoint)
@@ -339,7 +340,7 @@ describe('Router', () => {
     ['text', 'peer'],
     ['bytes', Buffer.from([7, 0, 7])],
   ] as const) {
-    it(`sets the routing id of the peer that it connects to, given ${title}`, async () => {
+    it(`assigns a routing id to the peer in connect(), given ${title}`, async () => {
       using router = new Router({ mandatory: true, linger: 0 })
       using dealer = new Dealer()
       router.connect(await dealer.bind(address), { routingId })
@@ -378,7 +379,7 @@ for (const Class of [Router, Stream]) {
       socket.connect(absentPeer(), { routingId: 'peer' })
     })
 
-    it('needs an open socket', () => {
+    it('throws EBADF after close()', () => {
       const socket = new Class()
       socket.close()
       assert.throws(() => socket.connect(absentPeer(), { routingId: 'peer' }), { code: 'EBADF' })
@@ -435,7 +436,7 @@ describe('subscriptions', () => {
   })
 })
 
-describe('options that change what a class does', () => {
+describe('the socket option', () => {
   it('conflate keeps the last message only', async () => {
     using pull = new Pull({ conflate: true })
     using push = new Push({ conflate: true })
@@ -459,14 +460,14 @@ describe('options that change what a class does', () => {
     assert.deepEqual(texts(await request.receive(wait)), ['re: two'])
   })
 
-  it('probeRouter introduces a Dealer to a Router', async () => {
+  it('probeRouter makes a Dealer send an empty message on connect', async () => {
     using router = new Router()
     using dealer = new Dealer({ routingId: 'me', probeRouter: true })
     await join(router, dealer)
     assert.deepEqual(texts(await router.receive(wait)), ['me', ''])
   })
 
-  it('a small receiveHighWaterMark stops the sender', async () => {
+  it('receiveHighWaterMark limits how many messages the sender can queue', async () => {
     using pull = new Pull({ receiveHighWaterMark: 2 })
     using push = new Push({ sendHighWaterMark: 2, linger: 0 })
     await pull.bind('inproc://high-water')
@@ -476,7 +477,7 @@ describe('options that change what a class does', () => {
     assert.equal(sent, 4)
   })
 
-  it('invertMatching sends the messages that do not match', async () => {
+  it('invertMatching delivers only messages that match no subscription', async () => {
     using publisher = new XPublisher({ invertMatching: true })
     using subscriber = new Subscriber({ invertMatching: true })
     subscriber.subscribe('a')

@@ -4,9 +4,9 @@ import { itIf } from '../helpers/skip.ts'
 import { hasAddon } from '../helpers/tools.ts'
 import { WITH_AND_WITHOUT_ADDON } from './ends.ts'
 
-describe('the closing order', () => {
+describe('closing sockets, monitors and workers in any order', () => {
   for (const [name, env] of WITH_AND_WITHOUT_ADDON) {
-    it(`of sockets, monitors and workers stalls no other socket, and leaks no observed socket (${name})`, async () => {
+    it(`neither stalls other sockets nor leaks a monitored socket (${name})`, async () => {
       const { code, stdout, stderr } = await runChild('test/sockets/children/closing-order.ts', {
         env,
         execArgv: ['--expose-gc'],

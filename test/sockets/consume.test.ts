@@ -21,7 +21,7 @@ async function consumeMessages(pull: Pull, count: number): Promise<string[]> {
 describe('consume', () => {
   afterEach(closeAll)
 
-  it('delivers earlier and later messages in order, until the socket is closed', async () => {
+  it('delivers queued and new messages in order until the socket is closed', async () => {
     const [pull, push] = await pipeline()
     await push.send('0')
     await pull.receive()
@@ -49,7 +49,7 @@ describe('consume', () => {
       await serving
     })
 
-  it('misses no message that arrives during its callback, and is not re-entered', async () => {
+  it('delivers a message that arrives during the callback, without re-entering the callback', async () => {
     const [pull, push] = await pipeline()
     await push.send('first')
     const seen: string[] = []
@@ -65,7 +65,7 @@ describe('consume', () => {
     assert.deepEqual(seen, ['first', 'end', 'next'])
   })
 
-  it('waits until a Reply has replied, synchronously or later', async () => {
+  it('on a Reply delivers the next request only after the reply is sent', async () => {
     const [server, client] = [open(new Reply()), open(new Request())]
     await join(server, client)
     let count = 0
@@ -79,7 +79,7 @@ describe('consume', () => {
     }
   })
 
-  it('rejects when its callback throws, and leaves the remaining messages to receive', async () => {
+  it('rejects if the callback throws, and leaves later messages for receive()', async () => {
     const [pull, push] = await pipeline()
     const mistake = new Error('a mistake')
     const consuming = pull.consume(() => {
@@ -91,7 +91,7 @@ describe('consume', () => {
     assert.equal(String(await pull.receive()), 'second')
   })
 
-  it('stops when its callback sends out of turn or closes the socket', async () => {
+  it('stops if the callback causes EFSM or closes the socket', async () => {
     const [server, client] = [open(new Reply()), open(new Request())]
     await join(server, client)
     const answering = server.consume(([question = []]) => {
@@ -137,7 +137,7 @@ describe('consume', () => {
     assert.ok(beats > 5, `${beats} beats`)
   })
 
-  it('refuses a non-function, a timeout and a closed socket', async () => {
+  it('refuses a non-function callback, a timeout option and a closed socket', async () => {
     const pull = open(new Pull())
     assert.equal(await codeOf(pull.consume('x' as never)), 'ERR_INVALID_ARG_TYPE')
     assert.equal(await codeOf(pull.consume(() => {}, { timeout: 1 } as never)), 'ERR_INVALID_ARG_VALUE')

@@ -90,7 +90,7 @@ describe('Datagram', () => {
     await sendUntilReceived(left, 'hello', () => right.send([address, data]))
   })
 
-  it('owns its port as soon as bind resolves', async () => {
+  it('holds its port as soon as bind() resolves', async () => {
     const other = open(new Datagram())
     for (const _ of upTo(20)) {
       const datagram = new Datagram()
@@ -151,7 +151,7 @@ describe('Datagram', () => {
     await sendUntilPeerReceives(peer, 'now', () => datagram.send([address, 'now']))
   })
 
-  it('refuses messages that are not an address and data', async () => {
+  it('refuses a message that is not an [address, data] pair', async () => {
     const datagram = open(new Datagram())
     await datagram.bind('udp://127.0.0.1:*')
     for (const message of ['x', null, 5, new Uint8Array(3)])
@@ -223,7 +223,7 @@ describe('Datagram', () => {
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: '1\n', stderr: '' })
   })
 
-  it('refuses uses on which libzmq would abort', () => {
+  it('refuses operations that would abort libzmq', () => {
     const datagram = open(new Datagram())
     assert.throws(() => datagram.handle, { code: 'ENOTSUP' })
     assert.throws(() => new Forwarder(datagram, open(new Push())), { code: 'ERR_INVALID_ARG_TYPE' })

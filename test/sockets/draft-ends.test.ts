@@ -24,7 +24,7 @@ import { closeAll, codeOf, join, open } from './ends.ts'
 const { Channel, Client, Dish, Gather, Peer, Radio, Server } = draft
 const BACKENDS = ['addon', 'poll'] as const
 
-describe('edge cases of draft sockets', () => {
+describe('draft sockets:', () => {
   before(function () {
     if (!capability.draft) skipWithout(this, 'draft sockets in libzmq')
   })
@@ -49,7 +49,7 @@ describe('edge cases of draft sockets', () => {
         assert.throws(() => socket.tryReceive(), { code: 'EBADF' })
       })
 
-      it('receives with a timeout or a signal', async () => {
+      it('rejects receive() on timeout or abort', async () => {
         const socket = open(new Class())
         await socket.bind('tcp://127.0.0.1:*')
         assert.equal(await codeOf(socket.receive({ timeout: 0 })), 'EAGAIN')
@@ -76,7 +76,7 @@ describe('edge cases of draft sockets', () => {
     assert.equal(await codeOf(message.send(radio as never)), 'ERR_INVALID_ARG_TYPE')
   })
 
-  it('a proxy forwards between types that have only frames', async () => {
+  it('a proxy forwards between socket types without routing ids or groups', async () => {
     const proxy = new Forwarder(open(new Gather()), open(new draft.Scatter()))
     const [scatter, gather] = [open(new draft.Scatter()), open(new Gather())]
     scatter.connect(await proxy.frontEnd.bind('tcp://127.0.0.1:*'))
@@ -91,7 +91,7 @@ describe('edge cases of draft sockets', () => {
   for (const way of BACKENDS) {
     const env = { CZMQ_EVENT_LOOP: way }
 
-    it(`uses no CPU time while idle (${way})`, async () => {
+    it(`idle sockets use no CPU time (${way})`, async () => {
       const { stdout } = await runCode(
         `import { Client, Server } from '$src/index.ts'
         const [server, client] = [new Server(), new Client()]
@@ -150,7 +150,7 @@ describe('edge cases of draft sockets', () => {
       assert.deepEqual(outcome, { code: 3, signal: null, stdout: '', stderr: '' })
     })
 
-    it(`a worker can be terminated while they receive, and leaks nothing (${way})`, async () => {
+    it(`terminating a worker during a receive leaks nothing (${way})`, async () => {
       const outcome = await runChild('test/sockets/children/draft-worker.ts', { env })
       assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'true\n', stderr: '' })
     })
@@ -206,7 +206,7 @@ describe('edge cases of draft sockets', () => {
     assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'hello\n', stderr: '' })
   })
 
-  it('a dropped connection does not disturb the others', async () => {
+  it('an invalid connection to a Server does not affect its clients', async () => {
     const server = open(new Server())
     const address = await server.bind('tcp://127.0.0.1:*')
     const stranger = dial(Number(address.split(':').at(-1)), '127.0.0.1')
@@ -220,7 +220,7 @@ describe('edge cases of draft sockets', () => {
     assert.equal(String((await server.receive())[0]), 'hello')
   })
 
-  it('a Client that connects first waits for its Server', async () => {
+  it('a Client queues messages until its Server binds', async () => {
     const port = await freePort('tcp')
     const [server, client] = [open(new Server()), open(new Client({ reconnectInterval: 10 }))]
     client.connect(`tcp://127.0.0.1:${port}`)
@@ -229,7 +229,7 @@ describe('edge cases of draft sockets', () => {
     assert.equal(String((await server.receive())[0]), 'early')
   })
 
-  it('a Peer refuses to connect with immediate, because it cannot return a routing id', () => {
+  it('Peer.connect() throws ENOTSUP if immediate is set', () => {
     const peer = open(new Peer({ immediate: true }))
     assert.throws(() => peer.connect('tcp://127.0.0.1:9'), { code: 'ENOTSUP' })
     assert.throws(() => open(new Peer()).connect('nonsense'), { code: 'ERR_INVALID_ARG_VALUE' })

@@ -34,7 +34,7 @@ describe('draft sockets', () => {
 
   if (!capability.draft) {
     for (const [name, Class] of Object.entries(draft)) {
-      it(`${name} reports that the library lacks it`, () => {
+      it(`${name} throws ERR_CZMQ_SYMBOL if libzmq has no draft API`, () => {
         assert.throws(() => new Class(), {
           name: 'CzmqError',
           code: 'ERR_CZMQ_SYMBOL',
@@ -117,7 +117,7 @@ describe('draft sockets', () => {
     assert.equal(left.trySend('room again'), true)
   })
 
-  it('a Radio with noDrop waits for its Dish', async () => {
+  it('a Radio with noDrop waits at the high-water mark instead of dropping messages', async () => {
     const radio = open(new Radio({ noDrop: true, sendHighWaterMark: 2 }))
     const dish = open(new Dish({ receiveHighWaterMark: 2 }))
     dish.join('all')
@@ -151,7 +151,7 @@ describe('draft sockets', () => {
     assert.equal(await codeOf(server.send('hello', { routingId })), 'EHOSTUNREACH')
   })
 
-  it('a Dish leaves a group', async () => {
+  it('a Dish receives nothing from a group after leave()', async () => {
     const [radio, dish] = await connectRadioAndDish('tcp', ['one', 'two'])
     for (const group of ['one', 'one', 'two', 'one', 'two']) await radio.send(`for ${group}`, { group })
     // This also prefetches later messages
@@ -169,7 +169,7 @@ describe('draft sockets', () => {
     assert.throws(() => dish.join('two'), { code: 'EINVAL' })
   })
 
-  it('support every way of receiving', async () => {
+  it('support every receive method', async () => {
     const server = open(new Server())
     const client = open(new Client())
     await join(server, client)

@@ -188,7 +188,7 @@ for (const backend of EVENT_LOOPS) {
       })
     }
 
-    it('warns after half a second that messages linger, and waits', async () => {
+    it('warns about lingering messages after half a second, and keeps waiting', async () => {
       let warned = ''
       const outcome = await run(backend, 'a message that lingers for ever', natural, 'the main thread', {
         onOutput: (_, child) => {
@@ -206,7 +206,7 @@ for (const backend of EVENT_LOOPS) {
       ['process.exit(3)', backend === 'addon' ? 'SIGTERM' : 'SIGINT'],
       ['push.close()', 'SIGHUP'],
     ] as const) {
-      it(`is forced by ${signal} while messages linger after ${end}, even with a listener`, async () => {
+      it(`is forced by ${signal} while messages linger after ${end}, even with a signal listener`, async () => {
         const code = `import { Push } from '$src/index.ts'
           process.on('${signal}', () => process.exit(0))
           // After a failure, the default linger would end the wait by itself

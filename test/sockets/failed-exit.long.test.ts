@@ -153,9 +153,9 @@ const AS_INIT = ['--user', '--map-root-user', '--pid', '--kill-child']
 
 if (process.platform === 'linux') {
   const canUnshare = spawnSync('unshare', [...AS_INIT, 'true']).status === 0
-  describeWith('PID namespace', canUnshare, 'process exit as PID 1', () => {
+  describeWith('PID namespace', canUnshare, 'a process with PID 1', () => {
     for (const exitCode of [0, 1]) {
-      it(`with code ${exitCode} is ended by SIGTERM`, async () => {
+      it(`can be ended by SIGTERM while messages linger after process.exit(${exitCode})`, async () => {
         const code = program(`${PRELUDE}\nqueue({ linger: -1 }); process.exit(${exitCode})`)
         const parent = spawn('unshare', [...AS_INIT, process.execPath, '--input-type=module', '--eval', code])
         try {

@@ -9,11 +9,11 @@ async function pipeline(transport: Transport): Promise<[Push, Pull]> {
   return [push, pull]
 }
 
-describe('the memory of frames', () => {
+describe('frame memory', () => {
   afterEach(closeAll)
 
   for (const transport of ['tcp', 'inproc'] as const) {
-    it(`is not reused while a large frame is queued or kept, over ${transport}`, async () => {
+    it(`is not reused while a large frame is queued or referenced, over ${transport}`, async () => {
       const [push, pull] = await pipeline(transport)
       const sizeOf = (index: number) => (index % 3 === 0 ? 70_000 : 2 ** 20)
       const expected = (index: number) => Buffer.alloc(sizeOf(index), index)
@@ -34,14 +34,14 @@ describe('the memory of frames', () => {
     })
   }
 
-  it('is available for large frames up to the high-water mark, even if none is sent', () => {
+  it('suffices to queue large frames up to the high-water mark without a peer', () => {
     const push = open(new Push({ sendHighWaterMark: 40 }))
     push.connect(absentPeer())
     const frame = Buffer.alloc(2 ** 20)
     assert.equal(upTo(50).filter(() => push.trySend(frame)).length, 40)
   })
 
-  it('is shared by quiet sockets, but not with a busy one', async () => {
+  it('is shared between low-traffic sockets, but not with a busy socket', async () => {
     const [busyPush, busyPull] = await pipeline('inproc')
     const kept: Buffer[] = []
     for (const index of upTo(20)) {
@@ -55,7 +55,7 @@ describe('the memory of frames', () => {
     assert.ok(new Set(kept.map((frame) => frame.buffer)).size <= 4)
   })
 
-  it('holds messages of any number of frames, of every kind', async () => {
+  it('holds messages with any number of text, binary, empty and large frames', async () => {
     const [push, pull] = await pipeline('inproc')
     const kinds = ['é', Buffer.from('bytes'), '', Buffer.alloc(70_000, 'x')]
     for (const count of upTo(12)) {

@@ -27,7 +27,7 @@ function secure(server: Pull, client: Push): void {
   Object.assign(client, { curveServerKey: publicKey, curvePublicKey: publicKey, curveSecretKey: secretKey })
 }
 
-describe('frames of about the size of a batch, and larger ones,', () => {
+describe('frames near or above the batch size', () => {
   let push: Push
   let pull: Pull
 
@@ -39,7 +39,7 @@ describe('frames of about the size of a batch, and larger ones,', () => {
   afterEach(closeAll)
 
   for (const transport of ['tcp', 'ipc'] as const) {
-    it(`arrive unchanged in a flood over ${transport}`, async () => {
+    it(`arrive unchanged when sent in bulk over ${transport}`, async () => {
       await join(pull, push, transport)
       await Promise.all([push.sendMany(MESSAGES), expectMessages(pull, MESSAGES)])
     })
@@ -50,7 +50,7 @@ describe('frames of about the size of a batch, and larger ones,', () => {
     })
   }
 
-  it('arrive as UTF-8 if they are strings, also after waiting for a peer', async () => {
+  it('arrive as UTF-8 if they are strings that were queued before a peer connected', async () => {
     // From 64 KiB on, a string is encoded into a block of the pool
     const texts = [65_535, 65_536, 131_072].flatMap((size) =>
       ['x', '\0', '€', '😀', '\ud800'].map((last) => 'a'.repeat(size - Buffer.byteLength(last)) + last),

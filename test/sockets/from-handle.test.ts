@@ -46,28 +46,28 @@ describe('Socket.from', () => {
     assert.ok(Push.from(pusher) instanceof Push)
   })
 
-  it('receives and sends on the event loop', async () => {
+  it('returns a socket that sends and receives asynchronously', async () => {
     const pull = Pull.from(puller)
     const message = pull.receive()
     await Push.from(pusher).send(['a', 'b'])
     assert.deepEqual((await message).map(String), ['a', 'b'])
   })
 
-  it('returns the same object as long as it is open', () => {
+  it('returns the same socket for a handle until that socket is closed', () => {
     const pull = Pull.from(puller)
     assert.equal(Socket.from(puller), pull)
     pull.close()
     assert.notEqual(Socket.from(puller), pull)
   })
 
-  it('returns a socket that the namespaces refuse, with an error that points to its handle property', () => {
+  it('returns a socket that namespace functions refuse with a hint to pass socket.handle', () => {
     using push = new Push()
     const message = /pass the handle property of this object\. Received an instance of Push/
     assert.throws(() => zstr.send(push as never, 'text'), { code: 'ERR_INVALID_ARG_TYPE', message })
     assert.throws(() => zsocket.bind(push as never, 'inproc://a'), { code: 'ERR_INVALID_ARG_TYPE', message })
   })
 
-  it('leaves the handle open on close, and rejects pending calls', async () => {
+  it('returns a socket whose close() rejects pending calls and leaves the handle open', async () => {
     const pull = Pull.from(puller)
     const waiting = pull.receive()
     pull.close()
@@ -79,7 +79,7 @@ describe('Socket.from', () => {
     assert.equal(zstr.recv(puller), 'still here')
   })
 
-  it('is closed when the handle is destroyed', async () => {
+  it('returns a socket that closes when the handle is destroyed', async () => {
     const pull = Pull.from(puller)
     const waiting = pull.receive()
     puller.destroy()
@@ -88,7 +88,7 @@ describe('Socket.from', () => {
     assert.equal(pull.handle, puller)
   })
 
-  it('does not prefetch messages', async () => {
+  it('returns a socket that does not prefetch messages', async () => {
     for (const each of ['1', '2', '3']) zstr.send(pusher, each)
     const pull = Pull.from(puller)
     assert.equal(String(await pull.receive()), '1')
@@ -96,18 +96,18 @@ describe('Socket.from', () => {
     assert.equal(String(pull.tryReceive()), '3')
   })
 
-  it('honours the timeouts of the handle', async () => {
+  it("returns a socket that honours the handle's timeouts", async () => {
     zsocket.setRcvtimeo(puller, 1)
     await assert.rejects(Pull.from(puller).receive(), { code: 'EAGAIN' })
   })
 
-  it('belongs to the context of the handle', () => {
+  it("returns a socket in the handle's context", () => {
     const { context } = Pull.from(puller)
     assert.equal(context.handle, home)
     assert.equal(Push.from(pusher).context, context)
   })
 
-  it('reports the events of the handle', async () => {
+  it("returns a socket that reports the handle's events", async () => {
     const pull = Pull.from(puller)
     const event = pull.events.receive()
     const port = zsocket.bind(puller, 'tcp://127.0.0.1:0')
@@ -136,7 +136,7 @@ describe('Socket.from', () => {
     wrapped.destroy()
   })
 
-  it('throws typed errors, whatever it is given', () => {
+  it('throws an error with a code for every invalid argument', () => {
     const hostile = [undefined, null, 0, 1n, 'x', Symbol('x'), {}, [], home, new Proxy(puller, {})]
     for (const each of hostile) {
       assert.throws(() => Reflect.apply(Socket.from, Socket, [each]), { code: 'ERR_INVALID_ARG_TYPE' })
@@ -167,12 +167,12 @@ describe('the handle of an asynchronous socket', () => {
     assert.equal(pull.handle.destroyed, true)
   })
 
-  it('can be used by the namespaces', async () => {
+  it('can be passed to namespace functions', async () => {
     zstr.send(push.handle, 'question')
     assert.equal(zstr.recv(pull.handle), 'question')
   })
 
-  it('can set a descriptor to bind to, and refuses one on which libzmq would abort', async () => {
+  it('accepts a descriptor to bind to (useFd), and an invalid one makes bind() reject with EBADF', async () => {
     using other = new Pull()
     zsocket.setUseFd(other.handle, 999_999)
     await assert.rejects(other.bind('tcp://127.0.0.1:*'), { name: 'CzmqError', code: 'EBADF' })
@@ -189,7 +189,7 @@ describe('the handle of an asynchronous socket', () => {
     assert.equal(zstr.recv(pull.handle), '4')
   })
 
-  it('never leaves a message partly received', async () => {
+  it('never exposes a partly prefetched message', async () => {
     const left = new Pair()
     const right = new Pair()
     right.connect(await left.bind('inproc://half'))
@@ -207,7 +207,7 @@ describe('the handle of an asynchronous socket', () => {
     right.close()
   })
 
-  it('does not make a pending receive miss its wake-up', async () => {
+  it('can be polled without stalling a pending receive()', async () => {
     const left = new Pair()
     const right = new Pair()
     right.connect(await left.bind('inproc://missed'))
@@ -245,7 +245,7 @@ describe('Context.socket', () => {
     })
   })
 
-  it('throws typed errors, whatever it is given', () => {
+  it('throws ERR_CZMQ_SOCKET_TYPE for every invalid type', () => {
     for (const each of [undefined, null, -1, 99, 1.5, '8', 8n, Symbol('x'), {}, Number.NaN]) {
       assert.throws(() => Reflect.apply(context.socket, context, [each]), { code: 'ERR_CZMQ_SOCKET_TYPE' })
     }

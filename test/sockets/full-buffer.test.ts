@@ -73,7 +73,7 @@ async function readUntil(peer: Socket, text: string): Promise<void> {
   assert.fail(`the connection ended without ${text}`)
 }
 
-describe("a connection over ipc that fills the system's buffer", () => {
+describe('a connection over ipc with a full kernel buffer', () => {
   const folder = freshFolder()
 
   beforeEach(() => {
@@ -81,7 +81,7 @@ describe("a connection over ipc that fills the system's buffer", () => {
   })
   afterEach(() => context.close())
 
-  it('delivers the last frame of a closed socket whole', async () => {
+  it('delivers the whole last frame after the socket is closed', async () => {
     for (let size = 180_000; size < 280_000; size += 4000) {
       const frame = Buffer.alloc(size, 'x')
       const [socket, peer] = await connectRawPeer(joinPath(folder(), String(size)))

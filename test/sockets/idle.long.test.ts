@@ -16,7 +16,7 @@ async function runScenario(scenario: string, backend: string, place = 'main'): P
 }
 
 for (const backend of EVENT_LOOPS) {
-  describe(`a socket on which no call waits (${backend})`, () => {
+  describe(`a socket without pending calls (${backend})`, () => {
     for (const place of ['main', 'worker'])
       it(`sends its subscriptions to a publisher that connects (${place})`, async () => {
         assert.equal(await runScenario('a new publisher', backend, place), '\x01news')
@@ -26,7 +26,7 @@ for (const backend of EVENT_LOOPS) {
       assert.equal(await runScenario('a restarted publisher', backend), '\x01news')
     })
 
-    it('notices that a peer has disconnected, so that its routing id can be reused', async () => {
+    it('frees the routing id of a disconnected peer for reuse', async () => {
       assert.equal(await runScenario('a restarted client with a name', backend), 'ada,before ada,after')
     })
 

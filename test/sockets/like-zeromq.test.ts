@@ -77,8 +77,8 @@ describe('compatibility with zeromq.js', () => {
     })
   })
 
-  describe('events that are first read in the same event loop iteration as the call', () => {
-    it('include connect and accept, but not a bind that has returned', async () => {
+  describe('events first accessed in the same event loop iteration as bind() or connect()', () => {
+    it('include connect and accept, but not a bind that has already resolved', async () => {
       using server = new Pull()
       using client = new Push({ linger: 0 })
       client.connect(await server.bind('tcp://127.0.0.1:*'))
@@ -164,7 +164,7 @@ describe('compatibility with zeromq.js', () => {
     assert.equal((await runCode(program, { execArgv: ['--expose-gc'] })).stdout, 'true\n')
   })
 
-  it('a topic of 246 to 255 bytes works, or is refused', async () => {
+  it('a topic of 246 to 255 bytes is delivered, or refused with ENOTSUP if libzmq would lose it', async () => {
     using publisher = new Publisher({ linger: 0 })
     using subscriber = new Subscriber({ linger: 0 })
     using raw = new XSubscriber()
@@ -184,7 +184,7 @@ describe('compatibility with zeromq.js', () => {
     }
   })
 
-  it('a SOCKS proxy that refuses does not abort the process', async () => {
+  it('a SOCKS proxy that drops the connection does not abort the process', async () => {
     const proxy = createServer((connection) => connection.destroy()).listen(0, '127.0.0.1')
     await once(proxy, 'listening')
     const { port } = proxy.address() as { port: number }

@@ -64,7 +64,7 @@ describe('Loop', () => {
     assert.equal(calls, 3)
   })
 
-  it('calls a timer the given number of times, and resolves when nothing is left', async () => {
+  it('calls a timer the given number of times, and then resolves run()', async () => {
     let calls = 0
     const start = performance.now()
     loop.timer(5, 3, () => {
@@ -75,7 +75,7 @@ describe('Loop', () => {
     assert.ok(performance.now() - start >= 13)
   })
 
-  it('repeats a timer with a count of 0 until it is ended', async () => {
+  it('repeats a timer with a count of 0 until timer.end() is called', async () => {
     let calls = 0
     loop.timer(0, 0, (timer) => {
       if (++calls === 20) timer.end()
@@ -103,7 +103,7 @@ describe('Loop', () => {
     await loop.run({ timeout: 30_000 })
   })
 
-  it('removes a reader when its socket is closed', async () => {
+  it("removes a reader when the reader's socket is closed", async () => {
     loop.reader(right, () => undefined)
     const done = loop.run({ timeout: 30_000 })
     await turn()
@@ -145,7 +145,7 @@ describe('Loop', () => {
     await done
   })
 
-  it("raises a handler's error after the run as an uncaught exception", async () => {
+  it('reports a handler that rejects after run() has resolved as an uncaught exception', async () => {
     const listeners = process.listeners('uncaughtException')
     process.removeAllListeners('uncaughtException')
     const uncaught = once(process, 'uncaughtException')
@@ -160,11 +160,11 @@ describe('Loop', () => {
     assert.match(String(error), /late/)
   })
 
-  it('ends at once when there is nothing to do', async () => {
+  it('resolves run() at once without readers or timers', async () => {
     await loop.run()
   })
 
-  it('throws typed errors, whatever it is given', async () => {
+  it('throws an error with a code for every invalid argument', async () => {
     using push = new Push()
     const nothing = () => undefined
     for (const each of [undefined, null, 1, {}, push, right.handle, new Proxy(right, {})])

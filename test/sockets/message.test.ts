@@ -141,7 +141,7 @@ describe('Message', () => {
   })
 })
 
-describe('a Message between sockets', () => {
+describe('a Message that is sent or received', () => {
   let push: Push
   let pull: Pull
 
@@ -198,7 +198,7 @@ describe('a Message between sockets', () => {
     )
   })
 
-  it('has metadata even if the socket was first checked for a message', async () => {
+  it('has metadata even if the socket was polled before Message.recv()', async () => {
     const [own, ada] = [Certificate.generate(), Certificate.generate()]
     using context = new Context()
     using router = new Router({ context, linger: 0 })
@@ -218,7 +218,7 @@ describe('a Message between sockets', () => {
     }
   })
 
-  it('is received in order with other calls', async () => {
+  it('is received in call order when Message.recv() and receive() are mixed', async () => {
     const first = pull.receive()
     const second = Message.recv(pull)
     const third = pull.receive()
@@ -242,7 +242,7 @@ describe('a Message between sockets', () => {
     }
   })
 
-  it('stops waiting on abort, timeout and close', async () => {
+  it('rejects Message.recv() on abort, timeout and close', async () => {
     const controller = new AbortController()
     const aborted = Message.recv(pull, { signal: controller.signal })
     const late = Message.recv(pull, { timeout: 1 })
@@ -255,7 +255,7 @@ describe('a Message between sockets', () => {
     await assert.rejects(Message.recv(pull), { code: 'EBADF' })
   })
 
-  it('refuses values that are not suitable sockets', async () => {
+  it('refuses an invalid socket in send() and recv()', async () => {
     using message = new Message()
     for (const each of [undefined, null, 1, {}, pull.handle, new Proxy(pull, {})]) {
       await assert.rejects(async () => await Reflect.apply(Message.recv, Message, [each]), {

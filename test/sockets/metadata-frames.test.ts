@@ -6,7 +6,7 @@ import { closeAll, join, nextIteration, open, upTo } from './ends.ts'
 describe('the option metadataFrames', () => {
   afterEach(closeAll)
 
-  it('names the sender of each message', async () => {
+  it("appends the sender's User-Id and Peer-Address to each message", async () => {
     using context = new Context({ blocky: false })
     const certificate = Certificate.generate()
     const router = open(new Router({ context, metadataFrames: ['User-Id', 'Peer-Address', 'Missing'] }))
@@ -35,7 +35,7 @@ describe('the option metadataFrames', () => {
     [4090, 1],
     [70_000, 2],
   ] as const)
-    it(`appends to every message of a backlog: ${parts} × ${size} B`, async () => {
+    it(`appends frames to every queued message: ${parts} × ${size} B`, async () => {
       const names = ['Socket-Type', 'Missing', 'Socket-Type', 'Peer-Address']
       const [router, dealer] = [open(new Router({ metadataFrames: names })), open(new Dealer())]
       await join(router, dealer)
@@ -57,7 +57,7 @@ describe('the option metadataFrames', () => {
     assert.deepEqual((await router.receive()).slice(1).map(String), ['text', ''])
   })
 
-  it('keeps the bytes of a value, and is skipped by receiveJson', async () => {
+  it('preserves binary values, and does not affect receiveJson()', async () => {
     const routingId = Buffer.from([0x41, 0xff, 0x42])
     const [router, dealer] = [
       open(new Router({ metadataFrames: ['Identity'] })),
@@ -69,7 +69,7 @@ describe('the option metadataFrames', () => {
     assert.deepEqual(await router.receiveJson(), { second: true })
   })
 
-  it('is refused where only some messages would get the frames', async () => {
+  it('is refused by Proxy.run() and Message.recv()', async () => {
     const router = open(new Router({ metadataFrames: ['User-Id'] }))
     const refusal = { code: 'ERR_INVALID_ARG_VALUE', message: /metadataFrames/ }
     const dealer = open(new Dealer())

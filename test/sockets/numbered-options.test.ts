@@ -40,10 +40,10 @@ function asNumbered(socket: object): Numbered {
   return socket as Numbered
 }
 
-describe('options by number', () => {
+describe('numeric socket option accessors', () => {
   afterEach(closeAll)
 
-  it('can back the properties of a subclass, including constructor options', () => {
+  it('can implement the properties and constructor options of a subclass', () => {
     const options: SocketOptions<Dealer> = { sendHighWaterMark: 456 }
     const dealer = open(new MyDealer(options))
     assert.equal(dealer.sendHighWaterMark, 456)
@@ -70,7 +70,7 @@ describe('options by number', () => {
     )
   })
 
-  it('have the same effect as their properties', async () => {
+  it('have the same effect as the named properties', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]
     asNumbered(pull).setInt32Option(zmq.RCVTIMEO, 1)
     asNumbered(pull).setBoolOption(zmq.CONFLATE, true)
@@ -83,14 +83,14 @@ describe('options by number', () => {
     assert.equal(push.sendHighWaterMark, isPatched ? 1 : 1000)
   })
 
-  it('can subscribe', async () => {
+  it('can subscribe with ZMQ_SUBSCRIBE', async () => {
     const [publisher, subscriber] = [open(new XPublisher()), open(new Subscriber())]
     asNumbered(subscriber).setStringOption(zmq.SUBSCRIBE, null)
     await join(publisher, subscriber)
     assert.deepEqual(await publisher.receive(), [Buffer.of(1)])
   })
 
-  it('do not make a pending receive miss its wake-up when they are read', async () => {
+  it('can read ZMQ_EVENTS without stalling a pending receive()', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]
     await join(pull, push, 'inproc')
     const waiting = pull.receive({ timeout: 5000 })
@@ -111,7 +111,7 @@ describe('options by number', () => {
     })
   })
 
-  it('can back the properties of a Context subclass', () => {
+  it('can implement the properties of a Context subclass', () => {
     class MyContext extends Context {
       get most(): number {
         return this.getInt32Option(zmq.MAX_SOCKETS)

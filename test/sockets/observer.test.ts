@@ -121,8 +121,8 @@ describe('Observer', () => {
   })
 })
 
-describe('the end of events', () => {
-  it('is reported as the last event when the socket is closed during iteration', async () => {
+describe('the end of socket.events', () => {
+  it('is reported as an end event when the socket is closed during iteration', async () => {
     const socket = new Pull()
     const types: string[] = []
     const reading = (async () => {
@@ -134,7 +134,7 @@ describe('the end of events', () => {
     assert.equal(socket.events.closed, true)
   })
 
-  it('follows all unread events', async () => {
+  it('is reported after all unread events', async () => {
     const socket = new Reply()
     const { events } = socket
     const address = await socket.bind('tcp://127.0.0.1:*')
@@ -156,7 +156,7 @@ describe('the end of events', () => {
     assert.equal(events.closed, true)
   })
 
-  it('can be forced with close, which settles pending calls and leaves the socket usable', async () => {
+  it('can be forced with events.close(), which settles pending calls and leaves the socket usable', async () => {
     using server = new Pull()
     using client = new Push()
     const { events } = server
@@ -221,8 +221,8 @@ describe('events.receive', () => {
   })
 })
 
-describe('listeners', () => {
-  it('receive the events of their type, including earlier ones', async () => {
+describe('socket.events listeners', () => {
+  it('receive events of their type, including buffered events', async () => {
     using socket = new Pull()
     void socket.events
     const address = await socket.bind('tcp://127.0.0.1:*')
@@ -262,7 +262,7 @@ describe('listeners', () => {
     await ended
   })
 
-  it('run only once with once, and no longer after off', async () => {
+  it('are removed by off(), or after one call if added with once()', async () => {
     using socket = new Pull()
     const types: string[] = []
     const gone = () => types.push('gone')
@@ -300,7 +300,7 @@ describe('listeners', () => {
     }
   })
 
-  it('that throw cause an uncaught exception, and the events continue', async () => {
+  it('cause an uncaught exception if they throw, and later events are still delivered', async () => {
     using socket = new Pull()
     const handlers = process.listeners('uncaughtException')
     process.removeAllListeners('uncaughtException')
@@ -320,15 +320,15 @@ describe('listeners', () => {
   })
 })
 
-describe('a process', () => {
+describe('a process that uses socket.events', () => {
   const IMPORT = "import { Pull } from '$src/sockets/classes/index.ts'\nconst socket = new Pull()\n"
 
-  it('exits if events are only buffered', async () => {
+  it('exits if the events are never read', async () => {
     const { code, stderr } = await runCode(`${IMPORT}socket.events; socket.bindSync('tcp://127.0.0.1:*')`)
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
   })
 
-  it('exits with a socket that libzmq keeps for an unbound inproc endpoint', async () => {
+  it('exits after closing a socket that is still connected over inproc', async () => {
     for (const place of [
       "connect('inproc://nobody')",
       "bindSync('inproc://here'); peer.connect('inproc://here')",

@@ -46,7 +46,7 @@ describe('socket options', () => {
     const { option } = table[entry] as OptionProperty
 
     describe(name === entry ? name : `${name} (${entry})`, () => {
-      it(`is on ${on.length === all.length ? 'all classes' : on.map((each) => each.name).join(', ')} only`, () => {
+      it(`exists on ${on.length === all.length ? 'all classes' : on.map((each) => each.name).join(', ')} only`, () => {
         const having = all.filter((each) => name in each.prototype)
         if (name === entry)
           assert.deepEqual(
@@ -58,7 +58,7 @@ describe('socket options', () => {
 
       for (const Class of on.length === all.length ? [Pull] : on) {
         if (lacking && option.access !== 'w') {
-          it(`reports that the library lacks it (${Class.name})`, () => {
+          it(`throws ENOTSUP if the library lacks the option (${Class.name})`, () => {
             using socket = new Class()
             assert.throws(() => get(socket, name), { code: 'ENOTSUP', message: new RegExp(name) })
           })
@@ -91,7 +91,7 @@ describe('socket options', () => {
           })
         }
 
-        it(`needs an open socket (${Class.name})`, () => {
+        it(`throws EBADF after close() (${Class.name})`, () => {
           const socket = new Class()
           socket.close()
           assert.throws(() => get(socket, name), { code: 'EBADF' })
@@ -130,7 +130,7 @@ describe('socket options', () => {
     JSON.parse('{"__proto__":{"linger":1}}') as object,
     { toString: () => 'x' },
   ]) {
-    it(`refuses ${JSON.stringify(Object.keys(options))} in the constructor, and leaves no socket behind`, () => {
+    it(`refuse ${JSON.stringify(Object.keys(options))} in the constructor without leaking a socket`, () => {
       assert.throws(() => new Dealer(options as never), { code: 'ERR_INVALID_ARG_VALUE' })
     })
   }
@@ -167,14 +167,14 @@ describe('socket options', () => {
     }
   })
 
-  it('throw a TypeError if their receiver is not a socket', () => {
+  it('throw a TypeError if accessed on an object that is not a socket', () => {
     assert.throws(() => Socket.prototype.linger, TypeError)
     assert.throws(() => set(Object.create(Push.prototype) as object, 'linger', 1), TypeError)
   })
 })
 
 describe('string options', () => {
-  it('refuse null if libzmq cannot unset them', () => {
+  it('refuse null if libzmq cannot unset the option', () => {
     using socket = new Dealer({ routingId: null, zapDomain: null })
     socket.routingId = 'a'
     assert.throws(
@@ -201,14 +201,14 @@ describe('string options', () => {
     })
   }
 
-  it('unset both PLAIN credentials if one is unset', () => {
+  it('clear both PLAIN credentials if either is set to null', () => {
     using socket = new Dealer({ plainUsername: 'user', plainPassword: 'password' })
     socket.plainPassword = null
     assert.equal(socket.plainUsername, null)
     assert.equal(socket.securityMechanism, null)
   })
 
-  it('keep another mechanism if an unset option is set to null', () => {
+  it('keep CURVE enabled if plainUsername is set to null', () => {
     using socket = new Dealer({
       curveServerKey: 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7',
       plainUsername: null,
@@ -291,7 +291,7 @@ describe('timeouts', () => {
     await assert.rejects(socket.send('x'), { code: 'EAGAIN' })
   })
 
-  it('are also set in libzmq', () => {
+  it('are passed on to libzmq', () => {
     using socket = new Dealer({ sendTimeout: 11, receiveTimeout: 12 })
     assert.equal(C.zsock_sndtimeo(socket.handle.pointer), 11)
     assert.equal(C.zsock_rcvtimeo(socket.handle.pointer), 12)
@@ -307,7 +307,7 @@ describe('the prefetch limit', () => {
   }
 })
 
-describe('an option that is set too late', () => {
+describe('setting an option after bind() or connect()', () => {
   async function warningsOf(act: () => void | Promise<void>): Promise<string[]> {
     const seen: string[] = []
     const listener = (warning: Error): void => void seen.push(warning.message)
@@ -320,7 +320,7 @@ describe('an option that is set too late', () => {
     return seen.filter((each) => each !== 'end')
   }
 
-  it('warns after a bind, and not before or after the unbind', async () => {
+  it('warns only while the socket is bound', async () => {
     using socket = new Pull()
     const warnings = await warningsOf(async () => {
       socket.receiveBufferSize = 10_000
@@ -333,7 +333,7 @@ describe('an option that is set too late', () => {
     assert.match(warnings[0] ?? '', /receiveBufferSize.*connect or bind/)
   })
 
-  it('warns after a connect', async () => {
+  it('warns while the socket is connected', async () => {
     using socket = new Dealer({ linger: 0 })
     const warnings = await warningsOf(() => {
       socket.connect('inproc://nobody')
@@ -343,7 +343,7 @@ describe('an option that is set too late', () => {
     assert.equal(warnings.length, 1)
   })
 
-  it('is refused for a high-water mark, because libzmq could crash', async function () {
+  it('throws EBUSY for a high-water mark with an unpatched libzmq', async function () {
     if (isPatched) skipWithout(this, 'an unpatched libzmq')
     using router = new Router()
     await router.bind('tcp://127.0.0.1:*')
@@ -352,7 +352,7 @@ describe('an option that is set too late', () => {
     }
   })
 
-  it('does not warn if it takes effect at once', async () => {
+  it('does not warn for options that take effect immediately', async () => {
     using router = new Router()
     using publisher = new XPublisher()
     const warnings = await warningsOf(async () => {
@@ -378,7 +378,7 @@ describe('verbosity', () => {
     })
   }
 
-  it('refuses anything else', () => {
+  it('refuses invalid values', () => {
     using socket = new XPublisher()
     for (const value of ['all', 1, undefined, {}]) {
       assert.throws(() => set(socket, 'verbosity', value), { code: 'ERR_INVALID_ARG_VALUE' })

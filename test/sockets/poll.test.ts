@@ -121,7 +121,7 @@ describe('poll', () => {
     await iteration.return?.()
   })
 
-  it('rejects on timeout, and can continue', async () => {
+  it('rejects with EAGAIN on timeout, and the iterator remains usable', async () => {
     const iteration = poll([a, b], { timeout: 1 })
     await assert.rejects(iteration.next(), { code: 'EAGAIN' })
     await toA.send('x')
@@ -163,7 +163,7 @@ describe('poll', () => {
     assert.equal((await iteration.next()).done, true)
   })
 
-  it('returns all ready sockets from pollOnce', async () => {
+  it('pollOnce() returns all ready sockets', async () => {
     await Promise.all([toA.send('1'), toB.send('2')])
     assert.deepEqual(await pollOnce([b, a]), [b, a])
   })

@@ -31,7 +31,7 @@ class Line {
 }
 
 describe('new Proxy', () => {
-  it('has the sockets that it was given', () => {
+  it('exposes its sockets as frontEnd, backEnd and capture', () => {
     using line = new Line('captures')
     assert.ok(line.proxy.frontEnd instanceof Pull)
     assert.ok(line.proxy.backEnd instanceof Push)
@@ -54,7 +54,7 @@ describe('new Proxy', () => {
       assert.throws(() => new Proxy(socket, socket, options as never), { code: 'ERR_INVALID_ARG_TYPE' })
   })
 
-  it('refuses a capture socket that is one of its ends or cannot always send', () => {
+  it('refuses a capture socket that is the front or back end, or whose type cannot send freely', () => {
     using front = new Pull()
     using back = new Push()
     using other = new Pull()
@@ -166,7 +166,7 @@ describe('proxy.run', () => {
     await assert.rejects(proxy.run(), { code: 'EINVAL', message: /front-end/ })
   })
 
-  it('rejects with EBUSY while it runs', async () => {
+  it('rejects with EBUSY if the proxy is already running', async () => {
     using line = new Line()
     const done = line.proxy.run()
     await assert.rejects(line.proxy.run(), { code: 'EBUSY' })
@@ -246,7 +246,7 @@ describe('a process with a proxy', () => {
     assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: 'done\n', stderr: '' })
   })
 
-  it('exits on process.exit, and while the proxy is paused', async () => {
+  it('exits on process.exit(), or by itself if the proxy is paused', async () => {
     const exit = await runCode(`${PROXY}setImmediate(() => process.exit(3))`)
     assert.deepEqual({ code: exit.code, stderr: exit.stderr }, { code: 3, stderr: '' })
     const pause = await runCode(`${PROXY}proxy.pause()`)

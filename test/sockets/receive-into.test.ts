@@ -4,7 +4,7 @@ import { skipWithout } from '../helpers/skip.ts'
 
 for (const backend of ['addon', 'poll']) {
   describe(`receiveInto (${backend})`, () => {
-    it("fills the caller's buffer, and attaches a message that does not fit to the error", async function () {
+    it("fills the caller's buffer, or rejects with an error that carries the oversized message", async function () {
       const outcome = await runChild('test/sockets/children/receive-into.ts', {
         env: { CZMQ_EVENT_LOOP: backend },
       })

@@ -37,7 +37,7 @@ describe('receive', () => {
     assert.deepEqual(order, upTo(3000))
   })
 
-  it('does not miss a message whose notification a failing call has consumed', async () => {
+  it('still resolves after a failed bind, unbind, connect or disconnect', async () => {
     const [pull, push] = await pipeline('inproc')
     const failures: (() => void)[] = [
       () => pull.bindSync('tcp://192.0.2.1:5'),
@@ -208,7 +208,7 @@ describe('receive', () => {
     }
   })
 
-  it('fails on a closed socket, and is cancelled by close', async () => {
+  it('rejects pending calls on close(), and later calls with EBADF', async () => {
     const [pull, push] = await pipeline()
     const waiting = upTo(100).map(() => codeOf(pull.receive()))
     const iteration = pull[Symbol.asyncIterator]().next()
@@ -252,7 +252,7 @@ describe('receive', () => {
     assert.equal(String(await pull.receive()), '2')
   })
 
-  it('passes other errors on to an iteration', async () => {
+  it('throws EFSM from a for await loop that receives out of turn', async () => {
     const reply = open(new Reply({ receiveTimeout: 0 }))
     const request = open(new Request({ linger: 0 }))
     await join(reply, request, 'inproc')
@@ -265,7 +265,7 @@ describe('receive', () => {
     )
   })
 
-  it('fails with EFSM out of turn on a Request or Reply if it must not wait', async () => {
+  it('rejects with EFSM if a Request or Reply receives out of turn with a timeout of 0', async () => {
     const [reply, request] = [open(new Reply()), open(new Request())]
     await join(reply, request, 'inproc')
     assert.equal(await codeOf(request.receive({ timeout: 0 })), 'EFSM')
@@ -293,7 +293,7 @@ describe('receive', () => {
     assert.equal(String(await request.receive()), 'in time')
   })
 
-  it('returns the messages received so far when a batch hits an error', async () => {
+  it('resolves receiveMany() with the messages received before an error', async () => {
     const [reply, request] = [open(new Reply({ linger: 0 })), open(new Request({ linger: 0 }))]
     await join(reply, request, 'inproc')
     await request.send('question')
@@ -301,7 +301,7 @@ describe('receive', () => {
     assert.equal(await codeOf(reply.receiveMany(5, { timeout: 0 })), 'EFSM')
   })
 
-  it('keeps the order when several ways of receiving are mixed', async () => {
+  it('keeps the message order when receive methods are mixed', async () => {
     const [pull, push] = await pipeline()
     for (const index of upTo(2000)) await push.send(index)
     const seen: number[] = []
@@ -322,7 +322,7 @@ describe('receive', () => {
     ['DEALER', () => [open(new Dealer()), open(new Dealer())]],
   ] as [string, () => [Pair, Pair]][]) {
     for (const transport of transports) {
-      it(`never misses a message while a ${name} sends, too, over ${transport}`, async () => {
+      it(`misses no message on a ${name} that sends at the same time, over ${transport}`, async () => {
         const [one, other] = make()
         await join(one, other, transport)
         const receive = async (socket: Pair) => {
@@ -339,7 +339,7 @@ describe('receive', () => {
     }
   }
 
-  it('never misses a message of a ROUTER that sends and receives', async () => {
+  it('misses no message on a Router that sends at the same time', async () => {
     const router = open(new Router())
     const dealers = upTo(5).map(() => open(new Dealer()))
     const address = await router.bind('tcp://127.0.0.1:*')

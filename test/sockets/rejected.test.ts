@@ -15,7 +15,7 @@ import { closeAll, open } from './ends.ts'
 
 const service = Certificate.generate()
 
-describe('a rejected client', () => {
+describe('a client that fails authentication', () => {
   const reports = new EventEmitter()
   let context: Context
   let address: string
@@ -68,7 +68,7 @@ describe('a rejected client', () => {
     await nextWarning()
   })
 
-  it('warns if it listens only to other events, once for each address', async () => {
+  it('warns once per address if it has no handshake:error:auth listener', async () => {
     const socket = client()
     for (let attempt = 0; attempt < 2; attempt++) {
       const ended = new Promise((resolve) => socket.events.once('disconnect', resolve))
@@ -88,7 +88,7 @@ describe('a rejected client', () => {
     await nextWarning()
   })
 
-  it('does not warn if it listens to rejections', async () => {
+  it('does not warn if it has a handshake:error:auth listener', async () => {
     const socket = client()
     socket.connect(address)
     await new Promise((resolve) => socket.events.on('handshake:error:auth', resolve))
@@ -98,7 +98,7 @@ describe('a rejected client', () => {
     assert.equal(warnings.length, 1)
   })
 
-  it('does not linger if it is closed by its listener', async () => {
+  it('does not linger if it is closed from its handshake:error:auth listener', async () => {
     const ends = Array.from({ length: 20 }, async () => {
       const socket = client()
       socket.linger = -1
@@ -111,7 +111,7 @@ describe('a rejected client', () => {
     assert.deepEqual(await Promise.all(ends), Array(20).fill(true))
   })
 
-  it('warns for PLAIN', async () => {
+  it('warns about a wrong PLAIN password', async () => {
     using other = new Context()
     using _ = new Authenticator({ context: other, plain: new Map([['ada', 'secret']]) })
     const server = open(new Pull({ context: other, plainServer: true, zapDomain: 'shop' }))
@@ -120,7 +120,7 @@ describe('a rejected client', () => {
     assert.match(await nextWarning(), /status 400/)
   })
 
-  it('keeps the zmonitor that it had before it connected', () => {
+  it('reports the failure to a zmonitor that was attached before connecting', () => {
     const socket = client().handle
     using monitor = zmonitor.new(socket)
     zmonitor.listen(monitor, 'HANDSHAKE_FAILED_AUTH', 'MONITOR_STOPPED')

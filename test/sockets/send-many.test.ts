@@ -67,7 +67,7 @@ describe('sendMany of an async iterable', () => {
     assert.deepEqual((await pull.receiveMany(9)).map(String), ['a', 'b'])
   })
 
-  it("times out per message with its own timeout, but not with the socket's", async () => {
+  it('applies the timeout option to each yielded message, but not sendTimeout', async () => {
     const [, push] = await pair()
     push.sendTimeout = 0
     for (const timeout of [0, 5]) {
@@ -113,7 +113,7 @@ describe('sendMany of an async iterable', () => {
     assert.equal(String(await pull.receive()), 'next')
   })
 
-  it("rejects with the iterable's error, and for an invalid message", async () => {
+  it('rejects if the iterable throws or yields an invalid message', async () => {
     const [, push] = await pair()
     const broken = new Error('broken')
     let cleared = 0
@@ -132,7 +132,7 @@ describe('sendMany of an async iterable', () => {
   })
 
   if (capability.draft) {
-    it('times out with draft sockets, too', async () => {
+    it('honours the timeout option on draft sockets', async () => {
       const sockets = [
         (messages: AsyncIterable<string>, timeout: number) =>
           open(new draft.Radio()).sendMany(messages, { group: 'g', timeout }),

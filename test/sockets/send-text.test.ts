@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { Pull, Push } from '../../src/sockets/classes/index.ts'
 
-describe('text that is sent', () => {
+describe('a sent string', () => {
   async function assertArriveAsUtf8(texts: string[]): Promise<void> {
     using pull = new Pull({ receiveTimeout: 30_000 })
     using push = new Push({ sendTimeout: 30_000 })
@@ -24,7 +24,7 @@ describe('text that is sent', () => {
     await assertArriveAsUtf8(['', 'a\0b', '\0', `${'é'.repeat(500_000)}\0`])
   })
 
-  it('has U+FFFD for lone surrogates, as with Buffer.from', async () => {
+  it('has its lone surrogates replaced with U+FFFD, as in Buffer.from()', async () => {
     await assertArriveAsUtf8(['\ud800', 'a\udc00b', `${'x'.repeat(2000)}\ud800`])
   })
 })

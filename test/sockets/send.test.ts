@@ -50,7 +50,7 @@ describe('send', () => {
     assert.deepEqual(await Promise.all(waiting), ['EAGAIN', 'EAGAIN', 'EAGAIN'])
   })
 
-  it('loses no later message when a peer disconnects in the middle of one', async () => {
+  it('loses no later message when a peer disconnects during a multipart send', async () => {
     const { code, stdout, stderr } = await runChild('test/sockets/children/partial-send.ts')
     assert.deepEqual(
       { code, stderr, arrived: new Set(stdout.trim().split('\n')) },
@@ -127,7 +127,7 @@ describe('send', () => {
     }
   })
 
-  it('lets the caller reuse the buffer as soon as it returns', async () => {
+  it('lets the caller reuse the buffer immediately after the call', async () => {
     const [pull, push] = [open(new Pull()), createLimitedPush(1)]
     const memory = Buffer.alloc(100_000, 'a')
     const sent = [push.send(memory), push.send(memory), push.send([memory, memory.buffer as ArrayBuffer])]
@@ -205,7 +205,7 @@ describe('send', () => {
     assert.deepEqual(warnings, [])
   })
 
-  it('retries pending sends only once for many aborts in one iteration', async () => {
+  it('retries pending sends only once when many sends are aborted together', async () => {
     const push = await createFullPush()
     const controller = new AbortController()
     const sent = upTo(1000).map(() => codeOf(push.send('x', { signal: controller.signal })))
@@ -248,7 +248,7 @@ describe('send', () => {
     assert.equal(String(await quick.receive()), 'z')
   })
 
-  it('rejects if a getter of the message aborts the call', async () => {
+  it('rejects if a getter on the message aborts the signal', async () => {
     const push = await createFullPush()
     const controller = new AbortController()
     const reason = new Error('enough')
@@ -257,7 +257,7 @@ describe('send', () => {
     assert.equal(await codeOf(push.send('b', { timeout: 1 })), 'EAGAIN')
   })
 
-  it('fails on a closed socket, and is cancelled by close', async () => {
+  it('rejects pending calls on close(), and later calls with EBADF', async () => {
     const push = await createFullPush()
     const waiting = upTo(100).map(() => codeOf(push.send('x')))
     push.close()
@@ -322,7 +322,7 @@ describe('send', () => {
     await waiting
   })
 
-  it('notices at once that the queue has room again', async () => {
+  it('succeeds with trySend() as soon as the peer has drained the queue', async () => {
     const [push, pull] = [
       open(new Push({ sendHighWaterMark: 1 })),
       open(new Pull({ receiveHighWaterMark: 1 })),

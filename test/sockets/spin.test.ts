@@ -18,7 +18,7 @@ describe('the option spin', () => {
     }
   })
 
-  it('is a whole number up to 10000', () => {
+  it('accepts only integers from 0 to 10000', () => {
     const socket = new Pull({ spin: 10_000 })
     for (const spin of [-1, 0.5, 10_001, Number.NaN])
       assert.throws(() => Object.assign(socket, { spin }), { code: 'ERR_OUT_OF_RANGE' })
@@ -60,7 +60,7 @@ describe('the option spin', () => {
     await receiving
   })
 
-  it('ends when the call is aborted, or the socket is closed', async () => {
+  it('stops spinning when the call is aborted or the socket is closed', async () => {
     const [first, second] = [open(new Reply({ spin: 10_000 })), open(new Dealer({ spin: 10_000 }))]
     const controller = new AbortController()
     const calls = [codeOf(first.receive({ signal: controller.signal })), codeOf(second.receive())]

@@ -58,7 +58,7 @@ describe('streams of sockets', () => {
       assert.equal(stream.destroyed, true)
     })
 
-    it('ends at once when the socket was closed before', async () => {
+    it('ends at once if the socket is already closed', async () => {
       pull.close()
       const stream = toReadable(pull).resume()
       await once(stream, 'end')
@@ -73,7 +73,7 @@ describe('streams of sockets', () => {
       stream.destroy()
     })
 
-    it('leaves the socket open and its messages unread when it is destroyed', async () => {
+    it('leaves the socket open and consumes no more messages after destroy()', async () => {
       const stream = toReadable(pull).resume()
       await turn()
       stream.destroy()
@@ -109,7 +109,7 @@ describe('streams of sockets', () => {
       assert.equal(push.closed, false)
     })
 
-    it('waits when the socket is full', async () => {
+    it('applies back-pressure when the send queue is full', async () => {
       const stream = toWritable(push, { highWaterMark: 2 })
       let written = 0
       while (stream.write(String(written++)) || written < 10) await turn()
@@ -142,7 +142,7 @@ describe('streams of sockets', () => {
       assert.equal(error.code, 'ERR_INVALID_ARG_TYPE')
     })
 
-    it('does not send pending messages when it is destroyed', async () => {
+    it('discards pending messages on destroy()', async () => {
       using alone = new Push()
       const stream = toWritable(alone)
       stream.write('never')
@@ -176,7 +176,7 @@ describe('streams of sockets', () => {
     assert.equal(left.closed, true)
   })
 
-  it('work as a duplex', async () => {
+  it('support both directions with toDuplex()', async () => {
     using left = new Pair()
     using right = new Pair()
     right.connect(await left.bind(`inproc://stream-${number++}`))
@@ -209,7 +209,7 @@ describe('streams of sockets', () => {
       await stream.cancel()
     })
 
-    it('leaves the socket open when it is cancelled, except with autoClose', async () => {
+    it('leaves the socket open on cancel(), unless autoClose is set', async () => {
       await readableStream(pull).cancel()
       await push.send('later')
       assert.equal(String(await pull.receive({ timeout: 30_000 })), 'later')
@@ -236,7 +236,7 @@ describe('streams of sockets', () => {
       assert.deepEqual((await pull.receive()).map(String), ['a', 'b'])
     })
 
-    it('does not send pending messages when it is aborted', async () => {
+    it('discards pending messages on abort()', async () => {
       using alone = new Push()
       const writer = writableStream(alone).getWriter()
       const reason = new Error('enough')
@@ -252,7 +252,7 @@ describe('streams of sockets', () => {
       await assert.rejects(writableStream(push).getWriter().write('x'), { code: 'EBADF' })
     })
 
-    it('leaves the socket open when it fails, except with autoClose', async () => {
+    it('leaves the socket open after a write error, unless autoClose is set', async () => {
       const invalid = { code: 'ERR_INVALID_ARG_TYPE' }
       await assert.rejects(
         writableStream(push)
@@ -279,7 +279,7 @@ describe('streams of sockets', () => {
     })
   })
 
-  it('throw typed errors, whatever they are given', () => {
+  it('throw an error with a code for every invalid argument', () => {
     const makers = { toReadable, toWritable, toDuplex, readableStream, writableStream }
     const hostile = [undefined, null, 1, 1n, 'x', Symbol('x'), {}, [], pull.handle, new Proxy(pull, {})]
     for (const make of Object.values(makers)) {

@@ -22,10 +22,10 @@ const refusal = {
   message: 'The "options.timout" argument is not an option of this call; valid options: timeout, signal',
 }
 
-describe('options of a call', () => {
+describe('per-call options', () => {
   afterEach(closeAll)
 
-  it('are refused by every socket method if unknown, and nothing is sent or received', async () => {
+  it('with an unknown key are refused by every socket method, and nothing is sent or received', async () => {
     const [dealer, peer] = [open(new Dealer()), open(new Dealer())]
     await join(dealer, peer)
     await peer.send('kept')
@@ -48,7 +48,7 @@ describe('options of a call', () => {
     assert.equal(String(await peer.receive({ timeout: 30_000 })), 'first')
   })
 
-  it('are refused by messages, loops, gossip and beacons if unknown', async () => {
+  it('with an unknown key are refused by Message, Loop, Gossip and Beacon', async () => {
     const dealer = open(new Dealer())
     using message = new types.Message(['x'])
     await assert.rejects(message.send(dealer, misspelt), refusal)
@@ -61,7 +61,7 @@ describe('options of a call', () => {
     beacon.close()
   })
 
-  it('may have undefined values and no prototype, but must not be an AbortSignal', async () => {
+  it('may contain undefined values or have a null prototype, but must not be a bare AbortSignal', async () => {
     const subscriber = open(new Subscriber())
     const options = Object.assign(Object.create(null), { timeout: 0, signal: undefined })
     await assert.rejects(subscriber.receive(options), { code: 'EAGAIN' })

@@ -40,7 +40,7 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     network?.close()
   })
 
-  it('run without root, and cannot write their program or their secrets', async () => {
+  it('run the services as a non-root user who cannot modify the program or the secrets', async () => {
     for (const unit of deployment.unitsOf('stock')) {
       const script = 'id -u; find / /opt/czmq /run/*/* /etc/czmq/* -maxdepth 0 -writable'
       assert.match(await deployment.run(unit, ['sh', '-c', script]).succeeded(), /^[1-9]\d*\n$/)
@@ -74,13 +74,13 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     )
   })
 
-  it("require the gateway's API key, and do not expose the engines through it", async () => {
+  it('start a gateway that requires its API key and does not expose the engines', async () => {
     assert.match(await get('/health'), /200$/)
     assert.match(await get('/services'), /401$/)
     assert.match(await get('/call/org.czmq.engines/$meta', '--oauth2-bearer', key), /40[34]$/)
   })
 
-  it('refuse to register a name for a key that the rules do not allow', async () => {
+  it('start nameservers that refuse a registration from an unauthorized key', async () => {
     const register = [
       'nsc',
       'register',
@@ -100,7 +100,7 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     await deployment.start(units)
   })
 
-  it('run tasks on the engines, and stop with the exit code 0', async () => {
+  it('run tasks on the engines, and stop the services with exit code 0', async () => {
     assert.equal(await deployment.runAsAdmin('node', 'squares.mjs', '/admin').succeeded(), '[ 1, 4, 9 ]\n')
     for (const unit of ['engines', 'gateway', 'names'].flatMap((role) => deployment.unitsOf(role)))
       await deployment.stop(unit)

@@ -34,7 +34,7 @@ function isRunning(pid: number): boolean {
 describe('the installed @czmq/engine', () => {
   const folder = freshFolder()
 
-  it('maps items on two engines, moves large arrays and runs a module', async () => {
+  it('maps items on two engines, transfers a large array and runs a module', async () => {
     await using engines = await Engines.start({ count: 2 })
     assert.deepEqual(await engines.map((value: number) => value ** 2, [1, 2, 3]).toArray(), [1, 4, 9])
     const bytes = Uint8Array.from({ length: 3_000_000 }, (_, index) => index)
@@ -53,7 +53,7 @@ describe('the installed @czmq/engine', () => {
     assert.equal(await engines.run(() => 42), 42)
   })
 
-  it('leaves no engine behind when its program is killed', async () => {
+  it('stops a busy engine when the parent process is killed', async () => {
     const server = createServer().listen(0, '127.0.0.1').unref()
     await once(server, 'listening')
     const { port } = server.address() as AddressInfo

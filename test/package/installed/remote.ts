@@ -43,7 +43,7 @@ describe('the installed @czmq/remote', () => {
     assert.match(await (await fetch(gateway.url)).text(), /Copy as curl/)
   })
 
-  it('stores names in a journal, and locks and compacts it', async () => {
+  it('stores names in a journal, which it locks and compacts', async () => {
     const path = join(folder(), 'names')
     const store = await JournalStore.open(path, { slack: 2 })
     await assert.rejects(JournalStore.open(path), { reason: 'ELOCKED' })

@@ -54,7 +54,7 @@ describe('the sources on macOS', () => {
     )
   })
 
-  it('declare variadic functions as such, because arm64 passes their arguments on the stack', () => {
+  it('declare variadic C functions as variadic, as the arm64 calling convention requires', () => {
     const variadic = findInSources(/(\w+)\([^()]*, \.\.\.\)'/g)
     const fixed = findInSources(/\.func\('[^'(]*?(\w+)\([^.']*'/g)
     assert(variadic.includes('zsock_bind'))

@@ -92,8 +92,8 @@ describe('node scripts/test/runtimes/main.mjs', () => {
     })
   })
 
-  describe('counts', () => {
-    it('the results in the last line of a suite', () => {
+  describe('the summary', () => {
+    it("takes its counts from the last line of a suite's output", () => {
       assert.deepEqual(parseCounts('a\n3 passed, 0 failed, 1 skipped\n', 0, null), {
         passed: 3,
         failed: 0,
@@ -102,7 +102,7 @@ describe('node scripts/test/runtimes/main.mjs', () => {
       assert.deepEqual(parseCounts('3 passed, 2 failed\n', 1, null), { passed: 3, failed: 2, skipped: 0 })
     })
 
-    it('a crash or a contradicting exit code as a failure', () => {
+    it('counts a crash, or an exit code that contradicts the output, as a failure', () => {
       const { problems, result } = captureOutput(() => [
         parseCounts('half a line', null, 'SIGSEGV'),
         parseCounts('3 passed, 0 failed\n', 1, null),
@@ -115,7 +115,7 @@ describe('node scripts/test/runtimes/main.mjs', () => {
       assert.match(problems[0] ?? '', /SIGSEGV: "half a line"/)
     })
 
-    it('a missing runtime as a failure, unless skipping is allowed', () => {
+    it('counts a missing runtime as a failure, unless skipping is allowed', () => {
       const rows = [
         { name: 'node 20', way: 'addon', counts: { passed: 2, failed: 0, skipped: 0 }, seconds: 1 },
         createMissingRow('bun 0.0.0', 'no network'),

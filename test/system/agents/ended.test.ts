@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../../helpers/child.ts'
 
-describe('zproxy and zgossip whose thread ends', () => {
-  it('throw EPIPE at once, while it starts and afterwards; a stopped process is not a timeout', async () => {
+describe('zproxy and zgossip', () => {
+  it('throw EPIPE at once if their thread ends, and do not time out because the process was suspended', async () => {
     const { stdout, stderr, code } = await runCode(
       `
       import { syncBuiltinESMExports } from 'node:module'

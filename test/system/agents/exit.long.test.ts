@@ -18,17 +18,19 @@ async function assertEnds(situation: string, place: string): Promise<void> {
   }
 }
 
-describe('a process with proxies, gossip nodes and monitors exits normally and silently', function () {
+describe('a process with proxies, gossip nodes and monitors', function () {
   this.timeout(180_000)
   // The first test compiles the sources
   for (const situation of SITUATIONS)
-    for (const place of PLACES) it(`with ${situation} of ${place}`, () => assertEnds(situation, place))
+    for (const place of PLACES)
+      it(`exits cleanly with ${situation} of ${place}`, () => assertEnds(situation, place))
 
   for (const wait of WAITS)
-    for (const place of PLACES.slice(1)) it(`with ${place} ${wait}`, () => assertEnds(wait, place))
+    for (const place of PLACES.slice(1))
+      it(`exits cleanly with ${place} ${wait}`, () => assertEnds(wait, place))
 
   for (const situation of SITUATIONS)
-    it(`by SIGTERM, with ${situation}`, async () => {
+    it(`is ended by SIGTERM, with ${situation}`, async () => {
       const { code, signal, stdout, stderr } = await runChild('test/system/agents/children/agent-exit.ts', {
         args: [situation, 'none', 'the main thread'],
         onOutput: (_, child) => void child.kill('SIGTERM'),
@@ -38,7 +40,7 @@ describe('a process with proxies, gossip nodes and monitors exits normally and s
     })
 
   for (const wait of WAITS)
-    it(`by a signal while it is ${wait}, or runs the listener`, async () => {
+    it(`is ended by a signal while ${wait}, unless it has a signal listener`, async () => {
       for (const listener of ['', '1']) {
         const { code, signal, stdout } = await runChild('test/system/agents/children/agent-exit.ts', {
           args: [wait, 'none', 'the main thread'],
@@ -52,7 +54,7 @@ describe('a process with proxies, gossip nodes and monitors exits normally and s
       }
     })
 
-  it('and unreferenced agents are garbage-collected, with their threads', async () => {
+  it('garbage-collects unreferenced agents and ends their threads', async () => {
     const { stdout, stderr, code } = await runCode(
       `
       import { liveHandles, zctx, zgossip, zmonitor, zmq, zproxy, zsock, zsocket } from '$src/index.ts'
@@ -81,7 +83,7 @@ describe('a process with proxies, gossip nodes and monitors exits normally and s
     assert.deepEqual({ stdout, stderr, code }, { stdout: '0 true true\n', stderr: '', code: 0 })
   })
 
-  it('and C.zsys_shutdown does not wait for them', async () => {
+  it('returns from C.zsys_shutdown() while agents are running', async () => {
     const { stdout, stderr, code } = await runCode(`
       import { C, zgossip, zproxy } from '$src/index.ts'
       const proxy = zproxy.new()

@@ -13,7 +13,7 @@ const EXHAUST_DESCRIPTORS = `
 `
 
 describe('zproxy and zgossip without enough descriptors', () => {
-  it('throw EMFILE for any shortage, and work again afterwards', async () => {
+  it('throw EMFILE however many descriptors are missing, and work again once descriptors are free', async () => {
     const { stdout, stderr, code } = await runCode(
       `
       ${EXHAUST_DESCRIPTORS}

@@ -20,7 +20,7 @@ import { CurvePeer } from './curve-peer.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
 
-describe('a server rejects clients without valid credentials', () => {
+describe('an authenticating server', () => {
   const folder = freshFolder()
   const own = Certificate.generate()
   const known = Certificate.generate()
@@ -92,38 +92,38 @@ describe('a server rejects clients without valid credentials', () => {
     return forwarder.start()
   }
 
-  describe('over CURVE', () => {
+  describe('with CURVE', () => {
     beforeEach(async () => serve(curve))
 
-    it('but accepts a client with valid ones', async () => comesIn(client(curveClient(known))))
+    it('accepts a client with valid keys', async () => comesIn(client(curveClient(known))))
 
-    it("with another server's key", async () => {
+    it("rejects a client that uses another server's public key", async () => {
       client(curveClient(known, stranger.publicKey))
       await fails(server)
     })
 
-    it("with the server's secret key as its public one", async () => {
+    it("rejects a client that uses the server's secret key as the server key", async () => {
       client(curveClient(known, own.secretKey ?? ''))
       await fails(server)
     })
 
-    it("with a key that the server does not know, or the server's own", async () => {
+    it("rejects a client with an unknown key pair or the server's own key pair", async () => {
       for (const each of [stranger, own])
         assert.equal(await fails(client(curveClient(each))), 'handshake:error:auth')
     })
 
-    it("with the client's public and secret keys swapped", async () => {
+    it('rejects a client whose public and secret keys are swapped', async () => {
       const { publicKey, secretKey } = known
       client({ curveServerKey: own.publicKey, curvePublicKey: secretKey, curveSecretKey: publicKey })
       await fails(server)
     })
 
-    it("with another client's public key", async () => {
+    it("rejects a client that claims another client's public key", async () => {
       client({ ...curveClient(stranger), curvePublicKey: known.publicKey })
       await fails(server)
     })
 
-    it("with another client's public key in a handcrafted INITIATE", async () => {
+    it("rejects a handcrafted INITIATE that claims another client's public key", async () => {
       const peer = new Peer(address)
       const curvePeer = new CurvePeer(
         peer,
@@ -137,7 +137,7 @@ describe('a server rejects clients without valid credentials', () => {
       await peer.end()
     })
 
-    it('with a replayed handshake', async () => {
+    it('rejects a replayed handshake', async () => {
       const chunks: Buffer[] = []
       const intercepted = await intercept((bytes) => {
         chunks.push(bytes)
@@ -159,7 +159,7 @@ describe('a server rejects clients without valid credentials', () => {
       assert.equal(server.tryReceive(), null)
     })
 
-    it('if an intermediary downgrades the mechanism', async () => {
+    it('rejects a handshake whose mechanism was downgraded in transit', async () => {
       for (const mechanism of ['NULL', 'PLAIN']) {
         const intercepted = await intercept((bytes) =>
           Buffer.from(bytes.toString('latin1').replace('CURVE', mechanism.padEnd(5, '\0')), 'latin1'),
@@ -168,7 +168,7 @@ describe('a server rejects clients without valid credentials', () => {
       }
     })
 
-    it('if an intermediary modifies the handshake', async () => {
+    it('rejects a handshake that was modified in transit', async () => {
       const intercepted = await intercept((bytes) => {
         const changed = Buffer.from(bytes)
         const last = changed.length - 1
@@ -187,13 +187,13 @@ describe('a server rejects clients without valid credentials', () => {
       CURVE: curveClient(known),
     }))
       if (mechanism !== other)
-        it(`from ${other} to a server of ${mechanism}`, async () => {
+        it(`rejects a ${other} client when configured for ${mechanism}`, async () => {
           await serve(options)
           client(clientOptions)
           await fails(server)
         })
 
-  it('from ZMTP 1 and 2, which have no mechanisms', async () => {
+  it('rejects ZMTP 1 and 2 clients, which have no security mechanism', async () => {
     for (const options of [{}, plain, curve]) {
       await serve(options)
       for (const start of [zmtp.frame1(Buffer.alloc(0)), zmtp.greeting2(8)]) {
@@ -206,7 +206,7 @@ describe('a server rejects clients without valid credentials', () => {
     }
   })
 
-  it('over PLAIN with a wrong name or password', async () => {
+  it('rejects a wrong PLAIN username or password', async () => {
     await serve(plain)
     for (const [plainUsername, plainPassword] of [
       ['user', 'passwor'],
@@ -217,7 +217,7 @@ describe('a server rejects clients without valid credentials', () => {
       await fails(client({ plainUsername, plainPassword }))
   })
 
-  it('but accepts a replayed PLAIN handshake until the password changes', async () => {
+  it('accepts a replayed PLAIN handshake until the password changes', async () => {
     const file = join(folder(), 'passwords')
     writeFileSync(file, 'user=password\n', { mode: 0o600 })
     authenticator.plain(file)

@@ -11,7 +11,7 @@ import * as zmtp from './zmtp.ts'
 const SEED = 20_260
 const COUNT = 400
 
-describe(`hostile bytes (seed ${SEED}) on bound draft sockets`, () => {
+describe(`draft sockets under hostile input (seed ${SEED}):`, () => {
   before(function () {
     if (!capability.draft) skipWithout(this, 'draft sockets in libzmq')
   })

@@ -7,7 +7,7 @@ import { Certificate, type Zauth, type Zctx, type Zsocket, zauth, zcert, zctx } 
 import { freshFolder } from '../../helpers/folder.ts'
 import { askerOf, receiveReply, sendRequest } from '../../zauth/client.ts'
 
-describe('hostile files', () => {
+describe('the authenticator, given hostile files,', () => {
   const folder = freshFolder()
   let context: Zctx
   let auth: Zauth
@@ -47,7 +47,7 @@ describe('hostile files', () => {
   }
 
   for (const [what, make] of Object.entries(impostors)) {
-    it(`as a password file grant no access and block no other client: ${what}`, () => {
+    it(`grants no access and recovers if the password file is invalid: ${what}`, () => {
       const path = join(folder(), 'passwords')
       make(path)
       zauth.configurePlain(auth, '*', path)
@@ -57,7 +57,7 @@ describe('hostile files', () => {
       assert.ok(comesIn('PLAIN', 'user', 'password'))
     })
 
-    it(`as a certificate grant no access and block no other client: ${what}`, () => {
+    it(`grants no access and still accepts valid clients if a certificate file is invalid: ${what}`, () => {
       const known = Certificate.generate()
       const directory = join(folder(), 'clients')
       mkdirSync(directory)
@@ -70,7 +70,7 @@ describe('hostile files', () => {
     })
   }
 
-  it('grant no access through malformed password lines', () => {
+  it('grants no access through malformed password lines', () => {
     const path = join(folder(), 'passwords')
     writeFileSync(path, '=empty\nuser\n#comment=x\n user=space\r\nlong='.concat('x'.repeat(300), '\n'))
     zauth.configurePlain(auth, '*', path)
@@ -89,7 +89,7 @@ describe('hostile files', () => {
       assert.ok(!comesIn('PLAIN', user, password), user)
   })
 
-  it("cannot be reached by path traversal in a client's name", () => {
+  it("does not follow path traversal in a client's name", () => {
     const outside = Certificate.generate()
     const directory = join(folder(), 'clients')
     mkdirSync(directory)
@@ -101,7 +101,7 @@ describe('hostile files', () => {
       assert.ok(!comesIn('PLAIN', user, ''), user)
   })
 
-  it('are refused if their path contains NUL or is too long for CZMQ', () => {
+  it('refuses a path that contains NUL or is too long for CZMQ', () => {
     using certificate = zcert.new()
     for (const path of ['a\0b', 'x'.repeat(300), ''])
       for (const call of [
@@ -113,7 +113,7 @@ describe('hostile files', () => {
         assert.throws(call, { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
-  it('cannot overflow a reply or inject format strings through metadata', () => {
+  it('is not affected by oversized metadata or format strings in a certificate', () => {
     const directory = join(folder(), 'clients')
     mkdirSync(directory)
     const { publicKey } = Certificate.generate()

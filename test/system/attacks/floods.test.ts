@@ -15,7 +15,7 @@ import * as zmtp from './zmtp.ts'
 
 const CLIENT_COUNT = 400
 
-describe('an honest client is served', () => {
+describe('a legitimate client is served', () => {
   let context: Context
   let peers: Peer[] = []
   const certificate = Certificate.generate()
@@ -79,7 +79,7 @@ describe('an honest client is served', () => {
     server.close()
   })
 
-  it('while others are temporarily refused by the rate limit', async () => {
+  it('while other clients are temporarily refused by the rate limit', async () => {
     const authenticator = new Authenticator({
       context,
       limits: { rate: 50 },

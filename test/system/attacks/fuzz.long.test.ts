@@ -33,7 +33,7 @@ const SETTLE_TIMEOUT_MS = 15_000
 /** The remaining connections count as leaked if none is released for this many milliseconds. */
 const QUIET_PERIOD_MS = 3000
 
-describe(`hostile bytes (seed ${SEED}) on bound sockets`, function () {
+describe(`under hostile input (seed ${SEED}),`, function () {
   this.timeout(180_000 + ATTACK_COUNT * 20)
   const folder = freshFolder()
   let honest: HonestClients
@@ -54,7 +54,7 @@ describe(`hostile bytes (seed ${SEED}) on bound sockets`, function () {
     ['of the asynchronous API', 'sockets.ts', 0.7],
     ['of the namespaces', 'namespaces.ts', 0.3],
   ] as const)
-    it(`${what} accept no attacker, leak nothing, and keep serving honest clients`, async () => {
+    it(`${what} accept no attacker, leak nothing, and keep serving legitimate clients`, async () => {
       const count = Math.ceil(ATTACK_COUNT * share)
       victim = await Victim.start(program, folder(), honest.publicKey, zmq.z85Encode(INSIDER_KEYS.publicKey))
       const { descriptors } = await victim.health()
@@ -80,7 +80,7 @@ describe(`hostile bytes (seed ${SEED}) on bound sockets`, function () {
       assert.deepEqual(await victim.end(), { code: 0, signal: null, printed: '' })
     })
 
-  it('of single-peer types accept no attacker, and other sockets of that type keep working', async () => {
+  it('a Pair accepts no attacker, and other Pair sockets keep working', async () => {
     const env = { SINGLE: JSON.stringify({ seed: SEED, count: SINGLE_SOCKET_ATTACKS, kinds: ['Pair'] }) }
     const outcome = await runCode("import '$test/system/attacks/victims/single.ts'", { env })
     const { stdout, ...end } = outcome

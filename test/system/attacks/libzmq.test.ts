@@ -116,20 +116,20 @@ describe('libzmq', () => {
     assert.match(stderr, /^Assertion failed: !_more \(.*fq.cpp:112\)\n$/)
   })
 
-  it('4.3.4 aborts on a PING after a full queue if the peer has reset', async function () {
+  it('4.3.4 aborts on a PING if the queue was full and the peer has reset the connection', async function () {
     if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const outcome = await afterFlood({ pings: 50, full: true, reads: true, options: SMALL_QUEUE })
     assert.deepEqual(outcome, IS_PATCHED ? ALIVE_OUTCOME : ABORT_OUTCOME)
   })
 
-  it('4.3.4 aborts on its own heartbeat if the queue is full and the peer has reset', async function () {
+  it('4.3.4 aborts on its own heartbeat if the queue is full and the peer has reset the connection', async function () {
     if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const options = { ...SMALL_QUEUE, heartbeatInterval: 500, heartbeatTimeout: 30_000 }
     const outcome = await afterFlood({ pings: 0, full: true, reads: IS_PATCHED, options })
     assert.deepEqual(outcome, IS_PATCHED ? ALIVE_OUTCOME : ABORT_OUTCOME)
   })
 
-  it('of the native packages terminates if a bound socket and its peer close at the same time', async function () {
+  it('in the native packages does not hang if a bound socket and its peer close at the same time', async function () {
     // An unpatched libzmq hangs in about one round in fifty
     if (!IS_PATCHED) return skipWithout(this, 'the native package')
     const { code, stderr } = await runCode(`
@@ -150,19 +150,19 @@ describe('libzmq', () => {
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
   })
 
-  it('survives a reset without PINGs and heartbeats', async () => {
+  it('survives a connection reset if no PINGs or heartbeats are used', async () => {
     assert.deepEqual(
       await afterFlood({ pings: 0, full: true, reads: true, options: SMALL_QUEUE }),
       ALIVE_OUTCOME,
     )
   })
 
-  it('survives a reset without a high-water mark', async () => {
+  it('survives a connection reset if there is no high-water mark', async () => {
     const options = { receiveHighWaterMark: 0, heartbeatInterval: 500 }
     assert.deepEqual(await afterFlood({ pings: 50, full: false, reads: true, options }), ALIVE_OUTCOME)
   })
 
-  it('survives clients that reset during authentication, whatever the decision', async () => {
+  it('survives a connection reset during authentication, whatever the ZAP status', async () => {
     const { code, stdout, stderr } = await runCode(
       `
       import { Authenticator, Context, Pull } from '$src/index.ts'
@@ -205,7 +205,7 @@ describe('libzmq', () => {
     assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: expected, stderr: '' })
   })
 
-  it("4.3.4 loses a REP's reply after a request without an envelope from a disconnected peer", async function () {
+  it("4.3.4 loses a REP's next reply after a peer sends a request without an envelope and disconnects", async function () {
     if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     using server = new Reply({ context, linger: 0 })
     const { events } = server
@@ -243,7 +243,7 @@ describe('libzmq', () => {
     zctx.destroy(owner)
   })
 
-  it('4.3.4 keeps surplus connections to a PAIR that have sent data until the socket is closed', async function () {
+  it('4.3.4 does not release extra connections to a PAIR that have sent data, until the PAIR is closed', async function () {
     if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const first = new Pair({ context, linger: 0 })
     using server = new Pair({ context, linger: 0 })

@@ -74,7 +74,7 @@ describe('authentication', () => {
     'metadata of noise': ['1.0', '1', '200', 'OK', 'user', Buffer.alloc(1000, 0x80)],
   }
 
-  it('accepts no client and does not abort if a foreign handler sends malformed replies', async () => {
+  it('accepts no client and does not abort if a custom ZAP handler sends malformed replies', async () => {
     const replies = Object.entries(malformed).map(([what, frames]) => [
       what,
       frames.map((each) => Buffer.from(each).toString('hex')),

@@ -18,7 +18,7 @@ async function run(body: string): Promise<string> {
 }
 
 describeIf('the addon', hasAddon)('while a program blocks', () => {
-  it('dropped objects are freed without a forced collection, also if they have grown', async () => {
+  it('unreferenced objects, including resized ones, are freed without a forced collection', async () => {
     await run(`
       const original = zcert.new()
       for (const [kind, count, create] of [
@@ -48,7 +48,7 @@ describeIf('the addon', hasAddon)('while a program blocks', () => {
       assert.throws(() => zsocket.bind(zsocket.new(context, zmq.PULL), 'inproc://dropped'), { code: 'EADDRINUSE' })`)
   })
 
-  it('a function that creates an object can still read its dropped argument', async () => {
+  it('a function that creates an object can read an argument that is no longer referenced', async () => {
     await run(`
       const due = (handle) => { makeSweepDue(); gc(); return handle }
       const tree = () => due(zconfig.fromObject({ a: { b: 'c' } }))

@@ -34,7 +34,7 @@ function assertClean({ code, signal, stderr }: Outcome): void {
 
 describe('the garbage collector', function () {
   this.timeout(180_000)
-  it('frees 4000 contexts with sockets, and descriptors, threads and memory stay flat', async () => {
+  it('frees 4000 contexts with sockets without leaking descriptors, threads or memory', async () => {
     const { rss } = await collect('contexts with sockets', 40)
     assert.ok(rss < 16 * MEBIBYTE, `${rss} bytes more`)
   })
@@ -63,7 +63,7 @@ describe('the garbage collector', function () {
     assert.equal((await collect('contexts alone', 2)).result, '0 PULL')
   })
 
-  it('keeps a context whose shadow is in use', async () => {
+  it('keeps a context whose shadow context is in use', async () => {
     assert.equal((await collect('shadows alone', 2)).result, '2 PULL')
   })
 
@@ -71,12 +71,12 @@ describe('the garbage collector', function () {
     assert.equal((await collect('bound ports', 2)).result, true)
   })
 
-  it('lets messages linger without blocking the event loop', async () => {
+  it("does not block the event loop while a collected socket's messages linger", async () => {
     const { longestTurn } = await collect('messages that linger', 6)
     assert.ok(longestTurn < 400, `${longestTurn} ms; the messages linger for 500`)
   })
 
-  it('lets messages be delivered', async () => {
+  it('lets a collected socket deliver its queued messages', async () => {
     assert.equal((await collect('messages that can be delivered', 2)).result, 'last words')
   })
 

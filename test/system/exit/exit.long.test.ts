@@ -67,7 +67,7 @@ function countDelivered(): number {
   return count
 }
 
-describe('a process exits normally and silently', function () {
+describe('a process', function () {
   this.timeout(180_000)
   beforeEach(() => {
     const context = zctx.new()
@@ -82,16 +82,17 @@ describe('a process exits normally and silently', function () {
     'nothing',
     ...Object.keys(situations).filter((each) => !each.startsWith('blocked')),
   ]) {
-    it(`with ${situation} in the main thread`, () => assertEndsAsNodeDoes(situation, 'the main thread'))
+    it(`exits cleanly with ${situation} in the main thread`, () =>
+      assertEndsAsNodeDoes(situation, 'the main thread'))
   }
 
   for (const place of ['a worker', 'a terminated worker', 'a worker that exits']) {
-    it(`with nothing open in ${place}`, () => assertEndsAsNodeDoes('nothing', place))
-    it(`with everything open in ${place}`, () => assertEndsAsNodeDoes('everything', place))
+    it(`exits cleanly with nothing open in ${place}`, () => assertEndsAsNodeDoes('nothing', place))
+    it(`exits cleanly with everything open in ${place}`, () => assertEndsAsNodeDoes('everything', place))
   }
 
   for (const situation of Object.keys(situations).filter((each) => each.startsWith('blocked'))) {
-    it(`with a worker ${situation}`, async () => {
+    it(`exits cleanly with a worker ${situation}`, async () => {
       const cases = ['a worker', 'a terminated worker'].flatMap((place) =>
         endings.slice(0, 3).map((each) => ({ place, each })),
       )
@@ -100,7 +101,7 @@ describe('a process exits normally and silently', function () {
       )
     })
 
-    it(`with the main thread ${situation}, which signals end or interrupt`, async () => {
+    it(`is ended or interrupted by a signal with the main thread ${situation}`, async () => {
       const signals = endings
         .filter((each) => each.signal)
         .map((each) => (each.listener ? interrupted(each) : each))
@@ -112,7 +113,7 @@ describe('a process exits normally and silently', function () {
 
   for (const situation of ['a message that lingers', 'a message that lingers for ever']) {
     for (const place of ['the main thread', 'a worker that exits']) {
-      it(`and delivers ${situation} from ${place}, unless a signal kills it`, async () => {
+      it(`delivers ${situation} from ${place} before exiting, unless a signal kills the process`, async () => {
         const graceful = endings.filter((each) => !each.signal || each.listener)
         await Promise.all(graceful.map((each) => runEnding(situation, place, each)))
         assert.equal(countDelivered(), graceful.length)
@@ -120,7 +121,7 @@ describe('a process exits normally and silently', function () {
     }
   }
 
-  it('and waits for an absent peer only until the linger time is over', async () => {
+  it('waits at exit for an absent peer only until the linger time is over', async () => {
     // The child reads the shared clock itself, because this process would see its output only with a delay
     const { code, stdout } = await runCode(`
       import { writeSync } from 'node:fs'

@@ -54,7 +54,7 @@ describe('every export, with hostile arguments,', function () {
   }
 
   // All values would take minutes, because many of these calls start a thread or open a connection
-  it('returns or throws an error with a code, for sampled arguments of the classes', () =>
+  it('returns or throws an error with a code (classes, sampled arguments)', () =>
     tryEachArgument({ only: CLASSES, some: 2 }))
 
   it('refuses invalid arguments before they reach C', async () => {
@@ -96,7 +96,7 @@ describe('the fuzzer', () => {
     assert.equal(known.size, operations().length, 'names are unique')
   })
 
-  it('has an object of each namespace and class', () => {
+  it('has a sample object for each namespace and class', () => {
     const missing = [...namespaces().keys()].filter(
       (name) => !(name in handles) && !['zactor', 'zthread'].includes(name),
     )

@@ -35,7 +35,7 @@ describe('every operation on objects in every state', function () {
     assert.ok(report.tally.calls > 1000, `${report.tally.calls} calls`)
   })
 
-  it('covers all classes, and excludes only operations that exist', () => {
+  it('is planned for all classes, and the exclusion list names only existing operations', () => {
     const all = selectOperations()
     const planned = all.flatMap((operation, index) =>
       [...calls(index, operation, notStarted)].map(([name]) => name),

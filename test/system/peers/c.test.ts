@@ -83,7 +83,7 @@ describeWithC('C programs that use CZMQ', () => {
       context.close()
     })
 
-    it('reject unknown clients as servers', async () => {
+    it('reject unknown clients when they act as servers', async () => {
       const context = new Context()
       const peer = start('server', path('server'), path('clients'))
       const socket = new Request({ context, linger: 0 })

@@ -23,7 +23,7 @@ import { findPython, Program } from './program.ts'
 const WAIT_OPTIONS = { timeout: 60_000 }
 const interpreter = findPython()
 
-describeWith('Python with the package zmq', interpreter !== null, "programs with Python's zmq", () => {
+describeWith('Python with the package zmq', interpreter !== null, 'pyzmq programs', () => {
   const folder = freshFolder()
   const server = Certificate.generate({ metadata: { name: 'server' } })
   const client = Certificate.generate({ metadata: { name: 'Jürgen', email: 'j@example.com' } })
@@ -86,7 +86,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     assert.equal(await peer.waitForLine(), `${client.publicKey} 127.0.0.1 REQ`)
   })
 
-  it('reject unknown clients as CURVE servers', async () => {
+  it('reject unknown clients when they act as CURVE servers', async () => {
     const peer = start('server', 'curve', path('server_secret'), path('clients'))
     using socket = new Request({ context, linger: 0 })
     curveClient(socket, { serverKey: server.publicKey })
@@ -113,7 +113,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     assert.match(await peer.waitForLine(), / 127\.0\.0\.1 REQ$/)
   })
 
-  it('see their handshakes succeed and fail', async () => {
+  it('get monitor events for successful and failed handshakes', async () => {
     using socket = new Reply({ context, linger: 0 })
     const authenticator = curveServer(socket, { certificate: server, allow: [client] })
     const address = await bound(socket)
@@ -129,7 +129,7 @@ describeWith('Python with the package zmq', interpreter !== null, "programs with
     assert.deepEqual([authenticator.counters.accepted, authenticator.counters.refused], [1, 1])
   })
 
-  it('cause events for successful and failed handshakes in JavaScript', async () => {
+  it('trigger handshake success and failure events on a JavaScript server', async () => {
     using socket = new Reply({ context, linger: 0 })
     const { events } = socket
     const authenticator = curveServer(socket, { certificate: server, allow: [client] })

@@ -61,7 +61,7 @@ if (isWindows)
       assert.match((await runCode(code, { env: { CZMQ_EVENT_LOOP: 'poll' } })).stderr, /Windows has no poll/)
     })
 
-    it('Ctrl-C ends every blocking call, so that its listener runs', async () => {
+    it('Ctrl-C interrupts every blocking call, so that the SIGINT listener runs', async () => {
       const names = Object.keys(situations).filter((name) => name.startsWith('blocked'))
       const stdout = await withCtrlC(`
         import { situations } from '$test/helpers/children/exit-situations.ts'
@@ -69,7 +69,7 @@ if (isWindows)
       assert.equal(stdout, 'ready\nreturned\n'.repeat(names.length))
     })
 
-    it('Ctrl-C terminates a poller and stops a reactor', async () => {
+    it('Ctrl-C interrupts zpoller.wait() and zloop.start()', async () => {
       const stdout = await withCtrlC(`
         const { zloop, zpoller, zsock } = czmq
         const socket = zsock.newPull()
@@ -80,7 +80,7 @@ if (isWindows)
       assert.equal(stdout, 'true false 0\n')
     })
 
-    it('Ctrl-C ends a process that waits for messages at exit, even with a listener', async () => {
+    it('Ctrl-C ends a process whose messages linger at exit, even with a SIGINT listener', async () => {
       const keyboard = program(`import { pressCtrlC } from '$test/helpers/system.ts'
         process.on('SIGINT', () => {})
         setInterval(pressCtrlC, 100)`)

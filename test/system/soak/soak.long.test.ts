@@ -18,7 +18,7 @@ function series(count: number, value: (second: number) => number): { x: number; 
 }
 
 describe('the trend analysis of soak runs', () => {
-  it('finds slow growth in strong noise, and its slope', () => {
+  it('detects slow growth despite strong noise, and estimates the slope', () => {
     const random = noise(1)
     const trend = trendOf(
       series(60, (second) => 1e6 + 100 * second + 500 * random()),
@@ -79,7 +79,7 @@ describe('the trend analysis of soak runs', () => {
   })
 })
 
-describe('the baseline of worker threads', function () {
+describe('the memory baseline for worker threads', function () {
   this.timeout(180_000)
   /** Returns a fake run of one minute in which each round leaks `kept` bytes of malloc memory. */
   function run(name: string, kept: number, rounds: number): Result {
@@ -95,7 +95,7 @@ describe('the baseline of worker threads', function () {
     return judgeResult(result, baseline && judgeResult(baseline)).trends.native?.verdict
   }
 
-  it('allows the growth per thread that bare workers have, and no more', () => {
+  it('allows only as much growth per thread as empty workers show', () => {
     const bare = run('bare-workers', 20_000, 1200)
     assert.equal(verdict(run('workers', 20_000, 600), bare), 'flat')
     assert.equal(verdict(run('gossip', 40_000, 300), bare), 'flat')
@@ -133,7 +133,7 @@ describe('a short soak', function () {
     return JSON.parse(readFileSync(join(folder, `${name}.json`), 'utf8')) as Result
   }
 
-  it('detects planted leaks of C memory, objects, buffers, handles and descriptors', async () => {
+  it('detects deliberate leaks of C memory, objects, buffers, handles and descriptors', async () => {
     const planted = {
       'planted-native': 'native',
       'planted-heap': 'heap',

@@ -25,7 +25,7 @@ describe('Worker threads', function () {
     assert.deepEqual(await run('sending'), ['EAGAIN', true, 120])
   })
 
-  it('may load the library first, which stays loaded when they exit', async () => {
+  it('may load the library first, and the library stays loaded after they exit', async () => {
     assert.deepEqual(await run('firstInWorker'), [false, 'round trip', true, 'round trip'])
   })
 
@@ -42,7 +42,7 @@ describe('Worker threads', function () {
     assert.deepEqual(await run('wrapping'), [code, code, code, null, 'from a worker'])
   })
 
-  it('leak no threads or descriptors of contexts that they did not destroy', async () => {
+  it('leak no threads or descriptors if they exit without destroying their contexts', async () => {
     assert.equal(await run('ended'), false)
   })
 
@@ -51,18 +51,18 @@ describe('Worker threads', function () {
     assert.equal(await run('terminated'), false)
   })
 
-  it('leak nothing of a context that they share with nested workers', async function () {
+  it('leak nothing if they share a context with nested workers', async function () {
     if (addonOrigin() === null) skipWithout(this, 'the addon')
     assert.equal(await run('nested'), false)
   })
 
-  it('may be terminated while they bind functions, and leak no koffi stack', async function () {
+  it('may be terminated while binding C functions, without leaking a koffi stack', async function () {
     if (addonOrigin() === null || process.platform === 'darwin')
       skipWithout(this, 'the addon on Linux or Windows')
     assert.equal(await run('binding'), true)
   })
 
-  it('may be terminated while they load koffi, before any other thread has', async function () {
+  it('may be terminated while they are the first to load koffi', async function () {
     if (addonOrigin() === null || process.platform === 'darwin')
       skipWithout(this, 'the addon on Linux or Windows')
     assert.equal(await run('loading'), 'round trip')

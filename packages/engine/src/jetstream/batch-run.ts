@@ -166,7 +166,7 @@ export class BatchRun implements ResultRun {
   #fill(): void {
     if (!this.#isReady || this.#endController.signal.aborted) return
     for (let room = this.#getRoom(); room > 0; room = this.#getRoom()) {
-      const items = this.#source.take(Math.min(room, ITEMS_PER_TAKE))
+      const items = this.#source.take(Math.min(room, ITEMS_PER_TAKE), room)
       for (const item of items) this.#submit(this.#takenCount++, item)
       if (items.length === 0) break
     }

@@ -44,12 +44,16 @@ export class ItemSource {
     return this.#buffer.length === 0 ? this.#error : null
   }
 
-  /** Takes up to `count` items without waiting. */
-  take(count: number): unknown[] {
-    if (this.#isAsync) this.#readAhead(count)
-    else this.#read(count)
+  /**
+   * Takes up to `count` items without waiting.
+   *
+   * @param room the maximum number of items that are taken or read ahead
+   */
+  take(count: number, room: number = count): unknown[] {
+    if (!this.#isAsync) this.#read(count)
     const taken = this.#buffer.length <= count ? this.#buffer : this.#buffer.slice(0, count)
     this.#buffer = this.#buffer.length <= count ? [] : this.#buffer.slice(count)
+    if (this.#isAsync) this.#readAhead(Math.min(count, room - taken.length))
     this.isEmpty = this.#hasEnded && this.#buffer.length === 0
     return taken
   }

@@ -36,7 +36,7 @@ describeBoth('engines.map()', (language, tasks) => {
       const results = engines.map(tasks.echo, numbers[kind](), { window: 100 })[Symbol.asyncIterator]()
       for (let index = 0; index < 500; index++) equal((await results.next()).value, index)
       await waitUntilIdle(engines)
-      ok(numbers.taken <= 500 + 2 * 100 + 1, `${numbers.taken} were taken`)
+      ok(numbers.taken <= 500 + 2 * 100, `${numbers.taken} were taken`)
       const { taken } = numbers
       await engines.run(tasks.rest, 20)
       equal(numbers.taken, taken)

@@ -12,7 +12,7 @@ const IS_FULL_RUN = process.env.STRESS !== undefined
  */
 const runs = [
   { what: 'messages', count: IS_FULL_RUN ? 10_000_000 : 200_000, most: IS_FULL_RUN ? 1 : 50 },
-  { what: 'sockets', count: IS_FULL_RUN ? 100_000 : 5_000, most: IS_FULL_RUN ? 300 : 1_500 },
+  { what: 'sockets', count: IS_FULL_RUN ? 100_000 : 10_000, most: IS_FULL_RUN ? 300 : 1_500 },
 ]
 
 describe('the memory of asynchronous sockets does not grow', function () {
@@ -23,7 +23,8 @@ describe('the memory of asynchronous sockets does not grow', function () {
       it(`with ${count} ${what} (${way})`, async () => {
         const outcome = await runChild('test/system/stress/children/sockets-stress.ts', {
           args: [what, String(count)],
-          env: { CZMQ_EVENT_LOOP: way },
+          // With an arena per thread, glibc's heap grows in irregular steps
+          env: { CZMQ_EVENT_LOOP: way, MALLOC_ARENA_MAX: '1' },
           execArgv: ['--expose-gc'],
           deadline: IS_FULL_RUN ? 800_000 : 170_000,
         })

@@ -119,5 +119,8 @@ monitor_is_awaited (const monitor_t *self)
 {
     if (!self->context || (self->socket && !self->close_by) || self->outcome == HAS_FAILED)
         return false;
+    //  An unpatched libzmq keeps reconnecting even if nothing is queued, so retries prove nothing
+    if (self->outcome == HAS_SUCCEEDED && self->has_one_peer && !self->zmq.set_linger_handler)
+        return false;
     return self->outcome == NO_OUTCOME || self->connects > 0 || self->handshakes > 0 || addon_now () < self->retry_due;
 }

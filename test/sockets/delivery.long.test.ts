@@ -15,7 +15,7 @@ const MESSAGE_COUNT = 600
 const [service, ada] = [Certificate.generate(), Certificate.generate()]
 
 function run(code: string, options: RunOptions = {}): Promise<Outcome> {
-  const imports = 'Context, curveClient, curveServer, Dealer, Push, zctx, zmq, zsock, zsocket, zstr'
+  const imports = 'Context, curveClient, curveServer, Dealer, Pull, Push, zctx, zmq, zsock, zsocket, zstr'
   return runCode(`import { ${imports} } from '$src/index.ts'\n${code}`, { deadline: 80_000, ...options })
 }
 
@@ -231,6 +231,24 @@ describeIf('the addon', hasAddon)('a CURVE server that connects', function () {
   itConcurrently({
     'delivers at exit to a peer that appears later': delivers(''),
     'delivers after it was closed': delivers('socket.close()'),
+    'exits if it has delivered after it was closed, and its peer has disconnected': async () => {
+      const { code, stdout, stderr } = await run(
+        `import { Certificate } from '$src/index.ts'
+        const [service, ada] = [Certificate.generate(), Certificate.generate()]
+        const sink = new Pull({ handshakeInterval: 2000 })
+        curveClient(sink, { serverKey: service.publicKey, certificate: ada })
+        const socket = new Push()
+        let calls = 0
+        curveServer(socket, { certificate: service, allow: [ada], handler: () => ({ status: ++calls > 1 ? 200 : 300 }) })
+        socket.connect(await sink.bind('${ANY_ENDPOINT}'))
+        await socket.send('last')
+        socket.close()
+        console.log(String(await sink.receive()))
+        sink.close()`,
+        { deadline: 30_000 },
+      )
+      assert.deepEqual([code, stdout], [0, 'last\n'], stderr)
+    },
     'warns that its messages were lost if its authenticator was closed': async () => {
       using sink = new Pull()
       const { code, stderr } = await exitBeforePeer('authenticator.close()', sink)

@@ -46,6 +46,12 @@ const STALE_REPLY_WARNING =
  * retries.
  */
 const CLOSING_DELIMITER = Buffer.from('close')
+/**
+ * The delay of status 300 for a server that connects. Unpatched, libzmq never reconnects if that reply is
+ * already there when it has sent the request. The delay is less than the default reconnect interval, so that
+ * the reply cannot be applied to the next peer.
+ */
+const TEMPORARY_FAILURE_DELAY_MS = 50
 
 /** Replies to libzmq's authentication requests for one context. */
 export class Agent {
@@ -254,10 +260,12 @@ export class Agent {
   #reply(envelope: Buffer[], request: ZapRequest, verdict: Verdict, question: number | null = null): void {
     // Count before replying, so that the program never sees a client that has not been counted
     this.#link.count(COUNTER_BY_STATUS[verdict.status])
+    const role = verdict.status === 300 ? this.#roleOf(request) : undefined
     // Close only if the server binds, because a server that connects would never reconnect
-    const closes = verdict.status === 300 && this.#roleOf(request) === 'binds'
-    const route = closes ? envelope.with(-1, CLOSING_DELIMITER) : envelope
-    this.#socket?.send([...route, ...encodeReply(request.requestId, verdict)])
+    const route = role === 'binds' ? envelope.with(-1, CLOSING_DELIMITER) : envelope
+    const send = () => this.#socket?.send([...route, ...encodeReply(request.requestId, verdict)])
+    if (role === 'connects' && !this.#isClosing) setTimeout(send, TEMPORARY_FAILURE_DELAY_MS)
+    else send()
     this.#link.reportDecision(() => ({ ...toDecisionReport(request, verdict), question }))
     if (this.#verbose) logDecision(request, verdict)
   }

@@ -198,7 +198,7 @@ describe('the jobs of a test run', () => {
     assert.deepEqual(run.sort(), files.sort())
   })
 
-  it('start with the exit tests at low priority, and otherwise have at most four long test files each', () => {
+  it('run the exit tests first and at low priority, and the other long test files in groups of at most four', () => {
     const [exits, ...others] = planJobs(listTestFiles('long'))
     assert.ok(exits?.nice && exits.files.includes('test/sockets/exit.long.test.ts'))
     assert.ok(others.every(({ files, nice }) => files.length <= 4 && nice === undefined))

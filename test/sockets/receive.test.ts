@@ -184,7 +184,7 @@ describe('receive', () => {
     assert.equal(String((await waiting).value), 'again')
   })
 
-  it('lets batches be stopped by a signal or a timeout', async () => {
+  it('rejects a batch receive if its AbortSignal is aborted or its timeout expires', async () => {
     const [pull] = await pipeline()
     const controller = new AbortController()
     const aborted = codeOf(pull.batches(5, { signal: controller.signal }).next())

@@ -207,7 +207,7 @@ describe('a transcript of a device', () => {
     await other('version')
   })
 
-  it('that is missing, malformed or does not match the commands fails the replay with an explanation', async () => {
+  it('fails to replay, with an explanation, if it is missing, malformed or has other commands', async () => {
     const file = join(path, 'short.txt')
     await rejects(createDevice('replay:///nowhere/r1.txt')('id'), {
       name: 'TranscriptFailed',

@@ -70,7 +70,7 @@ describeEngines('a python() source', options, (engines) => {
     deepEqual(await engine().names(), ['ten'])
   })
 
-  it('fails if an inner function declares a global that is a local of the outer function, instead of using the local', async () => {
+  it('rejects a global declaration whose name is also a local of the enclosing function', async () => {
     const source = 'n = 1\ndef f():\n  n = 2\n  def inner():\n    global n\n    return n\n  return inner() * '
     equal(await run(`${source}10`), 10)
     await rejects(run(`${source}ten`), /inner declares global n, but a function around it has a local n/)

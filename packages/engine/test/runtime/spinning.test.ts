@@ -31,7 +31,7 @@ for wait in sys.argv[1]:
 const countImmediates = () => process.getActiveResourcesInfo().filter((name) => name === 'Immediate').length
 
 describe('spinning', () => {
-  const RULES = 'stops after 4 long waits, is retried on every 32nd wait, and resumes after a short wait'
+  const RULES = 'pauses after 4 long waits, and resumes if a trial on every 32nd wait is short'
 
   it(`${RULES}, in Node.js`, async () => {
     let [time, spins] = [0, '']
@@ -48,7 +48,7 @@ describe('spinning', () => {
   })
 
   describeWith('python3', HAS_PYTHON, 'in Python', () => {
-    it(`${RULES}, and yields the core`, () => {
+    it(`${RULES}, in Python`, () => {
       const cwd = join(import.meta.dirname, '../../src/runtime')
       equal(execFileSync('python3', ['-c', PYTHON_SIMULATION, WAITS], { cwd, encoding: 'utf8' }), SPINS)
     })

@@ -272,7 +272,7 @@ describe('a nameserver', () => {
     assert.equal(await who.who(), '/com/foo/who/1')
   })
 
-  it("rejects a name that is already registered with AccessDenied, or with NameTaken if 'safe' is set", async () => {
+  it("rejects registering another process's name: AccessDenied by default, NameTaken with 'safe'", async () => {
     await service('/com/foo/who/1')
     const nameserver = com.nameserver()
     const take = (options: object) => async () =>

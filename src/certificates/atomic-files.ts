@@ -93,7 +93,10 @@ function backUpFile(path: string): string | null {
   return backup
 }
 
-/** Throws if the path is a directory. `rename` would fail too late, after other files have been replaced. */
+/**
+ * Throws if the path is a directory. Without this check, only `rename` would fail, and by then other files
+ * could have been replaced.
+ */
 function refuseDirectory(path: string): void {
   if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) throw createEisdirError()
 }

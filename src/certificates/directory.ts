@@ -6,8 +6,10 @@ import type { Metadata } from './metadata.ts'
 
 /**
  * Reads certificate directories like CZMQ's `zcertstore`: recursively, skipping hidden files and names that
- * end with `_secret`. It does not use C, so that it works in any thread, and because libczmq aborts if two
- * files have the same key. Unlike CZMQ, it does not follow links to directories, which can form loops.
+ * end with `_secret`. Unlike CZMQ, it does not follow links to directories, which can form loops.
+ *
+ * It does not call `zcertstore`, for two reasons: this code must work in any thread, and libczmq aborts if
+ * two files have the same key.
  */
 
 /** Reports a file that was skipped. */
@@ -66,7 +68,10 @@ export function directoryFingerprint(directory: string, report: ReportFile = () 
   return listVisibleFiles(directory, splitMissingReports(report)).map(entryFingerprint).join('\n')
 }
 
-/** Ignores `stat` errors, so that one bad entry, such as a link to itself, does not hide the other files. */
+/**
+ * Returns the fingerprint of one file, or only its path if `stat` fails. One bad entry, such as a link to
+ * itself, must not hide changes to the other files.
+ */
 function entryFingerprint(path: string): string {
   const stats = tryOrReport(
     () => statSync(path, { bigint: true }),
@@ -76,7 +81,10 @@ function entryFingerprint(path: string): string {
   return stats ? `${path} ${fileFingerprint(stats)}` : path
 }
 
-/** Reports missing paths separately, because they may just have been removed. */
+/**
+ * Returns a reporter that passes `ENOENT` errors to `reportMissing`, and all others to `report`. A missing
+ * path is treated separately, because it may just have been removed.
+ */
 function splitMissingReports(report: ReportFile, reportMissing: ReportFile = () => {}): ReportFile {
   return (path, error) =>
     ((error as NodeJS.ErrnoException).code === 'ENOENT' ? reportMissing : report)(path, error)

@@ -10,7 +10,10 @@ import { type CertificateContent, parseCertificate } from './text.ts'
 
 /** The suffix that CZMQ appends to the path of the file with the secret key. */
 export const SECRET_SUFFIX = '_secret'
-/** CZMQ has a 256-byte buffer for the path of the secret file, and truncates longer paths. */
+/**
+ * The maximum length of a certificate's path. CZMQ builds the path of the secret file in a 256-byte buffer,
+ * and truncates longer paths.
+ */
 const MAX_PATH_BYTES = 255 - SECRET_SUFFIX.length
 
 /** The maximum file size. A typical certificate has a few hundred bytes. */
@@ -63,8 +66,9 @@ function parseBareKey(content: Uint8Array): string | null {
 const SECTIONS = ['metadata', 'curve']
 
 /**
- * Whether an invalid file could be a damaged or half-written certificate: it has only comments, or the first
- * line after them is a (possibly truncated) section name. Also true if the file cannot be read.
+ * Whether a file that failed to parse could be a damaged or half-written certificate. That is the case if the
+ * file has only comments, or if its first other line is a section name or the start of one. Also returns true
+ * if the file cannot be read.
  */
 export function resemblesCertificate(path: string): boolean {
   try {
@@ -215,7 +219,8 @@ export function certificateFileError(cause: NodeJS.ErrnoException, path: string)
   const code = (cause.code ?? 'UNKNOWN') as ErrorCode
   const number = errnoOf(cause)
   const syscall = cause.syscall === undefined ? {} : { syscall: cause.syscall }
-  // If a key was passed instead of a path, omit both the path and the cause, which contains it
+  // The "path" may be a key that was passed by mistake. Omit it from the error, and omit `cause`, whose
+  // message contains the path
   if (mayHoldKey(path)) {
     const hidden = `${code}: the path of the certificate cannot be used. It looks like a key, so it is not shown`
     return new CzmqError(code, hidden, { ...number, ...syscall })

@@ -38,7 +38,8 @@ function readKey(section: readonly ZplItem[], name: string): string | null {
   const found = section.find((each) => each.name === name)
   if (found === undefined) return null
   const { value, line } = found
-  // The message mentions quotes, because a # in an unquoted key starts a comment
+  // The message mentions quotes, because they are a likely mistake: without them, a # in the key starts a
+  // comment
   if (!isKey(value)) throw new Error(`line ${line} has a ${name} that is not 40 characters of Z85 in quotes`)
   return value === NO_KEY ? null : value
 }

@@ -58,8 +58,8 @@ async function sendMessages(opened: OpenedSocket, { count, size, timeout = -1 }:
 }
 
 /**
- * Starts the clock at the first message, because the sender's start time is unknown. That message is not
- * counted in the throughput.
+ * Receives `count` messages and measures the throughput. The clock starts when the first message arrives,
+ * because the sender's start time is unknown. So the first message does not count towards the throughput.
  */
 async function receiveMessages(opened: OpenedSocket, { count, timeout = -1 }: BenchOptions) {
   const socket = asReceiver(opened)
@@ -120,7 +120,10 @@ function summariseLatencies(sorted: Float64Array) {
   }
 }
 
-/** Echoes `count` requests, plus the first one, which the requester does not measure. */
+/**
+ * Echoes `count` + 1 requests, because the requester starts with an extra round trip that it does not
+ * measure.
+ */
 async function echoRequests(opened: OpenedSocket, { count, timeout = -1 }: BenchOptions) {
   const waitOptions = { timeout, signal: interruption }
   let answered = 0

@@ -12,7 +12,8 @@ const WAIT_NOTICE_DELAY_MS = 5000
 
 /**
  * Closes a socket and waits until its messages have been handed to the operating system. libzmq does not
- * report what happens to them after that. With a linger of 0, it drops them instead.
+ * report what happens to them after that. If the socket's linger is 0, unsent messages are dropped without
+ * waiting.
  *
  * @throws {@link Failure} If messages may have been lost.
  */

@@ -2,9 +2,9 @@ import { escapeLines } from '../common/text.ts'
 import { classifyError, Interrupted } from './problems.ts'
 
 /**
- * The signals that stop the command. It closes its sockets, dropping unsent messages, and raises the signal
- * again. The shell then sees 130 or 143, and stops an interrupted script. A second signal kills the process
- * immediately.
+ * The signals that stop the command. On the first signal, the command closes its sockets, dropping unsent
+ * messages, and raises the signal again. The shell then sees the status 130 or 143, and stops the script that
+ * ran the command. A second signal kills the process immediately.
  */
 
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
@@ -41,7 +41,8 @@ export function reportError(error: unknown): number {
 }
 
 /**
- * Flushes stdout and exits, even if stdin has unread input. After a signal, raises it again without flushing.
+ * Flushes stdout and exits, even if stdin has unread input. If a signal has stopped the command, skips the
+ * flush and raises that signal again.
  */
 export async function exitProcess(code: number): Promise<void> {
   const { reason } = interruption
@@ -49,7 +50,8 @@ export async function exitProcess(code: number): Promise<void> {
   if (caught === null) await flushStdout()
   releaseSignals()
   if (caught !== null) {
-    // Emitting `exit` runs its listeners and then closes the sockets
+    // Emit `exit` by hand, because a process that a signal kills does not. This runs the listeners and then
+    // closes the sockets
     process.emit('exit', code)
     process.kill(process.pid, caught)
   }

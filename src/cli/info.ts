@@ -24,8 +24,8 @@ function describeLibrary() {
 }
 
 /**
- * Prints versions, and the library's path and capabilities. If loading fails, prints the rest and then
- * throws.
+ * Prints the versions, and the library's path and capabilities. If the library cannot be loaded, prints only
+ * the package version, Node version and platform, and then throws.
  */
 export async function printInfo({ json }: { json?: boolean | undefined }): Promise<void> {
   const environment = describeEnvironment()

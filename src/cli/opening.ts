@@ -45,8 +45,8 @@ export interface Endpoints {
 }
 
 /**
- * Sorts endpoints into those to bind and those to connect. Without `@` or `>`, the socket type decides, as in
- * CZMQ's `zsock_new_…`.
+ * Sorts endpoints into those to bind (prefix `@`) and those to connect (prefix `>`). An endpoint without a
+ * prefix is bound if `binds` is true, which is the socket type's default, as in CZMQ's `zsock_new_…`.
  */
 export function resolveEndpoints(
   marked: readonly string[],
@@ -85,7 +85,8 @@ export async function setUpSocket<S extends Socket>(
 }
 
 async function applyOptions(socket: Socket, options: EndpointOptions): Promise<void> {
-  // A subscriber must not linger: it would wait for a publisher to accept its subscriptions
+  // A socket that cannot send gets no linger. Otherwise a subscriber would wait at exit for a publisher to
+  // accept its subscriptions
   socket.linger = 'send' in socket ? (options.linger ?? options.timeout ?? -1) : 0
   if (options.ipv6) socket.ipv6 = true
   if (options.identity !== undefined) setIdentity(socket, options.identity)

@@ -2,7 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { interruption } from './ending.ts'
 import { MAX_TIMER_MS } from './parsing.ts'
 
-/** The maximum delay that the limiter makes up for, when the interval is below the resolution of timers. */
+/**
+ * How far the limiter may fall behind its schedule and still catch up. It applies only if messages are less
+ * than 1 ms apart, which is below the resolution of timers.
+ */
 const MAX_CATCH_UP_MS = 2
 
 /**
@@ -18,7 +21,7 @@ export function createRateLimiter(rate: number | undefined): (() => Promise<void
     // A timer can wait at least 1 ms and at most 24.8 days
     for (let early = due - performance.now(); early >= 1; early = due - performance.now())
       await sleep(Math.min(Math.ceil(early), MAX_TIMER_MS), undefined, { signal: interruption })
-    // Idle time does not allow a burst later
+    // If the schedule has fallen behind, move it forward, so that idle time does not allow a burst later
     due = Math.max(due, performance.now() - slack) + interval
   }
 }

@@ -31,7 +31,10 @@ export class Peers {
   /** Resolves once the socket is closed and has nothing left to send. */
   readonly ended: Promise<void>
 
-  /** Closes the socket if its only peer rejects it, because libzmq does not retry. */
+  /**
+   * Starts tracking. If the socket has only one peer and that peer rejects it, the socket is closed, because
+   * libzmq would not reconnect.
+   */
   constructor(socket: Socket, { hasSinglePeer, verbose }: PeersOptions) {
     const { events } = socket
     this.ended = new Promise((resolve) => events.on('end', () => resolve()))

@@ -37,7 +37,8 @@ export function createProgram(): Command {
     .description('ZeroMQ in the shell: sockets whose messages are lines of stdin and stdout')
     .version(findPackageVersion(), '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print this help')
-    // Otherwise a subcommand's option value that starts with -V, such as a key, would print the version
+    // Parse the main options only before the subcommand. Otherwise an option value that starts with -V, such
+    // as a key, would print the version
     .enablePositionalOptions()
     .showHelpAfterError('(--help lists all options)')
     .addHelpText('after', HELP_FOOTER)

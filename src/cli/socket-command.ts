@@ -30,7 +30,7 @@ export function createCommand(name: string, description: string, ...examples: Ex
 /** Whether an endpoint without the prefix `@` or `>` is bound or connected. */
 export type DefaultAction = 'bind' | 'connect' | 'bind or connect'
 
-/** Returns the default {@link DefaultAction} of a socket type. */
+/** Returns whether a socket type binds or connects by default. */
 export function getDefaultAction(type: { binds: boolean } | undefined): DefaultAction {
   if (type === undefined) return 'bind or connect'
   return type.binds ? 'bind' : 'connect'

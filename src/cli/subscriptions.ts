@@ -7,8 +7,8 @@ import { Failure } from './problems.ts'
 const SUBSCRIBE_BYTE = 1
 
 /**
- * Waits for `min` subscriptions, because anything published earlier is lost. This needs an XPUB, since a PUB
- * does not report subscriptions. Subscribers see no difference.
+ * Waits for `min` subscriptions, because anything published earlier is lost. This needs an XPUB socket, since
+ * a PUB does not report subscriptions. To subscribers, an XPUB behaves like a PUB.
  */
 export async function waitForSubscriptions(
   socket: XPublisher,

@@ -22,7 +22,7 @@ export class ProgressCounter implements Totals {
 
   /**
    * Starts showing progress if stderr is a terminal. Does nothing if `dataStream` is a terminal too, because
-   * the output would mix. `count` supplies totals that are kept elsewhere.
+   * progress and data would mix. If `count` is given, its totals are shown instead of this counter's own.
    */
   show(dataStream: { isTTY?: boolean }, quiet: boolean | undefined, count?: () => Totals): void {
     if (quiet || dataStream.isTTY || !process.stderr.isTTY) return
@@ -52,8 +52,8 @@ export class ProgressCounter implements Totals {
 }
 
 /**
- * Whether the process is a background job (`czmq … &`), whose progress would disturb typing. Works only on
- * Linux.
+ * Whether the process is a background job (`czmq … &`). Progress output from such a job would disturb the
+ * user's typing. Always false on systems other than Linux.
  */
 function isInBackground(): boolean {
   try {

@@ -14,7 +14,10 @@ const MAX_BATCH_BYTES = 2 ** 20
 const SLAB_SIZE = 65_536
 const MIN_READ_BYTES = SLAB_SIZE / 4
 
-/** All connections read into one slab. Frames are views of it, so it is replaced when it is full. */
+/**
+ * The buffer that all connections read into. Received frames are views of it, so a full slab is replaced
+ * instead of overwritten.
+ */
 let slab = Buffer.alloc(0)
 let slabOffset = 0
 /** The buffer in which small messages are encoded. */
@@ -27,9 +30,9 @@ export interface ConnectionLimits extends DecoderLimits {
   /** How many microseconds the connection busy-waits for a message after sending one. Default: 0. */
   spin?: number
   /**
-   * Whether a message belongs to the application's protocol. Any bytes parse as ZMTP 1.0, even an HTTP
-   * request. So until a ZMTP 1.0 peer has sent a valid message, it is disconnected if it is silent for
-   * `handshakeTimeout`.
+   * Returns whether a message belongs to the application's protocol. It is used for ZMTP 1.0 peers, because
+   * any bytes parse as ZMTP 1.0, even an HTTP request. Until such a peer has sent a valid message, it is
+   * disconnected after `handshakeTimeout` milliseconds of silence.
    */
   isValid?: (frames: readonly Buffer[]) => boolean
 }
@@ -83,7 +86,10 @@ export class Connection {
   #waitedMs = 0
   #isFlushScheduled = false
   #isReceiveScheduled = false
-  /** True while `receive` runs. It flushes what the listeners have sent, which is cheaper than `nextTick`. */
+  /**
+   * True while `receive` runs. Messages that the listeners send meanwhile are flushed when `receive` ends,
+   * which is cheaper than scheduling a flush with `nextTick`.
+   */
   #isReceiving = false
   #closed = false
 
@@ -100,7 +106,8 @@ export class Connection {
   }
 
   #createSpinner(limit: number, { yieldCore }: Reactor): Spinner {
-    // Otherwise messages would be handled in the asynchronous context of the last sender
+    // Poll in the connection's own asynchronous context. Otherwise the listeners would run in the context of
+    // the last `send` call, which started the busy-wait
     const scope = new AsyncResource('czmq:socket')
     const poll = (): boolean => {
       scope.runInAsyncScope(this.receive, this)

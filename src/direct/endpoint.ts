@@ -37,8 +37,9 @@ export function remoteEndpoint(address: string): Endpoint | null {
 }
 
 /**
- * Parses the endpoints to listen on. Returns null if any is unsupported. That includes names, which denote
- * network interfaces, and a mix of IPv4 and IPv6, for which libzmq maps the IPv4 addresses to IPv6.
+ * Parses the endpoints to listen on. Returns null if any is unsupported. Names are unsupported, because
+ * libzmq reads them as network interfaces. So is a mix of IPv4 and IPv6, because libzmq then maps the IPv4
+ * addresses to IPv6.
  */
 export function localEndpoints(addresses: readonly string[]): Endpoint[] | null {
   const endpoints = addresses.flatMap((each) => parse(each.replace(/^tcp:\/\/\*:/, 'tcp://0.0.0.0:')) ?? [])

@@ -7,14 +7,14 @@ import { ROUTER } from './zmtp/handshake.ts'
 /** The maximum number of connections accepted before yielding to the existing ones. */
 const MAX_ACCEPT_BATCH = 256
 /**
- * The delay in milliseconds after an error, such as running out of descriptors. The listener stays readable
- * after an error, so watching it would cause a busy loop.
+ * The pause in milliseconds after accepting has failed, for example for lack of descriptors. The listener
+ * stays readable after such an error, so without a pause it would cause a busy loop.
  */
 const ERROR_DELAY_MS = 50
 
 /**
- * Whether an accept(2) error affects only one connection, so that the next can be accepted at once. The
- * numbers are Linux's.
+ * Whether an accept(2) error affects only one connection, so that the next connection can be accepted at
+ * once. Errors that Node has no constant for are given by their numbers on Linux.
  */
 export function isPerConnectionError(errno: number): boolean {
   const { ECONNABORTED, EINTR, EPROTO, ENETDOWN, ENOPROTOOPT, EHOSTUNREACH, EOPNOTSUPP, ENETUNREACH } =
@@ -47,7 +47,7 @@ export class Listener {
   /** Starts accepting. The callback takes ownership of each connection. */
   serve(onConnection: (connection: Connection) => void): void {
     this.#onConnection = onConnection
-    // The addon's thread may already have accepted connections
+    // Schedule a first accept, because the addon's thread may already have accepted connections
     this.#pause(0)
     this.#watch()
   }

@@ -7,8 +7,8 @@ import { findReactor, type NativeSocket, type Reactor, type Settings } from './r
 import { DEALER, ROUTER, VERSION_SIZE } from './zmtp/handshake.ts'
 
 /**
- * The tick interval, in milliseconds, of the addon's thread, which sends the heartbeats
- * (`native/direct/io-thread.c`).
+ * The interval in milliseconds at which the addon's I/O thread runs its periodic work, such as sending
+ * heartbeats (`native/direct/io-thread.c`).
  */
 export const TICK = 50
 
@@ -23,9 +23,9 @@ export function isAvailable(): boolean {
 /**
  * Starts connecting a DEALER to an IP address or a path. The caller owns the connection.
  *
- * @param greeting - `'eager'` sends the greeting and READY at once, which saves two round trips. Peers older
- *   than ZMTP 3.0 need `'stepwise'`. So does libzmq with CURVE, which would otherwise disconnect before it
- *   has sent the name of its mechanism.
+ * @param greeting - `'eager'` sends the greeting and READY at once, which saves two round trips. `'stepwise'`
+ *   waits for the start of the peer's greeting, as peers older than ZMTP 3.0 require. A libzmq peer with
+ *   CURVE needs `'stepwise'` too; otherwise it disconnects before it has sent the name of its mechanism.
  * @throws {@link CzmqError} with the system's error code.
  */
 export function connect(

@@ -33,13 +33,13 @@ type OpenFunction = (
  */
 interface NativeFunctions {
   /**
-   * Creates a notifier, which becomes readable when the addon's I/O thread has accepted connections or read
-   * ahead.
+   * Creates a notifier: a descriptor that becomes readable when the addon's I/O thread has accepted a
+   * connection or read input for one of this thread's sockets.
    */
   notifier(): NativeSocket | number
   /**
-   * Fills `descriptors` with the sockets for which the I/O thread has accepted or read ahead. Returns the
-   * count.
+   * Fills `descriptors` with the descriptors of the sockets for which the I/O thread has accepted connections
+   * or read input. Returns how many it has filled in.
    */
   news(notifier: NativeSocket, descriptors: Int32Array): number
   listen: OpenFunction
@@ -60,7 +60,8 @@ interface NativeFunctions {
    */
   waited(socket: NativeSocket): number
   /**
-   * Sends or queues a whole message. Returns true if it is buffered until the next `flush`, for at most 5 ms.
+   * Sends or queues a whole message. Returns true if the message was buffered: it is then sent by the next
+   * `flush`, or after 5 ms at the latest.
    */
   write(socket: NativeSocket, bytes: Buffer, size: number): boolean
   writeParts(socket: NativeSocket, parts: Uint8Array[]): boolean
@@ -116,7 +117,8 @@ export class Reactor {
    */
   #subscribe(socket: NativeSocket, onNews: () => void): () => void {
     const descriptor = this.native.descriptor(socket)
-    // Otherwise the callback would run in the asynchronous context of the thread's first socket
+    // Run the callback in its own asynchronous context. All sockets share the notifier's watcher, which has
+    // the context of the thread's first socket
     const scope = new AsyncResource('czmq:socket', { requireManualDestroy: true })
     this.#subscribers.set(descriptor, () => scope.runInAsyncScope(onNews))
     this.#addon.reference(this.#watcher)
@@ -133,7 +135,8 @@ export class Reactor {
    */
   watch(socket: NativeSocket, onReadable: () => void): () => void {
     const watcher = this.#addon.watch(this.native.descriptor(socket), (hasStopped) => {
-      // Keep watching after a reset: this call reads the last messages, and the next call reads the error
+      // The watcher stops when the peer resets the connection. Restart it, because this call reads only the
+      // last messages, and another call is needed to read the error
       if (hasStopped) this.#addon.start(watcher)
       onReadable()
     })
@@ -161,7 +164,7 @@ function openReactor(): Reactor | null {
   if (process.platform !== 'linux' || process.env.CZMQ_EVENT_LOOP === 'poll') return null
   const path = library.addon?.path
   if (path === undefined) return null
-  // Bundlers and test runners replace an imported createRequire
+  // Get createRequire at run time, because bundlers and test runners replace an imported one
   const addon = process.getBuiltinModule('node:module').createRequire(path)(path) as Addon
   const native = addon.directSockets?.()
   const notifier = native?.notifier()

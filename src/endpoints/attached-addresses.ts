@@ -4,9 +4,9 @@ import { readInteger } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * Tracks the addresses that each socket is bound or connected to. For the socket types below, connecting to
- * such an address again has no effect, although `zmq_connect` succeeds (`connect_internal` in
- * `socket_base.cpp`).
+ * Tracks the addresses that each socket is bound or connected to, to detect connects that libzmq ignores. If
+ * a DEALER, PUB, REQ or SUB socket connects to one of its addresses again, `zmq_connect` succeeds but does
+ * nothing (`connect_internal` in `socket_base.cpp`).
  */
 
 const SINGLE_CONNECT_TYPES = [DEALER, PUB, REQ, SUB]

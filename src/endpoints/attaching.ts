@@ -24,9 +24,9 @@ import { waitUntilFreeSync } from './released-endpoints.ts'
 export interface AttachTarget {
   readonly handle: AnyHandle
   readonly socket: Pointer
-  /** True for the socket classes, whose calls do not block the event loop. */
+  /** True for the asynchronous socket classes, whose calls do not block the event loop. */
   readonly isAsync?: boolean | undefined
-  /** Called just before the socket is attached. It may start a monitor. */
+  /** Called just before the socket binds or connects. It may start a monitor. */
   readonly prepare?: () => void
 }
 
@@ -90,8 +90,9 @@ export function checkedConnect(attachable: AttachTarget, address: string, connec
 }
 
 /**
- * Warns synchronously for blocking sockets: `emitWarning` waits for the next tick, which a program with
- * blocking calls may never reach.
+ * Emits the socket's heartbeat warning, if it has one. For a blocking socket, the warning is emitted
+ * synchronously, because `emitWarning` waits for the next tick, which a program with blocking calls may never
+ * reach.
  */
 function warnOfHeartbeats({ socket, isAsync }: Omit<AttachTarget, 'handle'>, address: string): void {
   const warning = takeHeartbeatWarning(socket, address)

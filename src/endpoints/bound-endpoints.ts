@@ -39,8 +39,8 @@ function endpointsOf(handle: AnyHandle, socket: Pointer): BoundEndpoint[] {
 }
 
 /**
- * Releases the endpoints of a socket that is about to close. Unbinding an `inproc://` name first frees it at
- * once.
+ * Releases the endpoints of a socket that is about to close. An `inproc://` name is unbound here, which frees
+ * it at once. Other endpoints are marked as released, so that the next bind waits until they are free.
  */
 function releaseEndpoints(socket: Pointer, endpoints: BoundEndpoint[]): void {
   for (const { resolved } of endpoints) {

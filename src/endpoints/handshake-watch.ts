@@ -24,9 +24,10 @@ import {
 import { emitRejection, RejectionReader, Rejections } from './rejections.ts'
 
 /**
- * Watches the handshakes of sockets that would lose messages silently if one failed: CURVE and PLAIN clients,
- * and servers that connect. Only a monitor reports such a failure. A socket is watched unless the program has
- * its own monitor for it.
+ * Watches the handshakes of sockets that would lose messages silently if a handshake failed: CURVE and PLAIN
+ * clients, and servers that connect. Only a libzmq monitor reports such a failure. So this module starts a
+ * "watch": an internal monitor whose events are read by the addon or by a `RejectionReader`. A socket has no
+ * watch while the program has its own monitor for it.
  */
 
 export type HandshakeState = 'pending' | 'settled' | 'rejected'
@@ -48,12 +49,13 @@ interface WatchedSocket {
   reader: RejectionReader | null
 }
 
-/** Each watch takes two of the context's sockets. These limits leave enough sockets for the program. */
+/** Limits that leave enough sockets for the program, because each watch uses two of the context's sockets. */
 const MAX_WATCHES = isMainThread ? 128 : 16
 const MAX_SOCKETS_IN_USE = 768
 const DEFAULT_MAX_SOCKETS = 1023
 /**
- * Blocking sockets get a short delay, because a call of the namespaces may block the event loop indefinitely.
+ * How long a warning may wait for the event loop before it is written to stderr. The delay is short for
+ * blocking sockets, because their calls may block the event loop indefinitely.
  */
 const WARNING_DELAY_MS = { blocking: 1000, asynchronous: 2 ** 31 - 1 }
 
@@ -63,8 +65,8 @@ const watchedSockets = new Set<WatchedSocket>()
 let isListening = false
 
 /**
- * Starts watching a socket if necessary. Call it before the socket binds or connects. If there is no room for
- * a monitor, the socket works unwatched.
+ * Starts watching a socket if necessary. Call it before the socket binds or connects. If the context has too
+ * few sockets left for a monitor, the socket works without a watch.
  */
 export function watchHandshakes(
   { handle, socket, isAsync }: { handle: AnyHandle; socket: Pointer; isAsync?: boolean | undefined },
@@ -128,8 +130,8 @@ export function markHandshake(source: Source, state: HandshakeState): void {
 }
 
 /**
- * Records that a socket uses `inproc://`. After it is closed, such a socket may live until its context ends,
- * so the context must not wait for the watch.
+ * Records that a socket uses `inproc://`. libzmq may keep such a socket after it is closed, until its context
+ * ends. Its watch then lasts equally long, so the end of the context must not wait for that watch.
  */
 function noteInproc(entry: WatchedSocket): void {
   if (entry.attachment.usesInproc) return
@@ -200,7 +202,7 @@ function endWatch(entry: WatchedSocket): void {
   closePair(source, reader.pair)
 }
 
-/** Ends the oldest watch if few sockets are left. Call it before creating a socket. */
+/** Ends the oldest watch if the context is running out of sockets. Call it before creating a socket. */
 export function releaseWatchIfCrowded(): void {
   if (watchedSockets.size === 0 || socketsInUse() <= MAX_SOCKETS_IN_USE) return
   const [oldest] = watchedSockets
@@ -218,8 +220,9 @@ export function startOwnMonitor(source: Source, pair: Pointer, events: number): 
 }
 
 /**
- * Ends a monitor from {@link startOwnMonitor}, and takes ownership of its PAIR. Resumes watching the socket
- * if necessary. If the monitor reports all events, the watch takes it over, including its unread events.
+ * Ends a monitor from {@link startOwnMonitor}, and takes ownership of its PAIR socket. If the monitored
+ * socket needs a watch, resumes it. A monitor that reports all events becomes that watch, so its unread
+ * events are not lost.
  */
 export function endOwnMonitor(source: Source, pair: Pointer, events: number): void {
   const entry = source.pair === pair ? statesBySource.get(source) : undefined

@@ -24,18 +24,26 @@ import {
 import { cast, type Pointer } from '../raw/types.ts'
 
 /**
- * libzmq's socket monitor, for all API levels. A monitor sends events to a PAIR socket with blocking calls.
- * It continues after the monitored socket is closed, and can then no longer be stopped. If the PAIR is closed
- * first, all sockets of the context block. So the addon keeps such a PAIR open until the last event. Without
- * the addon, a monitor is stopped before its socket is closed.
+ * Starts and stops libzmq's socket monitors, for all API levels. A monitor sends events to a PAIR socket with
+ * blocking calls. It keeps running after the monitored socket is closed, and can then no longer be stopped.
+ * If the PAIR is closed while its monitor still runs, all sockets of the context block.
+ *
+ * To prevent that, the addon keeps the PAIR open until the last event has arrived. Without the addon, the
+ * monitor is stopped before the monitored socket is closed.
  */
 
-/** A socket that has or had a monitor. It must not refer to the handle, which may be garbage-collected. */
+/**
+ * A socket that has or had a monitor. This object must not refer to the socket's handle, so that the handle
+ * can be garbage-collected.
+ */
 export interface Source {
   readonly socket: Pointer
   readonly context: Pointer
   readonly status: HandleStatus
-  /** The PAIR that receives the socket's events, while JavaScript owns it; libzmq allows only one. */
+  /**
+   * The PAIR that receives the socket's events. Null if there is no monitor, or if the addon has taken over
+   * its PAIR. libzmq allows only one monitor per socket.
+   */
   pair: Pointer | null
   /** Runs just before the socket is closed. */
   beforeClose: (() => void) | null
@@ -44,7 +52,10 @@ export interface Source {
 /** The mask of all events in version 1 of libzmq's monitor protocol. */
 export const ALL_EVENTS = 0xffff
 
-/** Distinguishes the threads that share a context. `crypto` would take several milliseconds to load. */
+/**
+ * Makes monitor addresses unique among the threads that share a context. It uses `Math.random`, because
+ * `crypto` would take several milliseconds to load.
+ */
 const THREAD_TAG = `${threadId}.${Math.random()}`
 let monitorCount = 0
 
@@ -91,8 +102,8 @@ export function isClosed({ status }: Source): boolean {
 }
 
 /**
- * Whether the PAIR must be opened through CZMQ. CZMQ then counts it, and does not wait at exit if a
- * terminated worker has left it open.
+ * Whether the PAIR must be opened through CZMQ instead of libzmq. CZMQ counts its open sockets, so it then
+ * knows not to wait at exit for a PAIR that a terminated worker has left open.
  */
 function isCountedByCzmq({ context }: Source): boolean {
   return !addon() && context === globalContext()

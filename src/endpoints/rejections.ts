@@ -8,8 +8,8 @@ import type { Pointer } from '../raw/types.ts'
 import { decodeEventHeader } from './event-header.ts'
 
 /**
- * Detects and warns of rejected clients in JavaScript. `native/threads/monitors.c` does the same in the
- * addon.
+ * Detects that a server has rejected a client socket, and emits a warning. This is the JavaScript counterpart
+ * of `native/threads/monitors.c`, which does the same in the addon.
  */
 
 const WARNING_CODE = 'CZMQ_REJECTED'
@@ -42,7 +42,11 @@ export function emitRejection(text: string): void {
 export class Rejections {
   readonly #addresses = new Set<string>()
 
-  /** @param status - The ZAP status; null if the server uses another mechanism. */
+  /**
+   * Warns of a rejection, unless the address has already caused a warning.
+   *
+   * @param status - The ZAP status; null if the server uses another mechanism.
+   */
   add(address: string, status: number | null): void {
     if (this.#addresses.has(address)) return
     this.#addresses.add(address)

@@ -8,7 +8,7 @@ import { tryAbstractName, tryPort } from '../raw/system/ports.ts'
  * binding the endpoint again has to wait. An IPC file can be replaced at once.
  */
 
-/** The maximum wait for a listener to close. Even a busy machine needs only about a tenth of it. */
+/** The maximum wait for a listener to close. Even on a busy machine, closing takes only about 100 ms. */
 const MAX_WAIT_MS = 1000
 const CHECK_INTERVAL_MS = 1
 

@@ -24,7 +24,8 @@ export function addonBackend(): IoBackend | null {
 }
 
 /**
- * How long the memory of garbage-collected frames is pooled, in milliseconds; see `native/io/receive-pool.c`.
+ * How many milliseconds the addon pools the memory of garbage-collected frames before it is told to free that
+ * memory; see `native/io/receive-pool.c`.
  */
 const POOL_RETENTION_MS = 1000
 let isFreeScheduled = false
@@ -38,7 +39,10 @@ function freeLater(addon: Addon): void {
   }, POOL_RETENTION_MS).unref()
 }
 
-/** A watcher in the addon. It is a class, because five closures would take 400 bytes for each socket. */
+/**
+ * Wraps a watcher of the addon. It is a class, because an object with five closures would take 400 bytes for
+ * each socket.
+ */
 class AddonWatcher implements Watcher {
   readonly #addon: Addon
   readonly #nativeWatcher: object

@@ -4,7 +4,8 @@ import { hasLibuv } from '../raw/library/native-module.ts'
 import { addonBackend } from './addon.ts'
 import { pollBackend } from './poll.ts'
 import type { IoBackend } from './watcher.ts'
-// Workers inherit this module's shared memory, so it is loaded even if this thread never uses poll(2)
+// Load thread-pool.ts even if this thread never uses poll(2), because that module creates shared memory that
+// workers inherit
 import './thread-pool.ts'
 
 export type { Frames, IoBackend, Send, SendParts, Watcher } from './watcher.ts'

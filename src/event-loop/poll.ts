@@ -9,9 +9,10 @@ import { poolUser } from './thread-pool.ts'
 import type { IoBackend, Watcher } from './watcher.ts'
 
 /**
- * The backend without the addon. One `poll(2)` at a time runs in libuv's thread pool. It covers all
- * referenced descriptors, and a pipe that wakes it when they change. It has a timeout, because terminating a
- * worker waits for it.
+ * The backend without the addon. One `poll(2)` call at a time runs in libuv's thread pool. It waits for the
+ * descriptors of all referenced watchers (those that keep the process alive), and for a pipe that wakes it
+ * when that set changes. The call has a timeout, because a worker cannot be terminated until the call
+ * returns.
  *
  * A running `poll(2)` keeps the process alive, so a timer checks the unreferenced descriptors instead.
  */
@@ -35,12 +36,12 @@ let wakePipeEnds: [number, number] | undefined
 /** The watchers of the running `poll(2)`; null if none is running. */
 let polledWatchers: Set<WatcherState> | null = null
 let isPollScheduled = false
-/** The timer for the next check, while this thread leaves the thread pool to other work. */
+/** The timer for the next check. It is used instead of `poll(2)` while the thread pool is nearly full. */
 let pauseTimer: NodeJS.Timeout | undefined
 
 /**
- * Returns the `poll(2)` backend. It binds its C functions here, when the first socket is created, because
- * terminating a worker while a function is bound can abort the process.
+ * Returns the `poll(2)` backend. Its C functions are bound now, when the first socket is created, and not on
+ * first use. Terminating a worker while it is binding a function can abort the process.
  */
 export function pollBackend(): IoBackend {
   const { yieldCore } = descriptorCalls()

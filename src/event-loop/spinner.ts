@@ -3,16 +3,20 @@ import { monotonicTime, setImmediate } from '../common/timers.ts'
 /** The largest value of the `spin` option. */
 export const MAX_SPIN_MICROSECONDS = 10_000
 /**
- * The initial credit, also after a pause, as a number of failed waits. Several are needed, because the peer
- * may be pausing, too.
+ * The credit at the start and after each pause, as a number of failed waits (see {@link Spinner}). One
+ * attempt is not enough, because the peer may have paused its spinning, too, and then replies late.
  */
 const INITIAL_ATTEMPTS = 3
-/** The additional credit that can be saved up, so that an occasional lost time slice causes no pause. */
+/**
+ * How much credit can be saved beyond the initial credit. The reserve keeps spinning from being paused when
+ * the thread occasionally loses a time slice.
+ */
 const MAX_SAVED_MS = 10
 /** A pause lasts `PAUSE_FACTOR` times as long as the wait that caused it, up to `MAX_PAUSE_MS`. */
 const [PAUSE_FACTOR, MAX_PAUSE_MS] = [32, 1000]
 /**
- * A yield that takes longer than this gave another thread a whole time slice, so sleeping would be faster.
+ * If yielding the core takes longer than this, another thread has had a whole time slice. Sleeping would then
+ * be faster than spinning, so the wait counts as failed.
  */
 const SLOW_YIELD_MS = 0.5
 
@@ -31,14 +35,16 @@ interface SpinWait {
 }
 
 /**
- * Busy-waits for a message for a limited time, which avoids the cost of waking the thread. The descriptor
- * stays watched, so this changes only how soon a message is noticed.
+ * Busy-waits (spins) for a message for a limited time, which avoids the cost of waking the thread. The
+ * descriptor stays watched, so spinning changes only how soon a message is noticed.
  *
- * It spins in an immediate, so the program's own code runs first, and the event loop iterates between two
- * waits. It yields the core between polls, or it would starve the thread that delivers the message.
+ * Spinning runs in a `setImmediate` callback, so the program's own code runs first, and the event loop
+ * iterates between two waits. The CPU core is yielded between polls, so that the thread that delivers the
+ * message is not starved.
  *
- * A wait that succeeds in time earns a third of the limit as credit. A failed wait costs the limit, or the
- * time spent if that is more. When the credit is used up, spinning pauses.
+ * A credit, measured in time, stops spinning that does not pay off. A wait that gets its message within the
+ * time limit earns a third of the limit. A failed wait costs the limit, or the time spent if that is more.
+ * When the credit is used up, spinning is paused.
  */
 export class Spinner {
   /** The maximum duration of one wait, in milliseconds. */
@@ -46,7 +52,9 @@ export class Spinner {
   readonly #target: SpinTarget
   #wait: SpinWait | null = null
   #credit: number
-  /** `since` is the start of the wait that began the pause. */
+  /**
+   * The latest pause in spinning: `since` is the start of the wait that caused it, and `until` is its end.
+   */
   #pause = { since: 0, until: 0 }
   #isScheduled = false
 
@@ -98,7 +106,7 @@ export class Spinner {
     if (this.#wait) this.#spin(this.#wait)
   }
 
-  /** Returns when the wait is over, or when the event loop has other work. */
+  /** Polls until the wait is over, or until the event loop has other work. */
   #spin(wait: SpinWait): void {
     // Schedule first, so that the wait continues if `poll` throws
     this.#schedule()

@@ -1,24 +1,29 @@
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
 
 /**
- * Each `poll(2)` occupies one thread of libuv's process-wide pool, which files, DNS and cryptography also
- * need. So the JavaScript threads record in shared memory when they occupy one. The last free pool thread is
- * used only while messages keep arriving; otherwise the JavaScript thread checks its descriptors on a timer.
+ * Keeps the `poll(2)` backend from filling libuv's process-wide thread pool, which files, DNS and
+ * cryptography also need. Each `poll(2)` occupies one pool thread, so each JavaScript thread records in
+ * shared memory when it occupies one. The last free pool thread is used only while messages keep arriving;
+ * otherwise the JavaScript thread checks its descriptors on a timer.
  *
- * With eight waiting workers, `fs.stat` takes 0.2 ms with this and 330 ms without. Shorter timeouts for all
- * threads would take 9% of a CPU core instead of 3%, and `fs.stat` would still take 11 ms.
+ * With eight waiting workers, `fs.stat` takes 0.2 ms with this module and 330 ms without. The alternative,
+ * shorter timeouts for all threads, would use 9% of a CPU core instead of 3%, and `fs.stat` would still take
+ * 11 ms.
  */
 
 /** The timeout of `poll(2)` in milliseconds. Terminating a worker can take this long. */
 const LONG_TIMEOUT_MS = 200
-/** The timeout in the last free pool thread, and the first pause between two checks. */
+/**
+ * The timeout of a `poll(2)` that occupies the last free pool thread. It is also the initial pause between
+ * two checks on the timer.
+ */
 const SHORT_TIMEOUT_MS = 20
 /** The longest pause between two checks. A message after an idle period can be delayed by this much. */
 const MAX_PAUSE_MS = 100
 
 /**
- * The number of slots for JavaScript threads. Further threads share slots, which is harmless: the pool is
- * smaller.
+ * The number of slots in the shared memory, one per JavaScript thread. Further threads share slots, which is
+ * harmless, because the pool has fewer threads than there are slots.
  */
 const SLOT_COUNT = 64
 /** The byte offset of the slots, after the counter of assigned slots. */

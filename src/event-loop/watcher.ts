@@ -20,7 +20,7 @@ export interface Frames {
   slab: Buffer
   /** The offset of the first small frame in the slab. */
   offset: number
-  /** For each frame its size × 4, plus {@link FRAME_LARGE} and {@link FRAME_MORE}. */
+  /** One entry per frame: its size × 4, plus the flags {@link FRAME_LARGE} and {@link FRAME_MORE}. */
   sizes: Int32Array
   /** The large frames, in order. */
   large: Buffer[]
@@ -31,23 +31,25 @@ export const FRAME_MORE = 1
 /** A flag in {@link Frames.sizes}: the frame is in `large`, not in the slab. */
 export const FRAME_LARGE = 2
 /**
- * The largest frame that is stored in the slab. A drain needs this much free space there. It must match
- * the limit in `native/io/receive.c`.
+ * The size of the largest frame that is stored in the slab. {@link IoBackend.drain} needs this much free
+ * space in the slab. The value must match the limit in `native/io/receive.c`.
  */
 export const MAX_SMALL_FRAME_SIZE = 4096
 
 /** The maximum number of connection properties that a drain appends to each message. */
 export const MAX_METADATA_FRAMES = 8
 
-/** Copies and sends one frame, by default with `ZMQ_DONTWAIT`. Returns undefined, or errno. */
+/**
+ * Copies and sends one frame, by default with `ZMQ_DONTWAIT`. Returns undefined on success, otherwise errno.
+ */
 export type Send = (frame: Uint8Array | string, flags?: number) => number | undefined
 
 /** The maximum number of frames for {@link SendParts}. It must match the limit in `native/io/send.c`. */
 export const MAX_PARTS = 8
 
 /**
- * Sends all frames of a message without waiting. Returns undefined, errno, or -errno if a frame in the middle
- * was refused.
+ * Sends all frames of a message without waiting. Returns undefined on success, otherwise errno. The errno is
+ * negated if the refused frame was neither the first nor the last.
  */
 export type SendParts = (...frames: (Uint8Array | string)[]) => number | undefined
 
@@ -66,8 +68,9 @@ export interface IoBackend {
    */
   drain: (socket: Pointer, into: Frames, limit: number) => number
   /**
-   * Receives one frame into `target`. Returns its size if it fits and is the last of its message; otherwise
-   * the frame, or -errno. Sets `more[0]` to {@link FRAME_MORE} or 0.
+   * Receives one frame. If it fits into `target` and is the last frame of its message, writes it there and
+   * returns its size. Otherwise returns the frame as a Buffer, or -errno on failure. Sets `more[0]` to
+   * {@link FRAME_MORE} or 0.
    */
   receiveInto: (socket: Pointer, target: Uint8Array, more: Int32Array) => number | Buffer
   /** Returns the send function of a socket. Do not call it after the socket is closed. */

@@ -2,7 +2,10 @@ import { STATE_BUSY, STATE_CLOSED, STATE_READY } from './constants.ts'
 import { getOption, type Option, type OptionValue, setOption } from './options.ts'
 import type { State } from './state.ts'
 
-/** The members of version 5's native socket that packages use. */
+/**
+ * The type of `socket._zmq`, which in zeromq.js 5 is the native socket. It has only the members that other
+ * packages use.
+ */
 export interface Binding {
   /** `STATE_READY`, `STATE_BUSY` during `bind` and `unbind`, or `STATE_CLOSED`. */
   readonly state: number
@@ -16,7 +19,7 @@ export interface Binding {
   close(): void
 }
 
-/** Version 5's queue of messages that have not been passed to libzmq yet. */
+/** The type of `socket._outgoing`, which in zeromq.js 5 is the queue of messages not yet passed to libzmq. */
 export interface Outgoing {
   /** The number of messages. */
   readonly length: number

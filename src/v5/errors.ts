@@ -10,7 +10,7 @@ export type Callback = (error?: Error) => void
  */
 export function useBareMessage(error: unknown): Error {
   if (error instanceof CzmqError && error.syscall !== undefined && error.errno !== undefined) {
-    // V8 formats the stack when it is first read
+    // Read the stack before the message changes, because V8 formats the stack when it is first read
     void error.stack
     error.message = C.zmq_strerror(error.errno) ?? error.message
   }

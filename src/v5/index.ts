@@ -84,8 +84,8 @@ export function curveKeypair(): Keypair {
 }
 
 /**
- * The pairs of socket types that {@link proxy} accepts, each with the number of envelope frames that are not
- * captured.
+ * The pairs of socket types that {@link proxy} accepts. The value is the number of leading frames (the
+ * routing envelope) that are left out of the copy for the capture socket.
  */
 const ENVELOPE_FRAME_COUNTS: ReadonlyMap<string, number> = new Map([
   ['push/pull', 0],

@@ -5,8 +5,9 @@ import type { Readable } from '../sockets/mixins/readable.ts'
 import { hasCode, useBareMessage } from './errors.ts'
 
 /**
- * Emits the messages of a socket. It always emits in a microtask, because `consume` may deliver during any
- * call on the socket, even before the program has added its listener.
+ * Receives a socket's messages with `consume`, and emits them as `message` events. They are always emitted in
+ * a microtask, because `consume` may deliver during any call on the socket, even before the program has added
+ * its listener.
  */
 export class Reader {
   readonly #socket: Socket & Readable

@@ -24,8 +24,9 @@ interface Result {
 }
 
 /**
- * Sends a message at once if libzmq accepts it, and otherwise queues it, without a limit. As in version 5,
- * each `send` also flushes the queue, and reports the results before it returns.
+ * The outgoing messages of a version 5 socket. A message is sent at once if libzmq accepts it, and is
+ * otherwise queued, without a limit. As in version 5, each `send` also flushes the queue, and calls the
+ * callbacks of finished messages before it returns.
  */
 export class SendQueue implements Backlog {
   readonly #socket: Socket & Writable
@@ -108,7 +109,8 @@ export class SendQueue implements Backlog {
   }
 
   /**
-   * Closes the socket. Queued messages are passed to libzmq while it has room; the rest are reported as lost.
+   * Closes the socket. Queued messages are passed to libzmq while it has room. The remaining messages are
+   * reported as lost.
    */
   close(): void {
     this.#hasWarned = this.#socket.linger === 0
@@ -158,8 +160,8 @@ export class SendQueue implements Backlog {
   }
 
   /**
-   * Reports a discarded message to its callback, or with a warning. It does not emit `error`, because
-   * programs written for version 5 send to closed sockets without listening for it.
+   * Reports a discarded message to its callback, or with a warning if it has none. It does not emit `error`,
+   * because programs written for version 5 send to closed sockets without having an `error` listener.
    */
   #discardMessage(callback: Callback | undefined): void {
     if (callback) {
@@ -172,14 +174,15 @@ export class SendQueue implements Backlog {
   }
 
   #addResult(result: Result): void {
-    // The result of a send in a callback is reported by the outer call, which has another async context
+    // If a callback has called `send`, the report loop that is already running delivers this result. That
+    // loop has another asynchronous context, so bind the callback to the current one
     const callback = this.#isReporting && result.callback && AsyncResource.bind(result.callback)
     this.#results.push(callback ? { ...result, callback } : result)
   }
 
   /**
-   * Reports the queued results. Throws if an error has neither a callback nor a listener. A callback that
-   * sends again does not cause recursion.
+   * Passes the queued results to their callbacks. Throws if an error has neither a callback nor an `error`
+   * listener. If a callback sends again, this loop also reports that result, so there is no recursion.
    */
   #report(): void {
     if (this.#isReporting) return

@@ -24,9 +24,15 @@ export class EmitterSocket extends EventEmitter {
   [property: string]: any
   /** The name of the socket's type. */
   declare type: SocketType
-  /** The members of version 5's native socket that packages use, such as `state`. */
+  /**
+   * Stands in for the native socket of zeromq.js 5. It has only the members that other packages use, such as
+   * `state`.
+   */
   declare _zmq: Binding
-  /** The queue of {@link send}, with its `length`. */
+  /**
+   * Stands in for the send queue of zeromq.js 5. Its `length` is the number of messages that {@link send} has
+   * queued and not yet passed to libzmq.
+   */
   declare _outgoing: Outgoing
   declare private [STATE]: State
 
@@ -164,8 +170,8 @@ export class EmitterSocket extends EventEmitter {
   }
 
   /**
-   * Closes the socket. Messages for which libzmq has no room are discarded, with an error for their callback
-   * or a warning.
+   * Closes the socket. Queued messages for which libzmq has no room are discarded. Their callbacks receive an
+   * error; messages without a callback cause a warning.
    */
   close(): this {
     this[STATE].close()

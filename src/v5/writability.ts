@@ -3,15 +3,19 @@ import type { Core, WaitQueue } from '../sockets/io/core.ts'
 
 /** A queue of messages that are waiting for room in a socket. */
 export interface Backlog {
-  /** Passes messages to libzmq while the socket's budget lasts. */
+  /**
+   * Passes messages to libzmq until it has no room, or the socket has used up its budget of messages for this
+   * event loop iteration.
+   */
   retry: () => void
   /** Called if the socket is closed during the wait. */
   discard: () => void
 }
 
 /**
- * Waits until a socket has room, without taking a message out of the backlog. It refers to the backlog only
- * while it waits, so an idle socket can be garbage-collected.
+ * Waits until a socket has room, and then tells the backlog to retry. The messages stay in the backlog
+ * meanwhile. This object refers to the backlog only while it waits, so an idle socket can be
+ * garbage-collected.
  */
 export class Writability implements WaitQueue {
   awaitedEvents = 0
@@ -28,8 +32,8 @@ export class Writability implements WaitQueue {
   }
 
   /**
-   * Whether the socket has no room for any peer. This check is cheaper than copying a large message that
-   * cannot be sent.
+   * Whether the socket has no room for a message to any peer. Checking this first is cheaper than a failed
+   * send, which copies a possibly large message.
    */
   get isFull(): boolean {
     this.#core.markUsed(this)

@@ -18,12 +18,15 @@ const EMPTY_BUFFER: Buffer = Buffer.alloc(0)
 const EMPTY_ARRAY_BUFFER = EMPTY_BUFFER.buffer
 /** The maximum size of a command, and of any frame before the handshake is complete. */
 const MAX_COMMAND_BYTES = 65_536
-/** Frames of at least this size get their own allocation, because programs receive them without a copy. */
+/**
+ * Frames of at least this size get their own buffer instead of a view of the input, because the program
+ * receives that buffer without a copy.
+ */
 const MIN_UNSHARED_FRAME_BYTES = 16_384
 /**
- * The factor by which the buffer of an unusually large frame grows as its bytes arrive. V8 counts even
- * untouched memory, so allocating the announced size would let a peer trigger a full garbage collection with
- * each header.
+ * The factor by which the buffer of a frame larger than `usualFrame` grows as its bytes arrive. The announced
+ * size is not allocated at once, because V8 counts even untouched memory. A peer could then trigger a full
+ * garbage collection just by sending a header.
  */
 const GROWTH_FACTOR = 8
 
@@ -52,7 +55,10 @@ export class ZmtpDecoder {
   messages: Buffer[][] = []
   /** The socket type that the peer sent. */
   peerType: string | undefined
-  /** Received PINGs, for the caller to take. Any later input resets a PING's time to live to 0. */
+  /**
+   * Received PINGs, for the caller to take. If more input follows a PING, its time to live is set to 0,
+   * because the peer has already shown that it is alive.
+   */
   readonly pings: Ping[] = []
   /**
    * A partly received frame. The caller may write to it from offset {@link filled}, and must then call
@@ -124,7 +130,8 @@ export class ZmtpDecoder {
   }
 
   /**
-   * Returns the offset at which to continue, or -1 if more bytes are needed. The header parsers do the same.
+   * Parses the next greeting, frame or part of a frame. Like the header parsers below, it returns the offset
+   * at which to continue, or -1 if more bytes are needed.
    */
   #parseNext(bytes: Buffer, at: number, end: number): number {
     if (this.partial) {

@@ -19,7 +19,7 @@ function writeHeader(target: Buffer, at: number, size: number, flags: number): n
   return writeLong(target, at + 1, size)
 }
 
-/** Writes a ZMTP 1.0 header, in which the flags follow the size and are included in it. */
+/** Writes a ZMTP 1.0 header: the size, then the flags byte. The size counts the flags byte, too. */
 function writeV1Header(target: Buffer, at: number, size: number, flags: number): number {
   target[at] = Math.min(size + 1, 0xff)
   return target.writeUInt8(flags, size + 1 < 0xff ? at + 1 : writeLong(target, at + 1, size + 1))
@@ -61,8 +61,9 @@ export function encodeInto(target: Buffer, frames: readonly Frame[], first: numb
 }
 
 /**
- * Writes the text before its size in bytes is known, and moves it in the rare case that it needs a longer
- * header than expected.
+ * Writes a string as a frame, and returns the offset after it. The header's length depends on the size in
+ * bytes, which is known only after the text is written. So the length is guessed from the number of
+ * characters, and the text is moved in the rare case that it needs the long header.
  */
 function writeTextFrame(target: Buffer, at: number, text: string, flags: number): number {
   const start = at + (text.length > 0xff ? 9 : 2)

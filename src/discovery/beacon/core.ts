@@ -30,8 +30,8 @@ const REFRESH_INTERVAL_MS = 1000
 const MAX_ANNOUNCEMENT_BYTES = 255
 
 /**
- * The state and sockets of a beacon. It references the public object strongly only while calls are pending or
- * the beacon is announcing, so that an idle beacon can be garbage-collected.
+ * The state and sockets of a beacon. It holds its public `Beacon` strongly only while calls are pending or
+ * while it is announcing, so that an idle beacon can be garbage-collected.
  */
 export class BeaconCore {
   readonly inbox: Inbox
@@ -87,8 +87,8 @@ export class BeaconCore {
   }
 
   /**
-   * Returns the current links. If the lookup fails, returns the previous links, because there is no caller to
-   * report the error to.
+   * Returns the current links, that is, the interface addresses to send from. If the lookup fails, returns
+   * the previous links, because there is no caller to report the error to.
    */
   #currentLinks(): Link[] {
     try {

@@ -7,8 +7,8 @@ import type { Link } from './links.ts'
 /** The UDP sockets of a beacon. By default, they do not keep the process alive. */
 
 /**
- * Opens a UDP socket. All addresses are numeric, so a synchronous `lookup` lets `bind` and `send` run at
- * once.
+ * Opens a UDP socket. All addresses are numeric, so the socket gets a `lookup` that returns them unchanged
+ * and synchronously. `bind` and `send` then run at once instead of on a later tick.
  */
 function openSocket(address: string, reuseAddr: boolean, onError: (error: Error) => void): Socket {
   const family = isIPv4(address) ? 4 : 6
@@ -114,7 +114,8 @@ export class Listener {
     try {
       this.#socket.addMembership(this.#group, at)
     } catch {
-      // Either already joined, or the interface is not ready and the next refresh retries
+      // Either the group is already joined, or the interface is not ready yet. The beacon calls `join` again
+      // every second
     }
   }
 

@@ -18,16 +18,17 @@ interface ServerHandlers {
 }
 
 /**
- * The agent may report this many decisions before it needs more credit. Credit is returned in steps of
- * `CREDIT_REFILL`.
+ * The agent's credit: the number of decisions that it may report before this thread has read them. As they
+ * are read, the credit is topped up in steps of `CREDIT_REFILL`.
  */
 const MAX_UNREAD_DECISIONS = 4096
 const CREDIT_REFILL = 1024
 
 /**
- * The program's end of the link to its agent. It runs the handlers for the agent's requests, and forwards
- * decisions to their readers. It references neither the authenticator nor its context, because the open port
- * keeps this object alive.
+ * The program's end of the link to the agent, which answers authentication requests in another thread. This
+ * object runs the handlers for the agent, and forwards decisions to their readers. The open port keeps it
+ * alive, so it must not reference the authenticator or its context; otherwise they could not be
+ * garbage-collected.
  */
 export class AgentPort {
   /** The agent's end of the link. */
@@ -73,7 +74,8 @@ export class AgentPort {
     const reader = new DecisionQueue(() => this.#removeReader(reader))
     if (this.#readers.size === 0) {
       this.#reportsSinceRefill = 0
-      // Use shared memory, because a client that connects now could reach the agent before a message would
+      // Grant the credit through shared memory. A message could reach the agent later than a client that
+      // connects now
       Atomics.store(this.#counters, CREDIT_INDEX, BigInt(MAX_UNREAD_DECISIONS))
       this.#port.ref()
     }
@@ -120,8 +122,8 @@ export class AgentPort {
   }
 
   /**
-   * Calls the handlers until one does not accept the client. Each sees the identity that the previous one has
-   * set.
+   * Calls the handlers in order, and stops at the first that does not accept the client. Each handler sees
+   * the user id and metadata that the previous handler has set.
    */
   async #decide({ request, verdict: initial, handlers }: DecisionRequest): Promise<Verdict> {
     let verdict = { ...initial, userId: userIdOf(request.credentials) }
@@ -136,8 +138,8 @@ export class AgentPort {
   }
 
   /**
-   * Stores a handler's error for its decision. Old errors are evicted, because some are never collected:
-   * their decision was dropped, or was already reported after a timeout.
+   * Stores a handler's error until its decision is reported. The oldest errors are evicted, because some are
+   * never picked up: their decision was dropped, or was already reported after a timeout.
    */
   #storeError(question: number, error: unknown): void {
     if (this.#readers.size === 0) return

@@ -12,7 +12,10 @@ import {
   toNonEmptyAddresses,
 } from './options.ts'
 
-/** Validates the arguments of an authenticator, and converts them to commands for its agent. */
+/**
+ * Validates the arguments of an authenticator, and converts them to commands for its agent, which answers
+ * authentication requests in another thread.
+ */
 
 const DEFAULT_MAX_PENDING = 1000
 const MAX_LIMIT = 1_000_000

@@ -22,8 +22,8 @@ export interface Decision {
    */
   readonly publicKey: string | null
   /**
-   * The routing id of the socket that the client wants to connect to: libzmq never reports the client's own.
-   * May be empty.
+   * The routing id of the server socket that the client wants to connect to; may be empty. libzmq never
+   * reports the client's own routing id.
    */
   readonly routingId: Buffer
   /**

@@ -105,7 +105,8 @@ export class Authenticator {
     const domains = serverDomainsOf(this.#context)
     const port = new AgentPort(domains)
     try {
-      // The agent's thread needs the I/O backend too, but could not report why it fails to load
+      // Load the I/O backend here, so that a failure is thrown to the caller. The agent's thread needs the
+      // backend too, but could not report why it fails to load
       ioBackend()
       const settings = [...domains.serverCommands(), ...commands]
       this.handle = open(this.#context.handle, { link: port.link, settings })
@@ -197,7 +198,7 @@ export class Authenticator {
     const domain = this.#resolveDomain(options)
     this.#execute({ do: 'curve', domain, source })
     const domains = serverDomainsOf(this.#context)
-    // An explicit domain may be meant for a socket that does not exist yet
+    // Do not warn about an explicit domain, which may be meant for a socket that does not exist yet
     const isDefault = domain === ALL_DOMAINS || options.domain === undefined
     if (isDefault && domains.isBypassed(domain, listOpenServers(this.#context)))
       this.#warnOnce(NO_EFFECT_WARNING)

@@ -43,8 +43,8 @@ export interface AuthenticatorOptions {
 /** Selects the sockets that a setting applies to. */
 export interface DomainOptions {
   /**
-   * The ZAP domain of the sockets. Default: all domains without a setting of their own, which excludes every
-   * socket of `curveServer`: pass its `zapDomain`.
+   * The ZAP domain of the sockets. By default, the setting applies to all domains without a setting of their
+   * own. That never includes a socket of `curveServer`; to configure such a socket, pass its `zapDomain`.
    */
   domain?: string | undefined
 }
@@ -79,7 +79,7 @@ export interface AuthenticationCounters {
   readonly failed: number
   /** Malformed requests, which cannot have been sent by libzmq. */
   readonly malformed: number
-  /** The part of `later` that was caused by a limit. */
+  /** The requests in `later` that were refused because of a limit. */
   readonly limited: number
   /** Decisions that were dropped because their readers were too slow. */
   readonly missed: number

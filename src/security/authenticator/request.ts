@@ -11,8 +11,8 @@ interface CommonRequest {
   /** The client's IP address. */
   readonly address: string
   /**
-   * The routing id of the socket that the client wants to connect to: libzmq never reports the client's own.
-   * May be empty.
+   * The routing id of the server socket that the client wants to connect to; may be empty. libzmq never
+   * reports the client's own routing id.
    */
   readonly routingId: Buffer
   /** Whether the configuration accepts the client; `false` if nothing is configured for its mechanism. */

@@ -22,9 +22,9 @@ export interface Ruling {
   /** The `'User-Id'` of the client's messages. Default: the `userId` of the request. */
   readonly userId?: string | undefined
   /**
-   * Metadata for the client's messages, which adds to or overrides that of its certificate. For any other
-   * name, messages carry what the client claims about itself. So set every name that the application trusts,
-   * to `''` if necessary.
+   * Metadata for the client's messages. It is added to the metadata of the client's certificate, and
+   * overrides entries with the same name. A name that neither of them sets can have any value that the client
+   * claims. So set every name that the application trusts, to `''` if necessary.
    */
   readonly metadata?: Readonly<Record<string, string>> | undefined
   /** A human-readable status text, at most 255 bytes. */
@@ -41,7 +41,8 @@ const MAX_TEXT_BYTES = 255
 const MAX_USER_ID_BYTES = 65_535
 
 /**
- * Validates a handler's ruling, and converts it to a verdict.
+ * Validates a handler's ruling, and converts it to a verdict for the agent. If the ruling omits the user id
+ * or metadata, those of the verdict `before` are kept.
  *
  * @throws TypeError If the ruling is invalid. The client is then temporarily refused.
  */

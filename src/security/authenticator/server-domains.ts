@@ -32,11 +32,11 @@ const domainsByContext = new WeakMap<Context, ServerDomains>()
 
 /**
  * The CURVE settings of a context's ZAP domains. They outlive the authenticator, so that the next
- * authenticator cannot bypass a server's handler. This object does not reference the context, because open
- * ports keep this object alive.
+ * authenticator cannot bypass a server's handler. Open message ports keep this object alive, so it must not
+ * reference the context; otherwise the context could not be garbage-collected.
  */
 export class ServerDomains {
-  /** The agent of the latest authenticator. */
+  /** The agent of the latest authenticator, which answers authentication requests in another thread. */
   #agent: ZapAgent | null = null
   /** The allowed clients, by domain. */
   readonly #sources = new Map<string, KeySource>()
@@ -78,7 +78,10 @@ export class ServerDomains {
     return this.#sources.has(domain) || this.#sources.has(ALL_DOMAINS)
   }
 
-  /** Returns the option of `curveServer` that would change access to the sockets of a domain, if any. */
+  /**
+   * Compares new settings with the current ones of a domain. Returns the name of the `curveServer` option
+   * that differs, or null if the new settings would not change who may connect.
+   */
   changedOption(domain: string, { source, handler }: ServerSettings): 'allow' | 'handler' | null {
     const current = this.#sources.get(domain) ?? this.#sources.get(ALL_DOMAINS)
     const isConfigured = current !== undefined || this.#handlers.has(domain)
@@ -87,8 +90,8 @@ export class ServerDomains {
   }
 
   /**
-   * Whether a setting for `domain` would have no effect on any of these servers. False unless `curveServer`
-   * has configured at least one of them.
+   * Whether a setting for `domain` would have no effect on any CURVE server in `servers`. Always false if
+   * `curveServer` has configured none of these servers.
    */
   isBypassed(domain: string, servers: readonly ZapServer[]): boolean {
     const domains = servers.filter(({ mechanism }) => mechanism === 'CURVE').map((each) => each.domain)
@@ -98,8 +101,8 @@ export class ServerDomains {
   }
 
   /**
-   * Configures a server's domain. The handler is set before the keys, so that no client is accepted without
-   * it.
+   * Configures a server's domain. The handler is set before the keys, so that no client is accepted before
+   * the handler can check it.
    */
   configure(domain: string, { source, handler }: ServerSettings): void {
     this.#handlers.set(domain, handler && { original: handler, bound: AsyncResource.bind(handler) })
@@ -108,8 +111,9 @@ export class ServerDomains {
   }
 
   /**
-   * Removes the settings of a private domain whose socket is being closed. A socket that connects keeps them,
-   * because it still authenticates peers while it delivers its queue.
+   * Removes the settings of a domain that `curveServer` created for one socket, when that socket is closed.
+   * If the socket connects and lingers, the settings are kept, because it still authenticates peers while it
+   * delivers its queued messages. Only the latest `MAX_LINGERING_SERVERS` such domains are kept.
    */
   release(domain: string, linger: number | null): void {
     const connects = forgetRole({ mechanism: 'CURVE', domain }) === 'connects'

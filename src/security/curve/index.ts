@@ -100,11 +100,10 @@ export function curveServer(socket: Socket, options: CurveServerOptions): Authen
 /**
  * Makes a socket a CURVE client, which connects only to the server with this key. Call it before `bind` and
  * `connect`. See {@link curveServer}. A rejected client emits the warning `CZMQ_REJECTED`;
- * `docs/guide/security.md` lists its `events`.
+ * `docs/guide/security.md` lists the socket's `events` in that case.
  *
- * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for a secret key in the place of
- *   the server's, a certificate without one, keys that do not belong together, and a socket that uses a
- *   mechanism already.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also if `serverKey` is a secret key, the
+ *   certificate has no secret key, its keys do not belong together, or the socket already uses a mechanism.
  * @throws {@link CzmqError} As {@link curveServer}.
  */
 export function curveClient(socket: Socket, options: CurveClientOptions): void {
@@ -179,7 +178,7 @@ function checkAllowed(allow: unknown): KeySource {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code !== 'ENOENT') throw certificateFileError(error as NodeJS.ErrnoException, source.directory)
-    // A `CertificateStore` creates its directory when the first certificate is added
+    // A store's directory may be missing, because the store creates it when the first certificate is added
     if (allow instanceof CertificateStore) return source
     const message = `ENOENT: the directory '${source.directory}' of options.allow does not exist`
     throw new CzmqError('ENOENT', message, { errno: 2, cause: error })
@@ -188,8 +187,9 @@ function checkAllowed(allow: unknown): KeySource {
 }
 
 /**
- * Creates a private domain for the lifetime of a socket. After its authenticator is closed, no client is
- * accepted, even if another authenticator allows that client in all domains.
+ * Creates a ZAP domain that only this socket uses, and that is released when the socket is closed. Settings
+ * for all domains do not apply to it. So after the socket's authenticator is closed, no client is accepted,
+ * even if a later authenticator allows that client in all domains.
  */
 function createPrivateDomain(socket: Socket): string {
   const domain = newPrivateDomain()

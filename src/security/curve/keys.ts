@@ -68,7 +68,8 @@ function resolveKeyPair(name: string, value: unknown): Partial<KeyPair> {
 export function resolveServerKey(name: string, value: unknown): string {
   refusePromise(name, value)
   if (types.isUint8Array(value)) return checkPublicKey(name, bytesToKey(name, value))
-  // A path such as '/tmp/ironhouse-Ab12Cd/server-for-clients' is also a valid key, so an existing file wins
+  // A path such as '/tmp/ironhouse-Ab12Cd/server-for-clients' is also valid as a key. If such a file exists,
+  // treat the value as a path
   if (typeof value === 'string')
     return isKey(value) && !existsSync(value) ? checkPublicKey(name, value) : loadServerKey(name, value)
   if (typeof value !== 'object' || value === null)

@@ -1,8 +1,8 @@
 import { CzmqError } from '../../common/errors.ts'
 
 /**
- * The class of each socket type. `by-type.ts` fills the table, because modules below the classes cannot
- * import them.
+ * Maps each socket type to its class. `by-type.ts` fills the table. It exists for the modules that the
+ * classes depend on, which cannot import the classes in turn.
  */
 
 /** A socket class that is not abstract. */

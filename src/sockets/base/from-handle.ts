@@ -37,8 +37,9 @@ function isInstanceOf<S extends object>(wanted: { prototype: S }, value: unknown
 }
 
 /**
- * Returns the open wrapper, if any. If the wrapper was garbage-collected, closes its core, because a
- * descriptor can have only one watcher.
+ * Returns the open socket that wraps a handle, or null. If that socket was garbage-collected but its `Core`
+ * is still open, closes the core. A new socket needs to watch the same descriptor, which can have only one
+ * watcher.
  */
 function openSocketOf(handle: Zsocket): object | null {
   const found = wrappersByHandle.get(handle)

@@ -193,10 +193,14 @@ export abstract class Socket {
   }
 
   /**
-   * The handle, for use with `zstr`, `zmsg`, `zpoller` and the other namespaces. Reading it turns off
-   * read-ahead; messages that were already read ahead are returned first, by this object only. Keep a
-   * reference to the socket while you use the handle, because they are closed together. If you pass its
-   * pointer to `C` while calls are pending, read {@link readable} afterwards.
+   * The handle, for use with `zstr`, `zmsg`, `zpoller` and the other namespaces. Keep a reference to the
+   * socket while you use the handle, because they are closed together.
+   *
+   * Reading this property stops the socket from reading messages ahead. Messages that it has already read
+   * ahead can be received only through the socket, which returns them first.
+   *
+   * If you pass the handle's pointer to a function of `C` while calls are pending, read {@link readable}
+   * afterwards, which retries those calls.
    */
   get handle(): Zsocket {
     const { core } = this.#internals
@@ -349,15 +353,18 @@ export abstract class Socket {
     return { handle, socket: pointer, isAsync: true, prepare: () => this.#monitorEarly(address) }
   }
 
-  /** Keeps the events of `bind` and `connect` for a later observer. `inproc://` has no events. */
+  /**
+   * Starts a monitor before `bind` or `connect`, so that an observer created just afterwards still gets their
+   * events. `inproc://` has no events.
+   */
   #monitorEarly(address: string): void {
     const { core, observer } = this.#internals
     if (!address.startsWith('inproc://') && (!observer || observer.closed)) monitorEarly(core, this.#context)
   }
 
   /**
-   * Returns the core, or throws if the socket is closed. Also retries the waiting calls, because the caller's
-   * operation may consume the event that they wait for.
+   * Returns the core, or throws if the socket is closed. Also schedules a retry of the waiting calls, because
+   * the libzmq call that follows may consume the notification that they wait for.
    */
   #requireOpen(): Core {
     const { core } = this.#internals
@@ -393,8 +400,8 @@ export abstract class Socket {
 }
 
 /**
- * `events/observer.ts`, which imports this module, adds the property `events` to this interface. If it
- * extended `Socket` directly, TypeScript 7 would lose the class's `[Symbol.dispose]`.
+ * `events/observer.ts`, which imports this module, adds the property `events` to this interface. It does not
+ * augment `Socket` itself, because TypeScript 7 would then lose the class's `[Symbol.dispose]`.
  */
 // biome-ignore lint/suspicious/noEmptyInterface: another module adds the member
 export interface Observable {}

@@ -122,8 +122,8 @@ export class XPublisher extends Socket {
   }
 
   /**
-   * Which duplicate requests are received: none with `null` (the default), subscriptions with `'allSubs'`,
-   * and also unsubscriptions with `'allSubsUnsubs'`. Takes effect immediately.
+   * Which duplicate subscription messages the socket receives: none with `null` (the default), subscriptions
+   * with `'allSubs'`, and also unsubscriptions with `'allSubsUnsubs'`. Takes effect immediately.
    *
    * C: `ZMQ_XPUB_VERBOSE`, `ZMQ_XPUB_VERBOSER`
    */
@@ -131,7 +131,7 @@ export class XPublisher extends Socket {
     return verbosities.get(this) ?? null
   }
 
-  /** Sets which duplicate requests are received. */
+  /** Sets which duplicate subscription messages the socket receives. */
   set verbosity(value: Verbosity) {
     if (!VERBOSITY.includes(value))
       throw invalidValue('verbosity', "must be null, 'allSubs' or 'allSubsUnsubs'")

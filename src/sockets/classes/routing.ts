@@ -85,8 +85,8 @@ export interface Router extends Readable, Writable, RoutingIdOptions, ProbeRoute
    */
   handover: boolean
   /**
-   * Which events are received as an id and an empty frame, as a bit mask: 1 for connect, 2 for disconnect; 0
-   * by default. Draft.
+   * A bit mask of the events that the socket reports as messages: 1 for connect, 2 for disconnect; 0 by
+   * default. Each such message is the peer's routing id and an empty frame. Draft.
    *
    * C: `ZMQ_ROUTER_NOTIFY`
    */
@@ -150,8 +150,8 @@ Object.assign(Stream.prototype, readable, writable)
 defineOptions(Stream.prototype, ...readableOptionNames, ...writableOptionNames, ['notify', 'streamNotify'])
 
 /**
- * Sets the routing id for the next connection. Checks the address first, because after a failed call libzmq
- * would give the id to a later connection.
+ * Sets the routing id for the next connection. Checks the address first: if the id were set and `connect`
+ * then failed, libzmq would give the id to a later connection.
  */
 function setNextRoutingId(
   socket: Router | Stream,

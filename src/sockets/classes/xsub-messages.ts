@@ -9,9 +9,9 @@ import type { MessageLike } from '../io/sender.ts'
  * Inspects each message that an XSUB socket sends. Subscriptions are validated, because libzmq resends them
  * to each new peer.
  *
- * libzmq gives XSUB sockets a `linger` of 0, because subscriptions need not be delivered after close. Other
- * messages should be. So on the first such message, the socket gets the usual default linger, unless the
- * program has set one.
+ * libzmq gives XSUB sockets a `linger` of 0, because subscriptions need not be delivered after the socket is
+ * closed. Other messages should still be delivered. So when the socket first sends such a message, it gets
+ * the usual default linger, unless the program has set its own.
  */
 export function inspectMessages(socket: Socket, chosenLinger: number | undefined): void {
   const { core, sender } = internals(socket)

@@ -32,12 +32,14 @@ export interface ContextOptions {
 }
 
 /**
- * The limit for `maxSockets`. Each socket has a descriptor, and by default Linux allows no more than this
- * (`fs.nr_open`). libzmq allocates memory for all sockets at once, and aborts if the number is close to 2^31.
+ * The upper limit for `maxSockets`. Each socket has a descriptor, and by default Linux allows at most this
+ * many descriptors (`fs.nr_open`). A limit is needed because libzmq allocates memory for all sockets at once,
+ * and aborts if the number is close to 2^31.
  */
 const MAX_SOCKET_COUNT = 2 ** 20
 /**
- * The start-up options that libzmq can read back. Setting one to its current value is allowed at any time.
+ * The options that must be set before the first socket, and that libzmq can read back. Setting one of them to
+ * its current value is allowed at any time.
  */
 const READABLE_STARTUP_OPTIONS = [zmq.IO_THREADS, zmq.MAX_SOCKETS]
 
@@ -73,7 +75,7 @@ export class Context {
     Object.preventExtensions(this)
     try {
       setOptions(this, options, 'options')
-      // Without a priority there is nothing to check yet: the program may set it later
+      // Check the scheduling options only if a priority was given, because the program may still set it later
       if (options.threadPriority !== undefined) refuseScheduling(this.handle)
     } catch (error) {
       this.#handle?.destroy()
@@ -235,8 +237,8 @@ export class Context {
 }
 
 /**
- * `by-type.ts`, which imports all socket classes, adds the method `socket` to this interface. If it extended
- * `Context` directly, TypeScript 7 would lose the class's `[Symbol.dispose]`.
+ * `by-type.ts`, which imports all socket classes, adds the method `socket` to this interface. It does not
+ * augment `Context` itself, because TypeScript 7 would then lose the class's `[Symbol.dispose]`.
  */
 // biome-ignore lint/suspicious/noEmptyInterface: another module adds the member
 export interface SocketFactory {}

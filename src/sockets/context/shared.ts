@@ -11,12 +11,16 @@ import type { Pointer } from '../../raw/types.ts'
 /**
  * The ZeroMQ context that all threads share, so that `inproc://` works between them. The first thread to
  * import the package creates shared memory, which its workers inherit. The first thread to need the context
- * creates it and stores its address there. So if the main thread never imports the package, each worker that
- * does has its own context.
+ * creates it, and stores its address in that memory.
+ *
+ * If the main thread never imports the package, its workers inherit no memory, so each has its own context.
  */
 
 const ENVIRONMENT_KEY = 'czmq:shared-context'
-/** The index of the 32-bit counter of threads that use the context. The counters follow the address. */
+/**
+ * The index, in 32-bit words, of the number of threads that use the context. The context's address takes the
+ * first two words.
+ */
 const USERS_INDEX = 2
 /** The index of the counter of sockets that must stay open if their worker is terminated. */
 const PINNED_INDEX = 4
@@ -33,7 +37,8 @@ const sharedState = inheritOrCreateState()
 let isUsed = false
 if (sharedState.isCreator) {
   addExitHook({ end: () => isUsed || releaseUnusedContext() })
-  // A nested worker may create the context, and this thread may be terminated
+  // If this thread is a worker, have the context terminated when it ends. Register that now, because a nested
+  // worker may create the context, and this thread may be terminated without running its exit hook
   trackSharedContext(sharedState.address)
 }
 
@@ -77,8 +82,9 @@ function createContext(): Pointer<'void'> {
 }
 
 /**
- * At exit, waits for the messages of a context that only workers used. With the addon, a worker's context
- * ends with the worker.
+ * Runs at exit if this thread created the shared memory, but only its workers used the context. Makes process
+ * exit wait for the context's messages. That is unnecessary in a worker with the addon, which terminates the
+ * context when the worker ends.
  */
 function releaseUnusedContext(): void {
   const underlying = knownAddress()
@@ -87,8 +93,9 @@ function releaseUnusedContext(): void {
 }
 
 /**
- * Counts a socket that stays open if its worker is terminated, because closing it would stop the context's
- * I/O. Process exit then does not wait for messages. Returns a function to call when the socket is closed.
+ * Records that a socket must stay open if its worker is terminated, because closing it would block the I/O of
+ * the whole context. While such a socket exists, process exit does not wait for messages. Returns a function
+ * to call when the socket is closed.
  */
 export function pinSocket(): () => void {
   if (isMainThread || hasWorkerCleanup()) return () => undefined
@@ -98,8 +105,8 @@ export function pinSocket(): () => void {
 
 /**
  * Runs when a thread exits, after its sockets are closed. The thread that created the shared memory outlives
- * the others, so it ensures that lingering messages are delivered. It waits for them itself, or leaves that
- * to process exit if workers still have sockets.
+ * the other threads, so it is responsible for delivering lingering messages. If no other thread uses the
+ * context, it waits for them now. Otherwise the wait is left to process exit.
  */
 function releaseContext(underlying: Pointer<'void'>): void {
   const others = Atomics.sub(sharedState.users, USERS_INDEX, 1) - 1

@@ -51,9 +51,9 @@ const MAX_COMMAND_BYTES = 6 + MAX_GROUP_BYTES
  * Sends each message to the {@link Dish} sockets that have joined its group; slow peers miss messages, unless
  * {@link noDrop} is set. Draft.
  *
- * libzmq aborts the process when a peer joins a group whose name is too long. So {@link maxMessageSize},
- * which limits what peers send, is 261 bytes by default; with CURVE, where every peer is known, set it to
- * 1024.
+ * libzmq aborts the process when a peer joins a group whose name is too long. To prevent that,
+ * {@link maxMessageSize}, which limits what peers send, is 261 bytes by default. If you use CURVE, every peer
+ * is known, so set the limit to 1024.
  *
  * @example
  * ```ts
@@ -78,8 +78,8 @@ export class Radio extends Socket {
   }
 
   /**
-   * Connects to an address. `udp://` needs the library of a native package; from then on, sending fails with
-   * `EMSGSIZE` if message and group together have more than 8191 bytes.
+   * Connects to an address. `udp://` needs the libzmq of a native package (`@czmq/native-…`). After a connect
+   * to `udp://`, sending fails with `EMSGSIZE` if message and group together have more than 8191 bytes.
    */
   override connect(address: string): void {
     super.connect(address)
@@ -101,7 +101,7 @@ export class Dish extends Socket {
     super(requireDraftType('Dish'), options)
   }
 
-  /** Like {@link Socket.bindSync}. `udp://` needs the library of a native package. */
+  /** Like {@link Socket.bindSync}. `udp://` needs the libzmq of a native package (`@czmq/native-…`). */
   override bindSync(address: string): string {
     if (!endpoint('address', address).startsWith('udp://') || !isPatched()) return super.bindSync(address)
     const real = resolveUdpEndpoint(address)

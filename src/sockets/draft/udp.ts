@@ -26,8 +26,8 @@ export function resolveUdpEndpoint(endpoint: string): string {
   if (host === '') throw invalidValue('address', "must be like 'udp://127.0.0.1:5555'")
   const address = host.slice(host.indexOf(';') + 1)
   const shared = isMulticast(address) && wanted !== '*'
-  // Test the port here. libzmq retries a failed bind forever, and it shares a port that is in use, although
-  // only one of the sockets then receives its datagrams
+  // Test the port here, because libzmq would not report a problem. It retries a failed bind forever. It also
+  // shares a port that is in use, although only one of the sockets then receives the datagrams
   const port = tryPort(localAddress(address), wanted === '*' ? 0 : Number(wanted), {
     type: 'datagram',
     reuseAddress: shared,

@@ -132,8 +132,9 @@ export class Observer implements EventSubscriber {
   }
 
   /**
-   * Returns the listener for the socket's destruction. The exit hook retains it, so it refers to the observer
-   * weakly; otherwise the socket could not be garbage-collected.
+   * Returns the listener that runs when the socket is destroyed. The exit hook retains this listener, so the
+   * listener refers to the observer only weakly. Otherwise the observer and its socket could not be
+   * garbage-collected.
    */
   static #createCloseListener(reference: WeakRef<Observer>): () => void {
     return () => {
@@ -144,7 +145,8 @@ export class Observer implements EventSubscriber {
 
   #beforeSocketCloses(): void {
     const socket = observedSockets.get(this)
-    // libzmq delays an inproc socket's last event until its peers are used or its endpoint is bound
+    // With inproc, libzmq delays the `end` event until the socket's peers are used or its endpoint is bound.
+    // Stopping the monitor sends that event at once
     if (!this.#hasReader) this.#saveUnreadEvents()
     else if (socket && internals(socket).usesInproc && this.#isCurrent) stopMonitor(this.#source)
   }

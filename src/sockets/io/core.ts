@@ -13,12 +13,16 @@ import { type ChannelName, channels, type SocketIdentity, type TraceDetails } fr
 import { isThreadSafe, labelledBackend, labelOf } from './draft-types.ts'
 import { closedError } from './waiting.ts'
 
-/** The number of messages that a socket may send and receive before it yields to timers and other I/O. */
+/**
+ * A socket's budget: the number of messages that it may send and receive before it yields to timers and other
+ * I/O.
+ */
 const SOCKET_BUDGET = 512
-/** The same limit for all throttled sockets of a thread together. */
+/** The total budget, per event loop iteration, that all throttled sockets of a thread share. */
 const THREAD_BUDGET = 4096
 /**
- * This many bytes count as one message in the budget: 512 frames of 1 MiB would delay a timer by a second.
+ * The number of bytes that count as one message in the budget. If size did not count, 512 frames of 1 MiB
+ * would delay a timer by a second.
  */
 export const BYTES_PER_BUDGET_UNIT = 8192
 
@@ -45,9 +49,9 @@ export interface WaitQueue {
 }
 
 /**
- * The ownership of the C socket. Closing a `borrowed` socket ends only the asynchronous calls. A `monitor`
- * must not be closed before the socket that it observes, so the cleanup of a terminated worker leaves it
- * open.
+ * The ownership of the C socket. Closing a `borrowed` socket ends only the asynchronous calls, and leaves the
+ * C socket open. A `monitor` socket is owned, but must not be closed before the socket that it observes. So
+ * it is left open when its worker is terminated.
  */
 export type Ownership = 'owned' | 'borrowed' | 'monitor'
 
@@ -56,8 +60,9 @@ export type Ownership = 'owned' | 'borrowed' | 'monitor'
  * budget. The event loop refers to the core, so the core refers to the public socket only weakly, which lets
  * an idle socket be garbage-collected.
  *
- * libzmq's descriptor is edge-triggered: it becomes readable when commands arrive for the socket, and any
- * operation on the socket may process them. So after every operation, {@link Core.servePending} retries the
+ * libzmq notifies a socket of new messages and free space through internal "commands". The socket's
+ * descriptor is edge-triggered: it becomes readable when commands arrive, and any operation on the socket may
+ * process them, which clears the descriptor. So after every operation, {@link Core.servePending} retries the
  * waiting calls.
  *
  * Commands also report peers that have connected or disconnected, and libzmq processes them only when the
@@ -69,7 +74,8 @@ export class Core {
   readonly pointer: Pointer
   readonly backend: IoBackend
   /**
-   * The routing id, group or address that messages of a draft type carry. This layer treats it as a frame.
+   * The kind of label that messages of a draft type carry: a routing id, a group or an address. Null for
+   * other types. The sender and receiver treat the label as a frame.
    */
   readonly label: Label | null
   /** Provides a descriptor for a thread-safe socket, which has none of its own. */
@@ -155,7 +161,10 @@ export class Core {
     return this.#budget-- > 0
   }
 
-  /** Charges large frames extra: they take time to copy, and are freed only between event loop iterations. */
+  /**
+   * Takes extra units from the budget for a large frame. Such frames take time to copy, and are freed only
+   * between event loop iterations.
+   */
   charge(bytes: number): void {
     if (bytes >= BYTES_PER_BUDGET_UNIT) this.#budget -= Math.trunc(bytes / BYTES_PER_BUDGET_UNIT)
   }
@@ -176,7 +185,8 @@ export class Core {
   wait(): void {
     if (this.closed) return
     this.#retainedOwner ??= this.#owner?.deref()
-    // Created here, because creating it can fail, and the waiting call can report that
+    // The watcher is created here, and not in the constructor, because that can fail and the waiting call can
+    // report the error
     this.#watcher ??= this.#newWatcher()
     if (!this.hasBudget) this.#throttle()
     else if (!this.#referenced) this.#watch(this.#watcher)
@@ -223,8 +233,8 @@ export class Core {
   }
 
   /**
-   * Records a use of the socket. It may have consumed the event that other queues wait for, so they are
-   * retried.
+   * Records a use of the socket by the queue `by`, or by other code if that is null. The use may have
+   * consumed the event that other queues wait for, so a retry of their calls is scheduled.
    */
   markUsed(by: WaitQueue | null): void {
     this.useCount++
@@ -233,8 +243,9 @@ export class Core {
   }
 
   /**
-   * Returns the number of queues that have waiting calls. This class avoids `for…of` and array callbacks:
-   * V8 takes several times as long to interpret and to optimise them, which slows the first round trips.
+   * Returns the number of queues that have waiting calls. Like `servePending`, it avoids `for…of` and array
+   * callbacks. V8 takes several times as long to interpret and to optimise those, which slows the first round
+   * trips.
    */
   #countWaiting(): number {
     const queues = this.#queues
@@ -273,7 +284,8 @@ export class Core {
   }
 
   /**
-   * Whether one queue has consumed the event that another waits for. The descriptor does not signal it again.
+   * Whether a queue waits for an event that has already occurred. That happens if serving another queue has
+   * consumed the notification, which the descriptor does not repeat.
    */
   get #hasMissedEvent(): boolean {
     if (this.closed || !this.hasBudget) return false
@@ -333,7 +345,10 @@ export class Core {
     })
   }
 
-  /** Lets the process exit and the socket be garbage-collected. The descriptor stays watched. */
+  /**
+   * Called when no call waits any more. Lets the process exit and the socket be garbage-collected. The
+   * descriptor stays watched.
+   */
   #onIdle(): void {
     if (this.closed) return
     this.#retainedOwner = undefined
@@ -343,8 +358,8 @@ export class Core {
   }
 
   /**
-   * Stops watching. After the context is terminated, libzmq processes no commands, so the descriptor stays
-   * readable.
+   * Stops watching the descriptor after the context was terminated. libzmq then processes no commands, so the
+   * descriptor would stay readable and cause a busy loop.
    */
   #stopWatching(): void {
     this.#watching = false

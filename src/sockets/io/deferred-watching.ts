@@ -5,8 +5,9 @@ const pendingCallbacks = new Set<() => void>()
 let isScheduled = false
 
 /**
- * Starts a socket's watcher at the end of this event loop iteration; it could not report anything earlier. A
- * socket that only sends a message and is closed then needs no watcher, which saves a tenth of its CPU time.
+ * Calls `watch`, which starts a socket's watcher, at the end of this event loop iteration. A watcher could
+ * not report anything before then anyway. A socket that only sends a message and is closed then never needs a
+ * watcher, which saves a tenth of its CPU time.
  */
 export function deferWatch(watch: () => void): void {
   if (!isScheduled) setImmediate(runCallbacks)

@@ -29,7 +29,10 @@ const FastBuffer = Reflect.get(Buffer, Symbol.species) as BufferClass
 
 const hasFastBuffer = typeof FastBuffer === 'function' && (FastBuffer as unknown) !== Buffer
 
-/** Returns the first argument for {@link sliceOf}. Read it once per drain: `slab.buffer` takes 15 ns. */
+/**
+ * Returns the first argument for {@link sliceOf}. Call it once per batch, not per frame, because reading
+ * `slab.buffer` takes 15 ns.
+ */
 const memoryOf = hasFastBuffer
   ? (slab: Buffer): ArrayBufferLike => slab.buffer
   : (slab: Buffer): Buffer => slab
@@ -45,8 +48,8 @@ const moreFlag = new Int32Array(1)
 
 /**
  * The slab in which all sockets of a thread receive their first bytes, so that thousands of quiet sockets do
- * not need one each. Busy sockets get their own: otherwise each retained frame of a quiet socket would keep a
- * whole slab alive.
+ * not need a slab each. A busy socket moves to its own slabs. Otherwise it would fill the shared slab
+ * quickly, and each retained frame of a quiet socket would keep a different slab alive.
  */
 const sharedSlab = newFrames()
 const SHARED_SLAB_ALLOWANCE = 4096
@@ -57,12 +60,15 @@ function newFrames(): Frames {
 
 const NO_METADATA: readonly string[] = []
 
-/** Replaces a message that was returned to the program, so that the socket does not keep it alive. */
+/**
+ * The placeholder that replaces a message in the queue once it was returned, so that the queue does not keep
+ * the message alive.
+ */
 const CONSUMED_MESSAGE: ReceivedMessage = []
 
 /**
- * Whether an error means that a REQ or REP socket must send first. A call that may wait then waits for its
- * turn.
+ * Whether an error means that a REQ or REP socket must send before it can receive. A receive that is allowed
+ * to wait does not fail with this error, but waits until the socket has sent.
  */
 export function isOutOfTurn(error: unknown): error is CzmqError {
   return error instanceof CzmqError && error.code === 'EFSM'
@@ -113,12 +119,17 @@ export abstract class Inbox implements WaitQueue {
     return this.#nextIndex < this.#messages.length
   }
 
-  /** Whether another message may be available. It saves a call to libzmq that would find nothing. */
+  /**
+   * Whether another message may be available. If false, the caller can skip a call to libzmq that would find
+   * nothing.
+   */
   get mayHaveMore(): boolean {
     return this.hasMessage || !this.#isDrained
   }
 
-  /** Returns the next message, or undefined if none has arrived. Throws any other error of libzmq. */
+  /**
+   * Returns the next message, or undefined if none has arrived. Throws for any libzmq error except `EAGAIN`.
+   */
   take(): ReceivedMessage | undefined {
     while (this.#nextIndex === this.#messages.length) if (!this.#drain()) return undefined
     const message = this.#shift()
@@ -126,7 +137,10 @@ export abstract class Inbox implements WaitQueue {
     return message
   }
 
-  /** Like {@link take}, but publishes no trace. For messages that the program does not see. */
+  /**
+   * Like {@link take}, but does not publish the message to the diagnostics channel. Use it for messages that
+   * the program does not see.
+   */
   takeUntraced(): ReceivedMessage | undefined {
     while (!this.hasMessage) if (!this.#drain()) return undefined
     return this.#shift()
@@ -139,8 +153,8 @@ export abstract class Inbox implements WaitQueue {
   }
 
   /**
-   * Appends available messages, up to `limit` in all. An error is left to the next call, so that no message
-   * is lost.
+   * Appends available messages to `messages`, until it has `limit` entries. If receiving fails, the error is
+   * left for the next call to throw, so that the messages already taken are not lost.
    */
   takeMore(messages: ReceivedMessage[], limit: number): ReceivedMessage[] {
     while (messages.length < limit && this.mayHaveMore && !this.#core.closed && this.#core.takeBudget()) {
@@ -193,7 +207,10 @@ export abstract class Inbox implements WaitQueue {
     throw isOutOfTurn(failure) ? failure : this.#core.publishError(failure)
   }
 
-  /** Returns `error`, after publishing it if it is the `EFSM` of a call that does not wait. */
+  /**
+   * Returns `error`. If it is an `EFSM` error, first publishes it to the diagnostics channel. For calls that
+   * fail with that error instead of waiting.
+   */
   publishIfOutOfTurn(error: unknown): unknown {
     return isOutOfTurn(error) ? this.#core.publishError(error) : error
   }
@@ -235,15 +252,18 @@ export abstract class Inbox implements WaitQueue {
     this.#nextIndex = 0
   }
 
-  /** Drains the rest of a partly received message. libzmq must not end a connection in the middle of one. */
+  /**
+   * Drains the remaining frames of a partly received message. Call it before disconnecting, because libzmq
+   * must not end a connection in the middle of a message.
+   */
   drainPartialMessage(): void {
     while (this.#partial !== null && this.#drain());
   }
 
   #newSlab(): void {
     this.#frames.slab = Buffer.allocUnsafeSlow(SLAB_SIZE)
-    // Transferring one frame's memory would detach all frames of the slab. Node's Buffer pool is protected
-    // likewise
+    // Transferring one frame's memory to another thread would detach all frames of the slab. Node protects
+    // its Buffer pool in the same way
     markAsUntransferable?.(this.#frames.slab.buffer)
     this.#frames.offset = 0
   }
@@ -251,9 +271,9 @@ export abstract class Inbox implements WaitQueue {
   #chargeLarge(): void {
     for (const frame of this.#frames.large) this.#core.charge(frame.length)
     this.#frames.large = []
-    // V8 frees unused young buffers only when it allocates a buffer itself, and large frames use libzmq's
-    // memory. Without this allocation, V8 marks the whole heap every 64 MiB: 1 GB in frames of 1 MiB then
-    // takes 1.4 s instead of 0.7
+    // Prompt V8 to free unused young buffers. It does that only when it allocates a buffer itself, and large
+    // frames use libzmq's memory instead. Without this allocation, V8 marks the whole heap every 64 MiB, and
+    // receiving 1 GB in frames of 1 MiB takes 1.4 s instead of 0.7 s
     void new ArrayBuffer(1)
   }
 

@@ -44,7 +44,8 @@ export class Queue<T> {
     this.#removed ??= new Set()
     this.#removed.add(item)
     this.#removedCount = this.#removed.size
-    // Compacts the array, because the head may wait indefinitely while items behind it are added and removed
+    // Compact the array here, too. The first item may stay indefinitely, while later items are added and
+    // removed
     if (this.#removedCount > this.size) this.#items = this.drain()
   }
 

@@ -21,7 +21,7 @@ export class Readiness implements WaitQueue {
   readonly #core: Core
   readonly #inbox: Inbox
   readonly #watchers = new Set<() => void>()
-  /** POLLIN while the socket is not readable. */
+  /** `POLLIN` if the socket was not readable at the last check, otherwise 0. */
   awaitedEvents = 0
 
   constructor(core: Core, inbox: Inbox) {
@@ -38,7 +38,9 @@ export class Readiness implements WaitQueue {
     return this.#core.closed
   }
 
-  /** Whether a message is available, and the budget allows taking it. */
+  /**
+   * Whether a message is available, and the socket's budget for this event loop iteration allows taking it.
+   */
   get readable(): boolean {
     return this.#core.hasBudget && this.hasMessage
   }

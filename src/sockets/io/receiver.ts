@@ -121,17 +121,18 @@ export class Receiver extends Inbox {
       },
       fail: (reason) => (this.#core.closed ? waiter.resolve() : waiter.reject(reason)),
     }
-    // The descriptor does not signal messages that arrived earlier
+    // Serve once now, because the descriptor does not signal messages that arrived earlier
     this.#core.scheduleServe()
     return this.#enqueue(pending, waiter, -1, signal)
   }
 
   /**
-   * Delivers available messages until `deliver` returns false. It asks libzmq again only if more may have
-   * arrived, or if the socket was used meanwhile, which may have consumed the notification.
+   * Delivers available messages until `deliver` returns false. After a batch, it asks libzmq again only in
+   * two cases: more messages may be queued, or the callback has used the socket, which may have consumed the
+   * notification of a new message.
    */
   #deliver(deliver: (messages: ReceivedMessage[]) => boolean): void {
-    // The callback may use the socket, which must not call it recursively
+    // The callback may use the socket, which can lead back here. Do not call the callback recursively
     if (this.#isDelivering) return
     this.#isDelivering = true
     try {
@@ -153,7 +154,8 @@ export class Receiver extends Inbox {
         if (!next.serve()) break
       } catch (error) {
         if (isOutOfTurn(error)) {
-          // Processes pending commands. A receive out of turn does not, so the descriptor would stay readable
+          // Reading the events makes libzmq process the socket's pending commands. A receive that fails with
+          // EFSM does not, so the descriptor would stay readable
           this.#core.events()
           break
         }

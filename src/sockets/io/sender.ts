@@ -33,7 +33,10 @@ interface PendingSend {
 
 /** Sends without blocking. At the high-water mark, messages are queued in order. */
 export class Sender implements WaitQueue {
-  /** POLLOUT while the socket is not writable. It is 0 if sending failed although the socket was writable. */
+  /**
+   * `POLLOUT` while the socket is not writable. It is 0 if sending would block although the socket is
+   * writable, because waiting for `POLLOUT` would not help then.
+   */
   awaitedEvents = 0
   readonly #core: Core
   /** The native send function. It is created on first use, because that is slow. */
@@ -41,7 +44,10 @@ export class Sender implements WaitQueue {
   /** The native function for multipart messages, created on first use. */
   #sendParts: SendParts | undefined
   readonly #pending = new Queue<PendingSend>()
-  /** Caches that multipart messages are allowed, because checking takes longer than sending one. */
+  /**
+   * Whether multipart messages are known to be allowed. The result is cached, because the check takes longer
+   * than sending a message.
+   */
   #isMultipartAllowed = false
   /** Called with each message that is to be sent. */
   onMessage: ((message: MessageLike | MessageLike[]) => void) | null = null
@@ -62,8 +68,8 @@ export class Sender implements WaitQueue {
   }
 
   /**
-   * Sends a message if that is possible at once, and returns whether it was. Throws any other error of
-   * libzmq.
+   * Sends a message if that is possible at once, and returns whether it was sent. Throws for any libzmq error
+   * except `EAGAIN`.
    */
   trySend(message: MessageLike | MessageLike[]): boolean {
     if (this.onMessage !== null) this.onMessage(message)
@@ -71,8 +77,8 @@ export class Sender implements WaitQueue {
   }
 
   /**
-   * The fast path: sends a single small frame. If it returns false, the general path tries again, so large
-   * frames skip it rather than be copied twice.
+   * The fast path: sends a single small frame, and returns whether it was sent. If not, the general path
+   * tries again. Large frames skip the fast path, because each attempt copies the frame.
    */
   #tryFastPath(frame: MessageLike | MessageLike[]): boolean {
     if (typeof frame !== 'string' && !types.isUint8Array(frame)) return false
@@ -105,8 +111,8 @@ export class Sender implements WaitQueue {
     try {
       const timeout = checkWaitOptions(options, this.timeout)
       const hasBudget = this.#core.takeBudget() || timeout === 0
-      // If the budget is used up, the message is still sent and only the promise waits: queueing would cost a
-      // copy
+      // If the socket has used up its budget for this event loop iteration, the message is still sent, and
+      // only the promise waits for the next iteration. Queueing the message would cost a copy
       if (this.trySend(message)) return hasBudget ? SENT_PROMISE : this.#wait(NO_FRAMES, -1, undefined)
       if (timeout === 0) return Promise.reject(timeoutError())
       return this.#wait(copyMessage(message), timeout, options?.signal)
@@ -115,7 +121,10 @@ export class Sender implements WaitQueue {
     }
   }
 
-  /** Tries to send even if the socket is not writable, because the attempt may report an error. */
+  /**
+   * Sends the queued messages. It tries even if the socket is not writable, because the attempt may report an
+   * error.
+   */
   serve(): void {
     this.#core.events()
     this.#sendPending()
@@ -151,8 +160,8 @@ export class Sender implements WaitQueue {
   }
 
   /**
-   * Returns whether libzmq accepted the message. After one refusal, all later messages are refused, to keep
-   * the order.
+   * Sends a queued message while the socket is closing, and returns whether libzmq accepted it. Once libzmq
+   * has refused one message, no later message is tried, to keep the order.
    */
   #sendAtClose(frames: PendingSend['frames']): boolean {
     if (this.#isFull) return false
@@ -242,7 +251,10 @@ export class Sender implements WaitQueue {
     return true
   }
 
-  /** Throws unless the message can be sent later. */
+  /**
+   * Handles a failed send. Returns false for `EAGAIN`, which means that the message can be sent later;
+   * otherwise throws. A negative `result` means that the message was partly sent.
+   */
   #throwUnlessFull(result: number): false {
     const errno = Math.abs(result)
     if (errnoName(errno) !== 'EAGAIN')
@@ -292,7 +304,8 @@ function invalidFrameError(name: string, value: unknown): TypeError {
 }
 
 /**
- * Converts and checks all frames before the first is sent, without calling any method of the caller's array.
+ * Converts and checks all frames of a message, so that an invalid frame is found before any is sent. It calls
+ * no method of the caller's array.
  */
 function framesOf(message: readonly (MessageLike | undefined)[]): (Uint8Array | string)[] {
   const frames: (Uint8Array | string)[] = new Array(Math.min(message.length, MAX_PARTS))
@@ -312,8 +325,8 @@ function copyFrames(frames: Uint8Array | string | (Uint8Array | string)[]): (Uin
 }
 
 /**
- * Copies a view with the Uint8Array constructor, which reads none of its properties. A detached view, whose
- * size is 0, would make the constructor throw.
+ * Copies a view with the Uint8Array constructor, which runs none of the view's getters. An empty view is not
+ * passed to the constructor, which would throw if the view is detached.
  */
 function copyOf(view: Uint8Array): Uint8Array {
   return sizeOf(view) === 0 ? EMPTY_FRAME : new Uint8Array(view)

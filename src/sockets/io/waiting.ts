@@ -44,10 +44,9 @@ export class Waiter<T> {
   }
 
   /**
-   * Rejects on timeout or abort, after calling `remove` to take the waiter out of its queue.
+   * Makes the waiter reject on timeout or abort. Before rejecting, it calls `remove` to leave its queue.
    *
-   * @throws The signal's reason if it was aborted after the options were checked, because no event would
-   * follow.
+   * @throws The signal's reason if the signal is already aborted, because no `abort` event would follow.
    */
   armTimeoutAndSignal(timeout: number, signal: AbortSignal | undefined, remove: () => void): void {
     signal?.throwIfAborted()
@@ -87,14 +86,15 @@ function onAbort(signal: AbortSignal, callback: () => void): () => void {
   callbacks.add(callback)
   return () => {
     if (!callbacks.delete(callback) || callbacks.size > 0) return
-    // Node keeps a signal of AbortSignal.any alive for as long as it has a listener
+    // Remove the listener, because Node keeps a signal from AbortSignal.any alive for as long as it has one
     signal.removeEventListener('abort', abort)
     listenersBySignal.delete(signal)
   }
 }
 
 /**
- * Keeps the listener on an internal signal permanently. Adding and removing it for each call would take 2 µs.
+ * Keeps this module's `abort` listener on an internal signal permanently. Otherwise each call that waits with
+ * the signal would add and remove the listener, which takes 2 µs.
  */
 export function keepAbortListener(signal: AbortSignal): void {
   onAbort(signal, () => undefined)

@@ -21,7 +21,10 @@ export function checkUnlabelled(name: string, socket: Socket): void {
     throw invalidType(name, 'a socket whose messages are only frames', socket)
 }
 
-/** Checks that a socket does not append metadata frames. For code that also receives directly from libzmq. */
+/**
+ * Checks that a socket does not have the option `metadataFrames`. Use it in code that receives directly from
+ * libzmq, where those frames would not be appended.
+ */
 export function checkNoMetadataFrames(name: string, receiver: Receiver): void {
   if (receiver.metadataFrames.length > 0) throw invalidValue(name, 'must not have the option metadataFrames')
 }

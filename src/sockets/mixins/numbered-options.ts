@@ -6,8 +6,9 @@ import type { OptionValue } from '../options/access.ts'
 import { classProperties, generalProperties, type OptionProperty } from '../options/table.ts'
 
 /**
- * Access to socket options by their libzmq number, for subclasses that define their own properties. An option
- * in the tables is checked and applied like its property; libzmq checks all others.
+ * Access to socket options by their libzmq number, for subclasses that define their own properties. A known
+ * option is checked and applied in the same way as its property. Any other option is passed to libzmq, which
+ * checks it.
  */
 
 type NamedProperty = [name: string, property: OptionProperty]

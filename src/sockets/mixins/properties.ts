@@ -24,8 +24,8 @@ import { recordSubscriptionChange } from './subscriptions.ts'
 const writeOnlyValues = new WeakMap<Socket, Map<OptionProperty, OptionValue>>()
 
 /**
- * Defines option properties. A property is named after its table entry, unless it is given as `[name,
- * entry]`.
+ * Defines option properties on a prototype. Each name is a key of `classProperties` or `ownOptions`. To give
+ * a property a name other than its key, pass `[name, key]`.
  */
 export function defineOptions(
   prototype: Socket,
@@ -73,7 +73,8 @@ function readOption(socket: Socket, name: string, property: OptionProperty): Opt
 }
 
 /**
- * Like {@link readOption}, but retries waiting calls, because reading `ZMQ_EVENTS` may consume their event.
+ * Like {@link readOption}, but also retries the waiting calls, because reading `ZMQ_EVENTS` may consume the
+ * notification that they wait for.
  */
 function readAndMarkUsed(socket: Socket, name: string, property: OptionProperty): OptionValue {
   const value = readOption(socket, name, property)
@@ -81,7 +82,7 @@ function readAndMarkUsed(socket: Socket, name: string, property: OptionProperty)
   return value
 }
 
-/** Sets the option that has the key `entry` in the table. */
+/** Sets the option whose key in `classProperties` is `entry`. Errors and warnings call it `name`. */
 export function setOption(
   socket: Socket,
   name: string,
@@ -108,8 +109,8 @@ function assign(socket: Socket, name: string, property: OptionProperty, value: u
 const KEY_OPTIONS = ['curvePublicKey', 'curveSecretKey', 'curveServerKey']
 
 /**
- * Warns that an option applies only to later connections. Like zeromq.js, it warns at once; for a key, it
- * warns only if no `bind` or `connect` follows.
+ * Warns that an option applies only to later connections. As in zeromq.js, the warning is emitted at once.
+ * For a CURVE key, it is emitted only if no `bind` or `connect` follows in this event loop iteration.
  */
 function warnOfLateOption(socket: Socket, name: string): void {
   const state = internals(socket)
@@ -141,8 +142,9 @@ function applyToQueues(socket: Socket, property: OptionProperty): void {
 }
 
 /**
- * Options that turn read-ahead off. With `conflate`, only the last message counts. In manual mode, libzmq
- * applies a subscription to the peer whose message was received last.
+ * The options that keep a socket from reading messages ahead. With `conflate`, a message that was read ahead
+ * could not be replaced by a newer one. In manual mode, libzmq applies a subscription to the peer whose
+ * message it returned last, which must be the message that the program saw last.
  */
 const NO_READ_AHEAD_OPTIONS: readonly OptionProperty[] = [
   classProperties.conflate,
@@ -150,7 +152,10 @@ const NO_READ_AHEAD_OPTIONS: readonly OptionProperty[] = [
   classProperties.manualLastValue,
 ]
 
-/** Limits read-ahead: to one message for REQ, REP and the options above, otherwise to the high-water mark. */
+/**
+ * Sets how many messages the socket may read at once: one for REQ, REP and `NO_READ_AHEAD_OPTIONS`; otherwise
+ * its high-water mark, up to `MAX_PREFETCH`.
+ */
 export function limitPrefetch(socket: Socket): void {
   const options = writeOnlyValues.get(socket)
   const single =

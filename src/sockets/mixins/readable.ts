@@ -160,8 +160,9 @@ abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined>
   readonly #callerSignal: AbortSignal | undefined
   #returnController: AbortController | undefined
   /**
-   * Aborted when the iteration is left, or by the caller's signal. All items share it, because a signal
-   * retains those derived from it.
+   * The signal for pending calls, which is aborted when the iteration is left or the caller's signal is
+   * aborted. It is created once and not per item, because the caller's signal retains every signal derived
+   * from it.
    */
   #signal: AbortSignal | undefined
 
@@ -174,8 +175,8 @@ abstract class Iteration<Item> implements AsyncIterableIterator<Item, undefined>
   abstract next(): Promise<IteratorResult<Item, undefined>>
 
   /**
-   * Calls `receive` with the iteration's signal. The iteration ends if it was left, or if the socket was
-   * closed.
+   * Calls `receive` with the iteration's signal, and resolves to an iterator result. The result is `done` if
+   * the iteration was left or the socket was closed during the call.
    */
   protected async wait(
     receive: (signal: AbortSignal) => Promise<Item>,

@@ -22,7 +22,7 @@ export async function sendEach<M>(
   if (isAsync(messages)) return sendAsyncIterator(socket, messages[Symbol.asyncIterator](), send, options)
   for (const message of messages) {
     const sending = send(message)
-    // Awaiting a settled promise would take longer than sending the message
+    // Skip the await if the message was sent at once. Awaiting would take longer than sending did
     if (sending !== SENT_PROMISE) await sending
   }
 }
@@ -43,8 +43,8 @@ function isAsync<M>(messages: Iterable<M> | AsyncIterable<M>): messages is Async
 }
 
 /**
- * Sends the messages of an async iterator. The next one may never arrive, so the signal, the timeout and
- * closing the socket also end the wait for the iterator.
+ * Sends the messages of an async iterator. The iterator may never yield its next message, so the wait for it
+ * is also ended by the signal, by the timeout, and by closing the socket.
  */
 async function sendAsyncIterator<M>(
   socket: Socket,
@@ -96,8 +96,8 @@ function nextWithTimeout<M>(messages: AsyncIterator<M>, timeout: number): Promis
 }
 
 /**
- * Calls an iterator's `return`. Do not await it, because it may never finish. Errors are ignored: the call
- * has failed already.
+ * Calls an iterator's `return`. Do not await this function, because `return` may never finish. Its errors are
+ * ignored, because `sendMany` has already failed.
  */
 async function closeIterator(messages: AsyncIterator<unknown>): Promise<void> {
   try {

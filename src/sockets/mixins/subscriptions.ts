@@ -4,8 +4,9 @@ import { internals } from '../base/socket.ts'
 import type { ReceivedMessage } from '../io/inbox.ts'
 
 /**
- * Tracks the subscriptions of SUB sockets. After an unsubscribe, libzmq filters its own queue, but not the
- * messages that were read ahead. It does not report the remaining subscriptions either.
+ * Tracks the subscriptions of SUB sockets. After an unsubscribe, libzmq filters its own queue, but this
+ * package must filter the messages that it has already read ahead. That requires the remaining subscriptions,
+ * which libzmq does not report.
  */
 
 /** The number of subscriptions to each prefix. */
@@ -14,8 +15,8 @@ type PrefixCounts = Map<string, number>
 const subscriptions = new WeakMap<Socket, PrefixCounts>()
 
 /**
- * Records that an option was set to each of the prefixes. After an unsubscribe, drops the messages that were
- * read ahead and no longer match.
+ * Records a subscribe or unsubscribe for each of the prefixes; other options are ignored. After an
+ * unsubscribe, drops the messages that were read ahead and no longer match.
  */
 export function recordSubscriptionChange(
   socket: Socket,
@@ -32,7 +33,7 @@ export function recordSubscriptionChange(
     else counts.delete(key)
   }
   const { core, receiver } = internals(socket)
-  // Code that has the handle may have added subscriptions that are unknown here
+  // Do not filter if other code has the handle, because it may have added subscriptions that are unknown here
   if (option === UNSUBSCRIBE && !core.isHandleShared)
     receiver.filter(createSubscriptionFilter(socket, counts))
 }

@@ -86,7 +86,8 @@ function toJson(value: unknown): string {
     const text = JSON.stringify(value) as string | undefined
     if (text !== undefined) return text
   } catch (error) {
-    // A circular reference, a bigint, or too large a value. Other errors come from the value's own methods
+    // Convert only the errors of JSON.stringify itself: a circular reference, a bigint, or too large a value.
+    // Other errors come from the value's own methods, and are rethrown
     const isTooLarge = error instanceof RangeError && SIZE_ERROR_MESSAGES.includes(error.message)
     if (!(error instanceof TypeError || isTooLarge) || 'code' in error) throw error
     const problem = isTooLarge ? 'is too large for JSON, or nested too deeply' : 'cannot be converted to JSON'

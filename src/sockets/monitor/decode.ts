@@ -52,8 +52,9 @@ export function decodeEvent(frames: readonly Buffer[]): Event {
 }
 
 /**
- * Like {@link decodeEvent}, but restores the status 300 that the authenticator sends to an unpatched libzmq
- * as an invalid reply. See `CLOSING_DELIMITER` in `src/zap-agent/agent.ts`.
+ * Like {@link decodeEvent}, but reports a temporary refusal (status 300) correctly with an unpatched libzmq.
+ * There, the authenticator deliberately sends that status as an invalid reply, which libzmq reports as a
+ * protocol error. See `CLOSING_DELIMITER` in `src/zap-agent/agent.ts`.
  */
 export function interpretEvent(frames: readonly Buffer[]): Event {
   const event = decodeEvent(frames)

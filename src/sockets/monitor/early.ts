@@ -10,9 +10,9 @@ import { monitor } from './index.ts'
 import { hasPeerSubscribers, isWatched, watchPeers } from './peer-traces.ts'
 
 /**
- * libzmq connects on its own thread, often before the program's next statement reads `events`. So `bind` and
- * `connect` start a monitor that keeps the events until the end of the event loop iteration, in case an
- * observer is created.
+ * libzmq connects on its own thread, often before the program's next statement reads `socket.events`. So that
+ * no event is lost, `bind` and `connect` start an "early monitor". It keeps the events until the end of the
+ * event loop iteration, in case an observer is created by then.
  */
 
 /** A monitor that no observer has taken yet. */
@@ -20,7 +20,7 @@ export interface EarlyMonitor {
   readonly pair: Zsocket
   /** The number of queued `bind` events whose call has already returned. They are not reported. */
   finishedBinds: number
-  /** Stops waiting for an observer, and leaves the pair open. */
+  /** Stops waiting for an observer, and leaves the PAIR socket open. */
   readonly release: () => void
 }
 
@@ -46,7 +46,7 @@ export function monitorEarly(core: Core, context: Context): void {
   try {
     registerEarlyMonitor(core, monitor(core.handle))
   } catch {
-    // EMFILE
+    // No descriptor is free (EMFILE), so the socket works without an early monitor
   }
 }
 
@@ -71,8 +71,8 @@ export function noteBind(core: Core): void {
 }
 
 /**
- * Runs the `bind` of an asynchronous call. An observer that is created before the call resolves still gets
- * the event.
+ * Calls `bind` on behalf of the asynchronous `Socket.bind`. The bind counts as finished only one microtask
+ * later, so an observer that is created before the promise resolves still gets the event.
  */
 export function runPendingBind(core: Core, bind: () => string): string {
   const before = monitors.get(core)?.finishedBinds ?? 0
@@ -87,7 +87,7 @@ export function runPendingBind(core: Core, bind: () => string): string {
   }
 }
 
-/** Returns the monitor of a socket, if it has one; the caller owns its pair from now on. */
+/** Removes and returns the early monitor of a socket, if it has one. The caller then owns its PAIR socket. */
 export function takeEarlyMonitor(core: Core): EarlyMonitor | undefined {
   const found = monitors.get(core)
   found?.release()

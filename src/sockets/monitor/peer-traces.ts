@@ -9,9 +9,10 @@ import { warnIfRejected } from './index.ts'
 import { nextEvent, whenReadable } from './reading.ts'
 
 /**
- * Publishes new and lost connections to the diagnostics channels. libzmq has one monitor for each socket. It
- * is used here if these channels have a subscriber when the socket binds or connects, and the socket has no
- * observer. A later observer replaces this monitor, and publishes the traces itself.
+ * Publishes new and lost connections to the diagnostics channels. This needs the socket's monitor, of which
+ * libzmq allows only one. This module uses it if the socket has no observer, and one of these channels has a
+ * subscriber when the socket binds or connects. An observer that is created later replaces the monitor, and
+ * publishes the traces itself.
  */
 
 const CHANNEL_OF_EVENT = { accept: 'accept', connect: 'connected', disconnect: 'disconnected' } as const
@@ -30,8 +31,8 @@ export function publishPeerEvent(core: Core, event: Event): void {
 }
 
 /**
- * Starts publishing a socket's connections. If the pair cannot be watched, the socket works without these
- * traces.
+ * Starts publishing a socket's connections from the monitor events that arrive on `pair`. If `pair` cannot be
+ * watched, the socket works without these traces.
  */
 export function watchPeers(core: Core, pair: Zsocket): void {
   try {

@@ -79,7 +79,8 @@ function coerceValue(name: string, { type }: SocketOption, value: unknown): unkn
   const bytes = Buffer.from(copyOf(value))
   if (type === 'key' && bytes.length === KEY_BYTES) return encodeZ85(bytes)
   if (!isUtf8(bytes)) throw invalidValue(name, 'must be text in UTF-8')
-  // C programs save a key with its NUL, and editors with a line break
+  // Strip a trailing NUL or line break from a key: C programs save keys with the NUL, and editors add a line
+  // break
   return type === 'key' ? bytes.toString().replace(/(?:\0|\r?\n)$/, '') : bytes.toString()
 }
 

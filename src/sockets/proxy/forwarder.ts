@@ -47,13 +47,15 @@ function send(message: Message, to: Core, flags: number): boolean {
 }
 
 /**
- * Takes the messages that the socket has read ahead, and limits it to reading one whole message at a time.
+ * Returns the messages that the socket has already read ahead from libzmq, and stops it from reading ahead
+ * any further.
  */
 function takePrefetched(receiver: Receiver): ReceivedMessage[] {
   const ahead: ReceivedMessage[] = []
   receiver.prefetchLimit = 1
   try {
-    // The first message may be partly received; the call that completes it reads nothing else
+    // Take at least once, because a message may be partly received. With the limit of 1, completing that
+    // message reads no further one
     do {
       const next = receiver.takeUntraced()
       if (next) ahead.push(next)
@@ -128,8 +130,9 @@ export class Forwarder {
   }
 
   /**
-   * Forwards one message. If sending would block, its first frame is kept here; checking beforehand would
-   * cost more than forwarding.
+   * Forwards one message, and returns its size, or -1 if none was forwarded. If sending would block, the
+   * first frame stays in `#message` for the next attempt. Checking beforehand whether the socket is writable
+   * would cost more than forwarding.
    */
   #forwardFrames(): number {
     let size = this.#pendingSize >= 0 ? this.#pendingSize : receive(this.#message, this.#from)

@@ -11,10 +11,11 @@ export interface ProxySockets {
 }
 
 /**
- * A running proxy, until one of its sockets is closed or fails. It runs on the event loop instead of a
- * thread, and forwards 512 messages in each direction at a time. So two threads never use one socket, exit
- * needs no special handling, and capture, pause and statistics need no protocol. Frames stay inside libzmq;
- * JavaScript does not copy them.
+ * Runs a proxy until one of its sockets is closed or fails. It forwards up to 512 messages in each direction
+ * per event loop iteration. Frames stay inside libzmq; JavaScript does not copy them.
+ *
+ * It runs on the event loop instead of in a thread. That way, no socket is used by two threads, process exit
+ * needs no special handling, and capture, pause and statistics need no protocol between threads.
  */
 export class ProxyLoop implements WaitQueue {
   readonly done: Promise<void>
@@ -70,8 +71,8 @@ export class ProxyLoop implements WaitQueue {
   }
 
   /**
-   * Forwards until neither direction is ready, or two rounds in a row move nothing. A single empty round
-   * proves nothing, because a socket can stop being ready after it was checked.
+   * Forwards until neither direction is ready, or until two rounds in a row forward nothing. One such round
+   * is no reason to stop, because a socket may just have stopped being ready after it was checked.
    */
   #forwardAll(): void {
     for (let idle = 0; idle < 2; ) {
@@ -82,8 +83,9 @@ export class ProxyLoop implements WaitQueue {
   }
 
   /**
-   * The directions that can forward now. Each socket's events are read once, after all other calls. Reading
-   * them clears the descriptor, so a change that is ignored here would never be reported again.
+   * The forwarders that can forward now. Each socket's events are read only once, after all other calls on
+   * the sockets. Reading them clears the descriptor, so a change that is read here but not acted on would
+   * never be signalled again.
    */
   get #readyForwarders(): Forwarder[] {
     const front = this.#sockets.front.core.events()

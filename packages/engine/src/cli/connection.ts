@@ -2,7 +2,10 @@
 
 import type { Identity } from 'czmq'
 
-/** A comma-separated list of addresses. `czmq-remote` and `czmq-device` read the same variable. */
+/**
+ * The environment variable that lists nameserver addresses, separated by commas. `czmq-remote` and
+ * `czmq-device` read it too.
+ */
 export const NAMESERVER_VARIABLE = 'CZMQ_REMOTE_NAMESERVER'
 /** Where clients look for hosts by default. */
 export const DEFAULT_NAMESERVER = 'tcp://127.0.0.1:2012'
@@ -21,8 +24,8 @@ export function resolveNameservers({ nameserver }: ConnectionFlags): string[] | 
 }
 
 /**
- * Returns the certificate's path, or with `--allow-exposed` the loaded certificate: hosts and contexts refuse
- * to load an exposed key themselves.
+ * Returns the certificate's path. With `--allow-exposed`, loads the certificate and returns it instead,
+ * because hosts and contexts refuse a path whose secret key all users can read.
  */
 export async function resolveCertificate({
   certificate,

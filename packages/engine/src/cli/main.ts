@@ -12,12 +12,16 @@ function reportError(error: unknown): number {
   return name === 'ConfigurationError' ? EXIT_USAGE : EXIT_FAILURE
 }
 
-/** Ignores EPIPE, which means that a reader such as `head` has exited. That must not stop a host. */
+/**
+ * Handles an error on stdout. EPIPE is ignored: it only means that a reader such as `head` has exited, which
+ * must not stop a host.
+ */
 function onOutputError(error: NodeJS.ErrnoException): void {
   if (error.code !== 'EPIPE') process.exit(reportError(error))
 }
 
-// With --stdio, the host opens the descriptor itself, and process.stdout would make it blocking
+// With --stdio, the host opens descriptor 1 itself. Accessing process.stdout would put that descriptor in
+// blocking mode
 if (!process.argv.includes('--stdio')) process.stdout.on('error', onOutputError)
 
 let code = 0

@@ -8,9 +8,9 @@ import { formatGreeting } from '../message/greeting.ts'
 
 /** Resolves when stdin has ended and all engines have exited. */
 export async function serveStdio(): Promise<void> {
-  // process.stdout would block on a slow network, which would delay interrupts
+  // Use a socket, because writes to process.stdout would block on a slow network and delay interrupts
   const output = new Socket({ fd: 1, readable: false, writable: true })
-  // The client has disconnected, so stop reading as well
+  // A write error means that the client has disconnected, so stop reading as well
   output.on('error', () => process.stdin.destroy())
   output.write(formatGreeting({ version: getPackageVersion(), processors: availableParallelism() }))
   const session = new HostSession((pieces) => {

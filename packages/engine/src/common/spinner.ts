@@ -1,10 +1,10 @@
-// Implements the `spin` option for Node.js engines and for the program. A pending immediate makes the event
-// loop poll without sleeping, so other events are not delayed. czmq_engine/spinning.py follows the same
-// rules.
+// Implements the `spin` option for Node.js engines and for the program. To spin is to poll for a message
+// instead of sleeping. The spinner keeps a `setImmediate` callback pending, so the event loop polls without
+// sleeping and still handles other events. czmq_engine/spinning.py follows the same rules.
 //
 // The spinner does not yield the CPU. Node.js can only yield through `node:wasi`, which gains nothing on idle
-// cores. On busy cores it makes calls up to eight times slower, because each yield gives another process a
-// whole time slice.
+// cores. On busy cores, yielding makes calls up to eight times slower, because each yield gives another
+// process a whole time slice.
 
 import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
@@ -12,14 +12,14 @@ import { performance } from 'node:perf_hooks'
 /** Spinning stops after this many consecutive waits that outlast the spin time. */
 const MAX_MISSES = 4
 /**
- * Once stopped, spinning is retried on every nth wait. The waits in between are not measured, because on busy
- * cores it is the spinning itself that makes waits long.
+ * After spinning has stopped, one in this many waits spins again as a trial. The other waits are not timed:
+ * on busy cores, spinning itself makes waits long, so a wait without it proves nothing.
  */
 const WAITS_PER_RETRY = 32
 
 /**
- * Creates a spinner. Returns null if spinning is off, or if the machine has only one core, which the sender
- * needs to produce the message.
+ * Creates a spinner. Returns null if spinning is off, or if the machine has only one core. Spinning would
+ * then take that core from the process that has to send the message.
  */
 export function createSpinner(microseconds = 0): Spinner | null {
   return microseconds > 0 && availableParallelism() > 1 ? new Spinner(microseconds) : null

@@ -47,7 +47,7 @@ function getState(engineQueue: EngineQueue): EngineState {
   if (known !== undefined) return known
   const pool = new Pool()
   pool.add(engineQueue)
-  // These tasks cannot go to another engine, so they are all sent immediately
+  // The tasks in this queue cannot run on another engine, so there is no limit on sending them in advance
   const state: EngineState = {
     engineQueue,
     queue: new TaskQueue(pool, Number.POSITIVE_INFINITY),

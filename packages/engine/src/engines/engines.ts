@@ -48,9 +48,9 @@ interface ContainerState {
   readonly engines: Engine[]
   readonly pool: Pool
   readonly queue: TaskQueue
-  /** The engines that this container started, and therefore closes. */
+  /** The engines that this object started, and therefore closes. */
   readonly started: Engine[]
-  /** The search for remote hosts, if the container was created by `find`. */
+  /** The search for remote hosts, if the object was created by `find`. */
   search: { close(): Promise<void> } | null
 }
 
@@ -73,7 +73,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   #options: TaskOptions = {}
 
   /**
-   * @param engines running engines; the containers that started them still own them
+   * @param engines running engines. They still belong to the `Engines` object that started them
    * @throws TypeError if the argument is not an iterable of engines
    */
   constructor(engines: Iterable<Engine> = []) {
@@ -137,7 +137,10 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     return engines
   }
 
-  /** The engines, except those that were closed elsewhere, or died and could not be replaced. */
+  /**
+   * The engines that are still usable. It omits those that were closed through another object, and those that
+   * died and could not be replaced.
+   */
   get #liveEngines(): Engine[] {
     return this.#state.engines.filter((engine) => !Engine.queueOf(engine).isGone)
   }
@@ -152,7 +155,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     return this.#liveEngines.at(index)
   }
 
-  /** Returns a range of the engines. The container that started them still owns them. */
+  /** Returns a range of the engines. They still belong to the `Engines` object that started them. */
   slice(start?: number, end?: number): Engines {
     return new Engines(this.#liveEngines.slice(start, end))
   }
@@ -329,8 +332,8 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * Stops the engines that this container started. Their tasks are interrupted, and each process has 5
-   * seconds to exit normally.
+   * Stops the engines that this object started. Their tasks are interrupted, and each process has 5 seconds
+   * to exit normally.
    */
   async close(): Promise<void> {
     const started = this.#state.started.splice(0)

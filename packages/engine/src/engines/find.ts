@@ -11,7 +11,7 @@ import { createNotFoundError, describeProblem } from './find-problem.ts'
 import { KnownHost } from './known-host.ts'
 import { resolveStartOptions, type StartSettings, startEngines } from './start.ts'
 
-/** The container that engines join and leave. */
+/** The `Engines` object to which the search adds engines, and from which it removes them. */
 interface Container {
   add(engines: Iterable<Engine>): void
   remove(engines: Iterable<Engine>): void
@@ -96,7 +96,7 @@ export class HostSearch {
     }
   }
 
-  /** Queries the nameservers once, because `watch` does not report that they are unreachable. */
+  /** Queries the nameservers once to learn whether they are reachable, which `watch` does not report. */
   async #probeNameservers(): Promise<void> {
     try {
       await this.#context.list({ interface: ENGINES_INTERFACE })
@@ -170,8 +170,8 @@ export class HostSearch {
   }
 
   /**
-   * Handles a failed attempt to use a host. A `setup` error ends the search, unless another host has provided
-   * engines.
+   * Records why a host could not be used. If `setup` failed there and no host has provided engines yet, the
+   * whole search fails.
    */
   #handleFailure(known: KnownHost, error: unknown): void {
     const problem = describeProblem(error)
@@ -223,8 +223,8 @@ export class HostSearch {
 }
 
 /**
- * Closes the engines. Resolves when they have exited, so their files are complete and their output has
- * arrived.
+ * Closes the engines. Resolves when they have exited, or after `EXIT_TIMEOUT_MS`. Waiting ensures that the
+ * files which they write are complete, and that their output has arrived.
  */
 function closeEngines(engines: readonly Engine[]): Promise<void> {
   return new Promise((resolve) => {

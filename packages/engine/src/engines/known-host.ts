@@ -9,7 +9,10 @@ export class KnownHost {
   record: NameRecord
   /** The number of the host's engines that are in use or starting. */
   enginesInUse = 0
-  /** The ids of ended attachments. Reusing an id makes the host stop any engines left over from it. */
+  /**
+   * The ids of this program's earlier attachments (connections) to the host. A new attachment reuses one,
+   * which makes the host stop any engines left over from the earlier attachment.
+   */
   readonly endedIds: string[] = []
   /** The reason why the last attempt to use the host failed. */
   problem: string | null = null

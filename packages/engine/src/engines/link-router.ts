@@ -1,4 +1,4 @@
-// Routes the messages that arrive on a link to the engines that they belong to.
+// Routes each message that arrives on a link (a connection to a host) to the engine that it belongs to.
 
 import type { Link } from '../links/link.ts'
 import {
@@ -54,7 +54,10 @@ export class LinkRouter {
     })
   }
 
-  /** Routes the messages of a successor process to the engine that it belongs to. */
+  /**
+   * Registers a successor, a new process that takes over an engine's tasks. Its messages are routed to that
+   * engine.
+   */
   addSuccessor(number: number, successor: number): void {
     const member = this.#members.get(number)
     if (member !== undefined) this.#members.set(successor, member)

@@ -161,7 +161,7 @@ export async function startEngines(
   const { language = 'node', command, args, env, cwd, concurrency = 1, output = 'inherit', threads } = options
   const { setup, maxTasks, maxMemory } = options
   const watchesMemory = maxMemory === undefined ? undefined : true
-  // Omit 0, because programs share a session's engines only if their options are equal
+  // Treat 0 as absent, because programs share a session's engines only if their options are identical
   const spin = options.spin || undefined
   const engineOptions: EngineOptions = {
     language,

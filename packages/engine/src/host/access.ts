@@ -16,9 +16,9 @@ export interface AccessOptions {
 }
 
 /**
- * Addresses that need no certificate. An IPC socket is a file that only its owner can open. The exceptions
- * are abstract sockets (`ipc://@name`), which all local users can reach, and IPC on Windows, where `umask`
- * has no effect.
+ * Matches the addresses that need no certificate: inproc, and IPC, whose socket file only the owner can open.
+ * Two kinds of IPC do need one: abstract sockets (`ipc://@name`), which all local users can reach, and IPC on
+ * Windows, where `umask` has no effect.
  */
 const PRIVATE_ADDRESS = isWindows ? /^inproc:/ : /^(?:ipc:\/\/(?!@)|inproc:)/
 

@@ -1,6 +1,6 @@
-// Makes a program that exits without `close()` wait for its idle engines, so that their files are complete
-// when the next command runs. An 'exit' listener cannot run asynchronous code, so the pipes are read
-// synchronously.
+// If a program exits without `close()`, waits for its idle engines to exit. Any files that they write are
+// then complete before the next shell command runs. An 'exit' listener cannot run asynchronous code, so the
+// pipes are read synchronously.
 
 import { readSync } from 'node:fs'
 import type { Readable, Writable } from 'node:stream'
@@ -42,8 +42,8 @@ function waitForAll(): void {
 }
 
 /**
- * Reads all available data, and returns whether more may follow. Pipes have no descriptor on Windows, so
- * there it returns false immediately.
+ * Reads all available data from a pipe, and returns whether more may follow. On Windows, pipes have no file
+ * descriptor, so this returns false immediately.
  */
 function readAvailable(pipe: Readable, receive: (piece: Buffer) => void, end: number): boolean {
   const descriptor = (pipe as { _handle?: { fd?: number } })._handle?.fd ?? -1

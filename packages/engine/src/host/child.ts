@@ -30,7 +30,7 @@ export interface ChildListener {
   onExit(death: Death): void
 }
 
-/** Pending messages are joined into one write up to this size. */
+/** Pending messages are joined into one write if their total size is at most this. */
 const MAX_JOINED_BYTES = 1_000_000
 const MAX_PENDING_CHUNKS = 64
 /** The time after which an interpreter that has not sent READY is killed. */
@@ -50,7 +50,10 @@ export class Child {
   readonly #readyTimer: DeadlineTimer
   /** The tasks without a reply, in the order in which they were sent. */
   readonly #pendingTasks = new Set<number>()
-  /** The cancelled tasks that need a PROCEED message. Only used for Node.js engines. */
+  /**
+   * The cancelled tasks after whose reply the engine waits for a PROCEED message. Only used for Node.js
+   * engines.
+   */
   readonly #cancelledTasks = new Set<number>()
   /**
    * The tasks that had started when shutdown began. Their replies may be incomplete, so they are discarded.
@@ -113,8 +116,8 @@ export class Child {
   }
 
   /**
-   * Cancels a task. A queued task is dropped. For a running task, the steps are to abort its signal, to
-   * interrupt it, and finally to kill the process.
+   * Cancels a task. A queued task is dropped. A running task is stopped in stages, until one succeeds: its
+   * signal is aborted, it is interrupted, and the process is killed.
    */
   cancel(task: number): void {
     if (!this.#pendingTasks.has(task)) return
@@ -231,7 +234,8 @@ export class Child {
   #handleReply(task: number): void {
     this.#pendingTasks.delete(task)
     this.#stopper.finishTask(task)
-    // The engine waits for PROCEED, so that an interrupt still in flight cannot hit the next task
+    // After a cancelled task, the engine waits for PROCEED before it starts the next one. Otherwise an
+    // interrupt meant for the cancelled task could stop the next task
     if (this.#cancelledTasks.delete(task)) this.#sendControl(KIND.PROCEED, task)
     if (this.#pendingTasks.size > 0) return
     if (this.isEnding) this.#endMessages()

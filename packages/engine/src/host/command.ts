@@ -53,8 +53,9 @@ export function resolveRuntimeFile(name: string): string {
 }
 
 /**
- * Returns the path of the Node.js runtime: the built bundle, or the TypeScript source when this package runs
- * from source. The engine then inherits this process's loader.
+ * Returns the path of the script that a Node.js engine runs. This is the built bundle, unless this package
+ * runs from its TypeScript source. In that case the engine also runs the source, with the loader that it
+ * inherits from this process.
  */
 function resolveNodeRuntime(): string {
   return resolveRuntimeFile(import.meta.url?.endsWith('.ts') ? 'node.ts' : 'node.cjs')

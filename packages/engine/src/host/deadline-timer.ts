@@ -1,10 +1,10 @@
-/** A timer that fires later than this indicates that the event loop was blocked. */
+/** If a timer is late by at least this much, the event loop is assumed to have been blocked. */
 const MAX_TIMER_LAG_MS = 20
 
 /**
- * A timer for the deadlines of other processes. While this process's event loop is blocked, it cannot read
- * their replies. So the deadline is extended by the time spent blocked, and pending input is read before the
- * callback runs.
+ * A timer for a deadline that another process must meet. While this process's event loop is blocked, it
+ * cannot read the other process's reply. So the deadline is extended by the time spent blocked, and pending
+ * input is read before the callback runs.
  */
 export class DeadlineTimer {
   readonly #callback: () => void
@@ -27,7 +27,8 @@ export class DeadlineTimer {
   }
 
   /**
-   * Defers the callback to an immediate, because the event loop polls for I/O between timers and immediates.
+   * Runs the callback after pending input has been read. The event loop polls for I/O between timers and
+   * immediates.
    */
   #runAfterPoll(): void {
     this.#immediate = setImmediate(this.#callback)

@@ -56,14 +56,14 @@ export class EngineGroup {
 
   /** Allocates a group-wide id for a program's function. The program's own id is kept if it is free. */
   allocateFunctionId(programId: number): number {
-    // Programs use positive ids, so a negative id cannot collide
+    // If the id is taken, use a negative one. It cannot collide with a program's own ids, which are positive
     const number = this.#functionIds.has(programId) ? -this.#functionIds.size : programId
     this.#functionIds.add(number)
     return number
   }
 
   send(message: OutgoingMessage): void {
-    // A slow or disconnected program must not pause engines that other programs use
+    // Drop PAUSE for shared engines, because a slow or disconnected program must not stall the other programs
     if (message.kind !== KIND.PAUSE || !this.#isShared) this.#host.send(message)
   }
 

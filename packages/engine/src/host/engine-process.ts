@@ -47,7 +47,10 @@ export class EngineProcess {
   #wasKilled = false
   #isBusy = false
   #isPaused = false
-  /** Whether the process keeps the event loop alive, as a new child process does. */
+  /**
+   * Whether the process keeps the event loop alive. It starts as true, which is Node's default for a child
+   * process.
+   */
   #hasRef = true
   #isUnrefScheduled = false
 
@@ -126,7 +129,10 @@ export class EngineProcess {
     this.#getPipe(REPLY_FD)?.[method]()
   }
 
-  /** Returns the pid, or undefined after exit, when another process may have reused it. */
+  /**
+   * Returns the pid, or undefined once the process has exited, because another process may then reuse the
+   * pid.
+   */
   #getLivePid(): number | undefined {
     const child = this.#process
     return child?.exitCode === null && child.signalCode === null ? child.pid : undefined
@@ -187,7 +193,8 @@ function spawnEngine(
       throw new Error(PYTHON_UNSUPPORTED_REASON)
     return spawn(command.program, command.args, {
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', 'pipe'],
-      // Ctrl-C in a terminal must reach only the program, which decides what happens to its engines
+      // Detach the engine, so that Ctrl-C in a terminal reaches only the program. The program decides what
+      // happens to its engines
       ...DETACHED_SPAWN_OPTIONS,
       env: buildEnvironment(options),
       cwd: options.cwd,

@@ -1,12 +1,13 @@
-// An engine with a stable number. The slot starts a new process whenever the previous one exits.
+// One engine on a host. The engine keeps its number, while the slot starts a new process for it whenever the
+// previous one exits.
 
 import { type DeathBody, type IncomingMessage, KIND, type OutgoingMessage } from '../message/message.ts'
 import { Child, type Death } from './child.ts'
 import type { EngineOptions } from './options.ts'
 
 /**
- * The delay before each restart. The engine is given up if this many replacements in a row die without doing
- * any work.
+ * The delays before the first, second and third restart in a row. If all three new processes die without
+ * doing any work, the engine is not restarted again.
  */
 const RESTART_DELAYS_MS = [0, 200, 1000]
 /** The uptime after which a process counts as healthy, even if it has run no tasks. */

@@ -19,8 +19,8 @@ export function buildEnvironment({ language, env, cwd, threads }: EngineOptions)
   const flags =
     language === 'node' && NODE_OPTIONS ? { NODE_OPTIONS: inheritNodeOptions(NODE_OPTIONS, cwd) } : {}
   const merged: NodeJS.ProcessEnv = { ...process.env, ...flags, ...env }
-  // Most libraries fall back on OMP_NUM_THREADS, so setting their own variables would override the user's
-  // value
+  // If the user has set OMP_NUM_THREADS, add no limits. Most libraries fall back on that variable, and
+  // setting their own variables would override it
   if (threads === undefined || merged.OMP_NUM_THREADS) return merged
   return { ...Object.fromEntries(THREAD_LIMIT_VARIABLES.map((name) => [name, String(threads)])), ...merged }
 }

@@ -1,4 +1,4 @@
-/** The options for one engine process. They are also the body of START. */
+/** The options for one engine process. They are also the body of the START message. */
 export interface EngineOptions {
   language: 'node' | 'python'
   /** The interpreter. */
@@ -20,5 +20,8 @@ export interface EngineOptions {
   isSuccessor?: true | undefined
 }
 
-/** The maximum number of retired processes per engine. A retired process only finishes its open streams. */
+/**
+ * The maximum number of retired processes per engine. A retired process has been replaced, and runs only
+ * until its open streams end.
+ */
 export const MAX_RETIRED_PROCESSES = 8

@@ -14,8 +14,8 @@ export interface OutputLine {
   /** The text of the line, without the line break. */
   text: string
   /**
-   * True if the engine will redraw the line: it ends with a carriage return, or follows one and is still
-   * unterminated.
+   * True if the engine will redraw the line, as a progress bar does. Such a line ends with a carriage return,
+   * or follows one and has no line break yet.
    */
   progress?: true
 }

@@ -8,7 +8,7 @@ import type { Usage } from './usage.ts'
 /** The name of the interface that hosts provide. */
 export const ENGINES_INTERFACE = 'org.czmq.engines'
 
-/** The options of a program's attachment to a host. */
+/** The options of an attachment, which is one program's connection to a host. */
 export interface AttachOptions {
   /**
    * Identifies the attachment. A program reuses the id after a lost connection, which makes the host stop the

@@ -1,5 +1,5 @@
 // Multiplexes one engine between the programs that use it. Each program numbers its engines, tasks and
-// functions independently.
+// functions independently, so the host translates between the program's numbers and its own.
 
 import {
   type DeathBody,
@@ -106,7 +106,10 @@ export class SharedEngine {
     return others.map(([task]) => task)
   }
 
-  /** Returns whether the engine is running another program's task, which an interrupt must not hit. */
+  /**
+   * Returns whether the engine is running another program's task. If so, this program may not interrupt the
+   * engine.
+   */
   isBusyForOthers(program: EngineUser): boolean {
     const running = [...this.#pendingTasks.values()].slice(0, this.options.concurrency)
     return running.some((pending) => pending.program !== program && this.#programs.has(pending.program))
@@ -157,7 +160,8 @@ export class SharedEngine {
   }
 
   /**
-   * Forwards a message from the engine: to the owner of the task that it concerns, or else to all programs.
+   * Forwards a message from the engine. A message about a task is sent to the program that owns the task, and
+   * any other message to all programs.
    */
   send(message: IncomingMessage): void {
     if (message.kind === KIND.DIED) this.#handleExit(message)

@@ -70,8 +70,8 @@ export class TaskStopper {
   }
 
   /**
-   * Starts the grace period of cancelled tasks that are now running. Starting it earlier would interrupt the
-   * tasks ahead of them.
+   * Starts the grace period of each cancelled task that is now running. A queued task gets no timer yet,
+   * because its interrupt would stop the task that is running ahead of it.
    */
   #startTimers(): void {
     for (const [task, timer] of this.#tasks) {

@@ -50,7 +50,7 @@ export class UsageMeter {
     const [status = '', stat = '', uptime = ''] = await Promise.all(
       files.map((file) => readFile(file, 'utf8')),
     )
-    // The fields that follow the process name. `seconds` takes the field numbers of proc(5)
+    // Split the fields that follow the process name. `seconds` takes a field number as listed in proc(5)
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     const seconds = (field: number): number => Number(fields[field - 3]) / TICKS_PER_SECOND
     const sample = { cpuTime: seconds(14) + seconds(15), age: Number.parseFloat(uptime) - seconds(22) }

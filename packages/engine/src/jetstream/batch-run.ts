@@ -1,4 +1,4 @@
-// Runs a batch from the submitting side: submits items as results are read.
+// Runs a batch in the program that submits it. More items are submitted as the program reads results.
 //
 // Results arrive as plain NATS messages, which are lost if the connection drops. So after each reconnect, and
 // every 30 seconds, the run fetches missing results and resubmits tasks that no longer exist.
@@ -24,7 +24,7 @@ const ITEMS_PER_TAKE = 16
 
 export interface BatchRunOptions {
   store: Store
-  /** The subject token for the batch's id. */
+  /** The batch's id, encoded for use in a NATS subject. */
   batch: string
   items: Items
   options: FetchOptions
@@ -194,7 +194,7 @@ export class BatchRun implements ResultRun {
     }
   }
 
-  /** Ensures that an item has either a result or a task. It is idempotent. */
+  /** Ensures that an item has either a stored result or a queued task. It is safe to call repeatedly. */
   async #ensureTask(index: number, pending: PendingItem): Promise<void> {
     const { store, batch } = this.#parts
     const { signal } = this.#endController
@@ -225,7 +225,8 @@ export class BatchRun implements ResultRun {
 
   #handleRecord(index: number, data: Uint8Array): void {
     this.#largestMessageBytes = Math.max(this.#largestMessageBytes, data.byteLength)
-    // A result for an item that is not pending comes from another program, or from a task of an earlier run
+    // A record for an item that is not pending comes from another program or from an earlier run. From now
+    // on, look for a stored record before submitting an item
     if (this.#pendingItems.has(index)) this.#applyRecord(index, unpackRecord(data))
     else this.#mayHaveRecords = true
   }
@@ -242,7 +243,8 @@ export class BatchRun implements ResultRun {
       }
       return
     }
-    // Ignore a failure from an earlier run, because the item has been submitted again
+    // Hold back a failure of a different task. Either it is from an earlier run and must be ignored, or this
+    // run's sequence number is not known yet and `#recordSubmission` checks it again
     if (pending.payload !== null && record.task !== pending.task) pending.failed = record
     else this.#settle({ index, value: toError(record.failure, this.#parts.origin, index), failed: true })
   }
@@ -255,7 +257,8 @@ export class BatchRun implements ResultRun {
   }
 
   /**
-   * Withdraws the items after a failed item. Its error ends the run once the earlier results have been read.
+   * Withdraws the tasks of all items that follow a failed item. The failed item's error ends the run once the
+   * earlier results have been read.
    */
   #withdrawAfter(failed: number): void {
     this.#source.close().catch(() => {})

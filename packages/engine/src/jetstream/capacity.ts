@@ -33,7 +33,8 @@ export class Capacity {
   getRoom(reserved: number): number {
     const { size } = this
     const room = Math.max(0, size - reserved)
-    // Request short tasks several at a time
+    // While prefetching, wait until a quarter of the capacity is free, so that each request fetches several
+    // tasks
     return this.#prefetch > 0 && room < size / 4 ? 0 : room
   }
 

@@ -93,7 +93,8 @@ export class Connection {
         signal?.removeEventListener('abort', abort)
       }
       this.#pendingRequests.add(onReconnect)
-      // The signal belongs to this package, and many concurrent requests share it
+      // Many concurrent requests share the signal, so lift its listener limit. The signal is this package's
+      // own, never the user's
       if (signal !== undefined) setMaxListeners(0, signal)
       signal?.addEventListener('abort', abort, { once: true })
       request().then(resolve, reject).finally(cleanUp)
@@ -109,7 +110,7 @@ export class Connection {
   }
 
   async close(): Promise<void> {
-    // flush() would wait indefinitely if the server is unreachable
+    // Limit the wait, because flush() never settles while the server is unreachable
     const flushed = this.nats.flush().catch(() => {})
     await Promise.race([flushed, delay(FLUSH_TIMEOUT_MS, undefined, { ref: false })])
     await this.nats.close()

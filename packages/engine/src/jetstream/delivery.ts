@@ -1,8 +1,9 @@
 // One delivery of a task to a worker. Decides whether the task runs here, and stores its records.
 //
-// Before running a task, a worker writes a `begun` record to the task's result subject. This gives an exact
-// count of attempts, which the delivery count does not, because a stopping worker returns tasks unstarted.
-// The record also reveals duplicate deliveries, which nats-server 2.9 makes after a worker was killed.
+// Before running a task, a worker writes a `begun` record to the task's result subject. The record holds an
+// exact count of attempts. NATS's delivery count is not exact, because a worker that is stopping returns
+// tasks without starting them. The record also reveals duplicate deliveries, which nats-server 2.9 makes
+// after a worker was killed.
 
 import type { JsMsg } from '@nats-io/jetstream'
 import { parseSubject } from './names.ts'
@@ -21,8 +22,12 @@ import {
 import type { Store } from './store.ts'
 
 /**
- * The action for a delivery: `run` the task; skip it because it is `done` or `taken` by another worker; or
- * fail it because its attempts are `spent`.
+ * What to do with a delivered task:
+ *
+ * - `run`: run it here
+ * - `done`: skip it, because it already has a result
+ * - `taken`: skip it, because another worker has started it
+ * - `spent`: fail it, because it has used up its attempts
  */
 export type Decision = 'run' | 'done' | 'taken' | 'spent'
 
@@ -38,8 +43,8 @@ const UNREADABLE_TASK: TaskBody = {
 }
 
 /**
- * The number of attempts after which a task runs alone. With a limit of 1, the other workers would have to
- * run all tasks of a crashed machine one at a time.
+ * The number of attempts after which a task whose worker disappeared runs alone on its next worker. With 1, a
+ * single crashed machine would force all of its tasks to run one at a time.
  */
 const SUSPECT_ATTEMPTS = 2
 
@@ -80,8 +85,8 @@ export class Delivery {
   }
 
   /**
-   * Returns whether the task has lost its worker so often that it must run alone. Either it crashes workers,
-   * or it ran alongside a task that does.
+   * Returns whether so many workers have disappeared during this task that it must run alone. The task may be
+   * crashing workers, or may only have run alongside a task that does.
    */
   async isSuspect(signal: AbortSignal): Promise<boolean> {
     const { seq, info } = this.#message
@@ -95,7 +100,10 @@ export class Delivery {
     return wasLost && attempts >= Math.min(SUSPECT_ATTEMPTS, retries) && attempts <= retries
   }
 
-  /** Records that the task starts here. Writes optimistically, because there is usually no earlier record. */
+  /**
+   * Records that the task starts here, unless an existing record forbids that. It tries the write before
+   * reading, because there is usually no earlier record.
+   */
   async begin(signal: AbortSignal): Promise<Decision> {
     while (!(await this.#writeStartRecord(this.attempts + 1, signal))) {
       const decision = this.#decide(await this.#readRecord(signal))
@@ -172,10 +180,14 @@ export class Delivery {
     this.#message.ack()
   }
 
-  /** Returns the task to the queue immediately. This attempt is counted only if `counts` is true. */
+  /**
+   * Returns the task to the queue immediately. The current attempt counts towards `retries` only if `counts`
+   * is true.
+   */
   async requeue(counts: boolean, signal: AbortSignal): Promise<void> {
     const attempts = counts ? this.attempts : Math.max(0, this.attempts - 1)
-    // Delivery 0 means that no worker holds the task
+    // Update the start record with a delivery count of 0, which marks the task as returned rather than lost
+    // with its worker
     if (this.attempts > 0) await this.#writeStartRecord(attempts, signal, 0).catch(() => false)
     this.#message.nak()
   }

@@ -40,15 +40,16 @@ export interface TaskBody {
   item: string
   /** The bytes of the item's arrays. */
   frames: readonly Uint8Array[]
-  /** How the function is called, if it takes more than the item as its only argument. */
+  /** How the function is called. Absent if the item is its only argument. */
   use?: 'map' | 'starmap' | undefined
   args: EncodedArgs
 }
 
 /**
- * The stored body of a task. Workers of 0.1.0 would crash or compute a wrong result if they read a feature
- * that they lack. A task that uses such a feature therefore has no `item`, and a decoy `definition` that
- * fails with the feature's name.
+ * The stored body of a task. Workers of 0.1.0 would crash or compute a wrong result if a task used a feature
+ * that they lack. Such a task is therefore stored with a null `item` and a decoy `definition`. An old worker
+ * runs the decoy, which fails with an error that names the feature. A new worker reads the real values from
+ * the other fields.
  */
 interface StoredTask
   extends Pick<TaskBody, 'name' | 'language' | 'definition' | 'retries' | 'timeout' | 'use'> {
@@ -65,8 +66,8 @@ interface StoredTask
 }
 
 /**
- * The record stored under a task's result subject. Each task has one record: `begun` is replaced by the
- * result, and a result is replaced only by a later task for the same item.
+ * The record stored under a task's result subject. Each task has at most one record. The result replaces the
+ * `begun` record, and is itself replaced only by a later task for the same item.
  */
 export type TaskRecord =
   /** A worker has started the task. */
@@ -97,7 +98,7 @@ export function packTask(
   const text = JSON.stringify(encoded)
   const message = { kind: KIND.RUN, task: 0, frames: [...frames, ...(binding?.frames ?? [])] }
   const feature = binding?.feature ?? findNewerFeature(text, callee)
-  // The fingerprint covers everything from `item` onwards
+  // The order of the keys matters: the item's fingerprint is a hash of the JSON from `item` onwards
   if (feature !== undefined)
     return packJson(message, {
       ...{ ...head, definition: createDecoy(feature), newer: definition, use: binding?.use, item: null },

@@ -25,8 +25,9 @@ export class PullRequests {
    */
   drain(): void {
     for (const request of this.#openRequests) {
-      // The client has no method to drain a request, but ends one whose subscription is drained. `sub` is not
-      // public, so package.json pins the client's version. If `sub` is missing, close the request immediately
+      // The NATS client has no method to drain a request, but a request ends when its subscription is
+      // drained. That subscription, `sub`, is not public API, so package.json pins the client's version. If
+      // `sub` is missing, close the request immediately
       const { sub } = request as ConsumerMessages & { sub?: Subscription }
       if (sub?.isDraining()) continue
       const close = () => void request.close()

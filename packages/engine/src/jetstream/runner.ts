@@ -43,8 +43,8 @@ class EncodedTask extends Task {
 export class Runner {
   readonly #engines: Engines
   /**
-   * The queue in which tasks wait for an engine. Inside an engine, they could be blocked by a task that never
-   * ends.
+   * The queue in which tasks wait until an engine is free. They are not sent to an engine in advance, where
+   * they could be stuck behind a task that never ends.
    */
   readonly #queue: TaskQueue
   readonly #options: TaskOptions

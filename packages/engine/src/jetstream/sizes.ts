@@ -1,6 +1,6 @@
-// Stores the item count of each batch in a separate stream, because the count must outlive the batch's record
-// in the result stream. That record expires `keep` ms after submission, but tasks may wait indefinitely, and
-// each result is kept for `keep` ms after its task finishes.
+// Stores the item count of each batch in a separate NATS stream. The result stream also holds the count, but
+// that copy expires `keep` ms after submission. The count is needed for longer, because tasks may wait
+// indefinitely, and each result is kept for `keep` ms after its task finishes.
 
 import type { Connection } from './connection.ts'
 import type { QueueNames } from './names.ts'

@@ -95,9 +95,9 @@ export class Store {
   }
 
   /**
-   * Adds a task, unless its subject already has one. `Nats-Msg-Id` is unsuitable: NATS remembers it for only
-   * two minutes, and in that time would drop a deliberate resubmission. The subject exists exactly as long as
-   * the task.
+   * Adds a task, unless its subject already has one. Duplicates are detected by subject, because the subject
+   * has a message for exactly as long as the task exists. The `Nats-Msg-Id` header is unsuitable: NATS
+   * remembers it for only two minutes, and in that time would drop a deliberate resubmission.
    *
    * @returns the sequence number of the task's message, or null if a worker holds a task with the same
    *   subject but a different function or item

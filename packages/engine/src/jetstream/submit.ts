@@ -10,7 +10,7 @@ const MAX_IN_FLIGHT = 256
 
 export interface Submission {
   store: Store
-  /** The subject token for the batch's id. */
+  /** The batch's id, encoded for use in a NATS subject. */
   batch: string
   items: Items
   pack(index: number, item: unknown): Uint8Array

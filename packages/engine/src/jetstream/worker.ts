@@ -17,7 +17,10 @@ import { PullRequests } from './requests.ts'
 import { NoEngineFree, Runner } from './runner.ts'
 import type { Store } from './store.ts'
 
-/** How long a task that must run alone waits for the running tasks, which might never finish. */
+/**
+ * How long a task that must run alone waits for the running tasks to finish. The wait is limited because they
+ * might never finish.
+ */
 const ISOLATION_WAIT_MS = 10_000
 /** The delay before retrying a failed pull request. */
 const RETRY_DELAY_MS = 250
@@ -51,7 +54,7 @@ export class Worker {
     this.#runner = new Runner(engines)
     this.#graceMs = grace
     this.#capacity = new Capacity(engines)
-    // Each running task adds a listener
+    // Lift the listener limit, because each running task adds a listener
     setMaxListeners(0, this.#abortTasks.signal)
   }
 
@@ -66,7 +69,8 @@ export class Worker {
     const timer = setInterval(report, (config.ack_wait ?? 30e9) / 3e6)
     const unsubscribe = this.#store.connection.onReconnect(() => {
       report()
-      // The server may have lost the pull requests, and the client would be slow to notice
+      // Close the pull requests, so that new ones are made. The server may have lost them, and the NATS
+      // client would be slow to notice
       this.#requests.close()
     })
     await new Promise<void>((resolve) => {
@@ -179,7 +183,8 @@ export class Worker {
     if (decision === 'spent') return delivery.fail(createLossFailure(delivery), signal)
     if (delivery.decodeProblem !== null)
       return delivery.fail({ kind: 'travel', message: delivery.decodeProblem }, signal)
-    // A worker without the task's language stops, so that it does not keep such tasks from other workers
+    // This throws if no engine runs the task's language. The worker then stops, so that it does not keep
+    // taking such tasks from workers that can run them
     this.#runner.checkLanguage(delivery.task)
     const begun = performance.now()
     try {
@@ -190,7 +195,7 @@ export class Worker {
         (data) => checkSize('The result', data, this.#store.connection.maxPayloadBytes),
         signal,
       )
-      // The factor 1.5 accounts for the request for the next task
+      // The overhead is the time spent on this task's messages, plus 50% for requesting the next task
       this.#capacity.recordTask(averageMs, 1.5 * (performance.now() - start - ran))
     } catch (error) {
       await this.#handleFailure(delivery, error)

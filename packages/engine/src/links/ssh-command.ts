@@ -30,7 +30,9 @@ const SSH_CONFIG_OPTIONS = [
 export const EXIT_NOT_INSTALLED = 127
 
 /**
- * Shell functions that also find programs which only a login profile adds to PATH, as nvm and Homebrew do.
+ * Shell functions for the remote script. `has` tests whether a program exists. `ask` adds the login shell's
+ * PATH, because nvm and Homebrew extend PATH only in the login profile.
+ *
  * The script must survive single quoting in every login shell, including csh and fish, so it contains no
  * backslashes, exclamation marks or line breaks. User-supplied values are passed on stdin.
  */
@@ -71,7 +73,7 @@ export function parseHostName(host: string): string {
 export function checkHost(host: unknown): void {
   if (typeof host !== 'string' || host === '')
     throw new TypeError(`A host must be a name such as 'n1' or 'ada@n1', not ${JSON.stringify(host)}`)
-  // ssh would parse it as an option, and some options run programs
+  // ssh would parse a host that starts with a dash as an option, and some options run programs
   if (host.startsWith('-') || parseHostName(host).startsWith('-'))
     throw new TypeError(
       `${JSON.stringify(host)} is an option, not a host. Pass ssh options in { ssh: { args } }`,

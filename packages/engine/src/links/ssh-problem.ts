@@ -46,7 +46,7 @@ const INSTALL_ADVICE = 'Node.js and czmq-engine there (npm install --global @czm
 export function createConnectError({ host, language, settings }: Target, failure: Failure): Error {
   const { exitCode, error, timedOutAfter } = failure
   const isNotInstalled = exitCode === EXIT_NOT_INSTALLED
-  // Omit the login profile's output if the script itself ran and found nothing
+  // If the script ran and found no host program, any stray output comes from the login profile, so omit it
   const stray = isNotInstalled ? '' : failure.strayOutput
   const output = [failure.stderr, stray].filter((text) => text !== '').join('\n')
   const quoted = output && `: ${output}`

@@ -33,7 +33,8 @@ export class SshProcess {
   #isBusy = true
 
   constructor(command: string, args: readonly string[]) {
-    // Ctrl-C in a terminal must reach only the program, which decides what happens to its engines
+    // Detach ssh, so that Ctrl-C in a terminal reaches only the program. The program decides what happens to
+    // its engines
     this.#process = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'], ...DETACHED_SPAWN_OPTIONS })
     this.ended = new Promise((resolve) => this.#listen(resolve))
   }

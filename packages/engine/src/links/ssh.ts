@@ -98,7 +98,10 @@ function readPythonSources(): (string | Buffer)[] {
   return [`${host.length}\n`, host, ...files, '\n']
 }
 
-/** Versions that differ only in their patch number use the same protocol. */
+/**
+ * Returns whether a host's version uses this package's protocol. That is true if the versions differ at most
+ * in their patch number.
+ */
 function isCompatible(version: string): boolean {
   const minor = (full: string) => full.split('.', 2).join('.')
   return minor(version) === minor(getPackageVersion())
@@ -111,8 +114,9 @@ export class SshLink implements Link {
   readonly #receive: Receiver
   readonly #engines = new Set<number>()
   /**
-   * Maps each expected message to its engine. The key is the task number for a reply, or the negated engine
-   * number for READY or DIED.
+   * The messages that are expected from the host, each mapped to its engine's number. The link keeps the
+   * program alive while there are any. The key is the task number for a reply, or the negated engine number
+   * for READY or DIED.
    */
   readonly #expectedMessages = new Map<number, number>()
 

@@ -74,7 +74,8 @@ export class StreamLink implements Link {
     if (message.kind !== KIND.DIED) return
     const { final } = JSON.parse(String(message.frames[0])) as DeathBody
     if (!final) {
-      // The host discards all messages before SEEN, because they were meant for the dead process
+      // Acknowledge the death. Until SEEN arrives, the host discards this engine's messages, because they
+      // were meant for the dead process
       this.send({ kind: KIND.SEEN, task: 0, body: 'null', engine: message.engine })
       return
     }

@@ -10,12 +10,15 @@ import type { TypedArray } from './nd-array.ts'
 export type Column = TypedArray | readonly unknown[]
 
 /**
- * The key under which a column stores its pandas dtype. The symbol is registered, because an engine loads two
- * copies of this module.
+ * The key under which a column stores its pandas dtype. It uses `Symbol.for`, because an engine loads two
+ * copies of this module, and both need the same key.
  */
 const DTYPE_KEY = Symbol.for('czmq.engine.type')
 
-/** Tags a column with its pandas dtype, which cannot be inferred from missing values or whole numbers. */
+/**
+ * Tags a column with its pandas dtype. The values alone do not reveal the dtype if they are missing or are
+ * whole numbers.
+ */
 export function setColumnType<T extends Column>(column: T, type: string): T {
   return Object.defineProperty(column, DTYPE_KEY, { value: type, configurable: true })
 }

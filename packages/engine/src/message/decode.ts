@@ -24,8 +24,8 @@ export function decodeBody(frames: readonly Buffer[]): unknown {
 }
 
 /**
- * Parses a message's JSON, and reports whether it needs `decode`. Plain JSON does not, which saves a
- * traversal.
+ * Parses a message's JSON, and reports whether the value must also pass through `decode`. Plain JSON can skip
+ * that traversal.
  */
 export function parseBody([body]: readonly Buffer[]): [value: unknown, isSpecial: boolean] {
   if (body !== undefined && body.length > constants.MAX_STRING_LENGTH)

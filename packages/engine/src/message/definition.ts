@@ -8,7 +8,7 @@ export type Definition =
   | { kind: 'module'; module: string; path: readonly string[] }
 
 /**
- * A special way to call a function:
+ * How the engine calls a function, if not simply with the task's arguments:
  *
  * - `map`: with the task's arguments, followed by `args`
  * - `starmap`: with the elements of the task's only argument, followed by `args`

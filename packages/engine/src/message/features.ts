@@ -1,5 +1,5 @@
-// Detects encoded values that earlier versions do not support. A string cannot match by accident, because its
-// quotes are escaped.
+// Searches encoded JSON for kinds of values that earlier versions do not support. The content of a user's
+// string cannot match by accident, because JSON escapes the quotes in it.
 
 const FEATURE_PATTERNS = {
   tables: /\{"\$":\["table",/,

@@ -1,5 +1,5 @@
-// Marks values that Python distinguishes but JavaScript does not. The symbols are registered, because an
-// engine loads two copies of this module.
+// Marks values as Python floats or tuples, which JavaScript does not distinguish from integers and lists. The
+// marks use `Symbol.for`, because an engine loads two copies of this module, and both need the same symbols.
 
 const FLOAT_BRAND = Symbol.for('czmq.engine.float')
 const TUPLE_BRAND = Symbol.for('czmq.engine.tuple')

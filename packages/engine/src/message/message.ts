@@ -41,11 +41,18 @@ export const REPLY_KINDS: ReadonlySet<number> = new Set([KIND.VALUE, KIND.VALUES
 
 /** The protocol version, which READY reports. If READY has none, the engine and its host use version 1. */
 export const PROTOCOL_VERSION = 3
-/** The first protocol version that supports each feature. `uses` covers `Use`, PAUSE, LOADED and tables. */
+/**
+ * The first protocol version that supports each group of features:
+ *
+ * - `uses`: the `use` field of DEFINE, the PAUSE and LOADED messages, and tables
+ * - `tuples`: values made with `tuple()`
+ * - `successors`: starting an engine's next process while the previous one finishes its open streams
+ */
 export const MIN_PROTOCOL = { uses: 2, tuples: 3, successors: 3 } as const
 
 /**
- * The body of CANCEL for a task that timed out. A host's metrics count only these cancellations as failures.
+ * The body of CANCEL for a task that timed out. A host's metrics count such a task as failed, unlike a task
+ * that was cancelled for another reason.
  */
 export const TIMEOUT_CANCEL_BODY = '"timeout"'
 
@@ -56,7 +63,10 @@ export interface OutgoingMessage {
   task: number
   /** JSON, as a string or as UTF-8 bytes. */
   body: string | Uint8Array
-  /** The bytes of arrays. The body refers to them by index, starting at 1. */
+  /**
+   * The contents of the typed arrays and buffers in the value, one frame each. The body refers to them by
+   * number, starting at 1, because the body itself is frame 0.
+   */
   frames?: readonly Uint8Array[]
   /** The task's run time in milliseconds. */
   time?: number
@@ -70,7 +80,7 @@ export interface IncomingMessage {
   task: number
   time: number
   engine: number
-  /** The body, then the bytes of arrays. */
+  /** The JSON body, followed by the contents of the value's typed arrays and buffers. */
   frames: Buffer[]
 }
 
@@ -100,8 +110,8 @@ export interface DeathBody {
   /** The last lines of stderr. */
   output: string
   /**
-   * The tasks that may have started. No other task has started. Null if this is unknown because the
-   * connection to the host was lost.
+   * The tasks that may have started. All other tasks certainly have not. Null if the connection to the host
+   * was lost, so that any task may have started.
    */
   begun: number[] | null
   /**
@@ -130,5 +140,8 @@ export interface ErrorBody {
   errors?: ErrorBody[]
 }
 
-/** The number of doubles before the frame sizes: frame count, kind, task, time and engine. */
+/**
+ * The number of fields in a message's header: frame count, kind, task, time and engine. Each is a 64-bit
+ * float, and the frame sizes follow them.
+ */
 export const HEADER_FIELDS = 5

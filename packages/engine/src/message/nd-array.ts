@@ -13,8 +13,8 @@ export type TypedArray =
   | Float64Array
 
 /**
- * Identifies instances from another copy of this class. An engine has its own copy, in addition to the one
- * that modules import.
+ * Lets `instanceof` recognise instances of another copy of this class. An engine's runtime has its own copy,
+ * and the user's modules import a second one.
  */
 const BRAND = Symbol.for('czmq.engine.NdArray')
 

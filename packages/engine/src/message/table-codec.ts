@@ -50,7 +50,8 @@ function encodeAs(type: string, column: Column): EncodedColumn | null {
 }
 
 function encodeInferred(column: Column): EncodedColumn {
-  // Python would receive a Buffer as a single bytes value, which pandas repeats in each row
+  // Send a Buffer as a Uint8Array. Python would receive a Buffer as one bytes value, which pandas would
+  // repeat in each row
   if (Buffer.isBuffer(column))
     return ['array', new Uint8Array(column.buffer, column.byteOffset, column.length), null]
   if (ArrayBuffer.isView(column)) return ['array', column, null]

@@ -61,8 +61,8 @@ export function execute(code: string): unknown {
 
 /** Returns whether the code failed to parse because of a top-level `await`. */
 function hasTopLevelAwait(error: unknown, code: string): boolean {
-  // Parse the code to be sure: a SyntaxError from JSON.parse, for example, means that it has run and must not
-  // run again
+  // Check that parsing really fails. Running code can also throw a SyntaxError, for example from JSON.parse,
+  // and such code must not run a second time
   return (
     error instanceof SyntaxError &&
     /\bawait\b/.test(code) &&
@@ -115,7 +115,10 @@ export function consumeLateInterrupt(): void {
   }
 }
 
-/** Suppresses Node's warning that the loader option above is experimental, because users cannot act on it. */
+/**
+ * Suppresses Node's warning that the loader in `SCRIPT_OPTIONS` is experimental, because users cannot act on
+ * it.
+ */
 export function silenceLoaderWarning(): void {
   const emit = process.emitWarning
   process.emitWarning = ((warning: string | Error, ...rest: unknown[]) => {

@@ -67,7 +67,10 @@ class Request {
   }
 }
 
-/** Not an arrow function, because esbuild calls it with `new`. */
+/**
+ * Creates the marker for `await`. It cannot be an arrow function, because esbuild's output calls it with
+ * `new`.
+ */
 function createAwaitRequest(value: unknown): Request {
   return new Request('await', value)
 }
@@ -109,7 +112,7 @@ async function* iterateAsync(source: AsyncIterable<unknown>): AsyncGenerator<unk
   return yield* source
 }
 
-/** @param members the instances that have the member, or the class of a static one */
+/** @param members the instances that have the private member or, for a static member, its class */
 function hasMember(members: Members | Callable, owner: object): boolean {
   return typeof members === 'function' ? members === owner : members.has(owner)
 }

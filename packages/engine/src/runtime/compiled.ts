@@ -1,5 +1,6 @@
-// Provides the helpers that compilers emit at module level, which a function would lose when it is sent as
-// source. It covers esbuild, tsx, Babel and vitest, and TypeScript's output for older targets and CommonJS.
+// Provides compiler helpers as globals. Compilers define these helpers at the top of a module, so a function
+// that is sent to an engine as source would lack them. This file covers esbuild, tsx, Babel and vitest, and
+// TypeScript's output for older targets and CommonJS.
 
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'

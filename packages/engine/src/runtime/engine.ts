@@ -29,8 +29,8 @@ export class Engine {
   readonly #functions = new Map<number, EngineFunction>()
   readonly #running = new Map<number, RunningTask>()
   /**
-   * The cancelled tasks for which PROCEED has not arrived. Until it does, the host may still send an
-   * interrupt, which would hit the next task.
+   * The cancelled tasks for which the host has not sent PROCEED yet. Until PROCEED arrives, the host may
+   * still send an interrupt for such a task, so the next task must not start.
    */
   readonly #awaitingProceed = new Set<number>()
   readonly #streams = new Streams()
@@ -94,14 +94,15 @@ export class Engine {
   }
 
   /**
-   * Fails a task that awaits a promise; SIGINT has already stopped synchronous tasks. The function's eventual
-   * result is ignored.
+   * Handles INTERRUPT by failing a task that awaits a promise. The function's eventual result is ignored. A
+   * synchronous task has already been stopped by SIGINT.
    */
   #interrupt(number: number): void {
     const task = this.#running.get(number)
     if (task === undefined) {
       if (number !== this.#lastInterrupted) consumeLateInterrupt()
-      // The host assumed that the task was running, but the task and its interrupt arrived together
+      // If the task and its interrupt arrived together, the task is still queued. The host assumes that it
+      // was running, so reply that it was interrupted
       if (this.#dequeue(number))
         sendToHost({
           kind: KIND.ERROR,

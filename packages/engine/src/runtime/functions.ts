@@ -8,7 +8,10 @@ import { addImportAdvice, importModule, replaceMessage } from './modules.ts'
 
 export type AnyFunction = (...args: unknown[]) => unknown
 
-/** Functions faster than this are called directly, because an interruptible script costs 0.1 ms. */
+/**
+ * Functions faster than this are called directly. Slower ones run in a script that SIGINT can stop, which
+ * costs 0.1 ms per call.
+ */
 const SHORT_CALL_MS = 2
 
 type Exports = Record<string, unknown>
@@ -56,7 +59,10 @@ export class EngineFunction {
   }
 }
 
-/** Wraps a function so that it is called as its `Use` specifies. The engine handles the result. */
+/**
+ * Wraps a function so that it receives the arguments that `use` specifies. For `setup` and `stream`, `Engine`
+ * then handles the result.
+ */
 function applyUse(work: AnyFunction, { use, args = [] }: DefineBody): AnyFunction {
   if (use === undefined) return work
   if (use === 'stream') return (_key, ...own) => work(...own)

@@ -13,8 +13,8 @@ type Resolve = (specifier: string, context: Context, next: Next) => unknown
 
 const ES_MODULE = /^\s*(import|export)\b/m
 /**
- * The file that names the current folder, for the hooks of older Node.js versions, which run in their own
- * thread.
+ * The file that holds the name of the current folder of installed files. Before Node.js 22.15, the resolve
+ * hook runs in its own thread, and reads the name from this file.
  */
 const CURRENT_FOLDER_FILE = 'current'
 

@@ -35,8 +35,8 @@ function findExistingFile(specifier: string): string {
 }
 
 /**
- * Returns the value to store in a variable for a module. For a CommonJS module, whose named exports only
- * mirror its default export, this is the object that `require` would return.
+ * Returns the value to store in a variable for a module. If the named exports only mirror the default export,
+ * as in a CommonJS module, returns the default export, as `require` would.
  */
 export function unwrapModule(exported: Exports): unknown {
   const defaultExport = exported.default as Exports | null | undefined

@@ -15,7 +15,10 @@ let deferredChunks: Buffer[] = []
 /** Whether the host has stopped reading replies. */
 export let isHostGone = false
 
-/** Runs code that SIGINT may stop. Large messages that it sends are deferred until it has finished. */
+/**
+ * Runs code that SIGINT may stop. Large messages that the code sends are deferred until it has finished, so
+ * that an interrupt cannot leave one half written.
+ */
 export function whileInterruptible<T>(run: () => T): T {
   isInterruptible = true
   try {

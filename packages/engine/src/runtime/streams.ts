@@ -16,8 +16,8 @@ type AnyIterator = Iterator<unknown> | AsyncIterator<unknown>
 const [MAX_PULL_ITEMS, MAX_PULL_BYTES, MAX_PULL_MS] = [32, 1_000_000, 5]
 
 /**
- * A generator is called directly after `MIN_SHORT_STEPS` consecutive steps that are shorter than
- * `SHORT_STEP_MS`, because an interruptible script costs 0.1 ms.
+ * A generator's steps run in a script that SIGINT can stop, which costs 0.1 ms each. After `MIN_SHORT_STEPS`
+ * consecutive steps shorter than `SHORT_STEP_MS`, the generator is called directly instead.
  */
 const [MIN_SHORT_STEPS, SHORT_STEP_MS] = [100, 2]
 
@@ -104,8 +104,8 @@ async function readNext(stream: OpenStream): Promise<IteratorResult<unknown>> {
 }
 
 /**
- * Runs and times one step. The surrounding script is not timed, because on a busy machine it alone would make
- * every step look long.
+ * Runs one step of a generator and times it. The interruptible script around the step is not timed, because
+ * on a busy machine its overhead would make every step look long.
  */
 function runTimedStep(stream: OpenStream): ReturnType<AnyIterator['next']> {
   const start = performance.now()

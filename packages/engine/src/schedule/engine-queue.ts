@@ -1,4 +1,5 @@
-// The scheduler for one engine: tracks its jobs, decides when to send more, and handles their outcomes.
+// The scheduler for one engine: tracks its jobs, decides when to send more, and handles their outcomes. A job
+// is a task or a batch of map items. processes.ts explains retired processes and their successors.
 
 import { createSpinner, type Spinner } from '../common/spinner.ts'
 import type { Link } from '../links/link.ts'
@@ -164,15 +165,16 @@ export class EngineQueue {
   }
 
   /**
-   * Sends the stream requests for retired processes, which need not wait for the successor's setup or tasks.
+   * Sends the queued stream requests of retired processes. These requests need not wait for the successor's
+   * setup or tasks.
    */
   #serveRetired(): void {
     this.#sources.sendRequests((owner) => owner !== this.currentProcess && owner.death === null)
   }
 
   /**
-   * The limit that the process has reached, or null. While the process has open streams and cannot be
-   * retired, no limit is reported.
+   * The limit (`maxTasks` or `maxMemory`) that the current process has reached, or null. It is also null
+   * while the process has open streams and cannot be retired, so that it keeps taking tasks.
    */
   get #exceededLimit(): keyof Limits | null {
     const { exceededLimit: exceeded } = this.lifetime
@@ -185,8 +187,8 @@ export class EngineQueue {
   /** Replaces or retires the process as soon as it has no jobs other than stream requests. */
   #renew(reason: string): void {
     const owner = this.#processes.current
-    // Keep serving the process's streams, because a task may never end, or may be waiting for a stream's
-    // reader
+    // While its tasks are running, keep sending the process its stream requests. A task may never end, or may
+    // itself be waiting for the reader of a stream
     if (owner.jobs.hasTasks) this.#sources.sendRequests((each) => each === owner)
     else if (owner.streams === 0) this.#replace(reason)
     else this.#retire(reason)
@@ -330,7 +332,7 @@ export class EngineQueue {
     this.#idleWaiters.check()
   }
 
-  /** Replaces or closes a process whose setup failed, so that it never receives tasks. */
+  /** Replaces or closes a process whose setup failed, so that the process never receives tasks. */
   #handleSetupFailure(error: Error): void {
     if (this.#processState.isEnding) return
     // Close asynchronously, because the host may be in the middle of reporting a death

@@ -38,7 +38,7 @@ export class TaskError extends Error {
    * are shortened.
    */
   get fields(): Readonly<Record<string, unknown>> {
-    // The copy that `withCause` makes has no private fields
+    // This getter also runs on the copy that `withCause` (stop-reasons.ts) makes, which has no private fields
     return (#body in this && this.#body.fields) || {}
   }
 
@@ -68,8 +68,8 @@ export interface CallOrigin {
 }
 
 /**
- * The maximum number of pending tasks that capture a stack. Capturing adds about 50% to the cost of a short
- * task.
+ * While this many tasks are pending, new tasks do not capture a stack. Capturing adds about 50% to the cost
+ * of a short task.
  */
 const MAX_CAPTURED_STACKS = 100
 const UNKNOWN_ORIGIN: CallOrigin = {}
@@ -108,8 +108,8 @@ export function captureCallOrigin(
 }
 
 /**
- * Adds the async stack to the error of a task that has no captured call site. V8 provides it at no upfront
- * cost.
+ * Adds the stack of awaiting async functions to the error of a task that has no captured call site. V8 can
+ * build that stack afterwards, so it costs nothing for tasks that succeed.
  */
 export function addAsyncStack(error: unknown): unknown {
   if (!(error instanceof TaskError) || !error.stack?.endsWith(NO_CALLERS_SUFFIX)) return error

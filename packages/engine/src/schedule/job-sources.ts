@@ -38,8 +38,8 @@ export class JobSources<Engine> {
   }
 
   /**
-   * Sends the stream requests whose process satisfies the predicate, even if the engine has no capacity for
-   * other jobs.
+   * Sends the queued stream requests for the processes that `isWanted` accepts, even if the engine has no
+   * capacity for other jobs.
    */
   sendRequests(isWanted: (owner: StreamOwner) => boolean): void {
     for (const source of [...this.all]) {

@@ -3,7 +3,7 @@
 import type { DeathBody, IncomingMessage } from '../message/message.ts'
 import type { RegisteredFunction } from '../tasks/known.ts'
 
-/** An engine process, as seen by the streams that it owns. */
+/** An engine process in its role as the owner of streams. A stream's generator lives in one process. */
 export interface StreamOwner {
   /** The link's number for the process. */
   readonly number: number
@@ -28,7 +28,7 @@ export interface Job<Engine> {
   readonly estimatedMs: number
   /** The maximum run time in milliseconds. */
   readonly timeout: number | undefined
-  /** For a request of an open stream, the process that holds the generator. */
+  /** If the job is a request to an open stream, the process that holds the stream's generator. */
   readonly owner?: StreamOwner | null
   /** Handles the reply: VALUE, VALUES or ERROR. */
   onReply(message: IncomingMessage, engine: Engine): void
@@ -48,7 +48,7 @@ export interface JobSource<Engine> {
   readonly ahead: number
   /** Returns the next job for an engine, or null if none is available now. */
   next(engine: Engine): Job<Engine> | null
-  /** Returns the next stream request whose process satisfies the predicate. */
+  /** Returns the next request to an open stream in a process that `isWanted` accepts. */
   nextRequest?(engine: Engine, isWanted: (owner: StreamOwner) => boolean): Job<Engine> | null
   /** Called when an engine stops taking jobs. Fails the jobs that no remaining engine can run. */
   onEngineLeft(): void

@@ -9,7 +9,10 @@ export function supportsLanguage(callee: RegisteredFunction | null, { language }
   return callee?.language === undefined || callee.language === language
 }
 
-/** Returns whether an engine is alive, runs the function's language, and supports its binding. */
+/**
+ * Returns whether an engine can run a function. The engine must be alive and run the function's language. If
+ * the function has a binding (`args`, `starmap`, `setup` or `stream`), the engine's protocol must support it.
+ */
 export function canRun(callee: RegisteredFunction | null, engineQueue: EngineQueue): boolean {
   return (
     !engineQueue.isGone &&

@@ -10,8 +10,8 @@ const warnedLimits = new Set<number>()
 let hasWarnedOfHost = false
 
 /**
- * Warns once that open streams postpone a replacement, because the host cannot run a successor beside the
- * process.
+ * Warns, once per program, that an engine has reached a limit but cannot be replaced until its open streams
+ * end. Its host is too old to start a new process while the old one is still running.
  */
 export function warnOfOutdatedHost(engine: string, limit: keyof Limits): void {
   if (hasWarnedOfHost) return

@@ -113,7 +113,8 @@ export class MapRun implements JobSource, ItemListener {
   }
 
   /**
-   * Cancels the items after a failed item. Its error ends the map once the earlier results have been read.
+   * Cancels all items that follow a failed item. The failed item's error ends the map once the earlier
+   * results have been read.
    */
   #cancelAfter(index: number): void {
     this.#lastWantedIndex = index
@@ -168,7 +169,8 @@ export class MapRun implements JobSource, ItemListener {
   }
 
   /**
-   * Builds a batch. If that fails, falls back to single items, and returns null if none of them can be sent.
+   * Builds a batch. If an item cannot be sent, fails that item, queues the others as batches of one, and
+   * returns the next queued batch or null.
    */
   #buildBatch(first: number, items: readonly unknown[], engineQueue: EngineQueue): ItemBatch | null {
     try {
@@ -279,8 +281,8 @@ export class MapRun implements JobSource, ItemListener {
   }
 
   /**
-   * Offers work to the engines in a microtask. This lets a dead engine return all its items first, and
-   * combines the offers for many reads.
+   * Offers work to the engines in a microtask. The delay lets a dead engine hand back all its items first,
+   * and turns many reads into a single offer.
    */
   #scheduleOffer(): void {
     if (this.#isOfferScheduled) return

@@ -14,7 +14,7 @@ export interface Replacement {
 /** The reason given for tasks that were lost because the program closed the engine. */
 const CLOSED_MESSAGE = 'It was closed before the task finished: await results before close()'
 
-/** The engine is given up after `setup` has failed in this many consecutive replacement processes. */
+/** If `setup` fails in this many replacement processes in a row, the engine is closed. */
 const MAX_SETUP_ATTEMPTS = 3
 
 export class ProcessState {
@@ -60,7 +60,10 @@ export class ProcessState {
     this.#restartReason = reason
   }
 
-  /** Records that a successor takes over, while the old process keeps running. */
+  /**
+   * Records that a new process takes over the tasks, while the old process keeps running for its open
+   * streams.
+   */
   markRetired(reason: string): void {
     this.isReady = false
     this.replacement = { reason, hadCalls: this.hadCalls }
@@ -70,7 +73,8 @@ export class ProcessState {
   recordSetupFailure(error: Error): boolean {
     if (this.replacement !== null && ++this.#failedSetups < MAX_SETUP_ATTEMPTS) return true
     this.lossError = new Error(`The setup of ${this.#name} failed: ${error.message}`, { cause: error })
-    // Warn, because the other engines may take all tasks, and then no error would report the loss
+    // Emit a warning, because the other engines may take all tasks, and then no task would fail with this
+    // error
     if (this.replacement !== null) process.emitWarning(`${this.lossError.message}. The engine is given up`)
     this.#reject(error)
     return false

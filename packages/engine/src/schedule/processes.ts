@@ -18,7 +18,7 @@ export interface ProcessSettings<Engine> {
   mustLoad(job: Job<Engine>): boolean
 }
 
-/** Task numbers are unique across all engines. */
+/** The last task number used. The counter is shared, so that task numbers are unique across all engines. */
 let lastTaskNumber = 0
 
 export class Processes<Engine> {

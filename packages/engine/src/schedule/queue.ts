@@ -46,15 +46,15 @@ export class TaskQueue implements JobSource {
     if (task.owner !== null) this.#hasRequests = true
     if (signal) this.#watchSignal(signal, task)
     this.#waitingTasks.push(task)
-    // A queue is registered with its engines only while it has tasks, because each selection of engines has
-    // its own queue
+    // Register the queue with its engines only while it has tasks. Each result of `slice` or `where` has its
+    // own queue, so idle queues would otherwise accumulate
     if (this.length === 1) this.#pool.addSource(this)
     else this.#pool.offerJobs()
     return task.result
   }
 
   next(engineQueue: EngineQueue): Job | null {
-    // The first task nearly always matches
+    // Find the first task that this engine can run. It is nearly always the first in the queue
     for (let index = this.#nextIndex; index < this.#waitingTasks.length; index++) {
       const task = this.#waitingTasks[index]
       if (task === undefined || !canRun(task.callee, engineQueue)) continue

@@ -1,4 +1,4 @@
-// The jobs that were sent to one process, in order, with the timeouts of the running ones.
+// Tracks the jobs that were sent to one process, in order, and enforces the timeouts of the running jobs.
 
 import { DeadlineTimer } from '../host/deadline-timer.ts'
 import type { Job } from './job.ts'

@@ -15,7 +15,8 @@ export class ItemSource {
   readonly #iterator: AnyIterator
   readonly #isAsync: boolean
   /**
-   * Copies an item unless the source is an array, because a generator may reuse the object for its next item.
+   * Copies an item, because a generator may reuse the same object for its next item. Items of an array are
+   * not copied.
    */
   readonly #copyItem: (item: unknown) => unknown
   readonly #onChange: () => void

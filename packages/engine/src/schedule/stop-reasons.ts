@@ -16,9 +16,9 @@ export function getAbortReason(signal: AbortSignal): unknown {
 }
 
 /**
- * Returns a copy of an abort reason with a `cause`, which shows that the engine was killed and lost its
- * variables. The reason is copied because other tasks may share it. A reason that is not an error is returned
- * unchanged.
+ * Returns a copy of an abort reason with a `cause` added. The cause tells the caller that the engine was
+ * killed and lost its variables. The reason is copied because other tasks may share it. A reason that is not
+ * an error is returned unchanged.
  */
 export function withCause(reason: unknown, cause: Error): unknown {
   if (reason instanceof DOMException) return new DOMException(reason.message, { name: reason.name, cause })

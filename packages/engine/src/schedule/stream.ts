@@ -13,8 +13,8 @@ import { createTimeoutError, getAbortReason } from './stop-reasons.ts'
 import { Task, type TaskParts } from './task.ts'
 
 /**
- * How long a generator may take to finish its current item after the reader has left. It is then cancelled
- * like any task.
+ * How long a generator may take to finish its current item after the reader has stopped iterating. After
+ * that, the generator is cancelled like any task.
  */
 const CLOSE_GRACE_MS = 1000
 
@@ -27,7 +27,10 @@ export interface StreamParts {
   getTaskQueue(engineQueue: EngineQueue): TaskQueue
 }
 
-/** A stream request. Its items arrive before its reply. */
+/**
+ * A task that opens a stream, pulls items from it or closes it. Pulled items arrive as ITEM messages before
+ * the reply.
+ */
 class StreamRequest extends Task {
   onItem: (message: IncomingMessage) => void = () => {}
   /** Called on success, before the engine is sent its next job. */

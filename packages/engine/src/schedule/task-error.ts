@@ -49,7 +49,8 @@ export function toTaskError(
   const unknown = UNKNOWN_KINDS.find(
     ({ since, message }) => engine.protocol < since && message.test(body.message),
   )
-  // A KeyError from the task itself would have source lines in its traceback
+  // If the traceback has source lines, the task itself raised this KeyError, and the engine's version is not
+  // the cause
   if (unknown && !body.stack?.includes('File "'))
     return setCallSite(
       new SerializationError(createOutdatedHostError(engine.name, unknown.feature).message),

@@ -21,7 +21,10 @@ export interface TaskParts {
   options: TaskOptions
 }
 
-/** A shared placeholder, which avoids allocating closures for each task. */
+/**
+ * The initial value of `#resolve` and `#reject`. It is shared, so that no closures are allocated for each
+ * task.
+ */
 const noop = (): void => {}
 
 export class Task implements Job {
@@ -38,9 +41,9 @@ export class Task implements Job {
   #reject: (reason: unknown) => void = noop
   /** The engine that the task was sent to. */
   engineQueue: EngineQueue | null = null
-  /** For a request of an open stream, the process that holds the generator. */
+  /** If the task is a request to an open stream, the process that holds the stream's generator. */
   owner: StreamOwner | null = null
-  /** The queue to return to if the task can run again. */
+  /** The queue into which the task is put back if its engine dies and it may run again. */
   queue: { requeue(task: Task): void } | null = null
 
   constructor({ kind, name, body, frames, callee, origin, options }: TaskParts) {

@@ -15,7 +15,7 @@ const MAX_BATCH_ITEMS = 512
 const MAX_BATCH_BYTES = 1_000_000
 /**
  * The maximum size of the unread items and results per engine, unless the caller sets `window`. Two items are
- * always allowed, so that the engine need not wait.
+ * allowed whatever their size, so that the engine need not wait for its next item.
  */
 const MAX_WINDOW_BYTES = 64_000_000
 
@@ -60,8 +60,8 @@ export class Window {
   }
 
   /**
-   * The number of items per batch, chosen to take half of the `ahead` time. With a timeout it is 1, because
-   * the timeout applies per item.
+   * The number of items per batch, chosen so that a batch runs for half of the `ahead` time. With a timeout
+   * it is 1, because the timeout applies per item.
    */
   get batchLength(): number {
     const { averageMs } = this.#callee
@@ -79,7 +79,8 @@ export class Window {
   getRoom(engines: number): number {
     const all = (this.#options.window ?? this.#defaultSize) * Math.max(1, engines)
     const room = all - this.unreadCount
-    // Wait for more room, or a reader that takes one result at a time would cause single-item batches
+    // Report no room until there is enough for a batch. Otherwise a reader that takes one result at a time
+    // would cause single-item batches
     return room < Math.min(this.batchLength, all / 4) ? 0 : room
   }
 

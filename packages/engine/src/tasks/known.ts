@@ -21,14 +21,17 @@ export interface RegisteredFunction {
   readonly language?: 'node' | 'python' | undefined
   /** The moving average of the call duration in milliseconds; null before the first call. */
   averageMs: number | null
-  /** A special way to call the function, if any. */
+  /** How engines call the function, if not simply with the task's arguments. */
   readonly binding?: Binding
 }
 
-/** A way to call a function, with arguments that each engine receives only once. */
+/**
+ * How engines call a function (see `Use`), and the extra arguments for each call. Each engine receives these
+ * arguments only once.
+ */
 export interface Binding {
   readonly use: Use
-  /** The feature's name, for error messages. */
+  /** The name of the feature that this binding needs, for the error message if a host is too old. */
   readonly feature: string
   /** The first protocol version that supports the feature. */
   readonly protocol: number
@@ -86,7 +89,7 @@ const FEATURE_NAMES: Readonly<Record<Use, string>> = {
 }
 
 /**
- * Binds a function to a use and its arguments, under a new id.
+ * Returns a copy of a registered function, with a new id and a binding for `use` and `args`.
  *
  * @throws SerializationError if an argument cannot be sent
  */

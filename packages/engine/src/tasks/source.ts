@@ -29,7 +29,10 @@ function registerSource(task: AnyFunction): RegisteredFunction {
 
 /** Matches a coverage counter from istanbul, which jest, vitest and nyc use. */
 const COVERAGE_COUNTER = /\bcov_\w+\(\)\.[sfb](?:\[\d+\])+\+\+/g
-/** Matches vitest's rewritten import of this package, which no longer contains the module's name. */
+/**
+ * Matches the prefix that vitest puts before the imports `task`, `NdArray` and `Table`. The prefix is
+ * numbered, and no longer contains this package's name.
+ */
 const VITEST_IMPORT = /\b__vi(?:te_ssr)?_import_\d+__\.(?=(?:task|NdArray|Table)\b)/g
 
 /** Removes the instrumentation that test tools have added to a function. */

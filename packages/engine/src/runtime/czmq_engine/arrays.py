@@ -28,8 +28,8 @@ TYPED_ARRAY_NAMES = {
     code: name for name, code in NUMPY_CODES.items() if name not in ('Uint8ClampedArray', 'Float16Array')
 }
 TYPED_ARRAY_NAMES['b1'] = 'Uint8Array'
-# Maps numpy's type codes to those of the array module. The latter's 'l' has 4 or 8 bytes, so it is identified
-# by its size.
+# Maps numpy's type codes to those of the array module. The array module's 'l' is not used, because it may
+# have 4 or 8 bytes.
 ARRAY_TYPECODES = {
     'f8': 'd',
     'f4': 'f',

@@ -27,7 +27,8 @@ def watch_forks() -> None:
         if count_threads() > ENGINE_THREAD_COUNT:
             del warnings.filters[0]
 
-    # Some versions warn before the second hook. Others warn after it, when OpenBLAS has stopped its threads
+    # Update the filter at both points, because Python versions warn either before or after `after_in_parent`.
+    # By the later point, OpenBLAS has stopped its threads
     os.register_at_fork(before=update_filter, after_in_parent=update_filter)
 
 

@@ -31,7 +31,8 @@ if TYPE_CHECKING:
     from typing import Any, NoReturn
 
 
-# After the program exits: the time for the running task to stop, and then the time for the process to exit
+# Once the program has exited, the running task has TASK_STOP_SECONDS to stop. If it stops, this process has
+# another EXIT_SECONDS to exit normally
 TASK_STOP_SECONDS, EXIT_SECONDS = 1, 4
 
 
@@ -97,7 +98,7 @@ def open_message_stream(descriptor: int, spin: int) -> Any:
 def start(options: dict[str, str]) -> None:
     """Serves the program until it closes the connection."""
     concurrency = int(options.get('--concurrency', 1))
-    # Spinning would take the interpreter lock from the threads of tasks
+    # Do not spin if tasks run in threads, because spinning would take the interpreter lock from them
     source = open_message_stream(3, int(options.get('--spin', 0)) if concurrency == 1 else 0)
     for descriptor in ENGINE_DESCRIPTORS:
         os.set_inheritable(descriptor, False)
@@ -128,8 +129,9 @@ def start(options: dict[str, str]) -> None:
         pass
     # Ignore late interrupts, which would disrupt the normal exit
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    # Daemon threads keep the engine and its variables alive. At exit, Python clears only the modules that are
-    # still referenced, which closes the files in their variables. So keep all modules referenced
+    # Keep all modules referenced, so that files in their variables are closed at exit. Daemon threads keep
+    # the engine and its variables alive, so the files close only if Python clears the modules. It clears only
+    # the modules that are still referenced
     state.engine.modules = list(sys.modules.values())
 
 

@@ -1,8 +1,8 @@
 """Runs a `python()` source that contains a def or class as its own module.
 
 A self-contained source runs exactly like an imported file. A source that uses the engine's variables needs
-them as its globals. It therefore runs as the body of a function, whose locals are its top-level names. Either
-way, two sources never share their top-level names.
+them as its globals. Such a source runs as the body of a function, so that its own top-level names become
+locals. Either way, two sources never share their top-level names.
 """
 
 from __future__ import annotations
@@ -72,7 +72,10 @@ def uses_variables(tree: ast.Module, free: set[str], variables: dict[str, Any]) 
 
 
 def check_globals(table: symtable.SymbolTable, own: set[str], hidden: set[str]) -> None:
-    """Rejects a `global` that `Nonlocals` would bind to one of `hidden`, the locals of outer functions."""
+    """Rejects a `global` statement whose name is also a local of an outer function (one of `hidden`).
+
+    `Nonlocals` rewrites the statement to `nonlocal`, which would then refer to that local.
+    """
     for child in table.get_children():
         symbols = child.get_symbols()
         for name in own & hidden & {each.get_name() for each in symbols if each.is_declared_global()}:

@@ -14,8 +14,8 @@ if TYPE_CHECKING:
 
 # Spinning stops after this many consecutive waits that outlast the spin time
 MAX_MISSES = 4
-# Once stopped, spinning is retried on every nth wait. The waits in between are not measured, because on busy
-# cores it is the spinning itself that makes waits long
+# After spinning has stopped, one in this many waits spins again as a trial. The other waits are not timed: on
+# busy cores, spinning itself makes waits long, so a wait without it proves nothing
 WAITS_PER_RETRY = 32
 
 

@@ -58,7 +58,7 @@ class StreamTask:
             try:
                 return await self.requests.get(), cancellation
             except asyncio.CancelledError as error:
-                # Since Python 3.11, cancellations are counted, and this one will be requested again
+                # Python 3.11 and later count cancellations. Undo this one, because `serve` requests it again
                 if cancellation is None and hasattr(self.task, 'uncancel'):
                     self.task.uncancel()
                 cancellation = error

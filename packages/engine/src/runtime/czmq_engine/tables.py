@@ -72,7 +72,8 @@ def has_default_index(table: Any, pd: Any) -> bool:
     if table.ndim == 2:
         # Before pandas 2, an empty DataFrame has an index of dtype object
         return index.dtype.kind in 'iu' or table.shape == (0, 0)
-    # Other integers may be years, or the keys of value_counts and groupby, even if they are 0, 1, 2, …
+    # For a series, only a RangeIndex counts. Any other integer index may hold years, or the keys of
+    # value_counts and groupby, even if they are 0, 1, 2, …
     return isinstance(index, pd.RangeIndex) and index.equals(pd.RangeIndex(len(index)))
 
 

@@ -45,7 +45,8 @@ def encode(value: Any, frames: list) -> str:
 def to_json_value(value: Any, frames: list, depth: int) -> Any:
     """Converts a value to a form that the JSON encoder can write. A plain value is returned unchanged.
 
-    Lists and dicts are handled without a helper function, because Python limits the recursion depth.
+    Lists and dicts are handled inline, because a helper function would use up Python's recursion limit
+    sooner.
     """
     kind = type(value)
     if kind in PLAIN_TYPES:

@@ -51,7 +51,7 @@ class Reader:
     def frame(self, size: float) -> Any:
         """Reads a frame into its own writable memory, so that tasks can modify its array."""
         empty = getattr(sys.modules.get('numpy'), 'empty', None)
-        # A bytearray is filled with zeros first, which takes a third of the time
+        # Prefer numpy for large frames, because a bytearray is zeroed first, which takes a third of the time
         data = empty(int(size), 'u1') if empty and size >= LARGE_BYTES else bytearray(int(size))
         view, filled = memoryview(data), 0
         while filled < len(data):
@@ -124,7 +124,8 @@ class QueuedWriter(Writer):
         if sys.is_finalizing():  # other threads no longer run
             self.write(pack(kind, task, text, frames, time))
             return
-        # The garbage collector may run a destructor that prints in the writing thread
+        # The writing thread must not wait for itself. It gets here if the garbage collector runs a destructor
+        # that prints
         written = None if get_ident() == self.thread.ident else threading.Lock()
         if written:
             written.acquire()

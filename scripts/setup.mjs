@@ -4,6 +4,7 @@
 import { thisMachine } from './setup/machine.mjs'
 import { setUp } from './setup/main.mjs'
 
-// czmq is linked into its own node_modules, and some versions of npm run `prepare` of a linked package
-// despite --ignore-scripts. That nested run would wait for the lock held by the setup that started npm.
+// Do nothing if this run was started by setup's own `npm ci`. czmq is linked into its own node_modules, and
+// some versions of npm run `prepare` of a linked package despite --ignore-scripts. The nested run would wait
+// for the lock that the outer run holds.
 if (process.env.CZMQ_SETUP !== 'running') process.exitCode = setUp(process.argv[2], thisMachine())

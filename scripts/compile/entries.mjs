@@ -1,8 +1,8 @@
 // Writes the CommonJS file and the type declarations for each entry of a package.json.
 //
 // An entry with a "require" condition gets NAME.cjs, NAME.d.ts and NAME.d.cts in dist. NAME.cjs re-exports
-// the ES module, so both have the same classes. The types exist once, in dist/types. They are declared as
-// CommonJS, which TypeScript lets both kinds of module import.
+// the ES module, so both have the same classes. The actual type declarations exist once, in dist/types. They
+// are marked as CommonJS, because TypeScript lets both kinds of module import CommonJS.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -13,7 +13,10 @@ import { basename, join } from 'node:path'
 export const ENTRIES_WITH_DEFAULT = ['index', 'draft', 'v5-compat']
 
 const EXPORT_STATEMENT = 'module.exports = { ...all }'
-/** Tools that compare the types with the exports must find `default` without running the file. */
+/**
+ * The export statements for `ENTRIES_WITH_DEFAULT`. They assign `exports.default` explicitly, because tools
+ * that compare types with exports only parse the file, and would not find it otherwise.
+ */
 const EXPORT_STATEMENTS_WITH_DEFAULT = 'Object.assign(exports, all)\nexports.default = all.default'
 
 /**

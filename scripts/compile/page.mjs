@@ -18,7 +18,7 @@ const { outputFiles, metafile } = await build({
   minify: true,
   format: 'iife',
   target: ['chrome116', 'firefox124', 'safari17.4'],
-  // The page never needs Preact to set raw HTML. Renaming the property makes that impossible
+  // Rename `innerHTML` in the bundle, so that Preact cannot set raw HTML. The page never needs that
   mangleProps: /^innerHTML$/,
   logLevel: 'warning',
 })
@@ -30,14 +30,15 @@ function outputOf(ending) {
   return file.text
 }
 
-/** The licences of the bundled packages require their notices in every copy. */
+/** Returns a comment with the licence texts of the bundled packages, which every copy must include. */
 function collectLicences() {
   const paths = Object.keys(metafile.inputs).flatMap((each) => /^.*node_modules\/[^/]+/.exec(each) ?? [])
   const texts = [...new Set(paths)].sort().map((path) => {
     const { name } = JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'))
     return `${name}\n\n${readFileSync(join(path, 'LICENSE'), 'utf8').trim()}`
   })
-  // Browsers normalise line endings before they compare the script with its hash
+  // Remove carriage returns. Browsers normalise line endings before they hash the script, so the hash would
+  // not match
   return `/*! This page contains:\n\n${texts.join('\n\n')}\n*/\n`.replaceAll('\r', '')
 }
 

@@ -12,7 +12,7 @@ const [EXAMPLE, PICTURE] = [
   'packages/remote/docs/dashboard.png',
 ]
 const MAX_PICTURE_BYTES = 150_000
-/** Just under two minutes, so that the charts are full. */
+/** How long the dashboard runs before the screenshot: just under two minutes, so that the charts are full. */
 const WATCH_SECONDS = 117
 
 const browser = await launchBrowser()

@@ -43,7 +43,7 @@ const SEARCHES = [
   ['Daemon.start', 'classes/_czmq_remote.Daemon.html#start'],
   ['Engines.map', 'classes/_czmq_engine.Engines.html#map'],
   ['Inventory.read', 'classes/_czmq_device.Inventory.html#read'],
-  // The functions of `C` have exactly these names, and rank higher
+  // Allow higher-ranked results, because the functions of the `C` namespace have exactly these names
   ['zsocket_bind', 'functions/czmq.zsocket.bind.html', 4],
   ['zcert_set_meta', 'functions/czmq.zcert.setMeta.html', 4],
 ]

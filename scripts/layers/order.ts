@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { posix } from 'node:path'
 
 /**
- * The layers of a folder. A file or folder may import those on later lines. A subfolder may have its own
- * order.
+ * The layers of a folder, from top to bottom. Each line lists the files and subfolders of one layer, which
+ * may import those on later lines. A subfolder may have its own order.
  */
 export interface Order {
   readonly folder: string
@@ -31,8 +31,8 @@ export function readOrders(path: string): Order[] {
 }
 
 /**
- * Returns the reason why a file may not import the target, or null if it may. Entries on the same line may
- * import each other only along listed edges. Either file may be outside all ordered folders.
+ * Returns the reason why a file may not import the target, or null if it may. Entries of the same layer may
+ * import each other only if `edges` lists that import. Either file may be outside all ordered folders.
  */
 export function findOrderProblem(
   path: string,

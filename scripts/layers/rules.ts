@@ -62,7 +62,7 @@ function findPackageProblem(path: string, specifier: string): string | null {
 function findSpecialRuleProblem(path: string, target: string): string | null {
   if (isGenerated(path) && !isGenerated(target) && !/^src\/raw\/types\.[jt]s$/.test(target))
     return `generated code imports ${target}; it may import only ../types`
-  // The command is part of the package, but uses the public API like any other program
+  // The CLI is part of the package, but must use the public API like any other program
   if (path.startsWith('src/cli/') && !/^src\/(cli\/|common\/|index\.)/.test(target))
     return `cli imports ${target}; outside its folder it may use only src/index and src/common`
   return null

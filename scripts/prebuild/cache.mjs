@@ -61,7 +61,7 @@ function copyOutputs(from, to) {
 
 /**
  * Returns the cache folder for the current build. Its name is a digest of the sources, the build scripts, the
- * compiler and Node's version, because the addon includes Node's headers.
+ * compiler and Node's version. Node's version matters because the addon includes Node's headers.
  *
  * @param {Machine} machine
  * @param {Target} target

@@ -35,7 +35,7 @@ export function fillPackage(machine, target, file, facts) {
   const { libraries: compiler, licences: compilerLicences } = target.compiler.additions(machine, target)
   for (const [name, from] of Object.entries(compilerLicences)) copyFileSync(from, join(licences, name))
   copyFileSync(file, join(folder, 'czmq.node'))
-  // The licences require that changes are stated and available
+  // Include our patches, because the libraries' licences require that changes are stated and made available
   const patches = readPatches(machine)
   writeFileSync(join(licences, 'patches.txt'), patches.map(({ path, text }) => `${path}\n${text}`).join('\n'))
   const changes = patches.map(describePatch)

@@ -51,8 +51,8 @@ export function unpackSources(machine, folder) {
 }
 
 /**
- * Returns the repositories in the machine's apt configuration. They have the pinned versions only until
- * Debian replaces them.
+ * Returns the repositories in the machine's apt configuration. They serve the pinned versions only until
+ * Debian publishes newer ones.
  *
  * @param {Machine} machine
  */

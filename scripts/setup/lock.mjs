@@ -69,8 +69,9 @@ function waitForLock(machine, folder, candidate) {
 }
 
 /**
- * Removes a lock whose owner has died, by renaming it after that owner. The renamed folder stays. A slower
- * process that tries the same rename therefore fails, and cannot remove the next owner's lock.
+ * Removes a lock whose owner has died, by renaming it to a name made from that owner's token. The renamed
+ * folder is never deleted. If a slower process also found the owner dead, its rename therefore fails, and
+ * cannot remove the next owner's lock.
  *
  * @param {string} folder
  * @param {Owner} owner
@@ -109,8 +110,8 @@ function tryRename(from, to) {
 }
 
 /**
- * Renames the lock before deleting it. If it were deleted in place, another process could take it as soon as
- * it is empty.
+ * Releases the lock by renaming it and then deleting it. If it were deleted in place, another process could
+ * take the lock as soon as the folder is empty.
  *
  * @param {string} lock
  * @param {string} aside

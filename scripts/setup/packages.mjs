@@ -17,8 +17,9 @@ import { run, SetupError, shortenOutput } from './machine.mjs'
  */
 
 /**
- * Compares the lock file with `node_modules/.package-lock.json`, which npm writes at the end of an
- * installation. That file is missing after an interrupted installation, and correct after a manual one.
+ * Returns whether the packages are installed, by comparing the lock file with
+ * `node_modules/.package-lock.json`. npm writes that file at the end of every installation, including a
+ * manual one, so it is missing after an interrupted installation.
  *
  * @param {Machine} machine
  * @returns {boolean}
@@ -34,8 +35,8 @@ export function arePackagesInstalled(machine) {
 }
 
 /**
- * Checks the packages while npm is still installing. npm runs `prepare` of the linked czmq after it has
- * extracted all packages, but before it writes `node_modules/.package-lock.json`.
+ * Like `arePackagesInstalled`, for use while npm is still installing. npm runs `prepare` of the linked czmq
+ * after it has extracted all packages, but before it writes `node_modules/.package-lock.json`.
  *
  * @param {Machine} machine
  */
@@ -70,8 +71,8 @@ function readEntries(path) {
  */
 function isForThisMachine(entry, machine) {
   if (!entry.optional) return true
-  // Skip packages for a specific C library, because detecting it is slow. The other optional packages are
-  // enough to reveal an installation for the wrong platform.
+  // Do not check packages for a specific C library, because detecting the C library is slow. The other
+  // optional packages are enough to reveal an installation for the wrong platform.
   if (entry.libc !== undefined || (entry.os === undefined && entry.cpu === undefined)) return false
   return isAllowed(entry.os, machine.platform) && isAllowed(entry.cpu, machine.arch)
 }

@@ -57,7 +57,8 @@ export function installOptionalPackages(needs, machine) {
     return installSystemPackages(needs, machine)
   } catch (error) {
     if (!(error instanceof SetupError)) throw error
-    // The cause omits the installation command, which the caller prints
+    // Print the cause rather than the message. The message includes the installation command, which the
+    // caller prints itself
     machine.say(String(error.cause ?? error.message))
     return findUnmetNeeds(needs, machine)
   }

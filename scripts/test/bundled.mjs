@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Bundles are inside the repository, so that they find its packages. */
+/** The folder for the bundles. It is inside the repository, so that they find its packages. */
 const BUNDLE_FOLDER = join(import.meta.dirname, '../../build/test-programs')
 const COMPILER = join(import.meta.dirname, 'compile.mjs')
 

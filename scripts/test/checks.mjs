@@ -8,11 +8,17 @@ import { lowerPriority } from './processes.mjs'
 
 /** @typedef {{ name: string, command: string[], needs?: import('../setup/system.mjs').Need[] }} Check */
 
-/** The checks run beside the tests. With this nice value, they use the CPU mostly while tests wait. */
+/**
+ * The nice value of the checks. They run beside the tests, and should use the CPU mostly while the tests
+ * wait.
+ */
 const CHECKS_NICE_VALUE = 10
 
 const BUILD_INFO_FILE = 'build/types.tsbuildinfo'
-/** The native compiler checks all sources in a tenth of the time. Typedoc and ESLint use TypeScript 6. */
+/**
+ * The native compiler of TypeScript 7, which checks all sources in a tenth of the time. Typedoc and ESLint
+ * use TypeScript 6.
+ */
 const TSC = 'node_modules/typescript-7/bin/tsc'
 const PAGE_BUILD_INFO_FILE = 'build/page.tsbuildinfo'
 
@@ -41,7 +47,8 @@ const QUICK_CHECKS = [
   { name: 'generated options', command: ['--import', 'tsx', 'scripts/generate/options/main.ts', '--check'] },
 ]
 /**
- * The promise rules need full type information, and take as long as all quick checks together.
+ * The checks of `npm run test:long`. ESLint's promise rules need full type information, and take as long as
+ * all quick checks together.
  *
  * @type {Check[]}
  */

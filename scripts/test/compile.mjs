@@ -20,7 +20,7 @@ export async function compile(options) {
     bundle: true,
     define: Object.fromEntries(IMPORT_META_FIELDS.map((name) => [`import.meta.${name}`, constantName(name)])),
     format: 'esm',
-    // Error messages contain class names
+    // Keep class names, because error messages contain them
     keepNames: true,
     logLevel: 'error',
     outExtension: { '.js': '.mjs' },
@@ -30,7 +30,8 @@ export async function compile(options) {
       { name: 'places', setup: (steps) => steps.onLoad({ filter: /\.[cm]?[jt]s$/ }, defineImportMeta) },
     ],
     sourcemap: 'inline',
-    // Node would parse embedded sources at each start, and can read them from disk instead
+    // Omit the sources from the source map. Node would parse them at each start, and can read them from disk
+    // instead
     sourcesContent: false,
     target: 'node20',
     ...options,

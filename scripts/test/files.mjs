@@ -13,13 +13,14 @@ import { basename, join } from 'node:path'
 const LONG_SUFFIX = '.long.test.ts'
 
 /**
- * The maximum number of files per process. Files share a process because it needs seconds of CPU time to
- * start.
+ * The maximum number of files per process. Files share a process because each process needs seconds of CPU
+ * time to start.
  */
 const GROUP_SIZES = { quick: 80, long: 4 }
 
 /**
- * A group has at most this share of the remaining files, so that all processes end at about the same time.
+ * The largest share of the remaining files that one group gets, unless that is fewer than `MIN_GROUP_LIMIT`.
+ * Later groups are therefore smaller, so that all processes end at about the same time.
  */
 const MAX_GROUP_SHARE = 0.25
 const MIN_GROUP_LIMIT = 24
@@ -33,7 +34,7 @@ const EXIT_TEST_FILE = 'exit.long.test.ts'
 /** The nice value of the exit tests, so that they do not starve timing-sensitive tests in other processes. */
 const EXIT_TESTS_NICE_VALUE = 5
 
-/** This file takes minutes, so it starts early and has a process of its own. */
+/** The file name of the fuzz test. It takes minutes, so it starts early and has a process of its own. */
 const FUZZ_TEST_FILE = 'fuzz.long.test.ts'
 
 /** Reads mocha's options and test file patterns. */

@@ -23,12 +23,15 @@ import { followReport } from './report.mjs'
  * @property {boolean} [verbose] whether mocha's output is printed when the process has exited
  */
 
-/** Compiled tests are inside the repository, so that they find its packages. */
+/** The folder for compiled tests. It is inside the repository, so that they find its packages. */
 const COMPILED_TESTS_FOLDER = join(ROOT, 'build/tests')
 const LOADER = pathToFileURL(join(import.meta.dirname, 'loader.mjs')).href
 const HOOKS = join(ROOT, 'test/helpers/hooks.ts')
 const CHECK_INTERVAL_MS = 2000
-/** Mocha cannot time out a test that blocks. Its process is killed this long after the timeout. */
+/**
+ * How long after a test's timeout its process is killed. Mocha itself cannot time out a test that blocks the
+ * event loop.
+ */
 const KILL_DELAY_MS = 5000
 /** The time limit outside tests and hooks, mainly for loading the files on a busy machine. */
 const LOAD_TIMEOUT_MS = 180_000
@@ -93,8 +96,9 @@ async function runProcess({ files, nice }, settings) {
 }
 
 /**
- * Bundles the tests for plain Node: with tsx, a process needs four seconds of CPU time before its first test.
- * Coverage is measured on the sources. Modules that tests load while they run are still TypeScript.
+ * Bundles the tests for plain Node, because with tsx a process needs four seconds of CPU time before its
+ * first test. Coverage runs are not bundled, because coverage is measured on the sources. Modules that tests
+ * import at run time are still TypeScript, and need loader.mjs.
  *
  * @param {string[]} files
  * @param {string} folder for the bundles
@@ -110,8 +114,9 @@ async function compileTests(files, folder) {
 }
 
 /**
- * Passes the options of .mocharc.json as arguments. Mocha itself would add the configured files to the given
- * ones, and would run the tests in a grandchild.
+ * Returns the arguments for Node that run mocha. The options of .mocharc.json are passed explicitly. If mocha
+ * read that file itself, it would add the configured test files to the given ones, and would run the tests in
+ * a further child process.
  *
  * @param {Tests} tests
  * @param {string[]} options

@@ -9,7 +9,10 @@ import { Progress, showSlowest } from './output.mjs'
 
 /** @typedef {import('./judge.mjs').Result} Result */
 
-/** One more process than cores, because tests spend a third of their time waiting. */
+/**
+ * The number of parallel mocha processes, at most 8. It is one more than the number of cores, because tests
+ * spend a third of their time waiting.
+ */
 const PROCESS_COUNT = Math.min(availableParallelism() + 1, 8)
 
 /**

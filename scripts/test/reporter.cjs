@@ -51,7 +51,8 @@ function reportRunning(runner) {
   })
   runner.on(constants.EVENT_HOOK_BEGIN, reportRunnable)
   runner.on(constants.EVENT_HOOK_END, () => reportRunnable(test))
-  // A test may raise its timeout and then block, so each change is saved at once
+  // Report each change of a timeout at once. A test may raise its timeout and then block, and the runner must
+  // know the new timeout
   const { timeout } = Mocha.Runnable.prototype
   Object.assign(Mocha.Runnable.prototype, {
     /** @this {Mocha.Runnable} @param {unknown[]} args */
@@ -109,7 +110,8 @@ function reportTimes(runner) {
 }
 
 /**
- * Appends a line for each change, because the process may be killed at any moment.
+ * Appends a change to the report file as one line. It is written at once, because the process may be killed
+ * at any moment.
  *
  * @param {Change} change
  */
@@ -118,8 +120,9 @@ function appendChange(change) {
 }
 
 /**
- * Reports the resources that keep the process alive. The exit code cannot signal this, because mocha sets it
- * to the number of failures.
+ * Exits the process if it is still alive after `EXIT_TIMEOUT_MS`, and first writes the resources that keep it
+ * alive to the report. An exit code alone could not signal this problem, because mocha sets it to the number
+ * of failures.
  */
 function expectExit() {
   setTimeout(() => {

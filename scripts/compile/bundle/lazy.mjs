@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 
 /**
- * A placeholder in index.js for `require("./later.cjs")`, which makes a user's bundler include later.cjs. It
- * is replaced after our build, because esbuild would rewrite a real call.
+ * A placeholder in index.js for the call `require("./later.cjs")`. That call makes a user's bundler include
+ * later.cjs. It is inserted only after our own build, because esbuild would rewrite it.
  */
 const REQUIRE_PLACEHOLDER = 'laterPartOfTheBundle'
 
@@ -12,15 +12,17 @@ export function insertRequireCall(text) {
 }
 
 /**
- * The source of the module in index.js that creates stand-ins, which load later.cjs on first use. later.cjs
- * exports a function that receives the values both files share. If a user bundles czmq, later.cjs may be
- * inside that bundle, beside it, or in the package.
+ * The source of the lazy loader in index.js. It creates stand-ins for the namespaces and classes of
+ * later.cjs, which load that file on first use. later.cjs exports a function that receives the values that
+ * both files share. If a user bundles czmq, later.cjs may be inside that bundle, beside it, or in the
+ * package.
  *
  * A lazy namespace has getters until it is loaded, and plain properties afterwards. V8 stores an object with
- * redefined properties as a slow hash table, unless the object is a prototype; so it is made one.
+ * redefined properties as a slow hash table, unless the object is a prototype. So the loader also uses the
+ * namespace as the prototype of a temporary object.
  *
  * A lazy class forwards `new`, `extends`, `instanceof` and static members to the real class, which the
- * bundler may have renamed. The code says `globalThis.Proxy` because czmq has its own class `Proxy`.
+ * bundler may have renamed. The code uses `globalThis.Proxy` because czmq has its own class `Proxy`.
  */
 const LAZY_LOADER_SOURCE = `
 import { ownRequire } from './raw/library/own-file.ts'
@@ -101,7 +103,7 @@ export function lazyClass(path, name) {
 `
 
 /**
- * Provides the module above, under the plugin's name.
+ * Lets the bundle import `LAZY_LOADER_SOURCE` as the module `lazy-loading`.
  *
  * @type {import('esbuild').Plugin}
  */

@@ -9,8 +9,8 @@ import { generateStandIns } from './lazy.mjs'
 const require = createRequire(import.meta.url)
 
 /**
- * Loads Node's built-in modules with `process.getBuiltinModule`. An import statement would create an ES
- * module for each, which takes 0.3 ms.
+ * Loads Node's built-in modules with `process.getBuiltinModule`. With import statements, Node would wrap each
+ * built-in module in an ES module, which takes 0.3 ms each.
  *
  * @type {import('esbuild').Plugin}
  */
@@ -33,8 +33,8 @@ export const builtinsPlugin = {
 }
 
 /**
- * Modules that take a millisecond or more to load, and so are loaded on the first call. Their classes cannot
- * be extended.
+ * Built-in modules that take a millisecond or more to load. The bundle calls them through wrappers that load
+ * the module on the first call, so their classes cannot be extended.
  */
 const SLOW_BUILTINS = ['node:crypto', 'node:dgram', 'node:dns/promises', 'node:net', 'node:zlib']
 

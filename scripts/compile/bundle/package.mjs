@@ -8,8 +8,8 @@ import { build } from 'esbuild'
 import { builtinsPlugin } from './modules.mjs'
 
 /**
- * The folder for all code. It is one level below `dist`, so URLs relative to `import.meta.url` work as they
- * do in `src/cli`.
+ * The folder for all bundled code. It is one level below `dist`, as `src/cli` is below `src`, so URLs
+ * relative to `import.meta.url` resolve in the same way.
  */
 const CODE_FOLDER = 'bundle'
 
@@ -54,8 +54,8 @@ function checkDepth(input) {
 }
 
 /**
- * Removes imports that bind no name. The packages have no side effects, so these chunks need not be loaded,
- * and a user's bundler would warn about such an import.
+ * Removes imports of chunks that bind no name. The packages have no side effects, so these chunks need not be
+ * loaded. A user's bundler would also warn about such an import.
  *
  * @param {string} text
  */
@@ -65,8 +65,9 @@ function dropBareImports(text) {
 
 /**
  * Restores class names, which appear in errors, inspection and stack traces. esbuild renames a class to
- * `_Name` if it refers to itself, and to `Name2` if the name is taken. Its option `keepNames` would slow down
- * every function that creates a closure. Line numbers do not change.
+ * `_Name` if it refers to itself, and to `Name2` if the name is taken. esbuild's own option `keepNames` would
+ * slow down every function that creates a closure. The inserted code adds no lines, so line numbers do not
+ * change.
  *
  * @param {string} text
  */

@@ -36,7 +36,8 @@ function packageOf(path) {
 }
 
 /**
- * Returns the title of a page. typedoc would need front matter, which repository hosts display as a table.
+ * Returns the title of a page, taken from its heading. typedoc itself would need the title in front matter,
+ * which repository hosts display as a table.
  *
  * @param {string} path
  */

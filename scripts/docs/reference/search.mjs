@@ -12,7 +12,8 @@ export function load(app) {
       if (!member.parent?.kindOf(PARENT_KINDS)) continue
       const isExport = member.parent.kindOf(ReflectionKind.Module)
       const qualified = isExport ? member.name : `${member.parent.name}.${member.name}`
-      // Frequent terms score lower, so the suffix creates a term that occurs in no comment
+      // The search gives frequent terms a lower score. The underscore makes this term unique, because no
+      // comment contains it
       searchFields[index] = { ...searchFields[index], qualified: `${qualified}_` }
       // The search matches substrings, so `zcert.save` also finds `zcert.savePublic`. Rank the shortest name
       // first

@@ -3,8 +3,8 @@ import type { OptionName } from '../../../src/raw/io/socket-options.ts'
 /** The documentation and sample value of a socket option. */
 export interface Description {
   /**
-   * A noun phrase that names the option, and sentences about its values. The optional third string replaces
-   * "Sets <noun phrase>" in the setter's comment.
+   * The parts of the option's doc comments: a noun phrase that names the option, and sentences about its
+   * values. The optional third string replaces "Sets <noun phrase>" in the setter's comment.
    */
   readonly text: readonly [subject: string, details: string, setter?: string]
   /** A socket type that has the option, and a valid value. Used by tests and `zsockopt_test`. */

@@ -8,7 +8,8 @@ import {
 import { descriptions } from './descriptions.ts'
 
 /**
- * Describes a socket namespace: the socket parameter of its functions, and how they get its libzmq socket.
+ * Describes a namespace for which option functions are generated. `parameter` and `type` declare their socket
+ * parameter, and `pointer` is the source of a function that returns its libzmq socket.
  */
 export interface Namespace {
   name: 'zsocket' | 'zsock'

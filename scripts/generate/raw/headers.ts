@@ -46,7 +46,10 @@ const DRAFT_ONLY_HEADERS = [
   'ztrie',
 ]
 const DRAFT_FLAGS = ['-DCZMQ_BUILD_DRAFT_API', '-DZMQ_BUILD_DRAFT_API']
-/** Matches libzmq's macros, except the build flags, and the errno values that libzmq defines. */
+/**
+ * Matches the names of the constants to generate: the `ZMQ_…` macros other than build flags, and libzmq's own
+ * errno values.
+ */
 const CONSTANT_NAME = /^((?!ZMQ_BUILD_)ZMQ_\w+|EFSM|ENOCOMPATPROTO|ETERM|EMTHREAD)$/
 const EXPORT_ATTRIBUTE = /__attribute__ ?\(\(visibility ?\("default"\)\)\)/g
 const ATTRIBUTE = /__attribute__ ?\(\((?:[^()]|\([^()]*\))*\)\)/g

@@ -29,7 +29,10 @@ export function toKoffiReturnType(type: string, note: Note): string {
   return KOFFI_TYPE_ALIASES[type] ?? type
 }
 
-/** koffi ignores parameter names, so prefixes on them carry metadata for `src/raw/binding/parameters.ts`. */
+/**
+ * Returns a parameter in koffi's syntax. koffi ignores parameter names, so prefixes on the name, such as
+ * `null_`, can carry metadata for `src/raw/binding/parameters.ts`.
+ */
 function toKoffiParameter(parameter: Parameter, owner: Prototype, note: Note): string {
   const { type, name } = parameter
   const isNullable = note.nullable?.includes(name) ? 'null_' : ''

@@ -42,7 +42,10 @@ function needsOwnershipNote({ name, returns }: Prototype): boolean {
   return returns.endsWith('*') && !returns.startsWith('const char') && !isConstructor(name)
 }
 
-/** Matches self-tests, and constructors such as `zsock_new_push`, which return a fresh socket or null. */
+/**
+ * Returns whether a function is a socket constructor such as `zsock_new_push`, or a self-test. Neither needs
+ * an ownership note: the caller always owns a new socket.
+ */
 function isConstructor(name: string): boolean {
   return /^zsock_new_\w+$/.test(name) || /_test$/.test(name)
 }

@@ -7,9 +7,9 @@ export function toPascalCase(name: string): string {
 }
 
 /**
- * Returns the declaration of one function for the TypeScript interface. If a callback can be a JavaScript
- * function, a second overload accepts functions of `C`, because TypeScript cannot infer parameters from a
- * union of function types.
+ * Returns the declaration of one function for the TypeScript interface. If the function takes a JavaScript
+ * callback, a second overload accepts a function of `C` in its place. A single signature would not do,
+ * because TypeScript cannot infer a callback's parameters from a union of function types.
  */
 export function emitMethod(prototype: Prototype, note: Note): string {
   const parameters = prototype.parameters.map((each) => toTsParameter(each, prototype, note))
@@ -107,7 +107,10 @@ export function toTsParameterType({ type, name }: Parameter, owner: Prototype, n
   return /^(void|byte|char|uint8_t|uint32_t)$/.test(pointer[1] ?? '') ? 'Memory' : `Pointer<'${pointer[1]}'>`
 }
 
-/** Whether a parameter is the format or picture that the binding must parse. */
+/**
+ * Whether a parameter is a printf format or a CZMQ picture string, which the binding parses to find the types
+ * of the variadic arguments.
+ */
 function isFormat(name: string, { parameters, variadic }: Prototype, note: Note): boolean {
   return variadic && note.variadic !== 'strings' && parameters.at(-1)?.name === name
 }

@@ -1,5 +1,6 @@
-/** Symbols that the libraries export but no header declares, each with the reason why `C` omits it. */
 const INTERNAL_REASON = 'an internal function that libczmq exports by mistake'
+
+/** Symbols that the libraries export but no header declares, each with the reason why `C` omits it. */
 export const unboundSymbols: Readonly<Record<string, string>> = {
   sha1_init: INTERNAL_REASON,
   sha1_loop: INTERNAL_REASON,

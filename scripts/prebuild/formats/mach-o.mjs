@@ -1,4 +1,4 @@
-// Checks that macOS would load a binary. The build machine cannot run it.
+// Checks that macOS would load a binary, by parsing it, because the build machine cannot run it.
 
 import { readFileSync } from 'node:fs'
 import { SetupError } from '../../setup/machine.mjs'
@@ -9,8 +9,8 @@ import { findSignatureProblem } from './mach-o-signature.mjs'
 const MIN_MACOS_VERSION = '11.0'
 const SYSTEM_LIBRARY = '/usr/lib/libSystem.B.dylib'
 /**
- * Exports that cannot be hidden: two linker symbols, and C++'s weak operators new and delete, which a whole
- * process shares.
+ * Matches the exports that cannot be hidden: two linker symbols, and C++'s operators new and delete. The
+ * operators are weak symbols, which all code in a process shares.
  */
 const TOOLCHAIN_SYMBOLS = /^(__dso_handle$|_mh_dylib_header$|_Z(nw|na|dl|da))/
 const NODE_SYMBOLS = /^(napi|node_api|uv)_/
@@ -44,10 +44,11 @@ function findLoadProblem({ arch, needs, system, imported }, wanted) {
   if (needs.join() !== SYSTEM_LIBRARY) return `needs ${needs.join(', ')}`
   if (system !== MIN_MACOS_VERSION) return `needs macOS ${system}, not ${MIN_MACOS_VERSION}`
   for (const { name, isInLibrary, isWeak } of imported) {
-    // The linker accepts any undefined symbol, because it does not know which symbols Node provides
+    // Check undefined symbols here. The linker accepts all of them, because it does not know which ones Node
+    // provides
     if (!isInLibrary && !NODE_SYMBOLS.test(name)) return `needs ${name}, which neither macOS nor Node has`
     if (!isInLibrary && !isWeak) return `cannot be loaded by a program without ${name}, such as Deno`
-    // The compiler makes a reference weak if the function is newer than the oldest system
+    // The compiler makes a reference weak if the function is newer than the oldest supported macOS
     if (isInLibrary && isWeak) return `calls ${name}, which macOS ${MIN_MACOS_VERSION} may not have`
   }
   return null

@@ -16,7 +16,8 @@ const PRINT_LOADED_PATHS = "const { path, addon } = require('czmq').library; [pa
  * @returns {string} a line for the report
  */
 export function testGitInstallation(machine) {
-  // The libraries that were compiled for the native package are in this cache
+  // Keep using the real cache folder, so that the libraries compiled for the native package are not compiled
+  // again
   const env = { XDG_CACHE_HOME: dirname(dirname(cacheFolder(machine, 'libraries'))) }
   const withTools = createIsolatedRunner(machine, [process.execPath], splitPathList(machine.env.PATH), env)
   const withoutTools = createIsolatedRunner(machine, [process.execPath])

@@ -18,9 +18,13 @@ const HIDDEN_LIBRARIES = /^lib(czmq|zmq|sodium)\.so/
 /** The environment variables that programs need to reach the registry. */
 const NETWORK_VARIABLES = /^(NODE_EXTRA_CA_CERTS|(https?|no)_proxy)$/i
 /**
- * Hides the files listed before `--`, then runs one or two programs. The remaining arguments are the folder,
- * the variables, the background command and the main command. The variables and the background command are
- * each preceded by their count.
+ * A bash script that hides files, and then runs one or two programs. Its arguments are, in order:
+ *
+ * - the files to hide, followed by `--`
+ * - the working folder
+ * - the number of environment variables, then the variables
+ * - the number of words in the background command (0 for none), then those words
+ * - the main command
  */
 const ISOLATION_SCRIPT = `while [ "$1" != -- ]; do mount --bind /dev/null "$1" || exit 1; shift; done; shift; cd "$1"; shift
 settings=("\${@:2:$1}"); shift $(($1 + 1))
@@ -72,7 +76,8 @@ export function createIsolatedRunner(machine, node, path = [], env = {}) {
 }
 
 /**
- * Returns the regular files of the libraries. Hiding them also breaks their symbolic links.
+ * Returns the files of the system's libczmq, libzmq and libsodium. Symbolic links are omitted, because hiding
+ * a file also hides it from its links.
  *
  * @param {Machine} machine
  */

@@ -1,6 +1,7 @@
-// `npm run pack:check`: packs everything, and tests it as a user with only Node and npm would use it: without
-// a compiler, and without the system's libczmq, libzmq and libsodium. It needs root to hide those in a mount
-// namespace. It stops at the first failure. The last line on stdout is "N passed, N failed".
+// `npm run pack:check`: packs everything, and tests it as a user who has only Node and npm would use it. Such
+// a user has no compiler, and no system libczmq, libzmq or libsodium. The script needs root to hide those
+// libraries in a mount namespace. It stops at the first failure. The last line on stdout is "N passed, N
+// failed".
 //
 // `--arch arm64` tests the package for that processor, with Node in qemu. `--remote-tools` tests only the
 // tools that are used with @czmq/remote, and uses the system's libraries.

@@ -37,8 +37,8 @@ client.connect(await server.bind('tcp://127.0.0.1:*'))
 await client.send('by a draft socket')
 const [message] = await server.receive()
 console.log(String(message))`
-// The addon patches koffi in workers, differently on each processor. Some of these workers are terminated
-// while they load koffi
+// A program that starts and ends workers, some while they are still loading koffi. It tests the addon's patch
+// of koffi in workers, which differs for each processor
 const WORKERS_PROGRAM = `import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 const program = "import('czmq').then(({ zframe }) => zframe.destroy(zframe.from('a frame')))"
@@ -54,7 +54,7 @@ const engines = await Engines.start({ count: 2 })
 console.log(...(await engines.map((value) => value ** 2, [1, 2, 3]).toArray()))
 await engines.close()`
 
-// local:// needs the system's `script` command
+// The program extends PATH, because local:// needs the system's `script` command
 const DEVICE_PROGRAM = `import { device } from '@czmq/device'
 process.env.PATH += ':/usr/bin:/bin'
 console.log(await device('local:///bin/sh')('echo $((6 * 7))'))`

@@ -23,7 +23,7 @@ const NPM_OPTIONS = ['--ignore-scripts', '--no-package-lock', '--no-audit', '--n
  */
 export function provideTools(machine) {
   const manifest = join(machine.project, 'test/package/packed/package.json')
-  // Some tools no longer support the oldest Node that czmq supports
+  // Run the tools with Node 22, because some no longer support the oldest Node that czmq supports
   const [node] = selectRuntimes(['node22'])
   if (node === undefined) throw new SetupError('no Node 22 is pinned')
   const program = `${node.package}@${node.version}`

@@ -146,20 +146,23 @@ function stageCzmq(machine, folder, natives) {
   for (const each of new Set([...programs, ...entries, ...typeFiles])) {
     const target = join(folder, 'dist', each)
     mkdirSync(dirname(target), { recursive: true })
-    // Source maps are useless, because the package does not contain the sources
+    // Remove the references to source maps, which are useless because the package does not contain the
+    // sources
     writeFileSync(
       target,
       readFileSync(join(machine.project, 'dist', each), 'utf8').replace(SOURCE_MAP_COMMENT, '\n'),
     )
   }
-  // Users without a native package can compile these: npm explore czmq -- npm run build:native
+  // Include the addon's sources, so that users without a native package can compile them: npm explore czmq --
+  // npm run build:native
   for (const each of [...listNativeFiles(machine), 'native/binding.gyp'])
     cpSync(join(machine.project, each), join(folder, each))
   const scripts = { 'build:native': manifest.scripts['build:native'] }
   for (const each of REPOSITORY_FIELDS) delete manifest[each]
   manifest.scripts = scripts
   manifest.optionalDependencies = Object.fromEntries(natives.map(({ name }) => [name, manifest.version]))
-  // The repository's `sideEffects` lists source files. In dist, only the executable scripts have side effects
+  // Rewrite `sideEffects`, which lists source files in the repository. In dist, only the executable scripts
+  // have side effects
   const libraryModules = [...modules, 'later']
   manifest.sideEffects = programs
     .filter((each) => !libraryModules.includes(each.replace(/\.c?js$/, '')))

@@ -5,8 +5,8 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 
-// Run the workers before this thread loads czmq. Otherwise they would inherit its shared context, instead of
-// keeping the one that their nested workers create
+// Run the workers before this thread loads czmq. Otherwise they would use this thread's shared context. They
+// should instead keep the shared context that their nested workers create
 if (isMainThread) await exerciseWorkers()
 const { C, Context, Pull, Push, Reply, Request, zbeacon, zctx, zmq, zsock, zsocket, zstr } = await import(
   'czmq'

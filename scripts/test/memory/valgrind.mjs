@@ -14,7 +14,7 @@ const options = [
   '--show-leak-kinds=definite,indirect',
   '--num-callers=40',
 ]
-/** valgrind would not know about code that V8 generates at run time. */
+/** Node runs with `--jitless`, because valgrind would not know about code that V8 generates at run time. */
 const nodeOptions = ['--jitless', '--expose-gc']
 const OWN_OBJECTS = /\/(czmq\.node|libczmq\.so|libzmq\.so)/
 /** Libraries that allocate, copy and compare on behalf of their callers. */
@@ -69,9 +69,9 @@ function readField(xml, name) {
 /**
  * Returns whether a finding is caused by the addon or its libraries.
  *
- * A leak also counts if Node allocated the memory for the addon. Externals are exempt, because Node never
- * frees those that exist at exit. A read of uninitialised memory counts only in our own code, because V8
- * scans the whole stack.
+ * A leak also counts if Node allocated the memory on behalf of the addon. The exception is
+ * `napi_create_external…`, because Node never frees the externals that exist at exit. A read of uninitialised
+ * memory counts only if our own code makes it, because V8 makes such reads whenever it scans the whole stack.
  *
  * @param {Finding} finding
  */

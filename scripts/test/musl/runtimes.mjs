@@ -1,8 +1,9 @@
 // Provides Node and Bun with musl as their C library, in build/musl on Debian. Bun has an official musl
-// build. npm has none for Node, so the glibc build is patched to use musl's loader; on x64, the two ABIs are
-// almost the same.
+// build. npm has no musl build of Node, so the glibc build is patched to use musl's loader. That works
+// because the two ABIs are almost the same on x64.
 //
-// The paths are written into the executables, so child processes use musl regardless of their environment.
+// The paths of the loader and the libraries are written into the executables, so child processes use musl
+// regardless of their environment.
 
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, symlinkSync } from 'node:fs'
@@ -42,8 +43,9 @@ export async function provideMuslRuntime(machine, runtime) {
 }
 
 /**
- * Returns a folder with the system's C++ libraries. They depend on glibc's loader, so our library of missing
- * glibc symbols is stored there under the loader's file name.
+ * Returns a folder with links to the system's C++ libraries, and with the library built from glibc-symbols.c.
+ * That library is given the file name of glibc's loader. The C++ libraries depend on that name, so they load
+ * it automatically.
  *
  * @param {Machine} machine
  */

@@ -1,6 +1,6 @@
 // `npm run test:slow -- reaper|io [MILLISECONDS] [test files]`: runs the tests with delays in libzmq's
-// threads, as on a busy machine. A test that fails relies on their speed, for example to free an endpoint or
-// close a descriptor at once. The last line on stdout is "N passed, N failed".
+// threads, as on a busy machine. A test that fails here depends on those threads being fast, for example to
+// free an endpoint or close a descriptor at once. The last line on stdout is "N passed, N failed".
 
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'

@@ -21,7 +21,10 @@ import { toWindowsPath } from './wine.mjs'
  * @property {number} [deadline] in milliseconds
  */
 
-/** The time limit of a mocha process for each suite. Most bugs in process exit appear as a hang. */
+/**
+ * The time limit of a mocha process, by suite. A limit is needed because most bugs in process exit appear as
+ * a hang.
+ */
 const TIMEOUTS_MS = { brief: 15 * 60_000, full: 60 * 60_000 }
 
 /**
@@ -51,7 +54,7 @@ export async function runMocha({ wine, node, only, deadline = TIMEOUTS_MS.brief 
   const reportFile = join(folder, 'report.jsonl')
   // The pattern is too long for a command line, so it is passed in a file
   const config = join(folder, 'mocha.json')
-  // Longer than the deadline of a child process in Wine (test/helpers/child.ts)
+  // A test's timeout must be longer than the deadline of a child process in Wine (test/helpers/child.ts)
   const timeout = 15 * readMochaConfig().timeout
   writeFileSync(
     config,

@@ -36,12 +36,12 @@ export function startWine(machine) {
   const prefix = join(machine.project, 'build/windows/wine')
   mkdirSync(prefix, { recursive: true })
   const env = {
-    // The variables that npm sets for its scripts contain Linux paths
+    // Omit the variables that npm sets for its scripts, because they contain Linux paths
     ...Object.fromEntries(Object.entries(machine.env).filter(([name]) => !/^npm_/i.test(name))),
     WINEPREFIX: prefix,
     WINEDEBUG: '-all',
-    // Disable Mono and Gecko, for which Wine would open a window, and the debugger, which turns a crash into
-    // exit code 0
+    // Disable Mono and Gecko, because Wine would open a window for them. Also disable the debugger, which
+    // turns a crash into exit code 0
     WINEDLLOVERRIDES: 'mscoree,mshtml,winedbg.exe=',
     // The encoding of file names
     LC_ALL: 'C.UTF-8',

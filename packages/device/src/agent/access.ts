@@ -2,8 +2,9 @@ import { ConfigurationError, type DaemonOptions } from '@czmq/remote'
 import { isWindows } from '../target/platform.ts'
 
 /**
- * Endpoints that only the current user can reach: inproc, and IPC socket files. Abstract names (@…) have no
- * file permissions, and on Windows no mode protects the file.
+ * Matches endpoints that only the current user can reach: inproc, and IPC socket files. Abstract IPC names
+ * (@…) are excluded, because they have no file permissions. IPC on Windows is excluded, because file modes do
+ * not protect the socket there.
  */
 const PRIVATE_ENDPOINT = isWindows ? /^inproc:/ : /^(?:ipc:\/\/(?!@)|inproc:)/
 

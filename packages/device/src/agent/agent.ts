@@ -193,7 +193,8 @@ export class Agent implements AsyncDisposable {
    * default).
    */
   async close(): Promise<void> {
-    // The other agents must first learn that this one no longer takes devices
+    // Start closing the daemon first, so that the other agents see that this one is leaving and take its
+    // devices
     await Promise.all([this.#daemon.close(), this.#claimedDevices.end()])
     await this.#context.close()
   }

@@ -11,7 +11,10 @@ import { RecordMirror } from './records.ts'
 
 export interface ClaimedDevicesOptions extends FactsOptions {
   readonly context: Context
-  /** The agent's name at the nameservers. `boot` distinguishes it from earlier agents of that name. */
+  /**
+   * The agent's name at the nameservers. `boot` is an ID that distinguishes this agent from earlier agents of
+   * the same name.
+   */
   readonly service: string
   readonly boot: string
   readonly devices: Inventory

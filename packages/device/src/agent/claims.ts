@@ -19,8 +19,8 @@ export const DEVICE_PREFIX = '/device/'
  */
 const SAFE_LEASE_FRACTION = 2 / 3
 /**
- * A claim is renewed after this fraction of the lease. Claims are checked after each third of the lease, so
- * the fraction must be smaller than that.
+ * A claim is due for renewal after this fraction of the lease. The agent checks its claims every third of the
+ * lease, so the fraction must be below 1/3 for each check to renew them.
  */
 const RENEW_FRACTION = 1 / 4
 
@@ -83,7 +83,7 @@ export class Claims {
       if (refusals.length < answers.length) this.#renewedAt.set(device, startedAt)
       return true
     }
-    // Different nameservers may have granted the name to different agents
+    // Some nameservers granted the name while others refused it, so release the partial claim
     if (refusals.length < answers.length) await this.release(device, about.boot)
     this.#renewedAt.delete(device)
     if (refusal instanceof NameTaken) return false

@@ -82,8 +82,8 @@ export function serializeError(error: unknown): unknown {
 }
 
 /**
- * Throws the first warning as an error if the client ignores warnings, as early builds of 0.1.0 do. Such a
- * client would otherwise treat a call without a result as a success.
+ * Throws the first warning as an error if the client ignores warnings, as early builds of 0.1.0 do. This is
+ * for calls that return no value, where such a client would otherwise assume success.
  */
 export function throwUnreadWarning(
   device: string,

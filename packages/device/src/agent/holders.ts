@@ -2,8 +2,9 @@ import { type Context, call } from '@czmq/remote'
 import { elapsedSince, type Moment, now } from './clock.ts'
 
 /**
- * Tracks when other agents were last seen holding each device. After a restart, an in-memory nameserver
- * grants any name, although the previous holders still rely on their leases.
+ * Tracks when other agents were last seen holding each device. An in-memory nameserver forgets its claims
+ * when it restarts. It would then grant a device to this agent while the previous holder's lease is still
+ * valid.
  */
 export class HolderTracker {
   readonly #context: Context
@@ -35,8 +36,8 @@ export class HolderTracker {
   }
 
   /**
-   * Returns the nameserver's uptime in ms. Returns 0 if it does not reply, because it then grants no names
-   * either.
+   * Returns the nameserver's uptime in ms, or 0 if it does not reply. The 0 postpones claims, which an
+   * unreachable nameserver would not grant anyway.
    */
   async #fetchUptime(): Promise<number> {
     try {

@@ -46,8 +46,8 @@ export class ManagedDevice {
   run<T>(work: (device: Device, signal: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T> {
     return this.#queue.run(async () => {
       if (this.#isEnding || !this.#maySend()) throw this.#movedError()
-      // With AbortSignal.any, Node 20 would leak a little memory per command for as long as the device is
-      // driven
+      // Combine the signals by hand. On Node 20, AbortSignal.any would leak a little memory per command for
+      // as long as the device is driven
       const combined = new AbortController()
       const abort = () => combined.abort()
       const sources = [signal, this.#abortController.signal]

@@ -78,7 +78,7 @@ export async function serializeOptions({
 }
 
 /**
- * Restores the options that the client was given.
+ * Rebuilds the command options from their serialised form.
  *
  * @throws TypeError for a pattern so slow that it could block all of the agent's devices
  */

@@ -70,7 +70,7 @@ export function createRemoteDevice(context: Context, name: string): Device {
       const needsVerdicts = text === '' || options.onUnclear === 'stop'
       if (!needsVerdicts || (await supportsVerdicts(agent))) return agent.configure(name, text, sent)
       if (text !== '') throw agentTooOldError(name, "onUnclear: 'stop'")
-      // Given no lines, an agent of version 1 would confirm a trial commit
+      // Do not call configure: an agent of version 1 would confirm a trial commit when it gets no lines
       return { ...(options.save ? await agent.save(name, sent) : await agent.open(name)), value: [] }
     }, options.signal)
     return replies.map(rebuildReply)

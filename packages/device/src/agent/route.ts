@@ -56,7 +56,7 @@ export class Route {
    */
   async #checkKnown(): Promise<boolean> {
     const agents = await this.#context.lookup(DEVICE_INTERFACE).catch(() => [])
-    // Agents with the same inventory have the same hash, so ask one of each group
+    // Agents with the same inventory publish the same hash of it, so ask only one agent per hash
     const groups = new Map(agents.map((each) => [String(each.data?.inventory), each]))
     const answers = [...groups.values()].map(async ({ service }) =>
       (await this.#context.locate<AgentApi>(DEVICE_INTERFACE, { service })).has(this.#name),

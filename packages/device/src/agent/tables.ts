@@ -4,7 +4,12 @@
 import type { Table } from '@czmq/remote'
 import type { ManagedDevice } from './managed-device.ts'
 
-/** @param inventory the number of devices in the shared inventory */
+/**
+ * Builds the dashboard's tables: one with the agent's totals, and one with a row for each device that it
+ * drives.
+ *
+ * @param inventory the number of devices in the shared inventory
+ */
 export function buildTables(managed: readonly ManagedDevice[], inventory: number): Table[] {
   const agent = {
     'devices in inventory': inventory,

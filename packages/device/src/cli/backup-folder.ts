@@ -74,15 +74,15 @@ async function readAndRestrict(path: string): Promise<string | null> {
     if (error.code !== 'ENOENT') throw error
   })
   if (!found?.isFile()) return null
-  // A git checkout, for example, makes the file readable by others
+  // Something else, such as a git checkout, may have made the file readable by other users
   if (found.mode & 0o077) await chmod(path, OWNER_ONLY_MODE)
   return readFile(path, 'utf8')
 }
 
 /**
  * Assigns each device a file name that cannot escape the folder. macOS and Windows treat `SW1` and `sw1` as
- * the same file, so the second such name gets a hash suffix. It keeps the suffix as long as its file is in
- * `existing`.
+ * the same file, so the second such name gets a hash suffix. A device keeps its suffixed name in later runs,
+ * as long as that file is in `existing`.
  */
 export function assignFileNames(
   devices: readonly string[],

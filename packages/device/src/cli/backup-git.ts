@@ -36,7 +36,8 @@ export class History {
         if (error instanceof UsageError) throw error
         return null
       })
-    // git ignores a .git that an interrupted run left incomplete, and would use the enclosing repository
+    // An interrupted run may have left an incomplete .git, which git skips in favour of an enclosing
+    // repository. An empty prefix proves that git uses this folder's own repository
     const isUsable = existsSync(join(folder, '.git'))
       ? (await tryGit('rev-parse', '--show-prefix'))?.trim() === ''
       : Boolean(await tryGit('ls-files'))

@@ -20,7 +20,7 @@ export interface BackupFlags extends OutputFlags {
 /** `backup`: saves each device's configuration to its own file, once or periodically. */
 export async function backup(path: string, flags: BackupFlags): Promise<void> {
   const inventory = await loadInventory(flags)
-  // The files that git creates contain the configurations too
+  // Make new files private, because git's own files contain the configurations too
   process.umask(0o077)
   let start = performance.now()
   await backUpOnce(inventory, path, flags)
@@ -28,7 +28,7 @@ export async function backup(path: string, flags: BackupFlags): Promise<void> {
     const wait = Math.max(start + flags.every - performance.now(), 0)
     await sleep(wait, null, { signal: interruption })
     start = performance.now()
-    // A full disk or a locked repository may have recovered by the next round
+    // Keep running after a failure: a full disk or a locked repository may have recovered by the next round
     await backUpOnce(inventory, path, flags).catch(reportFailure)
   }
 }
@@ -52,7 +52,8 @@ async function backUpOnce(inventory: Inventory, path: string, flags: BackupFlags
     ...flags,
     summary: (results) => formatBackupSummary(results, time),
   })
-  // When hiding secrets, skip devices that failed: their files may date from a run that kept secrets
+  // When hiding secrets, do not commit the files of devices that failed. An earlier run may have written them
+  // with secrets
   const commit = await history
     ?.commit(secrets === 'hide' ? saved : folder.files.values())
     .catch(reportFailure)

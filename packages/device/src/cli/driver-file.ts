@@ -49,7 +49,7 @@ function parsePattern(value: unknown): unknown {
   try {
     return new RegExp(source, flags)
   } catch {
-    // Driver validation rejects the string later, and names the field
+    // Keep the invalid pattern as a string. Driver validation rejects it later, and names the field
     return value
   }
 }

@@ -30,7 +30,8 @@ export class Comparison {
    * Returns the edits that turn the running statements of a block into the wanted ones.
    *
    * @param block the line that opens the block, or null at the top level
-   * @param outer the prefixes of lines that a removal in an enclosing block also removes
+   * @param outer the prefixes of lines that need no removal here, because a removal in an enclosing block
+   *   already deletes them
    */
   compare(all: Statements, wanted: Statements, block: string | null = null, outer?: PrefixSet): Change {
     if (all.length === 0 && wanted.length === 0) return NO_CHANGE
@@ -101,7 +102,10 @@ export class Comparison {
     )
   }
 
-  /** Returns whether a later reset might undo this line, so that it must be sent again. */
+  /**
+   * Returns whether the device may drop this line when another line changes (see `Grammar.resets`). Such a
+   * line must be sent again.
+   */
   #mayBeReset({ line }: Statement): boolean {
     return this.#dialect.grammar.resets?.some(({ lost }) => lost.test(line)) ?? false
   }

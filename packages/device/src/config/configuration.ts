@@ -16,12 +16,13 @@ export interface Configuration {
    */
   autosave?: true
   /**
-   * The command that opens a candidate configuration named `%n`. It replaces the step to the mode `config`,
-   * which remains the fallback if the command has no effect.
+   * The command that opens a named candidate configuration, with `%n` for the name. It is used instead of the
+   * driver's usual command for entering the mode `config`. If it has no effect, the usual command is sent.
    */
   session?: string
   /**
-   * Matches the prompt while a candidate is open. Set it if only some versions of the device have candidates.
+   * Matches the prompt while a candidate configuration is open. Set it if some versions of the device have no
+   * candidates.
    */
   candidate?: RegExp
   /** The mode in which `commit` and `discard` run; `config` by default. */

@@ -31,8 +31,8 @@ export function diffBlocks(running: string, wanted: string, dialect: Dialect): s
 }
 
 /**
- * Rejects misplaced lines and abbreviated interface names. Lines that both configurations share need no
- * check.
+ * Rejects top-level lines that belong inside a block, and abbreviated interface names. Lines that both
+ * configurations share need no check.
  */
 function checkChangedLines(removed: Statements, added: Statements, { misplaced }: Grammar): void {
   const stray = [...added, ...removed].find(({ line }) => findFirstMatch(line, misplaced) !== null)
@@ -50,7 +50,10 @@ function checkChangedLines(removed: Statements, added: Statements, { misplaced }
   }
 }
 
-/** Orders the edits so that a definition is added before its uses, and removed after they have changed. */
+/**
+ * Orders the edits so that a definition, such as an access list, is added before the lines that use it. An
+ * obsolete definition is removed last, when nothing uses it any more.
+ */
 function orderEdits({ remove, add }: Change, wanted: Statements, { definitions = [] }: Grammar): Edit[] {
   const rankOf = ({ line }: Statement) => definitions.findIndex((each) => each.test(line))
   const nameOf = (each: Statement) => {

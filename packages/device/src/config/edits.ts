@@ -48,7 +48,9 @@ interface EditRun {
 }
 
 interface Range {
-  /** The whole edit without its number, for comparison. */
+  /**
+   * The text of the whole edit without its number. Only edits with the same form can be merged into a range.
+   */
   readonly form: string
   readonly before: string
   readonly separator: string

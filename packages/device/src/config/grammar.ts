@@ -22,8 +22,8 @@ export interface Grammar {
    */
   lasting?: readonly RegExp[]
   /**
-   * Lines that change the meaning of others in their block. If one is added or removed, the block is
-   * rewritten.
+   * Lines that change the meaning of the other lines in their block. If such a line is added or removed, the
+   * whole block is removed and created again.
    */
   basic?: readonly RegExp[]
   /**
@@ -36,13 +36,14 @@ export interface Grammar {
    */
   single?: readonly RegExp[]
   /**
-   * Lines that are removed by negating only the matched text, because the device does not accept the rest.
+   * Lines whose removal command consists of `negate` and the matched text only, because the device refuses
+   * the full line after `negate`.
    */
   short?: readonly RegExp[]
   /**
-   * Lines that create an object, such as a neighbour, which the first group matches. Removing the object
-   * removes all lines that begin with it. An optional second group names a parent, such as a peer group,
-   * whose removal also removes the object.
+   * Lines that create an object, such as a BGP neighbour. The first capture group is the text that identifies
+   * the object. Removing the object removes all lines that begin with that text. An optional second group
+   * names a parent, such as a peer group, whose removal also removes the object.
    */
   owners?: readonly RegExp[]
   /**

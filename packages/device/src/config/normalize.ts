@@ -68,8 +68,8 @@ function expandRange(statement: Statement, { lists, spans }: Grammar): Statement
 }
 
 /**
- * Merges repeated blocks and drops duplicate lines. Duplicates are kept in ordered lists, where each line is
- * an entry.
+ * Merges repeated blocks and drops duplicate lines. Duplicates for which `isEntry` returns true are kept,
+ * because an ordered list may contain the same line twice.
  */
 function mergeDuplicates(
   statements: readonly Statement[],

@@ -6,7 +6,11 @@ export type Pairs = Map<Statement, Statement>
 
 type Statements = readonly Statement[]
 
-/** Pairs the statements of an ordered block. The device appends new entries, unless they are numbered. */
+/**
+ * Pairs the statements of a block in which order matters, such as an access list. Numbered entries can be
+ * inserted anywhere, so they are paired regardless of position. Unnumbered entries can only be appended, so
+ * they are paired in order.
+ */
 export function pairOrderedBlock(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
   const isEntry = ({ line }: Statement) => /^(\d+|sequence|permit|deny|remark) /.test(line)
   const isNumbered = [...running, ...wanted]
@@ -17,8 +21,8 @@ export function pairOrderedBlock(running: Statements, wanted: Statements, gramma
 }
 
 /**
- * Pairs the statements that both configurations have, except those that move within a list or that another
- * change removes.
+ * Pairs the statements that both configurations have. A statement stays unpaired, and is therefore sent
+ * again, if it moves within an ordered list or if another change makes the device drop it.
  */
 export function pairStatements(running: Statements, wanted: Statements, grammar: Grammar): Pairs {
   const byKey = new Map(wanted.map((each) => [each.key, each]))
@@ -31,7 +35,8 @@ export function pairStatements(running: Statements, wanted: Statements, grammar:
   }
   for (const [runningLists, wantedLists] of groupLists(running, wanted, grammar.appended))
     for (const [from, to] of pairInOrder(runningLists, wantedLists)) pairs.set(from, to)
-  // Lines that are removed together must all be sent again, unless new lines are only appended
+  // These lists can only be removed as a whole, so their lines are kept only if the wanted list starts with
+  // the running one
   for (const [runningLists, wantedLists] of groupLists(running, wanted, grammar.together))
     if (runningLists.every(({ key }, index) => key === wantedLists[index]?.key))
       for (const [from, to] of pairInOrder(runningLists, wantedLists)) pairs.set(from, to)
@@ -74,7 +79,10 @@ function findResetStatements(running: Statements, wanted: Statements, { resets =
   return running.filter((each) => active.some(({ lost }) => lost.test(each.line)))
 }
 
-/** Moves lines after the line that would reset them. */
+/**
+ * Reorders statements so that a line that the device would drop (see `Grammar.resets`) comes after the line
+ * that causes the drop.
+ */
 export function moveAfterResets(statements: Statements, { resets = [] }: Grammar): Statements {
   return resets.reduce((all, { line, lost }) => {
     const end = all.findLastIndex((each) => line.test(each.line)) + 1

@@ -17,7 +17,8 @@ export function findReplaced(
       return found === null ? [] : [`${index} ${found[0]}`]
     })
   const slots = new Set(added.flatMap(slotsOf))
-  // `switchport mode access` does not undo `no switchport`
+  // Returns the setting that a negated line turns off. Lines in `resets` are skipped, because `switchport
+  // mode access`, for example, does not undo `no switchport`
   const settingOf = ({ line }: Statement) =>
     line.startsWith(`${negate} `) && !grammar.resets?.some((each) => each.line.test(line))
       ? [line.slice(negate.length + 1)]
@@ -32,8 +33,8 @@ export function findReplaced(
 }
 
 /**
- * Finds the objects that are removed together with all their lines, such as `neighbor 10.0.0.2`. Maps each to
- * a statement that creates it.
+ * Finds the objects to remove, such as `neighbor 10.0.0.2`, whose removal also deletes all lines that begin
+ * with them. Returns a map from each object to a statement that creates it.
  */
 export function findRemovedOwners(
   running: readonly Statement[],

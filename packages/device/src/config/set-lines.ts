@@ -2,10 +2,16 @@ import { parseSetLines, type SetLine } from './set-reader.ts'
 import { SetNode } from './set-tree.ts'
 import { checkText, emptyConfigurationError } from './source.ts'
 
-/** Matches the end of the path of an ordered list whose entries can be moved with `insert`. */
+/**
+ * Matches the last words of a path that names an ordered list, such as the terms of a filter. Junos can
+ * reorder the entries of these lists with `insert`.
+ */
 const MOVABLE_LIST =
   /(?<!\b(filter|policy-statement|term|rule|rule-set|group|description)) (term|rule)$|(to-zone \S+|policies global) policy$/
-/** Matches the end of the path of an ordered list of values, which must be rewritten to change the order. */
+/**
+ * Matches the last words of a path that names an ordered list of values, such as `import` policies. To
+ * reorder such a list, the diff deletes it and sets all its values again.
+ */
 const REWRITTEN_LIST =
   /(^| )((vrf-|instance-)?(import|export)|import-(policy|rib)|(input|output)-(list|chain)|apply-groups|authentication-order|proposals|domain-search|(name|radius|tacplus)-server|next-hop-groups)$/
 const OPPOSITE_VERBS: Readonly<Record<string, string>> = { deactivate: 'activate', protect: 'unprotect' }
@@ -74,9 +80,11 @@ function buildTree(lines: readonly SetLine[]): SetNode {
 }
 
 /**
- * Returns the shortest prefix of `path` that is no longer wanted, or an empty path if wanted lines extend it.
- * Junos refuses to delete a single-valued option with its value (`host-name r1`), so a last word without
- * siblings is omitted.
+ * Returns the path to `delete` in order to remove a `set` line: the shortest prefix of `path` that no wanted
+ * line starts with. Returns an empty path if a wanted line starts with the whole of `path`.
+ *
+ * If the last word is the only value of its option, it is left off. Junos refuses `delete … host-name r1`,
+ * and accepts only `delete … host-name`.
  */
 function findDeletionPath(path: readonly string[], before: SetNode, after: SetNode): readonly string[] {
   const kept = after.nodesAlong(path).filter(({ isSet }) => isSet).length
@@ -106,7 +114,10 @@ function findLists(
   })
 }
 
-/** Returns each entry that must move, with the entry that it must precede. The device appends new entries. */
+/**
+ * Returns the moves that put a list into the wanted order: each entry to move, with the entry to insert it
+ * before. New entries are assumed to start at the end, where the device appends them.
+ */
 function findMoves(
   { from, to }: SharedList,
   deleted: ReadonlyMap<SetNode, unknown>,

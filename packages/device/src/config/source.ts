@@ -14,7 +14,10 @@ export interface SourceLine {
 /** Matches keywords that may be followed by a secret, and the rest of the line. */
 const SECRET_KEYWORD =
   /\b(password|secret|key|key-string|community|psk|md5|sha\w*|ascii-text|hexadecimal)\s.*/i
-/** The placeholder for a secret in a backup. A device would accept it as the new password. */
+/**
+ * The placeholder for a secret in a backup. It must never be sent, because a device would accept it as the
+ * new password.
+ */
 export const HIDDEN_SECRET = '<hidden>'
 const CONTROL_CHARACTER = /(?!\t)[\p{Cc}\ufffd]/u
 

@@ -52,7 +52,10 @@ export function parseStatements(
   return normalize(root, grammar)
 }
 
-/** Header lines are ignored only at the top level: `version 2` under `router rip` is an ordinary setting. */
+/**
+ * Returns whether the grammar ignores a statement. Header lines are ignored only at the top level, because
+ * `version 2` under `router rip` is an ordinary setting.
+ */
 function isIgnored({ line }: Statement, parent: Statement | undefined, { ignored }: Grammar): boolean {
   return findFirstMatch(line, ignored) !== null && !(parent && HEADER_LINE.test(line))
 }

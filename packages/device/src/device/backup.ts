@@ -23,7 +23,7 @@ const MESSAGE_ONLY = /^(?:[% ]*[A-Z][A-Za-z]*[:,]? .*(?:\n+|$)){1,3}$/
 const SECRET_MASK =
   /\/\* SECRET-DATA \*\/|(?<=[\s"'=])(\*{3,}|<removed>|FortinetPasswordMask|ENC XXXX)(?=[\s"';]|$)/
 
-/** Reads the whole configuration, without volatile lines. */
+/** Reads the whole configuration, without volatile lines such as timestamps. */
 export async function backup(connection: Connection, options: BackupOptions): Promise<string> {
   const { secrets = 'keep', ...limits } = options
   if (secrets !== 'keep' && secrets !== 'hide')

@@ -3,7 +3,10 @@ import type { ConfigureOptions } from './options.ts'
 import type { RawReply } from './replies.ts'
 import type { Reply } from './reply.ts'
 
-/** Sends the commands of one change, acts on the verdict for each reply, and collects the replies. */
+/**
+ * Sends the commands of one configuration change and collects their replies. Depending on the options, a
+ * refused or unclear reply causes an error or a warning.
+ */
 export class ChangeLog {
   readonly replies: Reply[] = []
   readonly #connection: Connection
@@ -42,8 +45,8 @@ export class ChangeLog {
   }
 
   /**
-   * Enters a mode. A step out of the mode `config` is judged like a configuration line, because a device may
-   * apply a block only on leaving it.
+   * Enters a mode. The reply to a command that leaves the mode `config` is checked like the reply to a
+   * configuration line. Some devices apply a block, and report its errors, only when the block is left.
    */
   readonly enter = async (mode: string): Promise<void> => {
     const { replies } = this.#connection
@@ -59,10 +62,10 @@ export class ChangeLog {
   }
 
   /**
-   * Prevents a commit or save after a line that was probably refused, unless the caller set `onUnclear:
-   * 'warn'`.
+   * Prevents a commit or save after a line that was probably refused, unless the caller set `onUnclear` to
+   * `'warn'`.
    *
-   * @throws CommandFailed once for such a line
+   * @throws CommandFailed if there was such a line. The line is then forgotten, so the next attempt proceeds
    */
   checkBefore(action: 'committed' | 'saved'): void {
     const connection = this.#connection

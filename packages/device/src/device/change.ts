@@ -8,17 +8,23 @@ import type { ConfigureOptions } from './options.ts'
 import type { Reply } from './reply.ts'
 
 /**
- * Matches the last line of a configuration as devices show it. Sending it would leave the candidate before
- * the commit.
+ * Matches the `end` or `return` that closes a configuration as devices show it. On a device with a candidate
+ * configuration, sending this line would exit the candidate before it is committed.
  */
 export const END_LINE: RegExp = /^\s*(end|return)\s*$/
-/** Matches the line above the prompt at the top level of a configuration. */
+/**
+ * Matches the line, such as `[edit]`, that a device prints above its prompt at the top level of a
+ * configuration.
+ */
 const TOP_LEVEL_LINE = /\[(edit|\/|\w+:\/)?\]\n/
 /** The prefix of the candidate names that this package creates. */
 const CANDIDATE_PREFIX = 'czmq-'
 /** Matches the replies to an empty commit, which are not failures if no line was sent. */
 const EMPTY_COMMIT_REPLIES = [/^No (configuration to commit|confirm pending)/]
-/** Matches the refusal of `session` by a device that has no named candidates. */
+/**
+ * Matches the reply of a device that does not know the driver's `session` command, because it has no named
+ * candidates.
+ */
 const UNKNOWN_COMMAND = /\b(invalid|incomplete|unavailable|unknown|unrecognized)\b/i
 
 /** One change of a device's configuration: its lines, its commit, and its save. */
@@ -49,8 +55,8 @@ export class Change {
   /**
    * Confirms the pending trial commit.
    *
-   * @param ifNone what to do if none is known. `'commit'` commits an empty change, which confirms a trial
-   *   commit on most devices
+   * @param ifNone what to do if no trial commit is known to be pending. `'commit'` commits an empty change,
+   *   which confirms a trial commit on most devices
    */
   confirm(ifNone: 'fail' | 'commit'): Promise<void> {
     const { trial } = this.#connection
@@ -92,8 +98,8 @@ export class Change {
   }
 
   /**
-   * Calls `work` with the mode to return to, by default the current one. Returns to that mode if `work`
-   * fails.
+   * Runs `work`, and passes it the mode to return to afterwards: `mode`, or the current mode if `mode` is
+   * null. If `work` fails, this method returns to that mode itself.
    */
   async #withModeRestored(
     mode: string | null,
@@ -113,7 +119,12 @@ export class Change {
     })
   }
 
-  /** @param now the caller's current mode, if it differs from the mode to return to */
+  /**
+   * Enters the configuration mode, sends and commits the lines, and returns to the mode `before`. Discards
+   * the candidate on failure.
+   *
+   * @param now the mode that the session is in when the change starts, if it differs from `before`
+   */
   async #edit(lines: readonly string[], before: string | null, now = before): Promise<void> {
     await this.#enter()
     await this.#checkCandidate(now)
@@ -129,8 +140,8 @@ export class Change {
   }
 
   /**
-   * Returns the name of the candidate that awaits confirmation, or null if there can be none. Another session
-   * may have made the commit.
+   * Returns the name of the candidate that awaits confirmation, or null if no trial commit can be pending.
+   * The trial commit may have been made by another session.
    */
   async #findUnconfirmed(ifNone: 'fail' | 'commit'): Promise<string | null> {
     const connection = this.#connection
@@ -165,8 +176,8 @@ export class Change {
   }
 
   /**
-   * Enters the configuration mode. If no step leads to the mode `config`, the device accepts lines in any
-   * mode.
+   * Enters the mode `config`. Does nothing if the driver has no command that leads to this mode, because the
+   * device then accepts configuration lines in any mode.
    */
   async #enter(): Promise<void> {
     const connection = this.#connection
@@ -177,7 +188,8 @@ export class Change {
       const reply = connection.replies.forChange(
         await connection.exchange(this.#fillPlaceholders(session), {}),
       )
-      // Without the candidate, each line would take effect at once
+      // Fail if the device knows the command but refused it. In the plain mode `config`, each line would take
+      // effect at once
       if (connection.mode !== 'config' && !reply.ok && !UNKNOWN_COMMAND.test(reply.text))
         throw connection.replies.refusalError(reply, this.replies)
     }

@@ -53,8 +53,8 @@ function checkLines(
 }
 
 /**
- * Returns whether the lines contain no settings. Such lines are not committed, because that could confirm a
- * trial commit.
+ * Returns whether the lines contain no settings. Committing such lines would be an empty commit, which could
+ * confirm a pending trial commit.
  */
 function hasNoSettings(lines: readonly string[], { commit }: Configuration): boolean {
   return lines.every((line) => commit !== undefined && END_LINE.test(line))

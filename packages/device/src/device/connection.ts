@@ -32,9 +32,11 @@ export class Connection {
    * save.
    */
   likelyRefusal: Reply | null = null
-  /** See {@link collectWarnings}. */
+  /**
+   * The list that collects warnings during {@link collectWarnings}. If null, warnings are emitted at once.
+   */
   warnings: Warning[] | null = null
-  /** See {@link guardDevice}. */
+  /** A check that throws if nothing may be sent to the device. See {@link guardDevice}. */
   guard: Guard = () => {}
   /** The last host that accepted the login. */
   reached: string | null = null
@@ -108,7 +110,8 @@ export class Connection {
   /**
    * Resolves to a session in the state that the last command left behind, logging in again if necessary.
    *
-   * @param command the next command. If it alone produced the lost state, the loss is not reported
+   * @param command the command that is about to run. If the lost state came from this same command alone,
+   *   running it restores the state, so the loss is not reported
    * @throws ConnectionLost once, if a session has ended in a state that cannot be restored
    */
   async open(signal?: AbortSignal, command = ''): Promise<Session> {
@@ -148,7 +151,8 @@ export class Connection {
         await this.#driverChoice.finalize(session, () => this.#detect(session, signal), replay?.driver)
         this.observer.title = this.#formatTitle()
         session.use(this.profile.behaviour)
-        // The prompt that was set in the shell would hide the driver's modes, so log in again
+        // The login replaced the shell's prompt, but this driver recognises its modes by the original prompt.
+        // In that case, log in again
         isUsable = !(session.position.isShell && this.profile.hidesShell)
       }
       const refused = isUsable ? await session.setUp(signal, this.#listRules()) : null
@@ -270,7 +274,10 @@ export class Connection {
     if (refused !== null) throw this.replies.refusedStepError(refused)
   }
 
-  /** Runs `work`. If the session is lost meanwhile, only the state from before `work` counts as lost. */
+  /**
+   * Runs `work`. If the session is lost meanwhile, the next session restores the state from before `work`,
+   * and ignores the modes that `work` entered.
+   */
   preserveState<T>(work: () => Promise<T>): Promise<T> {
     return this.#stateTracker.preserveDuring(work, () => this.mode === null)
   }

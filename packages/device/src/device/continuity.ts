@@ -19,16 +19,19 @@ export type LostState =
   | { readonly what: string }
 
 /**
- * Tracks the state that commands have produced, so that the next session does not silently run commands in a
- * different state.
+ * Tracks the state that commands have produced: the mode, and a shell's directory, user and variables. When
+ * the session ends, the next one restores that state or reports its loss.
  */
 export class SessionStateTracker {
-  /** The positions after the login and after the last command. */
+  /** The mode and prompt after the login, and after the last command. */
   #loginPosition: Position | null = null
   #lastPosition: Position | null = null
   /** The `cd` commands that lead to the shell's current directory. */
   #cdCommands: string[] = []
-  /** The first two distinct commands that changed the directory or user in a way that cannot be replayed. */
+  /**
+   * The distinct commands that changed the directory or user in a way that cannot be replayed. Two are enough
+   * to decide whether any of them differs from the next command, so no more are kept.
+   */
   #unrepeatableCommands = new Set<string>()
   #hasVariables = false
   #pendingLostState: LostState | null = null
@@ -73,8 +76,8 @@ export class SessionStateTracker {
   }
 
   /**
-   * Returns whether shell variables were set, and resets the flag. The failed command's error reports their
-   * loss, so the next command need not.
+   * Returns whether shell variables were set, and resets the flag. The caller reports their loss in the error
+   * of the command that failed, so that the next command does not report it again.
    */
   takeVariables(): boolean {
     const had = this.#hasVariables
@@ -98,8 +101,8 @@ export class SessionStateTracker {
   }
 
   /**
-   * Runs `work`. If it loses the session, the modes that it passed through do not count as the caller's
-   * state.
+   * Runs `work`. If the session is lost meanwhile, resets the tracked mode and prompt to their values from
+   * before `work`, so that the next session ignores the modes that `work` entered.
    */
   async preserveDuring<T>(work: () => Promise<T>, isLost: () => boolean): Promise<T> {
     const before = this.#lastPosition
@@ -126,8 +129,8 @@ export class SessionStateTracker {
 }
 
 /**
- * Returns a key for comparing positions. It ignores digits, which may be a clock, and the asterisk that marks
- * unsaved changes.
+ * Returns a key for comparing two prompts and their modes. The key omits digits, which may be a clock, and
+ * the asterisk that marks unsaved changes.
  */
 function toPositionKey({ mode, prompt }: Position): string {
   return `${mode} ${prompt.replace(/[\d*]/g, '')}`

@@ -31,8 +31,8 @@ function isCandidate(driver: Driver, { prompt, isShell }: Position): boolean {
 }
 
 /**
- * Orders the detection commands. Those that recognise the most drivers run first, and those of base drivers
- * last.
+ * Orders the detection commands. Commands of drivers whose `detect.prompt` has matched run first, then those
+ * that recognise the most drivers. Commands that only recognise a base driver, such as `linux`, run last.
  */
 function orderCommands(drivers: readonly Driver[]): string[] {
   const weights = new Map<string, number>()

@@ -87,8 +87,8 @@ export interface Device extends AsyncDisposable, Files {
    */
   detect(): Promise<string>
   /**
-   * Logs in now, instead of at the first command. If a session was lost, this also accepts the loss of its
-   * mode and directory.
+   * Logs in now, instead of at the first command. If an earlier session was lost, its mode and directory are
+   * neither restored nor reported as lost.
    */
   open(): Promise<void>
   /**
@@ -97,9 +97,9 @@ export interface Device extends AsyncDisposable, Files {
    */
   close(): Promise<void>
   /**
-   * Adds a listener. For `'state'`, it receives each new state of the session: `connecting`, `login`,
-   * `learning`, a mode or `closed`. Otherwise it receives all text from the device as it arrives: echo,
-   * output, prompts and unsolicited messages, with secrets hidden.
+   * Adds a listener. A listener for `'state'` receives each new state of the session: `connecting`, `login`,
+   * `learning`, a mode or `closed`. A listener for `'output'` receives all text from the device as it
+   * arrives: echo, output, prompts and unsolicited messages, with secrets hidden.
    *
    * @returns a function that removes the listener
    */

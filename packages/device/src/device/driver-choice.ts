@@ -27,7 +27,10 @@ export interface Profile {
   readonly configuration: Configuration | null
   readonly backup: Backup | null
   readonly transfer: Transfer | null
-  /** Whether the driver has modes, none of which is a shell. */
+  /**
+   * Whether the driver has modes, none of which is a shell. Such a driver needs the device's own prompt, so
+   * the session must not replace a shell's prompt.
+   */
   readonly hidesShell: boolean
 }
 
@@ -63,8 +66,8 @@ export class DriverChoice {
   /**
    * Makes the final choice after the login.
    *
-   * @param recorded the driver of a replayed transcript. The transcript contains detection commands only if
-   *   this is `autodetect`
+   * @param recorded the driver named in a replayed transcript. Detection runs only if it is `autodetect`,
+   *   because other transcripts do not contain the detection commands
    */
   async finalize(session: Session, detect: () => Promise<string>, recorded = AUTODETECT): Promise<void> {
     if (this.#isAutomatic) this.#driver = findDriver(recorded === AUTODETECT ? await detect() : recorded)
@@ -78,8 +81,8 @@ export class DriverChoice {
 }
 
 /**
- * Returns the spellings to look up. The ntc-templates index uses netmiko's: lower case, and mostly without a
- * protocol suffix.
+ * Returns the spellings of a platform name to look up in the ntc-templates index: as given, and normalised.
+ * The index uses netmiko's names, which are lower case and mostly have no protocol suffix.
  */
 function listPlatformSpellings(platform: string): string[] {
   const key = normalizeDriverName(platform)

@@ -38,8 +38,8 @@ export async function runInMode<T>(
 }
 
 /**
- * Returns to an earlier mode. Does nothing if the session is lost or the driver has no path to that mode,
- * such as a FortiOS table.
+ * Returns to an earlier mode. Does nothing if the session is lost, or if the driver has no command that leads
+ * to that mode, as with the configuration tables of FortiOS.
  */
 export async function returnTo(
   connection: Connection,

@@ -12,8 +12,9 @@ export function silentProgramError(command: string): Timeout {
 }
 
 /**
- * Creates the error for a session that ended during the login. Some devices disconnect after a wrong password
- * and say so in their last lines, after which a jump host may print its own message.
+ * Creates the error for a session that ended during the login. Some devices print a reason, such as a wrong
+ * password, and then disconnect. The last four lines are searched for it, because a jump host may print its
+ * own message afterwards.
  */
 export function loginEndedError(screen: string): DeviceError {
   const last = screen.split('\n').filter((line) => line.trim() !== '')

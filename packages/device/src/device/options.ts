@@ -9,8 +9,8 @@ export interface DeviceOptions {
   /** How long in ms a command may produce no output; 30 s by default. */
   timeout?: number
   /**
-   * How long in ms the device must stay silent after a learned prompt before the reply counts as complete; 5
-   * by default.
+   * How long in ms the device must stay silent after its prompt before the reply counts as complete; 5 by
+   * default. This applies to prompts that were learned from the device.
    */
   settle?: number
   /** The maximum output of a command, in characters; 64 Mi by default. */
@@ -101,7 +101,7 @@ export function withDefaults(options: DeviceOptions): Required<DeviceOptions> {
 }
 
 export function checkNumber(name: string, value: unknown): void {
-  // Node.js fires longer timers immediately
+  // The upper limit is that of `setTimeout`, which fires at once for a longer delay
   if (typeof value === 'number' && value > 0 && value <= 2 ** 31 - 1) return
   throw new RangeError(`${name} is ${String(value)}, not a number from 1 to ${2 ** 31 - 1}`)
 }

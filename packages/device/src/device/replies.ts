@@ -64,8 +64,8 @@ export class ReplyFactory {
   }
 
   /**
-   * Builds the reply to a step that reached its mode. The prompt proves success, so only text that looks like
-   * an error makes it unclear.
+   * Builds the reply to a command that has switched the mode. The new prompt proves that the switch
+   * succeeded, so the reply is unclear only if its text looks like an error.
    */
   forStep(raw: RawReply, remarks: readonly RegExp[]): Reply {
     const reply = this.forChange(raw, remarks)
@@ -74,8 +74,8 @@ export class ReplyFactory {
   }
 
   /**
-   * Builds the reply to a command that the caller runs in the mode `config`. It may be any command, so only
-   * text that begins like an error makes it unclear.
+   * Builds the reply to a command that the caller runs in the mode `config`. Such a command may print
+   * ordinary output, so unknown text makes the reply unclear only if a line begins with "%".
    */
   forConfigCommand(raw: RawReply): Reply {
     const reply = this.forChange(raw)
@@ -94,8 +94,8 @@ export class ReplyFactory {
   }
 
   /**
-   * Returns the warning for an unclear reply. Secrets are also masked by pattern, because configuration lines
-   * may contain unregistered ones.
+   * Returns the warning for an unclear reply. Besides the device's known secrets, it masks text that looks
+   * like a secret, because a configuration line may contain a new password.
    */
   describeUnclear(reply: Reply): string {
     const { command, text } = Reply.hidden(reply)

@@ -40,7 +40,8 @@ export function createSession(
     transport: guardTransport(observedTransport, guard),
     behaviour,
     isReplay: replay !== null,
-    // After the login, a command may have started any program
+    // A local shell is known to be a shell only during the login. Later, a command may have started another
+    // program in it
     isShell: () => replay?.isShell ?? (isLocalShell && session.mode === null),
     onState: (state) => observer.state(state),
   })

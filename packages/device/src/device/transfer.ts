@@ -29,7 +29,7 @@ export async function transfer(
     const channel = connection.endpoint.createChannelOpener()
     const { transfer: data } = await connection.resolveProfile(signal)
     const checksum = options.checksum === false ? undefined : data?.checksum
-    // Reject a name that the checksum command cannot take before copying the file
+    // Throws if the checksum command cannot take this name, so that the file is not copied in vain
     if (checksum) quoteFileName(remote, data)
     const hash = checksum && createHash(checksum.algorithm)
     const throttled = throttle(progress)
@@ -74,7 +74,10 @@ export async function transfer(
   }
 }
 
-/** Wraps an end so that its bytes are hashed. This relies on both protocols processing bytes in order. */
+/**
+ * Wraps the local source or sink so that the transferred bytes are hashed. This relies on SFTP and SCP both
+ * processing the bytes in order.
+ */
 function addHashing(end: LocalEnd, hash: Hash): LocalEnd {
   if ('sink' in end) {
     const sink: Sink = async (pieces) => {

@@ -37,8 +37,9 @@ interface RouteHost {
 }
 
 /**
- * Builds the unopened transport to a device. It tunnels through the hosts that forward connections. From the
- * first host that does not, it types ssh or telnet commands into a shell.
+ * Builds the unopened transport to a device. Jump hosts that forward connections are used as tunnels. From
+ * the first host that does not forward, each further host is reached by typing an ssh or telnet command into
+ * the previous host's shell.
  */
 export function createTransport({ hops, target }: Route, context: TransportContext): Transport {
   const secrets = [...hops, target].flatMap(secretsOf)
@@ -59,7 +60,8 @@ export function createTransport({ hops, target }: Route, context: TransportConte
 }
 
 /**
- * Returns a function that connects to the device and runs a request instead of a terminal.
+ * Returns a function that opens an ssh connection to the device for a command or subsystem, such as SFTP,
+ * instead of a terminal.
  *
  * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
  */

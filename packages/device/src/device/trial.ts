@@ -12,7 +12,7 @@ export interface TrialCommit {
   readonly hasCountdown: boolean
 }
 
-/** The names of the devices whose sessions hold a trial commit. */
+/** The trackers whose trial commit is rolled back if the session ends, each with its device's name. */
 const holders = new Map<TrialTracker, string>()
 
 /** Tracks the most recent trial commit of a device. */
@@ -51,7 +51,10 @@ export class TrialTracker {
     if (holders.size > 0) process.on('exit', warnAtExit)
   }
 
-  /** Records that the session has ended or left the mode `config`, which loses a held commit. */
+  /**
+   * Records that the session has ended or left the mode `config`. Warns if this makes the device roll the
+   * pending commit back.
+   */
   release(): void {
     if (!this.isHeld) return
     this.set(null)
@@ -74,8 +77,9 @@ export const ROLLED_BACK_MESSAGE =
   'The device rolls the trial commit back, because its session has ended or has left the mode config'
 
 /**
- * Warns about held commits at process exit, which open sessions do not prevent. Emits the event directly,
- * because `process.emitWarning` would wait for another tick.
+ * Warns at process exit about trial commits that the exit rolls back. An open session does not keep the
+ * process alive. The event is emitted directly, because `process.emitWarning` defers it to a tick that never
+ * runs.
  */
 function warnAtExit(): void {
   for (const device of holders.values()) {

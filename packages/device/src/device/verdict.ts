@@ -13,7 +13,10 @@ export type Verdict = 'accepted' | 'refused' | 'likely refused' | 'unclear'
  * change.
  */
 const DISPLAY_COMMAND = /^\s*((do|run)\s+)?((sho?|dis(p\w*)?|more)\s|(show|get|info|compare|pwd|where)(\s|$))/
-/** The number of characters at the start of a line that are matched. Devices can send lines of any length. */
+/**
+ * Only this many characters at the start of each line are matched, because devices can send lines of any
+ * length.
+ */
 const MAX_LINE_LENGTH = 2000
 
 /**
@@ -66,8 +69,8 @@ function removeRemarks(lines: readonly string[], remarks: readonly RegExp[]): re
 }
 
 /**
- * Returns a predicate for lines that we caused: answered questions, and echoes of typed lines such as a
- * banner's.
+ * Returns a predicate for output lines that result from our own input: questions that were answered, and
+ * echoes of typed lines, such as those of a banner.
  */
 function createOwnLineTest(command: string, { questions = [] }: Output): (line: string) => boolean {
   const typed = new Set(command.split('\r').map((line) => line.trim()))

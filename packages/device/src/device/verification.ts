@@ -22,7 +22,7 @@ export async function readDeviceChecksum(
     const fill = (which: string) =>
       which === '%n' ? String(bytes) : quoteFileName(which === '%f' ? name : path, data)
     const reply = await run(data.command.replace(/%[fp]|%n\b/g, fill))
-    // The output may repeat the name, which may look like a checksum
+    // The output may repeat the file name, so skip a name that itself looks like a checksum
     const words = reply.ok ? reply.text.toLowerCase().split(/[\s=]+/) : []
     const sums = words.filter((word) => word.length === own.length && /^[\da-f]+$/.test(word))
     const sum = sums.find((each) => each !== name.toLowerCase()) ?? sums[1]

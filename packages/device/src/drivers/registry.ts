@@ -17,7 +17,10 @@ const familyByPlatform = new Map(
     names.map((name) => [normalizeDriverName(name), family] as const),
   ),
 )
-/** Maps a name without hyphens to the key of its driver or platform. */
+/**
+ * Maps each driver or platform name with its hyphens removed to the normalised name under which it is
+ * registered.
+ */
 const keysWithoutHyphens = new Map([...familyByPlatform.keys()].map((key) => [key.replaceAll('-', ''), key]))
 const behaviourCache = new WeakMap<Driver, Behaviour>()
 const parents = new WeakMap<Driver, Driver>()

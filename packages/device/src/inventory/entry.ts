@@ -69,7 +69,7 @@ function toTrimmedString(value: unknown): string | undefined {
     : String(value).trim().replace(/\s+/g, ' ')
 }
 
-/** Keeps the driver of an unusable device, so that filtering by platform does not hide it. */
+/** Returns the `driver` field for an unusable device, so that a filter by platform still finds the device. */
 function pickDriver(platform = 'common'): Pick<Place, 'driver'> {
   return isDriverName(platform) ? { driver: findDriver(platform).name } : {}
 }
@@ -80,8 +80,8 @@ export function getOriginalPlatform({ data }: Entry): string | undefined {
 }
 
 /**
- * Returns the original value of a field that is not in `data`. Secrets, and URLs that may contain one, yield
- * undefined.
+ * Returns a login field, such as the host or user, as the inventory spells it. Returns undefined for secrets,
+ * and for URLs that may contain one.
  */
 export function getOriginalValue({ data }: Entry, name: string): unknown {
   const isPublic = ['name', 'host', 'protocol', 'port', 'driver', 'username'].includes(fieldOf(name) ?? '')

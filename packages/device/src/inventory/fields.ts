@@ -123,8 +123,8 @@ export class Fields {
   }
 
   /**
-   * Returns whether `host` or `hostname` may be just the device's name, which is possible only without a
-   * `name` field.
+   * Returns whether a `host` or `hostname` value may be the device's name instead of its address. That is the
+   * case if the value is not an IP address and there is no `name` field.
    */
   #isLabel(name: string, value: unknown): boolean {
     const isAddress = typeof value === 'string' && isIP(stripPrefixLength(value)) !== 0

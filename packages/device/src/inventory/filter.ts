@@ -16,8 +16,9 @@ export function createMatcher(which: Readonly<Record<string, string>>): (entry: 
 }
 
 /**
- * Matches a driver under any of its names. A platform without a dedicated driver matches only itself, not its
- * whole family.
+ * Returns a predicate for entries that use a driver, which `wanted` may give by any of its names. If `wanted`
+ * is a platform without a dedicated driver, such as `ubuntu`, only entries of that platform match, not all
+ * that share its driver.
  */
 function createDriverTest(wanted: string): (entry: Entry) => boolean {
   const { name } = findDriver(wanted)

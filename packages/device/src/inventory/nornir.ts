@@ -57,8 +57,8 @@ export function findConfiguredFiles(file: string, content: unknown): NornirFiles
 }
 
 /**
- * Adds inherited values to each row: first from its groups in order, each before its parents, and last from
- * the defaults.
+ * Adds inherited values to each row. In order of precedence, they come from its groups as listed, each
+ * followed by its own parents, and then from the defaults.
  */
 export async function applyInheritance(rows: readonly Row[], files: NornirFiles): Promise<Row[]> {
   const [groups, defaults] = [await readObject(files.groups), await readObject(files.defaults)]
@@ -103,8 +103,8 @@ function pickData({ data, connection_options: _, ...others }: Values): Values {
 }
 
 /**
- * Returns the layers from `connection_options`. They override plain fields, even if the options are defaults
- * and the fields are the device's own.
+ * Returns the login fields that `connection_options` sets, as layers to merge. They override plain fields,
+ * even if the options come from the defaults and the fields are the device's own.
  */
 function pickConnectionOptions(layers: readonly Values[]): Values[] {
   const all = layers.map(({ connection_options: options }) => asRecord(options))

@@ -120,7 +120,8 @@ function resolveDriverFields(name: string): Pick<Place, 'driver' | 'platform'> {
 }
 
 /**
- * Resolves a driver name, but keeps `autodetect`: it is an alias of `common` that also turns on detection.
+ * Resolves a name to its driver's name. `autodetect` is kept, because resolving this alias to `common` would
+ * turn detection off.
  */
 function resolveDriverName(name: string): string {
   return /^autodetect$/i.test(name) ? 'autodetect' : findDriver(name).name

@@ -30,9 +30,9 @@ interface ScheduledPoll {
 const STAGGER_MS = 10
 
 /**
- * Polls devices periodically. Each poll starts `every` ms after the previous one started, but not before its
- * outcome has been read. So polls of a device never overlap, and a slow reader slows polling down instead of
- * losing outcomes or exhausting memory.
+ * Polls devices periodically. A device's next poll starts `every` ms after its previous one started, but not
+ * before the previous outcome has been read. Polls of a device therefore never overlap. A slow reader slows
+ * polling down, so no outcomes are lost or pile up in memory.
  */
 export async function* pollDevices(job: PollJob): AsyncGenerator<Outcome<Reply>, void> {
   const polls = new Poller(job)

@@ -32,9 +32,9 @@ export function resolveProtocol(written: string | undefined, host: Host): string
 }
 
 /**
- * Decides what `ansible_connection=local` means. Legacy inventories set it for routers too, because Ansible's
- * network modules once ran locally and logged in themselves. A router's commands must never run in the local
- * shell.
+ * Decides whether `ansible_connection=local` means this machine or a device reached by ssh. Legacy
+ * inventories set it for routers too, because Ansible's network modules once ran locally and logged in
+ * themselves. A router's commands must never run in the local shell, so an unclear case throws.
  */
 function resolveLocalConnection({
   name,

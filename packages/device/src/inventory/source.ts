@@ -33,7 +33,7 @@ export interface Source {
   readonly text: string
 }
 
-/** Reports something that was skipped. */
+/** Reports a warning about a line of an inventory, such as a part that was skipped. */
 export type Warn = (position: Position, cause: string) => void
 
 /** Creates the error for a line of an inventory. `cause` must not contain values that could be secret. */

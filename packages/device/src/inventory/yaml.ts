@@ -23,7 +23,7 @@ const ANSIBLE_TAGS = /^!(vault|unsafe)\b/
 const MAX_VALUES = 5_000_000
 const MAX_DEPTH = 200
 
-/** The hooks for the cases in which tools interpret YAML differently. */
+/** The hooks for the cases in which tools, such as Ansible and nornir, interpret YAML differently. */
 export interface Dialect {
   /** Converts an unquoted, untagged scalar. `standard` is its value in YAML 1.2. */
   convertPlainScalar(text: string, standard: unknown, key: string): unknown
@@ -48,7 +48,8 @@ export async function parseYaml(source: Source): Promise<Yaml> {
   // Loaded on demand, so that programs without YAML files do not pay for it
   const library = await import('yaml')
   const lineCounter = new library.LineCounter()
-  // The parser's own check for duplicate keys takes quadratic time
+  // `uniqueKeys` is off, because the parser's check takes quadratic time. `Converter` finds duplicate keys
+  // instead
   const document = library.parseDocument(source.text, { lineCounter, prettyErrors: false, uniqueKeys: false })
   const lineAt = (offset = 0) => lineCounter.linePos(offset).line
   const tagged = document.warnings.filter(
@@ -102,8 +103,8 @@ interface Context extends Dialect {
 }
 
 /**
- * Converts YAML nodes to values in linear time. The library's own conversion limits how often an anchor is
- * used, but not the size of the result.
+ * Converts YAML nodes to values in linear time, and limits the size of the result with all aliases expanded.
+ * The library's own conversion only limits how often an anchor is used.
  */
 class Converter {
   readonly #context: Context

@@ -19,7 +19,10 @@ import { type Limits, SessionEnded, type Terminal } from './terminal.ts'
 const [INTERRUPT, ERASE_LINE] = ['\x03', '\x15']
 /** The maximum number of lines in a prompt. */
 const MAX_PROMPT_LINES = 5
-/** An exit status that no fragment of a probe can produce. */
+/**
+ * The exit status that marks the end of a failed long-line probe. No fragment of a truncated probe exits with
+ * it.
+ */
 const SENTINEL_STATUS = 77
 
 export interface LineResult {
@@ -45,7 +48,10 @@ export interface ConversationOptions {
   isShell?: (() => boolean) | undefined
 }
 
-/** Sends lines, collects their output, and tracks the device's mode from its prompts. */
+/**
+ * Sends lines, collects their output, and tracks the device's mode from its prompts. In a shell, it replaces
+ * the prompt with one that reports the exit status, called "our prompt" here (see `shell-prompt.ts`).
+ */
 export class Conversation {
   readonly prompts: Prompts
   /** Whether a trial commit's countdown line was shown above the last prompt. */
@@ -92,7 +98,8 @@ export class Conversation {
     const isLong = this.prompts.isShell && measureLongestLine(line) > SHORT_LINE_BYTES
     if (isLong && this.longLines?.delivery === 'read') {
       const answer = await this.exchange(this.#shell.readCommand(this.#dialect), rules, limits)
-      // The reader did not start, so the line editor would receive the line and truncate it
+      // Without the continuation prompt, `read` is not running. The line editor would receive the long line
+      // and truncate it
       if (answer.status !== '+') return { ...answer, status: answer.status || 1, hasFailed: true }
     }
     const exchange = this.#createExchange(line, isNew ? 'soon' : null, isLong)
@@ -101,7 +108,7 @@ export class Conversation {
       const text = this.#extractOutput(line, exchange, end)
       const hasFailed = dialogue.hasFailed || end === 'retyped'
       const { questions } = dialogue
-      // The outer shell may be of a different kind
+      // `exit` may return to an outer shell of a different kind, so long lines must be probed again
       if (EXIT_COMMAND.test(line)) this.longLines = null
       if (end === 'new') await this.detectPrompt(rules, limits, this.prompts.isShell ? 'shell' : 'other')
       // A rule may have changed the state
@@ -127,7 +134,8 @@ export class Conversation {
       this.longLines = { delivery, bytes }
       if ((await this.exchange(buildProbe(bytes), rules, limits)).status === 0) return
       if (delivery === 'read') continue
-      // The rest of a truncated line may produce extra prompts, so a distinctive status marks the last one
+      // The shell runs the fragments of a truncated probe as separate commands, each followed by a prompt.
+      // Skip them all by waiting for the prompt with the sentinel status
       await this.exchange(` (exit ${SENTINEL_STATUS})`, rules, limits)
       const isLast = () => this.#shell.read(terminal.screen.waiting)?.status === SENTINEL_STATUS
       await terminal.until(() => (isLast() ? { value: null, quiet: 0 } : null), limits)
@@ -168,8 +176,8 @@ export class Conversation {
   }
 
   /**
-   * Sets our prompt, trying one dialect and then the one that the reply suggests. A program that accepts
-   * neither keeps its prompt.
+   * Sets our prompt with the command for the dialect `first`. If that fails, tries the dialect that the reply
+   * suggests. If no dialect works, the program keeps its own prompt.
    */
   async #setPrompt(first: Dialect, rules: Rules, limits: Limits): Promise<void> {
     const tried = new Set<Dialect>()
@@ -228,7 +236,9 @@ export class Conversation {
     return end
   }
 
-  /** Records a prompt. If it has changed, the lines that precede it are determined again. */
+  /**
+   * Records a device's prompt. If it has changed, also determines which of the lines `above` belong to it.
+   */
   #recordPrompt(prompt: NonNullable<Prompts['last']>, above: readonly string[]): void {
     const { last } = this.prompts
     const isSame = prompt === last && !this.prompts.isShell
@@ -239,8 +249,9 @@ export class Conversation {
   }
 
   /**
-   * Removes a trial commit's countdown line. It belongs to the prompt, but appears and disappears while the
-   * prompt stays the same.
+   * Removes the countdown line that a device prints above its prompt during a trial commit, and sets
+   * `hasCountdown`. The line is not output. It is not learned as part of the prompt either, because it
+   * appears and disappears while the prompt stays the same.
    */
   #stripCountdown<Lines extends readonly string[]>(lines: Lines): Lines | string[] {
     const { countdown } = this.#behaviour
@@ -256,7 +267,8 @@ export class Conversation {
     const logs = this.prompts.isShell ? [] : this.#behaviour.logs
     if (end === null) return extractOutput(lines, { command, logs })
     const { isAnswered } = this.#options.dialogue
-    // If the question read a single key, the return after that key produced an extra prompt
+    // Answers are sent with a return. If the program read only one key, the shell received that return and
+    // printed an extra prompt, so cut at the first prompt
     const first = isAnswered ? lines.findIndex((line) => this.#shell.isIn(line)) : -1
     const [last = ''] = lines.splice(first)
     // Output without a trailing newline shares its last line with the prompt

@@ -39,7 +39,7 @@ export class Dialogue {
   hidden: number[] = []
   modes: Modes
   #state = 'connecting'
-  /** The rules with `wait` that have already fired, and so need not wait again. */
+  /** The rules with `wait` that have already fired. A rule waits only before it first fires in a session. */
   readonly #firedRules = new Set<Rule>()
   readonly #options: DialogueOptions
 
@@ -71,7 +71,10 @@ export class Dialogue {
     this.#options.onState?.(state)
   }
 
-  /** Prepares for a mode's prompt. During a login, this enters the state `learning`. */
+  /**
+   * Announces that a mode's prompt comes next. During a login, this enters the state `learning`, in which the
+   * prompt is learned.
+   */
   expectPrompt(): void {
     if (!this.modes.has(this.#state)) this.enter('learning')
   }
@@ -101,7 +104,8 @@ export class Dialogue {
     if (line === null) return null
     const least = condition.minSilence?.() ?? 0
     const rule = line.trim() === '' ? null : findRuleForLine(this.state, line, rules)
-    // Do not answer a pager twice: the rest of its line may arrive after its key was sent
+    // Do not answer the same pager prompt twice. More of its text may arrive after the key was sent, and
+    // match again
     if (rule !== null && !(isKey(rule.send) && this.#options.terminal.screen.hasPager)) {
       const wait = this.#firedRules.has(rule) ? 0 : (rule.wait ?? 0)
       return { value: { rule, line }, quiet: Math.max(QUESTION_SILENCE_MS, wait, least) }

@@ -20,8 +20,9 @@ const MAX_ROW_WIDTH = 1000
 
 /**
  * Whether the peer echoes typed text:
+ * - `unknown`: no command has shown yet whether it does.
  * - `always`: the device has echoed before, so its echo is awaited.
- * - `optional`: a shell's echo is not needed, because our prompt already marks the reply.
+ * - `optional`: the echo is not awaited, because the device did not echo before, or the peer is a shell.
  * - `first line`: in fish, the first line is the echo, whatever it contains.
  */
 export type EchoMode = 'unknown' | 'always' | 'optional' | 'first line'
@@ -32,7 +33,9 @@ export type EchoMode = 'unknown' | 'always' | 'optional' | 'first line'
  * it.
  */
 export class Echo {
-  /** The index of the line after the first typed line's echo; null until that echo is complete. */
+  /**
+   * The index of the screen line at which the output starts. Null until the first typed line has been echoed.
+   */
   start: number | null = null
   /** The indexes of the lines that echo the remaining typed lines. */
   readonly furtherLines: Set<number> = new Set()
@@ -86,7 +89,10 @@ export class Echo {
     this.#nextLineIndex++
   }
 
-  /** Returns whether this line completes the echo. A partial echo is added to the count. */
+  /**
+   * Returns whether this screen line completes the echo. If it holds only a part, adds that part to
+   * `#matchedLength`.
+   */
   #completesEcho(letters: string, shown: string, written: string | null): boolean {
     const line = extractVisibleLetters(shown)
     const rest = letters.slice(this.#matchedLength)
@@ -97,7 +103,8 @@ export class Echo {
     if (textBeforeLog(shown, this.#logs) !== null)
       return line.endsWith(rest) && (this.#matchedLength > 0 || rest.length > 3)
     const common = commonPrefixLength(line, rest)
-    // A terminal drops parts of a long echo if it cannot send them fast enough
+    // Recognise a long echo by its start, because a terminal drops parts of it if it cannot send them fast
+    // enough
     const isWrapped = common === line.length && common <= MAX_ROW_WIDTH
     if (this.#isLong && common >= IDENTIFYING_LENGTH && !isWrapped) return true
     const isInterrupted = common > 0 && isLog(textAfter(shown, common), this.#logs)
@@ -148,8 +155,9 @@ function countInOrder(line: string, letters: string): number {
 }
 
 /**
- * Returns whether other text was interleaved with the echo, without any marker for scrolling or masking. Such
- * a line proves that the device received the command, but it may contain output, so it is kept.
+ * Returns whether other text was mixed into the echo, and no marker such as `$` or `*` explains it as
+ * scrolling or masking. Such a line proves that the device received the command. It may also contain output,
+ * so it stays in the reply.
  */
 function isGarbled(shown: string, written: string, letters: string): boolean {
   const all = extractVisibleLetters(written)

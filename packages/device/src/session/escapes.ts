@@ -7,7 +7,8 @@ export const ESCAPE_SEQUENCE: string = [
   String.raw`${ESCAPE}\[([0-?]*)[ -/]*([@-~])`,
   String.raw`${ESCAPE}\][^\x07${ESCAPE}]*(?:\x07|${ESCAPE}\\)`,
   `${ESCAPE}[()*+#%][0-~]`,
-  // Excludes "_", because our shell prompt starts with it and may follow output that ends with ESC
+  // `ESC _` is not treated as a sequence. The prompt that `shell-prompt.ts` sets starts with "_", and may
+  // follow output that ends with ESC
   String.raw`${ESCAPE}[0-Z\\^\x60a-~]`,
 ].join('|')
 const INVISIBLE_SEQUENCE = new RegExp(String.raw`${ESCAPE_SEQUENCE}|[\x00\x07]`, 'g')

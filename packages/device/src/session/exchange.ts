@@ -12,8 +12,11 @@ import type { Limits, ScreenMatch, Terminal } from './terminal.ts'
 export const EXIT_COMMAND: RegExp = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
 
 /**
- * How a reply ends: with our shell prompt, with a device's prompt, with a `new` prompt that must be learned,
- * or with the refused line `retyped` after the prompt.
+ * How a reply ends:
+ * - `{ shell }`: with our shell prompt, the one that `shell-prompt.ts` sets.
+ * - a `PromptMatch`: with a device's prompt.
+ * - `'new'`: with an unknown prompt, which must be learned.
+ * - `'retyped'`: with a prompt followed by the refused line, which the device redisplays for correction.
  */
 export type ReplyEnd = { shell: ShellState } | PromptMatch | 'new' | 'retyped'
 
@@ -25,8 +28,9 @@ export interface ExchangeParts {
   readonly logs: readonly RegExp[]
   readonly echoing: EchoMode
   /**
-   * Lets any line end the reply as a new prompt: `soon` if a new prompt is expected, `late` if it is only
-   * possible.
+   * Whether an unknown last line may end the reply as a new prompt. With `soon`, a new prompt is expected,
+   * and any line counts after a short silence. With `late`, it is only possible, so the line must end like a
+   * prompt, and the silence is longer.
    */
   readonly newPrompt: 'soon' | 'late' | null
   /** Whether the line is typed in pieces. */
@@ -119,8 +123,9 @@ export class Exchange {
   }
 
   /**
-   * Returns the silence to wait for after our prompt. After a syntax error, fish first shows its prompt with
-   * the previous exit status, and then the refused line.
+   * Returns the silence in ms to wait for after our shell prompt, because more may follow it. After a syntax
+   * error, fish first shows its prompt with the previous exit status, and then the refused line. After an
+   * answered question, an extra prompt may follow.
    */
   #silenceAfterShellPrompt(): number {
     const { terminal, dialogue, echoing } = this.#parts

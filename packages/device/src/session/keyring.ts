@@ -12,8 +12,8 @@ export class Keyring {
   readonly #redactor: Redactor
   #usedNames = new Set<string>()
   /**
-   * The names of secrets that a transcript contains as placeholders. A placeholder is sent if the real secret
-   * is missing.
+   * The names of secrets that a replayed transcript contains as placeholders, such as `<password>`. If such a
+   * secret was not given, its placeholder is sent instead.
    */
   placeholders: readonly string[] = []
 
@@ -58,7 +58,7 @@ export class Keyring {
   }
 
   /**
-   * Like `take`, but without the limit. Use it for secrets that stay on this machine, such as a key's
+   * Like `take`, but allows repeated requests. Use it for secrets that stay on this machine, such as a key's
    * passphrase.
    */
   async lend(name: string): Promise<string> {

@@ -25,7 +25,8 @@ export async function checkLines(
   if (bytes <= SHORT_LINE_BYTES) return
   if (bytes > MAX_LINE_BYTES) throw new LineTooLong(bytes, `and the limit is ${MAX_LINE_BYTES}`)
   if (!conversation.prompts.isShell) {
-    // A CLI that the driver knows has a line editor. Any other program may read from a plain terminal
+    // A CLI that the driver knows has a line editor, which accepts long lines. Any other program may be
+    // subject to the terminal's line limit
     if (bytes <= TERMINAL_LINE_BYTES || (hasModes && conversation.mode !== 'other')) return
     throw new LineTooLong(bytes, `but a terminal may cut it after ${TERMINAL_LINE_BYTES}`)
   }

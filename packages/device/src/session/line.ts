@@ -14,13 +14,20 @@ export class Line {
   #text = ''
   #column = 0
   /**
-   * The column that a carriage return moves to. It is not 0 if a pager follows a wrapped line, because a
-   * terminal shows that pager on its own row.
+   * The column that a carriage return moves to, normally 0. If a pager prompt follows output on this line, it
+   * is the column where that prompt starts, because a real terminal has wrapped there and shows the prompt on
+   * its own row.
    */
   #margin = 0
-  /** The text before this column has been answered. */
+  /**
+   * The end column of the text that has been answered, such as a question or pager prompt. The text after it
+   * may be a new prompt.
+   */
   #answeredEnd = 0
-  /** The columns of an answered pager, until the device erases it. */
+  /**
+   * The columns of a pager prompt, such as `--More--`, that has been answered. Null once the device has
+   * erased it.
+   */
   #pager: { start: number; end: number } | null = null
 
   get hasPager(): boolean {
@@ -32,8 +39,9 @@ export class Line {
   }
 
   /**
-   * The unanswered text, which may be a prompt or question. It ends at the cursor, because some prompts have
-   * a part at the right margin.
+   * The text at which the device may be waiting for input: a possible prompt or question. It starts after any
+   * text that has already been answered. It ends at the cursor, because some prompts also print text at the
+   * right margin.
    */
   get waiting(): string {
     return this.#text.slice(this.#answeredEnd, this.#column > this.#answeredEnd ? this.#column : undefined)
@@ -48,7 +56,7 @@ export class Line {
   get shown(): string {
     const pager = this.#pager
     const text = pager === null ? this.#text : this.#text.slice(0, pager.start) + this.#text.slice(pager.end)
-    // In an edited line, trailing spaces only erase earlier text
+    // Trim an edited line, because devices erase text by overwriting it with spaces
     return (this.#frozenText?.pieces.join('') ?? '') + (this.written === null ? text : text.trimEnd())
   }
 
@@ -94,7 +102,9 @@ export class Line {
     this.#answeredEnd = this.#text.length
   }
 
-  /** Marks the last `length` characters of `waiting` as a pager. */
+  /**
+   * Marks the last `length` characters of `waiting` as an answered pager prompt, which `shown` then omits.
+   */
   removePager(length: number): void {
     const start = this.#answeredEnd + this.waiting.length - length
     this.#margin = this.#text.slice(0, start).trim() === '' ? 0 : start

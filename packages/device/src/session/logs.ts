@@ -7,9 +7,14 @@ import type { Screen } from './screen.ts'
 const MAX_MATCH_LENGTH = 512
 /** Matches a prompt that is followed by a log message on the same line. */
 const LEADING_PROMPT = /^[^#>\]]{0,100}[#>\]] ?/
-/** If the output has more log messages than this, the command is assumed to have requested them. */
+/**
+ * If the output has more log messages than this, none is removed, because the command probably prints a log.
+ */
 const MAX_INTERLEAVED_LOGS = 10
-/** Matches commands that show or search stored text, for which log messages are the output. */
+/**
+ * Matches commands that show or search stored text, such as a log file. Log messages in their output are
+ * kept.
+ */
 const STORED_TEXT_COMMAND =
   /log|\b(more|type|cat|zcat|less|head|tail|e?grep|file|show-tech|tech\S*|diag\S*|debug\S*|trace\S*|hist\S*|event\S*|alarm\S*|crash\S*|\S*dump|context|archive|\S*buffer|messages|report)\b|\w:\S|\.txt\b|\| *(i|b|s|match)/i
 

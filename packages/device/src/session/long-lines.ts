@@ -12,8 +12,8 @@ export const SHORT_LINE_BYTES = 1000
 /** The line limit of a Linux terminal. */
 export const TERMINAL_LINE_BYTES = 4095
 /**
- * The longest line that is sent to a shell. Half of it must fit into one argument of `test`, which is an
- * external program in csh.
+ * The longest line that is sent to a shell. `buildProbe` passes half of this length to `test` as one
+ * argument. In csh, `test` is an external program, so the system's limit on an argument's length applies.
  */
 export const MAX_LINE_BYTES: number = 256 * 1024
 
@@ -21,8 +21,9 @@ export const MAX_LINE_BYTES: number = 256 * 1024
 const PIECE = /[^\r]{200}(?=[^\r])/gu
 
 /**
- * How a long line reaches a shell: typed at its prompt, or as input to `read`. `read` bypasses two line
- * editors that cannot be turned off: busybox's has its own limit, and fish's takes minutes for a long line.
+ * How a long line reaches a shell: typed at its prompt, or as input to the `read` command. `read` bypasses
+ * the line editors of busybox and fish, which cannot be turned off. The first truncates long lines, and the
+ * second takes minutes for one.
  */
 export type Delivery = 'prompt' | 'read'
 

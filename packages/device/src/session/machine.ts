@@ -2,8 +2,9 @@ import type { Secret } from '../target/secret.ts'
 
 /**
  * The input that a rule types: a line, to which a return is added; a single key; or a secret, given by name.
- * A line that is answered with a key counts as a pager, and is removed from the output. If the rule's pattern
- * has a group `(?<pager>…)`, the text before that group is kept.
+ *
+ * Text that is answered with a key counts as a pager prompt, and its line is removed from the output. If the
+ * rule's pattern has a group `(?<pager>…)`, the text before that group is kept.
  */
 export type Sending = string | { key: string } | { secret: string } | ((line: string) => string | Secret)
 
@@ -35,8 +36,8 @@ export interface Rule {
   /** Whether to remove the question from the command's output; `false` by default. */
   hide?: boolean
   /**
-   * The next state. A mode is entered only by its prompt, so naming a mode here only announces that its
-   * prompt is next.
+   * The state to enter after the rule fires. Naming a mode does not enter it, because only a prompt can do
+   * that. The session then waits for the next prompt.
    */
   to?: string
   /**

@@ -1,8 +1,8 @@
 import { escapeRegExp } from '../common/text.ts'
 
 /**
- * A mode of a device's command line. It is recognised by its prompt, even if it was entered by a command that
- * is not in `to`.
+ * A mode of a device's command line. The session recognises the mode by its prompt, so it also notices a
+ * switch by a command that no `to` lists.
  */
 export interface Mode {
   /**
@@ -61,7 +61,10 @@ export class Modes {
     return [...this.#modes.keys()]
   }
 
-  /** Returns whether a state is a mode. A driver without modes has the single mode `exec`. */
+  /**
+   * Returns whether a state is a mode, as opposed to a login state. `other`, the mode of an unrecognised
+   * prompt, always counts. A driver without modes has the single mode `exec`.
+   */
   has(state: string): boolean {
     return state === 'other' || (this.#modes.size === 0 ? state === 'exec' : this.#modes.has(state))
   }
@@ -130,8 +133,8 @@ export class Modes {
   }
 
   /**
-   * Returns the name of the secret for a step that the user typed as a command, even if abbreviated, as in
-   * `en`.
+   * Returns the name of the secret that a typed command needs, if the command is a step to another mode.
+   * Abbreviations count, such as `en` for `enable`.
    */
   findSecretName(command: string): string | null {
     const typed = command.trim()

@@ -8,7 +8,10 @@ import { findMark } from './shell-prompt.ts'
 export type Topic = 'state' | 'output'
 export type Listener = (text: string) => void
 
-/** Matches our shell prompt, which contains the exit status. Listeners see a plain `$ ` instead. */
+/**
+ * Matches the prompt that `shell-prompt.ts` sets, after its random mark has been replaced by `<mark>`.
+ * Listeners see a plain `$ ` instead.
+ */
 const SHELL_PROMPT = /_<mark>:[\d:+]+> /g
 const PARTIAL_SHELL_PROMPT = /_(?:<mark>(?::[\d:+]*>?)?)?$/
 
@@ -35,7 +38,8 @@ export class Observer {
   #decoder = new StringDecoder('utf8')
   #redaction: StreamRedactor
   /**
-   * Replaces the random mark in our shell prompt. It differs in each session, which would prevent a replay.
+   * Replaces the random mark in our shell prompt with `<mark>`. The mark differs in each session, so a
+   * transcript that contained it could not be replayed.
    */
   #marks = new Redactor()
   #markRedaction = new StreamRedactor(this.#marks)

@@ -13,8 +13,8 @@ export interface OutputOptions {
   /** The prompt after the output, and the lines that precede it. */
   prompt?: { readonly text: string; readonly lead: readonly string[] } | undefined
   /**
-   * Whether a question was answered. If it read a single key, the return after that key produced an extra
-   * prompt.
+   * Whether a question was answered. Answers are sent with a return, so a device that read only one key has
+   * printed an extra prompt.
    */
   isAnswered?: boolean
 }
@@ -52,8 +52,8 @@ export function isContextLine(line: string): boolean {
 }
 
 /**
- * Returns the lines that belong to a changed prompt: the `known` ones if they recur, or else any context
- * lines.
+ * Returns the lines above a changed prompt that belong to that prompt. These are the previous prompt's lines,
+ * `known`, if they appear again. Otherwise they are any context lines at the end of `before`.
  */
 export function findLeadLines(before: readonly string[], known: readonly string[]): readonly string[] {
   if (known.length > 0 && stripLeadLines(before, known).length < before.length)
@@ -67,8 +67,8 @@ function maskDigits(line: string): string {
 }
 
 /**
- * Removes the lines that belong to the prompt. Context lines match each other, because they change with the
- * mode and position.
+ * Removes `lead`, the lines that belong to the prompt, from the end of the output. Any context line matches
+ * any other, because context lines change with the mode and position.
  */
 function stripLeadLines(output: readonly string[], lead: readonly string[]): readonly string[] {
   const start = output.length - lead.length

@@ -9,7 +9,10 @@ const MODE_PROMPT_END = /[>#$%\]] ?$/
 export interface Prompt {
   readonly text: string
   readonly pattern: RegExp
-  /** The prompt's longest word, which identifies the prompts of other modes; null if it has no word. */
+  /**
+   * The prompt's longest word, which is usually the host name, or null if it has no word. The prompts of
+   * other modes are recognised by this word.
+   */
   readonly name: string | null
   /** The lines that always precede the prompt. */
   readonly lead: readonly string[]
@@ -28,7 +31,10 @@ export interface Sample {
 const QUESTION_LIKE_PROMPT =
   /^(?!.*(pass|code|otp|pin|token|user|login|factor|challenge))(\S*[\d@~]\S*|command|cmd|cli)[:?] *$/i
 
-/** Returns whether a line is a question. During a login, sending a return would answer it. */
+/**
+ * Returns whether a line looks like a question instead of a prompt. During a login, a return must not be sent
+ * to such a line, because it would count as an answer.
+ */
 export function isQuestion(line: string): boolean {
   if (QUESTION_LIKE_PROMPT.test(line)) return false
   return /[:?] *$|[([](y|yes|n|no)\/(y|yes|n|no)\b[^)\]]*[)\]] *$/i.test(line)
@@ -72,9 +78,9 @@ export function deriveModePrompt(prompt: Prompt, line: string, kind?: 'renamed')
 }
 
 /**
- * Returns whether a line is the same prompt with a different name or directory. It must begin and end as
- * before. In addition, its first word must be unchanged, as in `PS C:\>`, or the new name must occur in the
- * command.
+ * Returns whether a line is the same prompt with a different name or directory. The line must begin and end
+ * with the same punctuation as the old prompt. In addition, either its first word is unchanged, as in `PS
+ * C:\>`, or each of its new words occurs in the command.
  */
 export function isRenamed({ text }: Prompt, line: string, command: string): boolean {
   const frame = (prompt: string) => `${/^\W*/.exec(prompt)?.[0]}${MODE_PROMPT_END.exec(prompt)?.[0]}`

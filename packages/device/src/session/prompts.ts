@@ -32,7 +32,7 @@ export class Prompts {
    * The driver's mode for the last prompt: `exec` if the driver has no modes, and `other` if none matches.
    */
   mode = 'other'
-  /** Whether the peer is a shell that shows our prompt. */
+  /** Whether the peer is a shell that shows our prompt, the one that `shell-prompt.ts` sets. */
   isShell = false
   last: Prompt | null = null
   /** The line above the prompt, such as `[edit system]`, or an empty string if the device prints none. */
@@ -90,8 +90,8 @@ export class Prompts {
     const text = this.last?.text ?? ''
     if (isLikeShell(text)) return true
     if (before === 'login') return this.#modes.hasShell
-    // After a command like "PS1=done" in a shell, any text is its prompt. A typical prompt may belong to
-    // another program
+    // After a command like "PS1=done" in a shell, the prompt can be any text. Text that does end like a
+    // prompt may instead belong to a program that the command started
     return before === 'shell' && !endsLikePrompt(text)
   }
 
@@ -109,7 +109,7 @@ export class Prompts {
     const isShort = line.length <= MAX_PROMPT_LENGTH
     const isOther = isShort && (this.#modes.isPrompt(line) || isRenamed(last, line, command))
     const before = findOutputBefore(last, line)
-    // A new name may end with the old one
+    // The text before the old prompt may be part of a new name, as when `r1#` becomes `new-r1#`
     if (before !== null && !(isOther && /[-_./]$/.test(before)))
       return { prompt: last, quiet: INLINE_PROMPT_SILENCE_MS, before }
     if (!isShort) return null

@@ -2,7 +2,10 @@
  * The maximum number of lines in a reply that is only a refusal, such as a caret line and the error message.
  */
 const MAX_REFUSAL_LINES = 3
-/** Matches the usual wordings of a refusal. Log lines begin differently. */
+/**
+ * Matches the usual wordings of a refusal. They must start the line, so that log messages that contain them
+ * do not match.
+ */
 const COMMON_REFUSAL = new RegExp(
   `^\\W*(error\\W+)?(${[
     '(invalid|unknown|unrecogni[sz]ed|incomplete|ambiguous|bad|illegal|unsupported) (\\S+ ){0,2}?(command|input|syntax|parameter|argument|option|keyword|token|address)\\b(?!.*[:=] *\\d+$)',

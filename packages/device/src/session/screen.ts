@@ -12,7 +12,10 @@ const HEAD_LENGTH = 4096
 /** The number of recent lines that are kept as separate strings. Older lines are joined to save memory. */
 const RECENT_LINE_COUNT = 256
 
-/** Called with each completed line and its index. For `written`, see {@link Line}. */
+/**
+ * Called with each completed line and its index. `shown` is the line as displayed. `written` is all text
+ * written to the line if any was overwritten, and null otherwise.
+ */
 export type Watcher = (shown: string, written: string | null, index: number) => void
 
 /** Renders text into the lines that a terminal would show. */
@@ -26,6 +29,9 @@ export function renderLines(text: string): string[] {
  * The text received since the last `clear`, as a terminal of unlimited width would show it. The result does
  * not depend on chunk boundaries. A completed line changes only if the cursor moves up to it and down again,
  * as in a progress display. Terminal queries from the device are not answered.
+ *
+ * Text counts as "answered" once input was sent in response to it. It is then no longer searched for prompts
+ * and questions.
  */
 export class Screen {
   /** The number of characters received. */
@@ -34,7 +40,10 @@ export class Screen {
   count = 0
   #olderLines = new StoredText()
   #recentLines: string[] = []
-  /** The text before the cursor of each recent line that ended with the cursor inside it, by line index. */
+  /**
+   * Maps the index of a recent line to its text before the cursor. It holds only lines that ended while the
+   * cursor was in the middle of their text.
+   */
   #textBeforeCursor = new Map<number, string>()
   #line = new Line()
   /** The index of the first line that has not been answered. */

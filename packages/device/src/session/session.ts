@@ -16,8 +16,8 @@ import { type Limits, Terminal } from './terminal.ts'
 import type { Transport } from './transport.ts'
 
 /**
- * The number of trailing characters that `screen` covers, and the extra margin that is redacted to catch a
- * secret cut in two.
+ * The number of trailing characters that `screen` covers. `REDACTION_MARGIN` more characters are searched for
+ * secrets, so that a secret is still recognised if the cut falls inside it.
  */
 const SCREEN_LENGTH = 8192
 const REDACTION_MARGIN = 1024
@@ -90,7 +90,10 @@ export class Session {
   readonly #terminal: Terminal
   readonly #dialogue: Dialogue
   readonly #conversation: Conversation
-  /** Aborts a transport that is still opening, because closing it stops only what it has already started. */
+  /**
+   * Aborts the transport while it is still opening. `transport.close()` alone ends only the processes and
+   * connections that exist so far, and `open` would go on to start further ones.
+   */
   #opening: AbortController | null = null
   #isReady = false
 
@@ -129,7 +132,8 @@ export class Session {
   get screen(): string {
     const last = this.#terminal.screen.last(64).join('\n')
     const all = this.#options.redactor.hideAll(last.slice(-SCREEN_LENGTH - REDACTION_MARGIN))
-    // Drop the margin, which may start with the unrecognised end of a secret
+    // Drop the margin. It may begin with the tail of a secret that was cut, which the redactor cannot
+    // recognise
     const isCut = last.length > SCREEN_LENGTH + REDACTION_MARGIN
     return (isCut ? all.slice(REDACTION_MARGIN) : all).split('\n').slice(-20).join('\n')
   }
@@ -195,8 +199,8 @@ export class Session {
     if (this.#conversation.prompts.isShell) checkAnswers(request.answers)
     const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)
     for (const [index, line] of lines.entries()) {
-      // Check again if an earlier line may have started another program, but never probe inside an open quote
-      // or block
+      // Check the line lengths before the first line, and again if an earlier line may have started another
+      // program. The check may send a probe command, so skip it inside an open quote or block
       if (output.isComplete && index <= lastLong && (index === 0 || this.#conversation.longLines === null))
         await this.checkLength(lines.slice(index).join('\n'), deviceRules, request).catch(
           (error: unknown) => {
@@ -240,7 +244,10 @@ export class Session {
     return null
   }
 
-  /** Sends a step, repeating it as long as it only leads to another level of the same mode. */
+  /**
+   * Sends the command of a step, which leads to another mode. If the prompt changes but the mode does not,
+   * the command has only left a nested level, as `exit` does in a submode, so it is sent again.
+   */
   async #sendStep(
     { first, send }: Transition,
     deviceRules: readonly Rule[],
@@ -263,8 +270,8 @@ export class Session {
   }
 
   /**
-   * Enters the start mode, unless a secret for it is missing. Commands then run in the mode where the login
-   * ended.
+   * Enters the driver's start mode. Does nothing if that needs a secret that was not given; commands then run
+   * in the mode where the login ended.
    */
   async #enterStartMode(deviceRules: readonly Rule[], limits: Limits): Promise<RefusedStep | null> {
     const { behaviour, keyring } = this.#options

@@ -4,8 +4,8 @@ import { randomUUID } from 'node:crypto'
 export type Dialect = 'posix' | 'zsh' | 'fish' | 'csh'
 
 /**
- * Typical shell prompts: the usual symbols and those of themes, a path before `#`, and a home directory or
- * host path before `>`.
+ * Patterns for typical shell prompts, in this order: the usual symbols and those of prompt themes; a path
+ * before `#`; a home directory or host path before `>`.
  */
 const TYPICAL_PROMPTS = [
   /[$%❯➜λ»▶] ?$|^[➜❯λ] /,
@@ -46,7 +46,8 @@ export interface ShellState {
 }
 
 /**
- * Our shell prompt. It contains the exit status, and a random mark so that output cannot match it by chance.
+ * The prompt that this package sets in a shell ("our prompt"), in the form `_MARK:STATUS:UID> `. STATUS is
+ * the last exit status. MARK is random, so that output cannot match the prompt by chance.
  */
 export interface ShellPrompt {
   /**
@@ -84,7 +85,7 @@ export function isMarked(line: string): boolean {
 }
 
 /**
- * The commands that set our prompt. They also turn off line editing, which garbles long echoes, hooks that
+ * The commands that set our prompt. They also turn off line editing (which garbles long echoes), hooks that
  * would reset the prompt, mail notices and the pager.
  */
 const PROMPT_COMMANDS: Readonly<Record<Dialect, (id: string) => string>> = {
@@ -100,8 +101,11 @@ const PROMPT_COMMANDS: Readonly<Record<Dialect, (id: string) => string>> = {
 }
 
 /**
- * Matches our prompt with any mark, which avoids compiling a pattern per session. The "_" is optional,
- * because a trailing ESC in the output swallows it. In the echo, a quote precedes the mark.
+ * Matches our prompt, `_MARK:STATUS:UID> `. It accepts any mark, so that all sessions share one pattern, and
+ * callers compare the mark themselves.
+ *
+ * The "_" may be missing: if the output ends with ESC, the two can be consumed as an escape sequence. A mark
+ * after a quote does not match, because that is the echo of the command that sets the prompt.
  */
 const PROMPT = /(?:_|(?<!'))([\da-f]{8}):(\d+|\+):(\d*)> /g
 const PROMPT_AT_END = new RegExp(`${PROMPT.source}$`)

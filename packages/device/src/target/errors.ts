@@ -1,6 +1,6 @@
 /** The context of a failure. */
 export interface Circumstances {
-  /** The device's name: its host, and the port if the URL has one. */
+  /** The device's name; its host by default. */
   device?: string
   /** The host at which the failure occurred, as `user@host:port`. */
   hop?: string | null
@@ -18,7 +18,7 @@ export interface Circumstances {
 
 /** The base class of this package's errors. */
 export class DeviceError extends Error {
-  /** The device's name: its host, and the port if the URL has one. Empty if it is not known. */
+  /** The device's name, which is its host by default. Empty if it is not known. */
   readonly device: string
   /** The host at which the failure occurred, as `user@host:port`. */
   readonly hop: string | null

@@ -4,8 +4,8 @@ const reportedNames = new Set<string>()
 const MAX_REPORTED = 1000
 
 /**
- * Checks the keys of an object of fields or options. An unknown key causes one warning, unless it is a
- * misspelling, which throws.
+ * Checks the keys of an object of fields or options. A misspelling of a known key throws. Any other unknown
+ * key causes a warning, once per process.
  *
  * @param what the kind of name, such as `option of configure()`
  * @throws TypeError for a name that differs from a known one only in letter case, `_` or `-`

@@ -4,7 +4,8 @@ import { InvalidPattern, type PatternScanner } from './source.ts'
  * Translates the characters, escapes and classes of Python regular expressions to JavaScript with the flag
  * `u`. As in Python, letters, digits and spaces are Unicode by default, and ASCII with `(?a)`.
  *
- * The flag `v` would allow nested classes, but V8 11.3 mismatches `(?:[^ ]+ ){2}` with it.
+ * The flag `v` would allow nested classes, but it is not used, because V8 11.3 matches `(?:[^ ]+ ){2}`
+ * incorrectly with it.
  */
 
 /** The inline flags that change which characters match: `(?i)` ignore case, `(?a)` ASCII. */

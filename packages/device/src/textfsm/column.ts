@@ -17,8 +17,8 @@ export class Column {
   readonly #fillsUp: boolean
   readonly #isRequired: boolean
   /**
-   * Whether the list itself must be non-empty (`List,Required`), rather than the last match
-   * (`Required,List`).
+   * Whether `Required` applies to the whole list, which must be non-empty, or only to the last match. The
+   * order of the options decides: `List,Required` means the list, and `Required,List` the last match.
    */
   readonly #needsList: boolean
   /** The last match; null if there is none. */

@@ -7,9 +7,9 @@ const TABLE_RULE_GROUP = new RegExp(
 )
 
 /**
- * Rewrites the repetition of a group like the one in `^(-+\s*)+$`, which matches table rules, into an
- * unambiguous form. The original backtracks exponentially on a line that does not match. Returns null for
- * other groups.
+ * Rewrites a repeated group into an equivalent pattern without nested quantifiers. For example, templates
+ * match a table's line of dashes with `^(-+\s*)+$`, which backtracks exponentially on a line that does not
+ * match. Returns null if the group has no known rewrite.
  */
 export function flattenRepetition(group: string): string | null {
   const parts = ALL_OPTIONAL_GROUP.exec(group)?.[1]

@@ -27,7 +27,7 @@ const NO_FLAGS: Flags = { ignoreCase: false, ascii: false, verbose: false }
 const FLAG_NAMES = ['ignoreCase', 'ascii', 'verbose'] as const
 const FLAG_BY_LETTER: Readonly<Record<string, keyof Flags>> = { i: 'ignoreCase', a: 'ascii', x: 'verbose' }
 const QUANTIFIER = /[*+?]|\{(?!\})(\d*)(,?)(\d*)\}/y
-/** Maps an optional quantifier to its equivalent for at least one occurrence. */
+/** Maps a quantifier that allows zero occurrences to the one that requires at least one. */
 const NON_EMPTY_QUANTIFIER: Readonly<Record<string, string>> = { '?': '', '*': '+' }
 /** Matches the start of a capturing group. Literal parentheses are already translated to `\u{28}`. */
 const CAPTURING_GROUP = /\((?!\?(?:[:=!]|<[=!]))/
@@ -116,8 +116,9 @@ class Translation {
   }
 
   /**
-   * Returns whether an atom has named groups and can be matched on its own. That is impossible in a pattern
-   * with backreferences, where an added group would also change the numbering.
+   * Returns whether the named groups of a repeated atom can keep their matches from earlier repetitions (see
+   * `repetition.ts`). That requires matching the atom on its own, and wrapping it in an extra group. Both
+   * would break backreferences.
    */
   #canTrackGroups(atom: string): boolean {
     return /\(\?<[^=!$]/.test(atom) && !this.#hasBackreferences
@@ -208,8 +209,9 @@ function toFlags(letters: string, value: boolean): Partial<Flags> {
 }
 
 /**
- * Applies a quantifier. An optional atom with groups becomes an alternation, because Python sets a group that
- * matches nothing to '', whereas JavaScript skips empty repetitions.
+ * Applies a quantifier. An optional atom with groups becomes an alternation, such as `(?:(a*)|)` for `(a*)?`.
+ * Python sets a group that matches the empty string to '', whereas a JavaScript quantifier would leave it
+ * undefined.
  */
 function quantify(atom: string, times: string, lazy: string): string {
   const present = NON_EMPTY_QUANTIFIER[times] ?? times.replace(/^\{0,(?!0*\})/, '{1,')

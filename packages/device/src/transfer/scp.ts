@@ -1,6 +1,6 @@
 /**
- * The protocol of `scp -t` and `scp -f` is a line with mode, size and name, followed by the data. A zero byte
- * acknowledges each step.
+ * The zero byte that acknowledges each step of SCP. In this protocol (`scp -t` and `scp -f`), the sender
+ * transmits a line with the file's mode, size and name, followed by its data.
  */
 
 import { TransferFailed } from '../target/errors.ts'
@@ -12,7 +12,10 @@ import { type BufferedChannel, quoteDeviceText } from './wire.ts'
 const ACK = Buffer.of(0)
 const [BLOCK_BYTES, CHUNK_BYTES] = [1 << 20, 1 << 16]
 const [MAX_LINE_BYTES, MAX_REPORT_BYTES] = [8192, 1 << 20]
-/** The bytes that ssh may still buffer after the last write, and the slowest link speed to allow for. */
+/**
+ * The amount of data that ssh may still buffer after the last write, and the slowest link speed to allow for.
+ * Together they give the extra time to wait for the final acknowledgement.
+ */
 const [MAX_BUFFERED_BYTES, MIN_BYTES_PER_MS] = [4 << 20, 8]
 
 /** @param argument the file name, quoted for the device's command line */

@@ -1,4 +1,6 @@
-/** The packet encoding of SFTP version 3 (draft-ietf-secsh-filexfer-02), which all servers support. */
+/**
+ * The packet types of SFTP version 3 (draft-ietf-secsh-filexfer-02), the version that all servers support.
+ */
 
 import { TransferFailed } from '../target/errors.ts'
 

@@ -88,8 +88,8 @@ export async function sftpDownload(
   for await (const piece of readChunks(client, handle, { what, size })) {
     block.push(...piece)
     bytes += totalLength(piece)
-    // Stop if the file has grown, because it may never end. Virtual files report the size 0, so they are read
-    // to the end
+    // Stop once past the initial size, because a growing file may never end. Virtual files report the size 0,
+    // so they are read to the end
     if (size && bytes > size) break
     if (bytes - written >= BLOCK_BYTES) {
       await sink(block.splice(0))
@@ -169,8 +169,8 @@ function totalLength(pieces: readonly Uint8Array[]): number {
 }
 
 /**
- * Compares the sizes. If the server reports none, the acknowledged writes or the end-of-file status are the
- * only proof.
+ * Checks that the file's size on the device equals the number of copied bytes. If the server reports no size,
+ * the transfer relies on the acknowledged writes or the end-of-file status alone.
  */
 function checkSize(name: string, size: number | null, copied: number): void {
   if (size !== null && size !== copied)

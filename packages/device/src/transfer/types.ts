@@ -90,8 +90,8 @@ export type ProgressCallback = (bytes: number, total: number) => void
 export interface CopyResult {
   readonly bytes: number
   /**
-   * The possible locations of the file, each by its given name and, if known, its absolute path. An SCP
-   * upload has two.
+   * The possible locations of the file on the device, each with its given name and, if known, its absolute
+   * path. An SCP upload has two, because SCP does not report whether the name was a file or a folder.
    */
   readonly places: readonly { readonly name: string; readonly path: string }[]
 }

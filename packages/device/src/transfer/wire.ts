@@ -26,7 +26,10 @@ export class BufferedChannel {
   #unreadBytes = 0
   #isPaused = false
   #failure: Error | null = null
-  /** Called on every event. It ends the current wait if its condition is met. */
+  /**
+   * Called when data arrives, the channel is flushed or ends, or the signal is aborted. It ends the current
+   * wait if the awaited condition is met.
+   */
   #wake = () => {}
   readonly #cancel = () => this.#wake()
 
@@ -74,7 +77,11 @@ export class BufferedChannel {
     this.#isPaused = isPaused
   }
 
-  /** @param allowance extra time in ms, added to the timeout */
+  /**
+   * Waits until `isDone` returns true.
+   *
+   * @param allowance extra time in ms, added to the timeout
+   */
   async #until(isDone: () => boolean, allowance = 0): Promise<void> {
     const { signal, timeout } = this.#options
     const isOver = () => isDone() || signal.aborted || this.#failure !== null

@@ -17,7 +17,10 @@ import { errorFromLog } from './ssh-failures.ts'
 
 /** The shared connections to jump hosts, keyed by all of their settings. */
 const connections = new Map<string, Connection>()
-/** The number of active holds. While there are any, unused connections stay open. */
+/**
+ * The number of `holdJumpHosts` calls that have not been released. While it is above 0, unused connections
+ * stay open.
+ */
 let holdCount = 0
 let nextSocketId = 0
 /** How long to wait for a jump host's connection to end after a session through it was lost. */

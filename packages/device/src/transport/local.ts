@@ -35,7 +35,7 @@ export class LocalTransport implements Transport {
     if (signal.aborted) throw new Cancelled('The signal was aborted before the program started', about)
     const shell = process.env.SHELL || userInfo().shell || '/bin/sh'
     const words = (command.length === 0 ? [shell] : command).map(quoteForShell)
-    // The new terminal has no size and no echo. This line must work in any shell
+    // The new terminal has no size and no echo, so set both. This line must work in any shell
     const line = `stty echo cols 511 rows 200; SHELL=${quoteForShell(shell)} exec ${words.join(' ')}`
     const child = spawn('script', ['-qefc', line, '/dev/null'], {
       detached: true,
@@ -74,8 +74,8 @@ export class LocalTransport implements Transport {
 
   close(): Promise<void> {
     this.keepAlive(true)
-    // Killing script closes the terminal, so the shell gets SIGHUP. On SIGTERM, script would forward a signal
-    // that shells ignore, and wait
+    // SIGKILL ends script at once and closes the terminal, so the shell gets SIGHUP. script would only
+    // forward SIGTERM to the shell, which ignores it, and then keep waiting
     this.#child?.kill('SIGKILL')
     return this.#ended
   }

@@ -7,8 +7,9 @@ import { promisify } from 'node:util'
 import { ASKPASS_SCRIPT } from './openssh/askpass-program.ts'
 
 /**
- * A shell script that cleans up when this process exits, even by a signal. It kills the remaining sessions,
- * because many routers allow only five, unblocks pending questions, and removes the private folder.
+ * A shell script that cleans up when this process exits, even by a signal. It kills the remaining child
+ * processes, so that they do not occupy the few sessions that a router allows (often five). It also unblocks
+ * askpass scripts that are waiting for an answer, and removes the private folder.
  */
 const REAPER_SCRIPT = `
 while read -r change pid; do

@@ -18,8 +18,9 @@ interface PromptedStep extends Step {
 }
 
 /**
- * Matches the placeholder for a user or secret in typed text. Any text matches it, and replaces it in the
- * device's output.
+ * Matches a placeholder such as `<user>` or `<password>` in a transcript's typed text. During a replay, any
+ * text may be typed in its place. That text is then also substituted for the placeholder in the recorded
+ * output.
  */
 const PLACEHOLDER = /<[\w.-]+>/
 
@@ -65,7 +66,7 @@ export class Replay implements Transport {
     }
   }
 
-  /** Whether the recorded session set a shell prompt at this point. */
+  /** Whether the peer is a shell, judging by whether the next recorded input sets a shell prompt. */
   get isShell(): boolean {
     return this.#steps[this.#stepIndex + 1]?.typed?.includes("'_''<mark>:") === true
   }
@@ -80,8 +81,8 @@ export class Replay implements Transport {
       order.find((recorded) => recorded.prompt === prompt && this.#matchesWithPlaceholders(recorded, text)) ??
       // After an unsolicited line, the prompt is unknown
       order.find((recorded) => (prompt === '' || recorded.prompt === '') && recorded.typed === text) ??
-      // Some shells received a long line at the continuation prompt, after a command that a replay does not
-      // send
+      // A long line may have been recorded at the shell's continuation prompt, after a `read` command. A
+      // replay does not send that command, so accept the line at any prompt
       order.find(
         (recorded) =>
           recorded.typed === text &&
@@ -94,8 +95,8 @@ export class Replay implements Transport {
   }
 
   /**
-   * Echoes a generated command and repeats the prompt. Such commands are optional, so a transcript need not
-   * contain them.
+   * Handles a command that this package generated, such as one that sets a shell's prompt, if the transcript
+   * lacks it. Echoes the command and repeats the prompt.
    */
   #ignore(text: string): void {
     const prompt = lastLine(this.#steps[this.#stepIndex])

@@ -29,8 +29,8 @@ export interface ConnectionUse {
 }
 
 /**
- * Options that restrict ssh to a plain session, each with the first version that supports it. `IgnoreUnknown`
- * is not used, because it would override the user's setting.
+ * Options that restrict ssh to a plain session, each with the first OpenSSH version that supports it (706 is
+ * 7.6). Versions are checked because setting `IgnoreUnknown` would override the user's value for that option.
  */
 const PLAIN_SESSION = [
   ['ClearAllForwardings yes', 0],
@@ -41,9 +41,10 @@ const PLAIN_SESSION = [
 ] as const
 
 /**
- * Builds a configuration for ssh. The first value of an option wins, so options before the user's and
- * system's files are forced, and later ones are defaults. Jump hosts named in those files use this
- * configuration too, so host-specific options are in a `Host` block.
+ * Builds a configuration for ssh. ssh uses the first value of each option. Options written before the
+ * included user and system files therefore override them, and options written after them are defaults.
+ *
+ * Jump hosts named in those files use this configuration too, so host-specific options are in a `Host` block.
  */
 export async function buildSshConfig(target: SshOptions & SshHost, use: ConnectionUse = {}): Promise<string> {
   const own = await includeUserConfig(target.sshConfig, target.about)
@@ -80,7 +81,8 @@ function hostOptions(options: SshOptions & SshHost, use: ConnectionUse, version:
     ...(identity === undefined ? [] : [`IdentityFile ${quoteWithTokens(identity)}`, 'IdentitiesOnly yes']),
     ...(knownHosts === undefined || isPinned ? [] : [`UserKnownHostsFile ${quoteWithTokens(knownHosts)}`]),
     ...(hostKey === 'known' ? ['StrictHostKeyChecking yes'] : []),
-    // ssh asks only about unknown keys, so hide all known ones to check the fingerprint
+    // To check a pinned fingerprint, make ssh ask about the key. It asks only about unknown keys, so hide all
+    // known ones
     ...(isPinned
       ? [
           'StrictHostKeyChecking ask',

@@ -2,7 +2,8 @@ import type { Keyring } from '../session/keyring.ts'
 import { DeviceError, HostKeyRefused, SecretMissing } from '../target/errors.ts'
 
 /**
- * Answers a question from ssh. `isOwn` is `false` if it comes from a jump host in ssh's own configuration.
+ * Answers a question from ssh. `isOwn` is `false` if the question comes from a jump host that the user's ssh
+ * configuration names, instead of from the target host.
  */
 export type SshAnswer = (question: string, isOwn: boolean) => Promise<string>
 
@@ -28,7 +29,10 @@ function answerHostKey(question: string, hostKey: string, hop: string): string {
   throw new HostKeyRefused(`The host key of ${hop} ${problem}`, { changed: false })
 }
 
-/** Answers a jump host's question. It receives only its own secret, which is named `user@host`. */
+/**
+ * Answers a question from a jump host that the user's ssh configuration names. That host never receives the
+ * device's password, only the secret with its own `user@host` as the name.
+ */
 async function answerJumpHost(question: string, keyring: Keyring, hostKey: string): Promise<string> {
   if (/\(yes\/no/.test(question)) {
     if (hostKey === 'new') return 'yes'

@@ -3,7 +3,10 @@ import { homedir } from 'node:os'
 import { resolve } from 'node:path'
 import { type Circumstances, DeviceError } from '../target/errors.ts'
 
-/** Matches a path that `Include` takes literally. It expands globs and, in some versions, tokens. */
+/**
+ * Matches a path that is safe to pass to `Include`, which would expand globs and, in some versions, `%`
+ * tokens.
+ */
 const LITERAL_PATH = /^\/[\w ./@+-]+$/
 const INCLUDE_SYSTEM_CONFIG = 'Include /etc/ssh/ssh_config'
 
@@ -19,8 +22,8 @@ export async function includeUserConfig(file: string | undefined, about: Circums
   const path = resolve(file.replace(/^~(?=[/\\])/, homedir()))
   try {
     const [text, status] = await Promise.all([readFile(path, 'utf8'), stat(path)])
-    // Prefer Include, so that ssh's errors name the file and line. Unlike -F, it rejects a file that others
-    // can write
+    // Prefer Include, so that ssh's errors name the file and line. Include rejects a file that others can
+    // write, although -F accepts it, so the text of such a file is inserted instead
     const isPrivate = (status.mode & 0o022) === 0 && [0, process.getuid?.()].includes(status.uid)
     return [
       status.isFile() && isPrivate && LITERAL_PATH.test(path) ? `Include "${path}"` : text,

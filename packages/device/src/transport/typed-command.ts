@@ -3,8 +3,8 @@ import type { Address } from '../target/url.ts'
 
 export interface ClientHost {
   /**
-   * Whether the host has a shell. The client then replaces the shell, so that nothing can be typed there by
-   * mistake.
+   * Whether the jump host has a shell. The client is then started with `exec`, so that no command can reach
+   * that shell by mistake after the client exits.
    */
   isShell: boolean
   /** Whether to accept only known host keys. */

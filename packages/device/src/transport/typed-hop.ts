@@ -64,7 +64,8 @@ export class TypedHop implements Transport {
     const hopPrompt = new RegExp(`^${escapeRegExp(prompt).replace(/\d+/g, '\\d+')}$`)
     const command = buildClientCommand(address, { isShell, isStrict })
     const rest = await this.#startClient(command, hopPrompt, { timeout: session.connectTimeout, signal })
-    // A shell exits with its client, but other devices show their prompt again
+    // In a shell, the client was started with `exec`, so the session ends with it. Other devices return to
+    // their own prompt, which must be detected
     this.#hopTransport.listener = isShell
       ? listener
       : new HopPromptWatcher(listener, hopPrompt, this.#hopTransport)
@@ -185,8 +186,9 @@ class SwitchableTransport implements Transport {
 }
 
 /**
- * Ends the session when the jump host shows its prompt again. The prompt is held back until that is certain.
- * Otherwise it would be mistaken for the next host's prompt, and commands would run on the jump host.
+ * Ends the session when the jump host shows its prompt again, which means that the client has exited. Text
+ * that looks like that prompt is held back until a short silence confirms it. If the session saw it, it would
+ * take it for the next host's prompt, and run commands on the jump host.
  */
 class HopPromptWatcher implements Listener {
   readonly #listener: Listener

@@ -13,7 +13,8 @@ export const ciscoAsa: DriverData = {
   refusals: [...ciscoLikeRefusals, /^ERROR: /],
   checks: [fileCommands, { command: SAVE_COMMAND, success: /\[OK\]|bytes copied/ }],
   rules: {
-    // The device asks this on first entering configuration mode. "Ask later" leaves the setting undecided
+    // The device asks about anonymous error reporting when configuration mode is first entered. "Ask later"
+    // leaves the setting undecided
     reporting: { when: /\[Y\]es, \[N\]o, \[A\]sk later: ?$/, send: 'A' },
   },
   remarks: [...ciscoLikeRemarks, /^(INFO: |Cryptochecksum: )/],

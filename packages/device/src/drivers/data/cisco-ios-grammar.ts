@@ -53,7 +53,7 @@ export const ciscoIosGrammar: Grammar = {
     // The primary address cannot be removed before the secondary ones
     /^(ip address) (?!.* secondary$)/,
     /^(username \S+) /,
-    // The remarks of an access list entry have the same sequence number
+    // An access list entry and its remarks share a sequence number, so removing the entry removes them too
     /^(\d+) (?:permit|deny) /,
   ],
   definitions,

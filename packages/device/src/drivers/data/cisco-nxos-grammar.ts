@@ -25,7 +25,7 @@ export const ciscoNxosGrammar: Grammar = {
     /^username admin password /,
   ],
   resets: [
-    // Changing the VRF prints "Deleted all L3 config on interface"
+    // Changing the VRF drops an interface's layer 3 settings ("Deleted all L3 config on interface")
     {
       line: /^vrf member /,
       lost: /^((no )?(ip|ipv6) (?!port |dhcp snooping|arp inspection)|(hsrp|vrrp|vrrpv3|fabric forwarding) )/,

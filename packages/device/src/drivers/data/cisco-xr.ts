@@ -18,7 +18,7 @@ export const ciscoXr: DriverData = {
   setUp: ['terminal length 0', 'terminal width 512', 'terminal exec prompt no-timestamp'],
   rules: {
     uncommitted: { when: /^Uncommitted changes found.*:? ?$/, send: 'cancel', fail: 'CommandFailed' },
-    // Another session has committed in the meantime
+    // The device asks this if another session has committed in the meantime
     overtaken: { when: /proceed with this commit anyway\? \[no\]: ?$/, send: 'no', fail: 'CommandFailed' },
     unconfirmed: { when: /Do you wish to exit\? \[no\]: ?$/, send: 'no', fail: 'CommandFailed' },
   },

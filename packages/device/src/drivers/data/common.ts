@@ -10,7 +10,8 @@ const PRESS_KEY_START = '\\b(press|hit|strike|type)( the)?'
 const PRESS_KEY_END =
   '( key| bar)? (to (continue|see|view|show|get)|for)\\b(?!.*\\b(abort|cancel|re(boot|load|start)|eras)).*$'
 /**
- * Matches a pager that lists its keys. "Space" counts only if it is written as a key, unlike in "disk space".
+ * Matches a pager prompt that lists its keys. The word "space" matches only in the forms of a key name, such
+ * as `<space>` or `SPACE`, so that "disk space" does not match.
  */
 const PAGER_WITH_KEYS =
   /^(?!.*([Rr]e(boot|load|start)|[Ee]ras))(.*\b[Nn](ext|EXT) [Pp](age|AGE)\b.*\b([Qq]|[Qq]uit|QUIT)\b|.*(<[Ss]pace>|\bSPACE\b|\b[Ss]pace ?bar\b).*\b([Nn]ext|[Mm]ore|[Cc]ontinue|[Qq]uit)\b|.*\bany key continues\b)/
@@ -26,7 +27,10 @@ const MORE_PAGER =
  */
 const AMBIGUOUS_PAGER =
   /^ *[-<([]+ ?more\b(?!.*\? *$)|^ *more *:|^-- \[Q quit|^:$|(?<pager>lines \d+-\d+(\/\d+)?( \d+%)? ?)$/i
-/** The silence that distinguishes a pager from output that has merely paused. */
+/**
+ * How long the device must stay silent before an ambiguous line is treated as a pager prompt, and not as
+ * output that has paused.
+ */
 const PAGER_SILENCE_MS = 250
 
 /**

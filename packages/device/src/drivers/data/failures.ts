@@ -16,8 +16,8 @@ export const ciscoLikeRefusals: readonly RegExp[] = [
 ]
 
 /**
- * Checks commands that copy, save or remove files, including abbreviations. Any number of lines may follow
- * their error message.
+ * The check for commands that copy, save or remove files, including their abbreviations. A check searches the
+ * whole reply, which is needed because any number of lines may follow the error message.
  */
 export const fileCommands: Check = {
   command: /^(do )?(copy?|wr(i|it|ite)?(?! t)|del(ete)?|erase|rename|mkdir|rmdir|format|verify|archive)\b/,

@@ -39,7 +39,7 @@ const grammar: Grammar = {
     /^(agentx|service integrated-vtysh-config)$/,
     /^(exec-timeout|detect-multiplier|(echo |echo-)?((receive|transmit)-)?interval) /,
   ],
-  // These determine whether a neighbour is shown as active or inactive
+  // Adding or removing one of these lines changes which neighbours the configuration shows as activated
   basic: [/^(no )?bgp default (ipv4|ipv6|l2vpn)-/],
   single: [
     ...singleValuedSettings,

@@ -2,7 +2,10 @@
 
 import type { Grammar } from '../../config/grammar.ts'
 
-/** Prompts, error messages, other vendors' syntax, and lines that have lost their indentation. */
+/**
+ * Lines that are mistakes at the top level: pasted prompts and error messages, other vendors' syntax, and
+ * lines that have lost their indentation.
+ */
 export const misplaced: readonly RegExp[] = [
   /^[^a-z\d]/i,
   / \{$/,
@@ -48,7 +51,8 @@ export const short: readonly RegExp[] = [
 /** Named objects that other lines refer to. Each kind may refer to the kinds listed before it. */
 export const definitions: readonly RegExp[] = [
   /^feature (\S+)/,
-  // No name is captured, so these are removed first: a new one may reuse the name or route distinguisher
+  // These patterns capture no name, so obsolete VLANs and VRFs are removed first instead of last. A new one
+  // may reuse the name or route distinguisher
   /^(?:vlan \d+|(?:vrf definition|vrf context|vrf instance|ip vrf) \S+)$/,
   /^(?:object-group (?:ipv6 address|ip address|ip port|\S+)|time-range) (\S+)/,
   /^(?:ip access-list(?: standard| extended)?|access-list) (?!logging|log-update|persistent|resequence)(\S+)/,

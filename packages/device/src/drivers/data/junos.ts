@@ -10,7 +10,7 @@ export const junos: DriverData = {
     shell: { prompt: /(%|:\S* ?#)$/, to: { exec: 'cli' } },
   },
   start: 'exec',
-  // Completion would add words to the echo that were not typed
+  // With complete-on-space, the device would complete words, and the echo would differ from the typed command
   setUp: ['set cli complete-on-space off', 'set cli screen-length 0', 'set cli screen-width 0'],
   rules: {
     uncommitted: { when: /^Exit with uncommitted changes\? /, send: 'no', fail: 'CommandFailed' },

@@ -1,8 +1,9 @@
 import type { DriverData } from '../types.ts'
 
 /**
- * Linux and other systems with a POSIX-like shell. The shell reports its user, so `#` stands for root and `$`
- * for all others, whatever the real prompt is.
+ * Linux and other systems with a POSIX-like shell. The session replaces the shell's prompt with one that
+ * reports the user. In the modes below, `#` therefore stands for root and `$` for any other user, whatever
+ * the original prompt was.
  */
 export const linux: DriverData = {
   name: 'linux',
@@ -14,7 +15,8 @@ export const linux: DriverData = {
   detect: { command: 'uname', output: /^Linux$/m },
   transfer: {
     shell: true,
-    // Relative names refer to the home folder, not the session's directory. BSD and macOS lack sha256sum
+    // `cd` makes relative names refer to the home folder instead of the session's directory. The fallbacks
+    // are for BSD and macOS, which lack sha256sum
     checksum: {
       command: `sh -c 'cd; test -f "$0" && (sha256sum || shasum -a 256 || sha256) <"$0"' %p`,
       prefix: `sh -c 'cd; test -f "$0" && head -c %n <"$0" | (sha256sum || shasum -a 256 || sha256)' %p`,

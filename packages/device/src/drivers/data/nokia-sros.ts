@@ -4,7 +4,10 @@ const refusals = [/^(Error|MINOR|MAJOR|CRITICAL): /]
 const saveMessage = /^Writing (configuration|file) to /
 const volatileLines = [/^# (Generated|Finished|Last modified|Commit ID| {2}Committed) /]
 
-/** Nokia routers with the classic CLI. If the login ends in the MD-CLI, that driver takes over. */
+/**
+ * Nokia routers with the classic CLI. If the login ends in the model-driven CLI (MD-CLI), the driver
+ * `nokia-sros-md` takes over.
+ */
 export const nokiaSros: DriverData = {
   name: 'nokia-sros',
   aliases: ['nokia_sros', 'alcatel_sros', 'sros', 'community.network.sros'],

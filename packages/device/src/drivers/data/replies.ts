@@ -1,6 +1,6 @@
 /**
- * Words that report a failure. An unlisted reply counts as unclear, so the lists in this file need not be
- * complete.
+ * Words that report a failure. The lists in this file need not be complete, because a reply that matches no
+ * pattern counts as unclear, not as accepted.
  */
 
 const FAILURE_WORDS = [
@@ -39,7 +39,7 @@ export const warning: RegExp = new RegExp(
   'i',
 )
 
-/** The remarks of Cisco-like command lines. */
+/** The messages that Cisco-like command lines print for accepted lines. */
 export const ciscoLikeRemarks: readonly RegExp[] = [
   warning,
   /^Enter TEXT message\./,

@@ -18,8 +18,8 @@ const NOT_A_SETTING = String.raw`(?! {1,64}(?:\{|(?:encryption|strength-check|mi
 /** The word "community", except for BGP communities, which are not secret. */
 const SNMP_COMMUNITY_WORD = String.raw`(?<!\b(?:set|match|then|from|add|delete|apply|policy-options|send|ip|bgp) )community(?! +(?:\[|\{|\d+:\d|add |set |delete |\S+ members ))`
 /**
- * A community with any preceding keywords. The keywords are masked too, because a community can be named
- * `write` or `clear`.
+ * An SNMP community string with any keywords before it. The keywords are masked too, because the community
+ * itself could be a word such as `write` or `clear`.
  */
 const COMMUNITY = String.raw`(?:(?:read|write|create|name|string|simple|cipher|encrypted|clear|\d) ){0,3}(?:${QUOTED}|[^\s;]+)`
 

@@ -2,7 +2,10 @@ import { inventoryError, MAX_DEVICES, messageOf, type Position } from '../source
 import type { Values } from '../values.ts'
 import { expandHostPattern } from './host-pattern.ts'
 
-/** The limit on host entries, counting each name in a range and each of its variables. */
+/**
+ * The limit on the work of expanding host patterns. Each expanded name counts once, and once more for each of
+ * its variables.
+ */
 const MAX_MENTIONS = 20 * MAX_DEVICES
 
 export interface Group {

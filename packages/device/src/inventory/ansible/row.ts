@@ -26,8 +26,9 @@ export function toRow(name: string, variables: Values): Pick<Row, 'fields' | 'ju
 }
 
 /**
- * Extracts fields and jump hosts from the ssh arguments. Ansible passes `ansible_ssh_args` first, then the
- * user, port and key variables, then the other arguments.
+ * Extracts fields and jump hosts from the ssh arguments. ssh uses the first value of each option, so
+ * precedence follows Ansible's order: `ansible_ssh_args`, then the user, port and key variables, then the
+ * other arguments.
  */
 function extractSshFields(own: Values): Pick<Row, 'fields' | 'jump'> {
   const words = (...names: string[]) =>

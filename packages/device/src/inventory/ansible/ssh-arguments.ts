@@ -68,9 +68,9 @@ function parseDestination(word: string): [key: string, value: string | undefined
  * Returns the jump hosts, nearest first, from `ProxyJump` or from a `ProxyCommand` such as `ssh -W %h:%p
  * ada@gate`. `port` is the device's port, if the command hard-codes one.
  *
- * @param user replaces `%r`
- * @throws InvalidInventory if the proxy is another program. Ignoring it would make the device unreachable, or
- *   reach the wrong one
+ * @param user the value for the token `%r`
+ * @throws InvalidInventory if the `ProxyCommand` has any other form. Without the proxy, the connection would
+ *   fail or reach the wrong device
  */
 export function findJumpHosts(
   options: SshOptions,

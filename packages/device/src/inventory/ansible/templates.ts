@@ -111,7 +111,8 @@ function concatenate(values: readonly unknown[]): Literal | Unevaluated {
   let [text, isSecret] = ['', false]
   for (const value of values) {
     if (value instanceof Unevaluated) return value
-    // Python would format lists, booleans and floats differently
+    // Only strings and integers are joined, because Ansible formats lists, booleans and floats differently
+    // than JavaScript
     if (!(value instanceof Literal || typeof value === 'string' || Number.isInteger(value)))
       return UNEVALUATED_TEMPLATE
     text += value instanceof Literal ? value.text : value

@@ -1,6 +1,7 @@
 /**
- * The SSH_ASKPASS script. It writes the question to the private folder, and reads the answer from a named
- * pipe, so a secret never appears in a file, arguments or the environment.
+ * The SSH_ASKPASS script. It writes ssh's question to a file in this process's private folder (see
+ * `reaper.ts`), and reads the answer from a named pipe. A secret therefore never appears in a file, in
+ * arguments or in the environment.
  */
 export const ASKPASS_SCRIPT = `#!/bin/sh
 umask 077

@@ -90,7 +90,8 @@ export class SshProcess implements Channel {
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
     const { jump, about } = this.#options
     const cancelled = () => new Cancelled('The signal was aborted before the login', about)
-    // Connect the jump host before taking a login slot, because it needs a slot itself and could deadlock
+    // Connect the jump host before taking a login slot. Its own login needs a slot too, so the opposite order
+    // could deadlock
     this.#jumpConnection = (await jump?.enter(signal)) ?? null
     try {
       await loginSlots.run(() => this.#start(listener, signal), signal, cancelled)
@@ -210,8 +211,8 @@ export class SshProcess implements Channel {
   }
 
   /**
-   * Kills the whole process group. Otherwise a jump host's ssh would treat an unanswered question as an empty
-   * password.
+   * Kills the whole process group, which includes any ssh that was started for a jump host. If that ssh
+   * survived, it would treat its unanswered question as an empty password.
    */
   #kill(): void {
     const pid = this.#child?.pid

@@ -34,7 +34,8 @@ export function createOpenSsh(target: OpenSshTarget, socket?: string): SshProces
   const ask = async (question: string): Promise<string> => {
     ssh.progress()
     try {
-      // A jump host from ssh's own configuration asks its questions before this host has responded
+      // Until this host has responded, a question comes from a jump host that the user's ssh configuration
+      // names
       return await answer(question, hasResponded(ssh.log))
     } catch (error) {
       const failure = error instanceof DeviceError ? error : new DeviceError(String(error))

@@ -31,8 +31,8 @@ export interface AlgorithmChoice {
 export type AlgorithmChoices = Readonly<Record<Kind, AlgorithmChoice>>
 
 /**
- * Derives the changes by comparing `ssh -G` with ssh's defaults, because the ssh2 package has different
- * defaults.
+ * Returns how the user's ssh configuration changes each list of algorithms, by comparing `ssh -G` with ssh's
+ * defaults. Only the changes are applied to the ssh2 package, because it has its own defaults.
  */
 export function chooseAlgorithms(
   values: SshValues,
@@ -57,7 +57,10 @@ export function listKeyAlgorithms({ added, only }: AlgorithmChoice): string[] {
   )
 }
 
-/** Converts a choice to ssh2's format. It uses patterns, because ssh2 rejects unsupported names. */
+/**
+ * Converts a choice to ssh2's format. Names are given as patterns, because ssh2 throws for a plain name that
+ * it does not support.
+ */
 export function toSsh2List({ added, only }: AlgorithmChoice): Record<string, RegExp[]> {
   const patterns = (only ?? added).map((name) => new RegExp(`^${name.replaceAll('.', '\\.')}$`))
   return only === null ? { append: patterns } : { remove: [/./], append: patterns }

@@ -31,8 +31,8 @@ export class HostKeyCheck {
   }
 
   /**
-   * Returns the key algorithms to request. Known types are listed first, because another type would look like
-   * a changed key.
+   * Returns the host key algorithms to request. The key types that known_hosts has for this host are listed
+   * first, because a key of another type would look like a changed key.
    */
   async listAlgorithms(): Promise<string[]> {
     const { algorithms, knownHosts, globalKnownHosts } = this.#settings

@@ -52,7 +52,8 @@ function checkKeyForName(known: readonly KnownHost[], name: string, key: Buffer)
     own.some((each) => each.marker === marker && each.key.equals(key))
   if (hasEntry('@revoked')) return 'revoked'
   if (hasEntry(null)) return 'known'
-  // A key of another type also counts as changed, because clients request the types that they know
+  // A key of another type also counts as changed. The client requests the known types first, so the host
+  // would have presented such a key if it still had one
   if (own.some(({ marker }) => marker === null)) return 'changed'
   return own.some(({ marker }) => marker === '@cert-authority') ? 'certified' : 'new'
 }

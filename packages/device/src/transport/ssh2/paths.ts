@@ -6,9 +6,10 @@ import type { ResolvedConfig } from '../ssh-resolve.ts'
 const SPACE_BEFORE_ABSOLUTE_PATH = / (?=[/~\\]|[A-Za-z]:[/\\]|__PROGRAMDATA__)/
 
 /**
- * Returns the files of an option that takes several. `ssh -G` joins them with spaces, which paths may also
- * contain, so they are split according to the configuration line that produced them. Without such a line they
- * are ssh's defaults, which are absolute paths.
+ * Returns the files of an option that takes several. `ssh -G` joins them with spaces, which is ambiguous
+ * because paths may contain spaces too. So this function finds the configuration line that set the option,
+ * and uses its quoting. If there is no such line, the files are ssh's defaults, and the text is split before
+ * each absolute path.
  *
  * @param own the configuration that ssh was given
  */

@@ -155,7 +155,7 @@ async function fetchParameters(
   texts: readonly string[],
   named: boolean,
 ): Promise<Parameter[]> {
-  // Any named argument could be an array with one item
+  // A named argument always needs its type: a single value could stand for an array with one item
   if (!(named ? texts.length > 0 : texts.some(isAmbiguous))) return []
   const about = await introspect(proxy).catch(() => null)
   const found = about && Object.hasOwn(about.methods, method) ? about.methods[method] : undefined

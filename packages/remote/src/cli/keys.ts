@@ -28,8 +28,8 @@ function parseMeta(text: string): [string, string] {
 }
 
 /**
- * With `allowExposed`, the certificate is loaded here, because daemons and contexts refuse the path of an
- * exposed key.
+ * Loads the certificate if `allowExposed` is set. Given only its path, a daemon or context would refuse a
+ * secret key that all users can read.
  */
 export async function withCertificate(settings: Settings): Promise<Settings> {
   const { certificate, allowExposed } = settings

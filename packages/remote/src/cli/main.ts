@@ -7,7 +7,10 @@ import { execute } from './execute.ts'
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** These commands run until a signal arrives, so they exit normally instead of re-raising it. */
 const SERVER_COMMANDS = ['ns', 'run', 'echo', 'http', 'pyro']
-/** A gateway connects to all instances, and each connection with CURVE takes three sockets. */
+/**
+ * The socket limit for the HTTP gateway. It connects to all instances, and each connection with CURVE takes
+ * three sockets.
+ */
 const MAX_GATEWAY_SOCKETS = 65_536
 const ended = new AbortController()
 let caught: NodeJS.Signals | null = null

@@ -1,6 +1,6 @@
 // Kubernetes sets environment variables for every Service in a namespace. For a Service named czmq-remote or
-// czmq-remote-http, these have the prefix of settings, and CZMQ_REMOTE_HTTP_PORT even is one. So their values
-// are checked too.
+// czmq-remote-http, they begin with CZMQ_REMOTE_, as our settings do. CZMQ_REMOTE_HTTP_PORT is even the name
+// of a setting. So Kubernetes' variables are recognised by their values as well as their names.
 import { isIP } from 'node:net'
 
 const isAddress = (value: string): boolean => isIP(value) !== 0

@@ -4,7 +4,10 @@ import type { Channel } from './channel.ts'
 
 /** The time without a reply after which the next address is tried, too. */
 const HEAD_START_MS = 250
-/** How long to wait for a reply. It is short, because the lookup of all other instances waits for it. */
+/**
+ * How long to wait for the reply to a ping. It is short, because one silent instance delays the lookup of all
+ * instances.
+ */
 const PING_TIMEOUT_MS = 1000
 
 /**

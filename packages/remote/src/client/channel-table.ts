@@ -9,7 +9,10 @@ import { Channel } from './channel.ts'
 import type { ChannelOptions } from './channel-options.ts'
 import type { ContextOptions } from './context-options.ts'
 
-/** The number of channels at which idle ones are removed. Peers can name any number of addresses. */
+/**
+ * The number of channels at which idle ones are removed. Without a limit, peers could fill the table by
+ * sending ever new addresses.
+ */
 const MAX_IDLE_CHANNELS = 1000
 
 /** The parts of a context that a {@link ChannelTable} uses. */
@@ -79,7 +82,8 @@ export class ChannelTable {
   #create(endpoint: string, key: string | undefined): Channel {
     const { context, heartbeat, spin, handshake, lost, connectTimeout = 5000 } = this.#options
     const { patience = 1000, linger = 30_000, reach = 'process' } = this.#options
-    // This also applies to the addresses from a nameserver that a peer has named
+    // A peer may have named the nameserver that returned this address, so the address needs the same check as
+    // one from the peer itself
     if (!canReach(reach, endpoint)) throw createOutOfReachError(endpoint)
     const id = channelId(endpoint, key)
     const channel = new Channel({

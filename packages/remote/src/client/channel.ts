@@ -17,7 +17,7 @@ export interface ChannelEvents {
   onLost?: (() => void) | undefined
 }
 
-/** The properties of an interface that a daemon reports in its welcome. */
+/** The properties of an interface that a daemon reports in its welcome, which is its reply to HELLO. */
 export interface InterfaceMeta {
   idempotent: ReadonlySet<string>
   session: boolean
@@ -40,7 +40,10 @@ export class Channel {
   /** Sessions with daemons that are shutting down. */
   readonly #retiredSessions = new Set<ClientSession>()
   readonly #meta = new Map<string, InterfaceMeta>()
-  /** The boot ids of the daemons that nameservers have reported at this address. */
+  /**
+   * The boot ids of the daemons that nameservers have reported at this address. A daemon gets a new boot id
+   * each time it starts.
+   */
   readonly #reportedBoots = new Set<string>()
   #isFailing = false
   #isClosed = false
@@ -122,8 +125,9 @@ export class Channel {
 
   #createSession(): ClientSession {
     const session: ClientSession = new ClientSession(this.#options, {
-      // Calls skip the wait for the welcome only on a first connection to a fixed address without CURVE. A
-      // daemon with CURVE cannot stop listening while it shuts down
+      // Calls must wait for the welcome whenever the daemon may be shutting down. With CURVE that is always
+      // possible, because such a daemon keeps listening while it shuts down. So calls are sent early only on
+      // a first connection to a fixed address without CURVE
       mustAwaitWelcome: () =>
         this.#isFailing ||
         this.session > 0 ||
@@ -184,7 +188,8 @@ export class Channel {
 
   /** Makes the outbox wait until the one-way calls that were sent have arrived. */
   confirmCasts(): void {
-    // A daemon that drains reads everything before it ends the session
+    // Sessions with daemons that are shutting down need no confirmation: such a daemon reads all messages
+    // before it ends the session
     const { link, isUsable } = this.#currentSession ?? {}
     if (!link?.hasUnconfirmedCasts) return
     const reply = isUsable

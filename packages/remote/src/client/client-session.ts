@@ -20,8 +20,9 @@ import { ConnectionWait } from './connection-wait.ts'
 /** The callbacks from a {@link ClientSession} to its channel. */
 export interface SessionOwner {
   /**
-   * Whether calls must wait for the daemon's welcome. They must if the daemon may be shutting down, because
-   * the client could not find out whether a call was executed.
+   * Whether calls must wait for the daemon's welcome, which is its reply to HELLO. They must wait if the
+   * daemon may be shutting down: if it closed the connection, the client could not find out whether an early
+   * call was executed.
    */
   mustAwaitWelcome(): boolean
   /** Whether an earlier daemon at this address is still finishing calls. */
@@ -92,7 +93,8 @@ export class ClientSession {
   get link(): Link {
     if (this.#link) return this.#link
     this.#link = createClientLink(this.#options, (frames) => this.#isUsable && this.#connector.send(frames))
-    // If the function were assigned directly, it would keep the session alive until a full garbage collection
+    // The variable is needed. V8 allocates a function literal that is assigned directly to a property in its
+    // old generation, where it would keep the session alive until a full garbage collection
     const reason = (): Error | undefined => this.#connector.reason
     this.#link.pendingCalls.reason = reason
     return this.#link
@@ -241,7 +243,8 @@ export class ClientSession {
     try {
       this.#dispatch(unpack(splitAddress(frames)?.body ?? []))
     } catch {
-      // Ignore malformed messages. No correct daemon sends them, and a reply cannot be replied to
+      // Ignore malformed messages. No correct daemon sends them, and the protocol has no way to report an
+      // invalid reply
     }
   }
 
@@ -274,8 +277,8 @@ export class ClientSession {
       return
     }
     if (handshake && resumed === true && !isKnown) {
-      // Only the welcome to a new session carries the handshake's reply, and we have not seen it. So begin a
-      // new session
+      // The daemon has resumed a session whose first welcome never arrived here. Only that welcome carries
+      // the reply to the handshake, so begin a new session to get one
       this.#id = newSessionId()
       this.#handleConnectionLoss()
       return
@@ -321,7 +324,7 @@ export class ClientSession {
 
   #refuse(unsent: RemoteError, sent?: RemoteError): void {
     this.#refusal = unsent
-    // One-way calls do not wait for the welcome
+    // One-way calls may have been sent before the refusal arrived. Report them as lost
     if (this.link.hasUnconfirmedCasts) void this.#options.outbox.addCast(Promise.reject(unsent))
     this.#owner.onFailing()
     this.end(unsent, sent)

@@ -18,8 +18,8 @@ export class ClientToken {
 
   /**
    * Returns the token for a call. Nameservers and authenticators need none. During an incoming call, a client
-   * that delegates never uses its own token, even if the caller has none. Otherwise any caller could act as
-   * the service.
+   * with the option `delegate` forwards the caller's token. It does not fall back to its own token, because a
+   * caller without a token could then act as the service.
    */
   tokenFor(target: CallTarget): string | undefined {
     const outer = this.#isDelegating ? currentOrNone() : undefined

@@ -22,7 +22,8 @@ interface WaitOptions {
 /** Limits how long calls wait for a usable connection. Each call has its own `connectTimeout`. */
 export class ConnectionWait {
   /**
-   * Whether a daemon has accepted the connection. It may be busy, so only the timeouts of the calls apply.
+   * Whether a daemon has accepted the connection. The daemon may just be busy, so `connectTimeout` no longer
+   * applies, and each call waits until its own timeout.
    */
   isAccepted = false
   readonly #options: WaitOptions

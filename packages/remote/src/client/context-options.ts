@@ -76,8 +76,8 @@ export interface ContextOptions {
    */
   context?: SocketContext
   /**
-   * The location of the peers that supply the addresses. The context connects only to addresses that they
-   * could reach. @internal
+   * Set if the context connects to addresses that peers have sent: the location of those peers. The context
+   * refuses addresses that the peers could not reach themselves. @internal
    */
   reach?: NetworkScope
   /**

@@ -38,8 +38,9 @@ export interface InstanceGroupOptions {
  * The instances of an interface, as a nameserver last reported them. An instance that does not respond gets
  * no calls while others respond, until a nameserver reports a new daemon at its address.
  *
- * If no other instance is known, the nameserver is asked before the call. That is necessary because a service
- * that shut down gracefully is not reconnected, and one that crashed stays listed until its lease ends.
+ * If all known instances are failing, a call first asks the nameserver for new ones. Waiting for the known
+ * ones is not enough: the client does not reconnect to a service that has shut down gracefully, and a crashed
+ * service stays listed until its lease ends.
  */
 export class InstanceGroup implements Instances {
   readonly hooks: readonly ClientHook[]
@@ -137,9 +138,10 @@ export class InstanceGroup implements Instances {
 
   /**
    * Resolves to the instances that calls go to: a single one if the interface has sessions, otherwise the
-   * whole group. The first instance that responds reports whether it has sessions. Rejects if none responds.
+   * whole group. The first instance that responds reports whether the interface has sessions. Rejects if none
+   * responds.
    *
-   * @param patience - How many milliseconds the last instance may take.
+   * @param patience - How many milliseconds to wait for an instance if there is no other one to try.
    */
   async instancesFor(name: string, patience: number): Promise<Instances> {
     const tried = new Set<Channel>()
@@ -198,7 +200,10 @@ class SessionInstance implements Instances {
     return this.#channel.isFailing ? this.#pickReplacement() : this.#channel
   }
 
-  /** Chooses another instance if the current one has shut down or moved, because our session is lost then. */
+  /**
+   * Chooses another instance if the current one has shut down or is no longer listed. Only then is our
+   * session certain to be lost.
+   */
   async #pickReplacement(): Promise<Channel> {
     const before = this.#channel
     const isStillListed = await this.#group.isListed(before)

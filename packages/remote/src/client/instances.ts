@@ -39,8 +39,8 @@ export interface Instances {
   /** Whether the caller has other services to call, and so does not wait for a daemon's successor. */
   readonly hasFallback?: boolean
   /**
-   * Whether a call that waits for this channel can use another one. If not, it starts a lookup, so the result
-   * may change.
+   * Whether a call that waits for this channel can use another one. If it cannot, the instances are looked up
+   * again in the background, so a later check may return true.
    */
   canRedirect?(channel: Channel): boolean
   /** Whether the interface has sessions, if that is known before there is a connection. */

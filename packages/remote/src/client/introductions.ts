@@ -13,15 +13,15 @@ interface Client {
 const MAX_URI_LENGTH = 4096
 
 /**
- * The connect timeout for introduced services. It is shorter than a caller's default timeout of 5000 ms, so
- * that the caller learns that the service is not available.
+ * The connect timeout for services whose proxies a peer has sent. It is shorter than the default call timeout
+ * of 5000 ms, so that the peer's call fails with `ServiceNotAvailable` before it times out.
  */
 export const INTRODUCTION_CONNECT_TIMEOUT_MS = 2000
 
 /**
- * Connects to services that peers have introduced by passing their proxies. The URIs are from peers, so
- * separate clients use them. These clients have no token that a foreign service could get, and connect only
- * to addresses that the peer could reach itself.
+ * Connects to services that peers have introduced by passing their proxies. The URIs are untrusted, so
+ * separate clients connect to them. These clients have no token, so none can leak to such a service. They
+ * connect only to addresses that the peer could reach itself.
  */
 export class Introductions {
   readonly #createClient: (scope: NetworkScope) => Client

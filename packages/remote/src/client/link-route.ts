@@ -101,8 +101,8 @@ export class LinkRoute implements Route {
   }
 
   /**
-   * Calls a method of a pending result. If the daemon refuses the first call, it also refuses this one, which
-   * then follows the first call to its next attempt, with its streams.
+   * Calls a method on the pending result of an earlier call. If the daemon refuses the earlier call, it also
+   * refuses this one. This call is then sent again, with its streams, after the earlier call's next attempt.
    */
   #callOnResult(call: LinkCall): StartedCall {
     let started: StartedCall | undefined

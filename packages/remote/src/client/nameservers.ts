@@ -123,7 +123,8 @@ export class Nameservers {
       }
     }
     const targets = this.#addresses.filter((address) => !skipLost || !this.#isLost(address))
-    // A daemon may be started during a call, and must stay registered after that call
+    // Do not inherit the deadline and signal of an incoming call. A daemon may be started during such a call,
+    // and must stay registered after it
     return Promise.allSettled(outsideCalls(() => targets.map(each)))
   }
 

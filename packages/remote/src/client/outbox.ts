@@ -30,7 +30,7 @@ export class Outbox {
     const isLate = this.#isDrained
     this.add(delivery)
     delivery.catch((error: unknown) => {
-      // `drain` reports the calls that it has waited for
+      // `drain` warns of the calls that it waits for, so warn here only of the others
       if (isLate || this.#failures === null) warnOfLostCast(this, error)
     })
     return delivery

@@ -60,13 +60,14 @@ function getConversionMember(
 }
 
 /**
- * Names that other code probes on any value. A proxy must not look like a promise, or seem to have `toJSON`.
+ * The names that are never remote members. Other code probes them on any value, and must not take a proxy for
+ * a promise, or for an object with `toJSON`.
  */
 const NON_REMOTE_NAMES = new Set(['then', 'toJSON', 'constructor', ...LIFECYCLE_HOOKS])
 
 /**
- * Creates a proxy that makes its calls through a route. If `isStub` is true, the proxy is the stub of a
- * reference, and its owner receives it as the original object.
+ * Creates a proxy that makes its calls through a route. If `isStub` is true, the proxy stands for an object
+ * that a peer has passed by reference. When it is sent back, that peer receives the original object.
  */
 export function makeProxy(route: Route, options: CallOptions, isStub: boolean = false): object {
   const members = new Map<string, unknown>()
@@ -246,7 +247,7 @@ export async function assign<T, Name extends AttributeNames<T>>(
 
 /** Describes an interface, or an object by reference: its methods, arguments and attributes. */
 export function introspect(proxy: object): Promise<Introspection> {
-  // A function would treat the request as a call
+  // A remote function has no members, so the peer would run it instead of describing it
   if (typeof proxy === 'function') return Promise.reject(new TypeError('A function cannot be introspected'))
   const { route, options } = getBinding(proxy)
   return sendIntrospect(route, options)

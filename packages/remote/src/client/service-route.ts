@@ -61,7 +61,10 @@ function restartCastTimeout(request: CallRequest): CallRequest {
   return request.options.isCast ? { ...request, ...createRequest('', [], request.options) } : request
 }
 
-/** Makes later attempts use the first attempt's `annotated`, which is bound to the caller's async context. */
+/**
+ * Makes later attempts reuse the first attempt's `annotated` callback, which is bound to the caller's async
+ * context.
+ */
 function inheritAnnotated({ annotated }: LinkCall, attempt: FailedAttempt): FailedAttempt {
   const { request } = attempt
   return annotated
@@ -149,12 +152,13 @@ export class ServiceRoute implements Route {
   }
 
   /**
-   * Returns the function that retries a failed call. A socket or timer reports the failure, but the next
-   * attempt must inherit the first one's token, deadline, signal and trace.
+   * Returns the function that retries a failed call. The failure is reported from a socket or timer, outside
+   * the caller's context. The function restores that context, so that the next attempt inherits the same
+   * token, deadline, signal and trace as the first.
    *
-   * Do not inline this or `#createRedirectCheck`. V8 allocates a function literal that is assigned to a
-   * property in its old generation, where it keeps the call's arguments until a full collection. Batches then
-   * take a quarter longer.
+   * Do not inline this method or `#createRedirectCheck`. If a function literal is assigned directly to a
+   * property, V8 allocates it in the old generation. There it keeps the call's arguments alive until a full
+   * garbage collection, and batches take a quarter longer.
    */
   #createRetryHandler(call: LinkCall, attempt: FailedAttempt): (error: unknown) => Promise<unknown> {
     return (error) =>

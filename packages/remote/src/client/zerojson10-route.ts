@@ -85,7 +85,7 @@ export class ZeroJson10Route implements Route {
     const attachment = args.find((each) => types.isUint8Array(each))
     const values = args.filter((each) => each !== attachment)
     if (values.length === 0) return this.#enqueue(method, {}, attachment, options)
-    // Other calls may share this request, so it ignores the signal
+    // Other calls may share the request for the names, so this call's signal must not cancel it
     const asked = this.#fetchArgumentNames({ ...options, signal: undefined })
     const names = (await withTimeout(asked, timeLeft(options), options.signal))[method] ?? []
     if (values.length > names.length && !names.at(-1)?.rest)

@@ -15,8 +15,8 @@ export function bindToScope<Value, Result>(body: (value: Value) => Result): (val
 }
 
 /**
- * A context without stores. Node has no way to leave all stores, but none is set yet while a program loads
- * its modules.
+ * An async context without stores. Node has no API to leave all stores, so the context is captured while this
+ * module loads, before the program has set any.
  */
 const EMPTY_SCOPE = captureScope()
 

@@ -7,9 +7,9 @@ export interface Activity {
 }
 
 /**
- * The calls that await `close()` of the daemon that they run in. The daemon waits for these calls, so they
- * must not wait for each other, or for the calls that made them, which have the same correlation id. They
- * wait for all other activities.
+ * The calls that await `close()` of the daemon that they run in. The daemon waits for these calls in turn, so
+ * `close()` must resolve for them early to avoid a deadlock. It resolves when only the closing calls and
+ * their callers are still running. The callers are recognised by having the same correlation id.
  */
 export class ClosingCalls {
   readonly #ids: Set<string>
@@ -17,7 +17,7 @@ export class ClosingCalls {
   #wakeCallbacks: (() => void)[] = []
   #isGraceOver = false
 
-  /** @param ids - Receives the correlation ids of these calls. */
+  /** @param ids - The set to which the correlation ids of the closing calls are added. */
   constructor(activities: () => readonly Activity[], ids: Set<string>) {
     this.#ids = ids
     this.#activities = activities

@@ -10,8 +10,8 @@ const MAX_IDLE_SLOTS = 4096
 
 /**
  * A map for ids that mostly count up, such as call ids. With a `Map`, garbage collection would take a third
- * of the time of a call: when a `Map` is rehashed, its old table references the new one, so V8 keeps all
- * entries until it has marked the whole heap.
+ * of the time of a call. The reason is that the old table of a rehashed `Map` references the new one, so V8
+ * keeps removed entries alive until a full garbage collection.
  */
 export class NumberedTable<Item extends NumberedItem> {
   /** An item's slot is given by the low bits of its id. */

@@ -7,7 +7,10 @@ const SECRET_NAME =
 const SECRET_WORD = /(?<![a-z])(pin|t?otp|tan|sid|ssn|pat|card)(?![a-z])/i
 /** Environment variables that hold locations, although their names look secret. */
 const LOCATION_VARIABLE = /^(OLD)?PWD$|^SSH_AUTH_SOCK$|^(XDG|DBUS)_/
-/** Shorter secrets occur in too many strings by chance, so they must match a whole string. */
+/**
+ * The minimum length of a secret that is searched for inside other strings. Shorter secrets occur in too many
+ * strings by chance, so they must match a whole string.
+ */
 const MIN_SECRET_LENGTH = 4
 const MAX_DEPTH = 4
 /** The maximum number of values to inspect. More would take too long. */
@@ -41,8 +44,8 @@ export class Secrets {
   }
 
   /**
-   * Collects the secrets in a value; with `isSecret`, the whole value is secret. Compilers may keep each
-   * private field in a WeakMap, from which the entry for `self` is read.
+   * Collects the secrets in a value; with `isSecret`, the whole value is secret. Of a WeakMap, only the entry
+   * for `self` is read, because compilers may implement a private field as a WeakMap that is keyed by `this`.
    */
   add(value: unknown, self: unknown, isSecret: boolean = false, depth: number = 0): void {
     if (typeof value === 'string') this.#addText(value, isSecret)
@@ -144,8 +147,8 @@ export function hasSecret(text: string): boolean {
 }
 
 /**
- * Hides the user and password of each URL in a string. A password may contain any character, so it ends at
- * the last `@`.
+ * Hides the user and password of each URL in a string. A password may contain `@`, so everything up to the
+ * last `@` is hidden.
  */
 export function hideUrlCredentials(
   text: string,

@@ -6,8 +6,9 @@ export function mayBeIndex(key: unknown): boolean {
 }
 
 /**
- * Returns an empty object that stores indexes in a hash table. V8 allocates 12 KB for the key `'1000'` in an
- * ordinary object, but keeps a hash table once an object has had a very high index.
+ * Returns an empty object that stores integer keys in a hash table. In an ordinary object, V8 allocates an
+ * array of 12 KB for the key `'1000'`. Setting and deleting a very high index makes V8 use a hash table from
+ * then on.
  */
 export function createSparseObject(): Record<string, unknown> {
   const object: Record<string, unknown> = {}

@@ -19,8 +19,8 @@ export class Exposure {
   }
 
   /**
-   * Whether an instance has an exposed interface. The metrics interface counts only if the instance has no
-   * other interface.
+   * Whether an instance has an exposed interface. The metrics interface is considered only if the instance
+   * has no other interface.
    */
   hasInstance({ interfaces }: NameRecord): boolean {
     const own = interfaces.filter((each) => each !== METRICS)

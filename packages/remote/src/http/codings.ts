@@ -7,7 +7,7 @@ type Decode = (body: Buffer, options: { maxOutputLength: number }) => Promise<Bu
 
 const [inflateZlib, inflateHeaderless] = [promisify(inflate), promisify(inflateRaw)]
 /**
- * The first byte of a zlib header names the compression method. Some clients omit the header and send raw
+ * The mask and value that identify a zlib header by its first byte. Some clients omit the header and send raw
  * deflate data.
  */
 const [METHOD_MASK, METHOD_DEFLATE] = [0x0f, 8]
@@ -22,7 +22,10 @@ const DECODERS: Readonly<Record<string, Decode>> = {
   br: promisify(brotliDecompress),
 }
 const SUPPORTED_CODINGS = 'gzip, deflate, br'
-/** Each coding costs a pass over the body, and real clients use only one. */
+/**
+ * The maximum number of content codings of a body. Each costs a pass over the body, and real clients use only
+ * one.
+ */
 const MAX_CODINGS = 3
 
 /**

@@ -17,11 +17,11 @@ import { HttpFailure, serialiseFailure } from './failure.ts'
  *
  * A browser reconnects whenever an event stream ends, and sends the last event `id` that it received. The
  * final event of a complete stream has the id `end`. A request with that id gets status 204, which stops the
- * browser.
+ * browser from reconnecting.
  *
- * The final event of a broken stream has the id `broken`. Any status other than 200 would stop the browser,
- * so until the service is available again, a request with that id gets a stream that contains only the
- * failure.
+ * The final event of a stream that failed temporarily has the id `broken`. The browser should keep
+ * reconnecting then, but any status other than 200 would stop it. So while the service is unavailable, a
+ * request with that id gets status 200 and a stream that contains only the failure.
  */
 export interface StreamFormat {
   readonly type: string

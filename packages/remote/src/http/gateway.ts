@@ -122,8 +122,8 @@ export class HttpGateway {
     this.#server = createServer((request, response) => void this.#handle(request, response))
     allowHalfClosed(this.#server)
     this.#server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
-      // After a rejection, the client may or may not send its body, which could be mistaken for the next
-      // request
+      // Do not reuse the connection. If the request is rejected, the client may still send its body, which
+      // would be mistaken for the next request
       response.shouldKeepAlive = false
       void this.#handle(request, response)
     })

@@ -48,11 +48,13 @@ export class Guard {
    * @throws {@link HttpFailure} 400, 403, 421.
    */
   checkOrigin({ headers }: IncomingMessage, host: string | undefined): void {
-    // In DNS rebinding, Host is the attacker's domain. Only HTTP/1.0 may omit Host, and browsers do not use
-    // it
+    // Without a key, prevent DNS rebinding, in which Host is the attacker's domain. A request without Host is
+    // safe: only HTTP/1.0 may omit it, and browsers do not use HTTP/1.0
     if (!this.#key && host !== undefined) checkHost(host)
     const { origin, 'sec-fetch-site': site } = headers
-    // A reverse proxy may rewrite Host. Without a key, only Host protects against DNS rebinding to the proxy
+    // A reverse proxy may rewrite Host, so that it no longer matches Origin. Trust the browser's
+    // `same-origin` instead, but only with a key: a page that uses DNS rebinding to the proxy also sends
+    // `same-origin`
     if (this.#key && site === 'same-origin') return
     if (origin !== undefined ? !this.#allowsOrigin(origin, host) : this.#isCrossOrigin(site))
       throw new HttpFailure(

@@ -5,9 +5,9 @@ import type { Socket } from 'node:net'
 const CHECK_INTERVAL_MS = 1000
 
 /**
- * Supports clients that half-close the connection after sending their request, as `nc -N` does. They cannot
- * be distinguished from disconnected clients without writing, so the connection is closed after a second if
- * no output is pending.
+ * Supports clients that half-close the connection after sending their request, as `nc -N` does. Until the
+ * server writes, such a client looks the same as one that has disconnected. So the connection stays open for
+ * a second, and after that only while output is pending.
  */
 export function allowHalfClosed(server: Server): void {
   // This property of Node.js is undocumented. Without it, half-closed clients get no response

@@ -3,7 +3,7 @@ import { call } from '../client/proxy.ts'
 import { PROBE_TIMEOUT_MS } from './probe.ts'
 
 /**
- * Results are cached because `/health` needs no key, and its callers must not be able to overload the
+ * How long a result is cached. `/health` needs no key, so without a cache anyone could use it to overload the
  * nameservers.
  */
 const CACHE_MS = 500

@@ -11,8 +11,8 @@ export class Scraper {
   readonly #context: Context
   readonly #exposure: Exposure
   /**
-   * The instances of the last complete scrape. They bypass the handshake queue, so unresponsive ones cannot
-   * delay others.
+   * The instances of the last complete scrape. Their probes bypass the queue that paces CURVE handshakes.
+   * Otherwise, instances that have stopped responding would fill that queue and delay the others.
    */
   #scrapedIds: ReadonlySet<string> = new Set()
 

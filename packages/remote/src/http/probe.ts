@@ -24,7 +24,7 @@ export interface ProbeResult {
 /** An instance that does not reply within this time is considered down. */
 export const PROBE_TIMEOUT_MS = 2000
 const MAX_METHODS = 10_000
-/** The message with which daemons of early 0.1.0 builds reject a listener. */
+/** The message with which daemons of early 0.1.0 builds reject the `onFailures` argument of `read`. */
 const LISTENER_REJECTED_MESSAGE = `Method 'read' takes at most 0 arguments, got 1`
 
 /**
@@ -53,7 +53,10 @@ export class Prober {
   #onFailures: (() => void) | undefined
   #proxy: Remote<MetricsApi> | null = null
 
-  /** @param onFailures - The instance calls it when calls begin to fail, at most once after each probe. */
+  /**
+   * @param onFailures - A callback that the instance calls when its methods begin to fail, at most once after
+   *   each probe.
+   */
   constructor(context: Context, record: NameRecord, onFailures?: () => void) {
     this.#context = context
     this.#record = record

@@ -36,7 +36,11 @@ export function parseTarget({ url: text = '/', headers, headersDistinct }: Incom
   return { path, query: url.search.slice(1), host: isPath ? host : url.host }
 }
 
-/** @throws {@link HttpFailure} 400. Its message calls the input `what`. */
+/**
+ * Decodes percent-encoded UTF-8. `what` names the input in the error message.
+ *
+ * @throws {@link HttpFailure} 400.
+ */
 export function decodePercent(part: string, what: string): string {
   try {
     return decodeURIComponent(part)

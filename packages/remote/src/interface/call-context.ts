@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { randomUUID } from 'node:crypto'
-// Imported, because the getter of the global `performance` takes as long as reading the clock
+// `performance` is imported, because the getter of the global takes as long as reading the clock
 import { performance } from 'node:perf_hooks'
 import type { AsyncScope } from '../common/async-scope.ts'
 import { Cancelled, Timeout } from '../common/errors.ts'
@@ -131,8 +131,8 @@ export class CallContext {
   }
 
   /**
-   * Whether the call has ended. Timers and promises keep the context of the call that created them forever,
-   * so an ended call must not limit the calls that they make later. @internal
+   * Whether the call has ended. Timers and promises keep the context of the call that created them forever.
+   * Remote calls that they make after the end must not inherit this call's deadline and signal. @internal
    */
   get isOver(): boolean {
     return this.#isOver
@@ -213,8 +213,8 @@ export class CallContext {
    * that never end by themselves, because the shutdown waits for them.
    */
   get ending(): AbortSignal {
-    // Use a separate controller. If the shutdown aborted `signal`, a stream that obeys it would stop early
-    // and look complete
+    // The shutdown must not abort `signal` itself, so this needs its own controller. Otherwise a stream that
+    // stops on `signal` would end early, and look complete to its reader
     if (this.#endingController) return this.#endingController.signal
     this.#endingController = new AbortController()
     if (this.signal.aborted) this.#endingController.abort(this.signal.reason)
@@ -346,7 +346,7 @@ export function currentOrNone(): CallContext | undefined {
 /**
  * Runs a function outside the current call. Use it for shared work, such as filling a cache, and for
  * background jobs. Otherwise, that work would be cancelled when the caller that started it cancels or
- * disconnects. Work that continues after a call has ended is not limited by the call in any case.
+ * disconnects. It is not needed for work that starts after the call has ended.
  *
  * @returns What the function returns.
  */

@@ -2,8 +2,8 @@
  * Stores the options that decorators declare for classes and members. Each option has the value from the
  * nearest class in the inheritance chain, beginning with the class itself; `undefined` counts as not set.
  *
- * Members are identified by their class's metadata and their name, because an outer decorator may replace the
- * exposed function. If the compiler provides no metadata, they are identified by their functions.
+ * A member is identified by its class's metadata and its name. Its function is less reliable, because an
+ * outer decorator may replace it. The function is used only if the compiler provides no metadata.
  */
 import { isPlainPrototype } from '../common/realms.ts'
 import type { MethodSchema } from './schema.ts'
@@ -29,8 +29,8 @@ export interface MethodOptions {
    */
   attachments?: readonly [incoming: string | null, outgoing: string | null]
   /**
-   * Callers may set the attribute, if it has a setter. A standard decorator on the setter or accessor also
-   * allows that.
+   * Whether callers may set the attribute, if it has a setter. A standard (not experimental) decorator on the
+   * setter or accessor has the same effect.
    */
   settable?: boolean
   /** A description of the method, for {@link introspect}. */

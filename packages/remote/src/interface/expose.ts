@@ -176,8 +176,9 @@ export function getNamedMembers(Class: AnyClass, methods: NamedOptions): Members
 }
 
 /**
- * Throws for a name that a class does not have. For a plain object, whose `where` is empty, it only warns,
- * because all its functions are exposed anyway.
+ * Checks that an object has the named methods. `where` is the name of its class, or empty for a plain object.
+ * A missing method is an error for a class. For a plain object it only causes a warning, because all its
+ * functions are exposed anyway.
  */
 function checkMethodNames(where: string, object: object, names: readonly string[]): void {
   const known = names.length === 0 ? [] : listPropertyNames(object)
@@ -226,9 +227,9 @@ export function getProvidedMembers(object: object, methods: NamedOptions): Membe
 }
 
 /**
- * Makes a provided object be sent by reference, with these members. If several interfaces provide it, it
- * keeps only the members that they all share, because callers of one interface may not be allowed to call
- * another.
+ * Sets the members that a provided object exposes when it is sent by reference. If several interfaces provide
+ * the object, only the members that all of them have are exposed, because callers of one interface may not be
+ * allowed to call another.
  */
 export function exposeProvided(object: object, members: Members): void {
   const before = providedMembers.get(object) ?? members
@@ -294,7 +295,10 @@ export function membersOf(object: object): Members | null {
   return providedMembers.get(object) ?? getExposedMembers(object)
 }
 
-/** Like {@link membersOf}, but ignores the members that only interfaces provide. */
+/**
+ * Like {@link membersOf}, but ignores the members that are exposed only because an interface provides the
+ * object.
+ */
 export function getExposedMembers(object: object): Members | null {
   const own = exposedMembers.get(object)
   if (own) return own

@@ -40,7 +40,7 @@ export function retireInstance(instance: object): void {
   if (!known || known.count === 0) dispose(instance)
 }
 
-/** Ignores errors, because there is no caller to report them to. */
+/** Disposes of an instance. Errors are ignored, because there is no caller to report them to. */
 function dispose(instance: object): void {
   void disposeInstance(instance).catch(() => undefined)
 }

@@ -65,8 +65,8 @@ export async function describeMembers(name: string, members: Members): Promise<I
 }
 
 function describeMethod(method: Member): MethodDescription {
-  // ZeroJSON 1.0 clients derive the order from the two lists, so a schema can make only trailing arguments
-  // optional
+  // An argument whose schema accepts `undefined` is listed as optional only if no required argument follows
+  // it. ZeroJSON 1.0 clients assume that the required arguments come first
   const last = findOptionalArguments(method).findLastIndex((each) => each !== true)
   const args = (method.args ?? []).map((each, index) => (index > last ? { ...each, optional: true } : each))
   const rest = args.find((each) => each.rest)?.name

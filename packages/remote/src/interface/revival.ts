@@ -10,13 +10,16 @@ interface Issue {
   readonly errors?: unknown
 }
 
-/** A time without a zone is not converted, because its zone would be a guess. */
+/**
+ * Matches a date, or a date and time with a zone. A time without a zone is not converted, because its zone
+ * would be a guess.
+ */
 const ISO_DATE = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d))?$/
 const INTEGER = /^-?\d{1,4300}$/
 
 /**
- * Converts, in place, the values in `holder` that the issues refer to, relative to `path`. Returns whether
- * any were converted.
+ * Converts values in place to the Date or bigint that a schema's issues expect. Each value is found in
+ * `holder` by following `path`, and then the issue's own path. Returns whether any value was converted.
  */
 export function reviveValues(
   holder: object,

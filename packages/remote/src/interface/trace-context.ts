@@ -13,7 +13,7 @@ const SAMPLED_FLAG = 1
 /** The limits of a forwarded `tracestate`, in characters and in entries. */
 const MAX_STATE_LENGTH = 512
 const MAX_STATE_ENTRIES = 32
-/** Longer entries are removed first. */
+/** Entries of a `tracestate` that are longer than this are removed first when it must be shortened. */
 const LONG_ENTRY_LENGTH = 128
 /** A longer `tracestate` is ignored. Node.js does not accept such a header either. */
 const MAX_HEADER_LENGTH = 16 * 1024

@@ -25,7 +25,10 @@ export function checkNames(name: string, value: unknown): string[] {
 }
 
 const MAX_DATA_LENGTH = 16 * 1024
-/** Replies nest the data in lists of records, so deeper data would exceed the protocol's depth limit. */
+/**
+ * The maximum nesting depth of `data`. Replies nest it further, in lists of records, and must stay within the
+ * protocol's depth limit.
+ */
 const MAX_DATA_DEPTH = 32
 
 /** @throws {@link BadRequest} if the value is not a JSON object, or is too large. */

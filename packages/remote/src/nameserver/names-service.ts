@@ -146,8 +146,8 @@ export class NamesService implements AsyncNameserverApi {
 
   /**
    * Returns the matching records, without the services and interfaces that the rules hide from the caller.
-   * Rules are evaluated only for matching records, which must then match again without their hidden
-   * interfaces.
+   * The rules are evaluated only for records that match. These are tested again afterwards, because they may
+   * have matched only through a hidden interface.
    */
   #filterVisible(asker: RuleSubject, records: readonly NameRecord[], matches: RecordPredicate): NameRecord[] {
     const found = records.filter(matches)

@@ -5,9 +5,11 @@ import type { NameVersion } from '../services/nameserver-api.ts'
  * is older, and 0 if they are equal. The order is total, so replicas converge regardless of the order in
  * which records arrive.
  *
- * The nameserver sets the epoch, because otherwise one owner's clock could override the names of others. It
- * would seem fairer if the first owner won. But an owner's latest update must also win, and the two rules
- * together are not transitive.
+ * The epoch is the time at which an owner took the name. It is from the nameserver's clock, so that an owner
+ * with a fast clock cannot override the names of others.
+ *
+ * Of two owners, the later one wins. It would seem fairer if the first one won. But among the updates of one
+ * owner the latest must win, and these two rules together do not give a transitive order.
  */
 export function compareVersions(one: NameVersion, other: NameVersion): number {
   if (one.epoch !== other.epoch) return one.epoch - other.epoch

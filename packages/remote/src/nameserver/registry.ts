@@ -15,7 +15,8 @@ export type ReplicationEntry =
 export type RecordDraft = Omit<NameRecord, 'version'>
 
 /**
- * Marks a deleted name until its lease would have ended, because other nameservers may still have the record.
+ * The marker of a deleted name. It is kept until the record's lease would have ended, because other
+ * nameservers may still have the record and would replicate it back.
  */
 interface Tombstone {
   readonly version: NameVersion
@@ -26,7 +27,10 @@ interface Tombstone {
 const CHANGE_LOG_SIZE = 1000
 /** The number of updates kept for peer nameservers, including renewals. */
 const UPDATE_LOG_SIZE = 10_000
-/** Writes are retried, because a shared store can change between a read and a write. */
+/**
+ * The maximum number of attempts at a write. An attempt fails if another nameserver changes a shared store
+ * between the read and the write.
+ */
 const MAX_WRITE_ATTEMPTS = 20
 
 /** Manages a nameserver's records: their store, versions, indexes and recent changes. */

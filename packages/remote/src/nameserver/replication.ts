@@ -22,7 +22,7 @@ const [MIN_RETRY_DELAY_MS, MAX_RETRY_DELAY_MS] = [100, 3000]
 /** How long a starting nameserver waits for its peers before it serves lookups. */
 const INITIAL_SYNC_TIMEOUT_MS = 2000
 const CONNECT_TIMEOUT_MS = 1000
-/** After a longer disconnection, all records are read again. */
+/** How long the session with a peer survives without a connection. After that, all records are read again. */
 const LINGER_MS = 2000
 
 /**

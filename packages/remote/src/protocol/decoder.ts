@@ -11,7 +11,7 @@ import {
   type References,
 } from './type-codecs.ts'
 
-/** Smaller attachments share memory with other messages, so they are copied. */
+/** Attachments below this size share memory with other messages, so they are copied. */
 const SMALL_FRAME_BYTES = 16_384
 
 /**
@@ -118,8 +118,8 @@ export class Decoder {
   }
 
   /**
-   * Takes an attachment, which can be used only once. It may be copied, so a short message could otherwise
-   * allocate unlimited memory by referring to it often.
+   * Takes an attachment, which can be used only once. Each use may copy it, so a short message that referred
+   * to it many times could otherwise allocate unlimited memory.
    */
   #takeFrame(index: unknown): Buffer {
     const at = Number(index)
@@ -216,7 +216,7 @@ const TAG_DECODERS: Record<string, (v: unknown) => unknown> = {
 
 type TypedArrayClass = new (buffer: ArrayBuffer) => unknown
 
-/** Copies a frame into a typed array, whose elements must be aligned. */
+/** Copies a frame into a typed array. The frame's own memory may not be aligned for the array's elements. */
 const copyInto = (Class: TypedArrayClass) => (frame: Buffer) => new Class(new Uint8Array(frame).buffer)
 
 /** Copies a small frame. It shares memory with other messages, and would keep all of that memory alive. */

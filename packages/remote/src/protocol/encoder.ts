@@ -87,7 +87,8 @@ export class Encoder {
       const before = source[key]
       if (isForbidden(key, before)) throw new TypeError(`A key ${describeForbidden(key)} cannot be sent`)
       const json = this.encode(before, depth)
-      // Index keys are enumerated first, so it is enough to check the first key
+      // If the object has integer keys, copy it into a sparse object to save memory. Such keys are enumerated
+      // first, so it is enough to check the first key
       if (result === null && json !== before)
         result = mayBeIndex(keys[0]) ? Object.assign(createSparseObject(), source) : { ...source }
       if (result) result[key] = json

@@ -79,8 +79,8 @@ export function isRefusal(error: unknown): boolean {
 }
 
 /**
- * Marks an error as raised by a nested call, so that the outer caller does not conclude that its own call was
- * not executed.
+ * Marks an error as raised by a nested call, which is a remote call that a method makes. The method's own
+ * caller then does not conclude from the error that its call was not executed.
  */
 export function markAsNested<Failure extends RemoteError>(error: Failure): Failure {
   receivedErrors.add(error)
@@ -238,9 +238,9 @@ export function errorFromJson(
 }
 
 /**
- * Creates the error with which a call rejects. If the error's class is registered at both ends, it returns an
- * instance of that class, whose default cause is the result of {@link errorFromJson}. Otherwise it returns
- * the result of {@link errorFromJson}.
+ * Creates the error with which a call rejects. This is normally the generic error from {@link errorFromJson}.
+ * If the thrown error's class is registered at both ends, it is an instance of that class instead. The
+ * generic error then becomes its `cause`, unless it has one.
  */
 export function decodeCallError(json: { own?: unknown }, decode: (data: unknown) => unknown): Error {
   const created = errorFromJson(json, decode)
@@ -272,10 +272,13 @@ function appendRemoteStack(error: RemoteError): RemoteError {
 }
 
 /**
- * Rejects with an error whose stack shows where the call was made. Capturing a stack for each call would take
- * microseconds, so it is captured only on failure. The caller's promise is resolved with this one, which
- * rejects two microtasks later. By then, V8 knows which functions await it. Errors that are not from remote
- * calls keep their stacks.
+ * Rejects with an error whose stack shows where the call was made. Errors that are not from remote calls keep
+ * their stacks.
+ *
+ * Capturing a stack for every call would take microseconds, so it is captured only on failure, from V8's
+ * async stack trace. The returned promise must be used to resolve the caller's promise. This function first
+ * waits two microtasks, until the two promises are linked. V8 can then find the functions that await the
+ * call.
  */
 export async function rejectWithCallerStack(error: unknown): Promise<never> {
   if (!(error instanceof RemoteError || receivedErrors.has(error as Error))) throw error

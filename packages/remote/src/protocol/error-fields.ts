@@ -121,7 +121,8 @@ function sanitizeString(text: string): string {
 /** Copies fields onto an error, except those whose names it already has. */
 export function assignFields(error: Error, fields: Fields, enumerable: boolean): void {
   for (const [name, value] of Object.entries(fields)) {
-    // Code that inspects the error would call a function such as `then` or `toJSON`
+    // Skip functions. A field such as `then` or `toJSON` would be called by code that merely inspects the
+    // error
     if (name in error || typeof value === 'function') continue
     Object.defineProperty(error, name, { value, enumerable, configurable: true, writable: true })
   }

@@ -65,9 +65,9 @@ export function pack(command: Command, header: object, attachments: readonly Uin
 }
 
 /**
- * Like {@link pack}, for a header that is already a JSON string. The headers of calls and responses are
- * written field by field, and their commands are recognised by their bytes ({@link parseCommand}). Together,
- * that saves a fifth of the time of a call.
+ * Like {@link pack}, for a header that is already a JSON string. Calls and replies build that string field by
+ * field, without `JSON.stringify`. Together with {@link parseCommand}, this saves a fifth of the time of a
+ * call.
  */
 export function packText(command: Command, header: string, attachments: readonly Uint8Array[]): Frame[] {
   return attachments.length === 0 ? ['', command, header] : ['', command, header, ...attachments]
@@ -135,8 +135,8 @@ export function unpack(body: Buffer[]): Packet {
   const attachments = body.length > 2 ? body.slice(2) : []
   if (attachments.length > MAX_ATTACHMENTS)
     throw new TooLarge(`More than ${MAX_ATTACHMENTS} attachments in one message`)
-  // Skip the fast parser for HELLO. HELLO is too rare for V8 to optimise the parser, and its session id would
-  // evict a cached string
+  // Parse HELLO with `JSON.parse` instead of `readSmallJson`. That parser is fast only after V8 has optimised
+  // it, and HELLO is too rare for that. The session id would also evict a name from its string cache
   return {
     command,
     header: parseHeader(body[1], command === 'HELLO' ? 0 : MAX_SMALL_JSON_BYTES),
@@ -188,8 +188,8 @@ export function parseJson(
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /**
- * Decodes UTF-8 strictly. The strict decoder takes three times as long, so it runs only if there is a
- * replacement character.
+ * Decodes UTF-8, and throws if it is invalid. The strict decoder takes three times as long as `toString`, so
+ * it runs only if `toString` has produced a replacement character.
  */
 function decodeUtf8(json: Buffer): string {
   const text = json.toString()

@@ -30,7 +30,7 @@ export class Sealed<T> {
     return this.#open(framesOf(this)) as T
   }
 
-  /** Clients that use plain JSON, over ZeroJSON 1.0 or HTTP, receive the decoded value. */
+  /** Returns the decoded value, for clients that use plain JSON over ZeroJSON 1.0 or HTTP. */
   toJSON(): T {
     return this.open()
   }

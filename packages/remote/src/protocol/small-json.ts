@@ -1,7 +1,7 @@
 /**
- * A parser for small JSON, which covers most headers of calls and replies. `JSON.parse` is faster for long
- * input. But for a call after a pause, it takes 4 µs, plus 1.5 µs to convert the bytes to a string; this
- * parser takes 1 µs. Tests compare its results with those of `JSON.parse`.
+ * A parser for small JSON, which covers most headers of calls and replies. When a call arrives after a pause,
+ * `JSON.parse` takes 4 µs for its header, plus 1.5 µs to convert the bytes to a string. This parser takes 1
+ * µs. For long input, `JSON.parse` is faster. Tests compare the results of both.
  */
 
 /** With more bytes than this, `JSON.parse` is faster. */

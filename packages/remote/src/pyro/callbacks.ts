@@ -34,7 +34,8 @@ interface CallbacksOptions extends PyroCallbackOptions {
 }
 
 /**
- * The limit is high because a client may pass callbacks to many Pyro daemons, each of which has 80 threads.
+ * The maximum number of connections to the listener. It is high because a client may pass callbacks to many
+ * Pyro daemons, each of which has 80 threads that may connect.
  */
 const MAX_CONNECTIONS = 10_000
 

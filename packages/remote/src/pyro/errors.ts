@@ -38,8 +38,8 @@ function findPrintedMessage(type: string, trace: readonly string[]): string | un
 }
 
 /**
- * Builds the message. Only the traceback has the file name of an `OSError`, and the text of an exception
- * without arguments, such as `HTTPError`.
+ * Builds the message of an error from an exception's arguments. It uses the traceback instead for an
+ * `OSError`, whose arguments lack the file name, and for an exception without arguments, such as `HTTPError`.
  */
 function buildMessage(type: string, args: readonly unknown[], trace: readonly string[]): string {
   const printed = findPrintedMessage(type, trace)
@@ -77,9 +77,10 @@ export function createRefusalError(reason: unknown, uri: string): RemoteError {
 }
 
 /**
- * Maps errors to Python classes. Python accepts only built-in classes and Pyro's own. After any
- * `CommunicationError`, it closes its connection and loses its session. Pyro's `TimeoutError` is such an
- * error, so `Timeout` maps to the built-in one.
+ * Maps errors to Python exception classes. Python accepts only built-in classes and Pyro's own.
+ *
+ * `Timeout` maps to the built-in `TimeoutError`. Pyro's own `TimeoutError` is a `CommunicationError`, after
+ * which Python would close its connection and lose its session.
  */
 const PYTHON_CLASSES: readonly (readonly [typeof RemoteError, string])[] = [
   [MethodNotFound, 'builtins.AttributeError'],
@@ -92,8 +93,8 @@ const PYTHON_CLASSES: readonly (readonly [typeof RemoteError, string])[] = [
   [ConnectionLost, 'Pyro5.errors.CommunicationError'],
 ]
 /**
- * Excludes `StopIteration` and `SystemExit`, with which a service could silently end its caller's loop or
- * program.
+ * Matches the error names that are sent as the built-in Python class of the same name. `StopIteration` and
+ * `SystemExit` are excluded, because they would silently end the caller's loop or program.
  */
 const BUILT_IN_ERROR =
   /^(?:Type|Value|Key|Index|Lookup|Attribute|NotImplemented|ZeroDivision|OS|Permission|FileNotFound|Timeout)Error$/

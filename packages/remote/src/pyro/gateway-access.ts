@@ -56,7 +56,8 @@ async function openInterfaceTarget(
   })
   const about = await introspect(proxy).catch(async (error: unknown) => {
     if (!(error instanceof AccessDenied)) throw error
-    // Rules may allow introspection only for the gateway. Calls still use the caller's token
+    // The service's rules may deny introspection to the caller, so try again with the gateway's own identity.
+    // Calls still use the caller's token
     return (await services.find(name).catch(() => Promise.reject(error))).about
   })
   return createProxyTarget(proxy, about, `interface ${name}`)

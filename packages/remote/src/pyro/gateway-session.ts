@@ -24,7 +24,10 @@ export interface SharedSessionState {
  * that the first one returned.
  */
 const LINGER_MS = 30_000
-/** The limit is needed because each lingering session holds connections to services. */
+/**
+ * The maximum number of sessions that are kept without a connection. Each of them holds connections to
+ * services.
+ */
 const MAX_LINGERING_SESSIONS = 1000
 /**
  * The maximum number of idle connections to callbacks. Each occupies one of a Pyro daemon's 80 threads, and a

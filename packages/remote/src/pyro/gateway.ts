@@ -179,7 +179,10 @@ function checkGatewayOptions({ context, host, port = 0, key, tls }: PyroGatewayO
     )
 }
 
-/** With `PYRO_SSL`, the daemons of Python's callbacks use TLS, too. Their certificates are always checked. */
+/**
+ * Returns the TLS options for calling Python's callbacks, whose daemons also use TLS if `PYRO_SSL` is set.
+ * `rejectUnauthorized` is not copied, so their certificates are always checked.
+ */
 function toClientTls({ key, cert, pfx, passphrase, ca, crl }: TlsOptions): ConnectionOptions {
   return { key, cert, pfx, passphrase, ca, crl }
 }

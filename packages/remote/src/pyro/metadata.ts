@@ -12,7 +12,10 @@ export const DEFAULT_HANDSHAKE = 'hello'
 const declareMethod = (name: string, oneway: boolean): Member =>
   createMethodMember(name, () => undefined, { oneway, args: [] })
 
-/** All attributes are marked as writable, because the peer decides whether they can be set. */
+/**
+ * Builds the members of a Pyro object. All attributes are marked as settable, because the peer decides
+ * whether they can be set.
+ */
 function buildMembers(methods: readonly Member[], attributes: readonly string[]): Members {
   const all = [...methods, ...attributes.map((each) => createAttributeMember(each, {}, true))]
   return new Map(all.map((each) => [each.name, each]))

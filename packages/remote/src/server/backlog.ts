@@ -1,28 +1,36 @@
-// Imported, because fake timers in a program's tests must not stop its daemon
+// The timer function is imported, because fake timers in a program's tests replace the global one and would
+// stop the daemon
 import { setImmediate } from 'node:timers'
 import { estimateSize, findCommand, type QueueDelay } from '../protocol/messages.ts'
 import type { IncomingMessage } from '../transport/server-socket.ts'
 import { Cancellations } from './cancellations.ts'
 import { ConnectionQueues } from './connection-queues.ts'
 
-/** The duration of work after which the sockets are read again, so that arrival times are known. */
+/**
+ * The maximum duration of a slice, which is a period of handling messages without reading. Reading between
+ * slices keeps the recorded arrival times accurate.
+ */
 const SLICE_MS = 10
 /**
- * The number of messages in the first slice. Slices are limited by count as well as by time, because a method
- * may do its work after an `await`, so its cost is known only after the slice.
+ * The maximum number of messages in the first slice. The limit for later slices follows from the measured
+ * time per message. A time limit alone is not enough: a method may do its work after an `await`, which is
+ * after the slice has ended.
  */
 const FIRST_SLICE_MESSAGES = 16
 /**
- * For messages that are handled immediately: the clock is read every `stride` messages, and after `slice`
- * milliseconds the rest is queued.
+ * The pacing of calls that are handled without queuing. The clock is read every `stride` messages. After
+ * `slice` milliseconds, the remaining messages are queued.
  */
 const CALL_PACING = { stride: 1, slice: SLICE_MS }
 /**
- * The pacing of messages other than calls. One-way calls have no deadline, and reading the clock or queuing
- * would slow down the fastest of them.
+ * The pacing of other messages, such as one-way calls. It is less strict, because they have no deadline, and
+ * reading the clock or queuing would slow down fast one-way calls.
  */
 const NON_CALL_PACING = { stride: 16, slice: 5 * SLICE_MS }
-/** How long calls wait while more messages are read, which may include their CANCEL. */
+/**
+ * The maximum time for which queued calls are delayed in order to read more messages, which may include a
+ * CANCEL for them.
+ */
 const MAX_LOOK_AHEAD_MS = 1000
 /** Beyond these limits, nothing more is read until some messages are handled. */
 const [MAX_QUEUED_MESSAGES, MAX_QUEUED_BYTES] = [32_768, 64 * 2 ** 20]
@@ -32,9 +40,11 @@ type MessageHandler = (message: IncomingMessage, delay: QueueDelay | undefined) 
 
 /**
  * The messages that a daemon has read, but not handled yet. While the daemon keeps up, it handles messages
- * immediately. Otherwise it alternates between reading everything that has arrived and a slice of work. So it
- * knows how long each call has waited, and which calls were cancelled. It does not read ahead for other
- * messages, such as one-way calls, because they have no deadline and no CANCEL.
+ * immediately. Otherwise it alternates between reading everything that has arrived and handling messages for
+ * a short time, called a slice.
+ *
+ * By reading ahead, it learns how long each call has waited, and which calls were cancelled. It reads ahead
+ * only if calls are waiting. Other messages, such as one-way calls, have no deadline and cannot be cancelled.
  */
 export class Backlog {
   readonly cancellations: Cancellations = new Cancellations()
@@ -82,8 +92,8 @@ export class Backlog {
   }
 
   /**
-   * Handles up to `count` queued messages, none of which is a call. The queues shrink if `count` exceeds the
-   * number of messages that were just read.
+   * Handles up to `count` queued messages, none of which is a call. `add` passes twice the number of new
+   * messages, so that the queues shrink.
    */
   #catchUp(count: number): void {
     for (let left = count; left > 0; left--) {
@@ -166,8 +176,8 @@ export class Backlog {
 }
 
 /**
- * Copies a message for the queue. If a transport's own objects survived here, V8 would allocate all later
- * ones in its old generation (pretenuring), and one-way calls would take 50% longer from then on.
+ * Copies a message for the queue. If the transport's own message objects stayed alive in the queue, V8 would
+ * allocate all later ones in its old generation (pretenuring). One-way calls would then take 50% longer.
  */
 function copyMessage({ frames, key }: IncomingMessage): IncomingMessage {
   return { frames: frames.slice(), key }

@@ -79,16 +79,16 @@ export function toAddressKey(address: readonly Buffer[]): string | number {
   if (!first || address.length !== 2)
     return address.map((each) => `${each.length}:${each.toString('latin1')}`).join()
   const key = toRoutingKey(first)
-  // Clients choose their own ids, so the prefix keeps an id from imitating the address of a client behind a
-  // proxy
+  // The address of a client behind a proxy has several frames, and its key (above) begins with a digit. A
+  // direct client chooses its own id, so without the `#` it could choose one that equals such a key
   return typeof key === 'number' ? key : `#${key}`
 }
 
 /**
- * The sessions of a daemon. It detects disconnected clients through the ROUTER option `mandatory`, with which
- * sending to them fails. So it sends a PING to each client that has been silent for a heartbeat interval,
- * unless the socket knows that the client is connected. This needs no metadata from libzmq, and also works
- * over inproc.
+ * The sessions of a daemon, and the detection of disconnected clients. With the ROUTER option `mandatory`,
+ * sending to a disconnected client fails. So a PING is sent to each client that has been silent for a
+ * heartbeat interval, unless the socket knows that the client is connected. This needs no metadata from
+ * libzmq, and also works over inproc.
  */
 export class SessionTable {
   readonly loads: ConnectionLoads = new ConnectionLoads()
@@ -112,8 +112,8 @@ export class SessionTable {
   }
 
   /**
-   * Returns the session at an address, if it has this key. Clients choose their ids, so another client may
-   * have taken the address.
+   * Returns the session at a return address, if it has this CURVE key. Clients choose their routing ids, so a
+   * client with another key may have taken over the address.
    */
   findByAddress(address: readonly Buffer[], key: string | null): Session | undefined {
     const session = this.#byAddress.get(toAddressKey(address))

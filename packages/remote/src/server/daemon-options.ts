@@ -44,8 +44,9 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
   maxInFlight?: number
   /**
    * The maximum number of bytes of replies and streams that a client may leave unread; -1 means no limit.
-   * Beyond it, the client's new calls wait until it has read, while running calls still reply. Callbacks to
-   * the client wait too, and are refused with `Busy` once the same amount is waiting again. Default: 64 MiB.
+   * Beyond it, the client's new calls wait until it has read more, while running calls still reply. Callbacks
+   * to the client are queued, up to the same number of bytes; further ones are refused with `Busy`. Default:
+   * 64 MiB.
    */
   maxUnread?: number
   /** How long a client can resume its session after its connection broke. Default: 30 000. */

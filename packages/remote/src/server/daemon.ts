@@ -308,7 +308,7 @@ export class Daemon {
   }
 
   async #closeFromCall({ correlationId }: CallContext, closing: Promise<void>): Promise<void> {
-    // A method that has not returned its promise yet does not count as running
+    // Let the calling method return its promise first. Until then, its call is not registered as running
     await Promise.resolve()
     const { closingCalls } = this.#router.shutdown
     await (closingCalls.isRunning(correlationId)

@@ -49,7 +49,7 @@ export class Greeter {
   readonly #admission: Admission | null
   readonly #shutdown: Shutdown
   readonly #send: GreeterParts['send']
-  /** The widest scope in which clients may be. */
+  /** The most distant location from which clients can reach the daemon's addresses. */
   readonly #scope: NetworkScope
 
   constructor(options: SessionOptions, { sessions, traffic, admission, shutdown, send }: GreeterParts) {

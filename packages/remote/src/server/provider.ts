@@ -39,7 +39,10 @@ export class Provider {
   /** The names of withdrawn interfaces. */
   readonly #withdrawn = new Set<string>()
   readonly #hooks: Hook[] = []
-  /** Cached until the interfaces change, because every connecting client receives it. */
+  /**
+   * The cached result of {@link meta}, which every connecting client receives. It is reset when the
+   * interfaces change.
+   */
   #meta: Record<string, InterfaceMeta> | null = null
 
   /** The names of all interfaces, except the built-in one that every daemon has. */
@@ -195,8 +198,8 @@ function getOrCreateInstance(
 ): object {
   const known = instances.get(name)
   if (known) return known
-  // The factory sees the first caller, but is not cancelled with that call, because other calls may need the
-  // instance
+  // The factory can read the first caller from `current()`. It gets its own call context, so that cancelling
+  // that call does not cancel an instance that other calls may need
   const created = runInCall(context.derived(), createInstance)
   const instance = isThenable(created) ? Promise.resolve<object>(created) : created
   instances.set(name, instance)

@@ -70,15 +70,16 @@ interface RegisteredDaemon {
 
 const CONNECT_TIMEOUT_MS = 5000
 /**
- * The maximum interval between heartbeats. The lease keeps a name, so heartbeats only have to detect a silent
- * nameserver. At one per second, they would be most of the work of an idle daemon and its nameserver.
+ * The maximum interval between heartbeats. They can be rare, because the lease keeps the name registered, and
+ * they only have to detect a silent nameserver. At one per second, they would be most of the work of an idle
+ * daemon and its nameserver.
  */
 const MAX_HEARTBEAT_INTERVAL_MS = 5000
 /** The delay before the first retry. It doubles after each failure, up to the renewal interval. */
 const FIRST_RETRY_MS = 100
 /**
- * The maximum retry delay while another service has the name. That service may be a predecessor, and clients
- * have to wait from the moment it exits.
+ * The maximum retry delay while another service has the name. It is short because that service may be this
+ * daemon's predecessor. Once the predecessor exits, clients have to wait until this daemon has registered.
  */
 const MAX_NAME_TAKEN_RETRY_MS = 500
 /** How long a daemon that shuts down waits for a registration in flight, and then for its removal. */

@@ -130,8 +130,10 @@ function matchesCaller({ keys, users, roles }: Rule, { key, user }: RuleSubject)
 /**
  * Returns a hook that checks the rules before each call of an interface, for a name such as
  * `com.foo.stock.price`. It runs after the authentication hook. As a hook, it also covers ZeroJSON 1.0,
- * batches and one-way calls. Arguments may be decoded earlier, but their size is limited. Objects by
- * reference are not checked, because they result from allowed calls.
+ * batches and one-way calls.
+ *
+ * The arguments of a denied call may already have been decoded, but their size is limited. Calls of objects
+ * by reference are not checked, because a caller can get such an object only from an allowed call.
  */
 export function createRulesHook(rules: Rules<'call'>): Hook {
   return ({ interface: name, method, context }, next) => {

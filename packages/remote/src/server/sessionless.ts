@@ -8,7 +8,10 @@ import { type IncomingMessage, MESSAGES_PER_READ, type ServerSocket } from '../t
  * calls in flight.
  */
 const MAX_BURST_MESSAGES = 20_000
-/** A connection counts as flooding only if it has also sent more than an eighth of the burst. */
+/**
+ * A connection counts as flooding only if it exceeds {@link MAX_BURST_MESSAGES}, and has also sent more than
+ * an eighth of all messages in the burst.
+ */
 const FLOOD_SHARE_DIVISOR = 8
 
 /**

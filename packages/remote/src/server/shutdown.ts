@@ -29,8 +29,8 @@ async function timesOut(promise: Promise<unknown>, time: number): Promise<boolea
 }
 
 /**
- * Resolves when a client has replied to a PING, or has stayed silent. The reply may be queued after large
- * one-way calls, so the timeout restarts while parts arrive.
+ * Resolves when a client has replied to a PING, or has stayed silent. The reply may be queued behind large
+ * one-way calls, which arrive in parts. So the timeout restarts as long as parts arrive.
  */
 async function waitForConfirmation({ link }: Session): Promise<void> {
   const reply = link.waitUntilRead()
@@ -40,9 +40,9 @@ async function waitForConfirmation({ link }: Session): Promise<void> {
 }
 
 /**
- * Drains a daemon, as GOAWAY does in HTTP/2. Each client is notified, and confirms by replying to a PING.
- * Only then is the socket closed. Otherwise a call still in transit would reset the connection, and its
- * caller could not know that it was not executed.
+ * Shuts a daemon down gracefully, as GOAWAY does in HTTP/2. Each client is notified, and confirms by replying
+ * to a PING. Only then is the socket closed. If it were closed earlier, a call in transit would reset the
+ * connection, and its caller could not know that the call was not executed.
  */
 export class Shutdown {
   readonly draining: DrainState = new DrainState()

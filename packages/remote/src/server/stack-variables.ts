@@ -36,10 +36,14 @@ interface PrivateField {
 class ExceptionWatcher {
   readonly #session: Session
   /**
-   * The script ids of Node and of this library. Frames below them on the stack do not belong to the service.
+   * The script ids of Node and of this library. The service's own frames end at the first frame from one of
+   * these scripts.
    */
   readonly #internalScripts = new Set<string>()
-  /** The id of a function through which the inspector passes us the objects for its ids. */
+  /**
+   * The inspector's id of a callback. The inspector reports objects only by id. Asking it to call this
+   * function with those ids yields the real objects.
+   */
   readonly #receiverId: string
   readonly #isDebugged: () => boolean
   readonly #discardTimer: NodeJS.Timeout
@@ -50,7 +54,8 @@ class ExceptionWatcher {
     this.#session = session
     this.#isDebugged = isDebugged
     this.#discardTimer = setInterval(() => this.#discardConsoleEntries(), DISCARD_CONSOLE_INTERVAL_MS).unref()
-    // In a program's bundle, the library's functions cannot be distinguished from others
+    // Find this library's directory. If a program has bundled the library, its functions cannot be
+    // distinguished from the program's, and only Node's scripts count as internal
     const own =
       /^(.*\/)(?:server\/stack-variables\.ts|(?<=\/dist\/)bundle\/[\w-]+\.js)$/.exec(
         String(import.meta.url),
@@ -227,8 +232,8 @@ let watcherUsers = 0
 
 /**
  * Starts to add the variables of the throwing functions to the stacks of errors. Resolves to a function that
- * stops it, once all callers have done so. Meanwhile, each error thrown in this thread takes a few
- * milliseconds, and other code is slower, too.
+ * undoes this call; the watching stops when all calls are undone. While it is active, each error thrown in
+ * this thread takes a few milliseconds, and other code is slower, too.
  *
  * @throws {@link ConfigurationError} (rejects with) if Node was built without its inspector.
  */

@@ -85,7 +85,7 @@ export class TokenAuthenticator implements AuthenticatorApi {
     return { name, roles: [...roles] }
   }
 
-  /** Revokes a token, and returns whether it was valid. */
+  /** Revokes a token, and returns whether it was known. */
   @method({ args: ['token'], idempotent: true })
   revoke(token: string): boolean {
     return this.#tokens.delete(hashToken(String(token)))

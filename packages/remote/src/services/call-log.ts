@@ -36,7 +36,7 @@ function writeOrWarn(write: (entry: CallLogEntry) => void, entry: CallLogEntry):
   }
 }
 
-/** The limit is needed because a chain of causes can be circular. */
+/** The maximum number of causes that are logged. A chain of causes can be circular. */
 const MAX_CAUSES = 8
 
 /** Joins the stacks of an error and its causes. Never throws. */

@@ -89,7 +89,7 @@ export class Echo {
     this.#note(String(text))
   }
 
-  /** Returns after a delay, or immediately if the caller cancels. */
+  /** Returns after a delay. Rejects immediately if the caller cancels. */
   @method({ args: ['milliseconds?'], idempotent: true, doc: 'Returns after a delay; can be cancelled.' })
   async slow(milliseconds: number = 1000): Promise<string> {
     await pause(milliseconds, current().signal)

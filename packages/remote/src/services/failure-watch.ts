@@ -20,8 +20,8 @@ interface PendingListener {
 /** A session that has passed a listener. It is disposed of when the session ends. */
 interface Reader extends Disposable {
   /**
-   * The latest listener; null after the session has ended. It is kept after being called, because releasing a
-   * remote function costs a message.
+   * The latest listener; null after the session has ended. It stays referenced after it was called, because
+   * releasing a remote function would send an extra message to the reader.
    */
   latest: PendingListener | null
 }

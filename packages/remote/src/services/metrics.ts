@@ -55,7 +55,7 @@ export interface WorkMetrics {
   failed(seconds: number, error: unknown): void
 }
 
-/** Work names beyond this limit share one entry for each interface. */
+/** The maximum number of names for {@link WorkMetrics}. Further names share one entry for each interface. */
 const MAX_WORK_NAMES = 100
 
 /** Collects the call metrics of a daemon. */

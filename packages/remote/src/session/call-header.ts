@@ -3,14 +3,15 @@ import { hasFrameLargerThan } from '../transport/fragments.ts'
 import { MIN_FRAME_BYTES } from '../transport/line-speed.ts'
 
 /**
- * Matches the `ttl` of a call's header. The first match is never part of a value or a name, because the field
- * precedes the values, and quotes in names are escaped.
+ * Matches the field `ttl` in a call's header, which is the number of milliseconds that the caller still
+ * waits. The first match is always that field: it precedes the arguments, and quotes in the names before it
+ * are escaped.
  */
 const TTL_FIELD = /,"ttl":\d+/
 
 /**
- * Returns a call's message with a new `ttl`. A message that may be sent in parts is unchanged, because its
- * timeout restarts with each part.
+ * Returns a call's message with a new `ttl`. A message that is large enough to be sent in parts is returned
+ * unchanged, because its timeout restarts with each part.
  */
 export function withTimeLeft(frames: Frame[], timeLeft: number): Frame[] {
   if (hasFrameLargerThan(frames, MIN_FRAME_BYTES)) return frames

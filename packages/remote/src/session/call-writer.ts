@@ -30,8 +30,8 @@ export class CallWriter {
   }
 
   /**
-   * Encodes a CALL, or a CAST if there is no id. Concatenating the header takes 0.5 µs; `JSON.stringify`
-   * would take 1 µs.
+   * Encodes a CALL, or a one-way CAST if there is no id. The header is built by concatenation, which takes
+   * 0.5 µs; `JSON.stringify` would take 1 µs.
    */
   encodeCall(call: LinkCall, id: number | undefined): Frame[] {
     const encoder = new Encoder(this.#options.table)
@@ -60,8 +60,8 @@ export class CallWriter {
       stop,
       oneway: call.oneway,
     }
-    // Copy the attachments of a one-way call. It may wait for a connection, and its caller does not learn
-    // when it was sent
+    // Copy the attachments of a one-way call. The call may wait for a connection, and its caller cannot know
+    // when it is safe to reuse the buffers
     const attachments = call.oneway ? encoder.frames.map((each) => Buffer.from(each)) : encoder.frames
     return pack('BATCH', { ...header, calls: encoded }, attachments)
   }
@@ -72,8 +72,9 @@ export class CallWriter {
   }
 
   /**
-   * Returns the id of the peer's running call that has passed the target of this callback. The reference
-   * alone is ambiguous, because several calls may have passed it.
+   * For a call of a callback, returns the id of the peer's call that is running here. The peer uses it to
+   * find the async context for the callback. The callback's reference is not enough, because several calls
+   * may have passed it.
    */
   #getEnclosingCallId({ target }: LinkCall): number | undefined {
     return 'object' in target ? currentOrNone()?.idIn(this.#options.store) : undefined

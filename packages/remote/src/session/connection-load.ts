@@ -2,8 +2,9 @@ import { estimateSize, type Frame } from '../protocol/messages.ts'
 import { type FlushMarker, toRoutingKey } from '../transport/server-socket.ts'
 
 /**
- * The work that one connection causes at a daemon. Limits apply per connection, because a peer can forge the
- * return addresses after its own routing id, but not that id.
+ * The work that one connection causes at a daemon. Limits apply per connection, and not per client: a peer
+ * can pose as a proxy for any number of clients by forging return addresses, but it cannot forge the
+ * connection's routing id.
  */
 export class ConnectionLoad {
   /** The number of sessions that use the connection. */
@@ -12,7 +13,10 @@ export class ConnectionLoad {
   running = 0
   /** The data sent to the connection outside of sessions. */
   readonly sessionless: SessionlessOutput = new SessionlessOutput()
-  /** The last burst in which the connection sent sessionless messages, and their number. */
+  /**
+   * The number of the last burst in which the connection sent messages outside a session, and how many it
+   * sent. A burst lasts until the daemon has read all messages that have arrived.
+   */
   #burst = { number: 0, messages: 0 }
 
   /**
@@ -24,22 +28,30 @@ export class ConnectionLoad {
   }
 }
 
-/** The number of bytes after which the next message gets a marker. */
+/** The number of sent bytes after which the next message gets a {@link FlushMarker}. */
 const MARKER_INTERVAL_BYTES = 64 * 1024
-/** A silent peer is remembered for one sweep per this many bytes that it has left unread. */
+/**
+ * A silent peer's count of unread bytes is kept for one sweep (the daemon's periodic cleanup) per this many
+ * bytes. So a peer that has left more unread is remembered for longer.
+ */
 const FORGOTTEN_BYTES_PER_SWEEP = 256
 /**
- * The number of sweeps after which a silent peer is forgotten in any case. In that time, it could also have
- * reconnected.
+ * The number of sweeps after which a silent peer is forgotten in any case. Remembering it for longer would
+ * not help, because it could reset its count by reconnecting.
  */
 const MAX_IDLE_SWEEPS = 600
-/** The delay before a marker is checked again. The socket has no event for a passed marker. */
+/**
+ * The interval at which a marker is polled. The socket has no event for the moment when it passes a marker.
+ */
 const MARKER_POLL_MS = 10
 
 /**
- * Tracks the data sent to a connection outside of sessions. Such a peer cannot be asked how much it has read,
- * but the socket knows how much it has handed to the system. About twice the limit can be queued, because the
- * count restarts when a {@link FlushMarker} is passed, and so omits the data sent after the marker.
+ * Tracks the unread data that was sent to a connection outside of sessions. Such a peer cannot be asked how
+ * much it has read. Instead, a {@link FlushMarker} shows when the socket has handed all earlier data to the
+ * operating system.
+ *
+ * The count restarts at zero when a marker is passed, although data sent after the marker may still be
+ * queued. So about twice the limit can be queued.
  */
 export class SessionlessOutput {
   #bytes = 0
@@ -52,7 +64,8 @@ export class SessionlessOutput {
 
   /**
    * Resolves when a call may start, because its caller has read enough. Calls start one at a time, because
-   * each reply may reach the limit again. Returns null if the waiting calls already exceed the limit.
+   * each reply may reach the limit again. Returns null if the total size of the waiting calls already exceeds
+   * the limit.
    */
   waitForTurn(size: number, limit: number): Promise<void> | null {
     if (!this.#isStartingCalls && !this.exceeds(limit)) {

@@ -32,7 +32,7 @@ interface LinkParts {
 
 /** Passes each incoming message of a session to the part of the link that handles it. */
 export class Dispatcher {
-  /** The sequence number of the peer's last DROP. */
+  /** The sequence number of the last DROP message, with which the peer releases references. */
   lastDrop = 0
   readonly #link: LinkParts
 
@@ -114,8 +114,8 @@ export class Dispatcher {
   }
 
   /**
-   * Handles a DROP. It may be repeated after a reconnection, and references are counted, so duplicates are
-   * ignored.
+   * Handles a DROP, which decrements reference counts. The peer may repeat it after a reconnection, so
+   * duplicates must be ignored.
    */
   #handleDrop({ refs, seq }: Header): void {
     if (typeof seq === 'number') {

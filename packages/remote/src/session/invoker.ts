@@ -84,7 +84,8 @@ export class Invoker implements CallExecutor {
 
   /** Warns of a one-way call that was not executed, because its caller cannot find out. */
   warnOfDroppedCast(reason: unknown): void {
-    // Warn once per daemon. Each session has its own host, but they all share `draining`
+    // Warnings are limited for each source object. Use `draining` as the source, because all sessions of a
+    // daemon share it, while each has its own host
     warnOfDelivery(this.host.draining, 'A one-way call was not executed', reason)
   }
 

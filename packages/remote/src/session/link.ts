@@ -32,7 +32,10 @@ import { RunningCalls } from './running-calls.ts'
 import { SendWindow } from './send-window.ts'
 import { settleCall } from './settle.ts'
 
-/** Creates proxies of services that the peer has introduced. */
+/**
+ * Creates proxies from introductions. An introduction is the URI that a peer sends when it passes a proxy of
+ * a service.
+ */
 export interface ProxyFactory {
   /** Returns the proxy for an introduction by a peer in the given scope. */
   proxyFor(introduction: Readonly<Record<string, unknown>>, where: NetworkScope): object
@@ -49,11 +52,14 @@ export interface LinkOptions {
   stub: (link: Link, id: number, kind: 'function' | 'object') => object
   /** Returns the token for calls that have none of their own. */
   token?: ((target: CallTarget) => string | undefined) | undefined
-  /** The widest scope in which the peer may be. */
+  /**
+   * The most distant location that the peer may have. A proxy is sent as a URI only if its service can be
+   * reached from there.
+   */
   peerScope: NetworkScope
   /**
-   * The scope in which the peer is known to be. It can make this end connect only to addresses reachable from
-   * there.
+   * The location that the peer is known to have. Proxies from the peer may name only addresses that can be
+   * reached from there.
    */
   reach: NetworkScope
   /** Creates the proxies that the peer passes. */
@@ -69,7 +75,8 @@ export interface LinkOptions {
 }
 
 /**
- * Returns the error for a full send window. It is marked as nested, because the enclosing call was executed.
+ * Returns the error for a callback that is refused because the send window is full. If a method lets it
+ * escape, its caller must not take it for a refusal of its own call and retry. So it is marked as nested.
  */
 const createWindowFullError = (): RemoteError =>
   markAsNested(new Busy('Too much data is waiting for the peer to read it'))
@@ -96,13 +103,13 @@ export class Link implements ReferencePort {
   readonly #window: SendWindow
   readonly #writer: CallWriter
   readonly #releases: ReleaseSender
-  /** The sequence number of our last DROP. */
+  /** The sequence number of our last DROP message, which releases references. */
   #lastDrop = 0
   /** The timer that acknowledges all responses received since the last acknowledgement. */
   #ackTimer: NodeJS.Timeout | undefined
   /**
-   * The id of the first call after the last one-way call; 0 once a response has shown that the peer has read
-   * the one-way call.
+   * The id of the first call after the last one-way call (cast). A reply to that call, or to a later one,
+   * shows that the peer has read the one-way call. The value is then reset to 0.
    */
   #firstIdAfterCast = 0
   /** Whether the connection was lost, and has not been restored. */
@@ -245,8 +252,8 @@ export class Link implements ReferencePort {
   /** Resolves when the peer has read everything sent so far. */
   waitUntilRead(): Promise<unknown> {
     const id = this.pendingCalls.newId()
-    // The PING is not idempotent, so it fails if the connection stays lost. Its result is no longer needed
-    // then
+    // Do not mark the PING as idempotent, so that it fails if the connection stays lost. Its result is no
+    // longer needed then
     const limits = { timeout: Number.POSITIVE_INFINITY, idempotent: false }
     const answer = this.pendingCalls.sendAndTrack(id, pack('PING', { id, last: true }), limits)
     return answer.then(() => this.#releases.discardSentBefore(id))
@@ -254,7 +261,8 @@ export class Link implements ReferencePort {
 
   /** Sends a one-way call. Returns false if there is no connection. */
   cast(call: LinkCall): boolean {
-    // Encoding would export the callbacks among the arguments, and take their streams
+    // Return before encoding, which would export the callbacks among the arguments and take over their
+    // streams
     if (this.#isLost) return false
     const frames = this.#writer.encodeCall(call, undefined)
     this.#firstIdAfterCast = this.pendingCalls.nextId
@@ -322,7 +330,9 @@ export class Link implements ReferencePort {
     return currentOrNone()?.derived() ?? this.runningCalls.createEmptyContext()
   }
 
-  /** Returns the peer's running calls, and its streams if it is reading them. */
+  /**
+   * Returns the peer's running calls. With `isRead`, it also returns the streams that are sent to the peer.
+   */
   activities(isRead: boolean): Activity[] {
     const streams = isRead ? [...this.table.outflows.values()].map((each) => each.activity) : []
     return [...this.runningCalls.activities, ...streams]

@@ -3,8 +3,8 @@ import { createEarlyTimeout } from '../interface/call-context.ts'
 import type { QueueDelay } from '../protocol/messages.ts'
 
 /**
- * The errors are created once, because an overloaded daemon refuses most calls, and a stack for each would
- * take much of its time.
+ * The errors for refused calls. They are created only once, because an overloaded daemon refuses most calls,
+ * and capturing a stack for each would take much of its time.
  */
 let refusalErrors: { late: Timeout; overloaded: Busy } | undefined
 
@@ -12,8 +12,9 @@ let refusalErrors: { late: Timeout; overloaded: Busy } | undefined
  * Returns the error with which a delayed call is refused, or undefined if it should run.
  *
  * Skipping only expired calls is not enough. In a growing queue, each call would start just before its
- * deadline, and finish after it. So a call is refused when half of its time has passed, but only if the
- * queued work would take longer than its whole timeout. A refusal then never leaves the daemon idle.
+ * deadline, and finish after it. So a call is already refused when half of its timeout has passed. This
+ * applies only if the queued work would take longer than the whole timeout, so that the daemon never refuses
+ * a call and then runs idle.
  *
  * @param ttl - The caller's timeout in milliseconds.
  */

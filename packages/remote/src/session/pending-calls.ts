@@ -16,7 +16,10 @@ import { markInterrupted } from './interruption.ts'
 import type { SentReferences } from './references/sent-references.ts'
 import { Reply } from './reply.ts'
 
-/** The maximum number of pending calls that an acknowledgement lists as exceptions. */
+/**
+ * The maximum number of ids in the `except` list of an acknowledgement, which names the calls that are still
+ * pending.
+ */
 const MAX_ACK_EXCEPTIONS = 64
 
 /** If a call has waited no longer than this for a connection, its `ttl` is not updated. */

@@ -18,8 +18,8 @@ interface PreShutdownState {
 }
 
 /**
- * The calls of a session that began before the shutdown, and their streams. The daemon waits for them, and
- * they may need further calls of their objects to finish.
+ * The calls of a session that began before the shutdown, and their streams. The daemon waits for them to
+ * finish. For that, the client may have to call objects by reference, so such calls are still accepted.
  */
 export class PreShutdownWork {
   readonly #options: PreShutdownState
@@ -33,8 +33,9 @@ export class PreShutdownWork {
   }
 
   /**
-   * Whether a call with this correlation id may belong to work that began before the shutdown. A call that
-   * closes the daemon waits for all unrelated calls, so it counts only for calls with its own correlation id.
+   * Whether a new call with this correlation id may be needed by work that began before the shutdown. Any
+   * earlier call or stream that is still running may need it. The exception is a call that awaits `close()`:
+   * it waits for all unrelated calls to end, so it admits only calls with its own correlation id.
    */
   mayInclude(correlationId: unknown): boolean {
     const { running, streams, lastCall, lastCast, closing } = this.#options

@@ -49,7 +49,10 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   }
 }
 
-/** Handles only properties that promises do not have, so an ordinary `await` costs nothing extra. */
+/**
+ * The prototype that turns an unknown property of a reply into a call on its result. It is reached only for
+ * properties that a reply does not have itself, so an ordinary `await` costs nothing extra.
+ */
 const pipeliningPrototype = new Proxy(Promise.prototype, {
   get(target, name, receiver) {
     const pipe = Reply.pipeOf(receiver as object)
@@ -58,7 +61,8 @@ const pipeliningPrototype = new Proxy(Promise.prototype, {
     return (...args: unknown[]) => {
       const reply = receiver as Reply<unknown>
       const later = (): Promise<unknown> => callMember(reply, name, args)
-      // This call reports a failure of the first one, so the first need not be awaited
+      // If the first call fails, the call on its result rejects, too. So the first call must not also cause
+      // an unhandled rejection
       reply.catch(() => undefined)
       const result = pipe(name, args)
       if (result) retries.set(result, bindToScope<void, Promise<unknown>>(later))
@@ -67,8 +71,8 @@ const pipeliningPrototype = new Proxy(Promise.prototype, {
   },
 })
 Object.setPrototypeOf(Reply.prototype, pipeliningPrototype)
-// `await` uses an object whose constructor is Promise directly. It wraps other objects in a new promise,
-// which is slower
+// Make a reply's `constructor` be Promise. `await` then uses the reply directly, instead of wrapping it in a
+// new promise, which is slower
 Reflect.defineProperty(Reply.prototype, 'constructor', { value: Promise })
 
 const noPipelining: PipelinedCall = () => null

@@ -58,7 +58,7 @@ export class Responder {
 
   /**
    * Handles a repeated call, and returns whether it has run before or is running. A stored reply is sent
-   * again, even for a running call, because one-way calls are confirmed before they finish.
+   * again. Even a running call can have one, because one-way calls are confirmed before they finish.
    */
   replayReply(id: number, isRunning: boolean): boolean {
     const reply = this.#replies.find(id)
@@ -118,8 +118,8 @@ export class Responder {
   }
 
   /**
-   * Stores a returned object. Their number is limited, because a caller may acknowledge nothing while an
-   * earlier call is pending.
+   * Stores a returned object until the caller acknowledges the reply. The number of objects is limited,
+   * because one pending call can keep a caller from acknowledging all later replies.
    */
   #storeResultObject(id: number, value: object): void {
     this.#resultObjects.set(id, value)

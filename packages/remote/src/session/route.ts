@@ -80,8 +80,8 @@ export interface Route {
    */
   readonly uri?: string
   /**
-   * Whether the route leads to a result that has already arrived. The peer no longer keeps that result for
-   * such calls.
+   * Whether the route leads to the result of a call whose reply has already arrived. The route can no longer
+   * be used then, because the peer may have discarded that result.
    */
   readonly hasResult?: boolean
 }

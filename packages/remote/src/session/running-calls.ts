@@ -56,7 +56,7 @@ export class RunningCalls {
   #lastCastId = 0
   /** The highest call id received, even if that call was refused. */
   #latestId = 0
-  /** Undefined until the daemon drains. */
+  /** The calls and streams that were running when the shutdown began; undefined before that. */
   #preShutdownWork: PreShutdownWork | undefined
   readonly #responder: Responder
   readonly #invoker: Invoker
@@ -101,7 +101,7 @@ export class RunningCalls {
     this.#load = load
   }
 
-  /** Records which calls and streams are running when the daemon begins to drain. */
+  /** Records which calls and streams are running when the daemon begins to shut down. */
   drain(): void {
     this.#preShutdownWork ??= new PreShutdownWork({
       running: () => this.#running.items(),
@@ -140,11 +140,11 @@ export class RunningCalls {
     this.#latestId = Math.max(this.#latestId, id)
     const isRunning = this.#running.get(id) !== undefined
     if (header.again === true ? this.#responder.replayReply(id, isRunning) : isRunning) return
-    // Earlier versions send one-way calls with a time to live
+    // Never refuse a one-way call as late, even though earlier versions send it with a `ttl`
     const late = header.oneway === true ? undefined : delay && refuseIfLate(delay, header.ttl)
     const refusal = late ?? this.#findRefusal(header)
     if (refusal) {
-      // Callers of a daemon that shuts down use other instances, so this is not a failure
+      // Do not report `Moved` as a failure, because the caller simply uses another instance
       if (!(refusal instanceof Moved)) this.#host.onRefused?.(header, refusal, delay?.waited ?? 0)
       if (this.#shouldOmitRefusal()) return
       this.releaseUnread(header)
@@ -172,9 +172,10 @@ export class RunningCalls {
   }
 
   /**
-   * Whether a call is accepted while the daemon drains, because it may continue an earlier call, and its
-   * target exists only in this daemon. That applies to a call on a pending result. It also applies to a call
-   * of an object while a call or stream from before the shutdown is running.
+   * Whether a call is still accepted during the shutdown. Such a call may continue earlier work, and cannot
+   * go to another instance, because its target exists only in this daemon. There are two cases: a call on a
+   * pending result, and a call of an object by reference while a call or stream from before the shutdown is
+   * running.
    */
   #isFollowUp({ on, object, extensions }: Header): boolean {
     if (on !== undefined) return true
@@ -217,7 +218,7 @@ export class RunningCalls {
   }
 
   #executeCast(header: Header, attachments: Buffer[]): void {
-    // Run it even while the daemon drains, because the caller would not learn of a refusal
+    // Run the call even during a shutdown, because its caller would not learn of a refusal
     if (this.#load.running >= this.#host.maxInFlight) {
       const refusal = this.#createBusyError()
       this.#host.onRefused?.(header, refusal, 0)
@@ -327,9 +328,9 @@ export class RunningCalls {
   }
 
   /**
-   * Reports a timeout before the method's own outcome. The caller's timer may fire slightly later than ours,
-   * so the caller could otherwise mistake an aborted method's result for a complete one. The caller ignores
-   * the later reply.
+   * Sends a `Timeout` error if the call has timed out, before the method's own reply. The caller's timer may
+   * fire slightly later than ours, so the caller could otherwise mistake an aborted method's result for a
+   * complete one. The caller ignores the second reply.
    */
   #reportTimeout(id: number, { timeout }: CallContext, { oneway }: MethodTraits): void {
     if (timeout && !oneway) this.#responder.sendError(id, timeout)

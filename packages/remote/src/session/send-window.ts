@@ -69,7 +69,8 @@ export class SendWindow {
       this.#runNext()
     }
     const answer = this.#requestConfirmation()
-    // The request itself does not count, or each would cause another one
+    // Reset the count after sending the request. If its own bytes were counted, each request could cause
+    // another one
     this.#newBytes = 0
     answer.then(onConfirmed, () => {
       this.#isConfirming = false

@@ -8,7 +8,10 @@ import type { Batch } from './outgoing-call.ts'
 import { Reply } from './reply.ts'
 import type { BatchOptions, CallOptions, Route, RoutedCall } from './route.ts'
 
-/** Makes a call. While calls are traced, a call on its result waits for that result. */
+/**
+ * Makes a call. While tracing is on, there is no pipelining: a call on the result is sent only after the
+ * result has arrived.
+ */
 export function sendCall(route: Route, method: string, args: Arguments, options: CallOptions): RoutedCall {
   if (!hasCallSubscribers()) return route.call(method, args, options)
   const send = (all: CallOptions): Promise<unknown> => route.call(method, args, all).result
@@ -26,7 +29,7 @@ export function sendBatch(route: Route, { calls, stop }: Batch, options: BatchOp
 export function sendCast(route: Route, method: string, args: Arguments, options: CallOptions): void {
   if (!hasCallSubscribers()) return void route.cast(method, args, options)
   let thrown: { error: unknown } | undefined
-  // Subscribers get `asyncEnd` only from a promise
+  // This function is async because tracing subscribers get `asyncEnd` only for a promise
   const send = async (all: CallOptions): Promise<void> => {
     let delivery: Promise<unknown> | undefined
     try {

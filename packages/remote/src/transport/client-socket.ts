@@ -33,7 +33,8 @@ export interface ClientSocketEvents {
   /**
    * Called when messages can be sent. From now on, they reach the peer or are lost with the connection.
    *
-   * @param isProven - False if the peer may not speak ZMTP at all, because any bytes pass as ZMTP 1.0.
+   * @param isProven - Whether the peer is known to speak ZMTP, ZeroMQ's protocol. It is false for a ZMTP 1.0
+   *   greeting, which cannot be distinguished from arbitrary bytes.
    */
   ready(isProven: boolean): void
   received(frames: Buffer[]): void

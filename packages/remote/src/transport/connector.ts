@@ -1,4 +1,5 @@
-// Imported, because fake timers in a program's tests must not stop its connections
+// The timer functions are imported, because fake timers in a program's tests replace the global ones and
+// would stop its connections
 import { clearTimeout, setTimeout } from 'node:timers'
 import { AccessDenied } from '../common/errors.ts'
 import type { Frame } from '../protocol/messages.ts'
@@ -12,7 +13,7 @@ import {
 import { isResolved, resolveEndpoint } from './network-scope.ts'
 import { createClientSocket } from './sockets.ts'
 
-/** The time that an address has before the next address of the same host name is tried, too. */
+/** The time without a result after which the next address of the same host name is tried, too. */
 const HEAD_START_MS = 250
 /**
  * The time without a result after which the host name is looked up again. The attempts continue, because the
@@ -61,7 +62,10 @@ export class Connector {
   #failures = 0
   #reason: Error | undefined
   #hasRoundReason = false
-  /** The header of the first message that was sent, kept until the first message arrives. */
+  /**
+   * The header of the first message that was sent. If the first received message has the same header, the
+   * socket has connected to itself.
+   */
   #firstSentHeader: Frame | null | undefined
   #isActive = false
 
@@ -152,7 +156,8 @@ export class Connector {
     this.#lookup = null
     this.#targets = others
     if (others.length > 0) this.#schedule(HEAD_START_MS, () => this.#tryTargets(others))
-    // Use two timers, so that a result is read first if this thread was busy
+    // Split the wait into two timers. If this thread was busy and the first fires late, the second leaves
+    // time to read a result that has already arrived
     else
       this.#schedule(ROUND_MS - HEAD_START_MS, () =>
         this.#schedule(HEAD_START_MS, () => this.#handleRoundTimeout(target)),

@@ -17,7 +17,10 @@ export interface ServerSecurity {
   insecure?: boolean | undefined
 }
 
-/** A public key is 40 characters of Z85, which can include `#` itself. */
+/**
+ * Matches an address that ends with `#` and a public key. The key is 40 characters of Z85, which can include
+ * `#` itself.
+ */
 const ADDRESS_WITH_KEY = /^(.+?)#(.{40})$/s
 
 /** Splits an address such as `tcp://10.0.0.2:2012#<key>` into its endpoint and its public key. */
@@ -105,7 +108,7 @@ function describeInvalidAddress(option: string, address: string, endpoint: strin
  * @throws {@link ConfigurationError} for such a nameserver, or for an invalid address.
  */
 export function checkNameservers(addresses: readonly string[], certificate: Identity | undefined): void {
-  // Some programs have an empty setting, and never ask a nameserver
+  // Allow an empty address, because some programs set one and never use a nameserver
   checkAddressSyntax(
     'nameserver',
     addresses.filter((each) => each !== '' && splitKey(each).endpoint !== 'lan'),

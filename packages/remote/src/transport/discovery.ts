@@ -28,7 +28,7 @@ const RECEIVE_TIMEOUT_MS = 500
 
 /**
  * Returns a hash that identifies a key to peers that already have it. Beacons carry this hash and not the
- * key, because an announcement proves nothing, and must not tempt anyone to trust a key in it.
+ * key, because anyone can send an announcement, so a client must never take a key from one.
  */
 function fingerprint(key: string): string {
   return createHash('sha256').update(key).digest('hex').slice(0, 32)

@@ -56,7 +56,8 @@ export class FragmentReceiver {
   #allocate(size: unknown): Buffer {
     if (typeof size !== 'number' || !Number.isSafeInteger(size) || size <= 0)
       throw new BadRequest('The size of an attachment is malformed')
-    // The frame may be JSON, which is always allowed up to this size
+    // It is not known yet whether the frame is JSON or an attachment. JSON is always allowed up to this size,
+    // so only larger frames can be refused now
     if (size > MAX_FRAME_BYTES) checkAttachmentSize({ length: size }, this.#maxAttachmentBytes)
     try {
       return Buffer.allocUnsafeSlow(size)

@@ -19,11 +19,12 @@ const copyFrame = (frame: Frame): Frame => (typeof frame === 'string' ? frame : 
  * message is sent at a time, so parts need no message id.
  *
  * Small messages are sent between the parts, so that a call does not time out because another one is large.
- * These messages wait for the large one: a DROP, because the large message may contain the reference; a PING
- * that asks whether everything was read; a call on the large call's result; and items of the same stream.
+ * Some must wait for the large message, though. A DROP waits because it may release a reference that the
+ * large message contains. So do a PING that asks whether everything was read, a call on the large call's
+ * result, and items of the same stream.
  *
- * A message that is not large, but too large for a slow network, is split, too. Its parts are sent at once,
- * so it keeps its place in the order.
+ * On a slow network, medium-sized messages are split, too. All their parts are sent at once, so no other
+ * message overtakes them.
  */
 export class FragmentSender {
   readonly #send: Send

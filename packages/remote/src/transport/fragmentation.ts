@@ -3,13 +3,14 @@
 import { TooLarge } from '../common/errors.ts'
 
 /**
- * Larger frames are sent in parts, before their message, as the peer confirms them. That limits memory,
- * because receiver and sender would otherwise each hold a large attachment twice.
+ * The size above which a frame is sent in parts. The parts precede the rest of the message, and are paced by
+ * the peer's confirmations. That limits memory, because receiver and sender would otherwise each hold a large
+ * attachment twice.
  */
 export const LARGE_FRAME_BYTES: number = 2 ** 20
 /**
- * The maximum size of a frame, except in ZeroJSON 1.0. A character can take three bytes, and encryption adds
- * some more.
+ * The maximum size of a frame, except in ZeroJSON 1.0. A string is split only above {@link LARGE_FRAME_BYTES}
+ * characters, each of which can take three bytes. Encryption adds some more.
  */
 export const MAX_FRAME_BYTES: number = 3 * LARGE_FRAME_BYTES + 1024
 

@@ -69,8 +69,9 @@ export function predecessorOf(frames: readonly Frame[]): string {
 }
 
 /**
- * Whether no later message may overtake this one. Callers often do not await one-way calls, batches and calls
- * of references, so they rely on their order. The caller of an interface can await the reply instead.
+ * Whether all later messages must wait for this one. That applies to one-way calls, batches and calls of
+ * references, because callers often do not await them and rely on their order. It does not apply to calls of
+ * interfaces, whose callers can await the reply if the order matters.
  */
 export function blocksLaterMessages(frames: readonly Frame[]): boolean {
   const [, command] = frames
@@ -88,9 +89,9 @@ export function waitsForAllEarlier(frames: readonly Frame[]): boolean {
 }
 
 /**
- * Whether a message must be copied before it is queued, because its sender does not learn when it was sent.
- * For example, a method may change the buffer that it returned. A call's arguments are not copied, because
- * the caller knows when the call has settled. Items of streams are already copies.
+ * Whether a message must be copied before it is queued, because the program cannot know when it is safe to
+ * reuse its buffers. For example, a method may change the buffer that it returned. A call's arguments are not
+ * copied, because the caller can wait until the call has settled. Items of streams are already copies.
  */
 export function needsCopy([, command]: readonly Frame[]): boolean {
   return command === 'OK' || command === 'CAST'

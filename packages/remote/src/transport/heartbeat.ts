@@ -24,8 +24,8 @@ export function resolveHeartbeat(given: Partial<Heartbeat> = {}): Heartbeat {
 }
 
 /**
- * The longest interval that a client can ask of a daemon, which must still notice when the client has
- * vanished.
+ * The longest heartbeat interval that a client can request. It is limited because the daemon must still
+ * notice when the client has vanished.
  */
 const MAX_REQUESTED_INTERVAL_MS = 10_000
 
@@ -46,7 +46,8 @@ export interface HeartbeatOptions {
 
 /** Returns the socket options with which a socket monitors its peers, and asks them to monitor it. */
 export function toHeartbeatOptions({ interval, timeout }: Heartbeat): HeartbeatOptions {
-  // ZMTP counts the time to live in tenths of a second, from one PING to the next
+  // The time to live must cover the time from one PING to the next. ZMTP sends it in tenths of a second, so
+  // round it up
   const timeToLive = Math.ceil((interval + timeout) / 100) * 100
   return {
     heartbeatInterval: interval,

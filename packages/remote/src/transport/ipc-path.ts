@@ -12,7 +12,10 @@ import { CzmqError, type ErrorCode } from 'czmq'
 import { getIpcPath, probe } from './probe.ts'
 
 const RETRY_DELAY_MS = 20
-/** How many times a path that is in use is checked. libzmq closes a listener a moment after its socket. */
+/**
+ * How many times a path that is in use is checked. It may become free soon, because libzmq closes a listener
+ * shortly after its socket was closed.
+ */
 const MAX_PATH_CHECKS = 10
 /** How many times the lock of a path is requested. */
 const MAX_LOCK_ATTEMPTS = 250

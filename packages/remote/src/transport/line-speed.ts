@@ -1,16 +1,16 @@
 import { LARGE_FRAME_BYTES } from './fragmentation.ts'
 
 /**
- * The frame size until the connection has proved to be faster. With the default heartbeats, this size needs
- * 44 kbit/s.
+ * The maximum frame size until the connection has proved to be fast. With the default heartbeats, a frame of
+ * this size arrives in time at 44 kbit/s or more.
  */
 export const MIN_FRAME_BYTES = 16_384
 const MAX_PART_BYTES = LARGE_FRAME_BYTES / 4
 /** The longest time that sending one frame should take. */
 const MAX_FRAME_MS = 500
 /**
- * A network may let a short burst pass quickly. So a frame is at most this many times as large as the
- * measured data.
+ * The maximum ratio of the frame size to the amount of data that was measured. A network may let a short
+ * burst pass quickly, so a small sample can overstate its speed.
  */
 const MAX_GROWTH_FACTOR = 4
 /**

@@ -6,9 +6,9 @@ import { resolveEndpoint } from './network-scope.ts'
 import { probe } from './probe.ts'
 
 /**
- * Finds the address of an endpoint that accepts connections, or the reason why none does. It serves ZeroJSON
- * 1.0 peers. They have no HELLO, so the connector cannot tell when they are ready, and libzmq tries only one
- * address of a host name.
+ * Finds the address of an endpoint that accepts connections, or the reason why none does. libzmq cannot do
+ * this, because it tries only one address of a host name. The class is used for ZeroJSON 1.0 peers. They have
+ * no HELLO, so `Connector` cannot tell when they are ready.
  */
 export class ListenerSearch {
   /** The reason why no listener has been found so far. */
@@ -41,7 +41,8 @@ export class ListenerSearch {
       if (this.#stopController.signal.aborted) return null
       const found = await Promise.any(targets.map((each) => this.#probe(each)))
       this.reason = undefined
-      // libzmq picks the first IPv4 address itself, and looks the name up again when it reconnects
+      // Keep the host name if libzmq would pick the same address, which is the first IPv4 one. libzmq then
+      // looks the name up again when it reconnects
       return found === targets[0] && !isIpv6(found) ? this.#endpoint : found
     } catch (error) {
       this.reason = (error instanceof AggregateError ? error.errors[0] : error) as Error

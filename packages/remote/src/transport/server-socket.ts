@@ -26,8 +26,8 @@ export interface IncomingMessage {
 export type MessageListener = (messages: readonly IncomingMessage[], hasMore: boolean, waited: number) => void
 
 /**
- * The implementation that carries the messages: direct sockets, or libzmq's I/O thread. Both speak ZeroMQ's
- * protocol.
+ * The implementation that carries the messages: direct sockets, which bypass libzmq, or libzmq's I/O thread.
+ * Both speak ZeroMQ's protocol.
  */
 export type Transport = 'direct' | 'libzmq'
 
@@ -58,8 +58,8 @@ export function listAllAddresses({
 }
 
 /**
- * Returns the frame size beyond which a connection is closed; -1 means no limit. The daemon itself refuses
- * smaller oversized frames, with an error.
+ * Returns the frame size beyond which a connection is closed; -1 means no limit. Frames between
+ * `maxMessageSize` and this size are received, so that the daemon can refuse them with an error.
  */
 export function getMaxFrameBytes({ maxMessageSize }: ServerSocketOptions): number {
   return maxMessageSize < 0 ? -1 : Math.max(maxMessageSize, MAX_FRAME_BYTES)

@@ -24,8 +24,8 @@ import {
 
 const MAX_INT32 = 2 ** 31 - 1
 /**
- * The delays between attempts to bind a port that is in use. libzmq closes a listener a moment after its
- * socket.
+ * The delays between attempts to bind a port that is in use. It may become free soon, because libzmq closes a
+ * listener shortly after its socket was closed.
  */
 const BIND_RETRY_DELAYS_MS = [2, 10, 40, 150]
 

@@ -31,11 +31,11 @@ export class Instance {
   unregisteredAt: number | null = null
   /** The time of the last poll; Infinity while a poll is in progress, and -Infinity before the first one. */
   polledAt: number = Number.NEGATIVE_INFINITY
-  /** The time by which the instance should be polled, even out of turn. */
+  /** The time by which the instance should be polled, even if other instances have waited longer. */
   pollDueAt: number = Number.POSITIVE_INFINITY
   /**
-   * Series for individual methods are recorded until this time. Recording them for all instances would be too
-   * expensive.
+   * The time until which each method gets its own series. Recording these series for all instances all the
+   * time would be too expensive.
    */
   detailedUntil = 0
   readonly #exposure: Exposure

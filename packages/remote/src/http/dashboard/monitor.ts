@@ -17,15 +17,18 @@ import type { NameserverRow } from './views.ts'
 const IDLE_TIMEOUT_MS = 4000
 /** How long the first viewer waits for records. A watch sends nothing if the nameserver is empty. */
 const FIRST_RECORDS_TIMEOUT_MS = 1000
-/** Up to this number of instances, all have charts for each method. Above it, only opened instances do. */
+/**
+ * The maximum number of instances for which all get charts for each method. If there are more, only those
+ * whose page was opened get them.
+ */
 const MAX_DETAILED_INSTANCES = 50
 /** The maximum number of unregistered instances that remain in the list. */
 const MAX_UNREGISTERED_INSTANCES = 1000
 /** Polling detects unresponsive peers, so heartbeats can be infrequent. */
 const HEARTBEAT = { interval: 20_000, timeout: 60_000 }
 /**
- * The heartbeat interval requested from daemons. One heartbeat a second would take half of the gateway's CPU
- * time.
+ * The heartbeat interval requested from daemons. With many instances, one heartbeat a second from each would
+ * take half of the gateway's CPU time.
  */
 const PEER_HEARTBEAT_MS = 5000
 

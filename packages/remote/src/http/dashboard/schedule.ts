@@ -6,11 +6,14 @@ import type { Instance } from './instance.ts'
 export const TICK_MS = 500
 /** The minimum interval between two polls of the same instance. */
 export const MIN_POLL_INTERVAL_MS = 1000
-/** The size of a batch, and how many of its requests may be out of turn. */
+/**
+ * The size of a batch, and how many of its polls may go to instances whose `pollDueAt` is reached, ahead of
+ * those that have waited longer.
+ */
 const [BATCH_SIZE, MAX_EARLY_POLLS] = [25, 20]
 /**
- * New instances are polled in addition to the batch. The limit keeps calls through the gateway from waiting
- * long.
+ * The maximum number of new instances that are polled in addition to a batch. More would delay the calls that
+ * the gateway forwards.
  */
 const MAX_NEW_POLLS = 150
 

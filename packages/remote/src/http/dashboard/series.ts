@@ -89,7 +89,7 @@ export class Series {
   history(now: number, maxPoints: number): Point[] {
     const samples = this.#samples.filter(([time]) => time >= now - HISTORY_MS)
     const span = now - (samples[0]?.[0] ?? now)
-    // A power of two, so that the same points are chosen from one request to the next
+    // Round the step to a power of two, so that the same points are chosen from one request to the next
     const step = 2 ** Math.ceil(Math.log2(Math.max(1, span / maxPoints)))
     const slot = (sample: Sample | undefined): number =>
       sample?.[1] === undefined ? Number.NaN : Math.floor(sample[0] / step)

@@ -24,8 +24,9 @@ export interface Figures {
   calls: number
   failed: number
   /**
-   * `recent` is the last ten seconds. If they had no calls, `earlier` is the latest window that had some.
-   * Otherwise, `start` is the time since the instance started.
+   * The period that the figures cover. `recent` is the last ten seconds. `earlier` is the latest ten seconds
+   * that had calls, if the last ten had none. `start` is the time since the instance started, if no such
+   * window is known.
    */
   period: 'recent' | 'earlier' | 'start'
 }

@@ -32,7 +32,7 @@ export class EtcdCluster {
   #history: History = { newest: 0 }
   #loading: Promise<void> | null = null
   #watchController = new AbortController()
-  /** The copy's revision at the last check, if the copy was out of date then. */
+  /** The copy's revision at the last check, if the member had newer changes then; otherwise null. */
   #laggingRevision: number | null = null
   #isClosed = false
   #wake: () => void = () => undefined

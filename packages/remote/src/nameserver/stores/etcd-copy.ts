@@ -15,13 +15,15 @@ interface KeyState {
 }
 
 /**
- * A record as it is stored in etcd. Early builds of 0.1.0 expect a write within each lease, but renewals
- * write nothing. So `lease` is set to the maximum, and `ttl` holds the record's real lease.
+ * A record as it is stored in etcd. Early builds of 0.1.0 drop a record that is not rewritten within its
+ * `lease`, but a renewal no longer rewrites it. So `lease` is set to the maximum for them, and `ttl` holds
+ * the record's real lease.
  */
 type StoredRecord = NameRecord & { ttl?: number }
 
 /**
- * The minimum time that a record is kept without confirmation from etcd. A stalled member is detected sooner.
+ * The minimum time that a record is kept without confirmation from etcd. It is longer than it takes to detect
+ * a stalled member of the cluster.
  */
 const MIN_LIFETIME_MS = 15_000
 
@@ -128,7 +130,10 @@ function expiryOf({ lease }: NameRecord): number {
   return Date.now() + Math.max(lease, MIN_LIFETIME_MS)
 }
 
-/** Restarts the lease from now, because the clocks of nameservers differ. etcd reports the actual expiry. */
+/**
+ * Returns the record with an expiry that counts from now. The stored expiry is from another nameserver's
+ * clock, which may differ. When the record really expires, etcd reports its deletion.
+ */
 function withLocalExpiry(record: NameRecord): NameRecord {
   return { ...record, expires: expiryOf(record) }
 }

@@ -31,9 +31,12 @@ interface TxnOperation {
 
 const DEFAULT_PREFIX = '/czmq/names/'
 const DEFAULT_TIMEOUT_MS = 3000
-/** A transaction is retried if another writer changed the key first. */
+/**
+ * The maximum number of attempts at a transaction. An attempt fails if another writer has changed the key
+ * first.
+ */
 const MAX_WRITE_ATTEMPTS = 20
-/** etcd may round a short lease up, but not beyond this value. */
+/** The longest lease to which etcd may round up a short one. */
 const MAX_ROUNDED_LEASE_SECONDS = 75
 /** Renewed records are rewritten at this interval, for early builds of 0.1.0 (see `etcd-copy.ts`). */
 const REWRITE_INTERVAL_MS: number = MAX_LEASE_MS / 3
@@ -107,7 +110,8 @@ export class EtcdStore implements Store {
     })
     const [left, wanted] = [Number(result?.TTL ?? 0), toSeconds(record.lease)]
     if (left < wanted || left > Math.max(wanted, MAX_ROUNDED_LEASE_SECONDS)) return false
-    // Check again after the await, so that the compared revision is the one that holds this lease
+    // The copy may have changed during the await. Check again, so that the revision below belongs to the key
+    // with this lease
     if (this.#findReusableLease(record) !== lease || !this.#copy.records.hasVersion(service, old))
       return false
     const revision = this.#copy.stateOf(service)?.revision ?? 0
@@ -149,7 +153,8 @@ export class EtcdStore implements Store {
       const [pair] = responses?.[0]?.response_range?.kvs ?? []
       if (succeeded === true) done(Number(header.revision))
       else this.#copy.applyPair(service, pair, Number(header.revision))
-      // A member may have committed the write, and then failed before responding
+      // The key may already have our value: a member may have committed the write and failed before
+      // responding, so that the request was repeated at another member
       const value = action.request_put?.value
       const isDone = succeeded === true || (value !== undefined && pair?.value === value)
       if (isDone) return true

@@ -6,7 +6,10 @@ import { MAX_TIMER_MS } from '../../common/timer.ts'
 import { StoreError } from './store-error.ts'
 
 const HEADER = 'czmq-names 1\n'
-/** Writing stops permanently if a partial entry cannot be removed, or if flushing fails. */
+/**
+ * The message for all writes after a fatal error: a partial line could not be removed, or flushing has
+ * failed.
+ */
 const BROKEN_MESSAGE = 'The journal can no longer be written, because of an earlier error'
 
 /**

@@ -54,7 +54,8 @@ export class JournalStore implements Store {
   readonly #lock: FileLock
   readonly #slack: number
   /**
-   * Writes to one name are serialised, so that the compared record cannot change before the line is written.
+   * The latest write for each name. Writes to one name run in turn, so that a record cannot change between
+   * its version check and the write.
    */
   readonly #pendingWrites = new Map<string, Promise<boolean>>()
   /** The number of lines at which the file is compacted. */

@@ -31,11 +31,14 @@ export interface QueueOptions {
 }
 
 /**
- * How long `close` keeps sending one-way calls. A running call gets half of this time. After that, the
- * one-way calls use a new connection.
+ * How long `close` keeps sending queued one-way calls. If a running call still blocks them after half of this
+ * time, its connection is closed, and they are sent over a new one.
  */
 const FLUSH_TIMEOUT_MS = 1000
-/** Timers are kept short, because a pending timer keeps its queue from being garbage-collected. */
+/**
+ * The maximum delay of the timer for deadlines. A pending timer keeps its queue from being garbage-collected,
+ * so longer waits are split.
+ */
 const MAX_TIMER_DELAY_MS = 60_000
 const NO_DEADLINE = Number.POSITIVE_INFINITY
 const RELEASE_TASK: Task = { run: (connection) => connection.close() }
@@ -101,8 +104,8 @@ export class CallQueue {
   }
 
   /**
-   * Reports a lost session. A daemon keeps an instance for each connection, so calls must not silently move
-   * to a new one.
+   * Throws `SessionExpired` once if the connection was lost between two calls. A Pyro daemon keeps an
+   * instance for each connection, so calls must not silently continue on a new connection.
    */
   #checkSession(task: Task): void {
     if (this.#connection?.isLostUnnoticed) {

@@ -36,7 +36,8 @@ export interface ConnectionOptions {
 }
 
 /**
- * A daemon closes the connection after sending one of these errors, so a further call on it would be lost.
+ * The errors after which a daemon closes the connection. It is closed here too, because a further call on it
+ * would be lost.
  */
 const FATAL_ERRORS: readonly unknown[] = [SECURITY_ERROR, 'Pyro5.errors.SerializeError']
 
@@ -87,7 +88,8 @@ export class Connection {
     try {
       this.#reader.push(chunk)
       for (let message = this.#reader.next(); message && this.isOpen; message = this.#reader.next()) {
-        // A refusal may have the wrong sequence number, because the daemon may not have read it
+        // Accept a refusal with any sequence number, because the daemon may refuse before it has read our
+        // message
         if (!this.#pending || (message.sequence !== this.#sequence && message.type !== MESSAGE_TYPE.REFUSED))
           throw createMalformedError('it is not the reply to our call')
         this.#pending.resolve(message)
@@ -190,8 +192,8 @@ function createLostError(cause: unknown): ConnectionLost {
 }
 
 /**
- * Decodes a marshal string, whose length has 1 or 4 bytes. A daemon without free threads always refuses in
- * marshal.
+ * Decodes a string in Python's marshal format, in which the length has 1 or 4 bytes. A daemon without free
+ * threads sends its refusal in this format, whichever serializer the client uses.
  */
 function decodeMarshalString(data: Buffer): string {
   return data.toString('utf8', 'zZ'.includes(String.fromCharCode((data[0] ?? 0) & 0x7f)) ? 2 : 5)

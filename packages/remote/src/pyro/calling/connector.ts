@@ -18,7 +18,10 @@ export interface Origin {
   readonly isRemote: boolean
   /** The daemon that may receive this client's handshake, as `address:port`; true for any daemon. */
   readonly trusted?: string | boolean
-  /** The handshake that was sent with the proxy. Untrusted daemons receive this one instead. */
+  /**
+   * The handshake data that a peer has sent as part of the proxy. Untrusted daemons receive it instead of
+   * this client's own data.
+   */
   readonly handshake?: unknown
 }
 

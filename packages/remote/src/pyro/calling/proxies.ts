@@ -65,7 +65,10 @@ export class ProxyFactory {
     return stub
   }
 
-  /** This is a separate method so that the cleanup callback does not capture its caller's variables. */
+  /**
+   * Removes a stub's entry once the stub is garbage-collected. This is a separate method so that the cleanup
+   * callback does not capture the variables of `stubFor`, which would keep the stub alive.
+   */
   #removeWhenCollected(stub: object, uri: string): void {
     this.#finalizers.register(stub, () => this.#stubs.get(uri)?.deref() ?? this.#stubs.delete(uri))
   }
@@ -91,7 +94,7 @@ export class ProxyFactory {
       if (this.#isClosed && !this.#active.has(queue)) throw createClosedError()
       this.#activate(queue)
       const attempt = { ...this.#options, signal, importerFor: (each: Origin) => this.importerFor(each) }
-      // Otherwise the socket would retain the async context of the call that opened it
+      // Connect outside the current call, or the socket would keep that call's async context alive
       return outsideCalls(() => connectTo(uri, origin, attempt))
     }
     const queue: CallQueue = new CallQueue({ label: text, connectTimeout, connect })

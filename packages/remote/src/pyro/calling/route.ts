@@ -25,7 +25,7 @@ export interface RouteOptions extends ConnectionOptions {
    * Creates the proxy for an argument that is passed by reference. Its address may depend on the connection.
    */
   readonly export: (value: object, connection: Connection) => Dict | Promise<Dict>
-  /** Returns why a connection to a callback was refused, if one was since the last call. */
+  /** Returns and clears the reason why a connection to a callback was last refused. */
   readonly takeRefusal?: () => string | undefined
 }
 
@@ -205,7 +205,8 @@ export class PyroRoute implements Route {
     options: CallOptions & { stop: boolean },
   ): Promise<Outcome[]> {
     const outcomes: Outcome[] = []
-    // Limit the size of each retry, or many failures would make the traffic quadratic
+    // Send at most twice as many calls as the last attempt has executed. If all remaining calls were sent
+    // again after each failure, the traffic would be quadratic
     for (let maxCalls = batch.args.length; outcomes.length < batch.args.length; ) {
       const args = batch.args.slice(outcomes.length, outcomes.length + maxCalls)
       const reply = await this.#exchange({ ...batch, args }, connection)

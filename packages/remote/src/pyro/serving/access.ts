@@ -27,8 +27,8 @@ export interface Access {
    */
   readonly open: () => Promise<Target>
   /**
-   * Whether the caller has not sent the required key. The limits from before the handshake then remain in
-   * force.
+   * Whether the caller has not sent the required key. The strict limits that apply before a handshake, such
+   * as a small message size, then remain in force.
    */
   readonly isAnonymous?: boolean
   readonly exporter?: Exporter

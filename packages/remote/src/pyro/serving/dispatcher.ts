@@ -24,7 +24,10 @@ export type StreamIndex = Map<string, () => void>
 export interface DispatcherOptions {
   readonly greeting: Greeting
   readonly access: Access
-  /** An error if the caller is not even allowed to list the members. */
+  /**
+   * The object that the connection calls, or the error for all its calls if the caller may not even list the
+   * members.
+   */
   readonly target: Target | Error
   readonly streams: StreamIndex
   readonly timeout?: number | undefined
@@ -39,8 +42,8 @@ interface Reply extends Header {
   annotations: Header['annotations']
   readonly converter: Converter
   /**
-   * For a call that has opened a stream, the reply to the latest read. It receives the annotations of the
-   * item.
+   * Set if this is the reply to a call that has opened a stream: the reply to the stream's latest read. The
+   * annotations of an item are put into that reply.
    */
   read?: Reply
 }
@@ -130,7 +133,8 @@ export class Dispatcher {
     const { greeting, target } = this.#options
     if (target instanceof Error) throw target
     if (request.object === DAEMON) return this.#runDaemonMethod(request, target, reply)
-    // Each call names its own object, so without this check a caller could bypass the key
+    // The handshake has authorised only one object, but each call names its object again. Without this check,
+    // a caller could reach other objects without the key
     if (request.object !== greeting.object)
       throw new AccessDenied(`This connection can call only ${greeting.object}`)
     if (request.method === '<batch>')

@@ -32,7 +32,10 @@ export interface ListenerOptions {
   readonly refused?: (reason: string) => void
 }
 
-/** Connections that have not sent a key are limited separately, so they cannot use up `maxConnections`. */
+/**
+ * The maximum number of connections that have not sent a key. They have their own limit, so that they cannot
+ * use up `maxConnections`.
+ */
 const MAX_ANONYMOUS_CONNECTIONS = 1000
 const MAX_LISTEN_ATTEMPTS = 10
 
@@ -114,8 +117,8 @@ export class Listener {
       caller,
       admit,
     })
-    // Count the peer until its work is done. Otherwise a client could disconnect and leave unlimited sessions
-    // and one-way calls behind
+    // The peer counts towards the connection limit until its work is done. Otherwise a client that keeps
+    // reconnecting could leave unlimited sessions and one-way calls behind
     void peer.finished.then(() => this.#anonymous.delete(peer) || this.#admitted.delete(peer))
     if (this.#anonymous.add(peer).size > MAX_ANONYMOUS_CONNECTIONS) {
       const [oldest = peer] = this.#anonymous

@@ -1,6 +1,9 @@
 import { Busy } from '../../common/errors.ts'
 
-/** The size limit for a handshake, for reading ahead during a call, and for calls that bypass the budget. */
+/**
+ * The size up to which a message is small. Small calls need no share of the memory budget. It also limits a
+ * handshake, and how much is read ahead during a call.
+ */
 export const SMALL_MESSAGE_BYTES = 64 * 1024
 
 /**

@@ -70,13 +70,17 @@ async function loadNames(
     for (const name of interfaces.filter((each) => exposure.has(each))) {
       const tags = found.get(name) ?? []
       found.set(name, tags)
-      // `PYROMETA:` chooses among all matches, and should not find the metrics of a service
+      // The metrics interface gets no tags. `PYROMETA:` chooses any name with matching tags, and should not
+      // choose the metrics
       if (name !== METRICS) tags.push(metadata)
     }
   return found
 }
 
-/** Looks up a name. Without the key, every name resolves, so that the reply reveals nothing. */
+/**
+ * Looks up a name. For a caller without the key, every name resolves, so that the reply does not reveal which
+ * names exist.
+ */
 async function lookup(options: NamesOptions, name: unknown, withTags: unknown): Promise<unknown> {
   if (typeof name !== 'string') throw new TypeError('The name must be a string')
   const tags = options.isAnonymous ? [] : (await loadNames(options, name)).get(name)

@@ -83,7 +83,10 @@ export class Peer {
     this.#wake?.()
   }
 
-  /** Callers without the key get no share of the budget, so they cannot use it up. */
+  /**
+   * Reserves memory for a call, or returns an error. Callers without the key can make only small calls, so
+   * that they cannot use up the memory budget.
+   */
   #reserve(bytes: number): Error | undefined {
     if (bytes > SMALL_MESSAGE_BYTES) this.#socket.setTimeout(STALL_TIMEOUT_MS)
     return this.#access?.isAnonymous
@@ -167,7 +170,8 @@ export class Peer {
       if (!access.isAnonymous) this.#limit = this.#options.maxMessageSize
       const limits = { maxMessageSize: this.#limit, reserve: (bytes: number) => this.#reserve(bytes) }
       this.#dispatcher = new Dispatcher({ ...this.#options, ...limits, greeting, access, target })
-      // Without metadata, Python requests it with a call, and can then raise the error with the right class
+      // If access is denied, send no metadata. Python then requests it with a call, whose reply can raise a
+      // `SecurityError`. A refused handshake cannot name an error class
       const meta = target instanceof Error ? null : dict(toMetadata(target.members))
       return reply(MESSAGE_TYPE.ACCEPTED, dict({ handshake: DEFAULT_HANDSHAKE, meta }))
     } catch (error) {

@@ -35,7 +35,8 @@ export function toTargetCall({ name, members }: Target, { method, args, kwargs }
 }
 
 /**
- * This package's calls are either positional or named, so mixed arguments are all converted to named ones.
+ * Merges positional and keyword arguments. This package's calls cannot mix the two, so if there are keywords,
+ * all arguments become named.
  */
 function mergeArguments(member: Member, args: readonly unknown[], kwargs: unknown): Arguments {
   if (!isRecord(kwargs))

@@ -57,11 +57,12 @@ export function createProxyTarget(proxy: object, about: Introspection, name: str
   }
   const call: Target['call'] = (made, options) => {
     const { member, method, args } = made
-    // In Node 20, two spreads make an object that is slow to create and to read
+    // Use `Object.assign`, because in Node 20 an object from two spreads is slow to create and to read
     const send = (): Promise<unknown> => sendCall(route, method, args, Object.assign({}, own, options)).result
     if (!member.oneway && !options.oneway) return send()
-    // The daemon acknowledges a declared one-way method and a one-way batch immediately. Awaiting that gives
-    // backpressure, and no call is lost when the session ends
+    // Send the one-way call in a form that the daemon acknowledges on receipt: as a normal call if the method
+    // is declared one-way, otherwise as a one-way batch. Awaiting the acknowledgement gives backpressure, and
+    // ensures that no call is lost when the session ends
     const isDeclared = member.oneway && route.uri !== undefined
     return isDeclared ? retryWhileBusy(send) : batch([made], { ...options, oneway: true })
   }

@@ -22,8 +22,8 @@ export type Importer = (state: ProxyState) => unknown
  */
 const ENVELOPE_DEPTH = 5
 /**
- * V8 takes about as much memory for a list or dict as for 8 numbers, and for a `Set`, `Map` or `Buffer` as
- * for 24.
+ * The limit for the values of one message, and how many values a container counts as. In V8, a list or dict
+ * takes about as much memory as 8 numbers, and a `Set`, `Map` or `Buffer` as much as 24.
  */
 const [MAX_VALUES, CONTAINER_COST, LARGE_CONTAINER_COST] = [32_000_000, 8, 24]
 const MAX_HASH_COLLISIONS = 1000
@@ -117,7 +117,10 @@ export class ValueBuilder {
     return new Map(keys.map((key, index) => [key, values[index]]))
   }
 
-  /** V8 hashes only the lowest 64 bits of a bigint, so keys that share them take quadratic time. */
+  /**
+   * Charges the keys of a `Map` or `Set` against the limit, and rejects too many hash collisions. V8 hashes
+   * only the lowest 64 bits of a bigint, so inserting keys that share them takes quadratic time.
+   */
   #checkKeys(keys: readonly unknown[]): void {
     this.count(LARGE_CONTAINER_COST - CONTAINER_COST + keys.length)
     const counts = new Map<string, number>()

@@ -101,8 +101,8 @@ export class Converter {
       dict.set(key, this.convert(each, depth))
     }
     const name = dict.get('__class__')
-    // Python would turn such data into a proxy, which connects to any address. It also accepts the name as
-    // bytes
+    // Python would turn a dict with one of Pyro's class names into an object, such as a proxy that connects
+    // to any address. It also accepts the name as bytes, so only strings are allowed
     if (name !== undefined && (typeof name !== 'string' || name.startsWith('Pyro5.')))
       throw new TypeError('The key __class__ must be a string that does not begin with "Pyro5."')
     return dict

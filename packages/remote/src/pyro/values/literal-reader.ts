@@ -188,7 +188,8 @@ function decodeSerpentBytes(keys: readonly unknown[], values: readonly unknown[]
 }
 
 /**
- * Decodes escapes into a buffer, because building a string from single characters takes 32 bytes for each.
+ * Decodes the escapes in a string. It writes to a buffer, because appending single characters to a string
+ * takes 32 bytes of memory for each.
  */
 function decodeEscapes(text: string): string {
   const units = Buffer.allocUnsafe(2 * text.length)

@@ -6,7 +6,10 @@ import { Encoder } from '../../protocol/encoder.ts'
 import { MAX_VALUE_DEPTH, type References } from '../../protocol/type-codecs.ts'
 import { isStream } from '../streams/stream-sources.ts'
 
-/** The table and id of the reference that a stub stands for. */
+/**
+ * The table and id of the reference that a stub stands for. A stub is the local proxy of a peer's function or
+ * object.
+ */
 interface StubOrigin {
   /** Null for a proxy of an interface. */
   table: References | null

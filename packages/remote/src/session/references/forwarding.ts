@@ -31,7 +31,7 @@ export function forwardCall(
     ahead,
     timeout: Number.POSITIVE_INFINITY,
   }
-  // A Pyro object can have a method of this name
+  // Let the route decide how to introspect, because a Pyro object can have its own method of this name
   if (method === 'introspect') return sendIntrospect(binding.route, all)
   return sendCall(binding.route, method, args, all).result
 }

@@ -21,8 +21,8 @@ export interface ReferencePort extends StreamPort {
   /** Creates the local function or object for the peer's reference `id`. */
   createStub(id: number, kind: 'function' | 'object'): object
   /**
-   * Returns the introduction for a proxy of another connection, or null if the peer could not connect to that
-   * service itself.
+   * Returns an introduction for a proxy of another connection: the URI with which the peer can connect to
+   * that service itself. Returns null if the peer could not reach the service.
    */
   introduce(proxy: object): object | null
   /** Returns the proxy for an introduction from the peer. */

@@ -10,9 +10,9 @@ interface ReleaseMessage {
 }
 
 /**
- * Sends CANCEL and DROP messages reliably. The connection can break at any moment, so they are kept and
- * resent until the peer replies to a later PING. References are counted, so each DROP has a sequence number
- * and is applied only once.
+ * Sends CANCEL messages, and DROP messages that release references, reliably. The connection can break at any
+ * moment, so they are kept and resent until the peer replies to a later PING. A DROP decrements a reference
+ * count, so it has a sequence number with which the peer ignores duplicates.
  */
 export class ReleaseSender {
   readonly #send: Send
@@ -44,8 +44,8 @@ export class ReleaseSender {
   }
 
   /**
-   * Discards the messages that were sent before the call `id`, to which the peer has replied. The call must
-   * not have overtaken these messages.
+   * Discards the messages that were sent before the call `id`, to which the peer has replied. This is valid
+   * only for a call that cannot overtake earlier messages.
    */
   discardSentBefore(id: number): void {
     let known = 0

@@ -31,8 +31,8 @@ export class SentReferences {
   }
 
   /**
-   * Runs a function that may retry the failed call. It runs in the caller's async context, which the resent
-   * references then keep.
+   * Runs a function that may retry the failed call. It runs in the caller's async context, so that callbacks
+   * and streams that are sent again still run in that context.
    */
   async recover(again: () => Promise<unknown>): Promise<unknown> {
     for (const each of this.uploads) each.offer()

@@ -6,8 +6,8 @@ import { type Annotations, decodeAnnotations } from '../reply-annotations.ts'
 import { INITIAL_WINDOW_ITEMS, MAX_WINDOW_ITEMS, type StreamPort, WINDOW_BYTES } from './stream-port.ts'
 
 /**
- * If a waiting reader receives this many items at once, it reads faster than they arrive, and the window
- * grows.
+ * The batch size at which prefetching is doubled. A reader that has to wait despite such large batches is
+ * faster than the items arrive.
  */
 const LARGE_BATCH_ITEMS = 64
 
@@ -24,7 +24,10 @@ interface WaitingRead {
   resolve: (result: IteratorResult<unknown> | Promise<never>) => void
 }
 
-/** Keeps a stream alive while it is read. Until its first item is requested, it can be garbage-collected. */
+/**
+ * The callbacks with which the owner keeps a stream alive while it is read. Until its first item is
+ * requested, a stream can be garbage-collected.
+ */
 export interface InflowEvents {
   onStart(inflow: Inflow): void
   onEnd(inflow: Inflow): void
@@ -189,8 +192,8 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   }
 
   /**
-   * Whether earlier items are missing after a reconnection, so that this message will be resent in order. Any
-   * other gap is an error.
+   * Whether a message must be ignored because earlier items were lost with a connection. The peer then
+   * resends all of them in order. Throws if items are missing for any other reason.
    */
   #isAfterGap(seq: unknown): boolean {
     if (Number(seq) <= this.#receivedCount) this.#isAwaitingResend = false

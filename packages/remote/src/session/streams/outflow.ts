@@ -56,8 +56,8 @@ export class Outflow {
   #isExhausted = false
   #endFrames: Frame[] | null = null
   /**
-   * Whether the reader has asked for the iterator's return value. Readers that do not know this feature would
-   * never release the references in it.
+   * Whether the reader has asked for the iterator's return value. It is sent only on request, because a
+   * reader that ignores it would never release the references in it.
    */
   #isResultWanted = false
   #areAnnotationsWanted = false
@@ -156,7 +156,7 @@ export class Outflow {
   }
 
   #push(value: unknown, annotations: object | undefined): void {
-    // The annotations of a message are those of its first item
+    // Only the first item of a message can have annotations, so start a new message
     if (annotations) this.#flush()
     this.#items ??= new ItemMessage(this.id, this.#seq, this.#port.createEncoder())
     try {

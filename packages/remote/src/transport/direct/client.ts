@@ -18,8 +18,8 @@ import { createDirectOptions } from './options.ts'
 const CLOSED_BY_PEER = ['EPIPE', 'ECONNRESET']
 
 /**
- * A client's connection on a direct socket. It first sends its whole greeting at once, and falls back to a
- * stepwise handshake if that fails.
+ * A client's connection on a direct socket, which speaks ZeroMQ's protocol without libzmq. It first sends its
+ * whole greeting at once, and falls back to a stepwise handshake if that fails.
  */
 export class DirectClientSocket implements ClientSocket {
   readonly #endpoint: Endpoint

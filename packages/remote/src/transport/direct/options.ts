@@ -4,8 +4,8 @@ import { MAX_FRAME_BYTES } from '../fragmentation.ts'
 import { type Heartbeat, toHeartbeatOptions } from '../heartbeat.ts'
 
 /**
- * Returns the options for direct sockets. A message with too many frames keeps enough of them to be refused
- * as too large.
+ * Returns the options for direct sockets. `mostFrames` is above the limit for attachments, so that a message
+ * with too many of them is still recognised and refused with `TooLarge`.
  */
 export function createDirectOptions(
   { heartbeat, spin = 0 }: { heartbeat: Heartbeat; spin?: number | undefined },

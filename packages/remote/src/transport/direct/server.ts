@@ -16,8 +16,8 @@ import {
 import { createDirectOptions } from './options.ts'
 
 /**
- * How long a peer waits for an earlier connection with the same identity to end. Its disconnection may not
- * have arrived or been read yet.
+ * How long a new connection waits for an earlier one with the same identity to end. The peer may have closed
+ * the earlier one, but the daemon may not have noticed that yet.
  */
 const IDENTITY_WAIT_MS = 500
 /** The time within which a newly connected peer is expected to send its first message. */
@@ -141,8 +141,8 @@ export class DirectServerSocket extends ServerSocket {
   }
 
   #refuseIfAlive(route: PeerRoute): void {
-    // This thread may have been busy. The first read may get the last messages, and the second the
-    // disconnection
+    // Check for a disconnection that this thread was too busy to notice. Read twice, because the first read
+    // may return only the last messages
     route.connection.receive()
     route.connection.receive()
     this.#refuseSuccessor(route)
@@ -177,8 +177,9 @@ export class DirectServerSocket extends ServerSocket {
   }
 
   /**
-   * Returns the connection for a routing id. A reconnected REQ that has sent a new request gets no replies
-   * meant for its earlier connection, because it would mistake them for the new reply.
+   * Returns the connection for a routing id. Replies for the earlier connection of a REQ peer are not
+   * delivered once it has sent a request on a new connection. It would mistake them for the reply to that
+   * request.
    */
   #findConnection(id: Frame | undefined): Connection | undefined {
     const route = Buffer.isBuffer(id) ? this.#routes.get(toRoutingKey(id)) : undefined
@@ -195,15 +196,16 @@ export class DirectServerSocket extends ServerSocket {
   }
 
   /**
-   * Returns false without heartbeats, because a connection to a vanished machine then stays open until
-   * something is sent.
+   * Whether a client is known to be connected. Without heartbeats this is always false, because a connection
+   * to a vanished machine stays open until something is sent.
    */
   isConnected([id]: readonly Buffer[]): boolean {
     return this.#heartbeat.interval > 0 && this.#findConnection(id) !== undefined
   }
 
   slowHeartbeat(address: readonly Buffer[], interval: number): void {
-    // Clients behind a proxy share their connection
+    // Do not change the interval for a client behind a proxy, because it shares the connection with other
+    // clients
     if (address.length > 2 || this.#heartbeat.interval === 0 || interval <= this.#heartbeat.interval) return
     const { heartbeatTimeToLive } = toHeartbeatOptions({ ...this.#heartbeat, interval })
     this.#findConnection(address[0])?.setHeartbeat(interval, heartbeatTimeToLive)

@@ -25,13 +25,16 @@ const LOOPBACK = /^tcp:\/\/(127\.0\.0\.1|\[::1\]):\d+$/
 
 /**
  * A client's connection on a libzmq DEALER. After a disconnection, the socket is read until it is empty,
- * because the event `disconnect` can overtake the last messages. The socket must not be `immediate`, or
- * libzmq 4.3.4 drops unread messages when the connection ends; one in six BYE messages was lost that way. So
+ * because the event `disconnect` can overtake the last messages.
+ *
+ * The option `immediate` is not set. With it, libzmq 4.3.4 drops unread messages when the connection ends,
+ * which lost one in six BYE messages. Without it, libzmq queues messages while there is no connection. So
  * nothing is sent before the event `handshake`, and the socket is not reused after a disconnection.
  *
  * libzmq does not report why it cannot connect. So a {@link probe} follows a failure, and precedes each
- * further attempt while nothing listens. There is no probe if the last connection was accepted, because a
- * balancer with two backends would send each probe to the healthy one, and each connection to the other.
+ * further attempt while nothing listens. There is no probe if the last connection was accepted. A load
+ * balancer that alternates between a healthy and a broken backend would otherwise send every probe to the
+ * healthy one, and every real connection to the broken one.
  */
 export class LibzmqClientSocket implements ClientSocket {
   readonly #attempt: ConnectAttempt
@@ -170,9 +173,10 @@ function wasUnreachable(reason: NodeJS.ErrnoException | undefined): boolean {
 }
 
 /**
- * Adds a source address to a loopback endpoint. A socket that has connected to itself blocks its port for a
- * minute after it is closed, so the daemon could not start. With a source address, libzmq sets SO_REUSEADDR,
- * and on Linux the port stays free for the daemon.
+ * Adds a source address to a loopback endpoint. While nothing listens at a local port, a client can be given
+ * that same port and connect to itself. The port then stays blocked for a minute after the socket is closed,
+ * so the daemon could not start. With a source address, libzmq sets SO_REUSEADDR, and on Linux the port stays
+ * free.
  */
 function withSourceAddress(target: string): string {
   const host = process.platform === 'linux' ? LOOPBACK.exec(target)?.[1] : undefined

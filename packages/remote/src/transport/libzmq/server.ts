@@ -125,7 +125,7 @@ export class LibzmqServerSocket extends ServerSocket {
     }
   }
 
-  /** The marker is sent as the delimiter. */
+  /** Sends a message with a {@link MarkerFrame} in place of its empty delimiter. */
   sendMarked(address: readonly Buffer[], [, ...rest]: readonly Frame[]): FlushMarker | null {
     if (this.#router.closed) return null
     const marker = new MarkerFrame()
@@ -177,13 +177,14 @@ function createRouter(options: ServerSocketOptions, context: Context | undefined
     mandatory: true,
     spin,
     metadataFrames: certificate !== undefined || getCommonScope(all) === null ? METADATA_PROPERTIES : [],
-    // Without this, a peer that reconnects with its identity is ignored until its old connection has been
-    // read. With keys, no peer may take another's place
+    // Without `handover`, a peer that reconnects with the same identity is ignored until its old connection
+    // has been read. With CURVE it must be off, so that no peer can take over another's identity
     handover: certificate === undefined,
-    // Peers before ZMTP 3.0, and those at `legacyAddress`, get no heartbeats
+    // Use TCP keepalive to detect lost peers that get no heartbeats: those before ZMTP 3.0, and those at
+    // `legacyAddress`
     tcpKeepalive: 1,
-    // `maxInFlight` and stream credits limit the data in flight. A client that reads nothing must not delay
-    // others
+    // Set no high-water marks, so that a client that reads nothing cannot delay others. `maxInFlight` and
+    // stream credits limit the data in flight instead
     sendHighWaterMark: 0,
     receiveHighWaterMark: 0,
     maxMessageSize: getMaxFrameBytes(options),

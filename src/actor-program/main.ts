@@ -1,5 +1,6 @@
-// The entry point of a thread that runs a task; raw/threads/actor-thread.ts starts it. It imports the package
-// through its public entry point, so that it shares handles with the task's module.
+// The entry point of a worker thread that runs a task, which is the user's function for an actor or a
+// `zthread`. raw/threads/actor-thread.ts starts the thread. This file imports czmq through its public entry
+// point, so that it uses the same copy of czmq as the task's module, and handles work in both.
 
 import { inspect } from 'node:util'
 import { workerData } from 'node:worker_threads'
@@ -40,7 +41,8 @@ async function run(): Promise<void> {
   try {
     if (endpoint) pipe = context ? connectForkPipe(endpoint, context) : connectActorPipe(endpoint)
   } finally {
-    // The first handle added the package's exit listener, which closes the sockets. This one runs after it
+    // Creating the pipe has added czmq's own exit listener, which closes the sockets. The listener below is
+    // added later, so the flag is set after the sockets are closed
     process.on('exit', () => setFlag(flags, FLAG.ended))
   }
   const call = await loadTask(task)
@@ -62,7 +64,10 @@ function connectActorPipe(address: string): Zsock {
   return socket
 }
 
-/** Creates a shadow context, and connects a PAIR socket in it to `address`. */
+/**
+ * Creates a shadow context, which shares the parent's ZeroMQ context, and connects a PAIR socket in it to
+ * `address`.
+ */
 function connectForkPipe(address: string, settings: ContextSettings): Zsocket {
   const shadow = zctx.shadowZmqCtx(settings.underlying as Pointer)
   zctx.setLinger(shadow, settings.linger)
@@ -76,7 +81,10 @@ function connectForkPipe(address: string, settings: ContextSettings): Zsocket {
   return socket
 }
 
-/** Reports an error and exits. `ETERM` is not a failure, because a context uses it to stop its threads. */
+/**
+ * Reports an error and exits. `ETERM` is not a failure: a context that is being destroyed stops its threads
+ * with that error.
+ */
 function fail(error: unknown): never {
   if (error instanceof CzmqError && error.code === 'ETERM') process.exit(0)
   report(inspect(error) + suggestFix(task, error))
@@ -84,8 +92,8 @@ function fail(error: unknown): never {
 }
 
 /**
- * Sends a failure to the parent thread. After startup it is also printed immediately, because the parent may
- * be blocked.
+ * Sends the description of a failure to the parent thread. If the actor has already started, it is also
+ * printed here, because the parent may be blocked and unable to print it.
  */
 function report(description: string): void {
   if (hasFlag(flags, FLAG.failed)) return
@@ -96,7 +104,8 @@ function report(description: string): void {
 }
 
 /**
- * Sends the final signal of a CZMQ actor. A forked thread sends it only after a failure, to wake its parent.
+ * Signals on the pipe that the task has ended. An actor always sends this signal, as in CZMQ. A thread from
+ * `zthread_fork` sends it only after a failure, to wake its parent.
  */
 function signalEnd(code: number): void {
   if (code !== 0) report(`it exited with code ${code}`)

@@ -23,8 +23,8 @@ async function importTask(url: URL): Promise<Task> {
 
 function compileTask(source: string): Task {
   const exported = Object.entries(czmq).filter(([name]) => name !== 'default' && !GLOBAL_NAMES.includes(name))
-  // TypeScript, esbuild and Babel give the import these names in CommonJS modules, and tsx adds calls to
-  // `__name`
+  // A task's source may have been compiled to CommonJS. TypeScript, esbuild and Babel then refer to the czmq
+  // import by the first three names, and tsx inserts calls to `__name`
   const generated = { czmq_1: czmq, import_czmq: czmq, _czmq: czmq, __name: (value: unknown) => value }
   const scope = { ...Object.fromEntries(exported), ...generated, czmq }
   const evaluate = (expression: string): Task =>
@@ -33,7 +33,7 @@ function compileTask(source: string): Task {
     return evaluate(`(${source}\n)`)
   } catch (error) {
     try {
-      // The source of a method is not an expression
+      // The source of a method, such as `run() {}`, is valid only inside an object literal
       return evaluate(`Object.values({ ${source}\n})[0]`)
     } catch {
       throw error
@@ -42,7 +42,8 @@ function compileTask(source: string): Task {
 }
 
 /**
- * Returns a line of advice if an error may be due to passing a function as source; otherwise an empty string.
+ * Returns a line of advice if the error may have happened because the task function was copied as source
+ * text, and so lost its surrounding scope. Otherwise returns an empty string.
  */
 export function suggestFix(task: ActorData['task'], error: unknown): string {
   if ('url' in task) return ''

@@ -29,7 +29,7 @@ export function integer(name: string, value: unknown, min: number = INT_MIN, max
   return value
 }
 
-/** Checks for a string without NUL, at which C would silently truncate it. */
+/** Checks for a string without NUL, because C would silently cut the string at a NUL. */
 export function text(name: string, value: unknown): string {
   if (typeof value !== 'string') throw invalidType(name, 'a string', value)
   if (value.includes('\0'))

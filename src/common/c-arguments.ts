@@ -1,6 +1,8 @@
-// Checks for arguments that a C function takes but its namespace function does not. Each check accepts
-// arguments that would not change the result, and otherwise throws a TypeError that shows the correct call.
-// Functions that run for every message test `extra.length` first, so that V8 need not create the array.
+// Code that is ported from C may pass arguments that the JavaScript function does not take, such as the size
+// in `zframe.new(data, size)`. These checks accept such an extra argument if it would not change the result.
+// Otherwise they throw a TypeError that shows the correct call.
+// Functions that run for every message test `extra.length` before they call a check, so that V8 need not
+// create the array.
 
 import { types } from 'node:util'
 import { sizeOf } from './arguments.ts'
@@ -20,7 +22,10 @@ export function checkSize(form: string, data: unknown, extra: readonly unknown[]
   throw invalidValue('size', `is not the size of the data. Use ${form}, with ${replacement}`)
 }
 
-/** Checks the values that follow a `printf` format. Without `%` in the string, C ignores them, too. */
+/**
+ * Rejects values that follow a `printf` format, because the string is never formatted. If the string has no
+ * `%`, the values are accepted, because C would ignore them too.
+ */
 export function checkFormat(form: string, format: unknown, extra: readonly unknown[]): void {
   if (extra[0] === undefined || typeof format !== 'string' || !format.includes('%')) return
   if (!isIteration(format, extra, checkFormat))
@@ -28,15 +33,18 @@ export function checkFormat(form: string, format: unknown, extra: readonly unkno
 }
 
 /**
- * Rejects the output parameters through which C returns results. A number is accepted: it is an index from
- * `Array.from`.
+ * Rejects the output parameters through which C returns results. A number is accepted, because `Array.from`
+ * passes an index to its callback.
  */
 export function checkOutputs(form: string, last: unknown, extra: readonly unknown[]): void {
   if (isAbsent(extra[0]) || typeof extra[0] === 'number' || isIteration(last, extra, checkOutputs)) return
   throw invalidValue('output', `is not supported, because the function returns its result. Use ${form}`)
 }
 
-/** Checks an argument that has no counterpart. Only C's `NULL` is accepted. */
+/**
+ * Rejects an argument of the C function that the JavaScript function does not support, unless it is `null` or
+ * `undefined`.
+ */
 export function checkAbsent(name: string, value: unknown, form: string): void {
   if (!isAbsent(value)) throw invalidValue(name, `is not supported. Use ${form}`)
 }
@@ -46,7 +54,8 @@ type Check = (...args: never[]) => unknown
 /**
  * Whether `extra` holds the arguments that `map`, `forEach` or `Array.from` passes to a callback.
  *
- * @param check - The check that the namespace function called. The stack trace is taken from its caller on.
+ * @param check - The check function that is running. It marks the place in the stack trace at which the
+ *   search for the caller starts.
  */
 export function isIteration(value: unknown, extra: readonly unknown[], check: Check = isIteration): boolean {
   const [key, collection] = extra
@@ -62,8 +71,9 @@ function isStreamOptions(value: unknown): boolean {
 }
 
 /**
- * Whether the namespace function that called `check` was itself called by a built-in function. `Array.from`
- * and an iterator's `map` pass only a value and an index, which look like C's `data, size`.
+ * Whether the function that called `check` was itself called by a built-in function. Only the stack can show
+ * that: `Array.from` and an iterator's `map` pass just a value and an index, which look like C's
+ * `data, size`.
  */
 function hasBuiltInCaller(check: Check): boolean {
   const saved = {

@@ -6,8 +6,8 @@ import timers from 'node:timers'
  */
 
 /**
- * Returns the original of a function that @sinonjs/fake-timers, which Jest and Vitest use, may already have
- * replaced.
+ * Returns the real `owner[name]`, even if @sinonjs/fake-timers has already replaced it. Jest and Vitest use
+ * that package for their fake timers.
  */
 function getOriginal<Owner extends object, Name extends keyof Owner & string>(
   owner: Owner,
@@ -24,7 +24,10 @@ export const clearInterval: typeof timers.clearInterval = getOriginal(timers, 'c
 export const setImmediate: typeof timers.setImmediate = getOriginal(timers, 'setImmediate')
 export const queueMicrotask: (callback: () => void) => void = getOriginal(globalThis, 'queueMicrotask')
 
-/** Returns a monotonic time in milliseconds. Unlike `performance.now`, fake timers do not replace it. */
+/**
+ * Returns a monotonic time in milliseconds. It uses `process.uptime`, because fake timers replace
+ * `performance.now`.
+ */
 export function monotonicTime(): number {
   return process.uptime() * 1000
 }

@@ -87,7 +87,8 @@ function parseValue(rest: string, number: number): string {
 }
 
 /**
- * Removes a trailing comment. As in C, a `#` directly after the spaces that follow `=` is part of the value.
+ * Removes a trailing comment. As in C, a value that starts with `#` after at least one space, as in `a = #b`,
+ * is not a comment.
  */
 function stripComment(spaces: string, given: string): string {
   const isWhole = spaces !== '' && given.startsWith('#')

@@ -7,10 +7,14 @@ import { failure } from './failure.ts'
 
 /**
  * Sets TCP accept filters. libzmq parses a filter according to the current value of the `ipv6` option, and
- * matches it only against addresses of the same family. With `ipv6`, an IPv4 client has an address such as
- * `::ffff:192.0.2.1`. libzmq then counts the prefix length of an IPv4 range from the start of that mapped
- * address, so `10.0.0.0/8` accepts every IPv4 client. This module adds each range in both families, so the
- * order in which the options are set does not matter.
+ * matches it only against addresses of the same family.
+ *
+ * With `ipv6` set, an IPv4 client has a mapped address such as `::ffff:192.0.2.1`. libzmq applies the prefix
+ * length of an IPv4 range to the start of that 128-bit address, which is the same for all IPv4 clients. So
+ * `10.0.0.0/8` would accept every IPv4 client.
+ *
+ * This module adds each range once as IPv4 and once as IPv6. The filter is then correct whether `ipv6` is set
+ * before or after it.
  */
 
 /** The length of the prefix of an IPv4-mapped IPv6 address. */

@@ -2,7 +2,10 @@ import { endpoint, text } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
 import { ZAP_ENDPOINT } from '../raw/threads/zap-address.ts'
 
-/** An address to which an agent's socket binds or connects. */
+/**
+ * An address to which a socket of an agent binds or connects. An agent is the worker thread behind `zproxy`
+ * or `zgossip`.
+ */
 export interface Attachment {
   action: 'bind' | 'connect'
   address: string

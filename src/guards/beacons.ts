@@ -3,8 +3,8 @@ import os from 'node:os'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 
 /**
- * Rejects settings that make libczmq's `zbeacon` abort the process, even if it is already running
- * (`zbeacon.c:149` to `254`).
+ * Rejects network settings that would make libczmq's `zbeacon` abort the process (`zbeacon.c:149` to `254`).
+ * A beacon that is already running rereads the settings, so it can abort too.
  */
 
 /** The network settings of `zsys` that beacons use. */

@@ -16,11 +16,12 @@ const TRANSPORTS_WITHOUT_HEARTBEATS = /^(inproc|udp|e?pgm|norm):/
 let hasWarned = false
 
 /**
- * Returns a warning if heartbeats can make this socket lose messages, at most once per thread; otherwise
- * null.
+ * Returns a warning if heartbeats can make this socket lose messages; otherwise null. Each thread gets the
+ * warning at most once.
  *
- * At its high-water mark, an unpatched libzmq stops reading PONGs. It then drops the connection with its
- * backlog, and may abort. libzmq does not report a full queue, so the warning has to be given in advance.
+ * When the receive queue is full, a libzmq without this project's patches stops reading the connection, and
+ * so misses the replies to its heartbeats. It then drops the connection with its unread messages, and may
+ * abort. libzmq does not report a full queue, so the warning has to be given in advance.
  */
 export function takeHeartbeatWarning(socket: Pointer, address: string): Error | null {
   if (hasWarned || TRANSPORTS_WITHOUT_HEARTBEATS.test(address) || !canMissHeartbeats(socket)) return null

@@ -4,9 +4,10 @@ import { readInteger } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * An inproc connection stays pending until its address is bound. libzmq then sends a routing id to sockets
- * that identify their peers. If the socket has disconnected in the meantime, libzmq 4.3.4 aborts with
- * `written (pipe.cpp:87)`. There is no way to find out whether a connection is still pending.
+ * An inproc connection stays pending until its address is bound. At that moment, libzmq sends a routing id to
+ * the connecting socket if it is a ROUTER or REP. If that socket has disconnected in the meantime, libzmq
+ * 4.3.4 aborts with `written (pipe.cpp:87)`. There is no way to find out whether a connection is still
+ * pending, so these sockets may never disconnect from an inproc endpoint.
  */
 
 const INPROC_PREFIX = 'inproc://'

@@ -23,9 +23,10 @@ import { isServer } from '../raw/threads/zap-servers.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * Implements `maxMessageSize`. In this package it limits the bytes that a program sends, but libzmq applies
- * it to frames on the wire, including handshake commands and encryption overhead. libzmq copies a socket's
- * options when it binds or connects, so the limit is raised by the overhead only during those calls.
+ * Implements `maxMessageSize`. In this package, the option limits the size of a frame's content. libzmq
+ * applies it to frames on the wire instead, which include handshake commands and encryption overhead. So this
+ * module raises the limit by the overhead. It does so only during a bind or connect, because that is when
+ * libzmq copies the socket's options.
  */
 
 /**
@@ -36,9 +37,9 @@ import type { Pointer } from '../raw/types.ts'
 const FRAME_OVERHEAD_BYTES: Readonly<Record<number, number>> = { [CURVE]: 33, [GSSAPI]: 85 }
 
 /**
- * The minimum size of the properties in a peer's handshake, by this socket's type. `Socket-Type` takes 16
- * bytes plus the type's name, and a REQ also sends an empty `Identity` of 13 bytes. So a REQ can have a lower
- * limit than a REP.
+ * The minimum size of the properties that a peer sends in its handshake, indexed by this socket's type. The
+ * property `Socket-Type` takes 16 bytes plus the name of the peer's type. A REQ peer also sends an empty
+ * `Identity` of 13 bytes, which is why REP and ROUTER sockets need more.
  */
 const PROPERTY_BYTES: Readonly<Record<number, number>> = {
   [REQ]: 19,

@@ -40,7 +40,10 @@ export function expectPeer(socket: Pointer, id: Uint8Array): void {
   pendingIds.set(socket, id)
 }
 
-/** Clears the state for a socket address, because a new socket may reuse the address of a closed one. */
+/**
+ * Forgets everything that was recorded for this socket pointer. Call it for each new socket, which may have
+ * the same pointer as a closed one.
+ */
 export function forgetPeersOf(socket: Pointer): void {
   pendingIds.delete(socket)
   routersWithRemotePeers.delete(socket)
@@ -55,8 +58,8 @@ export function recheckPendingId(socket: Pointer): void {
 }
 
 /**
- * Records that a connection has consumed the pending routing id. With `immediate`, libzmq does not assign the
- * id, and keeps it.
+ * Records that a new connection has used the pending routing id. If the option `immediate` is set, libzmq
+ * does not assign the id to the connection, so the id stays pending.
  */
 export function noteConnected(socket: Pointer): void {
   if (readInteger(socket, IMMEDIATE) !== 1) pendingIds.delete(socket)

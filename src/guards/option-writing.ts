@@ -59,9 +59,9 @@ function writeLinger(socket: Pointer, value: Uint8Array): number {
 }
 
 /**
- * Whether a value disables a security mechanism that is already disabled. Such a write must be skipped:
- * libzmq would also disable the active mechanism and accept every client, and `ZMQ_GSSAPI_SERVER` would
- * enable GSSAPI.
+ * Whether a value would turn off a security mechanism that is already off. Such a write must be skipped,
+ * because libzmq would also turn off whichever mechanism is active, and then accept every client. For
+ * `ZMQ_GSSAPI_SERVER`, it would even turn GSSAPI on.
  */
 function isAlreadyDisabled(socket: Pointer, option: number, value: Uint8Array | null): boolean {
   if (SERVER_OPTIONS.includes(option)) return isZero(value) && readInteger(socket, option) === 0
@@ -78,8 +78,8 @@ function isPlainClient(socket: Pointer): boolean {
 }
 
 /**
- * Rejects a routing id that starts with a zero byte. A ROUTER generates such ids for anonymous peers, and
- * aborts if a peer has already taken the next one: `ok (socket_base.cpp:2125)`.
+ * Rejects a routing id that starts with a zero byte. A ROUTER generates ids of that form for peers that have
+ * none. If it generates an id that another peer has chosen, it aborts: `ok (socket_base.cpp:2125)`.
  */
 function refuseReservedId(name: string, value: Uint8Array | null): void {
   if (value?.[0] === 0)

@@ -24,9 +24,9 @@ import { copyOf, encode, toArgumentName } from './option-values.ts'
 import { writeOption } from './option-writing.ts'
 
 /**
- * Reads and writes libzmq socket options for the namespaces. Values are validated against the option table
- * first, so libzmq rejects only those that cannot be checked in advance. CZMQ's own accessors are never
- * called, because they abort the process if libzmq rejects a value.
+ * Reads and writes libzmq socket options for `zsock` and `zsocket`. Each value is first validated against the
+ * table in raw/io/socket-options.ts, so libzmq rejects only values that cannot be checked in advance. CZMQ's
+ * own accessors are never called, because they abort the process if libzmq rejects a value.
  */
 
 /** Reads an option that is an `int` in C, or a 64-bit integer of at most 2^53 - 1. */
@@ -169,10 +169,13 @@ export function refuseUnusableFd(socket: Pointer): void {
     )
 }
 
-/** The inodes of the listening sockets that libzmq owns. */
+/** The inodes of the listening sockets that were passed to libzmq through the option `use_fd`. */
 const handedOverInodes = new Set<number>()
 
-/** Records after a bind that libzmq now owns the descriptor, which must not be passed to it again. */
+/**
+ * Records after a bind that libzmq now owns the descriptor in `use_fd`, and clears the option. The same
+ * descriptor must not be passed to libzmq twice.
+ */
 export function handOverFd(socket: Pointer): void {
   const option = socketOptions.use_fd.number
   const fd = readInteger(socket, option) ?? -1

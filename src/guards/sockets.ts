@@ -34,7 +34,8 @@ import { refuseServerWithoutDomain } from './server-authentication.ts'
 
 /**
  * Rejects socket operations that would make libzmq abort the process. Each case was observed with libzmq
- * 4.3.4. The comments quote libzmq's assertion message, if there is one.
+ * 4.3.4. The comments quote libzmq's assertion message, if there is one. An "unpatched" libzmq is one without
+ * the fixes in `packages/native/patches`, such as the system's.
  */
 
 const ZAP_TYPES = ['REP', 'ROUTER', 'SERVER']
@@ -73,7 +74,7 @@ export function refuseConnect(socket: Pointer, address: string): void {
   refuseInprocThreadSafe(socket, address)
   refuseInprocStream(socket, address)
   refuseConflatingPublisher(socket, address)
-  // libzmq resolves a source address in the same way as a bind address
+  // The part before `;` is a source address. libzmq resolves it like a bind address, which needs descriptors
   if (address.includes(';')) requireDescriptors('zmq_connect', address)
 }
 
@@ -85,8 +86,8 @@ function checkBindOrConnect(socket: Pointer, address: string): void {
 }
 
 /**
- * Requires spare descriptors. libzmq lists the network interfaces when it binds, and aborts if that fails:
- * `Too many open files (ip_resolver.cpp:542)`.
+ * Throws unless the process can open a few more file descriptors. libzmq needs them to list the network
+ * interfaces when it binds, and aborts if that fails: `Too many open files (ip_resolver.cpp:542)`.
  *
  * @throws {@link CzmqError} `EMFILE`
  */
@@ -111,11 +112,12 @@ export function refuseDisconnect(socket: Pointer, address: string): void {
 }
 
 /**
- * Rejects options that are unsafe to change after a bind or connect.
+ * Rejects options that are unsafe to change after a bind or connect:
  *
- * An unpatched libzmq applies a new high-water mark even to connections whose peer has disconnected, which
- * causes a segmentation fault. And if a connection that was made with `immediate` breaks after the option was
- * cleared, libzmq aborts with `false (socket_base.cpp:1673)`, except in subscribers.
+ * - A high-water mark. An unpatched libzmq also applies it to connections whose peer has disconnected, which
+ *   causes a segmentation fault.
+ * - `immediate`, once it is set. If it is cleared and an earlier connection then breaks, libzmq aborts with
+ *   `false (socket_base.cpp:1673)`. SUB and XSUB sockets are not affected.
  *
  * @throws {@link CzmqError} `EBUSY`
  */
@@ -135,8 +137,8 @@ function createBusyError(message: string): CzmqError {
 }
 
 /**
- * Rejects multipart messages on a conflating socket, which keeps one frame rather than one message. If a
- * connection breaks between two frames, libzmq aborts (`session_base.cpp:260`).
+ * Rejects multipart messages on a socket with the option `conflate`. Such a socket keeps only the last frame,
+ * not the last message. If a connection breaks between two frames, libzmq aborts (`session_base.cpp:260`).
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
@@ -146,8 +148,8 @@ export function refuseParts(socket: Pointer): void {
 }
 
 /**
- * Rejects very long subscriptions. libzmq stores them in a tree with one level per byte, and destroys it
- * recursively, so 200 kB overflow the stack.
+ * Rejects very long subscriptions. libzmq stores subscriptions in a tree with one level per byte, and
+ * destroys that tree recursively. A subscription of 200 kB overflows the stack.
  */
 export function refuseLongSubscription(name: string, prefix: Uint8Array): void {
   if (prefix.length > MAX_SUBSCRIPTION_BYTES) {
@@ -298,9 +300,10 @@ function refuseLongAddress(address: string, max: number): void {
 }
 
 /**
- * Warns that an unpatched libzmq lets a WebSocket peer choose a protocol without a security mechanism. Such a
- * peer is not authenticated, and sending it a heartbeat aborts the process (`stream_engine_base.cpp`,
- * `pull_and_encode`). Peers that use libzmq never choose that protocol.
+ * Warns of a WebSocket endpoint that uses the NULL mechanism with a ZAP domain or with heartbeats. An
+ * unpatched libzmq lets a peer choose a WebSocket protocol that has no security handshake. Such a peer is not
+ * authenticated, and sending it a heartbeat aborts the process (`stream_engine_base.cpp`, `pull_and_encode`).
+ * Peers that use libzmq never choose that protocol, but a web page can.
  */
 function warnOfOpenWebSocket(socket: Pointer, address: string): void {
   if (!WEBSOCKET_SCHEME.test(address) || isPatched() || readInteger(socket, MECHANISM) !== NULL) return

@@ -1,6 +1,7 @@
 /**
- * Cleanup at process exit. After the program's own `exit` listeners, it destroys the C objects that hold more
- * than memory, so that libczmq reports no dangling sockets. The operating system frees everything else.
+ * Cleanup at process exit, after the program's own `exit` listeners have run. It destroys the C objects that
+ * hold resources other than memory, such as sockets, so that libczmq reports no dangling sockets. Objects
+ * that hold only memory are left to the operating system.
  */
 
 import { watchExitCauses } from '../raw/threads/exit-cause.ts'
@@ -46,7 +47,10 @@ export function removeExitHook(exitHook: ExitHook): void {
   hooks.delete(exitHook)
 }
 
-/** Runs all hooks. It skips those that an earlier hook removed, and continues after one that throws. */
+/**
+ * Runs all hooks, except those that an earlier hook has removed. If a hook throws, the others still run, and
+ * the first error is rethrown at the end.
+ */
 function runHooks(code: unknown): void {
   const failures: unknown[] = []
   runCollectingErrors(() => beginExit(code), failures)

@@ -1,10 +1,13 @@
 import { queueMicrotask } from '../common/timers.ts'
 
 /**
- * Installs an `exit` listener that runs after all others, because those may still use their sockets. Node has
- * no API for this, so the listener is moved to the end whenever the program adds another. `process.emit` is
- * also wrapped, for two cases: the process may exit before the move, and Node skips the remaining listeners
- * if one throws or calls `process.exit`.
+ * Installs an `exit` listener that runs after all others, because the program's listeners may still use their
+ * sockets. Node has no API for that, so the listener is moved to the end of the list whenever the program
+ * adds another.
+ *
+ * The move is not enough in two cases, so `process.emit` is also wrapped. First, the move happens in a
+ * microtask, and the process may exit before that runs. Second, Node skips the remaining listeners if one of
+ * them throws or calls `process.exit`.
  */
 
 type Emit = (this: unknown, name: string | symbol, ...args: unknown[]) => boolean
@@ -62,7 +65,8 @@ export function afterExitListeners(finish: (code: unknown) => void): void {
   process.on('exit', Object.assign(listener, { [LISTENER_MARK]: true }))
   process.on('newListener' as 'warning', (name: unknown, added: object = {}) => {
     if (name !== 'exit' || LISTENER_MARK in added) return
-    // Do not rely on the wrapper alone: packages such as signal-exit may remove it
+    // Move the listener even though `process.emit` is wrapped, because packages such as signal-exit may
+    // remove the wrapper
     queueMicrotask(moveLast)
     if (!wrapper) wrapEmit()
   })

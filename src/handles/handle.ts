@@ -18,8 +18,9 @@ import {
 export { type DestroyReason, diagnostics, type Kind, liveHandles } from './object-state.ts'
 
 /**
- * A handle owns or borrows one C object, of any class. The namespaces pass a pointer to C only after
- * {@link pointerOf} has checked that the handle has the right class and that its object is alive.
+ * A handle is a JavaScript object that owns or borrows one C object of any CZMQ class. The namespaces
+ * (`zsock`, `zframe`, …) pass a pointer to C only after {@link pointerOf} has checked that the handle has the
+ * right class and that its object has not been destroyed.
  */
 
 let stateOf: (value: unknown) => ObjectState | undefined
@@ -109,7 +110,7 @@ export type AnyHandle = Handle<string>
 
 const CONSTRUCTOR_TOKEN = Symbol('make')
 
-/** Returns a handle that owns a fresh C object. Destroying `owner` destroys this object, too. */
+/** Returns a handle that owns a newly created C object. Destroying `owner` destroys this object, too. */
 export function adopt<Name extends string>(
   kind: Kind<Name>,
   pointer: Pointer,
@@ -178,7 +179,10 @@ function destroyAtExit(this: ObjectState): void {
   destroyObject(this, 'exit')
 }
 
-/** Destroys an object whose public wrapper was garbage-collected. */
+/**
+ * Destroys a handle's object because the JavaScript object that wrapped the handle, such as an asynchronous
+ * socket, was garbage-collected.
+ */
 export function abandon(handle: AnyHandle): void {
   const state = stateOf(handle)
   if (state) destroyObject(state, 'collected')
@@ -255,7 +259,10 @@ export function ownedPointerOf<Name extends string>(
   return pointer
 }
 
-/** Invalidates a handle, and those borrowed from it, because C has taken its object. */
+/**
+ * Invalidates a handle and the handles borrowed from it. Call it when a C function has taken ownership of the
+ * object.
+ */
 export function markTaken(handle: AnyHandle): void {
   const state = stateOf(handle)
   if (!state || state.pointer === null) return
@@ -263,7 +270,10 @@ export function markTaken(handle: AnyHandle): void {
   detach(state, 'taken')
 }
 
-/** A live view of an object that does not keep its handle from being garbage-collected. */
+/**
+ * A read-only view of a C object's current state. Holding it does not keep the handle from being
+ * garbage-collected.
+ */
 export type HandleStatus = Readonly<Pick<ObjectState, 'pointer' | 'isPointerShared'>>
 
 export function statusOf(handle: AnyHandle): HandleStatus {
@@ -299,7 +309,10 @@ export function replacePointer(handle: AnyHandle, pointer: Pointer): Pointer {
   return before
 }
 
-/** Records how much C memory an object uses in addition to its kind's `bytes`. */
+/**
+ * Records the size of an object's content in C memory. It is added to the fixed size `Kind.bytes`, and
+ * reported to the garbage collector.
+ */
 export function noteContentBytes(handle: AnyHandle, bytes: number): void {
   const state = stateOf(handle)
   if (state) setContentBytes(state, bytes)
@@ -328,8 +341,8 @@ export function onDestroy(handle: AnyHandle, watcher: () => void): () => void {
 }
 
 /**
- * Runs `callback` whenever a namespace is about to use the object. It replaces any earlier one, and must not
- * throw.
+ * Sets a callback that runs whenever the object's pointer is about to be used. It replaces any earlier
+ * callback, and must not throw.
  */
 export function onUse(handle: AnyHandle, callback: (() => void) | null): void {
   const state = stateOf(handle)

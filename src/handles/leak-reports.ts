@@ -38,7 +38,10 @@ export interface Diagnostics {
 const isEnabled = (process.env.CZMQ_DEBUG ?? '').split(',').includes('handles')
 /** The number of stack frames that are recorded for each handle. */
 const STACK_DEPTH = 5
-/** The open handles, each with a function that cancels its report for a terminated worker. */
+/**
+ * The open handles. In a worker, each has a report that is printed if the worker is terminated; the value is
+ * the function that cancels that report.
+ */
 const openHandles = new Map<Reportable, (() => void) | null>()
 const leaks = new Map<string, HandleReport>()
 let isListenerInstalled = false

@@ -1,7 +1,10 @@
-// Finds garbage-collected handles while the program blocks. A FinalizationRegistry reports them only between
-// event loop iterations, but the addon's weak references are cleared immediately. Their C memory is reported
-// to V8, which decides when to collect. Use this only for objects that hold nothing but memory, because V8
-// also collects an object whose variable is still in scope but never read again, such as a bound socket.
+// Finds garbage-collected handles while the program blocks the event loop. A FinalizationRegistry cannot do
+// that, because its callbacks run only between event loop iterations. This module uses the addon's weak
+// references, which are cleared during the collection itself. It also reports the objects' C memory to V8, so
+// that V8 collects often enough.
+//
+// Use it only for objects that hold nothing but memory. V8 may collect an object whose variable is still in
+// scope but is never read again, and a bound socket must not be closed in that case.
 
 import { addon } from '../raw/library/addon.ts'
 

@@ -30,9 +30,9 @@ export interface CFunctions extends NativeFunctions, ComposedFunctions, LibcFunc
 }
 
 /**
- * The unchecked functions, for the modules of this package, which check their own arguments. Programs get the
- * version in `checked.ts`. Each function is bound on first use, because binding all of them would take longer
- * than loading the rest of the package.
+ * The C functions without argument checks. Only this package's own modules use them, and those check their
+ * arguments themselves. Programs get the `C` of `checked.ts` instead. Each function is bound on first use,
+ * because binding all of them would take longer than loading the rest of the package.
  */
 export const C: CFunctions = Object.create(
   new Proxy({}, { get: bindOnAccess, has: isAvailable }),

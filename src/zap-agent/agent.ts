@@ -41,15 +41,15 @@ const STALE_REPLY_WARNING =
   'An authentication handler is set for a server that connects. If a peer disconnects while the handler runs, this libzmq applies the decision ' +
   "to the next peer at that address. Let the server bind, or use czmq's native package"
 /**
- * Replaces the empty frame before a reply with status 300. Unpatched, libzmq leaves that connection open
- * until the handshake times out. After an invalid reply it closes the connection at once, and the client
- * retries.
+ * Sent in place of the empty delimiter frame, to make a reply with status 300 (temporary failure) invalid.
+ * After a valid 300, a libzmq without this project's patches leaves the connection open until the handshake
+ * times out. After an invalid reply, it closes the connection at once, and the client retries.
  */
 const CLOSING_DELIMITER = Buffer.from('close')
 /**
- * The delay of status 300 for a server that connects. Unpatched, libzmq never reconnects if that reply is
- * already there when it has sent the request. The delay is less than the default reconnect interval, so that
- * the reply cannot be applied to the next peer.
+ * The delay before status 300 is sent to a server that connects. A libzmq without this project's patches
+ * treats an immediate reply as a protocol error, and never reconnects. The delay is shorter than the default
+ * reconnect interval, so that the reply cannot be applied to the next peer.
  */
 const TEMPORARY_FAILURE_DELAY_MS = 50
 
@@ -64,7 +64,10 @@ export class Agent {
   #verbose = false
   #isClosing = false
   readonly #emittedWarnings = new Set<string>()
-  /** The timeout of the shared handler in milliseconds; null if there is no such handler. */
+  /**
+   * Milliseconds to wait for the shared handler, the program's function that decides for all sockets of the
+   * context. It is null if there is no such handler.
+   */
   #timeout: number | null = null
   /** Milliseconds to wait for the handler of a CURVE server, by its domain. */
   readonly #serverTimeouts = new Map<string, number>()
@@ -188,8 +191,9 @@ export class Agent {
   }
 
   /**
-   * Returns the handlers that decide on a request, and the timeout of each. If the mechanism is not
-   * configured, the shared handler decides instead, except in a private domain.
+   * Returns the program's handlers that must decide on a request, and the timeout of each. Normally, handlers
+   * see only requests that the agent itself would accept. The shared handler also gets requests whose
+   * mechanism has not been configured, unless the domain is private to one socket.
    */
   #handlerTimeouts(request: ZapRequest, { status }: Verdict): Map<HandlerScope, number> {
     const { domain, credentials } = request
@@ -261,7 +265,7 @@ export class Agent {
     // Count before replying, so that the program never sees a client that has not been counted
     this.#link.count(COUNTER_BY_STATUS[verdict.status])
     const role = verdict.status === 300 ? this.#roleOf(request) : undefined
-    // Close only if the server binds, because a server that connects would never reconnect
+    // Force the connection to close only if the server binds. A server that connects would never reconnect
     const route = role === 'binds' ? envelope.with(-1, CLOSING_DELIMITER) : envelope
     const send = () => this.#socket?.send([...route, ...encodeReply(request.requestId, verdict)])
     if (role === 'connects' && !this.#isClosing) setTimeout(send, TEMPORARY_FAILURE_DELAY_MS)
@@ -280,7 +284,8 @@ function createAllowedKeys(
   { domain, source }: AgentCommand & { do: 'curve' },
   warn: Warn,
 ): AllowedKeys | null {
-  // A private domain has no fallback, so removing its keys means that no client is allowed
+  // A private domain belongs to one socket, and does not fall back to the keys for all domains. So without
+  // keys of its own, it allows no client
   if (source === null) return isPrivateDomain(domain) ? new KeyMap(new Map()) : null
   if (source === 'any') return ANY_KEY
   return 'directory' in source ? new KeyDirectory(source.directory, warn) : new KeyMap(source.keys)

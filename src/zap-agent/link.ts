@@ -5,7 +5,10 @@ import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } fro
 
 type Counter = (typeof COUNTERS)[number]
 
-/** The agent's end of the link to the program. Without a link, counters and reports have no effect. */
+/**
+ * The authentication agent's channel to the program: a message port and shared counters. If the program has
+ * provided no channel, counts and reports are discarded.
+ */
 export class Link {
   readonly #port: MessagePort | null
   readonly #counters: BigInt64Array

@@ -13,7 +13,10 @@ import { Agent } from './agent.ts'
 const EINVAL = 22
 const EBADF = 9
 const agents = new Map<number, Agent>()
-/** The role of each server, by its name. It stays empty with a patched libzmq, which needs no workaround. */
+/**
+ * Whether each server binds or connects, by its name. The agents need this only to work around a libzmq
+ * without this project's patches; otherwise the map stays empty.
+ */
 const roles = new Map<string, ServerRole>()
 
 // Bind the C functions now, because binding is unsafe if the thread is terminated while it closes an agent

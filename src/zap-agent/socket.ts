@@ -61,8 +61,8 @@ export class ZapSocket {
   }
 
   /**
-   * Frees the endpoint at once, which closing does only after a delay. Then delivers the queued requests,
-   * because a client without a reply would wait for 30 seconds.
+   * Unbinds the endpoint, because closing the socket would free it only after a delay. Then passes the queued
+   * requests to the handler, because a client that gets no reply would wait for 30 seconds.
    */
   unbindAndDrain(): void {
     if (this.#closed) return

@@ -1,14 +1,16 @@
 /**
- * The maximum duration of the startup in milliseconds. It is needed because a blocked program never reports
- * the end.
+ * The maximum duration of the startup phase in milliseconds. The limit is needed because a program that
+ * blocks its event loop never reports that the phase has ended.
  */
 const MAX_STARTUP_MS = 1000
 const MAX_DEFERRED = 10_000
 
 /**
- * The startup phase of an agent. It lasts until the program finishes the event loop iteration in which it
- * opened the agent, because programs usually configure the agent in that iteration. Requests that need
- * configuration are deferred until then: retrying clients arrive at once, and a rejection would be final.
+ * The startup phase of an authentication agent. It lasts until the program finishes the event loop iteration
+ * in which it opened the agent, because programs usually configure the agent in that iteration.
+ *
+ * Requests whose mechanism has not been configured yet are deferred until the phase ends. Clients that are
+ * already retrying can arrive before the configuration, and a rejected client would never connect again.
  */
 export class Startup {
   readonly #timer = setTimeout(() => this.end(), MAX_STARTUP_MS)

@@ -5,7 +5,10 @@ import { type Range, unmapIpv4, unmapIpv4Range } from './ip.ts'
  * A set of IP addresses, ranges (`10.0.0.0/8`, `2001:db8::/32`), and other strings, which must match exactly.
  */
 export class AddressSet {
-  /** One list per family, because matching across families must not depend on the version of Node. */
+  /**
+   * IPv4 and IPv6 have separate lists, because whether a BlockList matches across the two families depends on
+   * the version of Node.
+   */
   readonly #lists = { ipv4: new BlockList(), ipv6: new BlockList() }
   readonly #exactStrings = new Set<string>()
   #empty = true

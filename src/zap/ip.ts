@@ -50,9 +50,9 @@ export function unmapIpv4Range(range: Range): Range {
 }
 
 /**
- * Returns a key for the probable owner of an address. For IPv4 that is the address. For IPv6 it is the `/64`
- * network and the interface, because every owner has at least 2^64 addresses. For IPC it is the local user,
- * whatever the process.
+ * Returns a key that groups the addresses that probably belong to one client. For IPv4, the key is the
+ * address. For IPv6, it is the `/64` network and the interface, because one client has at least 2^64
+ * addresses. For IPC, it is the local user, regardless of the process.
  */
 export function clientNetworkOf(address: string): string {
   const [plain = '', zone = ''] = unmapIpv4(address).split('%')

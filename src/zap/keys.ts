@@ -8,7 +8,8 @@ import type { Warn } from './link.ts'
 /** The allowed CURVE clients. */
 export interface AllowedKeys {
   /**
-   * Whether all keys were known in the last {@link lookup}. If not, a key that was not found may be allowed.
+   * Whether all allowed keys could be read for the last {@link lookup}. If not, a key that was not found
+   * might still be an allowed one.
    */
   readonly isComplete: boolean
   /**
@@ -40,7 +41,10 @@ export class KeyMap implements AllowedKeys {
 
 /** Error codes that mean that a file is not a certificate, as opposed to being unreadable. */
 const NOT_CERTIFICATE_CODES = new Set<unknown>(['EISDIR', 'EINVAL', 'EFBIG'])
-/** The codes of errors that persist until the file changes. After any other, the directory is read again. */
+/**
+ * The codes of errors that persist until the file changes. After any other error, the next lookup reads the
+ * directory again, even if it has not changed.
+ */
 const PERSISTENT_CODES = new Set<unknown>([...NOT_CERTIFICATE_CODES, 'EBADMSG', 'EACCES', 'ELOOP'])
 const INCOMPLETE_KEYS_NOTE = '. Until that is fixed, unknown clients are temporarily refused, and retry'
 
@@ -68,7 +72,8 @@ export class KeyDirectory implements AllowedKeys {
   constructor(path: string, warn: Warn) {
     this.#path = path
     this.#warn = warn
-    // A directory may be created after it was configured, so its absence matters only to a client
+    // Do not warn of a missing directory yet, because it may be created later. The first client's lookup
+    // warns if it is still missing
     if (existsSync(path)) this.#refresh()
   }
 

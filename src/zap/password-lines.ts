@@ -65,8 +65,8 @@ export function readPasswordLines(
   problems: LineProblems,
   first: number,
 ): number {
-  // Check the whole buffer once: most files are clean, and checking each byte would take longer than all the
-  // rest
+  // Check the encoding and the control characters once for the whole buffer. Most files have no such
+  // problems, and checking line by line would take longer than the parsing itself
   const clean = { text: isUtf8(lines), controls: !lines.includes(0) && !lines.includes(CR) }
   let number = first
   for (let start = 0; start < lines.length; number++) {

@@ -3,7 +3,10 @@ import { digest, type PasswordTable } from './password-lines.ts'
 
 /** The allowed PLAIN users. */
 export interface PasswordChecker {
-  /** Whether all users were known in the last call of {@link accepts}. If not, a mismatch proves nothing. */
+  /**
+   * Whether the full list of users was available in the last call of {@link accepts}. If not, a user who was
+   * not accepted might still be an allowed one.
+   */
   readonly isComplete: boolean
   accepts(username: Uint8Array, password: Uint8Array): boolean
 }

@@ -55,8 +55,9 @@ export class Policy {
   }
 
   /**
-   * Decides on a CURVE client. A private domain has no keys if its socket is closing, or if they were given
-   * to an earlier agent.
+   * Decides on a CURVE client. If the domain belongs to a single socket but has no keys, the client is only
+   * temporarily refused. That happens while the socket is closing, or if its keys were given to an earlier
+   * authenticator.
    */
   #decideByKey(domain: string, publicKey: string, batchId: number): Verdict {
     const keys = this.keys.get(domain)

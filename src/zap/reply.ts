@@ -42,7 +42,10 @@ export function acceptedVerdict(userId: string, metadata: Metadata = NO_METADATA
 
 /** A valid metadata name, as in certificates. Its length is sent in one byte. */
 const METADATA_NAME_PATTERN = /^[A-Za-z0-9$\-_@.&+/]{1,255}$/
-/** The maximum size of metadata. It is ample for a connection, and every message holds a reference to it. */
+/**
+ * The maximum size of a connection's metadata in bytes. It is limited because every received message keeps
+ * the metadata alive.
+ */
 const MAX_METADATA_BYTES = 65_535
 
 /**

@@ -151,7 +151,10 @@ export function refusePromise(name: string, value: unknown): void {
   if (types.isPromise(value)) throw invalidValue(name, 'cannot be, or contain, a promise; await it first')
 }
 
-/** Refuses a path that looks like a key and does not exist, because later errors would print it. */
+/**
+ * Refuses a path that looks like a key and does not exist. A later error about the missing path would print
+ * the key.
+ */
 export function refuseKeyAsPath(name: string, value: string, instead: string): void {
   if (mayHoldKey(value) && !existsSync(value))
     throw invalidValue(name, `looks like a key, and no such path exists; ${instead}`)

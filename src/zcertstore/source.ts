@@ -18,7 +18,10 @@ export type Loader = (store: Zcertstore) => void
 
 interface Source {
   directory: string | null
-  /** The fingerprints from the last load: `state` covers the files' stats, and `text` their content. */
+  /**
+   * `state` and `text` describe the directory at the last load. `state` is a fingerprint of the files' stats,
+   * and `text` is their serialised content.
+   */
   state: string | null
   text: string | null
   loader: Loader | null
@@ -81,8 +84,8 @@ function reloadDirectory(self: Zcertstore, source: Source, directory: string): v
 }
 
 /**
- * Serialises certificates for comparison, so that merely touching a file does not discard inserted
- * certificates.
+ * Serialises certificates, so that two loads can be compared. A reload discards the certificates that the
+ * program has inserted, so it must not happen if a file was merely touched.
  */
 function serializeContents(contents: readonly CertificateContent[]): string {
   return JSON.stringify(contents.map(({ metadata, ...keys }) => [keys, ...metadata]))

@@ -10,8 +10,8 @@ import { quoteValue } from '../common/zpl.ts'
 /** C truncates longer lines. */
 export const MAX_LINE_BYTES = 1024
 /**
- * C destroys a tree recursively, and scans all siblings to add an item. 200,000 items overflow the stack of a
- * thread, and adding 100,000 siblings takes ten seconds.
+ * The maximum number of items in a tree. C destroys a tree recursively, so 200,000 items overflow the stack
+ * of a thread. C also scans all siblings to add an item, so adding 100,000 siblings takes ten seconds.
  */
 export const MAX_ITEMS = 20_000
 
@@ -63,8 +63,9 @@ export function checkPath(name: string, value: unknown): string[] {
 }
 
 /**
- * Formats an item as a line. The root's children have depth 1. A value that cannot be quoted came from a
- * file, so it can be written unquoted: C reads `a = # it's "x"` as the value `# it's "x"`.
+ * Formats an item as a line. The root's children have depth 1. A value that cannot be quoted is written
+ * without quotes. That is safe, because such a value can only have been read from a file in that form: C
+ * reads `a = # it's "x"` as the value `# it's "x"`.
  */
 export function formatLine(depth: number, name: string, value: string | null): string {
   const indent = ' '.repeat(INDENT_SPACES * (depth - 1))

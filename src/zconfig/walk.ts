@@ -35,7 +35,7 @@ export function next(self: Zconfig): Zconfig | null {
  * if you remove the current item, the next step throws.
  *
  * C: `zconfig_execute`
- * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` when the tree ends, or the item is removed.
+ * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` if the tree is destroyed or the current item is removed.
  */
 export function walk(self: Zconfig): Generator<Visit, void, void> {
   pointer(self)

@@ -16,9 +16,9 @@ export type Outcome = -1 | 0
 const MAX_WAIT_MS = 3_600_000
 
 /**
- * The JavaScript implementation of a loop. `zloop_start` is not used, because C would call the handlers. A
- * worker could not be terminated during that call, and each timer would permanently use one of the few
- * callback trampolines.
+ * The JavaScript implementation of a loop. `zloop_start` is not used, because C would then call the handlers,
+ * which has two drawbacks. A worker could not be terminated while the loop runs. And each timer would
+ * permanently use up one of koffi's limited number of callbacks.
  */
 export class Reactor {
   readonly schedule: TimerHeap = new TimerHeap()
@@ -60,7 +60,10 @@ export class Reactor {
     }
   }
 
-  /** Restarts the timers. Tickets are left alone, because their delay counts from their creation. */
+  /**
+   * Restarts the delays of the timers. Tickets, which are one-shot timers, are left alone, because their
+   * delay counts from their creation.
+   */
   #restartTimers(): void {
     const now = monotonicTime()
     for (const each of this.schedule.all) if (!each.isTicket) this.schedule.put(each, now + each.delay)
@@ -107,8 +110,9 @@ export class Reactor {
   }
 
   /**
-   * Reschedules or removes a timer. This must precede its handler, which may cancel or reset it. A timer with
-   * no delay is rescheduled for `now`, so that it does not always come first.
+   * Reschedules or removes a timer. This must happen before the timer's handler runs, because the handler may
+   * cancel or reset the timer. A timer without a delay is rescheduled for `now` rather than its old due time,
+   * so that it does not always run before the others.
    */
   #reschedule(each: ScheduledCall, when: number, now: number): void {
     if (each.left === 1) this.schedule.remove(each)

@@ -87,7 +87,8 @@ export class Sources {
 }
 
 /**
- * Counts consecutive errors, and returns true on the second. The first gives the handler a chance to recover.
+ * Counts a source's consecutive poll errors, and returns true from the second on. After the first error, the
+ * handler is still called, so that it can recover.
  */
 export function hasFailedTwice(source: Source, revents: number): boolean {
   source.errorCount = revents & POLLERR && !source.isTolerant ? source.errorCount + 1 : 0

@@ -87,8 +87,8 @@ function findOption(option: number): SocketOption | undefined {
 }
 
 /**
- * Rejects an out-of-range number. libzmq would accept it, and then never connect because the system refuses
- * it.
+ * Rejects a number outside the option's valid range. libzmq would accept it, but the operating system would
+ * refuse it later, and the socket would never connect.
  */
 function checkNumberRange(option: number, value: Uint8Array): void {
   const known = findOption(option)

@@ -8,17 +8,18 @@ import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * The sockets of a poller. Sockets and pollers notify each other through destroy callbacks, which the
- * finalization registry keeps alive. These callbacks must therefore hold `#handles` only weakly, or the
- * sockets would never be garbage-collected.
+ * The sockets of a poller. A destroy callback on each socket removes it from the poller, and a destroy
+ * callback on the poller unregisters those. The finalization registry keeps all these callbacks alive. They
+ * must therefore refer to `#handles` only weakly, or the sockets would never be garbage-collected.
  */
 export class Readers {
   readonly #poller: Pointer<'zpoller_t'>
   readonly #handles = new Map<Pointer, AnySocket>()
   readonly #watches = new Map<Pointer, () => void>()
   /**
-   * Whether the last wait was interrupted. libczmq reports Ctrl-C on Windows as a timeout. If it was built
-   * with libzmq's draft API, it reports neither a signal nor a terminated context.
+   * Whether the last wait was interrupted. This is tracked here because libczmq does not always report it. It
+   * reports Ctrl-C on Windows as a timeout. If it was built with libzmq's draft API, it reports neither a
+   * signal nor a terminated context.
    */
   wasInterrupted = false
 

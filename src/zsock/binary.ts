@@ -17,8 +17,9 @@ import {
 } from './values.ts'
 
 /**
- * Binary pictures pack values into the first frame, in network byte order. Frames (`f`) and messages (`m`)
- * follow that frame.
+ * Encodes and decodes the messages of `bsend` and `brecv`. Their picture is a string with one letter for each
+ * value. The values are packed into the first frame, in network byte order. Frames (`f`) and messages (`m`)
+ * are sent after that frame.
  */
 
 type Packer = (name: string, value: unknown) => Buffer

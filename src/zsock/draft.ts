@@ -80,11 +80,11 @@ export function newScatter(endpoints?: string): Zsock {
 }
 
 /**
- * Creates a DGRAM socket for `udp://`. Endpoints without `@` or `>` are bound. The caller owns the result.
- * Draft.
+ * Would create a DGRAM socket for `udp://`, but always throws, because libzmq can abort the process with such
+ * a socket. Use the class `Datagram` instead. Draft.
  *
  * C: `zsock_new_dgram`
- * @throws As {@link newServer}.
+ * @throws {@link CzmqError} `ERR_CZMQ_SYMBOL` if the library was built without drafts; otherwise `ENOTSUP`.
  */
 export function newDgram(endpoints?: string): Zsock {
   return createDraftSocket('zsock_new_dgram', zmq.DGRAM, endpoints, 'bind')

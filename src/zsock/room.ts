@@ -12,8 +12,9 @@ import { closeSocket, openSocket } from '../raw/threads/worker-cleanup.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * `zsock_new` aborts the process if libzmq cannot create the socket. These checks predict that failure
- * without using up a slot. One race remains: another thread can take the last slot after the check.
+ * `zsock_new` aborts the process if libzmq cannot create the socket. These checks predict that failure. A
+ * context has a fixed number of slots, one for each socket, and the checks do not use one up. One race
+ * remains: another thread can take the last slot after the check.
  */
 
 /** An invalid socket type, used as a probe. */
@@ -41,8 +42,9 @@ export function checkCanCreateSocket(type: number): void {
 }
 
 /**
- * Probes for a free slot with an invalid type. libzmq takes a slot before it checks the type, and then
- * releases it immediately.
+ * Throws unless the context has a free slot for a socket. It tries to create a socket of an invalid type.
+ * libzmq takes a slot before it checks the type, and releases the slot at once. So `EINVAL` means that a slot
+ * was free.
  */
 function requireSlot(context: Pointer): void {
   if (!hasContextStarted && !hasRoomForContext(C.zmq_ctx_get(context, IO_THREADS))) throw failure('zsock_new')

@@ -7,7 +7,10 @@ import { copyBytes } from '../raw/binding/memory.ts'
 import { C } from '../raw/index.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 
-/** Conversions of the values that text pictures and binary pictures encode in the same way. */
+/**
+ * Converts the values that `send` and `bsend` encode in the same way, and that `recv` and `brecv` decode in
+ * the same way.
+ */
 
 const MAX_SAFE_BIGINT = BigInt(Number.MAX_SAFE_INTEGER)
 const UINT64_MAX = 2n ** 64n - 1n

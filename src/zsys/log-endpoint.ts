@@ -50,7 +50,8 @@ function probeInproc(attach: AttachFunction, address: string): void {
 function probeInTemporaryContext(attach: AttachFunction, address: string): void {
   closeSocket(openPublisher(init()))
   const context = openContext(0)
-  // Without an I/O thread, CZMQ's context cannot use these transports
+  // If CZMQ's context has no I/O thread, it cannot use these transports. Give the temporary context none
+  // either, so that the probe fails in the same way
   if (context) C.zmq_ctx_set(context, IO_THREADS, Math.min(1, C.zmq_ctx_get(init(), IO_THREADS)))
   const socket = openPublisher(context)
   const failed = C[attach](socket, address) === -1 && failure(attach, { address })

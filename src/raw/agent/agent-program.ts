@@ -1,4 +1,5 @@
-// The entry point of an agent's worker thread; see threads/agents.ts.
+// The entry point of an agent, which is a worker thread that runs a proxy or a gossip node.
+// raw/threads/agents.ts starts the thread and sends it commands.
 
 import { workerData } from 'node:worker_threads'
 import { errnoName } from '../../common/errors.ts'
@@ -74,8 +75,8 @@ function runCommand(command: string, args: string): Reply {
 }
 
 /**
- * Waits for work, for at most one time slice, because a worker cannot be terminated during a C call. Returns
- * false if the context was terminated.
+ * Waits for work, for at most `TIME_SLICE_MS`. The wait is short because a worker cannot be terminated during
+ * a C call. Returns false if the context was terminated.
  */
 function waitForWork(): boolean {
   const { items, timeout } = engine.pollRequest()

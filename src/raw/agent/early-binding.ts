@@ -8,8 +8,8 @@ import { ProxyLane } from './proxy-lane.ts'
 import { bindTo, setOptions } from './socket-set-up.ts'
 
 /**
- * Calls every C function that agents use, so that none has to be bound later. Binding a function while its
- * worker is being terminated aborts the process (`napi_throw`).
+ * Calls every C function that the proxy and gossip threads use, so that koffi binds them all now. If koffi
+ * binds a function while its worker is being terminated, it aborts the process (`napi_throw`).
  */
 export function bindEarly(context: Pointer<'zctx_t'>, control: string): void {
   const address = `${control}.early-binding`

@@ -1,6 +1,9 @@
 import type { PollItem } from '../types.ts'
 
-/** The behaviour that is specific to one kind of agent. None of its methods may block. */
+/**
+ * The work that an agent thread does: forwarding messages as a proxy, or running a gossip node. None of these
+ * methods may block.
+ */
 export interface Engine {
   /** Runs a command. The command `end` closes the engine's sockets. */
   command: (name: string, args: unknown[]) => unknown

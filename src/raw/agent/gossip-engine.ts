@@ -15,7 +15,10 @@ import {
 } from './gossip-codec.ts'
 import { type AgentSecurityOptions, bindTo, connectTo, setOptions } from './socket-set-up.ts'
 
-/** The interval between pings to a server, in milliseconds. A native server forgets silent clients. */
+/**
+ * The interval between pings to a server, in milliseconds. They are needed because CZMQ's own gossip server
+ * drops clients that send nothing.
+ */
 const PING_INTERVAL_MS = 500
 /** The maximum number of messages to receive from one socket before serving the next socket. */
 const MAX_BATCH_MESSAGES = 256
@@ -28,8 +31,9 @@ interface Tuple {
 }
 
 /**
- * One node of a gossip network. It stores the tuples that its program and its peers publish. It delivers each
- * new tuple to the program and forwards it to the peers. It ignores anything that is not a gossip message.
+ * One node of a gossip network. It stores the tuples (keys with their values) that its program and its peers
+ * publish. It delivers each new tuple to the program and forwards it to the peers. It ignores anything that
+ * is not a gossip message.
  */
 export class GossipEngine implements Engine {
   readonly #context: Pointer<'zctx_t'>
@@ -105,7 +109,7 @@ export class GossipEngine implements Engine {
     if (this.#verbose) C.zsys_info('%s', `${this.#name}: ${text}`)
   }
 
-  /** Creates a socket without high-water marks, because an agent must never block. */
+  /** Creates a socket without high-water marks, so that sending never blocks this thread. */
   #createSocket(type: number, options: AgentSecurityOptions): Pointer {
     const socket: Pointer | null = C.zsocket_new(this.#context, type)
     if (!socket) throw new AgentFailure(lastErrno(), 'zmq_socket')
@@ -142,9 +146,9 @@ export class GossipEngine implements Engine {
   }
 
   /**
-   * Stores, delivers and forwards a new tuple. A known tuple is ignored, so that it does not circulate
-   * forever. The tuple is not sent back to its source: two nodes that change a key at the same time would
-   * exchange their values forever.
+   * Stores a new tuple, delivers it to the program, and forwards it to the peers. A known tuple is ignored,
+   * so that it does not circulate forever. The tuple is not sent back to the peer that it came from.
+   * Otherwise two nodes that change a key at the same time would swap their values forever.
    */
   #acceptTuple(key: Buffer, value: Buffer, from: Buffer | Pointer | null): void {
     const name = key.toString('latin1')

@@ -95,7 +95,8 @@ export class ProxyEngine implements Engine {
   }
 
   /**
-   * Takes over two sockets that another thread created and no longer uses, with the linger of their context.
+   * Takes over two sockets that another thread has created and no longer uses. `linger` is the linger of
+   * their context, and applies when they are closed.
    */
   #adopt([frontend, backend, linger]: [string, string, number]): void {
     C.zctx_set_linger(this.#context, linger)
@@ -153,8 +154,8 @@ export class ProxyEngine implements Engine {
   }
 
   /**
-   * In each direction, waits for the destination to become writable if a message is pending, and otherwise
-   * for the source to become readable.
+   * Returns one poll item for each direction. If a message is waiting to be forwarded, the item waits until
+   * the destination is writable. Otherwise it waits until the source is readable.
    */
   pollRequest(): { items: PollItem[]; timeout: number } {
     const timeout = Number.POSITIVE_INFINITY

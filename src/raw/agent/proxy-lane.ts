@@ -6,7 +6,10 @@ import { eventsOf } from '../io/socket-state.ts'
 import { lastErrno } from '../library/errno.ts'
 import { cast, MSG_T_SIZE, type Pointer } from '../types.ts'
 
-/** The maximum number of messages to forward before the other direction and the commands are served. */
+/**
+ * The maximum number of messages to forward in a row. After that, the proxy serves the other direction and
+ * its commands.
+ */
 const MAX_BATCH_MESSAGES = 256
 
 /** One direction of a proxy. Frames are forwarded inside libzmq: JavaScript neither sees nor copies them. */

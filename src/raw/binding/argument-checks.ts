@@ -19,8 +19,9 @@ export function withArgumentChecks(declaration: Declaration, plain: Callable): C
 }
 
 /**
- * Converts flags to booleans, because koffi would reject other values. Turns strings whose address C keeps
- * into constants, because koffi would free them after the call.
+ * Wraps a function so that two kinds of arguments are converted. A flag becomes a boolean, because koffi
+ * rejects 0 and 1. A string whose address C keeps is copied to permanent memory, because koffi would free its
+ * own copy after the call.
  */
 function withConversions(parameters: readonly Parameter[], call: Callable): Callable {
   if (!parameters.some(({ type, isKept }) => type === FLAG || isKept)) return call
@@ -34,8 +35,8 @@ function withConversions(parameters: readonly Parameter[], call: Callable): Call
 }
 
 /**
- * Returns a wrapper for exactly this number of arguments, because creating an argument array would take
- * longer than the call.
+ * Returns a wrapper that names each of its up to four arguments. Collecting the arguments in an array would
+ * take longer than the C call itself.
  */
 function wrapFixedArity(name: string, parameters: readonly Parameter[], call: Callable): Callable {
   const [a, b, c, d] = parameters as readonly [Parameter, Parameter, Parameter, Parameter]

@@ -1,7 +1,10 @@
 // biome-ignore lint/suspicious/noExplicitAny: the C prototype determines the actual types
 export type Callable = (...args: any[]) => any
 
-/** The kind of a function's variadic arguments, as named in the generator's notes. */
+/**
+ * How a function's variadic arguments are passed. The code generator assigns a kind to each variadic
+ * function, and `variadic.ts` has a wrapper for each kind.
+ */
 export type VariadicKind =
   | 'format'
   | 'strings'
@@ -19,7 +22,10 @@ export interface Declaration {
   readonly prototype: string
   /** The indexes of the callback parameters. */
   readonly callbacks: readonly number[]
-  /** Whether the arguments go straight to C, so that a `const char *` can also be memory. */
+  /**
+   * Whether the function is implemented in C rather than in JavaScript. Only then does a `const char *`
+   * parameter accept bytes or a pointer as well as a string.
+   */
   readonly isNative: boolean
   readonly variadic: VariadicKind | undefined
 }

@@ -5,12 +5,12 @@ import type { Callable } from './declaration.ts'
 
 /**
  * Retries non-blocking libzmq calls that a signal has interrupted. io/interruptible.ts handles blocking
- * calls, and the addon has `addon_was_interrupted`.
+ * calls, and `addon_was_interrupted` handles the addon's own calls.
  *
- * libzmq starts each call by processing the socket's commands. If a signal interrupts that, the call fails
- * with `EINTR`; under a profiler, this affects about one call in a hundred. The call has transferred nothing.
- * But it may have consumed the notification that a message is ready, and the descriptor will not signal that
- * message again.
+ * libzmq starts each call by processing the socket's pending commands. If a signal interrupts that step, the
+ * call fails with `EINTR`; under a profiler, this affects about one call in a hundred. The failed call has
+ * transferred nothing. But it may have consumed the notification that a message is ready, and the socket's
+ * descriptor will not signal that message again. Without a retry, the message could stay unread.
  */
 
 /** Wraps a non-blocking function so that it is retried after `EINTR`. */
@@ -38,8 +38,8 @@ function retryIfNonBlocking(call: Callable, mustNotWait: (last: number) => boole
 }
 
 /**
- * Functions that never block, in addition to `…_recv_nowait`. A regular expression would add 0.5 ms to
- * startup.
+ * The functions that never block, in addition to `…_recv_nowait`. This is a list rather than a regular
+ * expression, which would add 0.5 ms to startup.
  */
 const NON_BLOCKING_FUNCTIONS = [
   'zmq_bind',

@@ -3,8 +3,9 @@ import type { Pointer } from '../types.ts'
 import { duplicateString, free } from './memory.ts'
 
 /**
- * Strings whose address C keeps. They are like the string constants of a C program: equal strings have the
- * same address, which stays valid until process exit.
+ * Permanent C copies of strings, for C functions that keep the address of a string argument. These copies are
+ * called constants, because they behave like string constants in C: equal strings have the same address,
+ * which stays valid until process exit.
  */
 
 const addressesByText = new Map<string, Pointer>()
@@ -31,14 +32,15 @@ export function toLiteral(text: string): Pointer {
 }
 
 /**
- * Calls `use` with the address of a constant. `use` returns its result, and whether C has kept the address.
- * If C has not, a newly created constant is freed.
+ * Calls `use` with the address of the constant for `text`, and creates the constant if necessary. `use`
+ * returns its result, and whether C has kept the address. A new constant whose address C has not kept is
+ * freed again.
  */
 export function withLiteral<Result>(text: string, use: (pointer: Pointer) => [Result, boolean]): Result {
   const known = addressesByText.get(text)
   if (known) return use(known)[0]
-  // Offset by one byte, so that free() on a constant fails immediately, as in C, instead of leaving a
-  // dangling address
+  // The constant starts one byte into its allocation. A mistaken free() of it then fails immediately, as for
+  // a constant in C, instead of leaving a dangling address in the map
   const block = duplicateString(` ${text}`)
   const pointer = (block + 1n) as Pointer
   const [result, isKept] = use(pointer)

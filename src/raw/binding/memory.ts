@@ -4,7 +4,7 @@ import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 import type { Callable } from './declaration.ts'
 
-/** Returns the pointer that C wrote into a cell, or `null` for NULL. */
+/** Returns the pointer that C wrote into a one-element array, or `null` for NULL. */
 export function readPointer(cell: BigUint64Array): Pointer | null {
   const value = cell[0]
   return value ? (value as unknown as Pointer) : null

@@ -3,8 +3,8 @@ import { bindDeclared } from './bind.ts'
 import type { Callable } from './declaration.ts'
 
 /**
- * The library's own functions, bound on first use. The compatibility functions call these, because `C` is in
- * a higher layer.
+ * The functions that the loaded library exports, each bound on first use. Modules such as those in `compat/`
+ * call these instead of `C`. They cannot import `C`, because `C` is built from them.
  */
 export const native: NativeFunctions = Object.create(new Proxy({}, { get: bindOnAccess })) as NativeFunctions
 

@@ -74,8 +74,12 @@ const FIXED_BUFFER_SIZES: Record<string, number> = {
 }
 
 /**
- * Parses a prototype. In a parameter's name, the prefix `null_` allows NULL, `memory_` allows memory of any
- * type, `text_` also a string, and `literal_` a string whose address C keeps.
+ * Parses the parameters of a prototype. A prefix of a parameter's name widens what it accepts:
+ *
+ * - `null_`: NULL
+ * - `memory_`: any typed array, as well as a pointer
+ * - `text_`: like `memory_`, and also a string
+ * - `literal_`: like `text_`, but C keeps the address of the string
  */
 export function parseParameters({ prototype, callbacks, variadic, isNative }: Declaration): Parameter[] {
   const list = prototype.slice(prototype.indexOf('(') + 1, -1)
@@ -84,7 +88,7 @@ export function parseParameters({ prototype, callbacks, variadic, isNative }: De
   return fixed.map((each, index) => {
     const [, declared = '', marks = '', name = ''] =
       /^(.*?) ?((?:null_)?(?:memory_|text_|literal_)?)(\w+)$/.exec(each) ?? []
-    // The first output string is a named parameter; only the others are variadic
+    // In these functions, the last named parameter is already the first of the output strings
     const isOut = index === fixed.length - 1 && (variadic === 'string-refs' || variadic === 'matches')
     const special = callbacks.includes(index) ? FUNCTION : isOut ? LIST : null
     const type = special ?? classifyType(declared, marks, isNative)
@@ -95,7 +99,9 @@ export function parseParameters({ prototype, callbacks, variadic, isNative }: De
   })
 }
 
-/** Returns the value of `bytes` for a {@link Parameter}. */
+/**
+ * Returns the number of bytes that C accesses through a parameter, in the form of {@link Parameter.bytes}.
+ */
 function getRequiredBytes(prototype: string, name: string, next: string): number {
   if (/ zmq_msg_(copy|move)\(/.test(prototype)) return MSG_T_SIZE
   // A size can also be a reference, into which C writes the actual size

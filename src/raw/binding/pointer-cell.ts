@@ -1,9 +1,9 @@
 import type { Callable } from './declaration.ts'
 
 /**
- * Wraps a function with a parameter like `zframe_t **self_p`, so that koffi gets a reused typed array in
- * place of `[frame]`. koffi takes ten times as long to copy an ordinary array in and out. Other functions are
- * returned unchanged.
+ * Speeds up a function with a parameter like `zframe_t **self_p`. The caller passes `[frame]`, and the
+ * wrapper passes koffi a reused typed array (the cell) instead. koffi would take ten times as long to copy an
+ * ordinary array in and out. A function without such a parameter is returned unchanged.
  */
 export function withPointerCell(prototype: string, call: Callable): Callable {
   const parameters = prototype.slice(prototype.indexOf('(') + 1, -1).split(', ')

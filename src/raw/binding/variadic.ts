@@ -7,9 +7,14 @@ import { copyAndFreeString, free, readPointer } from './memory.ts'
 import { checkVariadicPairs } from './parameters.ts'
 
 /**
- * Binds variadic functions. koffi needs the type of each argument. The types come from a printf format or a
- * picture, or the arguments are a NULL-terminated list of strings or pointers. `%n` and formats that do not
- * match their arguments are rejected, because both would corrupt memory.
+ * Binds variadic functions, for which koffi needs the type of each argument. The types are derived in one of
+ * three ways:
+ *
+ * - from a printf format;
+ * - from a picture, CZMQ's string with one letter for each value, as in `zsock_send`;
+ * - from the function's kind, if it takes a NULL-terminated list of strings or pointers.
+ *
+ * `%n`, and formats that do not match their arguments, are rejected, because both would corrupt memory.
  */
 
 type TypeValuePairs = unknown[]
@@ -60,7 +65,10 @@ const WRAPPERS_BY_KIND: Record<VariadicKind, (call: Callable, fixed: number, nam
       receivePicture(call, self, picture, args, BRECV_PICTURE_SLOTS),
 }
 
-/** Ends a list with the NULL that C needs. The caller may pass that NULL or omit it. */
+/**
+ * Returns the type and value of each argument, followed by the NULL that ends the list in C. The caller may
+ * pass that NULL or omit it.
+ */
 function nullTerminatedPairs(type: string, args: unknown[]): TypeValuePairs {
   const end = args.indexOf(null)
   const given = end < 0 ? args : args.slice(0, end)
@@ -294,7 +302,10 @@ function copyAndFreeBytes(from: Pointer, length: number): Buffer {
   return copy
 }
 
-/** Passes C a cell for each value. If the call succeeds, moves the values into the caller's references. */
+/**
+ * Calls a function that receives the values of a picture. C writes each value into a temporary typed array.
+ * If the call succeeds, the values are stored in the caller's one-element arrays.
+ */
 function receivePicture(
   call: Callable,
   self: unknown,

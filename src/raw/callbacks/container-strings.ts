@@ -6,12 +6,16 @@ import { cast, type Pointer } from '../types.ts'
 import { type Container, findContainer } from './container-state.ts'
 
 /**
- * Supports strings as the items and keys of containers. There is no way to ask a container whether it will
- * copy a string. So it gets an address that can stay valid, and the address that it has stored is checked
- * afterwards.
+ * Lets JavaScript strings be the items and keys of CZMQ's lists and hash tables. Such a container may copy a
+ * string or keep its address, and there is no way to ask which. So the string is first copied to C memory
+ * that can outlive the call. After the call, that memory is freed unless the container has stored its
+ * address.
  */
 
-/** Returns the address that the container has stored, given the arguments and the result of the function. */
+/**
+ * Returns the address that the container has just stored. It receives the arguments and the result of the
+ * function that stored it.
+ */
 type StoredAddressReader = (args: Pointer[], result: Pointer) => Pointer | null
 
 interface Parameter {

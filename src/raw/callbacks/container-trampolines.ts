@@ -15,9 +15,10 @@ import {
 } from './trampolines.ts'
 
 /**
- * The trampolines of lists and hash tables. A comparator or destructor has no argument that identifies it,
- * but C calls it only from within a function of its container. So the current operation determines which
- * callback to run.
+ * The trampolines of lists and hash tables: C function pointers that call JavaScript callbacks (see
+ * trampolines.ts). C does not tell a comparator or destructor which container is calling it. But C calls it
+ * only during a call to a function of that container. So this module records the call in progress, and looks
+ * up the callback there.
  */
 
 /** A call to a container function that is in progress. */
@@ -27,7 +28,7 @@ export interface Operation {
   readonly key: unknown
   /** The callback that was passed to this call. */
   readonly callback: Callable | null
-  /** The free function that C has called. */
+  /** The JavaScript function that C has called to free an item during this call, if any. */
   freedBy: Callable | null
   /** The number of items and keys that C has stored without a copy, because a duplicator has thrown. */
   uncopiedCount: number
@@ -65,8 +66,8 @@ const createDestructorTrampoline = (role: Role) =>
   })
 
 /**
- * Creates a comparator trampoline. After an exception it returns -1, which neither matches nor swaps any
- * item.
+ * Creates a comparator trampoline. After a callback has thrown, it returns -1. With that result, a search
+ * matches no item and a sort swaps none.
  */
 const createComparatorTrampoline = (find: () => Callable) =>
   defineTrampoline(
@@ -76,8 +77,8 @@ const createComparatorTrampoline = (find: () => Callable) =>
   )
 
 /**
- * The functions in which a hash table copies items. A table can store NULL as the copy, whereas a list would
- * abort.
+ * The functions in which a hash table calls its duplicator. A table can store NULL as the copy of an item,
+ * whereas a list would abort the process.
  */
 const TABLE_INSERTIONS = /^zhashx_(insert|update|rename|dup|load|refresh)$/
 
@@ -89,7 +90,8 @@ function createDuplicatorTrampoline(role: Role): TrampolineGetter {
     if (copy === null && !allowsNull()) throw createResultError('duplicator', 'a C pointer', copy)
     return copy
   }
-  // Returns a placeholder after an exception. discardResult removes it from the container
+  // Returns a placeholder for the copy after a callback has thrown. discardResult in containers.ts later
+  // removes the placeholder from the container
   const substitute = (item: Pointer | null) => {
     if (!operation) return null
     if (allowsNull()) {

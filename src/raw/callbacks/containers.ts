@@ -66,8 +66,9 @@ function wrapAutofree(call: Callable): Callable {
 }
 
 /**
- * Calls a list's JavaScript duplicator before the C function runs. C aborts if the duplicator returns no
- * copy, which would happen if the worker were terminated during the callback.
+ * Wraps an insertion into a list, so that a JavaScript duplicator is called before the C function instead of
+ * from it. If the worker were terminated while C called the duplicator, C would get no copy, and would abort
+ * the process.
  */
 function wrapListInsertion(call: Callable): Callable {
   return (self, item, ...rest) => {
@@ -99,12 +100,15 @@ function wrapFreeFunctionSetter(name: string, call: Callable): Callable {
   }
 }
 
-/** Stale free functions are dropped once a list has more than two per item, plus this number. */
+/**
+ * A list may have two recorded free functions per item, plus this number. Above that, the functions of popped
+ * items are dropped.
+ */
 const MAX_POPPED_COUNT = 64
 
 /**
- * Drops the free functions of popped items. `zlist_pop` cannot drop them, because another node may hold the
- * same item.
+ * Drops the free functions of items that are no longer in the list. This cannot be done in `zlist_pop`,
+ * because the list may contain the same item more than once.
  */
 function forgetPoppedItems(list: Pointer<'zlist_t'>): void {
   const freeFunctions = findContainer(list)?.freeFunctions
@@ -181,8 +185,8 @@ function keepFreeFunction({ name, container, freedBy }: Operation, self: Pointer
 }
 
 /**
- * Cleans up whatever a function created or stored after a callback threw. The caller never receives the
- * result.
+ * Cleans up after a callback has thrown during a container function. It removes or destroys whatever the
+ * function has stored or created, because the caller gets the exception instead of the result.
  */
 function discardResult(operation: Operation, [self, key, newKey]: Pointer[], result: Pointer): void {
   const { name, uncopiedCount, hasUncopiedKey } = operation
@@ -209,7 +213,7 @@ function deleteUncopied(operation: Operation, table: Pointer<'zhashx_t'>, key: P
   if (!container || !(hasUncopiedKey || hasUncopiedItem)) return
   const { keyDestructor = library().address('zstr_free') } = container.functions
   if (hasUncopiedKey) native.zhashx_set_key_destructor(table, null)
-  // Start a new operation, because a failed one no longer calls comparators
+  // Deleting needs the key comparator, which the failed operation no longer calls. So start a new operation
   try {
     runOperation({ ...operation }, () => native.zhashx_delete(table, key))
   } finally {

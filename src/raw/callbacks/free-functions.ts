@@ -8,8 +8,9 @@ interface Entry {
 }
 
 /**
- * The JavaScript functions that free single items of a container. C passes only the item, so they are indexed
- * by item. A table can have the same item under several keys.
+ * The JavaScript functions that free single items of a container. They are indexed by item, because C passes
+ * only the item when it calls one. They are also indexed by key, because a table can hold the same item under
+ * several keys.
  */
 export class FreeFunctions {
   readonly #entries = new Map<Pointer | null, Map<string | null, Entry>>()

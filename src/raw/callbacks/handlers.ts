@@ -8,8 +8,9 @@ import { toStatus } from './results.ts'
 import { adjustUserCount, defineTrampoline, hasFailed, runAndRethrow } from './trampolines.ts'
 
 /**
- * The handlers of `zloop` and `zmq_timers`. C receives a handler's number in place of the program's `arg`, so
- * one trampoline serves all handlers of a type. A handler is dropped once C can no longer call it.
+ * The JavaScript handlers of `zloop` and `zmq_timers`. Each handler gets a number, which C receives in place
+ * of the program's `arg` and passes back with each call. So a single C function pointer (a trampoline) can
+ * dispatch to all handlers of one type. A handler is dropped once C can no longer call it.
  */
 
 type HandlerKind = 'reader' | 'poller' | 'timer' | 'ticket'
@@ -54,7 +55,8 @@ function dispatch(loop: Pointer, subject: unknown, number: number): number {
     status = toStatus(callback(loop, given, handler.argument))
     return status
   } finally {
-    // CZMQ keeps a ticket whose handler stops the loop
+    // A ticket (a one-shot timer) is normally removed after its call, but CZMQ keeps it if its handler stops
+    // the loop
     if (handler.kind === 'ticket' && status === -1) ticketStopCount++
     else if (--handler.callsLeft === 0) removeHandlers(handler.owner, handler.key)
   }
@@ -132,7 +134,7 @@ const wrapTimerEnd: Wrapper = (call) => (loop, id) => {
   if (!owner || !hasKnownLayout()) return call(loop, id)
   if (countTimers(loop, 'zombies') === 0)
     for (const key of owner.endedTimers.splice(0)) removeHandlers(owner, key)
-  // A loop that has returned removes timers at once
+  // CZMQ removes a timer at once if the loop has already returned, and otherwise at the end of the iteration
   if (readField(loop, 'terminated')) removeHandlers(owner, keyOf('timer', id))
   else owner.endedTimers.push(keyOf('timer', id))
   return call(loop, id)

@@ -20,7 +20,10 @@ export function withCallbacks(name: string, call: Callable): Callable {
   return withContainerStrings(name, withContainerCallbacks(name, call), find)
 }
 
-/** Prepares a checked function so that it can be passed as a container's callback, or be called from one. */
+/**
+ * Prepares a function of `C`, which already checks its arguments, for use with containers. The program can
+ * pass the result as a container's callback, or call it from such a callback.
+ */
 export function asCallback(name: string, prototype: string, checked: Callable): Callable {
   const callable = /\(_Inout_ void \*\* \w+\)$/.test(prototype) ? withDestructorReference(checked) : checked
   if (CONTAINER_FUNCTION.test(name) || name in HANDLER_FUNCTIONS) markTracked(callable)

@@ -5,8 +5,9 @@ import { koffi } from '../library/koffi.ts'
 import type { Pointer, Ref } from '../types.ts'
 
 /**
- * A container's destructor receives a `void **`. As in C, it can pass that pointer to a function such as
- * `zframe_destroy`, which otherwise takes an array.
+ * A container calls its destructor with a `void **`. A JavaScript destructor may pass that pointer directly
+ * to a function such as `zframe_destroy`, as C code would. This module makes that work, although such a
+ * function normally takes an array.
  */
 
 let runningReference: Pointer | null = null
@@ -47,14 +48,14 @@ export function withDestructorReference(call: Callable): Callable {
 }
 
 /**
- * Marks a function of `C` whose effects this package tracks. As a callback, it must be called through
- * JavaScript.
+ * Marks a function of `C` whose JavaScript wrapper keeps records, such as `zlist_destroy`. If it is used as a
+ * callback, C must call the wrapper rather than the C function, or the records would become stale.
  */
 export function markTracked(callable: Callable): void {
   trackedFunctions.add(callable)
 }
 
-/** Whether a callback needs a trampoline. */
+/** Whether C must call this callback through JavaScript, rather than directly at its own C address. */
 export function needsTrampoline(value: unknown): value is Callable {
   if (typeof value !== 'function') return false
   return !isNativeFunction(value as Callable) || trackedFunctions.has(value as Callable)

@@ -6,14 +6,16 @@ import { koffi } from '../library/koffi.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * Trampolines are the addresses through which C calls JavaScript. koffi allows 8192 per process, and one that
- * is registered during a callback stops working when that callback returns. So each thread has one shared
- * trampoline per purpose, and registers them all before its first callback. A shared trampoline cannot
- * identify the container if C calls it from another thread, so the first container callbacks of the main
- * thread get dedicated ones.
+ * A trampoline is a C function pointer that calls a JavaScript function. koffi has two limits: a process can
+ * have only 8192, and a trampoline that is registered during a callback stops working when that callback
+ * returns. So each thread has one shared trampoline per purpose, and registers them all before its first
+ * callback.
+ *
+ * If C calls a shared trampoline from another thread, it cannot find out which callback is meant. So the
+ * first 256 container callbacks of the main thread each get a dedicated trampoline.
  *
  * After an exception in a callback, koffi would stop calling JavaScript. So a trampoline stores the exception
- * and returns a failure to C, and the enclosing call rethrows it.
+ * and returns a failure to C. The exception is rethrown when the C call returns.
  */
 
 interface Trampoline {

@@ -37,7 +37,9 @@ export interface ComposedFunctions
     LegacyFunctions,
     VaListFunctions {}
 
-/** Functions of libzmq, `zsock` and `zsys` are not composed, except those with a `va_list`. */
+/**
+ * No function with one of these prefixes has a JavaScript implementation, except those that take a `va_list`.
+ */
 const NATIVE_PREFIXES = ['zmq_', 'zsock_', 'zsys_']
 /** The compatibility functions that asynchronous sockets need. */
 const commonCompositions: Record<string, CompatFunction> = { ...zctx, ...zsocket, ...vaLists }

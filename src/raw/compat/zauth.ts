@@ -8,7 +8,8 @@ import { contextOf, startContext } from './zctx.ts'
 import { formatString } from './zsocket.ts'
 
 /**
- * The authentication class of CZMQ 2. One agent per context decides which peers may connect to its sockets.
+ * The authentication class of CZMQ 2. Each context can have one authenticator, called its agent, which
+ * decides which peers may connect to the context's sockets.
  */
 export interface ZauthCompatFunctions {
   /**
@@ -53,7 +54,10 @@ interface Authentication {
 const EMFILE = 24
 const ALL_DOMAINS = '*'
 const ALLOW_ANY = '*'
-/** Indexed by the `zauth_t *`, which is the address of a small placeholder allocation. */
+/**
+ * The state of each `zauth_t`, by its pointer. The pointer is the address of a small allocation that serves
+ * only as a unique id.
+ */
 const authentications = new Map<Pointer, Authentication>()
 
 /** Returns the agent of a `zauth_t`. */
@@ -67,7 +71,10 @@ function authenticationOf(self: Pointer): Authentication {
   return found
 }
 
-/** Like `zauth_new`, but `setup` can give the agent a link and initial settings. */
+/**
+ * Like `zauth_new`, but `setup` can give the agent initial settings, and a channel on which it reports to the
+ * program.
+ */
 export function newZauth(ctx: Pointer, setup?: AgentSetup): Pointer<'zauth_t'> | null {
   const context = contextOf(ctx)
   const underlying = startContext(context)
@@ -103,8 +110,8 @@ function unregister(self: Pointer): Authentication {
 }
 
 /**
- * Declares a function that never uses the library's version, which aborts the process if a context gets a
- * second authenticator.
+ * Declares a function that always uses the JavaScript implementation. The library's own version aborts the
+ * process if a context gets a second authenticator.
  */
 function declareAlwaysComposed(prototype: string): Pick<CompatFunction, 'prototype' | 'alwaysCompose'> {
   return { prototype, alwaysCompose: true }

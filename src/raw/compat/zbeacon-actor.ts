@@ -13,13 +13,15 @@ import type { Pointer } from '../types.ts'
 import { type ActorContext, newActorContext } from './zbeacon-context.ts'
 
 /**
- * A `zbeacon` actor of libczmq 4, on its own thread. It uses one socket both for commands and for received
- * beacons, and an invalid command aborts the process. To keep readers of beacons from sending commands, that
- * socket is a DEALER with two peers: `control` for commands, and the PULL socket `output` for readers.
+ * A `zbeacon` actor of libczmq 4, on its own thread. The actor uses one socket both to receive commands and
+ * to deliver beacons, and an invalid command aborts the process. Code that reads beacons must therefore be
+ * unable to send to that socket. So the actor's socket is a DEALER with two peers: `control`, which sends the
+ * commands, and `output`, a PULL socket that receives the beacons.
  *
- * A DEALER sends to its peers in turn, but skips a peer whose queue is full. So the queue of `control` is
- * filled before the actor starts, and is never read. If the queue of `output` is also full, beacons are
- * dropped, whereas the pipe of a `zactor` would block the actor and its commands.
+ * All beacons must go to `output`, but a DEALER sends to its peers in turn. It skips a peer whose queue is
+ * full, so the queue of `control` is filled before the actor starts, and is never read. If the queue of
+ * `output` is also full, beacons are dropped. The pipe of an ordinary `zactor` would block the actor instead,
+ * and with it all commands.
  *
  * All signals are blocked in the thread, because a signal would stop the actor.
  */
@@ -50,8 +52,8 @@ export function hasRoomForActors(): boolean {
 }
 
 /**
- * Returns the errno of the last {@link hasRoomForActors}, or 0. A new check could succeed, because resources
- * may have been released since.
+ * Returns the errno with which {@link hasRoomForActors} last failed, or 0 if it succeeded. The value is saved
+ * because repeating the check could succeed, if resources have been released since.
  */
 export function lastHeadroomErrno(): number {
   return headroomErrno
@@ -134,7 +136,10 @@ function connect({ pipe, control, output }: Sockets): void {
   native.zmq_unbind(pipe, endpoint)
 }
 
-/** The minimum number of queued messages, in addition to the receiver's high-water mark. */
+/**
+ * The send high-water mark of the actor's socket. The queue of beacons holds this many, plus the receive
+ * high-water mark of `output`.
+ */
 const MIN_QUEUE_LENGTH = 1000
 
 function setIntegerOption(socket: Pointer, option: number, value: number): void {
@@ -197,7 +202,7 @@ function startThread({ pipe, control, output, context: { context } }: Sockets): 
 const SIGSET_SIZE = 128
 const { SIG_SETMASK } = platform.constants
 
-/** Receives one message from an actor's output, whichever peer sent it; returns null if none has arrived. */
+/** Receives one beacon from an actor's `output` socket; returns null if none has arrived. */
 export function receiveBeacon(socket: Pointer, flags: number): { address: string; data: Buffer } | null {
   for (;;) {
     const address = receiveText(socket, flags)

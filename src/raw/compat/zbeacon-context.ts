@@ -12,9 +12,9 @@ import {
 import type { Pointer } from '../types.ts'
 
 /**
- * The ZeroMQ context of an actor's sockets. The main thread uses CZMQ's own context, which ends with the
- * process. In a worker, each actor has its own context, because a terminated worker runs no more JavaScript:
- * native cleanup shuts that context down, which stops the actor.
+ * The ZeroMQ context of a beacon actor's sockets. The main thread uses CZMQ's own context, which ends with
+ * the process. In a worker, each actor has its own context. A terminated worker runs no more JavaScript, so
+ * native cleanup code must stop the actor, and it does that by shutting down the actor's context.
  */
 export interface ActorContext {
   /** The ZeroMQ context; null if CZMQ's own context is used. */

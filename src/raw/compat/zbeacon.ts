@@ -36,8 +36,9 @@ export interface ZbeaconCompatFunctions {
 }
 
 /**
- * The state of a `zbeacon_t`. An actor of libczmq 4 drops its own beacons, but CZMQ 2 receives them by
- * default. So one actor listens and a second actor publishes, until `zbeacon_noecho` is called.
+ * The state of a `zbeacon_t`. In CZMQ 2, a beacon receives its own announcements by default, but an actor of
+ * libczmq 4 always drops its own. So a beacon has two actors, one that listens and one that publishes. After
+ * `zbeacon_noecho`, the listening actor does both.
  */
 interface Beacon {
   readonly listener: Actor
@@ -53,7 +54,10 @@ interface Beacon {
 }
 
 const DEFAULT_INTERVAL_MS = 1000
-/** Indexed by the `zbeacon_t *`, which is the address of a small placeholder allocation. */
+/**
+ * The state of each `zbeacon_t`, by its pointer. The pointer is the address of a small allocation that serves
+ * only as a unique id.
+ */
 const beacons = new Map<Pointer, Beacon>()
 
 function beaconOf(self: Pointer): Beacon {
@@ -103,8 +107,8 @@ function sendCommandOrThrow(actor: Actor, ...frames: (string | Uint8Array)[]): v
 }
 
 /**
- * Publishes the beacon's data. After `zbeacon_noecho` the listener publishes, because it drops its own
- * beacons.
+ * Publishes the beacon's data. After `zbeacon_noecho`, the listening actor publishes it, because an actor
+ * does not receive its own announcements.
  */
 function publishPayload({ listener, publisher, interval, payload }: Beacon): void {
   if (payload) sendCommandOrThrow(publisher ?? listener, 'PUBLISH', payload, String(interval))

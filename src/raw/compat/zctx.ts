@@ -79,13 +79,16 @@ export interface Context {
   sndhwm: number
   rcvhwm: number
   sockets: Set<Pointer>
-  /** The functions that stop this context's agents, which must not outlive it. */
+  /**
+   * The functions that stop the authenticators, beacons, monitors and proxies of this context. They run
+   * before the context's sockets are closed.
+   */
   agentCleanups: Set<() => void>
 }
 
 /**
- * Indexed by the `zctx_t *`, which is the address of a small placeholder allocation. So no other object can
- * have that address while the context exists.
+ * The state of each `zctx_t`, by its pointer. The pointer is the address of a small allocation that serves
+ * only as a unique id.
  */
 const contexts = new Map<Pointer, Context>()
 
@@ -150,7 +153,10 @@ export function newContext(): Pointer<'zctx_t'> | null {
   return underlying && register({ underlying, linger: null })
 }
 
-/** Whether the threads of a context can start. A context that the library created itself is not checked. */
+/**
+ * Whether the system has the resources to start a context's threads. Returns true without a check if the
+ * `zctx_t` was created by the C library rather than by this module.
+ */
 export function canStart(self: Pointer): boolean {
   const context = contexts.get(self)
   return context === undefined || startContext(context) !== null
@@ -195,7 +201,8 @@ function closeAndFree(self: Pointer<'zctx_t'>): UnterminatedContext | null {
  * terminating the worker. A native thread then finishes the termination.
  */
 function terminate(underlying: Pointer<'void'>): void {
-  // The addon first waits for sockets whose handshakes it watches
+  // The addon monitors the handshakes of some sockets. If such a socket is closed but still lingers, the
+  // context must be terminated through the addon, which waits for that socket first
   const hasWatched = addon()?.awaitWatched(underlying, 0) === false
   if ((!isInterruptible || hasWatched) && terminateInSlices(underlying)) return
   while (native.zmq_ctx_term(underlying) === -1 && native.zmq_errno() === EINTR) {
@@ -204,7 +211,8 @@ function terminate(underlying: Pointer<'void'>): void {
 }
 
 /**
- * Terminates a context on a native thread, and waits in time slices. Returns false if no thread can start.
+ * Terminates a context on a native thread, and waits for that thread in short steps, so that the wait can be
+ * interrupted. Returns false if no thread can start.
  */
 function terminateInSlices(underlying: Pointer<'void'>): boolean {
   // Process exit does not wait for this thread: if the worker is terminated meanwhile, the messages are
@@ -216,9 +224,9 @@ function terminateInSlices(underlying: Pointer<'void'>): boolean {
 }
 
 /**
- * Destroys a context without waiting for unsent messages, because the garbage collector must not block the
- * program. A native thread waits instead; if the process exits first, the messages are lost. Returns false if
- * the library created the context itself.
+ * Destroys a context without waiting for unsent messages, because garbage collection must not block the
+ * program. A native thread waits instead; if the process exits first, the messages are lost. Returns false,
+ * and does nothing, if the `zctx_t` was created by the C library rather than by this module.
  */
 export function abandon(self: Pointer<'zctx_t'>): boolean {
   if (!contexts.has(self)) return false
@@ -234,10 +242,11 @@ function terminateInBackground({ underlying, linger }: UnterminatedContext): tru
 
 /**
  * Closes the sockets of a context at exit, and waits for unsent messages during its linger time. It does not
- * wait for sockets that other threads have in a shadow context, because the operating system frees those.
- * Nothing is freed when only a worker exits, so there a native thread terminates the context.
+ * wait for sockets that other threads have opened in a shadow of the context, because the operating system
+ * frees them when the process ends. If only a worker exits, the operating system frees nothing, so a native
+ * thread terminates the context.
  *
- * Returns false if the library created the context itself.
+ * Returns false, and does nothing, if the `zctx_t` was created by the C library rather than by this module.
  */
 export function endAtExit(self: Pointer<'zctx_t'>): boolean {
   const context = contexts.get(self)
@@ -245,7 +254,8 @@ export function endAtExit(self: Pointer<'zctx_t'>): boolean {
   const rest = closeAndFree(self)
   if (!rest) return true
   const { underlying, linger } = rest
-  // If possible, process exit waits for a worker's messages, so that the worker need not wait
+  // In a worker, hand the context to the addon if possible. The worker can then end at once, and process exit
+  // waits for its messages
   if (!isMainThread && endContext(underlying, linger)) return true
   if (linger === 0) return isMainThread || terminateInBackground(rest)
   waitAtExit(underlying, linger)

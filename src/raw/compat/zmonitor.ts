@@ -65,7 +65,10 @@ const EVENT_DESCRIPTIONS = new Map<number, string>([
   [zmq.EVENT_MONITOR_STOPPED, 'the monitor was stopped'],
 ])
 
-/** Indexed by the `zmonitor_t *`, which is the address of a small placeholder allocation. */
+/**
+ * The state of each `zmonitor_t`, by its pointer. The pointer is the address of a small allocation that
+ * serves only as a unique id.
+ */
 const monitors = new Map<Pointer, Monitor>()
 
 function monitorOf(self: Pointer): Monitor {

@@ -76,7 +76,8 @@ const FRAME_DONTWAIT = 4
 
 /** Formats like `printf`. A format without arguments and without `%` is returned unchanged. */
 export function formatString(format: string, args: Variadic[]): string {
-  // The namespaces always pass '%s'. This shortcut saves them from loading the format parser
+  // `zsocket.bind` and similar functions always pass '%s'. With this shortcut, they never need to load the
+  // format parser
   if (format === '%s' && args.length === 1 && typeof args[0] === 'string') return args[0]
   return args.length === 0 && !format.includes('%') ? format : (native.zsys_sprintf(format, ...args) ?? '')
 }

@@ -7,9 +7,9 @@ import type { Pointer } from '../types.ts'
 import { readBytes, readInteger, writeBytes, writeInteger } from './socket-option-access.ts'
 
 /**
- * Finds out why `zmq_bind` failed. A monitor can hide the reason: libzmq sends the monitor an event before it
- * returns, which can overwrite errno with EAGAIN. A bind never fails with EAGAIN, so in that case the bind is
- * repeated on a second, unmonitored socket.
+ * Finds out why `zmq_bind` failed on a monitored socket. Before `zmq_bind` returns, libzmq sends an event to
+ * the monitor, and that can overwrite errno with EAGAIN. A bind never really fails with EAGAIN. So in that
+ * case, the bind is repeated on a temporary socket without a monitor, to get the real errno.
  */
 
 const { EADDRINUSE, EAGAIN } = system.errno
@@ -28,7 +28,7 @@ function probeBindErrno(socket: Pointer, address: string): number {
   writeInteger(trial, IPV6, readInteger(socket, IPV6) ?? 0)
   const device = readBytes(socket, BINDTODEVICE)
   if (device && device.length > 1) writeBytes(trial, BINDTODEVICE, device, device.length - 1)
-  // If this bind succeeds, the cause was temporary, so it must have been a port in use
+  // If the second bind succeeds, the first failed for a temporary reason. Assume that the port was in use
   const errno = native.zmq_bind(trial, address) === -1 ? lastErrno() : EADDRINUSE
   native.zmq_close(trial)
   native.zmq_ctx_term(context)

@@ -7,10 +7,11 @@ import { typeOf } from './socket-state.ts'
 const EMPTY_FRAME = new Uint8Array(0)
 
 /**
- * Ends a partly sent message. If the peer disconnects in the middle of a message, libzmq refuses the next
- * frame with EAGAIN. PUSH and DEALER sockets then drop all frames up to and including a final frame
- * (`lb.cpp:122` in 4.3.4). Without this call they would drop the next message, which may be for another peer.
- * Preserves errno.
+ * Ends a partly sent message by sending an empty final frame, and preserves errno.
+ *
+ * If the peer disconnects in the middle of a message, libzmq refuses the next frame with EAGAIN. A PUSH or
+ * DEALER socket then drops all frames up to and including the next final frame (`lb.cpp:122` in 4.3.4).
+ * Without the empty frame, it would drop the whole next message, which may be for another peer.
  */
 export function endBrokenMessage(socket: Pointer): void {
   const type = typeOf(socket)

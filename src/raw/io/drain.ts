@@ -6,7 +6,11 @@ import { library } from '../library/library.ts'
 import { MSG_T_SIZE, type Pointer } from '../types.ts'
 import { bindReceive } from './receive.ts'
 
-/** The buffers that {@link drainFrames} fills, in the same layout as the addon uses. */
+/**
+ * The buffers into which {@link drainFrames} receives a batch of frames, in the same layout as the addon
+ * uses. Small frames are copied into `slab`, starting at `offset`, and each large frame is added to `large`.
+ * `sizes` has one entry per frame: its size in the slab shifted left by two bits, plus the `FRAME_…` flags.
+ */
 export interface FrameBuffers {
   slab: Buffer
   offset: number
@@ -18,7 +22,7 @@ const DONTWAIT = 1
 const FRAME_MORE = 1
 const FRAME_LARGE = 2
 const MAX_SMALL_FRAME_SIZE = 4096
-/** A drain stops after this many bytes of large frames, like `MAX_DRAIN_BYTES` in `native/io/receive.c`. */
+/** A batch ends after this many bytes of large frames, like `MAX_DRAIN_BYTES` in `native/io/receive.c`. */
 const MAX_LARGE_BYTES_PER_DRAIN = 1 << 20
 
 /** A message above this size is freed immediately, instead of at the next receive. */
@@ -64,7 +68,8 @@ export function bindDrain(): void {
 }
 
 /**
- * Implements the addon's `drain` with koffi. Returns the number of frames, or -errno.
+ * Receives up to `maxMessages` queued messages without blocking. This is the koffi version of the addon's
+ * `drain`. Returns the number of frames, or -errno.
  *
  * @param properties - The connection properties whose values are appended to each message as frames.
  */

@@ -15,14 +15,16 @@ import { isCtrlCPending, isSignalled } from './signals.ts'
 
 /**
  * Makes blocking calls interruptible. Node cannot stop a worker during a C call, and both
- * `worker.terminate()` and the main thread's `process.exit()` wait for the worker. A worker blocked in C
- * would hang the whole process, so workers wait in time slices. The main thread needs no slices, because
- * signals interrupt its calls. On Windows they do not, so there the main thread also waits in slices, and
- * checks for Ctrl-C between them.
+ * `worker.terminate()` and the main thread's `process.exit()` wait for the worker. A worker that is blocked
+ * in C would hang the whole process. So a worker waits in time slices: a series of short C calls.
  *
- * Signals without a listener also interrupt calls: a profiler sends a thousand per second, and a child
- * process sends one when it exits. The call is then retried. A socket's timeout restarts at the first such
- * signal, because reading the clock before each call would take as long as receiving a message.
+ * The main thread needs no slices, because signals interrupt its calls. On Windows they do not, so there the
+ * main thread also waits in slices, and checks for Ctrl-C between them.
+ *
+ * Signals that the program has no listener for also interrupt calls: a profiler sends a thousand per second,
+ * and a child process sends one when it exits. The call is then retried. The socket's timeout starts again at
+ * the first retry, because the start time of the call is unknown. Reading the clock before every call would
+ * take as long as receiving a message.
  */
 
 /**
@@ -35,8 +37,8 @@ const MAX_BLOCKING_MS = isInterruptible ? Number.POSITIVE_INFINITY : TIME_SLICE_
 const { EAGAIN, EINTR } = system.errno
 
 /**
- * Whether the next wait may be a single blocking C call. It may not if an interrupt is pending, which must
- * end the wait immediately.
+ * Whether the next wait may be a single blocking C call. Returns false while a SIGINT or SIGTERM is pending,
+ * because that signal must end the wait immediately.
  */
 export function mayBlock(): boolean {
   return isInterruptible && !hasUnseenInterrupt()
@@ -90,7 +92,8 @@ export function interruptible(call: Callable, socketAt: number, option: number):
 }
 
 /**
- * Records a frame before it is sent. Returns whether a blocking send may first be tried with `ZMQ_DONTWAIT`.
+ * Records whether more frames will follow the one that is about to be sent. Returns whether a blocking send
+ * of this frame may first be tried with `ZMQ_DONTWAIT`; partial-messages.ts explains when it may not.
  */
 export function prepareSend(socket: Pointer, hasMore: boolean): boolean {
   return isInterruptible || noteFrame(socket, hasMore)
@@ -116,8 +119,9 @@ export const MUST_WAIT: unique symbol = Symbol('must wait')
 let cachedAddon: Addon | null | undefined
 
 /**
- * Makes a blocking call with a timeout of 1 ms, which is enough for most calls. It uses the addon, which
- * changes the timeout five times as fast as {@link callInSlices} does.
+ * Makes a blocking call with the socket's timeout reduced to 1 ms, which is enough for most calls. Returns
+ * {@link MUST_WAIT} if the call needs longer, or if the addon is not available. The addon changes the timeout
+ * five times as fast as {@link callInSlices} does.
  */
 export function callBriefly<Result>(
   call: () => Result,
@@ -156,7 +160,7 @@ export function waitInterruptibly<Result>(
   for (;;) {
     const isComplete = mayBlock()
     const slice = getSliceTimeout(deadline)
-    // A wait that times out does not change errno
+    // Clear errno, because a wait that times out leaves it unchanged, and an old EINTR would cause a retry
     setErrno(0)
     const result = wait(slice)
     if (!shouldRetry(result) && (isComplete || !isTimeout(result) || !mayWaitUntil(deadline))) return result

@@ -6,9 +6,10 @@ import { type DataSymbols, dataProperty, dataSymbols } from '../library/data-sym
 import { library } from '../library/library.ts'
 
 /**
- * Lets SIGINT and SIGTERM set CZMQ's interrupt flags. A Node listener cannot do that, because it never runs
- * in a program that blocks. So the addon sets them in the signal handler, and then calls libuv's handler.
- * Without the addon, CZMQ's own handler replaces libuv's, unless the program has listeners of its own.
+ * Makes SIGINT and SIGTERM set CZMQ's interrupt flags, `zsys_interrupted` and `zctx_interrupted`. A Node
+ * listener cannot do that, because it does not run while the program blocks. So the addon installs a native
+ * signal handler, which sets the flags and then calls libuv's handler. Without the addon, CZMQ's own handler
+ * replaces libuv's, unless the program has its own listeners for these signals.
  */
 
 const SIGNALS: readonly (string | symbol)[] = ['SIGINT', 'SIGTERM']
@@ -21,7 +22,7 @@ interface Handler {
 
 let handler: Handler | null = null
 let catcherCount = 0
-/** The handler's count when the program last noticed a signal. */
+/** The value of `handler.count()` when the program last noticed a signal. */
 let seenCount = 0
 /** The number of handled signals for which the JavaScript listener has already run. */
 let listenedCount = 0
@@ -67,7 +68,8 @@ function installAddonHandler(found: Addon): Handler {
 function installCzmqHandler(): Handler | null {
   if (process.env.ZSYS_SIGHANDLER === 'false') return null
   if (SIGNALS.some((signal) => process.listenerCount(signal) > 1)) return null
-  // zsys_catch_interrupts does nothing after zsys_handler_set(NULL), until any handler has been set
+  // After zsys_handler_set(NULL), zsys_catch_interrupts does nothing until some handler has been set. So set
+  // a harmless function as the handler first
   native.zsys_handler_set(library().address('zmq_errno'))
   native.zsys_catch_interrupts()
   const onNewListener = (name: string | symbol) => SIGNALS.includes(name) && removeHandler()
@@ -82,8 +84,8 @@ function installCzmqHandler(): Handler | null {
 const flags = dataSymbols.map(interruptProperty)
 
 /**
- * Sets the interrupt flags. Does nothing if the native handler has already set them for this signal, because
- * the program may have cleared them since.
+ * The Node listener for SIGINT and SIGTERM, which sets the interrupt flags. If the native handler has already
+ * set them for this signal, they are left alone, because the program may have cleared them since.
  */
 function onInterrupt(): void {
   if (handler && listenedCount < handler.count()) listenedCount++

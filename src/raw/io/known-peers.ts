@@ -8,10 +8,13 @@ import type { Pointer } from '../types.ts'
 import { readInteger, writeInteger } from './socket-option-access.ts'
 
 /**
- * Finds out whether a ROUTER has a peer with a given routing id. Without drafts, libzmq has no function for
- * that. But with `ZMQ_ROUTER_MANDATORY`, it refuses the first frame of a message to an unknown peer. If it
- * accepts the frame, the message must be completed without reaching the peer's program. So the last frame
- * carries one of libzmq's internal flags.
+ * Finds out whether a ROUTER has a peer with a given routing id. libzmq has a function for that only in its
+ * draft API.
+ *
+ * Without drafts, this module starts a message to the peer with `ZMQ_ROUTER_MANDATORY` set, which libzmq
+ * refuses if the peer is unknown. If libzmq accepts the first frame, the message must be completed, but the
+ * peer's program must not receive it. So the last frame gets one of libzmq's internal flags, which makes the
+ * peer's libzmq discard it.
  */
 
 const EINTR = 4
@@ -31,9 +34,9 @@ interface DiscardedFrame {
  */
 const PONG: DiscardedFrame = { flags: 2, content: '\x04PONG' }
 /**
- * The final frame for `inproc://` peers, which would receive a command as a message. Sockets skip a frame
- * with the `credential` flag, and the `routing_id` flag keeps it from counting as a message. It cannot be
- * used for network peers, because closing their connection after such a frame would abort the process.
+ * The final frame for `inproc://` peers, whose programs would receive a PONG as an ordinary message. It has
+ * two flags: `credential` makes the socket skip the frame, and `routing_id` keeps it from counting as a
+ * message. It cannot be sent to a network peer, because libzmq would abort when that connection is closed.
  */
 const SKIPPED_FRAME: DiscardedFrame = { flags: 32 | 64, content: '' }
 

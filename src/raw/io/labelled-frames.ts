@@ -34,7 +34,7 @@ export const MAX_DATAGRAM_SIZE = 8192
 const DONTWAIT = 1
 const FRAME_MORE = 1
 const FRAME_LARGE = 2
-/** A drain stops after this many bytes. */
+/** {@link drainLabelled} stops receiving after this many bytes. */
 const MAX_BYTES_PER_DRAIN = 1 << 20
 /** The size of a routing id in bytes. */
 const ROUTING_ID_SIZE = 4

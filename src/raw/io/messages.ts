@@ -23,7 +23,10 @@ const MAX_RETAINED_SIZE = 1 << 16
 interface BoundFunctions {
   send: Callable
   sendText: Callable
-  /** Null if this thread must wait in time slices, which `zstr_send` does not support. */
+  /**
+   * `zstr_send`. It is null in threads that must split a wait into short calls (see interruptible.ts),
+   * because `zstr_send` has no non-blocking form.
+   */
   sendString: Callable | null
   receive: Callable
   data: Callable

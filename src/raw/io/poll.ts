@@ -19,8 +19,9 @@ let bytes = new Uint8Array(0)
 let memory = new DataView(bytes.buffer)
 
 /**
- * Calls `zmq_poll` with a copy of the items, and then writes their `revents`. koffi would replace the items
- * with new objects, and would crash a worker that was terminated while it waited.
+ * Calls `zmq_poll` with a copy of the items in C's layout, and then writes `revents` back into them. The
+ * items are not passed to koffi directly for two reasons. koffi would replace them with new objects, and it
+ * would crash if the worker was terminated during the wait.
  */
 export function poll(items: readonly PollItem[], timeout: number): number {
   zmqPoll ??= withEintrRetry('zmq_poll', library().handle.func(PROTOTYPE) as Callable)

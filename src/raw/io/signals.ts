@@ -17,8 +17,9 @@ const NODE_SIGNALS = ['SIGCHLD', 'SIGWINCH', 'SIGPROF'] as const
 const RESIZE_LISTENER = /^refreshStd(out|err)OnSigWinch$/
 
 /**
- * Whether the signal that interrupted a call concerns the program: it has a listener, or it has set the
- * interrupt flags. Without the addon the signal is unknown, so any signal listener counts.
+ * Whether the signal that interrupted a call matters to the program, because the program has a listener for
+ * it or it has set CZMQ's interrupt flags. Without the addon, there is no way to know which signal arrived.
+ * The result is then true if the program listens for any signal.
  */
 export function isSignalled(): boolean {
   if (hasUnseenInterrupt()) {

@@ -1,10 +1,13 @@
 import * as zmq from '../generated/constants.ts'
 
 /**
- * The socket options of CZMQ 4.2 on libzmq 4, with the limits that all APIs and their documentation share.
- * CZMQ's own accessors abort the process if libzmq refuses a value. libzmq also accepts numbers that the
- * system or a peer later refuses or misreads; connections then fail without an error. So this table has the
- * narrower limits, which are those of Linux, on every system.
+ * The socket options of CZMQ 4.2 on libzmq 4, with their valid ranges. All APIs and their documentation use
+ * this table.
+ *
+ * Values are checked against it for two reasons. CZMQ's own accessors abort the process if libzmq refuses a
+ * value. And libzmq accepts some numbers that the operating system or a peer later refuses or misreads, so
+ * that connections fail without an error. Where the ranges here are narrower than libzmq's because of the
+ * operating system, they are the limits of Linux, and apply on every system.
  */
 
 /** The maximum values that Linux accepts for the TCP keepalive options. */

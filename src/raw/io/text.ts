@@ -10,12 +10,12 @@ import { frameTooLongError, receiveText as receiveByKoffi, sendText as sendByKof
 import { isSignalled } from './signals.ts'
 
 /**
- * Sends and receives strings with one call of the addon, which costs a third as much as three calls through
- * koffi. koffi is used if the addon is missing, or with `CZMQ_EVENT_LOOP=poll`. C's `zstr_recv` is not used,
- * because it cuts a string at its first NUL.
+ * Sends and receives strings with a single call to the addon. Through koffi, that takes three calls and three
+ * times as long, so koffi is used only if the addon is missing, or with `CZMQ_EVENT_LOOP=poll`. C's
+ * `zstr_recv` is not used, because it cuts a string at its first NUL.
  *
- * Each recently used socket has its own functions, because passing its address would cost a fifth of the
- * call.
+ * The addon creates separate functions for each socket, which are cached here. Passing the socket's pointer
+ * as an argument instead would account for a fifth of each call.
  */
 
 /** The addon's functions for one socket. */
@@ -27,8 +27,8 @@ interface SocketFunctions {
 
 const MAX_CACHED_SOCKETS = 256
 /**
- * Indexed by address. An entry also works for a later socket at that address, because callers pass only live
- * pointers.
+ * The cached functions, by socket pointer. Entries need not be removed when a socket is closed: the functions
+ * hold only the pointer, so they also work for a later socket at the same address.
  */
 const functionsBySocket = new Map<Pointer, SocketFunctions>()
 

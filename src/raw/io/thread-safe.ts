@@ -8,10 +8,12 @@ import { descriptorDrainer } from '../system/descriptors.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * Thread-safe draft sockets have no `ZMQ_FD`, but a libzmq poller that contains the socket has a descriptor.
- * libzmq increments a counter in that descriptor when commands arrive. `zmq_poller_wait` only decrements the
- * counter by one, so the descriptor would stay readable; reading the descriptor resets the counter. That
- * loses no wake-up, because no thread waits on the poller.
+ * Provides a descriptor to watch for a thread-safe draft socket. Such a socket has no `ZMQ_FD`, but a libzmq
+ * poller that contains the socket does have a descriptor.
+ *
+ * The descriptor holds a counter, which libzmq increments when commands arrive. `zmq_poller_wait` would
+ * decrement it only by one, so the descriptor would stay readable. This module reads the descriptor instead,
+ * which resets the counter. No wake-up is lost that way, because no thread waits on the poller.
  */
 
 /** A descriptor that becomes readable when commands arrive for a socket. */
@@ -36,7 +38,7 @@ interface BoundFunctions {
 }
 
 let boundFunctions: BoundFunctions | undefined
-/** Unused cells for poller pointers, kept for reuse. */
+/** Unused 8-byte allocations, kept for reuse. Each can hold the pointer of one poller. */
 const spareCells: Pointer[] = []
 
 function getFunctions(): BoundFunctions {
@@ -50,10 +52,11 @@ function getFunctions(): BoundFunctions {
   return boundFunctions
 }
 
-/** Creates the signal of a thread-safe socket. On failure, returns null and sets errno. */
+/** Creates the {@link CommandSignal} of a thread-safe socket. On failure, returns null and sets errno. */
 export function createCommandSignal(socket: Pointer): CommandSignal | null {
   const { create, add, descriptor, destroy } = getFunctions()
-  // Bind it now: koffi aborts the process if it binds a function while a worker is being terminated
+  // Bind the drain function now: koffi aborts the process if it binds a function while a worker is being
+  // terminated
   const drain = descriptorDrainer()
   const pointer = create() as Pointer
   const poller = spareCells.pop() ?? allocate(8)

@@ -1,4 +1,10 @@
-/** The exports of the addon, whose sources are in `native/`. */
+/**
+ * The exports of the addon, whose sources are in `native/`.
+ *
+ * A socket or context is "tracked" if the addon will close it when this worker ends. A socket is "watched" if
+ * the addon monitors its handshakes on a background thread. A `linger` is in milliseconds; null means that
+ * each socket uses its own.
+ */
 export interface Addon {
   /** The version of these exports: `INTERFACE_VERSION` in `native/module.c`. */
   interface: number
@@ -26,8 +32,8 @@ export interface Addon {
     maxMessages: number,
   ) => number
   /**
-   * Frees large frames that were garbage-collected. Call it some time after a drain that returned large
-   * frames.
+   * Frees the C memory of large frames whose Buffers were garbage-collected. Call it shortly after `drain`
+   * has returned large frames.
    */
   freeCollected: () => void
   /**
@@ -66,9 +72,15 @@ export interface Addon {
   openSocket: (kind: TrackedKind, context: bigint, type: number, linger: number | null) => bigint | number
   /** Closes a tracked socket; returns false for any other. */
   closeSocket: (socket: bigint) => boolean
-  /** Tracks a socket that was opened elsewhere. Its poller, a `void **`, is destroyed first. */
+  /**
+   * Tracks a socket that was not opened with {@link openSocket}. `poller` is the `void **` of a poller that
+   * contains the socket, and is destroyed before the socket is closed.
+   */
   keepSocket: (socket: bigint, poller: bigint | null) => void
-  /** Tracks, in place of a socket, the `zlist_t **` whose destruction closes that socket. */
+  /**
+   * Changes the cleanup of a socket that is lent to another thread. When this worker ends, the addon destroys
+   * `list`, a `zlist_t **`, which closes the socket if it is still open.
+   */
   keepLent: (socket: bigint, list: bigint) => void
   /**
    * Creates a context, which is terminated when this worker ends, after its sockets are closed. Returns it,
@@ -76,26 +88,36 @@ export interface Addon {
    */
   openContext: (linger: number | null) => bigint | number
   /**
-   * Tracks the context, if any, whose address is in this array when the worker ends. Works without
-   * `configure`.
+   * Tracks a context that may not exist yet. When this worker ends, the addon reads the context's pointer
+   * from `address`, and terminates the context if there is one. Works without `configure`.
    */
   keepShared: (address: BigUint64Array) => void
   /** Changes the linger of a tracked socket or context. */
   setLinger: (address: bigint, linger: number | null) => void
   /**
-   * Starts to terminate a context on its own thread; process exit waits for it as long as `linger` allows.
-   * Returns an id for {@link hasEnded}, or 0 if no thread can start.
+   * Starts to terminate a context on a new native thread. Process exit waits for that thread for at most
+   * `linger`. Returns an id for {@link hasEnded}, or 0 if no thread can start.
    */
   endContext: (context: bigint, linger: number | null) => number
   /**
-   * Terminates a context at process exit, after the JavaScript of all threads has ended, and waits for it.
+   * Schedules a context to be terminated at process exit, after JavaScript has stopped in all threads. The
+   * exit then waits for the context's unsent messages, for at most `linger`.
    */
   endAtExit: (context: bigint, linger: number | null) => void
-  /** Limits how long process exit waits for sockets with the default linger. */
+  /**
+   * Makes process exit wait only a limited time for sockets with the default linger, instead of indefinitely.
+   * It is called after a failure or a terminating signal.
+   */
   limitExit: () => void
-  /** Records a linger that the program has set, which {@link limitExit} does not shorten. */
+  /**
+   * Records a linger that the program has set explicitly. Process exit allows at least that long for unsent
+   * messages, even after {@link limitExit}.
+   */
   noteLinger: (milliseconds: number) => void
-  /** Waits up to `milliseconds` for the context to terminate; returns whether it did. */
+  /**
+   * Waits up to `milliseconds` for a context to terminate, and returns whether it did. `ending` is the id
+   * that {@link endContext} returned.
+   */
   hasEnded: (ending: number, milliseconds: number) => boolean
   /**
    * Starts an actor's thread, which is stopped when this worker ends. `addresses` holds the actor's context,
@@ -106,19 +128,24 @@ export interface Addon {
   /** Takes ownership of a monitor's PAIR socket, and closes it after the last event. */
   discardEvents: (pair: bigint) => void
   /**
-   * Like {@link discardEvents}, but also reports failed handshakes. `socket` is 0n if it is closed.
-   * `context`, unless it is 0n, is not terminated while the closed socket lingers. A warning that is not
-   * taken within `delay` ms is written to stderr. If `pair` is 0n, the call only delays the socket's close.
+   * Like {@link discardEvents}, but also warns of failed handshakes.
+   *
+   * @param pair - The monitor's PAIR socket. With 0n, the call only delays the closing of `socket`.
+   * @param socket - The monitored socket, or 0n if it is already closed.
+   * @param context - A context that must not be terminated while the closed socket lingers, or 0n.
+   * @param delay - The milliseconds that JavaScript has to call `takeWarning`. After that, the addon writes
+   *   the warning to stderr.
    */
   watchEvents: (pair: bigint, socket: bigint, context: bigint, role: WatchRole, delay: number) => void
   /**
-   * Waits briefly for a socket's handshakes before it is closed. If `mayTake` is 1, the addon may instead
-   * close the socket later, and then returns true.
+   * Prepares a watched socket for closing, which may have to wait briefly for a handshake. If `mayTake` is 1,
+   * the addon may take over the socket instead of waiting, and close it later. Returns true in that case;
+   * otherwise the caller must close the socket.
    */
   closeWatched: (socket: bigint, mayTake: number, hasOnePeer: number) => boolean
   /**
-   * Waits for the closed, watched sockets of a context, or with 0n for all closed servers. Returns false on
-   * timeout.
+   * Waits until the watched sockets of a context that were closed have stopped lingering. With 0n as the
+   * context, waits for all closed server sockets. Returns false on timeout.
    */
   awaitWatched: (context: bigint, milliseconds: number) => boolean
   /** Sets the function that is called when there are warnings. With null, they are written to stderr. */
@@ -134,8 +161,9 @@ export interface Addon {
   /** Removes a message that {@link setExitMessage} has registered. */
   clearExitMessage: (id: number) => void
   /**
-   * Patches koffi, so that terminating this worker neither aborts the process nor leaks koffi's stack. Loads
-   * koffi's file for the C library of this process. That file and the addon then stay loaded.
+   * Patches koffi, so that terminating this worker neither aborts the process nor leaks koffi's stack. The
+   * arguments are the paths of this addon, of koffi's usual binary, and of koffi's binary for musl. The addon
+   * loads whichever of the two suits this process. That binary and the addon then stay loaded.
    */
   patchKoffi: (own: string, usual: string, musl: string) => void
   /** Stops tracking a socket that another thread now owns, or an actor's context. */
@@ -146,11 +174,14 @@ export interface Addon {
   /** Whether another thread owns a socket. */
   isElsewhere: (address: bigint) => boolean
   /**
-   * Whether the listeners of a signal are still to be called, or a handler other than Node's may have run.
-   * Bit N of `wanted` selects signal N.
+   * Whether a signal has arrived whose JavaScript listeners have not run yet, or a signal handler other than
+   * Node's may have run. `wanted` selects the signals whose listeners count: bit N stands for signal N.
    */
   signalled: (wanted: number) => boolean
-  /** Sets the two C variables at these addresses on SIGINT and SIGTERM. null turns this off. */
+  /**
+   * Makes SIGINT and SIGTERM set the two C variables whose addresses are in `flags`. Passing null turns that
+   * off.
+   */
   catchInterrupts: (flags: BigUint64Array | null) => void
   /** Returns the number of signals that {@link catchInterrupts} has caught. */
   interruptCount: () => number
@@ -169,9 +200,12 @@ export interface Addon {
 }
 
 /**
- * The kinds of tracked sockets. `plain` is a libzmq socket of any context. `counted` is a libzmq socket of
- * CZMQ's own context, which counts its sockets. `zsock` is a `zsock_t` of that context. `monitor` is a plain
- * socket that receives a monitor's events.
+ * The kinds of tracked sockets:
+ *
+ * - `plain`: a libzmq socket of any context
+ * - `counted`: a libzmq socket of CZMQ's global context, opened through CZMQ, which counts its sockets
+ * - `zsock`: a `zsock_t` of CZMQ's global context
+ * - `monitor`: a plain socket that receives a monitor's events
  */
 export const TRACKED_KIND = { plain: 0, counted: 1, zsock: 2, monitor: 3 } as const
 export type TrackedKind = (typeof TRACKED_KIND)[keyof typeof TRACKED_KIND]

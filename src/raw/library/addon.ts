@@ -54,7 +54,8 @@ export function addon(): Addon | null {
 /** Returns the addon without loading libczmq. Most of its functions fail until it is configured. */
 export function unconfiguredAddon(): Addon | null {
   const file = addonFile()
-  // Node would unload the addon when the last worker that loaded it ends, even if its threads still run
+  // Keep the addon loaded permanently. Node would unload it when the last worker that loaded it ends, even if
+  // the addon's own threads are still running
   if (file && !isPinned) pin(file.path)
   isPinned = true
   return file?.addon ?? null

@@ -15,9 +15,9 @@ export type { LibraryHandle, TypeObject } from 'koffi'
 type Koffi = typeof koffiModule
 
 /**
- * The koffi module. Its implementation is one native file in a package for each platform. Loading that file
- * directly saves most of koffi's start-up time, which is spent on modules that search for the file and on
- * deprecated functions.
+ * The koffi module. koffi is implemented by one native file, which comes in a separate package for each
+ * platform. This module loads that file directly. koffi's own entry point takes much longer, because it loads
+ * modules that search for the file, and defines deprecated functions.
  */
 export const koffi: Koffi = load()
 

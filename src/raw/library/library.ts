@@ -104,9 +104,12 @@ function* listCandidates(failures: LoadFailure[]): Generator<Candidate> {
 }
 
 /**
- * Initialises CZMQ and returns its context. It must run before any other call, so that CZMQ leaves SIGINT and
- * SIGTERM to Node and does not log to stdout. zsys reads the log destination only once, when it starts. So a
- * program's own `ZSYS_LOGSTREAM`, or a later `zsys_set_logstream`, still applies.
+ * Initialises CZMQ and returns its context. This must run before any other CZMQ call, so that CZMQ leaves
+ * SIGINT and SIGTERM to Node and does not log to stdout.
+ *
+ * CZMQ reads `ZSYS_LOGSTREAM` only once, in `zsys_init`, so the variable is set to `none` just for that call.
+ * If the program has set the variable itself, it is left alone. A later `zsys_set_logstream` also still
+ * works.
  */
 function initialiseCzmq({ handle, libc }: Library): Pointer | null {
   handle.func('void zsys_handler_set(void *)')(null)
@@ -123,8 +126,8 @@ function initialiseCzmq({ handle, libc }: Library): Pointer | null {
 type SetVariable = (name: string, value?: string) => void
 
 /**
- * Returns a setter whose changes C can see. C does not see changes to `process.env` in a worker, which has a
- * copy, or in any thread on Windows.
+ * Returns a function that sets environment variables so that C code sees them. Changing `process.env` is not
+ * enough in a worker, where it is only a copy, or in any thread on Windows.
  */
 function createEnvironmentSetter(c: LibraryHandle): SetVariable {
   if (platform.isWindows) {

@@ -17,8 +17,8 @@ export const ownRequire: NodeJS.Require = createRequire(ownPath)
 
 /**
  * Returns the URL of the running file. In a CommonJS bundle, `import.meta.url` is empty, or names a source
- * file that exists only on the build machine; `__filename` is used instead. The package's own worker threads
- * may have neither, but then this file is the thread's main program.
+ * file that exists only on the build machine, so `__filename` is used instead. In the package's own worker
+ * threads, both may be missing. The running file is then the thread's main program, `process.argv[1]`.
  */
 function resolveOwnUrl(url: string | undefined): string {
   const file = typeof __filename === 'string' && isAbsolute(__filename) ? __filename : undefined

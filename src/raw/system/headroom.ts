@@ -16,8 +16,9 @@ import { join, runJoinable } from './native-threads.ts'
  */
 
 /**
- * The number of descriptors that a context, its reaper and one socket need. Each mailbox needs two without
- * eventfd, and a poll set needs one.
+ * The number of descriptors that a context, its reaper thread and one socket need together. Each of the three
+ * has a mailbox, which takes two descriptors on systems without eventfd. The reaper's poll set takes one
+ * more.
  */
 const CONTEXT_DESCRIPTORS = 7
 const IO_THREAD_DESCRIPTORS = 3
@@ -66,9 +67,10 @@ export function hasRoomForContext(iothreads: number): boolean {
 const MAX_PROBES = 256
 
 /**
- * Runs the check. A worker uses a single call of the addon if possible, because being terminated between two
- * calls would leak what was opened. The main thread checks the descriptors first, because loading the addon
- * takes one.
+ * Whether this many descriptors can be opened and this many threads started. A worker checks both in a single
+ * call to the addon if possible, because it could be terminated between two calls, and would then leak the
+ * descriptors. The main thread checks the descriptors before it loads the addon, because loading needs a
+ * descriptor too.
  */
 function hasRoom(descriptors: number, threads: number): boolean {
   if (platform.isWindows) return true
@@ -83,8 +85,8 @@ function checkErrno(errno: number): boolean {
 }
 
 /**
- * An upper bound for the resources of a worker thread, expressed in I/O threads. If they are not available,
- * Node aborts or fails to start the worker.
+ * An upper bound for the descriptors and threads that a Node worker needs, expressed as a number of libzmq
+ * I/O threads. Without these resources, Node aborts or fails to start the worker.
  */
 const WORKER_COST_IN_IO_THREADS = 8
 

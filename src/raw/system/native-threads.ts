@@ -21,7 +21,10 @@ interface BoundFunctions {
 }
 
 const hasTimedJoin = platform.isLinux || platform.isWindows
-/** The call that each joinable thread runs. Used only on systems without a timed join. */
+/**
+ * For each joinable thread, the call that it runs, in a form that can be waited for with a timeout. Used only
+ * on systems whose `pthread_join` has no variant with a timeout.
+ */
 const observedCalls = new Map<bigint, ObservedCall>()
 let boundFunctions: BoundFunctions | undefined
 
@@ -83,7 +86,8 @@ function bindMonotonicJoin(): TimedJoin | null {
   try {
     const { handle } = library()
     const call = handle.func('int pthread_clockjoin_np(size_t, void *, int, void *)')
-    // `process.hrtime` cannot be used, because only Node bases it on this clock
+    // The deadline must be on CLOCK_MONOTONIC. `process.hrtime` uses that clock in Node, but not in other
+    // runtimes
     const time = handle.func('int clock_gettime(int, void *)')
     return (thread, milliseconds) => {
       const at = new BigInt64Array(2)

@@ -4,9 +4,12 @@ import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * A call on a native thread that can be waited for with a timeout, because macOS has no timed `pthread_join`.
- * A thread can run only one C function, so it runs `zlist_purge`, which calls a function for each list item.
- * The first item is the actual call, and the second increments a counter.
+ * A C call on a native thread that can be waited for with a timeout. It is needed because macOS has no timed
+ * `pthread_join`.
+ *
+ * The thread must make the call and then increment a counter, which the waiting thread polls. But a thread
+ * can be started with only one C function. So it runs `zlist_purge` on a list of two items, whose free
+ * functions are the actual call and the increment.
  */
 export interface ObservedCall {
   /** The name of the C function that the thread must run. */

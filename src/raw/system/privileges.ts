@@ -48,7 +48,7 @@ function getFunctions(): BoundFunctions {
     socket: libc.func('int socket(int, int, int)'),
     setsockopt: libc.func('int setsockopt(int, int, int, void *, unsigned int)'),
     close: libc.func('int close(int)'),
-    // The functions that libzmq calls; with musl, sched_setscheduler always fails
+    // Probe with the pthread functions, as libzmq does. With musl, sched_setscheduler always fails
     currentThread: libc.func('size_t pthread_self()'),
     getScheduling: libc.func('int pthread_getschedparam(size_t, void *, void *)'),
     setScheduling: libc.func('int pthread_setschedparam(size_t, int, void *)'),
@@ -98,7 +98,7 @@ export function probeScheduling(policy: number | undefined, priority: number | u
 function probeNiceness(): number {
   const { getNiceness, setNiceness } = getFunctions()
   const before = getNiceness(PRIO_PROCESS, 0) as number
-  // libzmq treats the result -1 of nice(3) as a failure
+  // libzmq calls nice(3), which returns the new nice value, and treats a result of -1 as a failure
   if (before + LOWEST_NICE_VALUE === -1) return EPERM
   if (setNiceness(PRIO_PROCESS, 0, LOWEST_NICE_VALUE) === -1) return EPERM
   setNiceness(PRIO_PROCESS, 0, before)

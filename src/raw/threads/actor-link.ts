@@ -45,8 +45,9 @@ export const FLAG = {
   /** The task is about to be called. */
   loaded: 0,
   /**
-   * The caller sets this flag once the actor has started, and the actor sets it when it fails. The side that
-   * finds it already set prints the error.
+   * Decides which thread prints a failure. The starting thread sets this flag once the actor has started, and
+   * the actor sets it when it fails. Whichever thread finds the flag already set prints the error. So an
+   * actor that fails during its start prints nothing, and the error is thrown instead.
    */
   settled: 1,
   failed: 2,

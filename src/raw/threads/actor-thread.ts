@@ -26,8 +26,8 @@ import { receiveMultipart, sendMultipart } from './agent-link.ts'
 import { ProgramThread } from './launch.ts'
 
 /**
- * The delay after which a wait prints a warning and becomes interruptible. It is also the total time that
- * process exit waits for all actors.
+ * After this many milliseconds, a wait for an actor prints a warning, and signals can interrupt it. This is
+ * also the total time that process exit waits for all actors.
  */
 const WARNING_DELAY_MS = 3000
 /** The warning delay while a thread is starting, which is slow on a busy machine. */
@@ -163,8 +163,8 @@ export class ActorThread {
       if (hasEnded && ready <= 0) return isDone()
       isInterrupted ||= ready === -1
       const now = monotonicTime()
-      // isSignalled consumes the interrupt, so call it only after the warning. An earlier interrupt is left
-      // for the program's next wait
+      // Check for signals only after the warning, because isSignalled marks an interrupt as handled. If this
+      // wait ends sooner, the interrupt stays pending for the program's next wait
       if (now >= deadline || (isLate && ((isInterrupted && isSignalled()) || isCtrlCPending()))) return false
       if (isLate || now < warningTime) continue
       isLate = true
@@ -210,7 +210,8 @@ function launch(data: ActorData): ProgramThread {
       "An actor's module starts actors when it is imported. Start them only if isMainThread is true",
     )
   if (!hasRoomForWorker()) throw new CzmqError('EAGAIN', 'EAGAIN: no thread can be started for an actor')
-  // A module may need this process's loaders. But Node cannot run a file if it inherits --input-type
+  // A task in a module may need this process's loaders, so the worker inherits Node's options. The exception
+  // is --input-type, with which Node cannot run a file
   const inheritsOptions =
     'url' in data.task && !process.execArgv.some((each) => each.startsWith('--input-type'))
   try {

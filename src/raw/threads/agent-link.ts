@@ -3,8 +3,8 @@ import { hasMoreFrames, receiveBytes, sendBytes } from '../io/messages.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * The protocol between an agent and the thread that started it, which exchange text messages on a PAIR
- * socket. Both sides use this module.
+ * The protocol between an agent (the worker thread of a proxy or a gossip node) and the thread that started
+ * it. They exchange text messages over a PAIR socket, and both use this module.
  */
 
 /** The `workerData` of an agent. */

@@ -22,10 +22,10 @@ import {
 } from './worker-cleanup.ts'
 
 /**
- * Agents do the work of CZMQ's actors in a worker thread. The native actors abort or hang the process if a
- * port is in use, a peer is slow or an unauthenticated peer sends four bytes;
- * docs/internals/c-library-faults.md has the list. An agent works while the program blocks in C, does not
- * keep the process alive, and never waits for a peer.
+ * An agent is a worker thread that replaces CZMQ's proxy or gossip actor. CZMQ's own actors abort or hang the
+ * process if a port is in use, if a peer is slow, or if an unauthenticated peer sends four invalid bytes;
+ * docs/internals/c-library-faults.md has the list. An agent keeps working while the program blocks in C, does
+ * not keep the process alive, and never waits for a peer.
  */
 
 /** The sockets and thread of an agent, held by the thread that started it. */
@@ -64,7 +64,8 @@ export function agentOf(control: Pointer): Agent {
  *   when the thread has ended.
  */
 export function startAgent(kind: AgentData['agent'], context: Pointer): Agent {
-  // Bind them now: koffi aborts the process if it binds a function while a worker is being terminated
+  // Bind the send and receive functions now: koffi aborts the process if it binds a function while a worker
+  // is being terminated
   bindMessages()
   if (!hasRoomForWorker()) throw createAgentError(lastErrno(), 'an agent')
   const name = `inproc://czmq.agent.${randomUUID()}`
@@ -102,8 +103,8 @@ function bindPair(context: Pointer, endpoint: string): Pointer<'void'> {
 }
 
 /**
- * Opens a PAIR socket. In CZMQ's own context, CZMQ must count the socket, or `zsys_shutdown` would wait for
- * it.
+ * Opens a PAIR socket. In CZMQ's global context, it is opened through CZMQ, so that `zsys_shutdown` knows of
+ * the socket and does not wait for it.
  */
 function newSocket(context: Pointer): Pointer<'void'> | null {
   if (context !== native.zsys_init() || !closesCzmqSocketsAtExit()) return openSocket(context, PAIR, null)
@@ -150,8 +151,9 @@ function createThreadEndedError(): CzmqError {
 }
 
 /**
- * Waits for the reply with this id, and skips late replies to earlier requests. Each poll counts as at most
- * one time slice towards the timeout, because the whole process may have been suspended during it.
+ * Waits for the reply with this id, and skips late replies to earlier requests. Each poll adds at most
+ * `TIME_SLICE_MS` to the time waited. Otherwise a process that was suspended during a poll would time out as
+ * soon as it resumed.
  */
 function waitForReply(id: string, { control, thread }: Omit<Agent, 'updates'>, milliseconds: number): Reply {
   let ended = false

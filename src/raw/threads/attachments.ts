@@ -10,20 +10,23 @@ import type { Pointer } from '../types.ts'
 
 /** The recorded state of an open socket in this thread. */
 export interface Attachment {
-  /** The socket's ports and IPC paths, in the format of `native/threads/delivery-inference.c`. */
+  /**
+   * The socket's endpoints, in the format of `native/threads/delivery-inference.c`: `>port` if it connects,
+   * `<port` if it binds, or an IPC path.
+   */
   readonly endpoints: Set<string>
   /** The total number of times that the socket has been bound or connected. */
   count: number
   hasConnected: boolean
   usesInproc: boolean
-  /** Whether the addon has watched its handshakes. */
+  /** Whether the addon has monitored the socket's handshakes. */
   isWatched: boolean
   beforeClose: (() => void) | null
 }
 
 /**
- * The socket types whose connections need not be kept open for delivery: they send no messages, or their
- * peers may never close the connection.
+ * The socket types whose connections are not kept open after closing to finish delivering messages. PULL, SUB
+ * and DISH send no messages, and the peer of a STREAM may never close the connection.
  */
 const TYPES_WITHOUT_DELIVERY: readonly number[] = [PULL, SUB, DISH, STREAM]
 
@@ -62,7 +65,10 @@ export function noteEndpoint(socket: Pointer, action: 'bind' | 'connect', endpoi
   if (port !== undefined) attachment.endpoints.add(`${action === 'connect' ? '>' : '<'}${Number(port)}`)
 }
 
-/** Whether the addon has to infer the linger of a connection, because libzmq does not pass it. */
+/**
+ * Whether the addon must work out a connection's linger from its port or path. Only a patched libzmq passes
+ * the linger to the addon, through `zmq_set_linger_handler`.
+ */
 function mustInferLinger(): boolean {
   cachedMustInferLinger ??=
     !platform.isWindows && addon() !== null && !library().has('zmq_set_linger_handler')
@@ -70,8 +76,9 @@ function mustInferLinger(): boolean {
 }
 
 /**
- * Must be called just before a socket is closed. It may wait briefly for a handshake. With `'defer'`, the
- * addon closes the socket later instead, and this function returns false.
+ * Prepares a socket for closing, and returns whether the caller must now close it. If a handshake is in
+ * progress, this function may wait briefly for it. With `'defer'`, the addon may instead take over the socket
+ * and close it later; the result is then false.
  */
 export function prepareClose(socket: Pointer, handshake: 'defer' | 'wait'): boolean {
   const attachment = attachments.get(socket)
@@ -96,7 +103,7 @@ function prepareDelivery(socket: Pointer, { endpoints, hasConnected }: Attachmen
   if (type === -1 || TYPES_WITHOUT_DELIVERY.includes(type)) return
   const linger = readInteger(socket, LINGER) ?? 0
   for (const each of endpoints) addon()?.noteClosed(each, linger, type)
-  // Otherwise the socket would linger for a connection that libzmq has abandoned
+  // Let the socket learn which connections libzmq has given up on. Otherwise it would linger for them
   if (hasConnected && linger !== 0) processCommands(socket)
 }
 

@@ -22,8 +22,8 @@ let isAbnormal = false
 export function watchExitCauses(): void {
   if (isWatching || !isMainThread) return
   isWatching = true
-  // Check now, because Node discards a signal's state when its last listener is removed, as after
-  // `process.once`
+  // Check for a signal whenever a listener is removed, as `process.once` does. Node forgets that the signal
+  // has arrived once its last listener is gone
   process.prependListener('removeListener' as 'warning', (name: unknown) => {
     if (name === 'SIGINT' || name === 'SIGTERM') noteSignals()
   })
@@ -55,8 +55,8 @@ const FORCED_EXIT = /node:internal\/process\/per_thread.*\n.*node:internal\/(?:c
 const STACK_FRAMES = 50
 
 /**
- * Whether Node itself has called `process.exit(0)`: in a worker of `cluster` whose primary has exited, or for
- * `--test-force-exit`. Only the stack shows that.
+ * Whether Node itself has called `process.exit(0)`. It does so in a `cluster` worker whose primary has
+ * exited, and for `--test-force-exit`. The call stack is the only way to detect that.
  */
 function isForcedByNode(): boolean {
   const { stackTraceLimit, prepareStackTrace } = Error

@@ -13,10 +13,12 @@ import { startTerminating } from './context-end.ts'
 import { isAbnormalExit, isNode, noteExit, takeFatalError } from './exit-cause.ts'
 
 /**
- * Makes process exit wait for queued messages. A normal exit waits here, for the linger time. After a failure
- * or a signal, the wait for sockets with the default linger is limited. The addon performs that wait, because
- * it runs after Node has printed an uncaught error and can detect whether a peer is reading.
- * `native/threads/context-end.c` uses the same constants.
+ * Makes process exit wait for queued messages. In a normal exit, this module waits for the linger time.
+ *
+ * An exit after a failure or a signal is called abnormal. It waits only a limited time for sockets with the
+ * default linger. The addon does that waiting, because native code can wait after Node has printed an
+ * uncaught error, and can detect whether a peer is still reading. `native/threads/context-end.c` uses the
+ * same constants as this module.
  */
 
 /** How long an abnormal exit waits for an absent peer, in milliseconds. */
@@ -51,9 +53,11 @@ export function noteLinger(socket: Pointer): void {
 }
 
 /**
- * Limits a socket's default linger during an abnormal exit; call it before closing the socket. libzmq only
- * reports when a whole context has ended, so if other sockets may linger longer, the limit must be set on
- * this socket itself.
+ * Shortens a socket's default (infinite) linger during an abnormal exit. Call it before closing the socket.
+ *
+ * Normally the exit just stops waiting after the time limit. But if the program has set a longer linger on
+ * another socket, the exit waits for the whole context, because libzmq does not report on single sockets.
+ * This socket must then have the limit as its own linger.
  */
 export function beforeClose(socket: Pointer): void {
   if (infiniteLingerSockets.delete(socket) || maxLingerMs === 0 || !isAbnormalExit()) return
@@ -73,15 +77,18 @@ export function isExiting(): boolean {
   return exitStart > 0
 }
 
-/** Records that the addon watches a socket. Pass the context if it is CZMQ's own, otherwise null. */
+/**
+ * Records that the addon monitors the handshakes of a socket. Pass the socket's context if it is CZMQ's
+ * global context, otherwise null.
+ */
 export function noteWatch(context: Pointer | null): void {
   hasWatches = true
   czmqContext ??= context
 }
 
 /**
- * Records that a server socket has connected. It needs its authenticator to deliver messages to a peer that
- * starts later.
+ * Records that a socket that authenticates its peers has connected to an endpoint. At exit, its authenticator
+ * must keep running, because the peer may start later and still has to receive the queued messages.
  */
 export function noteConnectingServer(): void {
   hasConnectingServers = true
@@ -103,8 +110,9 @@ export function waitForServers(): void {
 }
 
 /**
- * Waits for the watched sockets of CZMQ's own context, as the last step of exit. Otherwise libczmq's exit
- * handler would stop their monitors before it waits for them.
+ * Waits, as the last step of exit, for the sockets of CZMQ's global context whose handshakes the addon
+ * monitors. This cannot be left to libczmq's exit handler, which would stop the monitors before it waits for
+ * the sockets.
  */
 export function finishExit(): void {
   const context = czmqContext

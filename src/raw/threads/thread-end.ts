@@ -8,9 +8,12 @@ import { threadKeys } from '../system/thread-keys.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * A terminated worker runs no more JavaScript, so its sockets would stay open and their context could never
- * end. A thread-specific key solves this: its value is a `zhash` of cleanup steps, and its destructor is
- * `zhash_destroy`, which calls a C function for each entry when the thread ends.
+ * Closes a worker's sockets when its thread ends. A terminated worker runs no more JavaScript, so its sockets
+ * would otherwise stay open, and their context could never terminate.
+ *
+ * The cleanup uses thread-specific storage (`pthread_key_create`), whose destructor runs when a thread ends.
+ * Each worker stores a `zhash` there, with one entry for each cleanup step. The destructor is
+ * `zhash_destroy`, which calls each entry's free function, such as `zmq_close`.
  */
 
 interface BoundFunctions {
@@ -27,8 +30,8 @@ interface BoundFunctions {
 }
 
 /**
- * The name of the shared memory in which the first thread stores the key. Threads share one key, because a
- * process has only 1024.
+ * The name of the environment data through which workers inherit the thread-specific key. All threads share
+ * one key, because a process can have only 1024.
  */
 const ENVIRONMENT_KEY = 'czmq:thread-end'
 const sharedKeyMemory = inheritOrCreateMemory()
@@ -110,7 +113,7 @@ function tableKey(name: string, value: Pointer): string {
 
 /** For each socket, its key in the cleanup table, and its list of cleanup steps if it has a poller. */
 const sockets = new Map<Pointer, { key: string; list: Pointer | null }>()
-/** Unused cells for list pointers, kept for reuse. */
+/** Unused 8-byte allocations ("cells"), kept for reuse. Each can hold the pointer of one list. */
 const spareCells: Pointer[] = []
 
 /**

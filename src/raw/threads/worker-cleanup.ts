@@ -12,9 +12,10 @@ import { forgetAttachment, prepareClose } from './attachments.ts'
 import { closeEarly } from './thread-end.ts'
 
 /**
- * Sockets and contexts that are closed when their worker ends. A terminated worker runs no more JavaScript,
- * so the addon opens and closes them, and always knows which are open. The main thread closes its own at
- * process exit. `thread-end.ts` has the fallback without the addon.
+ * Opens sockets and contexts so that they are closed when their worker ends. A terminated worker runs no more
+ * JavaScript, so the addon has to close them. The addon also opens them, so that it always knows which are
+ * open. In the main thread, these functions call the library directly, and the exit hooks do the closing.
+ * `thread-end.ts` has the fallback for workers without the addon.
  */
 function workerAddon(): Addon | null {
   return isMainThread ? null : addon()

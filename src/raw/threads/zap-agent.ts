@@ -11,17 +11,17 @@ import { ZapEndpoint } from './zap-endpoint.ts'
 import { type ServerRole, watchRoles } from './zap-servers.ts'
 
 /**
- * This thread's side of the agent that replies to libzmq's authentication requests (ZAP, RFC 27). One worker
- * thread serves all contexts, so clients are authenticated even while this thread blocks in C. The worker
- * starts on first use, and never keeps the process alive. Its program is `src/zap-agent`; this module does
- * not depend on how that works.
+ * Starts and controls the agents that reply to libzmq's authentication requests (ZAP, RFC 27). Each context
+ * can have one agent. All agents of this thread run in one worker thread, so clients are authenticated even
+ * while this thread blocks in C. The worker starts on first use, and never keeps the process alive. Its
+ * program is in `src/zap-agent`.
  */
 
 /** The names of an agent's counters, in the order in which they are stored. */
 export const COUNTERS = ['accepted', 'later', 'refused', 'failed', 'malformed', 'limited', 'missed'] as const
 /**
- * The index of the credit: the number of decisions that the agent may still report. It is negative if there
- * is no listener.
+ * The index of the credit, which is stored after the counters. The credit is the number of decisions that the
+ * agent may still report to the program. It is negative while the program does not listen for decisions.
  */
 export const CREDIT_INDEX = COUNTERS.length
 
@@ -77,15 +77,16 @@ class AgentWorker {
     this.#thread.worker.unref()
     this.#thread.worker.on('error', (error) => this.#onThreadEnd(error))
     this.#thread.worker.on('exit', (code) => this.#onThreadEnd(new Error(`exit code ${code}`)))
-    // A patched libzmq closes the connection of a temporarily refused client by itself
+    // The agent needs to know whether each server binds or connects only to close the connections of
+    // temporarily refused clients. A patched libzmq closes those by itself
     if (isPatched()) return
     for (const [server, role] of watchRoles((server, role) => this.#sendRole(server, role)))
       this.post(0, { do: 'role', server, role })
   }
 
   /**
-   * Sends a server's role, and waits until a new role has been applied. Otherwise the socket's first request
-   * could arrive before it.
+   * Tells the worker whether a server binds or connects. Unless the role is being removed, this blocks until
+   * the worker has stored it. Otherwise the socket's first request could arrive before the role.
    */
   #sendRole(server: string, role: ServerRole | null): void {
     try {
@@ -244,7 +245,8 @@ export function openAgent(
 ): ZapAgent | number {
   if (agentWorker?.ended) agentWorker = undefined
   if (!agentWorker && !hasRoomForWorker()) return lastErrno()
-  // Start the thread first: if Node refuses it, an open endpoint would keep the context from terminating
+  // Start the thread before opening the endpoint. If starting throws, an endpoint that was already open would
+  // keep the context from terminating
   agentWorker ??= new AgentWorker()
   const endpoint = ZapEndpoint.open(context)
   if (typeof endpoint === 'number') return endpoint

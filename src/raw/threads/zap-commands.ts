@@ -25,7 +25,10 @@ export type KeySource =
 export type AgentCommand =
   /** Opens an agent. Its settings are applied before it handles the first request. */
   | { do: 'open'; lent: LentSocket; link: AgentLink | null; settings: readonly AgentSetting[] }
-  /** The event loop iteration that opened the agent has ended. */
+  /**
+   * Reports that the event loop iteration in which the agent was opened has ended. The agent then stops
+   * holding back requests that wait for settings.
+   */
   | { do: 'started' }
   | { do: 'close' }
   /** Notifies all agents of the worker that a server has a new role; see `zap-servers.ts`. */
@@ -39,16 +42,19 @@ export type AgentSetting =
   | { do: 'curve'; domain: string; source: KeySource }
   | { do: 'verbose'; verbose: boolean }
   /**
-   * Forwards requests that pass the agent's checks to the program. `timeout` is the wait for its reply in
-   * milliseconds; null stops forwarding.
+   * Makes the agent forward the requests that pass its own checks to the program, for a final decision.
+   * `timeout` is how long to wait for that decision, in milliseconds; null stops the forwarding.
    */
   | { do: 'ask'; timeout: number | null }
   /**
-   * Announces the domain of a `curveServer` before its keys are set. `timeout` limits the wait for its
-   * handler, as in `ask`.
+   * Announces the ZAP domain of a socket that `curveServer` has set up, before the domain's keys are set.
+   * `timeout` is how long to wait for that server's own handler, in milliseconds; null if it has none.
    */
   | { do: 'server'; domain: string; timeout: number | null }
-  /** Removes the CURVE settings of a private domain after its socket has been closed. */
+  /**
+   * Removes the CURVE settings of a domain that belonged to a single socket, after that socket has been
+   * closed.
+   */
   | { do: 'retire'; domain: string }
   | { do: 'limit'; pending: number; rate: number }
 

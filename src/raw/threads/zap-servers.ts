@@ -12,9 +12,10 @@ import { readBytes, readInteger } from '../io/socket-option-access.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * Tracks the sockets of this thread that authenticate their peers, and whether they bind or connect. A ZAP
- * request does not include that, but the agent needs it, because it may close only connections that a server
- * has accepted.
+ * Tracks the servers of this thread, which are the sockets that authenticate their peers. A server's role is
+ * whether it binds or connects. The authentication agent needs the role, because it may close a refused
+ * client's connection only if the server has bound; a server that connects would never reconnect. A ZAP
+ * request does not include the role.
  */
 
 /** The properties of a socket that a ZAP request includes. */
@@ -82,8 +83,9 @@ export function noteRole(socket: Pointer, address: string, role: ServerRole): vo
 }
 
 /**
- * Forgets a server whose domain is never used again, and returns its role. A server that connects may linger,
- * so it is forgotten only after {@link MAX_LINGERING_SERVERS} others.
+ * Forgets a server whose domain will never be used again, and returns its role. A server that connects may
+ * still linger after it is closed. So its role is kept until {@link MAX_LINGERING_SERVERS} more such servers
+ * have been closed.
  */
 export function forgetRole(server: ZapServer): ServerRole | undefined {
   const name = serverName(server)

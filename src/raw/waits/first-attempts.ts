@@ -8,8 +8,9 @@ import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * The fast path of threads that wait in time slices. Most calls need not wait, and a non-blocking attempt
- * costs half as much as a call with a shortened timeout.
+ * A fast path for threads that must split each wait into short calls (see io/interruptible.ts). Most sends
+ * and receives need not wait at all, so they are first tried without blocking. That costs half as much as a
+ * call with a shortened timeout.
  */
 
 /** Returns the result of the function, or `MUST_WAIT` if the attempt has done nothing. */
@@ -39,8 +40,8 @@ function sendWithFlags(socketAt: number, more: number, dontwait: number): Attemp
 }
 
 /**
- * Tries to send a string through the addon. On failure the real function is called, which also handles the
- * routing id of a SERVER socket.
+ * Returns an attempt that sends a string through the addon. If the attempt fails, the caller falls back to
+ * the C function, which also handles the routing id of a SERVER socket.
  */
 function sendString(flags: number): Attempt {
   return (_, [dest, text]) => {
@@ -54,8 +55,8 @@ function sendString(flags: number): Attempt {
 let hasRoutingIds: boolean | undefined
 
 /**
- * Tries `zstr_recv_nowait`. SERVER sockets are skipped, because unlike `zstr_recv` it does not store the
- * routing id.
+ * Tries `zstr_recv_nowait` in place of `zstr_recv`. SERVER sockets are skipped, because `zstr_recv_nowait`
+ * does not store the sender's routing id.
  */
 const receiveString: Attempt = (_, [source]) => {
   const socket = source as Pointer<'zsock_t'>
@@ -64,7 +65,10 @@ const receiveString: Attempt = (_, [source]) => {
   return native.zstr_recv_nowait(socket) ?? MUST_WAIT
 }
 
-/** Only records the "more" flag of the last frame, for a function that has no non-blocking form. */
+/**
+ * Returns an attempt for a function that has no non-blocking form. It sends nothing, and only records whether
+ * the function leaves a multipart message unfinished.
+ */
 function recordFrameOnly(socketAt: number, hasMore: boolean): Attempt {
   return (_, args) => {
     noteFrame(args[socketAt] as Pointer, hasMore)

@@ -13,8 +13,9 @@ import { SOCKET_WAITS } from './sockets.ts'
 import { pollItems, sleep, withTimeout } from './timeouts.ts'
 
 /**
- * Makes the functions of `C` wait as they do in a C program. There, only the program's own signals end a
- * wait, and a waiting thread does not prevent process exit. io/interruptible.ts explains how Node differs.
+ * Makes the blocking functions of `C` behave as they do in a C program. In C, a wait ends only for signals
+ * that the program handles itself, and a waiting thread does not prevent process exit. In Node, neither is
+ * true by default; io/interruptible.ts explains why.
  */
 
 type Wrapper = (call: Callable) => Callable
@@ -25,8 +26,9 @@ const wrapWithSignalsBlocked: Wrapper =
     withNodeSignalsBlocked(() => call(...args))
 
 /**
- * Wraps a proxy function. libzmq's proxy loses its state and the current message on any signal, and cannot
- * wait in time slices.
+ * Wraps a proxy function. libzmq's proxy loses its state and the current message on any signal, so Node's own
+ * signals are blocked while it runs. It also cannot wait in short steps, so threads that must do that use the
+ * JavaScript version `inSlices`.
  */
 const wrapProxy = (inSlices: Callable): Wrapper => (isInterruptible ? wrapWithSignalsBlocked : () => inSlices)
 

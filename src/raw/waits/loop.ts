@@ -10,10 +10,13 @@ import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
 /**
- * `zloop_start` returns on any signal, and has no timeout. So it is restarted after a signal without a
- * listener, and in a worker a timer stops it after each time slice. The program must not notice either. The
- * timer uses up no id and does not count towards the timer limit. The loop's `terminated` flag is restored,
- * because it changes the behaviour of `zloop_timer_end`.
+ * Runs `zloop_start` so that it behaves as in a C program. It returns on any signal, so it is restarted after
+ * a signal that has no listener. It also has no timeout, which a worker needs in order to be terminated. So
+ * in a worker, a hidden timer stops the loop after each `TIME_SLICE_MS`, and the loop is restarted.
+ *
+ * The program must not notice these restarts. The hidden timer uses up no timer id, and does not count
+ * towards the timer limit. The loop's `terminated` flag is restored, because it changes the behaviour of
+ * `zloop_timer_end`.
  */
 
 const SLICE_TIMER_ID = -2
@@ -49,7 +52,8 @@ function runSlice(loop: Pointer<'zloop_t'>, start: Callable): number | null {
       hasExpired = removeSliceTimer(loop)
     })
   }
-  // CZMQ still calls the tickets that are due after a timer has stopped the loop
+  // Even after the hidden timer has stopped the loop, CZMQ calls the tickets (one-shot timers) that are due.
+  // If the handler of a ticket has also stopped the loop, it must not be restarted
   if (result !== -1 || !hasExpired || countTicketStops() !== ticketStops) return result
   return mayWaitUntil(Number.POSITIVE_INFINITY) ? null : 0
 }
@@ -58,8 +62,8 @@ function addSliceTimer(loop: Pointer<'zloop_t'>): void {
   const lastId = readField(loop, 'lastTimerId')
   changeTimerLimit(loop, 1)
   writeField(loop, 'lastTimerId', SLICE_TIMER_ID - 1)
-  // The handler must be in C, because a terminated worker runs no JavaScript. This function returns -1 for
-  // any object that is not a set of timers
+  // The handler must be a C function, because a terminated worker runs no JavaScript. zmq_timers_timeout
+  // serves as one: it returns -1, which stops the loop, for any object that is not a set of timers
   native.zloop_timer(loop, TIME_SLICE_MS, 1, library().address('zmq_timers_timeout') as Pointer, null)
   writeField(loop, 'lastTimerId', lastId)
 }

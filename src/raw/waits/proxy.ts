@@ -10,8 +10,9 @@ import { MSG_T_SIZE, type Pointer, type PollItem } from '../types.ts'
 import { waitAsInC } from './timeouts.ts'
 
 /**
- * Implements `zmq_proxy` and `zmq_proxy_steerable` for threads that wait in time slices. libzmq's own proxy
- * cannot be stopped from outside, so a worker that ran it could not be terminated.
+ * Implements `zmq_proxy` and `zmq_proxy_steerable` for threads that must split each wait into short calls,
+ * called time slices (see io/interruptible.ts). libzmq's own proxy cannot be stopped from outside, so a
+ * worker that ran it could not be terminated.
  */
 
 /** The maximum number of messages that are forwarded in one direction before the other gets its turn. */

@@ -65,8 +65,8 @@ interface WaitOptions {
   /** The function's result after a failure. */
   failure?: -1 | null
   /**
-   * Whether the function parses the message, and so can fail after receiving one. errno is then left over
-   * from earlier calls, so it does not show whether the call may be retried.
+   * Whether the function parses the message, and so can fail after it has received one. Such a failure does
+   * not set errno, so a value left over from an earlier call could cause a wrong retry.
    */
   parses?: boolean
 }
@@ -80,7 +80,8 @@ function createWaitWrapper(
     const attempt = () => call(...args)
     const socket = isBlocking(args) && native.zsock_resolve(args[socketAt] as Pointer)
     if (!socket) return retryWhileInterrupted(attempt)
-    // Other threads would see the short timeouts of a thread-safe socket
+    // The timeout of a thread-safe socket must not be shortened, because that would affect other threads that
+    // use the socket
     const isShared = THREAD_SAFE_TYPES.includes(typeOf(socket))
     if (option === zmq.RCVTIMEO && (parses || isShared)) return receiveAfterPoll(attempt, socket, failure)
     return isShared ? retryWhileInterrupted(attempt) : callInSlices(attempt, socket, option)

@@ -65,8 +65,8 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
  *   value aborts the process later.
  * @param value - Copied.
  * @throws {@link CzmqError} `EINVAL` for an invalid option or value; `ERR_CZMQ_SOCKET_TYPE` if the option
- *   does not apply to this socket type; `EBUSY` for a high-water mark once the socket is bound or connected;
- *   `ETERM`.
+ *   does not apply to this socket type; `EBUSY` for a high-water mark once the socket is bound or connected,
+ *   with a system's libzmq; `ETERM`.
  */
 export function setsockopt(socket: AnySocket, option: number, value: Uint8Array): void
 export function setsockopt(socket: AnySocket, option: number, value: Uint8Array, ...extra: unknown[]): void {

@@ -57,7 +57,7 @@ export function flush(source: AnySocket): void {
  * connect.
  *
  * C: `zsock_set_unbounded`
- * @throws {@link CzmqError} `EBUSY` once the socket was bound or connected.
+ * @throws {@link CzmqError} `EBUSY` once the socket was bound or connected, with a system's libzmq.
  */
 export function setUnbounded(self: AnySocket): void {
   const socket = socketOf(self, 'self')

@@ -317,7 +317,8 @@ export function connect(socket: Zsocket, address: string, ...extra: unknown[]): 
  * Disconnects a socket from an endpoint.
  *
  * C: `zsocket_disconnect`
- * @throws {@link CzmqError} `ENOENT` when the socket is not connected to it, `EINVAL`, `EPROTONOSUPPORT`.
+ * @throws {@link CzmqError} `ENOENT` when the socket is not connected to it, `EINVAL`, `EPROTONOSUPPORT`;
+ *   `ENOTSUP` for an `inproc://` endpoint of a ROUTER or REP socket.
  */
 export function disconnect(socket: Zsocket, address: string): void
 export function disconnect(socket: Zsocket, address: string, ...extra: unknown[]): void {

@@ -95,7 +95,7 @@ export class EngineGroup {
   }
 
   #receive(message: IncomingMessage): void {
-    this.#engines.get(message.engine)?.send(message)
+    this.#engines.get(message.engine)?.forwardFromEngine(message)
     if (message.kind !== KIND.DIED) return
     const { final } = JSON.parse(String(message.frames[0])) as DeathBody
     if (final) this.#engines.delete(message.engine)

@@ -88,8 +88,8 @@ export class LineSplitter {
 export class TextTail {
   #text = ''
 
-  add(onLine: string): void {
-    this.write(`${onLine}\n`)
+  add(line: string): void {
+    this.write(`${line}\n`)
   }
 
   write(text: string): void {

@@ -163,7 +163,7 @@ export class SharedEngine {
    * Forwards a message from the engine. A message about a task is sent to the program that owns the task, and
    * any other message to all programs.
    */
-  send(message: IncomingMessage): void {
+  forwardFromEngine(message: IncomingMessage): void {
     if (message.kind === KIND.DIED) this.#handleExit(message)
     else if (message.task === 0) this.#forwardToAll(message)
     else this.#forwardToOwner(message)

@@ -162,19 +162,19 @@ function getImpliedType(kind: Kind, data: Column): string | undefined {
 
 function decodeColumn(kind: Kind, data: Column): Column {
   if (kind === 'values') return compactColumn(data as unknown[])
-  const encodeNumbers = data as Float64Array
+  const numbers = data as Float64Array
   if (kind === 'boolean')
-    return mapToArray(encodeNumbers, (value) => (value === MISSING_BOOLEAN ? null : value === 1))
+    return mapToArray(numbers, (value) => (value === MISSING_BOOLEAN ? null : value === 1))
   if (kind === 'date')
-    return mapToArray(encodeNumbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
-  if (encodeNumbers.includes(Number.NaN))
-    return mapToArray(encodeNumbers, (value) => (Number.isNaN(value) ? null : value))
-  return encodeNumbers
+    return mapToArray(numbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
+  if (numbers.includes(Number.NaN))
+    return mapToArray(numbers, (value) => (Number.isNaN(value) ? null : value))
+  return numbers
 }
 
-function mapToArray(encodeNumbers: Float64Array, convert: (value: number) => unknown): unknown[] {
+function mapToArray(numbers: Float64Array, convert: (value: number) => unknown): unknown[] {
   const values: unknown[] = []
-  for (let index = 0; index < encodeNumbers.length; index++)
-    values.push(convert(encodeNumbers[index] as number))
+  for (let index = 0; index < numbers.length; index++)
+    values.push(convert(numbers[index] as number))
   return values
 }

@@ -31,9 +31,9 @@ export function set(values: Values): void {
   }
 }
 
-export function get(listNames: string | readonly string[]): unknown {
-  if (typeof listNames === 'string') return getVariable(listNames)
-  return Object.fromEntries(listNames.map((name) => [name, getVariable(name)]))
+export function get(names: string | readonly string[]): unknown {
+  if (typeof names === 'string') return getVariable(names)
+  return Object.fromEntries(names.map((name) => [name, getVariable(name)]))
 }
 
 function getVariable(name: string): unknown {

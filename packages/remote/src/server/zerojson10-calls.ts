@@ -116,16 +116,16 @@ function readArguments({ args: json, attachment }: Request10, member: Member | u
   const args = checkPlainJson(json)
   if (member?.raw) return (args ?? null) as Arguments
   const incoming = member?.attachments[0]
-  const requireJson =
+  const normalized =
     typeof args === 'object' && args !== null
       ? (args as Arguments)
       : args === undefined || args === null
         ? {}
         : [args]
-  if (attachment === undefined || !incoming) return requireJson
-  if (Array.isArray(requireJson))
+  if (attachment === undefined || !incoming) return normalized
+  if (Array.isArray(normalized))
     throw new BadRequest('Arguments must have names when there is an attachment')
-  return { ...requireJson, [incoming]: attachment }
+  return { ...normalized, [incoming]: attachment }
 }
 
 /** Splits a result into its JSON part and its attachment. */

@@ -173,6 +173,6 @@ function isOwnAddress(address: string): boolean {
   if (address.startsWith('127.')) return true
   const [plain] = address.split('%')
   return Object.values(networkInterfaces()).some((each) =>
-    each?.some((nameserverSearch) => nameserverSearch.address === plain),
+    each?.some((entry) => entry.address === plain),
   )
 }

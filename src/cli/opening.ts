@@ -30,11 +30,11 @@ export interface OpenedSocket<S extends Socket = Socket> {
 /** Creates a socket, and binds or connects it to the endpoints in the arguments and options. */
 export async function createSocket(
   type: TypeName,
-  marked: readonly string[],
+  prefixedEndpoints: readonly string[],
   options: EndpointOptions,
 ): Promise<OpenedSocket> {
   const { binds, make } = SOCKET_TYPES[type]
-  const endpoints = resolveEndpoints(marked, options, binds)
+  const endpoints = resolveEndpoints(prefixedEndpoints, options, binds)
   return setUpSocket(make(), endpoints, options)
 }
 
@@ -49,12 +49,12 @@ export interface Endpoints {
  * prefix is bound if `binds` is true, which is the socket type's default, as in CZMQ's `zsock_new_…`.
  */
 export function resolveEndpoints(
-  marked: readonly string[],
+  prefixedEndpoints: readonly string[],
   options: EndpointOptions,
   binds: boolean,
 ): Endpoints {
-  const bound = marked.filter((each) => each.startsWith('@') || (binds && !each.startsWith('>')))
-  const connected = marked.filter((each) => !bound.includes(each))
+  const bound = prefixedEndpoints.filter((each) => each.startsWith('@') || (binds && !each.startsWith('>')))
+  const connected = prefixedEndpoints.filter((each) => !bound.includes(each))
   const stripPrefix = (each: string) => each.replace(/^[@>]/, '')
   const endpoints = {
     bind: [...(options.bind ?? []), ...bound.map(stripPrefix)],

@@ -165,13 +165,14 @@ export class Connection {
     const { messages } = this.#decoder
     this.#decoder.messages = []
     if (messages.length > 0) this.#spinner?.onMessage()
-    if (this.#handshakeTimer && this.#isReady && this.#bytesRead > before) this.#checkPeer(messages)
+    if (this.#handshakeTimer && this.#isReady && this.#bytesRead > before)
+      this.#updateHandshakeTimer(messages)
     if (this.#isReady && !this.#closed && (messages.length > 0 || this.#waitedMs > 0))
       this.#events.received(messages, this.#waitedMs)
     if (this.#endReason !== null) this.#fail(this.#endReason)
   }
 
-  #checkPeer(messages: readonly Buffer[][]): void {
+  #updateHandshakeTimer(messages: readonly Buffer[][]): void {
     if (this.#closed) return
     if (this.#version === 1 && this.#isValid && !messages.some(this.#isValid)) this.#handshakeTimer?.refresh()
     else this.#stopTimer()

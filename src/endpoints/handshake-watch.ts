@@ -148,7 +148,7 @@ function startWatch(entry: WatchedSocket): void {
   try {
     pair = openPair(source)
     startMonitor(source, pair, ALL_EVENTS)
-    takePair(entry, pair)
+    startReadingPair(entry, pair)
   } catch {
     // EMFILE, or the context is ending
     if (pair) closePair(source, pair)
@@ -167,7 +167,7 @@ function socketsInUse(): number {
   return liveHandles('zsocket') + liveHandles('zsock') + 2 * watchedSockets.size
 }
 
-function takePair(entry: WatchedSocket, pair: Pointer): void {
+function startReadingPair(entry: WatchedSocket, pair: Pointer): void {
   const { source, attachment, role, warningDelay } = entry
   const found = addon()
   if (!isClosed(source)) watchedSockets.add(entry)
@@ -227,7 +227,7 @@ export function startOwnMonitor(source: Source, pair: Pointer, events: number): 
 export function endOwnMonitor(source: Source, pair: Pointer, events: number): void {
   const entry = source.pair === pair ? statesBySource.get(source) : undefined
   if (entry && events === ALL_EVENTS && canWatch(entry)) {
-    takePair(entry, pair)
+    startReadingPair(entry, pair)
     return
   }
   closePair(source, pair)

@@ -79,7 +79,7 @@ export function transferFailureOf(errno: number, syscall: string, socket: Pointe
 }
 
 /** Advice for `EFSM`, by socket type and attempted operation. */
-const TURN_ADVICE: Readonly<Record<string, string>> = {
+const EFSM_ADVICE: Readonly<Record<string, string>> = {
   'REQ send': 'receive the reply first',
   'REQ receive': 'send a request first',
   'REP send': 'receive a request first',
@@ -93,7 +93,7 @@ function explainTransferError(errno: number, syscall: string, socket: Pointer): 
   const type = C.zsocket_type_str(socket)
   const action = /recv|wait/.test(syscall) ? 'receive' : 'send'
   if (code === 'ENOTSUP') return `a ${type} socket cannot ${action}`
-  const turn = TURN_ADVICE[`${type} ${action}`]
+  const turn = EFSM_ADVICE[`${type} ${action}`]
   return turn === undefined ? '' : `this socket must alternate between sending and receiving; ${turn}`
 }
 
@@ -103,7 +103,7 @@ function explainTransferError(errno: number, syscall: string, socket: Pointer): 
  *
  * @throws {@link CzmqError} For every other failure.
  */
-export function nothingReceived(syscall: string, socket: Pointer | null = null): null {
+export function handleFailedReceive(syscall: string, socket: Pointer | null = null): null {
   const errno = lastErrno()
   const code = errnoName(errno)
   if (code === 'EAGAIN' || code === 'EINTR') return null

@@ -17,7 +17,7 @@ const pendingIds = new Map<Pointer, Uint8Array>()
 const routersWithRemotePeers = new Set<Pointer>()
 
 /** Records that a ROUTER may have peers in other processes, unless the address is inproc. */
-export function notePeersOf(socket: Pointer, address: string): void {
+export function noteRemotePeers(socket: Pointer, address: string): void {
   if (!address.startsWith(INPROC_PREFIX) && readInteger(socket, TYPE) === ROUTER)
     routersWithRemotePeers.add(socket)
 }
@@ -36,7 +36,7 @@ export function refuseTakenId(socket: Pointer, id: Uint8Array): void {
 }
 
 /** Records the routing id that was set for the next connection. */
-export function expectPeer(socket: Pointer, id: Uint8Array): void {
+export function notePendingId(socket: Pointer, id: Uint8Array): void {
   pendingIds.set(socket, id)
 }
 

@@ -19,7 +19,7 @@ import { socketOptions } from '../raw/io/socket-options.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import type { Pointer } from '../raw/types.ts'
 import { failure, failureOf } from './failure.ts'
-import { expectPeer, refuseTakenId } from './named-peers.ts'
+import { notePendingId, refuseTakenId } from './named-peers.ts'
 import { copyOf, encode, toArgumentName } from './option-values.ts'
 import { writeOption } from './option-writing.ts'
 
@@ -101,7 +101,7 @@ export function setRoutingId(handle: object, socket: Pointer, value: string | Ui
     throw new CzmqError('EADDRINUSE', 'This socket has already used that routing id for a peer')
   if (id.length > 0) refuseTakenId(socket, id)
   setOption(socket, 'connect_rid', id)
-  expectPeer(socket, id)
+  notePendingId(socket, id)
   routingIds.set(handle, used.add(key))
 }
 

@@ -29,7 +29,7 @@ import type { Pointer } from '../raw/types.ts'
 import { failure } from './failure.ts'
 import { refuseInprocDisconnect } from './inproc.ts'
 import { refuseShortLimit } from './message-limit.ts'
-import { notePeersOf, recheckPendingId } from './named-peers.ts'
+import { noteRemotePeers, recheckPendingId } from './named-peers.ts'
 import { refuseServerWithoutDomain } from './server-authentication.ts'
 
 /**
@@ -82,7 +82,7 @@ export function refuseConnect(socket: Pointer, address: string): void {
 function checkBindOrConnect(socket: Pointer, address: string): void {
   refuseServerWithoutDomain(socket)
   refuseShortLimit(socket, address)
-  notePeersOf(socket, address)
+  noteRemotePeers(socket, address)
 }
 
 /**
@@ -142,7 +142,7 @@ function createBusyError(message: string): CzmqError {
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
-export function refuseParts(socket: Pointer): void {
+export function refuseMultipartIfConflating(socket: Pointer): void {
   if (readInteger(socket, CONFLATE) !== 1) return
   throw new CzmqError('ENOTSUP', 'A socket with conflate can only send messages of one frame')
 }

@@ -7,8 +7,8 @@ import {
   destroyChildren,
   destroyObject,
   detach,
+  excludeFromSweeps,
   type Kind,
-  keepWhileBlocking,
   type ObjectState,
   requireLivePointer,
   setContentBytes,
@@ -71,7 +71,7 @@ export class Handle<Name extends string = string> {
     const pointer = requireLivePointer(this.#state)
     this.#state.isPointerShared = true
     this.#state.onUse?.()
-    keepWhileBlocking(this.#state)
+    excludeFromSweeps(this.#state)
     return pointer
   }
 

@@ -100,7 +100,7 @@ export class KeyDirectory implements AllowedKeys {
     this.#keys = readCertificates(this.#path, report, report)
     const isPersistent = problems.every(({ error }) => PERSISTENT_CODES.has(error.code))
     this.#fingerprint = files !== '' && isPersistent ? state : null
-    const gaps = new Set(problems.filter(mayHideKey))
+    const gaps = new Set(problems.filter(mayBeClientCertificate))
     this.#isComplete = gaps.size === 0
     this.#warnIfNew(
       problems.map((each) => this.#describe(each) + (gaps.has(each) ? INCOMPLETE_KEYS_NOTE : '')),
@@ -120,7 +120,7 @@ export class KeyDirectory implements AllowedKeys {
 }
 
 /** Whether a skipped file could be the certificate of a client. */
-function mayHideKey({ path, error }: Problem): boolean {
+function mayBeClientCertificate({ path, error }: Problem): boolean {
   // A mounted file system has this directory, which only root can read
   if (basename(path) === 'lost+found') return false
   return error.code === 'EBADMSG' ? resemblesCertificate(path) : !NOT_CERTIFICATE_CODES.has(error.code)

@@ -23,7 +23,7 @@ import { checkSize } from '../common/c-arguments.ts'
 import { CzmqError } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
 import { checkBeaconNetwork } from '../guards/beacons.ts'
-import { failureOf, nothingReceived } from '../guards/failure.ts'
+import { failureOf, handleFailedReceive } from '../guards/failure.ts'
 import { adopt, borrow, destroyHandle, isHandle, pointerOf } from '../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import { receiveBeacon } from '../raw/compat/zbeacon-actor.ts'
@@ -215,7 +215,7 @@ export function socket(self: Zbeacon): Zsocket {
  * @throws {@link CzmqError} `ETERM` when CZMQ was shut down.
  */
 export function recv(self: Zbeacon): ReceivedBeacon | null {
-  return receiveBeacon(C.zbeacon_socket(pointer(self)), 0) ?? nothingReceived('zmsg_recv')
+  return receiveBeacon(C.zbeacon_socket(pointer(self)), 0) ?? handleFailedReceive('zmsg_recv')
 }
 
 /**
@@ -225,5 +225,5 @@ export function recv(self: Zbeacon): ReceivedBeacon | null {
  * @throws {@link CzmqError} As {@link recv}.
  */
 export function recvNowait(self: Zbeacon): ReceivedBeacon | null {
-  return receiveBeacon(C.zbeacon_socket(pointer(self)), DONTWAIT) ?? nothingReceived('zmsg_recv_nowait')
+  return receiveBeacon(C.zbeacon_socket(pointer(self)), DONTWAIT) ?? handleFailedReceive('zmsg_recv_nowait')
 }

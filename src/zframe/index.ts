@@ -20,8 +20,8 @@
 import { boundedText, bytes, flag, integer, sizeOf, text, utf8 } from '../common/arguments.ts'
 import { checkSize } from '../common/c-arguments.ts'
 import { invalidType } from '../common/errors.ts'
-import { failure, nothingReceived, transferFailure } from '../guards/failure.ts'
-import { refuseParts } from '../guards/sockets.ts'
+import { failure, handleFailedReceive, transferFailure } from '../guards/failure.ts'
+import { refuseMultipartIfConflating } from '../guards/sockets.ts'
 import {
   adopt,
   destroyHandle,
@@ -112,7 +112,7 @@ export function destroy(self: Zframe | null): void {
 export function recv(source: AnySocket): Zframe | null {
   const socket = socketOf(source, 'source')
   const frame = callInterruptibly(() => C.zframe_recv(socket), socket, RCVTIMEO)
-  return frame ? adopt(zframeKind, frame) : nothingReceived('zframe_recv', socket)
+  return frame ? adopt(zframeKind, frame) : handleFailedReceive('zframe_recv', socket)
 }
 
 /**
@@ -124,7 +124,7 @@ export function recv(source: AnySocket): Zframe | null {
 export function recvNowait(source: AnySocket): Zframe | null {
   const socket = socketOf(source, 'source')
   const frame = C.zframe_recv_nowait(socket)
-  return frame ? adopt(zframeKind, frame) : nothingReceived('zframe_recv_nowait', socket)
+  return frame ? adopt(zframeKind, frame) : handleFailedReceive('zframe_recv_nowait', socket)
 }
 
 /**
@@ -143,7 +143,7 @@ export function send(self: Zframe, dest: AnySocket, flags = 0): void {
   const reused = (checked & REUSE) !== 0
   const frame = reused ? pointer(self) : cast<'zframe_t'>(ownedPointerOf(zframeKind, self))
   const socket = socketOf(dest, 'dest')
-  if (checked & MORE) refuseParts(socket)
+  if (checked & MORE) refuseMultipartIfConflating(socket)
   const call = () => C.zframe_send([frame], socket, checked)
   prepareSend(socket, (checked & MORE) !== 0)
   const result = checked & DONTWAIT ? retryOnEintr(call)() : callInterruptibly(call, socket, SNDTIMEO)

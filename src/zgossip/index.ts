@@ -23,7 +23,7 @@ import { boundedText, text } from '../common/arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { checkAgentEndpoint } from '../guards/agent-endpoints.ts'
 import { checkCurveKey } from '../guards/agent-security.ts'
-import { nothingReceived } from '../guards/failure.ts'
+import { handleFailedReceive } from '../guards/failure.ts'
 import { type AnyHandle, adopt, destroyHandle, pointerOf, socketOf } from '../handles/handle.ts'
 import { globalContext, type Zgossip } from '../handles/socket-kinds.ts'
 import { MAX_KEY_SIZE, MAX_VALUE_SIZE } from '../raw/agent/gossip-codec.ts'
@@ -184,7 +184,7 @@ function receive(self: Zgossip, flags: number): ZgossipTuple | null {
   const frames: string[] = []
   do {
     const frame = receiveBytes(socket, flags)
-    if (frame === null) return nothingReceived('zmq_msg_recv')
+    if (frame === null) return handleFailedReceive('zmq_msg_recv')
     frames.push(frame.toString())
   } while (hasMoreFrames())
   const [, key = '', value = ''] = frames

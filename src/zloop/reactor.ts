@@ -18,7 +18,7 @@ const MAX_WAIT_MS = 3_600_000
 /**
  * The JavaScript implementation of a loop. `zloop_start` is not used, because C would then call the handlers,
  * which has two drawbacks. A worker could not be terminated while the loop runs. And each timer would
- * permanently use up one of koffi's limited number of callbacks.
+ * permanently use up one of the limited number of native callbacks.
  */
 export class Reactor {
   readonly schedule: TimerHeap = new TimerHeap()

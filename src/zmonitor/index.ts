@@ -21,7 +21,7 @@ import { checkAbsent, isIteration } from '../common/c-arguments.ts'
 import { CzmqError } from '../common/errors.ts'
 import { startOwnMonitor } from '../endpoints/handshake-watch.ts'
 import { openPair, sourceOf } from '../endpoints/monitors.ts'
-import { nothingReceived } from '../guards/failure.ts'
+import { handleFailedReceive } from '../guards/failure.ts'
 import { type AnyHandle, adopt, destroyHandle, pointerOf, socketOf } from '../handles/handle.ts'
 import type { AnySocket, Zmonitor } from '../handles/socket-kinds.ts'
 import * as zmq from '../raw/generated/constants.ts'
@@ -175,7 +175,7 @@ function receiveFrames(socket: Pointer, flags: number): Buffer[] | null {
   const frames: Buffer[] = []
   do {
     const frame = receiveBytes(socket, flags)
-    if (frame === null) return nothingReceived('zmq_msg_recv')
+    if (frame === null) return handleFailedReceive('zmq_msg_recv')
     frames.push(frame)
   } while (hasMoreFrames())
   return frames

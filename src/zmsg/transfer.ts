@@ -1,6 +1,6 @@
 import { constants as system } from 'node:os'
-import { nothingReceived, transferFailureOf } from '../guards/failure.ts'
-import { refuseParts } from '../guards/sockets.ts'
+import { handleFailedReceive, transferFailureOf } from '../guards/failure.ts'
+import { refuseMultipartIfConflating } from '../guards/sockets.ts'
 import { adopt, markTaken, ownedPointerOf, socketOf } from '../handles/handle.ts'
 import { type Zmsg, zmsgKind } from '../handles/message-kinds.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
@@ -23,7 +23,7 @@ import { listFrames } from './pointer.ts'
 export function recv(source: AnySocket): Zmsg | null {
   const socket = socketOf(source, 'source')
   const message = callInterruptibly(() => C.zmsg_recv(socket), socket, RCVTIMEO)
-  return message ? adopt(zmsgKind, message) : nothingReceived('zmsg_recv', socket)
+  return message ? adopt(zmsgKind, message) : handleFailedReceive('zmsg_recv', socket)
 }
 
 /**
@@ -35,7 +35,7 @@ export function recv(source: AnySocket): Zmsg | null {
 export function recvNowait(source: AnySocket): Zmsg | null {
   const socket = socketOf(source, 'source')
   const message = C.zmsg_recv_nowait(socket)
-  return message ? adopt(zmsgKind, message) : nothingReceived('zmsg_recv_nowait', socket)
+  return message ? adopt(zmsgKind, message) : handleFailedReceive('zmsg_recv_nowait', socket)
 }
 
 /**
@@ -70,7 +70,7 @@ function sendMessage(self: Zmsg, dest: AnySocket, call: 'zmsg_send' | 'zmsg_send
   const message = cast<'zmsg_t'>(ownedPointerOf(zmsgKind, self))
   const socket = socketOf(dest, 'dest')
   const size = C.zmsg_size(message)
-  if (size > 1) refuseParts(socket)
+  if (size > 1) refuseMultipartIfConflating(socket)
   prepareSend(socket, call === 'zmsg_sendm')
   if (callInterruptibly(() => C[call]([message], socket), socket, SNDTIMEO) === 0) {
     markTaken(self)

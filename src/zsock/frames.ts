@@ -1,6 +1,6 @@
 import { sizeOf } from '../common/arguments.ts'
 import { transferFailure } from '../guards/failure.ts'
-import { refuseParts } from '../guards/sockets.ts'
+import { refuseMultipartIfConflating } from '../guards/sockets.ts'
 import { SNDMORE } from '../raw/generated/constants.ts'
 import { endBrokenMessage } from '../raw/io/broken-message.ts'
 import { hasMoreFrames, receiveBytes, sendBytes } from '../raw/io/messages.ts'
@@ -8,7 +8,7 @@ import type { Pointer } from '../raw/types.ts'
 
 /** Sends frames as one message. Does nothing for an empty array. */
 export function sendFrames(socket: Pointer, frames: Uint8Array[], syscall: string): void {
-  if (frames.length > 1) refuseParts(socket)
+  if (frames.length > 1) refuseMultipartIfConflating(socket)
   frames.forEach((frame, index) => {
     const flags = index < frames.length - 1 ? SNDMORE : 0
     if (sendBytes(socket, frame, sizeOf(frame), flags) !== -1) return

@@ -1,5 +1,5 @@
 import { checkOutputs } from '../common/c-arguments.ts'
-import { nothingReceived } from '../guards/failure.ts'
+import { handleFailedReceive } from '../guards/failure.ts'
 import { socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { pack, parseBrecvPicture, unpack } from './binary.ts'
@@ -58,7 +58,7 @@ export function recv<const Picture extends string>(
   const socket = socketOf(source, 'source')
   const letters = parseRecvPicture(picture)
   const frames = receiveFrames(socket)
-  if (frames === null) return nothingReceived('zsock_recv', socket)
+  if (frames === null) return handleFailedReceive('zsock_recv', socket)
   return decodeOrThrow(picture, frames, 'zsock_recv', () => decode(letters, frames)) as RecvValues<Picture>
 }
 
@@ -103,6 +103,6 @@ export function brecv<const Picture extends string>(
   const socket = socketOf(source, 'source')
   const letters = parseBrecvPicture(picture)
   const frames = receiveFrames(socket)
-  if (frames === null) return nothingReceived('zsock_brecv', socket)
+  if (frames === null) return handleFailedReceive('zsock_brecv', socket)
   return decodeOrThrow(picture, frames, 'zsock_brecv', () => unpack(letters, frames)) as BrecvValues<Picture>
 }

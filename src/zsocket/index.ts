@@ -21,7 +21,7 @@ import { bindFailure, checkedBind, checkedConnect } from '../endpoints/attaching
 import { checkedUnbind } from '../endpoints/bound-endpoints.ts'
 import { withNumericHost } from '../endpoints/host-names.ts'
 import { failure, transferFailure } from '../guards/failure.ts'
-import { refuseDisconnect, refuseParts, socketType } from '../guards/sockets.ts'
+import { refuseDisconnect, refuseMultipartIfConflating, socketType } from '../guards/sockets.ts'
 import { borrowSocket, destroyHandle, isHandle, pointerOf } from '../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import { retryOnEintr } from '../raw/binding/eintr.ts'
@@ -368,7 +368,7 @@ export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0, ...extra: 
   const pointer = pointerOfSocket(socket)
   const checked = bytes('data', data)
   const options = integer('flags', extra[0] ?? flags, 0, ALL_FRAME_FLAGS)
-  if (options & FRAME_MORE) refuseParts(pointer)
+  if (options & FRAME_MORE) refuseMultipartIfConflating(pointer)
   const send = () => C.zsocket_sendmem(pointer, checked, sizeOf(checked), options)
   prepareSend(pointer, (options & FRAME_MORE) !== 0)
   const result = options & FRAME_DONTWAIT ? retryOnEintr(send)() : callInterruptibly(send, pointer, SNDTIMEO)

@@ -12,8 +12,8 @@
 
 import { text } from '../common/arguments.ts'
 import { checkFormat, checkOutputs } from '../common/c-arguments.ts'
-import { nothingReceived, transferFailure } from '../guards/failure.ts'
-import { refuseParts } from '../guards/sockets.ts'
+import { handleFailedReceive, transferFailure } from '../guards/failure.ts'
+import { refuseMultipartIfConflating } from '../guards/sockets.ts'
 import { socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { DONTWAIT, SNDMORE } from '../raw/generated/constants.ts'
@@ -32,7 +32,7 @@ import { receiveText, sendText } from '../raw/io/text.ts'
  */
 export function recv(source: AnySocket): string | null {
   const socket = socketOf(source, 'source')
-  return receiveText(socket, 0) ?? nothingReceived('zstr_recv', socket)
+  return receiveText(socket, 0) ?? handleFailedReceive('zstr_recv', socket)
 }
 
 /**
@@ -43,7 +43,7 @@ export function recv(source: AnySocket): string | null {
  */
 export function recvNowait(source: AnySocket): string | null {
   const socket = socketOf(source, 'source')
-  return receiveText(socket, DONTWAIT) ?? nothingReceived('zstr_recv_nowait', socket)
+  return receiveText(socket, DONTWAIT) ?? handleFailedReceive('zstr_recv_nowait', socket)
 }
 
 /**
@@ -71,7 +71,7 @@ export function sendm(dest: AnySocket, string: string): void
 export function sendm(dest: AnySocket, string: string, ...extra: unknown[]): void {
   if (extra.length > 0) checkFormat('zstr.sendm(socket, string)', string, extra)
   const socket = socketOf(dest, 'dest')
-  refuseParts(socket)
+  refuseMultipartIfConflating(socket)
   if (sendText(socket, text('string', string), SNDMORE) === -1) throw transferFailure('zstr_sendm', socket)
 }
 
@@ -85,7 +85,7 @@ export function sendm(dest: AnySocket, string: string, ...extra: unknown[]): voi
 export function sendx(dest: AnySocket, ...strings: string[]): void {
   const socket = socketOf(dest, 'dest')
   const checked = strings.map((each, index) => text(`strings[${index}]`, each))
-  if (checked.length > 1) refuseParts(socket)
+  if (checked.length > 1) refuseMultipartIfConflating(socket)
   checked.forEach((each, index) => {
     const flags = index < checked.length - 1 ? SNDMORE : 0
     if (sendText(socket, each, flags) !== -1) return
@@ -107,7 +107,7 @@ export function recvx(source: AnySocket, ...extra: unknown[]): string[] | null {
   const strings: string[] = []
   do {
     const string = receiveTextFrame(socket, 0)
-    if (string === null) return nothingReceived('zstr_recvx', socket)
+    if (string === null) return handleFailedReceive('zstr_recvx', socket)
     strings.push(string)
   } while (hasMoreFrames())
   return strings

@@ -19,7 +19,7 @@ import { installTarballs, isNative, selectCzmqTarballs } from './install.mjs'
 import { createIsolatedRunner } from './isolation.mjs'
 import { testBundles, testOtherPackages, testPrograms, timeFirstMessage } from './programs.mjs'
 import { testProjects } from './projects.mjs'
-import { createPlainRunner, testRemoteTools } from './remote-tools.mjs'
+import { createSystemLibraryRunner, testRemoteTools } from './remote-tools.mjs'
 
 const machine = thisMachine()
 const options = /** @type {const} */ ({
@@ -46,7 +46,11 @@ function reportPass(what) {
 function main() {
   const { values, positionals: projects } = parseArgs({ options, allowPositionals: true })
   if (values['remote-tools']) {
-    for (const line of testRemoteTools(machine, createPlainRunner(machine), packTarballs(machine, [])))
+    for (const line of testRemoteTools(
+      machine,
+      createSystemLibraryRunner(machine),
+      packTarballs(machine, []),
+    ))
       reportPass(line)
     return
   }

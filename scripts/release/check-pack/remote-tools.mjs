@@ -48,7 +48,7 @@ export function* testRemoteTools(machine, runNode, packed) {
  * @param {Machine} machine
  * @returns {NodeRunner}
  */
-export function createPlainRunner(machine) {
+export function createSystemLibraryRunner(machine) {
   return (folder, args) => {
     const outcome = run({ ...machine, project: folder }, process.execPath, args)
     if (!outcome.ok) throw new SetupError(`node ${args[0]} failed:\n${outcome.problem}`)

@@ -26,14 +26,14 @@ export function retryOnEintr(call: Callable): Callable {
 }
 
 /** Like {@link retryOnEintr}, but only for calls whose last argument makes them non-blocking. */
-function retryIfNonBlocking(call: Callable, mustNotWait: (last: number) => boolean): Callable {
-  const now = retryOnEintr(call)
+function retryIfNonBlocking(call: Callable, isNonBlocking: (last: number) => boolean): Callable {
+  const callWithRetry = retryOnEintr(call)
   return (...args) => {
     const result: unknown = call(...args)
-    if (result !== -1 || lastErrno() !== system.errno.EINTR || !mustNotWait(args.at(-1) as number))
+    if (result !== -1 || lastErrno() !== system.errno.EINTR || !isNonBlocking(args.at(-1) as number))
       return result
     setErrno(0)
-    return now(...args)
+    return callWithRetry(...args)
   }
 }
 

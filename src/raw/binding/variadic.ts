@@ -35,26 +35,26 @@ const WRAPPERS_BY_KIND: Record<VariadicKind, (call: Callable, fixed: number, nam
     (call, fixed, name) =>
     (...args) => {
       const format: unknown = args[fixed - 1]
-      return call(...args.slice(0, fixed), ...formatPairs(name, format, args.slice(fixed)))
+      return call(...args.slice(0, fixed), ...toFormatArguments(name, format, args.slice(fixed)))
     },
   strings:
     (call, fixed) =>
     (...args) =>
-      call(...args.slice(0, fixed), ...nullTerminatedPairs('const char *', args.slice(fixed))),
+      call(...args.slice(0, fixed), ...toNullTerminatedArguments('const char *', args.slice(fixed))),
   pointers:
     (call, fixed) =>
     (...args) =>
-      call(...args.slice(0, fixed), ...nullTerminatedPairs('void *', args.slice(fixed))),
+      call(...args.slice(0, fixed), ...toNullTerminatedArguments('void *', args.slice(fixed))),
   'string-refs': (call, fixed) => withOutputReferences(call, fixed, copyAndFreeString),
   matches: (call, fixed) => withOutputReferences(call, fixed, readString),
   send:
     (call) =>
     (self, picture: unknown, ...args) =>
-      call(self, picture, ...picturePairs(picture, args, SEND_PICTURE_TYPES)),
+      call(self, picture, ...toPictureArguments(picture, args, SEND_PICTURE_TYPES)),
   bsend:
     (call) =>
     (self, picture: unknown, ...args) =>
-      call(self, picture, ...picturePairs(picture, args, BSEND_PICTURE_TYPES)),
+      call(self, picture, ...toPictureArguments(picture, args, BSEND_PICTURE_TYPES)),
   recv:
     (call) =>
     (self, picture: unknown, ...args) =>
@@ -69,7 +69,7 @@ const WRAPPERS_BY_KIND: Record<VariadicKind, (call: Callable, fixed: number, nam
  * Returns the type and value of each argument, followed by the NULL that ends the list in C. The caller may
  * pass that NULL or omit it.
  */
-function nullTerminatedPairs(type: string, args: unknown[]): TypeValuePairs {
+function toNullTerminatedArguments(type: string, args: unknown[]): TypeValuePairs {
   const end = args.indexOf(null)
   const given = end < 0 ? args : args.slice(0, end)
   return [...given.flatMap((each) => [type, each]), 'void *', null]
@@ -103,7 +103,7 @@ const TYPES_WITHOUT_MODIFIER: Record<string, string> = { c: 'int', s: 'const cha
  * Derives the types of printf arguments from the format. Rejects `%n`, and any format that does not match its
  * arguments, which would make C read arbitrary stack memory.
  */
-function formatPairs(name: string, format: unknown, args: unknown[]): TypeValuePairs {
+function toFormatArguments(name: string, format: unknown, args: unknown[]): TypeValuePairs {
   if (format === null && args.length === 0) return []
   if (typeof format !== 'string') throw invalidType('format', 'a string', format)
   const types: string[] = []
@@ -149,7 +149,7 @@ function withOutputReferences(
     const result = call(
       ...args.slice(0, first),
       head ?? null,
-      ...nullTerminatedPairs('void *', rest),
+      ...toNullTerminatedArguments('void *', rest),
     ) as number
     refs.forEach((ref, index) => {
       const pointer = readPointer(cells[index] as BigUint64Array)
@@ -201,7 +201,11 @@ const BSEND_PICTURE_TYPES: Record<string, string[]> = {
   p: ['void *'],
 }
 
-function picturePairs(picture: unknown, args: Variadic[], letters: Record<string, string[]>): TypeValuePairs {
+function toPictureArguments(
+  picture: unknown,
+  args: Variadic[],
+  letters: Record<string, string[]>,
+): TypeValuePairs {
   const types = parsePicture(picture, letters).flatMap((letter) => letters[letter] ?? [])
   if (types.length !== args.length) throw argumentCountError(picture, types.length, args.length)
   return types.flatMap((type, index) => [type, args[index]])

@@ -87,10 +87,15 @@ function wrapListInsertion(call: Callable): Callable {
 
 function wrapFreeFunctionSetter(name: string, call: Callable): Callable {
   return (self, key, callback, ...rest) => {
-    const isScript = needsTrampoline(callback)
+    const isJavaScriptCallback = needsTrampoline(callback)
     if (name === 'zlist_freefn') forgetPoppedItems(self)
-    const item = call(self, key, isScript ? freeTrampoline(callback) : callback, ...rest) as Pointer | null
-    if (isScript)
+    const item = call(
+      self,
+      key,
+      isJavaScriptCallback ? freeTrampoline(callback) : callback,
+      ...rest,
+    ) as Pointer | null
+    if (isJavaScriptCallback)
       getOrCreateContainer(self).freeFunctions.set(item, name === 'zlist_freefn' ? null : key, callback)
     else if (callback && item && isLiteral(item)) {
       call(self, key, null, ...rest)

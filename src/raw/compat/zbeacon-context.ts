@@ -1,7 +1,7 @@
 import { isMainThread } from 'node:worker_threads'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
-import { shutDownAtThreadEnd, shutDownEarly } from '../threads/thread-end.ts'
+import { shutDownAtThreadEnd, shutDownRegisteredContext } from '../threads/thread-end.ts'
 import {
   closeContext,
   closeSocket,
@@ -48,7 +48,7 @@ function newPrivateContext(): ActorContext {
     open: (type) => openSocket(context, type, 0),
     close: closeSocket,
     end: () => {
-      shutDownEarly(context)
+      shutDownRegisteredContext(context)
       closeContext(context)
     },
   }

@@ -7,7 +7,7 @@ import { addon } from '../library/addon.ts'
 import { hasRoomForContext, hasSpareDescriptors } from '../system/headroom.ts'
 import { bindThreads, runDetached } from '../system/native-threads.ts'
 import { startTerminating } from '../threads/context-end.ts'
-import { beforeClose, waitAtExit } from '../threads/exit-wait.ts'
+import { limitLingerBeforeClose, waitAtExit } from '../threads/exit-wait.ts'
 import {
   closeSocket as closeKept,
   endContext,
@@ -117,7 +117,7 @@ function register(values: Partial<Context>): Pointer<'zctx_t'> {
 }
 
 /** Returns the ZeroMQ context, and creates it on first use; null if it cannot be created. */
-export function instantiate(context: Context): Pointer<'void'> | null {
+export function getOrCreateZmqContext(context: Context): Pointer<'void'> | null {
   if (context.underlying !== null || !hasSpareDescriptors()) return context.underlying
   context.underlying = openWithThreads(context)
   return context.underlying
@@ -135,7 +135,7 @@ function openWithThreads({ iothreads, linger }: Context): Pointer<'void'> | null
  * start.
  */
 export function startContext(context: Context): Pointer<'void'> | null {
-  const underlying = instantiate(context)
+  const underlying = getOrCreateZmqContext(context)
   if (!underlying || context.started) return underlying
   if (!hasRoomForContext(native.zmq_ctx_get(underlying, ZMQ_IO_THREADS))) return null
   context.started = true
@@ -164,7 +164,7 @@ export function canStart(self: Pointer): boolean {
 
 /** Closes a socket. The context's linger, if set, overrides the socket's. */
 export function closeSocket(context: Context, socket: Pointer): void {
-  beforeClose(socket)
+  limitLingerBeforeClose(socket)
   if (context.linger !== null) {
     native.zmq_setsockopt(socket, ZMQ_LINGER, new Uint8Array(Int32Array.of(context.linger).buffer), 4)
   }
@@ -296,7 +296,7 @@ export const zctx: Record<keyof ZctxFunctions, CompatFunction> = {
     prototype: 'void * zctx_shadow(void * self)',
     compose: (self: Pointer) => {
       const context = contextOf(self)
-      const underlying = instantiate(context)
+      const underlying = getOrCreateZmqContext(context)
       return underlying && register({ ...context, underlying, shadow: true, started: false })
     },
   },

@@ -137,13 +137,13 @@ function freeIfLarge(size: number): void {
  * Implements the addon's `receiveInto` with koffi. Receives a frame into `room` if it fits and ends its
  * message; otherwise into a new buffer.
  */
-export function receiveInto(socket: Pointer, room: Uint8Array, more: Int32Array): number | Buffer {
+export function receiveInto(socket: Pointer, destination: Uint8Array, more: Int32Array): number | Buffer {
   const { receive, more: follows, copy, data, message } = getFunctions()
   const size = receive(message, socket, DONTWAIT) as number
   if (size < 0) return -lastErrno()
   more[0] = follows(message) ? FRAME_MORE : 0
-  const fits = size <= sizeOf(room) && more[0] === 0
-  const target = fits ? room : Buffer.allocUnsafeSlow(size)
+  const fits = size <= sizeOf(destination) && more[0] === 0
+  const target = fits ? destination : Buffer.allocUnsafeSlow(size)
   if (size > 0) copy(target, data(message), size)
   freeIfLarge(size)
   return fits ? size : (target as Buffer)

@@ -77,15 +77,15 @@ export function bindInterruptible(): void {
  * @param option - The socket's timeout: `RCVTIMEO` or `SNDTIMEO`.
  */
 export function interruptible(call: Callable, socketAt: number, option: number): Callable {
-  const now = retryOnEintr(call)
+  const callWithRetry = retryOnEintr(call)
   return (...args) => {
     const flags = args.at(-1) as number
     const socket = args[socketAt] as Pointer
     const mayTry = option !== SNDTIMEO || prepareSend(socket, (flags & SNDMORE) !== 0)
-    if (flags & DONTWAIT) return now(...args)
+    if (flags & DONTWAIT) return callWithRetry(...args)
     if (!mayTry) return callInterruptibly(() => call(...args) as unknown, socket, option)
     const blocks = mayBlock()
-    const result: unknown = blocks ? call(...args) : now(...args.slice(0, -1), flags | DONTWAIT)
+    const result: unknown = blocks ? call(...args) : callWithRetry(...args.slice(0, -1), flags | DONTWAIT)
     const mustWait = blocks ? shouldRetry(result) : wouldBlock(result)
     return mustWait ? callInSlices(() => call(...args), socket, option) : result
   }
@@ -110,7 +110,7 @@ export function callInterruptibly<Result>(call: () => Result, socket: Pointer, o
     const result = call()
     return shouldRetry(result) ? callInSlices(call, socket, option) : result
   }
-  const result = callBriefly(call, socket, option)
+  const result = callWithShortTimeout(call, socket, option)
   return result === MUST_WAIT ? callInSlices(call, socket, option) : result
 }
 
@@ -123,7 +123,7 @@ let cachedAddon: Addon | null | undefined
  * {@link MUST_WAIT} if the call needs longer, or if the addon is not available. The addon changes the timeout
  * five times as fast as {@link callInSlices} does.
  */
-export function callBriefly<Result>(
+export function callWithShortTimeout<Result>(
   call: () => Result,
   socket: Pointer,
   option: number,

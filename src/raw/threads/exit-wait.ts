@@ -59,7 +59,7 @@ export function noteLinger(socket: Pointer): void {
  * another socket, the exit waits for the whole context, because libzmq does not report on single sockets.
  * This socket must then have the limit as its own linger.
  */
-export function beforeClose(socket: Pointer): void {
+export function limitLingerBeforeClose(socket: Pointer): void {
   if (infiniteLingerSockets.delete(socket) || maxLingerMs === 0 || !isAbnormalExit()) return
   if (readInteger(socket, LINGER) === -1) writeInteger(socket, LINGER, ABNORMAL_EXIT_TIMEOUT_MS)
 }
@@ -126,9 +126,9 @@ export function finishExit(): void {
  * @param linger - The context's linger; null if each socket has its own.
  */
 export function waitAtExit(context: Pointer, linger: number | null): void {
-  const later = isAbnormalExit() && isNode ? addon() : null
-  if (later) {
-    later.endAtExit(context, linger)
+  const exitAddon = isAbnormalExit() && isNode ? addon() : null
+  if (exitAddon) {
+    exitAddon.endAtExit(context, linger)
     return
   }
   const hasEnded = startTerminating(context)

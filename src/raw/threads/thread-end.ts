@@ -117,15 +117,15 @@ const sockets = new Map<Pointer, { key: string; list: Pointer | null }>()
 const spareCells: Pointer[] = []
 
 /**
- * In a worker, arranges for the socket to be closed when the thread ends. Until then, only {@link closeEarly}
- * may close it.
+ * In a worker, arranges for the socket to be closed when the thread ends. Until then, only
+ * {@link closeRegisteredSocket} may close it.
  *
  * @param poller - The `void **` of a poller that contains the socket. The poller is destroyed first.
  */
 export function closeAtThreadEnd(socket: Pointer, poller?: Pointer): void {
-  const keeper = isMainThread ? null : addon()
-  if (keeper) {
-    keeper.keepSocket(socket, poller ?? null)
+  const workerAddon = isMainThread ? null : addon()
+  if (workerAddon) {
+    workerAddon.keepSocket(socket, poller ?? null)
     return
   }
   if (poller === undefined) {
@@ -164,7 +164,7 @@ function storeInCell(list: Pointer): Pointer {
  * Closes a socket that was passed to {@link closeAtThreadEnd}; returns false for any other socket. A single C
  * call closes and unregisters it, because a worker can be terminated between two calls.
  */
-export function closeEarly(socket: Pointer): boolean {
+export function closeRegisteredSocket(socket: Pointer): boolean {
   const found = sockets.get(socket)
   if (!cachedTable || !found) return false
   sockets.delete(socket)
@@ -179,7 +179,7 @@ export function shutDownAtThreadEnd(context: Pointer): void {
 }
 
 /** Shuts down a context that was passed to {@link shutDownAtThreadEnd}. It may then be terminated. */
-export function shutDownEarly(context: Pointer): void {
+export function shutDownRegisteredContext(context: Pointer): void {
   if (cachedTable) getFunctions().remove(cachedTable, tableKey('zmq_ctx_shutdown', context))
 }
 
@@ -209,8 +209,8 @@ export interface LentSocket {
 export function lend(socket: Pointer): LentSocket {
   const list = newCallList(['zmq_close', socket])
   const cell = storeInCell(list)
-  const keeper = isMainThread ? null : addon()
-  if (keeper) keeper.keepLent(socket, cell)
+  const workerAddon = isMainThread ? null : addon()
+  if (workerAddon) workerAddon.keepLent(socket, cell)
   else callAtThreadEnd('zlist_destroy', cell)
   return { socket, list, cell }
 }
@@ -229,8 +229,8 @@ export function closeLent({ list }: LentSocket): void {
  * Closes a socket that this thread has lent, if it is still open. The other thread must not use it any more.
  */
 export function reclaimAndClose({ cell }: LentSocket): void {
-  const keeper = isMainThread ? null : addon()
-  if (keeper) keeper.closeSocket(cell)
+  const workerAddon = isMainThread ? null : addon()
+  if (workerAddon) workerAddon.closeSocket(cell)
   else if (cachedTable) getFunctions().remove(cachedTable, tableKey('zlist_destroy', cell))
   else getFunctions().destroyList(cell)
   spareCells.push(cell)

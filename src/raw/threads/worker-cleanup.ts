@@ -9,7 +9,7 @@ import { library } from '../library/library.ts'
 import { runJoinable } from '../system/native-threads.ts'
 import { cast, type Pointer } from '../types.ts'
 import { forgetAttachment, prepareClose } from './attachments.ts'
-import { closeEarly } from './thread-end.ts'
+import { closeRegisteredSocket } from './thread-end.ts'
 
 /**
  * Opens sockets and contexts so that they are closed when their worker ends. A terminated worker runs no more
@@ -45,7 +45,7 @@ export function openMonitorPair(context: Pointer): Pointer | null {
 /** Closes a socket from {@link openSocket}, or one that is registered for closing when this thread ends. */
 export function closeSocket(socket: Pointer): void {
   if (!prepareClose(socket, 'defer')) return
-  if (!workerAddon()?.closeSocket(socket) && !closeEarly(socket)) native.zmq_close(socket)
+  if (!workerAddon()?.closeSocket(socket) && !closeRegisteredSocket(socket)) native.zmq_close(socket)
 }
 
 /**

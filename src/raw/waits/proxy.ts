@@ -7,7 +7,7 @@ import { poll } from '../io/poll.ts'
 import { eventsOf, typeOf } from '../io/socket-state.ts'
 import { preserveErrno, setErrno } from '../library/errno.ts'
 import { MSG_T_SIZE, type Pointer, type PollItem } from '../types.ts'
-import { waitAsInC } from './timeouts.ts'
+import { waitIgnoringEarlierSignals } from './timeouts.ts'
 
 /**
  * Implements `zmq_proxy` and `zmq_proxy_steerable` for threads that must split each wait into short calls,
@@ -92,7 +92,7 @@ class SlicedProxy {
     const items: PollItem[] = this.#state === 'paused' ? [] : isSingle ? [front] : [front, back]
     if (this.#control) items.push(this.#control)
     const wait = (slice: number) => poll(items, slice)
-    return waitAsInC(-1, wait, (count) => count === 0) > 0
+    return waitIgnoringEarlierSignals(-1, wait, (count) => count === 0) > 0
   }
 
   #work(): boolean {

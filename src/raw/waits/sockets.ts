@@ -3,8 +3,8 @@ import type { Callable } from '../binding/declaration.ts'
 import { native } from '../binding/native.ts'
 import * as zmq from '../generated/constants.ts'
 import {
-  callBriefly,
   callInSlices,
+  callWithShortTimeout,
   isInterruptible,
   MUST_WAIT,
   shouldRetry,
@@ -15,7 +15,7 @@ import { typeOf } from '../io/socket-state.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import type { Pointer } from '../types.ts'
 import { ZFRAME_DONTWAIT } from './first-attempts.ts'
-import { waitAsInC } from './timeouts.ts'
+import { waitIgnoringEarlierSignals } from './timeouts.ts'
 
 /**
  * Wraps the functions of `C` that wait for one socket. All of them can be retried after a failure, because
@@ -43,7 +43,7 @@ function receiveAfterPoll(attempt: () => unknown, socket: Pointer, failure: unkn
   if (UNPOLLABLE_TYPES.includes(typeOf(socket))) return callInSlices(attempt, socket, zmq.RCVTIMEO)
   const items = [{ socket, fd: 0, events: zmq.POLLIN, revents: 0 }]
   const wait = (slice: number) => poll(items, slice)
-  const ready = waitAsInC(timeoutOf(socket, zmq.RCVTIMEO), wait, (count) => count === 0)
+  const ready = waitIgnoringEarlierSignals(timeoutOf(socket, zmq.RCVTIMEO), wait, (count) => count === 0)
   if (ready > 0) return attempt()
   if (ready === 0 && lastErrno() !== system.errno.EINTR) setErrno(system.errno.EAGAIN)
   return failure
@@ -95,7 +95,9 @@ function createWaitWrapper(
   const inSlices: Wrapper =
     (call) =>
     (...args) => {
-      const result = isBlocking(args) ? callBriefly(() => call(...args), args[socketAt], option) : MUST_WAIT
+      const result = isBlocking(args)
+        ? callWithShortTimeout(() => call(...args), args[socketAt], option)
+        : MUST_WAIT
       return result === MUST_WAIT ? wait(call, args) : result
     }
   if (!parses) return isInterruptible ? inOneCall : inSlices

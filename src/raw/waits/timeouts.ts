@@ -14,7 +14,7 @@ import type { Pointer, PollItem } from '../types.ts'
 const MAX_WAIT_MS = 2 ** 31 - 1
 
 /** Like {@link waitInterruptibly}, but as in C, a signal that arrived before the call does not end it. */
-export function waitAsInC<Result>(
+export function waitIgnoringEarlierSignals<Result>(
   milliseconds: number,
   wait: (milliseconds: number) => Result,
   isTimeout: (result: Result) => boolean,
@@ -34,7 +34,9 @@ export function withTimeout(
       args[last] = slice
       return call(...args)
     }
-    return waitAsInC(Number(args[last]), wait, (result) => isTimeout(result, args as [Pointer<never>]))
+    return waitIgnoringEarlierSignals(Number(args[last]), wait, (result) =>
+      isTimeout(result, args as [Pointer<never>]),
+    )
   }
 }
 
@@ -53,7 +55,7 @@ export function pollItems(items: PollItem[] | PollItem | null, nitems: number, t
   }
   const polled = nitems < all.length ? all.slice(0, Number(nitems)) : all
   const wait = (slice: number) => poll(polled, slice)
-  return waitAsInC(Number(timeout), wait, (count) => count === 0)
+  return waitIgnoringEarlierSignals(Number(timeout), wait, (count) => count === 0)
 }
 
 /** Implements `zclock_sleep`. */
@@ -62,5 +64,5 @@ export function sleep(milliseconds: number): void {
     native.zclock_sleep(Math.min(slice, MAX_WAIT_MS))
     return lastErrno() === system.errno.EINTR ? -1 : 0
   }
-  if (milliseconds > 0) waitAsInC(Number(milliseconds), wait, (result) => result === 0)
+  if (milliseconds > 0) waitIgnoringEarlierSignals(Number(milliseconds), wait, (result) => result === 0)
 }

@@ -42,7 +42,7 @@ export class ServerDomains {
   readonly #sources = new Map<string, KeySource>()
   /** The domains that `curveServer` has configured, and their handlers. */
   readonly #handlers = new Map<string, ServerHandler | null>()
-  readonly #lingering: string[] = []
+  readonly #lingeringDomains: string[] = []
 
   /** Returns the handler of the server in a domain. */
   handlerOf(domain: string): Handler | null {
@@ -117,9 +117,12 @@ export class ServerDomains {
    */
   release(domain: string, linger: number | null): void {
     const connects = forgetRole({ mechanism: 'CURVE', domain }) === 'connects'
-    if (connects && linger !== 0) this.#lingering.push(domain)
+    if (connects && linger !== 0) this.#lingeringDomains.push(domain)
     else this.#retire(domain)
-    for (const each of this.#lingering.splice(0, this.#lingering.length - MAX_LINGERING_SERVERS))
+    for (const each of this.#lingeringDomains.splice(
+      0,
+      this.#lingeringDomains.length - MAX_LINGERING_SERVERS,
+    ))
       this.#retire(each)
   }
 

@@ -18,7 +18,7 @@ export function rememberWrapper(handle: Zsocket, socket: object, core: Core): vo
 /** Returns the open socket that wraps a handle, or creates one. It must be of the wanted class. */
 export function socketFrom<S extends object>(wanted: { prototype: S }, handle: Zsocket): S {
   const type = typeOf(handle)
-  const socket = openSocketOf(handle) ?? createWrapper(wanted, classOf(type), handle)
+  const socket = findOpenWrapper(handle) ?? createWrapper(wanted, classOf(type), handle)
   if (!isInstanceOf(wanted, socket)) throw wrongTypeError()
   return socket
 }
@@ -41,7 +41,7 @@ function isInstanceOf<S extends object>(wanted: { prototype: S }, value: unknown
  * is still open, closes the core. A new socket needs to watch the same descriptor, which can have only one
  * watcher.
  */
-function openSocketOf(handle: Zsocket): object | null {
+function findOpenWrapper(handle: Zsocket): object | null {
   const found = wrappersByHandle.get(handle)
   if (!found || found.core.closed) return null
   const socket = found.socket.deref()
@@ -52,7 +52,7 @@ function openSocketOf(handle: Zsocket): object | null {
 /** Returns the handle if a new socket of this type may borrow it; otherwise throws. */
 export function checkBorrowed(handle: Zsocket, type: number): Zsocket {
   if (typeOf(handle) !== type) throw wrongTypeError()
-  if (openSocketOf(handle)) throw invalidValue('handle', 'is already wrapped by an asynchronous socket')
+  if (findOpenWrapper(handle)) throw invalidValue('handle', 'is already wrapped by an asynchronous socket')
   return handle
 }
 

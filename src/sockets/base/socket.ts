@@ -18,7 +18,7 @@ import { channels, nextId } from '../io/diagnostics.ts'
 import { Receiver } from '../io/receiver.ts'
 import { Sender } from '../io/sender.ts'
 import { closedError } from '../io/waiting.ts'
-import { endEarlyMonitor, monitorEarly, noteBind, runPendingBind } from '../monitor/early.ts'
+import { endEarlyMonitor, noteBind, runPendingBind, startEarlyMonitor } from '../monitor/early.ts'
 import { setOptions } from '../options/assign.ts'
 import type { GeneralOptions } from '../options/general.ts'
 import { type SocketType, typeNames } from '../socket-types.ts'
@@ -262,12 +262,12 @@ export abstract class Socket {
   #bind(checked: string, numeric: string): string {
     const core = this.#requireOpen()
     const socket = core.pointer
-    const { endpoint: real } = checkedBind(this.#attachable(checked), checked, () => {
+    const { endpoint: real } = checkedBind(this.#createAttachTarget(checked), checked, () => {
       if (!checked.startsWith('inproc://')) noteBind(core)
       if (C.zmq_bind(socket, numeric) === -1)
         throw core.publishError(bindFailure('zmq_bind', socket, checked, numeric))
     })
-    this.#onAttached('zmq_bind', checked)
+    this.#onEndpointChanged('zmq_bind', checked)
     if (channels.bind.hasSubscribers) core.publish('bind', { address: checked, endpoint: real })
     return real
   }
@@ -306,11 +306,11 @@ export abstract class Socket {
     const checked = endpoint('address', address)
     const core = this.#requireOpen()
     this.#internals.attachCalls++
-    checkedConnect(this.#attachable(checked), checked, () => {
+    checkedConnect(this.#createAttachTarget(checked), checked, () => {
       if (C.zmq_connect(core.pointer, checked) === -1)
         throw core.publishError(failure('zmq_connect', { address: checked }))
     })
-    this.#onAttached('zmq_connect', checked)
+    this.#onEndpointChanged('zmq_connect', checked)
   }
 
   /**
@@ -330,10 +330,10 @@ export abstract class Socket {
 
   #checkResult(name: string, result: number, address: string): void {
     if (result === -1) throw this.#internals.core.publishError(failure(name, { address }))
-    this.#onAttached(name, address)
+    this.#onEndpointChanged(name, address)
   }
 
-  #onAttached(name: string, address: string): void {
+  #onEndpointChanged(name: string, address: string): void {
     const { core } = this.#internals
     if (address.startsWith('inproc://')) this.#internals.usesInproc = true
     if (name === 'zmq_bind' || name === 'zmq_connect') this.#internals.endpointCount++
@@ -348,7 +348,7 @@ export abstract class Socket {
     if (channel && channels[channel].hasSubscribers) this.#internals.core.publish(channel, { address })
   }
 
-  #attachable(address: string): AttachTarget {
+  #createAttachTarget(address: string): AttachTarget {
     const { handle, pointer } = this.#internals.core
     return { handle, socket: pointer, isAsync: true, prepare: () => this.#monitorEarly(address) }
   }
@@ -359,7 +359,8 @@ export abstract class Socket {
    */
   #monitorEarly(address: string): void {
     const { core, observer } = this.#internals
-    if (!address.startsWith('inproc://') && (!observer || observer.closed)) monitorEarly(core, this.#context)
+    if (!address.startsWith('inproc://') && (!observer || observer.closed))
+      startEarlyMonitor(core, this.#context)
   }
 
   /**

@@ -200,7 +200,7 @@ export class Observer implements EventSubscriber {
     if (kept) return kept
     if (this.#core.closed) throw new CzmqError('EBADF', 'EBADF: the observer is closed', { errno: 9 })
     const event = interpretEvent(await this.#receiver.receive(options))
-    if (this.#isStale(event)) return this.#next(options)
+    if (this.#consumeFinishedBind(event)) return this.#next(options)
     publishPeerEvent(this.#observedCore, event)
     trackHandshake(this.#source, event)
     if (event.type === 'end') {
@@ -255,7 +255,7 @@ export class Observer implements EventSubscriber {
     return this
   }
 
-  #isStale({ type }: Event): boolean {
+  #consumeFinishedBind({ type }: Event): boolean {
     return (type === 'bind' || type === 'bind:error') && this.#finishedBinds-- > 0
   }
 
@@ -325,7 +325,7 @@ export class Observer implements EventSubscriber {
       for (let frames = this.#receiver.take(); frames; frames = this.#receiver.take()) {
         const event = interpretEvent(frames)
         if (!this.#hasReceived) warnIfRejected(this.#source, event)
-        if (!this.#isStale(event)) this.#unreadEvents.push(event)
+        if (!this.#consumeFinishedBind(event)) this.#unreadEvents.push(event)
       }
     } catch {
       // The context was terminated, so there are no more events

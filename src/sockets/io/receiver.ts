@@ -105,7 +105,7 @@ export class Receiver extends Inbox {
     const waiter = new Waiter<void>()
     const caller = new AsyncResource('czmq.consume')
     let isActive = true
-    const guarded = (messages: ReceivedMessage[]): boolean => {
+    const deliverOrFail = (messages: ReceivedMessage[]): boolean => {
       try {
         caller.runInAsyncScope(deliver, undefined, messages)
       } catch (error) {
@@ -116,7 +116,7 @@ export class Receiver extends Inbox {
     }
     const pending: PendingReceive = {
       serve: () => {
-        this.#deliver(guarded)
+        this.#deliver(deliverOrFail)
         return !isActive
       },
       fail: (reason) => (this.#core.closed ? waiter.resolve() : waiter.reject(reason)),

@@ -3,7 +3,7 @@ import { sizeOf } from '../../common/arguments.ts'
 import { errnoName, invalidType } from '../../common/errors.ts'
 import { MAX_PARTS, type Send, type SendParts } from '../../event-loop/index.ts'
 import { transferFailureOf } from '../../guards/failure.ts'
-import { refuseParts } from '../../guards/sockets.ts'
+import { refuseMultipartIfConflating } from '../../guards/sockets.ts'
 import { DONTWAIT, POLLOUT, SNDMORE } from '../../raw/generated/constants.ts'
 import { endBrokenMessage } from '../../raw/io/broken-message.ts'
 import { BYTES_PER_BUDGET_UNIT, type Core, type WaitQueue } from './core.ts'
@@ -73,7 +73,7 @@ export class Sender implements WaitQueue {
    */
   trySend(message: MessageLike | MessageLike[]): boolean {
     if (this.onMessage !== null) this.onMessage(message)
-    return this.#tryFastPath(message) || this.#tryAll(message)
+    return this.#tryFastPath(message) || this.#tryGeneralPath(message)
   }
 
   /**
@@ -94,7 +94,7 @@ export class Sender implements WaitQueue {
     return this.#send
   }
 
-  #tryAll(message: MessageLike | MessageLike[]): boolean {
+  #tryGeneralPath(message: MessageLike | MessageLike[]): boolean {
     const frames = Array.isArray(message) ? framesOf(message) : frameOf(message)
     this.#core.checkOpen()
     if (this.#pending.size > 0) return false
@@ -232,7 +232,7 @@ export class Sender implements WaitQueue {
   }
 
   #checkMultipartAllowed(): void {
-    refuseParts(this.#core.pointer)
+    refuseMultipartIfConflating(this.#core.pointer)
     this.#isMultipartAllowed = true
     this.#sendParts ??= this.#core.backend.partsSender?.(this.#core.pointer)
   }

@@ -37,12 +37,13 @@ export function defineOptions(
 ): void {
   for (const each of names) {
     const [name, entry] = typeof each === 'string' ? [each, each] : each
-    if (isOwn(entry)) Object.defineProperty(prototype, name, { configurable: true, ...ownOptions[entry] })
+    if (isOwnOption(entry))
+      Object.defineProperty(prototype, name, { configurable: true, ...ownOptions[entry] })
     else define(prototype, name, classProperties[entry])
   }
 }
 
-function isOwn(name: string): name is keyof typeof ownOptions {
+function isOwnOption(name: string): name is keyof typeof ownOptions {
   return Object.hasOwn(ownOptions, name)
 }
 

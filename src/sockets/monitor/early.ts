@@ -35,7 +35,7 @@ const monitors = new Map<Core, EarlyMonitor>()
  * Starts an early monitor for a socket that has no observer. If no descriptor is free, the socket works
  * without one.
  */
-export function monitorEarly(core: Core, context: Context): void {
+export function startEarlyMonitor(core: Core, context: Context): void {
   if (monitors.has(core) || isWatched(core)) return
   const hasRoom =
     monitors.size < MAX_EARLY_MONITORS &&

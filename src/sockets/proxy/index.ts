@@ -1,5 +1,5 @@
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
-import { refuseParts } from '../../guards/sockets.ts'
+import { refuseMultipartIfConflating } from '../../guards/sockets.ts'
 import { C } from '../../raw/index.ts'
 import { type Internals, internals, Socket } from '../base/socket.ts'
 import { checkNoMetadataFrames } from '../mixins/checks.ts'
@@ -120,7 +120,7 @@ export class Proxy<F extends Socket = Socket, B extends Socket = Socket> {
     requireEndpoint('front-end', front)
     requireEndpoint('back-end', back)
     if (capture) requireEndpoint('capture', capture)
-    for (const each of [front, back, capture]) if (each) refuseParts(each.core.pointer)
+    for (const each of [front, back, capture]) if (each) refuseMultipartIfConflating(each.core.pointer)
     this.#loop = new ProxyLoop(this.#sockets)
     this.#loop.serve()
     await this.#loop.done

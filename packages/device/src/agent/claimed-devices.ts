@@ -119,7 +119,7 @@ export class ClaimedDevices {
     for (const [name, managed] of this.#managedDevices)
       if (!wanted.has(name) && !managed.isEnding) this.#handOver(name, managed)
     const others = [...wanted].filter((name) => !this.#managedDevices.has(name))
-    const forgotten = await this.#holders.findForgotten(others)
+    const forgotten = await this.#holders.findPossiblyHeld(others)
     const all = [...this.#managedDevices.keys(), ...others.filter((name) => !forgotten.has(name))]
     await Promise.all(all.map((name) => this.#renew(name, self)))
     this.#facts.read()
@@ -161,12 +161,12 @@ export class ClaimedDevices {
   }
 
   #handOver(name: string, managed: ManagedDevice): void {
-    const leaving = managed.end(this.#options.grace).then(() => {
-      this.#handovers.delete(leaving)
+    const handover = managed.end(this.#options.grace).then(() => {
+      this.#handovers.delete(handover)
       if (this.#managedDevices.get(name) === managed) this.#releasableDevices.add(name)
       this.#requestReconcile()
     })
-    this.#handovers.add(leaving)
+    this.#handovers.add(handover)
   }
 
   async #release(name: string): Promise<void> {

@@ -22,7 +22,7 @@ export class HolderTracker {
   }
 
   /** Returns the devices that another agent may still hold without the nameserver's knowledge. */
-  async findForgotten(devices: readonly string[]): Promise<ReadonlySet<string>> {
+  async findPossiblyHeld(devices: readonly string[]): Promise<ReadonlySet<string>> {
     const ages = new Map(devices.flatMap((each) => this.#toAgeEntry(each)))
     if (ages.size === 0) return new Set()
     const uptime = await this.#fetchUptime()

@@ -39,14 +39,17 @@ export class Comparison {
     const { implied, ordered } = dialect.grammar
     const surviving = all.filter(({ line }) => !outer?.prefixesOf(line).length)
     const owners = this.#findRemovedOwners(surviving, wanted)
-    const lost = owners.size === 0 ? outer : new PrefixSet(owners.keys(), outer)
-    const running = surviving.filter(({ line }) => !lost?.prefixesOf(line).length)
+    const deletedPrefixes = owners.size === 0 ? outer : new PrefixSet(owners.keys(), outer)
+    const running = surviving.filter(({ line }) => !deletedPrefixes?.prefixesOf(line).length)
     const pair = block !== null && findFirstMatch(block, ordered) !== null ? pairOrderedBlock : pairStatements
     const pairs: Pairs = new Map(
       [...pair(running, wanted, dialect.grammar)].filter(([from, to]) => !this.#mustRebuild(from, to)),
     )
     const changes = new Map(
-      [...pairs].map(([from, to]) => [to, this.compare(from.children, to.children, from.line, lost)]),
+      [...pairs].map(([from, to]) => [
+        to,
+        this.compare(from.children, to.children, from.line, deletedPrefixes),
+      ]),
     )
     const added = wanted.filter((each) => !changes.has(each))
     const replaced = findReplaced(
@@ -58,7 +61,7 @@ export class Comparison {
       ...running.toReversed().flatMap((each) => {
         const to = pairs.get(each)
         if (to) return wrapInBlock(each, changes.get(to)?.remove ?? [])
-        return replaced.has(each) ? [] : this.#buildRemovals(each, lost)
+        return replaced.has(each) ? [] : this.#buildRemovals(each, deletedPrefixes)
       }),
       ...[...owners].reverse().map(([name, statement]) => ({ line: this.#negate(name), statement })),
     ])
@@ -110,12 +113,12 @@ export class Comparison {
     return this.#dialect.grammar.resets?.some(({ lost }) => lost.test(line)) ?? false
   }
 
-  #buildRemovals(statement: Statement, lost: PrefixSet | undefined): Edit[] {
+  #buildRemovals(statement: Statement, deletedPrefixes: PrefixSet | undefined): Edit[] {
     const { line, written, children } = statement
     const { implied, lasting, short, together } = this.#dialect.grammar
     if (findFirstMatch(line, implied) !== null) return []
     if (findFirstMatch(line, lasting) !== null)
-      return wrapInBlock(statement, this.compare(children, [], line, lost).remove)
+      return wrapInBlock(statement, this.compare(children, [], line, deletedPrefixes).remove)
     return [
       {
         line: this.#negate(findFirstMatch(line, short) ?? findFirstMatch(line, together) ?? written),

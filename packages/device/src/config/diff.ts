@@ -61,16 +61,17 @@ function orderEdits({ remove, add }: Change, wanted: Statements, { definitions =
     return name === undefined ? null : `${rankOf(each)} ${name}`
   }
   const defined = new Set([null, ...(remove.length === 0 ? [] : wanted.map(nameOf))])
-  const isUndefined = ({ statement, inside }: Edit) => inside === undefined && !defined.has(nameOf(statement))
+  const removesDefinition = ({ statement, inside }: Edit) =>
+    inside === undefined && !defined.has(nameOf(statement))
   const byRank = (edits: readonly Edit[]) => {
     const ranks = [...definitions, null].map((): Edit[] => [])
     for (const each of edits) ranks.at(rankOf(each.statement))?.push(each)
     return ranks
   }
   return [
-    ...remove.filter((each) => !isUndefined(each)),
+    ...remove.filter((each) => !removesDefinition(each)),
     ...byRank(add).flat(),
-    ...byRank(remove.filter(isUndefined)).reverse().flat(),
+    ...byRank(remove.filter(removesDefinition)).reverse().flat(),
   ]
 }
 

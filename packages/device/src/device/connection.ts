@@ -153,7 +153,7 @@ export class Connection {
         session.use(this.profile.behaviour)
         // The login replaced the shell's prompt, but this driver recognises its modes by the original prompt.
         // In that case, log in again
-        isUsable = !(session.position.isShell && this.profile.hidesShell)
+        isUsable = !(session.position.isShell && this.profile.needsOwnPrompt)
       }
       const refused = isUsable ? await session.setUp(signal, this.#listRules()) : null
       this.reached = this.#target.hop

@@ -31,7 +31,7 @@ export interface Profile {
    * Whether the driver has modes, none of which is a shell. Such a driver needs the device's own prompt, so
    * the session must not replace a shell's prompt.
    */
-  readonly hidesShell: boolean
+  readonly needsOwnPrompt: boolean
 }
 
 /**
@@ -99,7 +99,7 @@ function buildProfile(driver: Driver, platform: string): Profile {
     configuration: configurationOf(driver),
     backup: backupOf(driver),
     transfer: transferOf(driver),
-    hidesShell: modes.names.length > 0 && !modes.hasShell,
+    needsOwnPrompt: modes.names.length > 0 && !modes.hasShell,
   }
 }
 

@@ -63,10 +63,10 @@ function* findDeadEnds(modes: Readonly<Record<string, Mode>>): Iterable<FieldErr
   const reached = findReachable([first], next)
   for (const [name, { to = {} }] of Object.entries(modes)) {
     // A mode that leads to the first mode need not be reachable from it, because a login may end there
-    const isEntrance = findReachable([name], next).has(first)
-    if (!reached.has(name) && !isEntrance)
+    const leadsToFirstMode = findReachable([name], next).has(first)
+    if (!reached.has(name) && !leadsToFirstMode)
       yield [`modes.${name}`, `cannot be reached: no mode has it in "to"`]
-    if (!isEntrance)
+    if (!leadsToFirstMode)
       yield [
         `modes.${name}.to`,
         `has no way back to the mode ${first}${Object.keys(to).length > 0 ? '' : ', nor to any other'}`,

@@ -137,7 +137,7 @@ export class Conversation {
       // The shell runs the fragments of a truncated probe as separate commands, each followed by a prompt.
       // Skip them all by waiting for the prompt with the sentinel status
       await this.exchange(` (exit ${SENTINEL_STATUS})`, rules, limits)
-      const isLast = () => this.#shell.read(terminal.screen.waiting)?.status === SENTINEL_STATUS
+      const isLast = () => this.#shell.read(terminal.screen.pendingText)?.status === SENTINEL_STATUS
       await terminal.until(() => (isLast() ? { value: null, quiet: 0 } : null), limits)
     }
     this.longLines = null
@@ -203,7 +203,7 @@ export class Conversation {
     terminal.type(isZsh ? `${INTERRUPT}\r` : INTERRUPT)
     const found = { value: null, quiet: isZsh ? CHANGED_PROMPT_SILENCE_MS : 0 }
     const find = (line: string) => (this.#shell.read(line) === null ? null : found)
-    await dialogue.until({ line: () => terminal.screen.waiting, find }, rules, limits)
+    await dialogue.until({ line: () => terminal.screen.pendingText, find }, rules, limits)
   }
 
   #createExchange(line: string, newPrompt: ExchangeParts['newPrompt'], isLong = false): Exchange {

@@ -145,7 +145,7 @@ export class Dialogue {
     const sending = typeof rule.send === 'function' ? rule.send(line) : rule.send
     if (rule.hide) this.hidden.push(screen.count)
     // A pager's line is removed from the output, but a program's question stays
-    if (isKey(rule.send) && line === screen.waiting) screen.removePager(pagerLength(rule, line))
+    if (isKey(rule.send) && line === screen.pendingText) screen.removePager(pagerLength(rule, line))
     else screen.markAnswered()
     if (!isKey(rule.send)) this.questions.push(line)
     if (sending !== undefined) terminal.type(await this.#resolveInput(sending))

@@ -83,8 +83,9 @@ export class Echo {
     if (this.start !== null && (isEnd || this.#matchedLength > before)) this.furtherLines.add(index)
     if (!isEnd) return
     this.lacksCharacters ||= lacksCharacters(shown, this.#lines[this.#nextLineIndex] ?? '')
-    const isDoubtful = !isFirst && before === 0 && written !== null && isGarbled(shown, written, letters)
-    this.start ??= isDoubtful ? index : index + 1
+    const mayContainOutput =
+      !isFirst && before === 0 && written !== null && isGarbled(shown, written, letters)
+    this.start ??= mayContainOutput ? index : index + 1
     this.#matchedLength = 0
     this.#nextLineIndex++
   }

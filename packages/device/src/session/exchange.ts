@@ -58,12 +58,12 @@ export class Exchange {
     const { terminal, dialogue, isLong } = this.#parts
     terminal.screen.clear(this.echo.watch)
     terminal.type(`${this.#typed}\r`, { isLong })
-    const looker = {
+    const condition = {
       line: () => this.#lastLine(),
       find: (line: string) => this.#findEnd(line),
       minSilence: () => this.#minSilence(),
     }
-    return dialogue.until(looker, rules, limits)
+    return dialogue.until(condition, rules, limits)
   }
 
   /** Returns the lines after the echo, up to and including the line of the prompt. */
@@ -91,7 +91,7 @@ export class Exchange {
     this.#last = findLastLine(screen, prompts.isShell ? [] : logs)
     if (this.echo.start !== null) return this.#last.index >= this.echo.start ? this.#last.text : null
     if (echoing === 'first line') return null
-    if (shell.read(screen.waiting) !== null) return this.#last.text
+    if (shell.read(screen.pendingText) !== null) return this.#last.text
     const isAwaited = echoing === 'always' && this.echo.hasLetters
     return isAwaited || screen.count === 0 ? null : this.#last.text
   }

@@ -54,14 +54,14 @@ export class Keyring {
         `The ${name} of ${this.#owner} was not accepted: the device asks for it again`,
       )
     this.#usedNames.add(name)
-    return this.lend(name)
+    return this.takeWithoutLimit(name)
   }
 
   /**
    * Like `take`, but allows repeated requests. Use it for secrets that stay on this machine, such as a key's
    * passphrase.
    */
-  async lend(name: string): Promise<string> {
+  async takeWithoutLimit(name: string): Promise<string> {
     const what = `${name} of ${this.#owner}`
     const secret = this.#lookUp(name) ?? (this.has(name) ? secretOf(`<${name}>`) : undefined)
     if (secret === undefined) {

@@ -43,7 +43,7 @@ export class Line {
    * text that has already been answered. It ends at the cursor, because some prompts also print text at the
    * right margin.
    */
-  get waiting(): string {
+  get pendingText(): string {
     return this.#text.slice(this.#answeredEnd, this.#column > this.#answeredEnd ? this.#column : undefined)
   }
 
@@ -97,16 +97,17 @@ export class Line {
     this.#answeredEnd = Math.min(this.#answeredEnd, start)
   }
 
-  /** Marks the text so far as answered. It stays in the line, but is no longer `waiting`. */
+  /** Marks the text so far as answered. It stays in the line, but is no longer `pendingText`. */
   markAnswered(): void {
     this.#answeredEnd = this.#text.length
   }
 
   /**
-   * Marks the last `length` characters of `waiting` as an answered pager prompt, which `shown` then omits.
+   * Marks the last `length` characters of `pendingText` as an answered pager prompt, which `shown` then
+   * omits.
    */
   removePager(length: number): void {
-    const start = this.#answeredEnd + this.waiting.length - length
+    const start = this.#answeredEnd + this.pendingText.length - length
     this.#margin = this.#text.slice(0, start).trim() === '' ? 0 : start
     this.#pager = { start: this.#margin, end: this.#text.length }
     this.markAnswered()

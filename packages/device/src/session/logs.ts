@@ -44,7 +44,7 @@ export function textBeforeLog(line: string, logs: readonly RegExp[]): string | n
 
 /** Returns the last line of the screen, skipping any complete or partial log messages after it. */
 export function findLastLine(screen: Screen, logs: readonly RegExp[]): LastLine {
-  const { waiting, count } = screen
+  const { pendingText: waiting, count } = screen
   const last = { text: waiting, index: count }
   if (waiting !== '' && textBeforeLog(waiting, logs) === null) return last
   const all = [...screen.above, waiting]

@@ -171,15 +171,15 @@ export class Screen {
   }
 
   /**
-   * Marks the last line as answered. All text so far stays on the screen, but is excluded from `waiting` and
-   * `above`.
+   * Marks the last line as answered. All text so far stays on the screen, but is excluded from `pendingText`
+   * and `above`.
    */
   markAnswered(): void {
     this.#line.markAnswered()
     this.#firstUnanswered = this.count
   }
 
-  /** Removes a pager, which is the last `length` characters of `waiting`. */
+  /** Removes a pager, which is the last `length` characters of `pendingText`. */
   removePager(length: number): void {
     this.#line.removePager(length)
     this.#firstUnanswered = this.count
@@ -191,8 +191,8 @@ export class Screen {
   }
 
   /** The unfinished last line. If the device is waiting for input, this is its prompt or question. */
-  get waiting(): string {
-    return this.#line.waiting
+  get pendingText(): string {
+    return this.#line.pendingText
   }
 
   /** The unanswered lines above the last one, each up to its cursor; at most a few hundred. */

@@ -264,8 +264,9 @@ export class Session {
       const before = this.position
       const output = await type(send)
       const { mode, prompt } = this.position
-      const isLevel = mode === before.mode && prompt.replace(/\d/g, '') !== before.prompt.replace(/\d/g, '')
-      if (!isLevel || output.isRefused || level === MAX_NESTED_LEVELS) return output
+      const isSameModeOtherLevel =
+        mode === before.mode && prompt.replace(/\d/g, '') !== before.prompt.replace(/\d/g, '')
+      if (!isSameModeOtherLevel || output.isRefused || level === MAX_NESTED_LEVELS) return output
     }
   }
 
@@ -277,8 +278,8 @@ export class Session {
     const { behaviour, keyring } = this.#options
     if (behaviour.start === null) return null
     const path = behaviour.modes.findPath(this.#conversation.mode, behaviour.start)
-    const isOpen = path?.every(({ secret }) => secret === undefined || keyring.has(secret))
-    return isOpen ? this.enter(behaviour.start, deviceRules, limits) : null
+    const hasAllSecrets = path?.every(({ secret }) => secret === undefined || keyring.has(secret))
+    return hasAllSecrets ? this.enter(behaviour.start, deviceRules, limits) : null
   }
 
   async #tearDown(commands: readonly string[]): Promise<void> {

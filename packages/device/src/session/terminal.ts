@@ -107,10 +107,10 @@ export class Terminal implements Listener {
         const found = find()
         if (found === null) return
         if (found.quiet === 0) return succeed(found.value)
-        quiet = setTimeout(() => this.#runIfStillQuiet(waiting, () => succeed(found.value)), found.quiet)
+        quiet = setTimeout(() => this.#runIfStillQuiet(waiter, () => succeed(found.value)), found.quiet)
       }
-      const waiting: Waiter = { look, fail }
-      this.#waiter = waiting
+      const waiter: Waiter = { look, fail }
+      this.#waiter = waiter
       this.#transport.keepAlive(true)
       if (this.#ended !== null) return fail(new SessionEnded(this.#ended.failure))
       if (limits.signal?.aborted) return cancel()
@@ -123,9 +123,9 @@ export class Terminal implements Listener {
    * Calls `then` unless more data arrives within two event loop iterations. In a busy process, a timer can
    * fire before pending data has been read.
    */
-  #runIfStillQuiet(waiting: Waiter, then: () => void): void {
+  #runIfStillQuiet(waiter: Waiter, then: () => void): void {
     const received = this.#chunkCount
-    const isQuiet = () => this.#chunkCount === received && this.#waiter === waiting
+    const isQuiet = () => this.#chunkCount === received && this.#waiter === waiter
     setImmediate(() => setImmediate(() => isQuiet() && then()))
   }
 }

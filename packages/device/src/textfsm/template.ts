@@ -97,8 +97,8 @@ class TemplateReader {
   #parseValue(line: string): Value {
     const [, options, name, pattern] = VALUE_LINE.exec(line) ?? []
     if (!name || !pattern) {
-      const way = this.#values.length > 0 ? ', or an empty line before the first state' : ''
-      return this.#fail(`expected "Value [options] NAME (pattern)"${way}, not "${line}"`)
+      const alternative = this.#values.length > 0 ? ', or an empty line before the first state' : ''
+      return this.#fail(`expected "Value [options] NAME (pattern)"${alternative}, not "${line}"`)
     }
     if (this.#values.some((value) => value.name === name)) this.#fail(`the value ${name} is defined twice`)
     if (!/^[a-z_]\w*$/i.test(name)) this.#fail(`${name} is not a valid value name: use letters, digits and _`)

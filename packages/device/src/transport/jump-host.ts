@@ -111,10 +111,10 @@ class Connection {
     this.#userCount++
     try {
       const config = await unlessAborted(this.#config, signal)
-      let isInside = true
+      let isAcquired = true
       const leave = async () => {
-        if (isInside) await this.#release()
-        isInside = false
+        if (isAcquired) await this.#release()
+        isAcquired = false
       }
       return { config, leave, explain: (failure, log) => this.#explain(failure, log) }
     } catch (error) {

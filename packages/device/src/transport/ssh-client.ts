@@ -24,10 +24,10 @@ const queryCache = new Map<string, Promise<SshOutput | null>>()
 function queryClient(...args: string[]): Promise<SshOutput | null> {
   const { PATH, SystemRoot, ProgramData } = process.env
   const key = JSON.stringify([PATH, args])
-  const fact = queryCache.get(key) ?? runSsh(args, { PATH, SystemRoot, ProgramData })
-  queryCache.set(key, fact)
-  fact.catch(() => queryCache.delete(key))
-  return fact
+  const output = queryCache.get(key) ?? runSsh(args, { PATH, SystemRoot, ProgramData })
+  queryCache.set(key, output)
+  output.catch(() => queryCache.delete(key))
+  return output
 }
 
 /**

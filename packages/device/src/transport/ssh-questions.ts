@@ -61,7 +61,7 @@ async function answerJumpHost(question: string, keyring: Keyring, hostKey: strin
 
 /** Returns a key's passphrase, or an empty string, which makes ssh skip the key and try the next method. */
 async function readPassphrase(keyring: Keyring): Promise<string> {
-  return keyring.has('passphrase') ? keyring.lend('passphrase') : ''
+  return keyring.has('passphrase') ? keyring.takeWithoutLimit('passphrase') : ''
 }
 
 function chooseSecretName(question: string, hop: string): string {

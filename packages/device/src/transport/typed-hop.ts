@@ -126,7 +126,7 @@ export class TypedHop implements Transport {
 /** Returns the last line if it appears to be waiting for input. */
 function findWaitingLine({ screen }: Terminal, echo: Echo): ScreenMatch<string> | null {
   if (echo.start === null && screen.count === 0) return null
-  const line = screen.waiting
+  const line = screen.pendingText
   if (line.trim() === '' || PROGRESS_LINE.test(line)) return null
   return {
     value: line,

@@ -87,8 +87,8 @@ export class LinkRouter {
     }
   }
 
-  #handleExit({ printer: printing, engineQueue }: Member, { engine, frames }: IncomingMessage): void {
-    if (engine === engineQueue?.number) printing?.end()
+  #handleExit({ printer, engineQueue }: Member, { engine, frames }: IncomingMessage): void {
+    if (engine === engineQueue?.number) printer?.end()
     if ((JSON.parse(String(frames[0])) as DeathBody).final) this.#members.delete(engine)
   }
 }
@@ -104,9 +104,9 @@ async function prepareEngine(engineQueue: EngineQueue, settings: QueueSettings):
   return engineQueue
 }
 
-function printOutput({ printer: printing }: Member, { task, frames }: IncomingMessage): void {
+function printOutput({ printer }: Member, { task, frames }: IncomingMessage): void {
   const [stream, text] = JSON.parse(String(frames[0])) as ['stdout' | 'stderr', string]
-  printing?.add(task, stream, text)
+  printer?.add(task, stream, text)
 }
 
 function createStartError(language: string, { problem, output, exitCode, signal }: DeathBody): Error {

@@ -47,7 +47,7 @@ interface PendingItem {
 }
 
 export class BatchRun implements ResultRun {
-  readonly #parts: BatchRunOptions
+  readonly #settings: BatchRunOptions
   readonly #source: ItemSource
   readonly #progress: ProgressMeter
   readonly #window: number
@@ -69,7 +69,7 @@ export class BatchRun implements ResultRun {
 
   constructor(parts: BatchRunOptions) {
     const { items, options } = parts
-    this.#parts = parts
+    this.#settings = parts
     this.#source = new ItemSource(items, () => this.#fill())
     this.#progress = new ProgressMeter(options.progress, this.#source.total)
     this.#window = options.window ?? DEFAULTS.window
@@ -78,7 +78,7 @@ export class BatchRun implements ResultRun {
 
   begin(isSettling: boolean): void {
     this.#isSettling = isSettling
-    const { signal } = this.#parts.options
+    const { signal } = this.#settings.options
     if (signal?.aborted) {
       this.#fail(getAbortReason(signal))
       return
@@ -89,7 +89,7 @@ export class BatchRun implements ResultRun {
   }
 
   async #start(): Promise<void> {
-    const { store, batch, prepare } = this.#parts
+    const { store, batch, prepare } = this.#settings
     const { signal } = this.#endController
     await prepare(signal)
     const unwatch = await store.watch(batch, (index, data) => this.#handleRecord(index, data))
@@ -176,7 +176,7 @@ export class BatchRun implements ResultRun {
 
   async #storeCount(): Promise<void> {
     this.#isSubmissionOver = true
-    const { store, batch, pack } = this.#parts
+    const { store, batch, pack } = this.#settings
     if (pack !== undefined) await store.setCount(batch, this.#takenCount, this.#endController.signal)
     this.#isCountStored = true
     this.#outcomes.wake()
@@ -184,7 +184,7 @@ export class BatchRun implements ResultRun {
 
   #submit(index: number, item: unknown): void {
     try {
-      const payload = this.#parts.pack?.(index, item) ?? null
+      const payload = this.#settings.pack?.(index, item) ?? null
       const pending = { payload, task: 0, failed: null }
       this.#largestMessageBytes = Math.max(this.#largestMessageBytes, payload?.byteLength ?? 0)
       this.#pendingItems.set(index, pending)
@@ -196,12 +196,12 @@ export class BatchRun implements ResultRun {
 
   /** Ensures that an item has either a stored result or a queued task. It is safe to call repeatedly. */
   async #ensureTask(index: number, pending: PendingItem): Promise<void> {
-    const { store, batch } = this.#parts
+    const { store, batch } = this.#settings
     const { signal } = this.#endController
     for (;;) {
       const stored = this.#mayHaveRecords ? await store.getRecord(batch, index, signal) : null
       if (stored !== null) this.#applyRecord(index, unpackRecord(stored.data))
-      else if (this.#parts.mayHaveExpired?.() && !(await store.isKnown(batch, index, signal)))
+      else if (this.#settings.mayHaveExpired?.() && !(await store.isKnown(batch, index, signal)))
         this.#failExpired(index)
       if (pending.payload === null || !this.#pendingItems.has(index)) return
       const task = await store.submit(batch, index, pending.payload, signal)
@@ -246,7 +246,7 @@ export class BatchRun implements ResultRun {
     // Hold back a failure of a different task. Either it is from an earlier run and must be ignored, or this
     // run's sequence number is not known yet and `#recordSubmission` checks it again
     if (pending.payload !== null && record.task !== pending.task) pending.failed = record
-    else this.#settle({ index, value: toError(record.failure, this.#parts.origin, index), failed: true })
+    else this.#settle({ index, value: toError(record.failure, this.#settings.origin, index), failed: true })
   }
 
   #settle(outcome: ItemOutcome): void {
@@ -279,8 +279,8 @@ export class BatchRun implements ResultRun {
    * are stored.
    */
   async #withdraw(tasks: readonly number[]): Promise<void> {
-    if (this.#parts.pack === undefined || tasks.length === 0) return
-    await this.#parts.store.withdraw(tasks, AbortSignal.timeout(DEFAULTS.timeout)).catch(() => {})
+    if (this.#settings.pack === undefined || tasks.length === 0) return
+    await this.#settings.store.withdraw(tasks, AbortSignal.timeout(DEFAULTS.timeout)).catch(() => {})
   }
 
   #recheck(): void {

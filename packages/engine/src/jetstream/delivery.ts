@@ -181,11 +181,11 @@ export class Delivery {
   }
 
   /**
-   * Returns the task to the queue immediately. The current attempt counts towards `retries` only if `counts`
-   * is true.
+   * Returns the task to the queue immediately. The current attempt counts towards `retries` only if
+   * `countsAsAttempt` is true.
    */
-  async requeue(counts: boolean, signal: AbortSignal): Promise<void> {
-    const attempts = counts ? this.attempts : Math.max(0, this.attempts - 1)
+  async requeue(countsAsAttempt: boolean, signal: AbortSignal): Promise<void> {
+    const attempts = countsAsAttempt ? this.attempts : Math.max(0, this.attempts - 1)
     // Update the start record with a delivery count of 0, which marks the task as returned rather than lost
     // with its worker
     if (this.attempts > 0) await this.#writeStartRecord(attempts, signal, 0).catch(() => false)

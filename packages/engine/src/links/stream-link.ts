@@ -13,7 +13,7 @@ export class StreamLink implements Link {
   readonly #reader = new MessageReader()
   /** The started engines, each with the callbacks that wait for its exit. */
   readonly #engines = new Map<number, (() => void)[]>()
-  #lastNumber = 0
+  #lastEngineNumber = 0
   #pendingChunks: Buffer[] = []
 
   /**
@@ -34,7 +34,7 @@ export class StreamLink implements Link {
 
   /** Asks the host to start an engine. The outcome arrives as READY or DIED. */
   start(options: EngineOptions): number {
-    const engine = ++this.#lastNumber
+    const engine = ++this.#lastEngineNumber
     this.#engines.set(engine, [])
     this.send({ kind: KIND.START, task: 0, body: JSON.stringify(options), engine })
     return engine

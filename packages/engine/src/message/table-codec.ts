@@ -165,8 +165,7 @@ function decodeColumn(kind: Kind, data: Column): Column {
   const numbers = data as Float64Array
   if (kind === 'boolean')
     return mapToArray(numbers, (value) => (value === MISSING_BOOLEAN ? null : value === 1))
-  if (kind === 'date')
-    return mapToArray(numbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
+  if (kind === 'date') return mapToArray(numbers, (value) => (Number.isNaN(value) ? null : new Date(value)))
   if (numbers.includes(Number.NaN))
     return mapToArray(numbers, (value) => (Number.isNaN(value) ? null : value))
   return numbers
@@ -174,7 +173,6 @@ function decodeColumn(kind: Kind, data: Column): Column {
 
 function mapToArray(numbers: Float64Array, convert: (value: number) => unknown): unknown[] {
   const values: unknown[] = []
-  for (let index = 0; index < numbers.length; index++)
-    values.push(convert(numbers[index] as number))
+  for (let index = 0; index < numbers.length; index++) values.push(convert(numbers[index] as number))
   return values
 }

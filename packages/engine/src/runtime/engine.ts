@@ -36,7 +36,7 @@ export class Engine {
   readonly #streams = new Streams()
   readonly #spinner: Spinner | null
   #waiting: (IncomingMessage | undefined)[] = []
-  #next = 0
+  #nextIndex = 0
   /** The number of the last task that SIGINT stopped. */
   #lastInterrupted = 0
   #isYielding = false
@@ -88,7 +88,9 @@ export class Engine {
 
   /** Removes a task from the queue. Returns false if it has already started. */
   #dequeue(task: number): boolean {
-    const waiting = this.#waiting.findIndex((message, index) => index >= this.#next && message?.task === task)
+    const waiting = this.#waiting.findIndex(
+      (message, index) => index >= this.#nextIndex && message?.task === task,
+    )
     if (waiting !== -1) this.#waiting.splice(waiting, 1)
     return waiting !== -1
   }
@@ -119,7 +121,7 @@ export class Engine {
   #runQueued(): void {
     const start = performance.now()
     while (this.#running.size < this.#concurrency && !this.#mustAwaitProceed() && !isHostGone) {
-      const message = this.#waiting[this.#next]
+      const message = this.#waiting[this.#nextIndex]
       if (message === undefined) {
         this.#spinner?.begin()
         break
@@ -130,12 +132,12 @@ export class Engine {
         return
       }
       // Release the message, whose arrays may be large
-      this.#waiting[this.#next++] = undefined
+      this.#waiting[this.#nextIndex++] = undefined
       this.#begin(message)
     }
-    if (this.#next < this.#waiting.length && this.#next < 1024) return
-    this.#waiting = this.#waiting.slice(this.#next)
-    this.#next = 0
+    if (this.#nextIndex < this.#waiting.length && this.#nextIndex < 1024) return
+    this.#waiting = this.#waiting.slice(this.#nextIndex)
+    this.#nextIndex = 0
   }
 
   #mustAwaitProceed(): boolean {

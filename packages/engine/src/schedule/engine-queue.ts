@@ -119,7 +119,7 @@ export class EngineQueue {
     return this.#processState.isGone
   }
 
-  get loss(): Error | null {
+  get lossError(): Error | null {
     return this.#processState.lossError
   }
 
@@ -161,7 +161,7 @@ export class EngineQueue {
       return
     const exceeded = this.#exceededLimit
     if (exceeded === null) this.#sources.sendJobs()
-    else this.#renew(`because of ${exceeded}`)
+    else this.#replaceOrRetire(`because of ${exceeded}`)
   }
 
   /**
@@ -185,7 +185,7 @@ export class EngineQueue {
   }
 
   /** Replaces or retires the process as soon as it has no jobs other than stream requests. */
-  #renew(reason: string): void {
+  #replaceOrRetire(reason: string): void {
     const owner = this.#processes.current
     // While its tasks are running, keep sending the process its stream requests. A task may never end, or may
     // itself be waiting for the reader of a stream

@@ -35,7 +35,7 @@ export function createNoEngineError(
   if (older !== undefined && callee?.binding !== undefined)
     return createOutdatedHostError(older.name, callee.binding.feature)
   if (all.every(({ isGone }) => isGone) || callee?.language === undefined) {
-    const cause = all.map(({ loss }) => loss).find((loss) => loss !== null)
+    const cause = all.map(({ lossError: loss }) => loss).find((loss) => loss !== null)
     const text = 'There are no engines: they were closed or removed, or have died and could not be replaced'
     return cause === undefined ? new Error(text) : new Error(`${text}. ${cause.message}`, { cause })
   }

@@ -7,12 +7,12 @@ import { withCause } from './stop-reasons.ts'
 
 /** Settles a job whose reply has arrived. */
 export function settleWithReply<Engine>(
-  { job, reason, mayBeInterrupted: isExposed }: SentJob<Engine>,
+  { job, reason, mayBeInterrupted }: SentJob<Engine>,
   reply: IncomingMessage,
   engine: Engine,
 ): void {
   if (reason !== null) job.onStopped(reason.error, engine)
-  else if (!isExposed && isInterrupted(reply)) {
+  else if (!mayBeInterrupted && isInterrupted(reply)) {
     const problem = 'An interrupt for the previous task arrived too late, and ended this task'
     job.onEngineDeath({ signal: 'SIGINT', exitCode: null, output: '', final: false, problem }, engine)
   } else job.onReply(reply, engine)

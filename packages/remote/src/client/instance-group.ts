@@ -141,9 +141,9 @@ export class InstanceGroup implements Instances {
    * whole group. The first instance that responds reports whether the interface has sessions. Rejects if none
    * responds.
    *
-   * @param patience - How many milliseconds to wait for an instance if there is no other one to try.
+   * @param lastTimeoutMs - How many milliseconds to wait for an instance if there is no other one to try.
    */
-  async instancesFor(name: string, patience: number): Promise<Instances> {
+  async instancesFor(name: string, lastTimeoutMs: number): Promise<Instances> {
     const tried = new Set<Channel>()
     let problem: unknown = new ServiceNotAvailable(`No service provides ${name} at present`)
     for (;;) {
@@ -151,7 +151,7 @@ export class InstanceGroup implements Instances {
       if (!channel || tried.has(channel)) throw problem
       tried.add(channel)
       try {
-        const timeout = this.hasOthers(channel) ? Math.min(PING_TIMEOUT_MS, patience) : patience
+        const timeout = this.hasOthers(channel) ? Math.min(PING_TIMEOUT_MS, lastTimeoutMs) : lastTimeoutMs
         await channel.link.ping(timeout, { shouldRedirect: () => this.canRedirect(channel) })
         return channel.meta(name)?.session ? new SessionInstance(this, channel) : this
       } catch (error) {

@@ -114,11 +114,11 @@ export function hasUnreadBody({ headers, complete }: IncomingMessage): boolean {
 export function discardBody(request: IncomingMessage): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
-      for (const each of [late, quiet]) clearTimeout(each)
+      for (const each of [totalTimer, idleTimer]) clearTimeout(each)
       resolve()
     }
-    const [late, quiet] = [setTimeout(end, DISCARD_TIMEOUT_MS), setTimeout(end, DISCARD_IDLE_MS)]
+    const [totalTimer, idleTimer] = [setTimeout(end, DISCARD_TIMEOUT_MS), setTimeout(end, DISCARD_IDLE_MS)]
     request.once('end', end).once('close', end)
-    request.on('data', () => quiet.refresh())
+    request.on('data', () => idleTimer.refresh())
   })
 }

@@ -96,8 +96,8 @@ export class NamesService implements AsyncNameserverApi {
     const addresses = checkAddresses(typeof address === 'string' ? [address] : address)
     const wanted = checkNames('interfaces', interfaces)
     checkName('service', service)
-    const asker = this.#identifyCaller()
-    this.#checkAllowed('register', [service, ...wanted], asker)
+    const callerIdentity = this.#identifyCaller()
+    this.#checkAllowed('register', [service, ...wanted], callerIdentity)
     const lease = leaseOf(options)
     const draft: RecordDraft = {
       service,
@@ -106,7 +106,7 @@ export class NamesService implements AsyncNameserverApi {
       interfaces: wanted,
       metadata: checkNames('metadata', options?.metadata ?? []),
       ...(options?.data && { data: checkData(options.data) }),
-      key: this.#hasKeys ? asker.key : (options?.key ?? null),
+      key: this.#hasKeys ? callerIdentity.key : (options?.key ?? null),
       boot: String(options?.boot ?? ''),
       expires: Date.now() + lease,
       lease,
@@ -122,7 +122,7 @@ export class NamesService implements AsyncNameserverApi {
         throw createNameTakenError(
           service,
           options,
-          this.#rules.allows('lookup', service, asker) ? old : null,
+          this.#rules.allows('lookup', service, callerIdentity) ? old : null,
         )
       if (!old?.tagged || old.boot !== draft.boot) return draft
       return { ...draft, metadata: old.metadata, ...(old.data && { data: old.data }), tagged: true }
@@ -130,8 +130,8 @@ export class NamesService implements AsyncNameserverApi {
     return {}
   }
 
-  #checkAllowed(action: NameAction, names: readonly string[], asker: RuleSubject): void {
-    const refused = names.find((each) => !this.#rules.allows(action, each, asker))
+  #checkAllowed(action: NameAction, names: readonly string[], callerIdentity: RuleSubject): void {
+    const refused = names.find((each) => !this.#rules.allows(action, each, callerIdentity))
     if (refused !== undefined) throw new AccessDenied(`The caller may not ${action} ${refused}`)
   }
 
@@ -149,16 +149,20 @@ export class NamesService implements AsyncNameserverApi {
    * The rules are evaluated only for records that match. These are tested again afterwards, because they may
    * have matched only through a hidden interface.
    */
-  #filterVisible(asker: RuleSubject, records: readonly NameRecord[], matches: RecordPredicate): NameRecord[] {
+  #filterVisible(
+    callerIdentity: RuleSubject,
+    records: readonly NameRecord[],
+    matches: RecordPredicate,
+  ): NameRecord[] {
     const found = records.filter(matches)
-    return this.#rules.hasRules ? this.#applyRules(asker, found).filter(matches) : found
+    return this.#rules.hasRules ? this.#applyRules(callerIdentity, found).filter(matches) : found
   }
 
-  #applyRules(asker: RuleSubject, records: readonly NameRecord[]): NameRecord[] {
-    const mayKnow = (name: string): boolean => this.#rules.allows('lookup', name, asker)
+  #applyRules(callerIdentity: RuleSubject, records: readonly NameRecord[]): NameRecord[] {
+    const mayLookUp = (name: string): boolean => this.#rules.allows('lookup', name, callerIdentity)
     return records.flatMap((record) => {
-      if (!mayKnow(record.service)) return []
-      const interfaces = record.interfaces.filter(mayKnow)
+      if (!mayLookUp(record.service)) return []
+      const interfaces = record.interfaces.filter(mayLookUp)
       return interfaces.length > 0 || record.interfaces.length === 0 ? [{ ...record, interfaces }] : []
     })
   }
@@ -184,10 +188,10 @@ export class NamesService implements AsyncNameserverApi {
 
   @method({ args: ['service', 'boot?'], idempotent: true })
   async unregister(service: string, boot?: string): Promise<boolean> {
-    const asker = this.#identifyCaller()
+    const callerIdentity = this.#identifyCaller()
     return this.#registry.delete(checkName('service', service), (old) => {
       if (boot !== undefined && old.boot !== boot) return false
-      if (this.#hasKeys) this.#checkMayManage(old, asker)
+      if (this.#hasKeys) this.#checkMayManage(old, callerIdentity)
       return true
     })
   }
@@ -195,12 +199,12 @@ export class NamesService implements AsyncNameserverApi {
   @method({ args: ['filter'], idempotent: true })
   async remove(filter: NameFilter): Promise<string[]> {
     const matches = await compileFilter(requireFilter(filter))
-    const asker = this.#identifyCaller()
+    const callerIdentity = this.#identifyCaller()
     const removed: string[] = []
     for (const { service } of await this.list(filter)) {
       const isRemoved = await this.#registry.delete(
         service,
-        (old) => matches(old) && (!this.#hasKeys || this.#mayManage(old, asker)),
+        (old) => matches(old) && (!this.#hasKeys || this.#mayManage(old, callerIdentity)),
       )
       if (isRemoved) removed.push(service)
     }
@@ -238,12 +242,15 @@ export class NamesService implements AsyncNameserverApi {
    * Whether the caller owns a record, or a rule allows it to manage the record. Without rules, only the owner
    * may.
    */
-  #mayManage({ service, key }: NameRecord, asker: RuleSubject): boolean {
-    return key === asker.key || (this.#rules.hasRules && this.#rules.allows('manage', service, asker))
+  #mayManage({ service, key }: NameRecord, callerIdentity: RuleSubject): boolean {
+    return (
+      key === callerIdentity.key ||
+      (this.#rules.hasRules && this.#rules.allows('manage', service, callerIdentity))
+    )
   }
 
-  #checkMayManage(record: NameRecord, asker: RuleSubject): void {
-    if (!this.#mayManage(record, asker))
+  #checkMayManage(record: NameRecord, callerIdentity: RuleSubject): void {
+    if (!this.#mayManage(record, callerIdentity))
       throw new AccessDenied(
         `The service ${record.service} was registered with another key. Use that key, or allow 'manage' in the nameserver's rules`,
       )
@@ -259,12 +266,12 @@ export class NamesService implements AsyncNameserverApi {
   @method({ args: ['name'], idempotent: true })
   async nearest(name: string): Promise<string | null> {
     await this.#ready
-    const asker = this.#identifyCaller()
-    const mayKnow = (each: string): boolean =>
-      this.#filterVisible(asker, this.#registry.findByName(each), () => true).some(
+    const callerIdentity = this.#identifyCaller()
+    const mayLookUp = (each: string): boolean =>
+      this.#filterVisible(callerIdentity, this.#registry.findByName(each), () => true).some(
         ({ interfaces, service }) => interfaces.includes(each) || service === each,
       )
-    return findNearestName(checkName('name', name), this.#registry.names(), mayKnow) ?? null
+    return findNearestName(checkName('name', name), this.#registry.names(), mayLookUp) ?? null
   }
 
   @method({ args: ['filter?'], idempotent: true })
@@ -288,12 +295,12 @@ export class NamesService implements AsyncNameserverApi {
 
   @method({ args: ['service', 'metadata', 'data?'], idempotent: true })
   async set_metadata(service: string, metadata: string[], data?: NameData): Promise<NameRecord> {
-    const asker = this.#identifyCaller()
+    const callerIdentity = this.#identifyCaller()
     const tags = checkNames('metadata', metadata)
     const withData = data && { data: checkData(data) }
     return this.#registry.put(checkName('service', service), (old) => {
       if (!old) throw new ServiceNotFound(`There is no service ${service}`)
-      if (this.#hasKeys || old.key !== null) this.#checkMayManage(old, asker)
+      if (this.#hasKeys || old.key !== null) this.#checkMayManage(old, callerIdentity)
       return { ...old, metadata: tags, ...withData, tagged: true }
     })
   }
@@ -345,12 +352,12 @@ export class NamesService implements AsyncNameserverApi {
     records: () => NameRecord[]
     changes: (items: readonly NameChange[]) => NameChange[]
   } {
-    const asker = this.#identifyCaller()
+    const callerIdentity = this.#identifyCaller()
     return {
-      records: () => this.#filterVisible(asker, this.#findCandidates(filter), matches),
+      records: () => this.#filterVisible(callerIdentity, this.#findCandidates(filter), matches),
       changes: (items) =>
         items.flatMap(({ type, record }) =>
-          this.#filterVisible(asker, [record], matches).map((shown) => ({ type, record: shown })),
+          this.#filterVisible(callerIdentity, [record], matches).map((shown) => ({ type, record: shown })),
         ),
     }
   }

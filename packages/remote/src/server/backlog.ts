@@ -78,7 +78,9 @@ export class Backlog {
     if (hasCalls) this.cancellations.recordCancels(messages)
     else this.#catchUp(2 * messages.length)
     const mustWait = hasCalls ? this.#isBehind || looksAhead : this.#queues.length > 0
-    const handled = mustWait ? 0 : this.#handleAtOnce(messages, hasCalls ? CALL_PACING : NON_CALL_PACING)
+    const handled = mustWait
+      ? 0
+      : this.#handleWithoutQueuing(messages, hasCalls ? CALL_PACING : NON_CALL_PACING)
     this.#hasMore ||= looksAhead
     if (looksAhead) this.#fallBehind(now)
     if (!this.#isBehind || !hasCalls) this.cancellations.clear()
@@ -107,7 +109,7 @@ export class Backlog {
    * Handles messages until the slice is over, and returns their number. It reads the clock after every
    * `stride` messages.
    */
-  #handleAtOnce(messages: readonly IncomingMessage[], { stride, slice }: typeof CALL_PACING): number {
+  #handleWithoutQueuing(messages: readonly IncomingMessage[], { stride, slice }: typeof CALL_PACING): number {
     const start = performance.now()
     for (let count = 0; count < messages.length; ) {
       this.#handle(messages[count++] as IncomingMessage, undefined)

@@ -73,13 +73,13 @@ export class Daemon {
     permit: typeof FROM_FACTORY,
     socket: ServerSocket,
     options: DaemonOptions,
-    parts: { rules: Rules<'call'>; key: string | null; forgetVariables: () => void },
+    parts: { rules: Rules<'call'>; key: string | null; stopWatchingVariables: () => void },
   ) {
     checkFactory(permit, 'Daemon', 'start')
-    const { rules, key, forgetVariables } = parts
+    const { rules, key, stopWatchingVariables } = parts
     this.#socket = socket
     this.#key = key
-    this.#stopWatchingVariables = forgetVariables
+    this.#stopWatchingVariables = stopWatchingVariables
     this.#options = options
     this.service = options.service ?? `/auto/${this.boot}`
     const { linger = 30_000, maxInFlight = 16_384 } = options
@@ -145,7 +145,7 @@ export class Daemon {
     const rules = new Rules(options, ['call'])
     checkDeniedKeys(options.rules, certificate)
     const key = await loadPublicKey(options.certificate)
-    const forgetVariables = await outsideCalls(() => watchVariablesIfRequested(options.stacks))
+    const stopWatchingVariables = await outsideCalls(() => watchVariablesIfRequested(options.stacks))
     try {
       const socket = await runDetached(() =>
         bindServerSocket({
@@ -157,9 +157,11 @@ export class Daemon {
           context,
         }),
       )
-      return runDetached(() => new Daemon(FROM_FACTORY, socket, options, { rules, key, forgetVariables }))
+      return runDetached(
+        () => new Daemon(FROM_FACTORY, socket, options, { rules, key, stopWatchingVariables }),
+      )
     } catch (error) {
-      forgetVariables()
+      stopWatchingVariables()
       throw error
     }
   }

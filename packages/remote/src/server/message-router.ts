@@ -256,6 +256,6 @@ export class MessageRouter {
       this.#sessions.end(session)
     }
     this.#sessions10.clear()
-    this.#sessions.loads.end()
+    this.#sessions.loads.discardWaitingCalls()
   }
 }

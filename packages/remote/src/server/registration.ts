@@ -178,10 +178,10 @@ export class Registration {
     for (const each of problems) if (haveAllFailed || !isUnreachable(each)) this.#warn(each)
     clearTimeout(this.#retryTimer)
     this.#retryTimer = setTimeout(() => this.schedule(), this.#retryDelayMs).unref()
-    const longest = problems.some((each) => each instanceof NameTaken)
+    const maxDelayMs = problems.some((each) => each instanceof NameTaken)
       ? MAX_NAME_TAKEN_RETRY_MS
       : Number.POSITIVE_INFINITY
-    this.#retryDelayMs = Math.min(2 * this.#retryDelayMs, longest, this.#leaseMs / 3)
+    this.#retryDelayMs = Math.min(2 * this.#retryDelayMs, maxDelayMs, this.#leaseMs / 3)
   }
 
   #warn(problem: unknown): void {

@@ -123,8 +123,7 @@ function readArguments({ args: json, attachment }: Request10, member: Member | u
         ? {}
         : [args]
   if (attachment === undefined || !incoming) return normalized
-  if (Array.isArray(normalized))
-    throw new BadRequest('Arguments must have names when there is an attachment')
+  if (Array.isArray(normalized)) throw new BadRequest('Arguments must have names when there is an attachment')
   return { ...normalized, [incoming]: attachment }
 }
 

@@ -35,10 +35,10 @@ export class CallWriter {
    */
   encodeCall(call: LinkCall, id: number | undefined): Frame[] {
     const encoder = new Encoder(this.#options.table)
-    const along = this.#encodeExtensions(call, encoder)
+    const extensionFields = this.#encodeExtensions(call, encoder)
     const args = stringifyJson(encoder.encode(call.args))
     const first = id === undefined ? '' : `"id":${id},`
-    const rest = along === undefined ? '' : `"extensions":${JSON.stringify(along)},`
+    const rest = extensionFields === undefined ? '' : `"extensions":${JSON.stringify(extensionFields)},`
     const last = formatField('within', this.#getEnclosingCallId(call)) + formatField('ack', this.#getAck(id))
     const text = `{${first}${formatTarget(call.target)},"method":${quoteName(call.method)}${formatField('ttl', ttlOf(call))},${rest}"args":${args}${last}}`
     return packText(id === undefined ? 'CAST' : 'CALL', text, encoder.frames)
@@ -47,7 +47,7 @@ export class CallWriter {
   encodeBatch(call: LinkCall, id: number, { calls, stop }: Batch): Frame[] {
     const encoder = new Encoder(this.#options.table)
     const encoded = calls.map(({ method, args }) => ({ method, args: encoder.encode(args) }))
-    const along = {
+    const extensionFields = {
       ttl: ttlOf(call),
       extensions: this.#encodeExtensions(call, encoder),
       ack: this.#getAck(id),
@@ -55,7 +55,7 @@ export class CallWriter {
     const header = {
       id,
       ...call.target,
-      ...along,
+      ...extensionFields,
       within: this.#getEnclosingCallId(call),
       stop,
       oneway: call.oneway,

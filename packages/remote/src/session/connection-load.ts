@@ -100,7 +100,7 @@ export class SessionlessOutput {
   }
 
   /** Discards the waiting calls. */
-  end(): void {
+  discardWaitingCalls(): void {
     this.#waiting = []
   }
 
@@ -156,8 +156,8 @@ export class ConnectionLoads {
   }
 
   /** Discards the waiting calls of all connections. */
-  end(): void {
-    for (const { sessionless } of this.#byId.values()) sessionless.end()
+  discardWaitingCalls(): void {
+    for (const { sessionless } of this.#byId.values()) sessionless.discardWaitingCalls()
   }
 
   /** Forgets idle connections. */

@@ -182,7 +182,7 @@ export class Link implements ReferencePort {
   /** Reads the peer's features from its HELLO, or from its reply to ours. */
   readPeerFeatures({ smallParts, pythonTypes }: Header): void {
     this.table.pythonTypes.peer = pythonTypes === true
-    this.#fragmentSender.line.acceptsSmallParts = smallParts === true
+    this.#fragmentSender.lineSpeed.acceptsSmallParts = smallParts === true
   }
 
   get hasEnded(): boolean {
@@ -331,10 +331,11 @@ export class Link implements ReferencePort {
   }
 
   /**
-   * Returns the peer's running calls. With `isRead`, it also returns the streams that are sent to the peer.
+   * Returns the peer's running calls. With `includeStreams`, it also returns the streams that are sent to the
+   * peer.
    */
-  activities(isRead: boolean): Activity[] {
-    const streams = isRead ? [...this.table.outflows.values()].map((each) => each.activity) : []
+  activities(includeStreams: boolean): Activity[] {
+    const streams = includeStreams ? [...this.table.outflows.values()].map((each) => each.activity) : []
     return [...this.runningCalls.activities, ...streams]
   }
 

@@ -113,13 +113,13 @@ export class RunningCalls {
   }
 
   /**
-   * Resolves when no call is running. If `isRead` returns true, it also waits until their streams have been
-   * read.
+   * Resolves when no call is running. If `isReadingStreams` returns true, it also waits until their streams
+   * have been read.
    */
-  async waitUntilIdle(isRead: () => boolean): Promise<void> {
+  async waitUntilIdle(isReadingStreams: () => boolean): Promise<void> {
     do {
       await Promise.allSettled(this.#running.items().map((each) => each.result))
-      if (this.#running.size === 0 && isRead()) await this.#table.waitForStreams()
+      if (this.#running.size === 0 && isReadingStreams()) await this.#table.waitForStreams()
     } while (this.#running.size > 0)
   }
 
@@ -201,8 +201,8 @@ export class RunningCalls {
     const timeLeft = typeof ttl === 'number' ? ttl - waited : undefined
     const [caller, store, { draining }] = [this.#caller, this.#store, this.#host]
     if (extensions === undefined) return new CallContext({ id, caller, store, draining, timeLeft })
-    const along = (extensions ?? {}) as Header
-    const { annotations, trace, [AUTH_EXTENSION]: token } = along
+    const extensionFields = (extensions ?? {}) as Header
+    const { annotations, trace, [AUTH_EXTENSION]: token } = extensionFields
     const decoder = new Decoder(attachments, this.#table)
     return new CallContext({
       id,
@@ -213,7 +213,7 @@ export class RunningCalls {
       correlationId: typeof trace === 'string' ? trace : undefined,
       annotations:
         annotations === undefined ? undefined : (decoder.decode(annotations) as Record<string, unknown>),
-      trace: readTraceContext(along),
+      trace: readTraceContext(extensionFields),
     })
   }
 

@@ -150,12 +150,14 @@ class NameserverSearch {
    * qualify.
    */
   #parseAnnouncement(announcement: string, sender: string): string | null {
-    const [print = '', announced = '', ...more] = announcement.slice(ANNOUNCEMENT_PREFIX.length).split(' ')
+    const [keyFingerprint = '', announced = '', ...more] = announcement
+      .slice(ANNOUNCEMENT_PREFIX.length)
+      .split(' ')
     const address = getReachableAddress(announced, sender)
     if (more.length > 0 || address === null) return null
-    const key = this.#keys.get(print)
+    const key = this.#keys.get(keyFingerprint)
     if (key !== undefined) return `${address}#${key}`
-    if (print === NO_KEY_FINGERPRINT && this.#keys.size === 0) return address
+    if (keyFingerprint === NO_KEY_FINGERPRINT && this.#keys.size === 0) return address
     if (this.#otherNameservers.size < MAX_CONCURRENT_CHECKS) this.#otherNameservers.add(address)
     return null
   }
@@ -172,7 +174,5 @@ function getReachableAddress(announced: string, sender: string): string | null {
 function isOwnAddress(address: string): boolean {
   if (address.startsWith('127.')) return true
   const [plain] = address.split('%')
-  return Object.values(networkInterfaces()).some((each) =>
-    each?.some((entry) => entry.address === plain),
-  )
+  return Object.values(networkInterfaces()).some((each) => each?.some((entry) => entry.address === plain))
 }

@@ -41,8 +41,8 @@ export class FragmentSender {
   /** The ordering keys of the current and the waiting messages. */
   readonly #orderKeys = new Set<string>()
   /** Whether the current message or a waiting one blocks all later messages. */
-  #isOrdered = false
-  readonly line: LineSpeed = new LineSpeed()
+  #blocksAllMessages = false
+  readonly lineSpeed: LineSpeed = new LineSpeed()
   readonly #idleCallbacks: (() => void)[] = []
 
   /**
@@ -67,9 +67,11 @@ export class FragmentSender {
       : this.#defer(needsCopy(frames) ? frames.map(copyFrame) : frames)
 
   #canSendNow(frames: readonly Frame[]): boolean {
-    if (hasFrameLargerThan(frames, this.line.frameBytes)) return false
+    if (hasFrameLargerThan(frames, this.lineSpeed.frameBytes)) return false
     if (!this.#remainingParts) return true
-    return !this.#isOrdered && !waitsForAllEarlier(frames) && !this.#orderKeys.has(predecessorOf(frames))
+    return (
+      !this.#blocksAllMessages && !waitsForAllEarlier(frames) && !this.#orderKeys.has(predecessorOf(frames))
+    )
   }
 
   #defer(frames: Frame[]): boolean {
@@ -85,9 +87,10 @@ export class FragmentSender {
       return this.#sendAtOnce(frames)
     const name = orderKeyOf(frames)
     if (name !== undefined) this.#orderKeys.add(name)
-    this.#isOrdered ||=
+    this.#blocksAllMessages ||=
       blocksLaterMessages(frames) ||
-      (hasFrameLargerThan(frames, this.line.frameBytes) && !hasFrameLargerThan(frames, LARGE_FRAME_BYTES))
+      (hasFrameLargerThan(frames, this.lineSpeed.frameBytes) &&
+        !hasFrameLargerThan(frames, LARGE_FRAME_BYTES))
     if (!this.#remainingParts) return this.#begin(frames)
     this.#waiting.push(frames)
     return true
@@ -95,12 +98,12 @@ export class FragmentSender {
 
   #sendAtOnce(frames: readonly Frame[]): boolean {
     this.#lastSplit = frames
-    for (const each of splitMessage(frames, this.line)) if (!this.#sendPart(each)) return this.reset()
+    for (const each of splitMessage(frames, this.lineSpeed)) if (!this.#sendPart(each)) return this.reset()
     return true
   }
 
   #begin(frames: readonly Frame[]): boolean {
-    this.#remainingParts = splitMessage(frames, this.line)
+    this.#remainingParts = splitMessage(frames, this.lineSpeed)
     this.#message = frames
     this.#lastSplit = frames
     return this.#sendMoreParts()
@@ -115,7 +118,7 @@ export class FragmentSender {
 
   /** Handles the peer's confirmation of a part. */
   confirmPart(): void {
-    this.line.confirm()
+    this.lineSpeed.confirm()
     for (const each of [this.#lastSplit, ...this.#waiting])
       if (orderKeyOf(each)?.startsWith('call')) this.#onProgress(Number(readId(each)))
     if (this.#remainingParts) this.#sendMoreParts()
@@ -124,7 +127,7 @@ export class FragmentSender {
 
   /** Whether the peer has confirmed all parts. */
   get isIdle(): boolean {
-    return this.#remainingParts === null && this.line.isIdle
+    return this.#remainingParts === null && this.lineSpeed.isIdle
   }
 
   #notifyIdle(): void {
@@ -133,7 +136,7 @@ export class FragmentSender {
   }
 
   #sendMoreParts(): boolean {
-    while (this.#remainingParts && this.line.hasRoom) {
+    while (this.#remainingParts && this.lineSpeed.hasRoom) {
       const { value, done } = this.#remainingParts.next()
       if (done) this.#remainingParts = null
       else if (!this.#sendPart(value)) return this.reset()
@@ -143,7 +146,7 @@ export class FragmentSender {
   }
 
   #sendPart(frames: Frame[]): boolean {
-    if (frames[1] === 'PART') this.line.recordSent(frames[3]?.length ?? 0)
+    if (frames[1] === 'PART') this.lineSpeed.recordSent(frames[3]?.length ?? 0)
     return this.#send(frames)
   }
 
@@ -158,7 +161,7 @@ export class FragmentSender {
   #clearOrdering(): void {
     this.#message = []
     this.#orderKeys.clear()
-    this.#isOrdered = false
+    this.#blocksAllMessages = false
   }
 
   /** Resolves when the peer has confirmed all parts. */
@@ -168,7 +171,7 @@ export class FragmentSender {
 
   /** Discards the unsent messages, because the connection was lost or replaced. */
   reset(): false {
-    this.line.reset()
+    this.lineSpeed.reset()
     // No message was split since the last time that all parts were confirmed
     if (this.#lastSplit.length === 0) return false
     const lost = [this.#message, ...this.#waiting.splice(0)]

@@ -105,7 +105,7 @@ function privateKeyOf(parsed: Key | Key[]): Key | null {
 async function createAgentAttempt(
   path: string,
   ssh2: Ssh2Package,
-  { user: username, isLimited, identities }: Settings,
+  { user: username, isIdentitiesOnly: isLimited, identities }: Settings,
 ): Promise<Attempt | null> {
   const agent = ssh2.createAgent(path)
   const all = await new Promise<Key[]>((resolve) => {

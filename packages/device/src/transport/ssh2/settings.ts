@@ -18,7 +18,7 @@ export interface Settings {
   alias: string | null
   identities: readonly string[]
   /** Whether to use only those agent keys that match `identities`. */
-  isLimited: boolean
+  isIdentitiesOnly: boolean
   agent: string | null
   /** The user's known_hosts files. New keys are added to the first. */
   knownHosts: readonly string[]
@@ -71,7 +71,7 @@ async function readSettings(
     user: found('user') ?? userInfo().username,
     alias: found('hostkeyalias') ?? null,
     identities: identities.map((each) => expandTokens(each, resolved, host)),
-    isLimited: found('identitiesonly') === 'yes',
+    isIdentitiesOnly: found('identitiesonly') === 'yes',
     agent: resolveAgentSocket(found('identityagent') ?? 'SSH_AUTH_SOCK'),
     knownHosts: await resolveFileList('userknownhostsfile', resolved, config),
     globalKnownHosts: await resolveFileList('globalknownhostsfile', resolved, config),
@@ -98,7 +98,7 @@ function defaultSettings({
     user: address.user ?? userInfo().username,
     alias: null,
     identities: identity === undefined ? own : [expandHome(identity)],
-    isLimited: identity !== undefined,
+    isIdentitiesOnly: identity !== undefined,
     agent: resolveAgentSocket('SSH_AUTH_SOCK'),
     knownHosts: [expandHome(knownHosts ?? '~/.ssh/known_hosts')],
     globalKnownHosts: [],

@@ -111,13 +111,13 @@ function readLock(path: string): string | null {
 
 /** Removes a stale lock file. If another process has replaced it meanwhile, the new file is restored. */
 function removeStale(path: string, stale: string): void {
-  const away = `${path}.${randomUUID()}`
+  const movedPath = `${path}.${randomUUID()}`
   try {
-    renameSync(path, away)
-    if (readLock(away) !== stale) linkSync(away, path)
+    renameSync(path, movedPath)
+    if (readLock(movedPath) !== stale) linkSync(movedPath, path)
   } catch {
     // Another process was faster
   } finally {
-    rmSync(away, { force: true })
+    rmSync(movedPath, { force: true })
   }
 }

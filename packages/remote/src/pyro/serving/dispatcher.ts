@@ -54,7 +54,7 @@ const MAX_STREAMS = 100
 export class Dispatcher {
   readonly #options: DispatcherOptions
   readonly #endController = new AbortController()
-  readonly #streams = new Map<string, { iterator: AnyIterator; opening: Reply }>()
+  readonly #streams = new Map<string, { iterator: AnyIterator; openingReply: Reply }>()
 
   constructor(options: DispatcherOptions) {
     this.#options = options
@@ -170,7 +170,7 @@ export class Dispatcher {
       throw new Busy(`A connection can have at most ${MAX_STREAMS} open streams. Close some of them`)
     }
     const id = randomId('stream_')
-    this.#streams.set(id, { iterator, opening: reply })
+    this.#streams.set(id, { iterator, openingReply: reply })
     this.#options.streams.set(id, () => this.#closeStream(id))
     reply.flags = FLAG.EXCEPTION | FLAG.STREAM
     reply.annotations = { ...reply.annotations, STRM: id }
@@ -180,7 +180,7 @@ export class Dispatcher {
   async #nextItem(id: string, reply: Reply): Promise<ConvertedValue> {
     const stream = this.#streams.get(id)
     if (!stream) throw new Gone('The stream has ended, or belongs to another connection')
-    stream.opening.read = reply
+    stream.openingReply.read = reply
     try {
       const { value, done } = await stream.iterator.next()
       const item = reply.converter.convert(value)

@@ -87,9 +87,11 @@ export class Converter {
     const { __class__: name, real, imag } = value
     const isComplex = name === 'complex' && typeof real === 'number' && typeof imag === 'number'
     // Python cannot read a complex number from json, or from serpent if it contains NaN
-    const hasForm =
+    const supportsComplex =
       this.serializer === 'serpent' ? ![real, imag].includes(Number.NaN) : this.serializer !== 'json'
-    return isComplex && hasForm ? new Complex([real, imag]) : this.#convertDict(Object.entries(value), depth)
+    return isComplex && supportsComplex
+      ? new Complex([real, imag])
+      : this.#convertDict(Object.entries(value), depth)
   }
 
   #convertDict(entries: Iterable<readonly [unknown, unknown]>, depth: number): PythonValue {

@@ -6,6 +6,7 @@ import { resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
 import * as own from '@czmq/engine'
+import { median } from '../measure.ts'
 
 export type Measurement = () => Promise<number>
 
@@ -90,13 +91,13 @@ export async function engineContestants(base?: string): Promise<Contestants> {
     ['python runs', () => measureConcurrent(15_000, (each) => pythons.run(twicePython, each))],
     ['node map', () => measureRate(300_000, () => node.map(twice, numbers(300_000)).toArray())],
     ['python map', () => measureRate(300_000, () => pythons.map(twicePython, numbers(300_000)).toArray())],
-    ['node calls', () => measureSequential(500, (each) => node.run(twice, each))],
-    ['node spin', () => measureSequential(500, (each) => spinning.node.run(twice, each))],
-    ['python calls', () => measureSequential(500, (each) => one.run(sqrt, each))],
-    ['python spin', () => measureSequential(500, (each) => spinning.python.run(sqrt, each))],
+    ['node calls', () => measureSequential(2000, (each) => node.run(twice, each))],
+    ['node spin', () => measureSequential(2000, (each) => spinning.node.run(twice, each))],
+    ['python calls', () => measureSequential(2000, (each) => one.run(sqrt, each))],
+    ['python spin', () => measureSequential(2000, (each) => spinning.python.run(sqrt, each))],
     ['python together', () => measureConcurrent(1500, (each) => one.run(sqrt, each))],
     ['array', () => measureTime(() => one.run(sum, ARRAY_OF_32_MB))],
-    ['interrupt', () => measureInterrupt(node)],
+    ['interrupt', () => measureInterrupts(node)],
     ...tableMeasurements(one, chosen),
   ])
   const all = [node, pythons, spinning.node, spinning.python]
@@ -117,8 +118,8 @@ export async function otherContestants(): Promise<Contestants> {
   const theirs = (await load('math')) as { sqrt(value: number): Promise<number> }
   const measurements = new Map<string, Measurement>([
     ['piscina', () => measureConcurrent(15_000, (each) => pool.run(each))],
-    ['piscina calls', () => measureSequential(500, (each) => pool.run(each))],
-    ['pythonia calls', () => measureSequential(500, (each) => theirs.sqrt(each))],
+    ['piscina calls', () => measureSequential(2000, (each) => pool.run(each))],
+    ['pythonia calls', () => measureSequential(2000, (each) => theirs.sqrt(each))],
     ['pythonia together', () => measureConcurrent(1500, (each) => theirs.sqrt(each))],
     ['json', () => measureTime(() => JSON.parse(JSON.stringify(Array.from(ARRAY_OF_32_MB))))],
   ])
@@ -179,6 +180,13 @@ function measureSequential(count: number, call: (value: number) => unknown): Pro
 
 function measureConcurrent(count: number, call: (value: number) => unknown): Promise<number> {
   return measureRate(count, () => Promise.all(numbers(count).map((each) => call(each))))
+}
+
+/** Returns the median of several interrupts, because a single one is shorter than a garbage collection. */
+async function measureInterrupts(engines: Engines): Promise<number> {
+  const times: number[] = []
+  while (times.length < 21) times.push(await measureInterrupt(engines))
+  return median(times)
 }
 
 /** Returns the milliseconds from interrupting an endless task until the task rejects. */

@@ -13,16 +13,12 @@ const BASE_HEAD = ['measurement', 'engines', 'base', 'times as fast']
 
 function formatRow({ title, unit, ours, other }: Row, samples: ReadonlyMap<string, number[]>): string[] {
   const [own, others] = [ours, other].map((name) => samples.get(name) ?? [])
+  const format = (value: number) => `${value < 10 ? value.toFixed(1) : formatInteger(value)} ${unit}`
   if (!own?.length) return [title, '—', '—', '—']
-  if (!others?.length) return [title, `${formatInteger(median(own))} ${unit}`, '—', '—']
+  if (!others?.length) return [title, format(median(own)), '—', '—']
   const [mine, theirs] = [median(own), median(others)]
   const ratio = unit === 'ms' ? theirs / mine : mine / theirs
-  return [
-    title,
-    `${formatInteger(mine)} ${unit}`,
-    `${formatInteger(theirs)} ${unit}`,
-    ratio.toFixed(other.startsWith('base ') ? 2 : 1),
-  ]
+  return [title, format(mine), format(theirs), ratio.toFixed(other.startsWith('base ') ? 2 : 1)]
 }
 
 /** Orders the measurements so that each is followed by its counterpart in the base checkout. */

@@ -7,7 +7,7 @@ const read = (page: string): string => readFileSync(join(ROOT, page), 'utf8')
 
 /** Returns the leading number of each cell in the first row of a benchmark that has this title. */
 function numbersOf(benchmark: string, title: string): number[] {
-  const lines = read(`benchmark/${benchmark}/README.md`).split('\n')
+  const lines = read(join('benchmark', benchmark, 'README.md')).split('\n')
   const row = lines.find((line) => line.startsWith(`| ${title}`)) ?? assert.fail(`no row ${title}`)
   return row
     .split('|')
@@ -20,6 +20,12 @@ function assertPageContains(page: string, text: string): void {
 }
 
 describe('the headline results in the READMEs', () => {
+  it('match the benchmark against zeromq.js', () => {
+    const [small, medium] = ['32 B |', '1 KiB |'].map((title) => numbersOf('.', title).at(-1)?.toFixed(1))
+    assertPageContains('README.md', `${small} times the rate of zeromq.js`)
+    assertPageContains('README.md', `${small} times as fast as zeromq.js for 32 B, ${medium} times for 1 KiB`)
+  })
+
   it('match the benchmark against gRPC', () => {
     const [, remote = 0, , grpc = 0] = numbersOf('remote', 'sequential calls')
     for (const page of ['README.md', 'packages/remote/README.md'])

@@ -52,6 +52,7 @@ export function compilePrograms(programs: Program[], examples: Example[] = []): 
   const checked = ts.createProgram(
     sources.filter((each) => each.endsWith('.mts')),
     options,
+    { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseForTypeErrors },
   )
   checked.emit()
   const ofExamples = new Set(examples.map(({ name }) => join(folder, `${name}.mts`)))

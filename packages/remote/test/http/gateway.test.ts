@@ -396,11 +396,10 @@ describe('the HTTP gateway', () => {
     socket.once('data', (bytes) => resolve(String(bytes)))
     assert.match(await promise, /^HTTP\/1.1 400/)
     const answer = await fetch(`${gateway.url}call/com.foo.shop/endless`)
-    const reading = answer.text()
-    reading.catch(() => undefined)
+    // Read only afterwards, or the stream would use a whole core during the grace period
     await gateway.close()
     await gateway.close()
-    await assert.rejects(reading)
+    await assert.rejects(answer.text())
     await until(() => shopEvents.includes('endless ended'))
   })
 })

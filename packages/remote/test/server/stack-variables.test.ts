@@ -174,11 +174,11 @@ describe('local variables in stack traces', () => {
     }
     const first = print()
     assert.equal(areFreed(first)(), false, 'nothing is kept, so this test shows nothing')
-    await until(areFreed(first))
+    await until(areFreed(first), { interval: 500 })
     assert.match(await stackOf(await bankOf({ stacks: 'variables' })), /variables:/)
     const last = print()
     await daemon.close()
-    await until(areFreed(last))
+    await until(areFreed(last), { interval: 500 })
   })
 
   it("require stacks: 'variables', and Daemon.start() rejects an unknown value such as 'all'", async () => {

@@ -15,7 +15,8 @@ import {
 const SMALL_FRAME_BYTES = 16_384
 
 /**
- * Decodes the values that a peer has sent. It works in place, so the JSON must not be used afterwards.
+ * Decodes the values that a peer has sent. It modifies the parsed JSON in place, so the caller must not use
+ * that JSON afterwards.
  *
  * @throws {@link BadRequest} for malformed values.
  */
@@ -118,8 +119,8 @@ export class Decoder {
   }
 
   /**
-   * Takes an attachment, which can be used only once. Each use may copy it, so a short message that referred
-   * to it many times could otherwise allocate unlimited memory.
+   * Returns an attachment, and marks it as used. A second use is refused, because each use may make a copy. A
+   * short message could otherwise allocate unlimited memory by referring to one attachment many times.
    */
   #takeFrame(index: unknown): Buffer {
     const at = Number(index)
@@ -149,9 +150,9 @@ const createForbiddenKeyError = (key: string): BadRequest =>
   new BadRequest(`The key ${describeForbidden(key)} is refused`)
 
 /**
- * Checks the plain JSON from a ZeroJSON 1.0 peer, and returns it.
+ * Checks the plain JSON from a ZeroJSON 1.0 peer, and returns it. The limits are the same as for other peers.
  *
- * @throws {@link BadRequest} if it is too deep or has a forbidden key, as for other peers.
+ * @throws {@link BadRequest} if the JSON is nested too deeply or has a forbidden key.
  */
 export function checkPlainJson(json: unknown, depth: number = 0): unknown {
   if (typeof json !== 'object' || json === null) return json
@@ -219,7 +220,10 @@ type TypedArrayClass = new (buffer: ArrayBuffer) => unknown
 /** Copies a frame into a typed array. The frame's own memory may not be aligned for the array's elements. */
 const copyInto = (Class: TypedArrayClass) => (frame: Buffer) => new Class(new Uint8Array(frame).buffer)
 
-/** Copies a small frame. It shares memory with other messages, and would keep all of that memory alive. */
+/**
+ * Copies a frame if it is small. A small frame shares a block of memory with other messages, and would keep
+ * the whole block alive.
+ */
 const copyIfSmall = (frame: Buffer): Buffer => (frame.length < SMALL_FRAME_BYTES ? Buffer.from(frame) : frame)
 
 type ViewFactories = Readonly<Record<string, (frame: Buffer) => unknown>>
@@ -245,8 +249,8 @@ const VIEW_FACTORIES: ViewFactories = {
 }
 
 /**
- * Views that always copy. A sealed value can be opened more than once, and may share memory with the code
- * that sealed it.
+ * Like {@link VIEW_FACTORIES}, but binary data is always copied. Sealed values need copies, because they can
+ * be opened more than once, and may share memory with the code that sealed them.
  */
 const COPYING_VIEWS: ViewFactories = {
   ...VIEW_FACTORIES,

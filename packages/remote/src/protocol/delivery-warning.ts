@@ -5,7 +5,7 @@ import { safeToString } from './error-codec.ts'
  * log.
  */
 const WARNING_INTERVAL_MS = 60_000
-/** The maximum length of a reason, which a peer may have written. */
+/** The number of characters at which an error's text is cut off. The text may be from a peer. */
 const MAX_REASON_LENGTH = 200
 
 const warnedAt = new WeakMap<object, number>()

@@ -87,8 +87,8 @@ export class Encoder {
       const before = source[key]
       if (isForbidden(key, before)) throw new TypeError(`A key ${describeForbidden(key)} cannot be sent`)
       const json = this.encode(before, depth)
-      // If the object has integer keys, copy it into a sparse object to save memory. Such keys are enumerated
-      // first, so it is enough to check the first key
+      // An object with integer keys is copied into a sparse object, to save memory. JavaScript enumerates
+      // integer keys first, so only the first key has to be checked
       if (result === null && json !== before)
         result = mayBeIndex(keys[0]) ? Object.assign(createSparseObject(), source) : { ...source }
       if (result) result[key] = json

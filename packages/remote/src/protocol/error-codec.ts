@@ -44,43 +44,52 @@ export interface ErrorJson {
   error: string
   type?: string
   data?: unknown
-  /** The error's other fields. Peers that do not know this field ignore it. */
+  /** The error's other properties. Peers that do not know `fields` ignore it. */
   fields?: unknown
   stack?: string
   cause?: ErrorJson
-  /** Set if the error is from a nested call that the method made. */
+  /** Set if the error was raised by a remote call that the method itself made (a nested call). */
   inner?: true
   /** The retry delay of a {@link Busy}. */
   retry?: number
-  /** The error itself, if its class is registered. */
+  /**
+   * The whole error, encoded by the codec of its class. Set only if the class is registered with
+   * `registerType`.
+   */
   own?: unknown
 }
 
 /**
- * Replaces an error that cannot be sent, such as one that is too long, so that the caller always gets a
- * reply.
+ * The error that is sent in place of one that cannot be sent, for example because it is too long. The caller
+ * thus always gets a reply.
  */
 export const UNSENDABLE_ERROR: ErrorJson = {
   code: CODES.UNKNOWN,
   error: 'The call failed with an error that cannot be sent',
 }
 
-/** The errors that peers have sent, and the subset that arose in a peer's nested calls. */
+/**
+ * `receivedErrors` holds the errors that peers have sent. `nestedErrors` holds those of them that a peer's
+ * method got from a remote call of its own.
+ */
 const [receivedErrors, nestedErrors] = [new WeakSet<Error>(), new WeakSet<Error>()]
 
-/** Whether a peer has sent an error. */
+/** Whether this error was received from a peer, or marked by {@link markAsNested}. */
 export function isReceived(error: unknown): boolean {
   return receivedErrors.has(error as Error)
 }
 
-/** Whether an error means that the call was not executed. An error from a nested call does not mean that. */
+/**
+ * Whether an error shows that the call was not executed. `Busy` and `Moved` show that, unless the method did
+ * run and got the error from a remote call of its own.
+ */
 export function isRefusal(error: unknown): boolean {
   return (error instanceof Busy || error instanceof Moved) && !nestedErrors.has(error)
 }
 
 /**
- * Marks an error as raised by a nested call, which is a remote call that a method makes. The method's own
- * caller then does not conclude from the error that its call was not executed.
+ * Marks an error as raised by a nested call, which is a remote call that a method makes. If the method throws
+ * this error, it is sent with `inner: true`. The method's caller then knows that its own call was executed.
  */
 export function markAsNested<Failure extends RemoteError>(error: Failure): Failure {
   receivedErrors.add(error)
@@ -96,8 +105,8 @@ export type Stacks = boolean | 'variables'
 const variablesByError = new WeakMap<Error, string>()
 
 /**
- * Records the variables at the place where an error was first thrown. `describe` is called at most once for
- * each error.
+ * Records the text that lists the variables in scope where an error was first thrown. `describe` returns that
+ * text, and is called at most once for each error.
  */
 export function noteVariables(error: Error, describe: () => string): void {
   if (!variablesByError.has(error)) variablesByError.set(error, describe())
@@ -110,7 +119,10 @@ function formatStack(error: Error, stacks: Stacks): string | undefined {
 
 const MIN_APPLICATION_CODE = 1000
 
-/** The maximum number of causes that are sent. An error may be its own cause. */
+/**
+ * The maximum length of the chain of causes that is sent. A limit is needed because the chain can be
+ * circular.
+ */
 const MAX_CAUSES = 8
 
 /** Converts any value to a string. Unlike `String`, it never throws, even for `{ toString: null }`. */
@@ -186,8 +198,8 @@ function serializeError(
 }
 
 /**
- * Returns the fields that have no property of their own in the wire format. A forwarded error keeps the
- * fields that it arrived with.
+ * Returns the error's properties that are sent in `fields`, because {@link ErrorJson} has no other place for
+ * them. An error that was received from a peer keeps the fields that it arrived with.
  */
 function selectFieldsToSend(error: Error, code: number): Fields | undefined {
   const isRemote = error instanceof RemoteError
@@ -199,8 +211,9 @@ function selectFieldsToSend(error: Error, code: number): Fields | undefined {
 }
 
 /**
- * Returns the error's code. Other libraries' errors have numeric codes, too, which must not be mistaken for
- * {@link CODES}.
+ * Returns the code to send for an error. Unless the error is a `RemoteError`, a code below
+ * {@link MIN_APPLICATION_CODE} is sent as `UNKNOWN`. Other libraries use small codes, too, and the caller
+ * would mistake them for {@link CODES}.
  */
 function codeOf(error: object): number {
   const { code } = error as { code?: unknown }
@@ -239,8 +252,8 @@ export function errorFromJson(
 
 /**
  * Creates the error with which a call rejects. This is normally the generic error from {@link errorFromJson}.
- * If the thrown error's class is registered at both ends, it is an instance of that class instead. The
- * generic error then becomes its `cause`, unless it has one.
+ * If the thrown error's class is registered at both ends, the result is an instance of that class instead. If
+ * that instance has no `cause`, the generic error becomes its cause.
  */
 export function decodeCallError(json: { own?: unknown }, decode: (data: unknown) => unknown): Error {
   const created = errorFromJson(json, decode)
@@ -251,7 +264,10 @@ export function decodeCallError(json: { own?: unknown }, decode: (data: unknown)
   return own
 }
 
-/** Returns undefined if the class is not registered here. The caller then gets the generic error. */
+/**
+ * Decodes an error of a registered class. Returns undefined if that fails, for example because the class is
+ * not registered in this process.
+ */
 function tryDecode(json: unknown, decode: (data: unknown) => unknown): unknown {
   try {
     return decode(json)
@@ -272,13 +288,13 @@ function appendRemoteStack(error: RemoteError): RemoteError {
 }
 
 /**
- * Rejects with an error whose stack shows where the call was made. Errors that are not from remote calls keep
- * their stacks.
+ * Replaces an error's stack with one that shows where the remote call was made, and rejects with the error.
+ * Errors that are not from remote calls keep their stacks.
  *
- * Capturing a stack for every call would take microseconds, so it is captured only on failure, from V8's
- * async stack trace. The returned promise must be used to resolve the caller's promise. This function first
- * waits two microtasks, until the two promises are linked. V8 can then find the functions that await the
- * call.
+ * Capturing a stack at the start of every call would cost microseconds. So the stack is captured only on
+ * failure, from V8's async stack trace. For that to work, resolve the call's promise with the promise that
+ * this function returns. V8 follows the link between the two promises to the functions that await the call.
+ * The link exists only after two microtasks, so this function waits that long.
  */
 export async function rejectWithCallerStack(error: unknown): Promise<never> {
   if (!(error instanceof RemoteError || receivedErrors.has(error as Error))) throw error
@@ -288,7 +304,7 @@ export async function rejectWithCallerStack(error: unknown): Promise<never> {
   throw error instanceof RemoteError ? appendRemoteStack(error) : error
 }
 
-/** Copies an error for another call, so that each call has its own stack. */
+/** Copies an error. Use it when one error fails several calls, so that each call can get its own stack. */
 export function copyError<Failure extends RemoteError>(error: Failure): Failure {
   const Class = error.constructor as new (message: string, options: RemoteErrorOptions) => Failure
   const created = new Class(error.message, error)

@@ -5,8 +5,8 @@ import { HIDDEN, hasSecret, hideUrlCredentials, isSecretName } from '../common/r
 import { codecFor, isForbidden } from './type-codecs.ts'
 
 /**
- * The fields that are skipped for an error sent as a value: stacks, and fields that the wire format has
- * itself.
+ * The properties that are left out of `fields` when an error is sent as a value. They are either stacks, or
+ * are sent separately.
  */
 const SKIPPED_FOR_VALUE = new Set(['message', 'name', 'stack', 'cause', 'remoteStack'])
 /** The fields that are skipped for a thrown error, and for a thrown `RemoteError`. */
@@ -25,13 +25,16 @@ const MAX_DEPTH = 8
 const MAX_VALUES = 1000
 const MAX_STRING_LENGTH = 16_384
 
-/** The fields of errors that were copied here, which are already sanitised. */
+/** The already sanitised fields of each error copy that {@link FieldCopier} has made. */
 const fieldsOfCopies = new WeakMap<Error, Fields | undefined>()
 
 /**
- * Returns the own fields of an error or other thrown object, sanitised for callers; undefined if there are
- * none. A note replaces values that cannot be sent or must not be revealed: secrets (recognised by name or
- * content), stacks, and a library's record of the failed request or command.
+ * Returns the own fields of an error or other thrown object, in a form that is safe to send to callers.
+ * Returns undefined if there are none.
+ *
+ * A value is replaced by a placeholder string if it cannot be sent or must not be revealed. The latter
+ * applies to secrets (recognised by name or content), stacks, and a library's record of the failed request or
+ * command.
  */
 export function sanitizeErrorFields(error: object, as: keyof typeof SKIPPED_FIELDS): Fields | undefined {
   if (fieldsOfCopies.has(error as Error)) return fieldsOfCopies.get(error as Error)
@@ -118,7 +121,7 @@ function sanitizeString(text: string): string {
   return STACK_LINE.test(text) || hasSecret(text) ? HIDDEN : hideUrlCredentials(text)
 }
 
-/** Copies fields onto an error, except those whose names it already has. */
+/** Copies fields onto an error, without overwriting or shadowing any of its properties. */
 export function assignFields(error: Error, fields: Fields, enumerable: boolean): void {
   for (const [name, value] of Object.entries(fields)) {
     // Skip functions. A field such as `then` or `toJSON` would be called by code that merely inspects the

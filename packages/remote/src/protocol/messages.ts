@@ -39,7 +39,7 @@ export interface QueueDelay {
   readonly waited: number
   /** The estimated time needed to handle the other waiting messages. */
   readonly backlog: number
-  /** Set by the receiver if the message is a call that it does not execute. */
+  /** Set if the message is a call that was refused or cancelled instead of being executed. */
   isSkipped: boolean
 }
 
@@ -65,9 +65,9 @@ export function pack(command: Command, header: object, attachments: readonly Uin
 }
 
 /**
- * Like {@link pack}, for a header that is already a JSON string. Calls and replies build that string field by
- * field, without `JSON.stringify`. Together with {@link parseCommand}, this saves a fifth of the time of a
- * call.
+ * Like {@link pack}, for a header that is already a JSON string. The headers of calls and replies are built
+ * by concatenation, which is faster than `JSON.stringify`. This optimisation and {@link parseCommand}
+ * together save a fifth of the time of a call.
  */
 export function packText(command: Command, header: string, attachments: readonly Uint8Array[]): Frame[] {
   return attachments.length === 0 ? ['', command, header] : ['', command, header, ...attachments]
@@ -88,8 +88,8 @@ export function quoteName(name: string): string {
 }
 
 /**
- * Splits off the return address, which is all frames up to the first empty one. Returns null if there is
- * none.
+ * Splits a message into its return address and its body. The address is all frames up to and including the
+ * first empty one. Returns null if there is no empty frame.
  */
 export function splitAddress(frames: readonly Buffer[]): { address: Buffer[]; body: Buffer[] } | null {
   for (let index = 0; index < frames.length; index++)
@@ -135,8 +135,9 @@ export function unpack(body: Buffer[]): Packet {
   const attachments = body.length > 2 ? body.slice(2) : []
   if (attachments.length > MAX_ATTACHMENTS)
     throw new TooLarge(`More than ${MAX_ATTACHMENTS} attachments in one message`)
-  // Parse HELLO with `JSON.parse` instead of `readSmallJson`. That parser is fast only after V8 has optimised
-  // it, and HELLO is too rare for that. The session id would also evict a name from its string cache
+  // For HELLO, the limit of 0 selects `JSON.parse` instead of `readSmallJson`. `readSmallJson` is fast only
+  // after V8 has optimised it, and HELLO is too rare for that. HELLO's session id would also evict a useful
+  // name from that parser's string cache
   return {
     command,
     header: parseHeader(body[1], command === 'HELLO' ? 0 : MAX_SMALL_JSON_BYTES),

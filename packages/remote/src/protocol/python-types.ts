@@ -1,5 +1,5 @@
-// Values that are marked with a Python type. Only a Pyro gateway receives the marks; other peers and plain
-// JSON get the number or the array.
+// Wrappers that mark a number as a Python float, or an array as a Python tuple. Only a Pyro gateway receives
+// these marks. Other peers, and plain JSON, get the bare number or array.
 
 import { isPlainPrototype } from '../common/realms.ts'
 import { MAX_VALUE_DEPTH } from './type-codecs.ts'
@@ -29,7 +29,7 @@ export class Tuple<Item = unknown> extends MarkedValue<readonly Item[]> {
   }
 }
 
-/** The path of a marked value. */
+/** The keys that lead from the outermost value to a marked value inside it. */
 export type MarkPath = readonly string[]
 
 /**
@@ -62,7 +62,10 @@ function unmarkValue(
   return copy ?? plain
 }
 
-/** Restores the marks in place, wherever the schema has left a number or an array. */
+/**
+ * Puts back, in place, the marks that {@link removeMarks} has removed. A path is skipped if the schema's
+ * output no longer has a number or an array there.
+ */
 export function restoreMarks(value: unknown, marks: readonly MarkPath[]): unknown {
   return marks.reduce(restoreMark, value)
 }

@@ -1,7 +1,7 @@
 /**
- * A parser for small JSON, which covers most headers of calls and replies. When a call arrives after a pause,
- * `JSON.parse` takes 4 µs for its header, plus 1.5 µs to convert the bytes to a string. This parser takes 1
- * µs. For long input, `JSON.parse` is faster. Tests compare the results of both.
+ * A parser for short JSON texts, such as most headers of calls and replies. For a call that arrives after a
+ * pause, this parser reads the header in 1 µs. `JSON.parse` takes 4 µs, plus 1.5 µs to convert the bytes to a
+ * string. For long input, `JSON.parse` is faster. Tests verify that both give the same results.
  */
 
 /** With more bytes than this, `JSON.parse` is faster. */

@@ -7,7 +7,10 @@ export interface References {
   send(value: object): unknown
   /** Returns the local value for a peer's reference. */
   receive(reference: unknown): unknown
-  /** Whether each end has asked to receive the marked values of `python-types.ts`. */
+  /**
+   * Whether this end (`here`) and the peer have asked to receive Python's float and tuple marks. See
+   * `python-types.ts`.
+   */
   readonly pythonTypes?: { readonly here: boolean; readonly peer: boolean }
 }
 

@@ -9,14 +9,18 @@ import { keepScope } from './references/reference-table.ts'
 /** The outcome of one call in a batch. */
 type BatchOutcome = { value: unknown } | { failure: object }
 
-/** Executes the single calls of a batch. */
+/** Executes the individual calls of a batch. */
 export interface CallExecutor {
   readonly host: { readonly stacks: Stacks; getTraits(interfaceName: string, method: string): MethodTraits }
   /** Executes a call, and returns its result or a promise of it. */
   execute(received: ReceivedCall): unknown
   /** Executes a one-way call. */
   cast(header: Header, attachments: Buffer[]): void
-  /** Cleans up after a failed call. If its arguments were never read, it counts as not executed. */
+  /**
+   * Cleans up after a call that failed before its arguments were decoded, which means that its method never
+   * ran. It releases the references in the arguments, and emits a warning if no caller waits for the error.
+   * It does nothing if the arguments were decoded.
+   */
   cleanUpFailedCall(received: ReceivedCall, error: unknown): void
   /** Releases the references in the arguments of skipped calls. */
   releaseUnread(calls: unknown): void
@@ -72,7 +76,7 @@ function executeBatchCall(
   const received: ReceivedCall = { header: own, attachments, context, isDecoded: false }
   const failed = (error: unknown): BatchOutcome => {
     executor.cleanUpFailedCall(received, error)
-    // The error's data is encoded later, with the whole reply
+    // Leave the error's data unencoded for now. It is encoded later, together with the whole reply
     return { failure: errorToJson(error, executor.host.stacks, sendableOrString) }
   }
   const succeeded = (value: unknown): BatchOutcome => {

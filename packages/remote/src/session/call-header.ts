@@ -3,9 +3,9 @@ import { hasFrameLargerThan } from '../transport/fragments.ts'
 import { MIN_FRAME_BYTES } from '../transport/line-speed.ts'
 
 /**
- * Matches the field `ttl` in a call's header, which is the number of milliseconds that the caller still
- * waits. The first match is always that field: it precedes the arguments, and quotes in the names before it
- * are escaped.
+ * Matches the field `ttl` in a call's header: the number of milliseconds that the caller will still wait.
+ * Text in the arguments cannot be matched by mistake, because `ttl` comes before them. Nor can the interface
+ * and method names, because quotes in them are escaped.
  */
 const TTL_FIELD = /,"ttl":\d+/
 

@@ -9,7 +9,7 @@ import type { Batch, CallTarget, LinkCall } from './outgoing-call.ts'
 import type { PendingCalls } from './pending-calls.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 
-/** The number of calls between two acknowledgements of received responses. */
+/** Every call whose id is a multiple of this number also tells the peer which replies have arrived. */
 const CALLS_PER_ACK = 64
 
 /** The parts of a link that a {@link CallWriter} uses. */
@@ -60,8 +60,8 @@ export class CallWriter {
       stop,
       oneway: call.oneway,
     }
-    // Copy the attachments of a one-way call. The call may wait for a connection, and its caller cannot know
-    // when it is safe to reuse the buffers
+    // Copy the attachments of a one-way batch. The batch may have to wait for a connection, and its caller
+    // cannot know when it is safe to reuse the buffers
     const attachments = call.oneway ? encoder.frames.map((each) => Buffer.from(each)) : encoder.frames
     return pack('BATCH', { ...header, calls: encoded }, attachments)
   }
@@ -72,9 +72,9 @@ export class CallWriter {
   }
 
   /**
-   * For a call of a callback, returns the id of the peer's call that is running here. The peer uses it to
-   * find the async context for the callback. The callback's reference is not enough, because several calls
-   * may have passed it.
+   * When a method calls a callback of the peer, returns the id of the incoming call that is running that
+   * method. The peer then runs the callback in the async context from which it made that call. The callback's
+   * own id would not identify the context, because several calls may have passed the same callback.
    */
   #getEnclosingCallId({ target }: LinkCall): number | undefined {
     return 'object' in target ? currentOrNone()?.idIn(this.#options.store) : undefined
@@ -98,7 +98,10 @@ function formatTarget(target: CallTarget): string {
   return 'object' in target ? `"object":${target.object}` : `"on":${target.on}`
 }
 
-/** Marks a call's message as repeated, because it may have arrived before. */
+/**
+ * Adds `again: true` to a call that is being resent, so that the peer checks whether it has already executed
+ * it.
+ */
 export function markAsRepeated([delimiter, command, json, ...attachments]: Frame[]): Frame[] {
   return [delimiter ?? '', command ?? '', `${String(json).slice(0, -1)},"again":true}`, ...attachments]
 }

@@ -2,9 +2,9 @@ import { estimateSize, type Frame } from '../protocol/messages.ts'
 import { type FlushMarker, toRoutingKey } from '../transport/server-socket.ts'
 
 /**
- * The work that one connection causes at a daemon. Limits apply per connection, and not per client: a peer
- * can pose as a proxy for any number of clients by forging return addresses, but it cannot forge the
- * connection's routing id.
+ * The work that one connection causes at a daemon. The daemon's limits apply per connection, and not per
+ * client, because clients can be faked. A peer can forge return addresses to pose as a proxy for any number
+ * of clients. It cannot forge its connection's routing id.
  */
 export class ConnectionLoad {
   /** The number of sessions that use the connection. */
@@ -14,8 +14,9 @@ export class ConnectionLoad {
   /** The data sent to the connection outside of sessions. */
   readonly sessionless: SessionlessOutput = new SessionlessOutput()
   /**
-   * The number of the last burst in which the connection sent messages outside a session, and how many it
-   * sent. A burst lasts until the daemon has read all messages that have arrived.
+   * The last burst in which this connection sent messages outside a session: the burst's sequence number, and
+   * the count of those messages. A burst is a period of reading that ends when the daemon has no more
+   * messages to read.
    */
   #burst = { number: 0, messages: 0 }
 
@@ -31,24 +32,25 @@ export class ConnectionLoad {
 /** The number of sent bytes after which the next message gets a {@link FlushMarker}. */
 const MARKER_INTERVAL_BYTES = 64 * 1024
 /**
- * A silent peer's count of unread bytes is kept for one sweep (the daemon's periodic cleanup) per this many
- * bytes. So a peer that has left more unread is remembered for longer.
+ * Determines how long the count of unread bytes is kept for an idle connection. The count is kept for one
+ * sweep (the daemon's periodic cleanup) for every 256 bytes, so a larger count is kept longer.
  */
 const FORGOTTEN_BYTES_PER_SWEEP = 256
 /**
- * The number of sweeps after which a silent peer is forgotten in any case. Remembering it for longer would
- * not help, because it could reset its count by reconnecting.
+ * The maximum number of sweeps for which the count of an idle connection is kept. Keeping it longer would not
+ * help, because the peer can reset its count by reconnecting.
  */
 const MAX_IDLE_SWEEPS = 600
 /**
- * The interval at which a marker is polled. The socket has no event for the moment when it passes a marker.
+ * The interval at which a {@link FlushMarker} is polled while calls wait. No event reports that the data
+ * before a marker has been sent.
  */
 const MARKER_POLL_MS = 10
 
 /**
- * Tracks the unread data that was sent to a connection outside of sessions. Such a peer cannot be asked how
- * much it has read. Instead, a {@link FlushMarker} shows when the socket has handed all earlier data to the
- * operating system.
+ * Tracks the unread data that was sent to a peer without a session. Such a peer cannot be asked how much it
+ * has read. Instead, a {@link FlushMarker} is sent with a message. The marker is "passed" once the socket has
+ * handed all earlier data to the operating system.
  *
  * The count restarts at zero when a marker is passed, although data sent after the marker may still be
  * queued. So about twice the limit can be queued.
@@ -63,9 +65,9 @@ export class SessionlessOutput {
   #isStartingCalls = false
 
   /**
-   * Resolves when a call may start, because its caller has read enough. Calls start one at a time, because
-   * each reply may reach the limit again. Returns null if the total size of the waiting calls already exceeds
-   * the limit.
+   * Resolves when a call may start, which is when the unread data is within the limit. Calls start one at a
+   * time, because each reply may exceed the limit again. Returns null instead of queueing the call if the
+   * calls that are already waiting are larger than the limit in total.
    */
   waitForTurn(size: number, limit: number): Promise<void> | null {
     if (!this.#isStartingCalls && !this.exceeds(limit)) {
@@ -105,8 +107,8 @@ export class SessionlessOutput {
   }
 
   /**
-   * Whether the unread bytes exceed the limit; -1 means no limit. Without a marker, that is unknown, and the
-   * result is false.
+   * Whether the unread bytes exceed the limit; -1 means no limit. The result is false while no marker is
+   * pending, because only a pending marker shows that data is still unread.
    */
   exceeds(limit: number): boolean {
     this.#checkMarker()

@@ -32,7 +32,7 @@ interface LinkParts {
 
 /** Passes each incoming message of a session to the part of the link that handles it. */
 export class Dispatcher {
-  /** The sequence number of the last DROP message, with which the peer releases references. */
+  /** The sequence number of the last DROP received. The peer sends a DROP to release references. */
   lastDrop = 0
   readonly #link: LinkParts
 
@@ -40,7 +40,10 @@ export class Dispatcher {
     this.#link = link
   }
 
-  /** Dispatches a message. If it throws, the error is meant for the sender. */
+  /**
+   * Dispatches a message. An error that this method throws should be reported to the peer that sent the
+   * message.
+   */
   dispatch(message: Packet, delay?: QueueDelay): void {
     try {
       this.#dispatchByCommand(this.#link.incoming.complete(message), delay)
@@ -50,8 +53,8 @@ export class Dispatcher {
   }
 
   /**
-   * Fails the call or stream that was waiting for an unreadable message. Returns false for other kinds of
-   * messages.
+   * Fails the call or stream that a message belongs to, after handling the message has thrown. Returns false
+   * if the message is not a reply or part of a stream.
    */
   #failWaiting({ command, header }: Packet, error: unknown): boolean {
     if (command === 'OK' || command === 'FAIL') this.#link.calls.take(header.id)?.reject(error)

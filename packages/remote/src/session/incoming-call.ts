@@ -11,7 +11,7 @@ import type { Header } from '../protocol/messages.ts'
 import { forwardCall } from './references/forwarding.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 
-/** The side of a link that serves calls of interfaces. */
+/** The owner of a link, which executes the incoming calls of its interfaces. */
 export interface CallHost {
   /** Executes a call of an interface. */
   invokeInterface(invocation: Invocation): unknown

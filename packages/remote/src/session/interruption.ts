@@ -6,7 +6,10 @@ export function markInterrupted<Failure>(error: Failure): Failure {
   return error
 }
 
-/** Whether a failed call is worth retrying at the same address, because a successor may listen there. */
+/**
+ * Whether {@link markInterrupted} has marked this error. The call is then worth retrying at the same address,
+ * because a new daemon may be listening there.
+ */
 export function isInterrupted(error: unknown): boolean {
   return interruptedErrors.has(error as object)
 }

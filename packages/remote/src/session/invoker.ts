@@ -67,7 +67,8 @@ export class Invoker implements CallExecutor {
       if (isDeferred) context.checkWanted()
       const result =
         target === null ? this.host.invokeInterface(invocation) : invokeObject(target, invocation)
-      // Keep the async context that hooks have set, because the result is encoded outside it
+      // Save the current async context, which hooks may have changed. The result is encoded later, outside
+      // the hooks, and needs that context then
       if (Object(result) === result) context.scope = captureScope()
       return result
     }
@@ -82,10 +83,13 @@ export class Invoker implements CallExecutor {
     if (!context.isAwaited) this.warnOfDroppedCast(error)
   }
 
-  /** Warns of a one-way call that was not executed, because its caller cannot find out. */
+  /**
+   * Emits a local warning for a one-way call that was not executed. Such a call has no reply that could
+   * report the error.
+   */
   warnOfDroppedCast(reason: unknown): void {
-    // Warnings are limited for each source object. Use `draining` as the source, because all sessions of a
-    // daemon share it, while each has its own host
+    // Warnings are rate-limited per object in the first argument. Pass `draining`, which all sessions of a
+    // daemon share, so that the limit applies to the whole daemon. `host` differs for each session
     warnOfDelivery(this.host.draining, 'A one-way call was not executed', reason)
   }
 

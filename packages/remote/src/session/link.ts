@@ -37,7 +37,7 @@ import { settleCall } from './settle.ts'
  * a service.
  */
 export interface ProxyFactory {
-  /** Returns the proxy for an introduction by a peer in the given scope. */
+  /** Returns the proxy for an introduction. `where` is the location of the peer that sent it. */
   proxyFor(introduction: Readonly<Record<string, unknown>>, where: NetworkScope): object
 }
 
@@ -53,13 +53,13 @@ export interface LinkOptions {
   /** Returns the token for calls that have none of their own. */
   token?: ((target: CallTarget) => string | undefined) | undefined
   /**
-   * The most distant location that the peer may have. A proxy is sent as a URI only if its service can be
-   * reached from there.
+   * How far away the peer may be: in this process, on this machine, or anywhere. A proxy is sent to the peer
+   * as a URI only if its service can be reached from that far away.
    */
   peerScope: NetworkScope
   /**
-   * The location that the peer is known to have. Proxies from the peer may name only addresses that can be
-   * reached from there.
+   * Where the peer is known to be. The peer may send only proxies whose addresses it can reach from there
+   * itself.
    */
   reach: NetworkScope
   /** Creates the proxies that the peer passes. */
@@ -75,18 +75,22 @@ export interface LinkOptions {
 }
 
 /**
- * Returns the error for a callback that is refused because the send window is full. If a method lets it
- * escape, its caller must not take it for a refusal of its own call and retry. So it is marked as nested.
+ * Returns the error for a callback that is refused because the send window is full. If the method that called
+ * the callback does not catch this `Busy`, it reaches the method's caller. That caller would take it for a
+ * refusal of its own call, and retry. Marking the error as nested prevents that.
  */
 const createWindowFullError = (): RemoteError =>
   markAsNested(new Busy('Too much data is waiting for the peer to read it'))
 
-/** The delay after a response until it is acknowledged by a PING, in case no further call follows. */
+/**
+ * The delay between receiving a reply and sending a PING that acknowledges it. Calls carry acknowledgements,
+ * too, but there may be no further call.
+ */
 const ACK_DELAY_MS = 500
 
 /**
- * One end of a session, in which both ends can call each other. It outlives the connection, and continues
- * after a reconnection when {@link resume} is called.
+ * One end of a session. Both ends can call each other. A link outlives its connection: after a reconnection,
+ * {@link resume} continues the session.
  */
 export class Link implements ReferencePort {
   readonly table: ReferenceTable
@@ -108,8 +112,8 @@ export class Link implements ReferencePort {
   /** The timer that acknowledges all responses received since the last acknowledgement. */
   #ackTimer: NodeJS.Timeout | undefined
   /**
-   * The id of the first call after the last one-way call (cast). A reply to that call, or to a later one,
-   * shows that the peer has read the one-way call. The value is then reset to 0.
+   * The id of the first call after the last one-way call (cast), or 0 if the peer is known to have read all
+   * one-way calls. A reply with this id or a higher one shows that the peer has read them.
    */
   #firstIdAfterCast = 0
   /** Whether the connection was lost, and has not been restored. */
@@ -179,7 +183,7 @@ export class Link implements ReferencePort {
     return this.#firstIdAfterCast > 0
   }
 
-  /** Reads the peer's features from its HELLO, or from its reply to ours. */
+  /** Records which optional features the peer supports, from the peer's HELLO or its reply to our HELLO. */
   readPeerFeatures({ smallParts, pythonTypes }: Header): void {
     this.table.pythonTypes.peer = pythonTypes === true
     this.#fragmentSender.lineSpeed.acceptsSmallParts = smallParts === true
@@ -189,7 +193,7 @@ export class Link implements ReferencePort {
     return this.#hasEnded
   }
 
-  /** Starts a call of the peer, or with `batch`, many calls in one message. */
+  /** Sends a call to the peer. With `batch`, it sends several calls in one message. */
   startCall(call: LinkCall, batch?: Batch): StartedCall {
     const id = this.pendingCalls.nextId
     try {
@@ -252,8 +256,8 @@ export class Link implements ReferencePort {
   /** Resolves when the peer has read everything sent so far. */
   waitUntilRead(): Promise<unknown> {
     const id = this.pendingCalls.newId()
-    // Do not mark the PING as idempotent, so that it fails if the connection stays lost. Its result is no
-    // longer needed then
+    // Do not mark the PING as idempotent. An idempotent call would keep waiting through a long disconnection,
+    // but this one should fail, because its result is no longer needed by then
     const limits = { timeout: Number.POSITIVE_INFINITY, idempotent: false }
     const answer = this.pendingCalls.sendAndTrack(id, pack('PING', { id, last: true }), limits)
     return answer.then(() => this.#releases.discardSentBefore(id))
@@ -261,8 +265,8 @@ export class Link implements ReferencePort {
 
   /** Sends a one-way call. Returns false if there is no connection. */
   cast(call: LinkCall): boolean {
-    // Return before encoding, which would export the callbacks among the arguments and take over their
-    // streams
+    // Return before encoding the call. Encoding would register the callbacks and streams in its arguments as
+    // sent, although nothing is sent
     if (this.#isLost) return false
     const frames = this.#writer.encodeCall(call, undefined)
     this.#firstIdAfterCast = this.pendingCalls.nextId
@@ -272,7 +276,10 @@ export class Link implements ReferencePort {
     return true
   }
 
-  /** Handles an incoming message. If it throws, the error is meant for the sender. */
+  /**
+   * Handles an incoming message. An error that this method throws should be reported to the peer that sent
+   * the message.
+   */
   receivePacket(message: Packet, delay?: QueueDelay): void {
     this.#dispatcher.dispatch(message, delay)
   }
@@ -331,8 +338,8 @@ export class Link implements ReferencePort {
   }
 
   /**
-   * Returns the peer's running calls. With `includeStreams`, it also returns the streams that are sent to the
-   * peer.
+   * Returns the incoming calls that are running. With `includeStreams`, it also returns the streams that are
+   * being sent to the peer.
    */
   activities(includeStreams: boolean): Activity[] {
     const streams = includeStreams ? [...this.table.outflows.values()].map((each) => each.activity) : []
@@ -344,7 +351,7 @@ export class Link implements ReferencePort {
     return this.#fragmentSender.waitUntilIdle()
   }
 
-  /** Handles a lost connection. Messages that were queued after a large one count as unsent. */
+  /** Handles a lost connection. Calls that were still queued behind a large message are marked as unsent. */
   markDisconnected(): void {
     this.#isLost = true
     this.#fragmentSender.reset()
@@ -377,7 +384,10 @@ export class Link implements ReferencePort {
     this.flush()
   }
 
-  /** Ends the link. Pending calls fail with `unsent` or `sent`, depending on whether they were sent. */
+  /**
+   * Ends the link, and fails the pending calls. Calls that were already sent fail with the error `sent`, and
+   * the others with the error `unsent`.
+   */
   end(unsent?: RemoteError, sent?: RemoteError): void {
     if (this.#hasEnded) return
     this.#hasEnded = true

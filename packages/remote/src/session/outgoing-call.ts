@@ -3,7 +3,10 @@ import type { Along } from '../interface/call-extensions.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { CallPolicy } from './pending-calls.ts'
 
-/** The target of a call: an interface, an object by reference, or the result of another call. */
+/**
+ * The target of a call: an interface by its name, an object that the peer sent by reference, or (`on`) the
+ * result of the call with that id.
+ */
 export type CallTarget = { interface: string } | { object: number } | { on: number }
 
 /** An outgoing call. */
@@ -11,9 +14,11 @@ export interface LinkCall extends Along, CallPolicy {
   target: CallTarget
   method: string
   args: Arguments
-  /** The incoming call during which it is made. */
+  /** If a method makes this call while it serves an incoming call, the context of that incoming call. */
   outer?: CallContext | undefined
-  /** Whether it is a batch whose results are not wanted. */
+  /**
+   * Whether this call is a one-way batch. The peer confirms such a batch on receipt, and sends no results.
+   */
   oneway?: boolean | undefined
 }
 

@@ -9,12 +9,13 @@ import type { QueueDelay } from '../protocol/messages.ts'
 let refusalErrors: { late: Timeout; overloaded: Busy } | undefined
 
 /**
- * Returns the error with which a delayed call is refused, or undefined if it should run.
+ * Returns the error with which to refuse a call that has waited in the queue, or undefined if the call should
+ * run.
  *
- * Skipping only expired calls is not enough. In a growing queue, each call would start just before its
- * deadline, and finish after it. So a call is already refused when half of its timeout has passed. This
- * applies only if the queued work would take longer than the whole timeout, so that the daemon never refuses
- * a call and then runs idle.
+ * A call whose timeout has passed is always refused. That alone is not enough: in a growing queue, each call
+ * would start just before its deadline, and finish after it. So a call is also refused if half of its timeout
+ * has passed and the queued work would take longer than the whole timeout. The second condition ensures that
+ * the daemon never refuses a call and then has nothing to do.
  *
  * @param ttl - The caller's timeout in milliseconds.
  */

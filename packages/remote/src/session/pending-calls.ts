@@ -16,10 +16,7 @@ import { markInterrupted } from './interruption.ts'
 import type { SentReferences } from './references/sent-references.ts'
 import { Reply } from './reply.ts'
 
-/**
- * The maximum number of ids in the `except` list of an acknowledgement, which names the calls that are still
- * pending.
- */
+/** The maximum number of pending calls that an acknowledgement lists in its field `except`. */
 const MAX_ACK_EXCEPTIONS = 64
 
 /** If a call has waited no longer than this for a connection, its `ttl` is not updated. */
@@ -61,7 +58,10 @@ export interface CallPolicy {
   timeout: number
   signal?: AbortSignal | undefined
   idempotent: boolean
-  /** Whether other instances can be called instead, so that the call need not wait for a lost connection. */
+  /**
+   * Whether another instance of the service could take the call. If so, the call need not wait until a lost
+   * connection is restored.
+   */
   canUseOthers?: boolean | undefined
   /**
    * Polled while no connection can be made. Returns whether the call should fail now, because another
@@ -70,7 +70,10 @@ export interface CallPolicy {
   shouldRedirect?: (() => boolean) | undefined
   /** Whether the call is valid only in the session in which it is made. */
   inSession?: boolean | undefined
-  /** Handles a failure, for example by retrying. Its result replaces the error. */
+  /**
+   * Called if the call fails, for example to retry it. The call then settles with the promise that this
+   * function returns.
+   */
   recover?: ((error: unknown) => Promise<unknown>) | undefined
   annotated?: Annotated | undefined
   /** The number of items to prefetch if the call returns a stream. */
@@ -80,15 +83,18 @@ export interface CallPolicy {
   /** Whether the call is held until {@link PendingCalls.sendHeld} sends it. */
   isHeld?: boolean | undefined
   /**
-   * Whether it is a one-way call. Its timeout limits only the wait for a connection, and its message has no
-   * `ttl`.
+   * Whether this is a one-way call. The timeout then limits only the wait for a connection, and the message
+   * has no `ttl`.
    */
   isCast?: boolean | undefined
 }
 
 /** The outgoing calls of a link that wait for replies. They survive a reconnection. */
 export class PendingCalls {
-  /** Whether the peer is shutting down, so that failed calls may be retried at its successor. */
+  /**
+   * Whether the peer is shutting down. Calls that fail from then on may be retried at the daemon that
+   * replaces it.
+   */
   isRetired = false
   /** Returns the reason why there is no connection, if it is known. */
   reason: () => Error | undefined = () => undefined
@@ -117,7 +123,8 @@ export class PendingCalls {
   }
 
   /**
-   * Returns the async context in which a call was made, if that call is pending and has sent this reference.
+   * Returns the async context in which the call with the id `call` was made. Returns undefined unless that
+   * call is still pending and has sent the reference with the id `reference`.
    */
   scopeOf(call: unknown, reference: unknown): AsyncScope | undefined {
     const references = typeof call === 'number' ? this.#calls.get(call)?.references : undefined
@@ -139,7 +146,10 @@ export class PendingCalls {
     return this.#nextId++
   }
 
-  /** Returns the highest id below `id` up to which all calls are settled. */
+  /**
+   * Returns the highest id such that this call and all earlier ones have settled. The result is less than
+   * `id`.
+   */
   settledBefore(id: number): number {
     while (this.#settledUpTo + 1 < id && !this.#calls.get(this.#settledUpTo + 1)) this.#settledUpTo++
     return this.#settledUpTo
@@ -238,8 +248,8 @@ export class PendingCalls {
     const now = performance.now() + 1
     let next = Number.POSITIVE_INFINITY
     for (const each of this.#calls.items()) {
-      // A sent one-way call does not time out. Check it again later, because it becomes unsent if the peer
-      // refuses it
+      // A one-way call does not time out once it has been sent. Keep checking it, though: if the peer refuses
+      // it, it is marked as unsent, and can time out again
       if (each.isCast && each.isSent && each.deadline <= now)
         each.deadline = now + Math.max(1000, each.timeout)
       if (each.deadline <= now) this.#failWithTimeout(each)
@@ -276,7 +286,10 @@ export class PendingCalls {
     return pending
   }
 
-  /** Sends the unsent calls on a new connection, and repeats those that may have been lost. */
+  /**
+   * Sends all pending calls on a new connection. A call that was sent before may or may not have arrived, so
+   * `again` marks its message as a repetition.
+   */
   resend(again: (frames: Frame[]) => Frame[]): void {
     for (const each of this.#calls.sortedItems()) {
       const frames = withCurrentTtl(each)
@@ -297,8 +310,8 @@ export class PendingCalls {
   }
 
   /**
-   * Fails the calls that should not wait any longer for a lost connection: those that can use another
-   * instance, and those that were sent and are not idempotent.
+   * Fails the calls that should not keep waiting for a lost connection to be restored. These are the calls
+   * that another instance could take, and the sent calls that are not idempotent.
    */
   failInterrupted(): void {
     for (const each of this.#calls.sortedItems()) {
@@ -312,7 +325,10 @@ export class PendingCalls {
     }
   }
 
-  /** Fails the unsent calls that another instance can serve sooner. */
+  /**
+   * Fails the unsent calls whose `shouldRedirect` returns true, so that they can be retried at another
+   * instance.
+   */
   failRedirectable(error: () => RemoteError): void {
     for (const each of this.#calls.sortedItems())
       if (!each.isSent && each.shouldRedirect?.()) this.#fail(each, markInterrupted(error()))
@@ -348,7 +364,10 @@ export class PendingCalls {
   }
 }
 
-/** Holds the streams of a call that may be retried. Returns a `resolve` that releases them. */
+/**
+ * Keeps the streams in a call's arguments open, so that a retry can send them again. Returns a wrapper of
+ * `resolve` that also lets the streams close.
+ */
 function holdStreams(references: SentReferences, resolve: PendingCall['resolve']): PendingCall['resolve'] {
   references.hold()
   return (value) => {

@@ -13,17 +13,24 @@ interface PreShutdownState {
   /** The ids of the last call and of the last one-way call. */
   lastCall: number
   lastCast: number
-  /** The correlation ids of the calls that close the daemon, now or later. */
+  /**
+   * The correlation ids of the calls whose methods have called the daemon's `close()`. The set can still
+   * grow.
+   */
   closing: ReadonlySet<string>
 }
 
 /**
- * The calls of a session that began before the shutdown, and their streams. The daemon waits for them to
- * finish. For that, the client may have to call objects by reference, so such calls are still accepted.
+ * The calls of a session that began before the shutdown, and their streams. The daemon waits for this work to
+ * finish. The work may depend on further calls from the client to objects that were sent by reference, so the
+ * daemon still accepts such calls.
  */
 export class PreShutdownWork {
   readonly #options: PreShutdownState
-  /** The correlation ids of these calls, which also identify the streams that they return later. */
+  /**
+   * The correlation ids of the calls and streams that were running at the start of the shutdown. A stream
+   * that one of these calls returns later has the same id as its call.
+   */
   readonly #ids: ReadonlySet<string>
 
   constructor(options: PreShutdownState) {
@@ -33,9 +40,11 @@ export class PreShutdownWork {
   }
 
   /**
-   * Whether a new call with this correlation id may be needed by work that began before the shutdown. Any
-   * earlier call or stream that is still running may need it. The exception is a call that awaits `close()`:
-   * it waits for all unrelated calls to end, so it admits only calls with its own correlation id.
+   * Whether a new call with this correlation id should be accepted, because work from before the shutdown may
+   * depend on it. This is assumed as long as any earlier call or stream is running.
+   *
+   * A call that awaits the daemon's `close()` is an exception, because it runs until all unrelated calls have
+   * ended. It counts only for new calls that share its correlation id.
    */
   mayInclude(correlationId: unknown): boolean {
     const { running, streams, lastCall, lastCast, closing } = this.#options

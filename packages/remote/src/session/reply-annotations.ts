@@ -2,7 +2,10 @@ import type { Header } from '../protocol/messages.ts'
 
 export type Annotations = Readonly<Record<string, unknown>>
 
-/** Decodes the annotations of a reply, of the first item in a message, or of the end of a stream. */
+/**
+ * Decodes the annotations in the header of a reply, an ITEM or an END. In an ITEM, they belong to the
+ * message's first item.
+ */
 export function decodeAnnotations(
   { extensions }: Header,
   decode: (data: unknown) => unknown,

@@ -1,9 +1,15 @@
 import { bindToScope } from '../common/async-scope.ts'
 
-/** Calls a method of a result that has not arrived yet. Returns null if it has arrived. */
+/**
+ * Sends a call to a method of a result that has not arrived yet (pipelining). Returns null, and sends
+ * nothing, if the result has already arrived.
+ */
 export type PipelinedCall = (method: string, args: readonly unknown[]) => Promise<unknown> | null
 
-/** Names that other code probes to find out what kind of value it has. */
+/**
+ * Properties that other code reads to find out what kind of value it has. They are not treated as remote
+ * methods.
+ */
 const PROBED_NAMES = new Set(['toJSON', 'inspect', 'nodeType', 'asymmetricMatch'])
 
 /**
@@ -26,7 +32,10 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
     return reply
   }
 
-  /** Returns a reply that need not be awaited. Neither it nor calls on it cause unhandled rejections. */
+  /**
+   * Returns a reply that need not be awaited. If it fails, there is no unhandled rejection. The same holds
+   * for the calls that are made on it.
+   */
   static optional(result: Promise<unknown>): Reply<unknown> {
     const reply = Reply.of(result, null)
     reply.#isOptional = true
@@ -34,7 +43,10 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
     return reply
   }
 
-  /** Returns the reply for a call on `reply`. It is optional if `reply` is. */
+  /**
+   * Wraps `result`, the promise of a call that was made on `reply`. If `reply` was created by
+   * `Reply.optional`, the new reply need not be awaited either.
+   */
   static chain(reply: Reply<unknown>, result: Promise<unknown>): Reply<unknown> {
     return reply.#isOptional ? Reply.optional(result) : Reply.of(result, null)
   }
@@ -80,8 +92,8 @@ const noPipelining: PipelinedCall = () => null
 const retries = new WeakMap<Promise<unknown>, () => Promise<unknown>>()
 
 /**
- * Returns the function that repeats a call made through a {@link PipelinedCall}, once the result that it was
- * called on has arrived.
+ * Returns a function that retries a pipelined call without pipelining. That function waits for the first
+ * call's result, and then calls the method on it.
  */
 export function retryOf(piped: Promise<unknown>): (() => Promise<unknown>) | undefined {
   return retries.get(piped)

@@ -31,8 +31,8 @@ export class Responder {
   readonly #window: SendWindow
   readonly #replies = new ResponseCache()
   /**
-   * The objects that finished calls have returned. Another call may refer to one before the caller has
-   * received the reply.
+   * The objects with remote methods that finished calls have returned, by call id. Until the caller has
+   * received a reply, it may send further calls that name that call's result as their target.
    */
   readonly #resultObjects = new Map<number, object>()
 
@@ -48,7 +48,9 @@ export class Responder {
     return this.#resultObjects.get(id)
   }
 
-  /** Forgets the replies up to `id`, which the caller has received, apart from those in `except`. */
+  /**
+   * Forgets the replies that the caller has received: those with ids up to `id`, except the ids in `except`.
+   */
   acknowledge(id: number, except: readonly unknown[]): void {
     const waiting = new Set(except)
     this.#replies.acknowledge(id, waiting)
@@ -57,8 +59,9 @@ export class Responder {
   }
 
   /**
-   * Handles a repeated call, and returns whether it has run before or is running. A stored reply is sent
-   * again. Even a running call can have one, because one-way calls are confirmed before they finish.
+   * Handles a call that the peer has resent. Returns true if the call has already run or is running, and so
+   * must not be executed again. If its reply is stored, the reply is sent again. Even a running call can have
+   * a stored reply, because one-way calls are confirmed before they finish.
    */
   replayReply(id: number, isRunning: boolean): boolean {
     const reply = this.#replies.find(id)
@@ -118,8 +121,9 @@ export class Responder {
   }
 
   /**
-   * Stores a returned object until the caller acknowledges the reply. The number of objects is limited,
-   * because one pending call can keep a caller from acknowledging all later replies.
+   * Stores a returned object until the caller acknowledges the reply. The oldest object is dropped beyond
+   * {@link MAX_RESULT_OBJECTS}. The limit is needed because a caller that still waits for one reply may be
+   * unable to acknowledge any later ones.
    */
   #storeResultObject(id: number, value: object): void {
     this.#resultObjects.set(id, value)

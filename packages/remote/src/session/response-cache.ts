@@ -25,7 +25,7 @@ interface CachedResponse {
 export class ResponseCache {
   readonly #replies = new NumberedTable<CachedResponse>()
   #bytes = 0
-  /** Replies up to this id were forgotten without being acknowledged. */
+  /** The highest id of a reply that was evicted before the caller acknowledged it. */
   #evictedUpTo = 0
 
   /** Keeps a copy of a reply. */
@@ -55,8 +55,8 @@ export class ResponseCache {
   }
 
   /**
-   * Returns the reply to a repeated call, or `'lost'` if the call may have run but its reply is no longer
-   * stored.
+   * Returns the stored reply for a call id. Returns `'lost'` if the call may have run but its reply is no
+   * longer stored, and undefined if nothing is known about the call.
    */
   find(id: number): readonly Frame[] | 'lost' | undefined {
     const known = this.#replies.get(id)
@@ -64,7 +64,9 @@ export class ResponseCache {
     return id <= this.#evictedUpTo ? 'lost' : undefined
   }
 
-  /** Forgets the replies up to `id`, which the caller has received, apart from those in `except`. */
+  /**
+   * Forgets the replies that the caller has received: those with ids up to `id`, except the ids in `except`.
+   */
   acknowledge(id: number, except: ReadonlySet<unknown> = new Set()): void {
     for (const each of this.#replies.items()) if (each.id <= id && !except.has(each.id)) this.#forget(each)
   }

@@ -7,8 +7,8 @@ import type { Annotated } from './pending-calls.ts'
 export interface CallOptions extends Along {
   /**
    * How long to wait for a reply; `Infinity` means no limit. Each part of a large attachment restarts the
-   * timer. Default: 5000; for callbacks and other references that a caller passed, as long as that caller
-   * waits.
+   * timer. Default: 5000. When a method calls a callback or another reference that its caller has passed, the
+   * default is the time that this caller will still wait.
    */
   timeout?: number | undefined
   /** Cancels the call, also at the peer. */
@@ -36,14 +36,17 @@ export interface CallOptions extends Along {
 export interface BatchOptions extends CallOptions {
   /** Whether the results are not wanted. The daemon then replies before it executes the batch. */
   oneway?: boolean | undefined
-  /** Whether the batch wraps a single one-way call, whose caller does not even wait for that reply. */
+  /**
+   * Whether the batch only wraps a single one-way call. Its caller does not wait even for the daemon's
+   * confirmation.
+   */
   isCast?: boolean | undefined
 }
 
 /** A call's result, and a route for calling methods of that result before it has arrived. */
 export interface RoutedCall {
   result: Promise<unknown>
-  /** Null if it is not yet known which connection takes the call. */
+  /** The route for calls on the result. Null if it is not yet known which connection will carry the call. */
   pipe: Route | null
 }
 
@@ -51,11 +54,14 @@ export interface RoutedCall {
 export interface Callee {
   /** Empty for an object or function by reference. */
   readonly interface: string
-  /** Undefined if it depends on the call. */
+  /** The target's address. Undefined if it can differ from call to call. */
   readonly address: string | undefined
 }
 
-/** The path from a proxy to its target. Calls enter it through `traced-calls.ts`. */
+/**
+ * Delivers the calls of a proxy to its target. Make calls through the functions in `traced-calls.ts`, so that
+ * they are traced.
+ */
 export interface Route {
   /** Null if the route only passes its calls to another route. */
   readonly callee: Callee | null
@@ -66,8 +72,8 @@ export interface Route {
     stop: boolean,
   ): Promise<unknown>
   /**
-   * Sends a one-way call. If the call has to wait, it returns a promise of its delivery. The route itself
-   * reports a failure.
+   * Sends a one-way call. If it cannot be sent at once, returns a promise that settles when it has been
+   * delivered or has failed. The caller need not report a failure, because the route does.
    */
   cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined
   ping(options: CallOptions): Promise<number>
@@ -80,8 +86,8 @@ export interface Route {
    */
   readonly uri?: string
   /**
-   * Whether the route leads to the result of a call whose reply has already arrived. The route can no longer
-   * be used then, because the peer may have discarded that result.
+   * For a route that leads to the result of a call: whether that call's reply has arrived. From then on the
+   * route must not be used, because the peer may have discarded the result.
    */
   readonly hasResult?: boolean
 }

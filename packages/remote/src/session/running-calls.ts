@@ -52,7 +52,10 @@ export class RunningCalls {
   /** The number of consecutive refusals while the send window is full. */
   #refusalCount = 0
   readonly #running = new NumberedTable<RunningCall>()
-  /** The id of the last running one-way call. These ids count down from -1. */
+  /**
+   * The id of the last asynchronous one-way call. One-way calls arrive without ids, so they are numbered
+   * here, counting down from -1.
+   */
   #lastCastId = 0
   /** The highest call id received, even if that call was refused. */
   #latestId = 0
@@ -94,7 +97,7 @@ export class RunningCalls {
     return this.#latestId
   }
 
-  /** Moves the running calls to the load of the caller's new connection. */
+  /** Counts the running calls towards another connection's load, after the caller has reconnected. */
   moveTo(load: ConnectionLoad): void {
     this.#load.running -= this.size
     load.running += this.size
@@ -172,10 +175,11 @@ export class RunningCalls {
   }
 
   /**
-   * Whether a call is still accepted during the shutdown. Such a call may continue earlier work, and cannot
-   * go to another instance, because its target exists only in this daemon. There are two cases: a call on a
-   * pending result, and a call of an object by reference while a call or stream from before the shutdown is
-   * running.
+   * Whether a call is still accepted during the shutdown, because it may continue earlier work. Another
+   * instance could not take such a call, because its target exists only in this daemon.
+   *
+   * A call on the result of another call is always accepted. A call to an object that was sent by reference
+   * is accepted while a call or stream from before the shutdown is running.
    */
   #isFollowUp({ on, object, extensions }: Header): boolean {
     if (on !== undefined) return true
@@ -184,8 +188,8 @@ export class RunningCalls {
   }
 
   /**
-   * Counts a refusal, and returns whether to omit it. A caller that reads nothing must not cause unlimited
-   * refusals.
+   * Counts a refused call, and returns whether to drop it without a reply. Otherwise a caller that keeps
+   * calling but never reads would make the error replies pile up without limit.
    */
   #shouldOmitRefusal(): boolean {
     this.#refusalCount = this.#window.isFull ? this.#refusalCount + 1 : 0
@@ -328,9 +332,11 @@ export class RunningCalls {
   }
 
   /**
-   * Sends a `Timeout` error if the call has timed out, before the method's own reply. The caller's timer may
-   * fire slightly later than ours, so the caller could otherwise mistake an aborted method's result for a
-   * complete one. The caller ignores the second reply.
+   * If the call has timed out, sends a `Timeout` error ahead of the method's own reply. The caller then
+   * ignores that second reply.
+   *
+   * Without this error, the caller could mistake the result of an aborted method for a complete one, because
+   * the caller's own timer may fire slightly later than ours.
    */
   #reportTimeout(id: number, { timeout }: CallContext, { oneway }: MethodTraits): void {
     if (timeout && !oneway) this.#responder.sendError(id, timeout)

@@ -17,7 +17,7 @@ interface WaitingAction {
 export class SendWindow {
   readonly #maxBytes: number
   readonly #requestConfirmation: () => Promise<unknown>
-  /** The bytes sent before the pending request for confirmation. */
+  /** The unread bytes that the pending request for confirmation covers. */
   #confirmingBytes = 0
   /** The bytes sent since the last request for confirmation. */
   #newBytes = 0
@@ -69,8 +69,8 @@ export class SendWindow {
       this.#runNext()
     }
     const answer = this.#requestConfirmation()
-    // Reset the count after sending the request. If its own bytes were counted, each request could cause
-    // another one
+    // Reset the count only after sending the request, so that the request's own bytes are not counted.
+    // Otherwise each request could trigger another one
     this.#newBytes = 0
     answer.then(onConfirmed, () => {
       this.#isConfirming = false
@@ -79,8 +79,8 @@ export class SendWindow {
   }
 
   /**
-   * Queues an action until there is room; it holds `bytes` of memory until then. Returns false if too much is
-   * already queued.
+   * Queues an action until the window has room. `bytes` is the memory that the action holds while it waits.
+   * Returns false if too much is already queued.
    */
   enqueue(action: () => void, bytes: number = 0): boolean {
     if (this.#waiting.length >= MAX_WAITING_ACTIONS || (bytes > 0 && this.#heldBytes > this.#maxBytes))

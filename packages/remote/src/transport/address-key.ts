@@ -1,5 +1,6 @@
 // Resolves the key in an address that a user has written: `tcp://10.0.0.2:2012#<key>`, or `#<path of the
-// public certificate>`. Addresses from peers must not pass through here, because they could name any file.
+// public certificate>`. Never pass an address from a peer to these functions, because the peer could make
+// them read any file.
 
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { zcert } from 'czmq'

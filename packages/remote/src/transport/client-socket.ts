@@ -22,7 +22,10 @@ export interface ClientSocketOptions {
 export interface ConnectAttempt {
   /** The endpoint, with its host name replaced by an IP address. */
   target: string
-  /** Whether an earlier attempt has failed. The socket then takes more time, to find out why. */
+  /**
+   * Whether an earlier attempt has failed. If so, the socket connects in a slower way that reveals the cause
+   * of a failure.
+   */
   isRetry: boolean
   /** Why the last attempt failed, or its connection ended. */
   reason?: Error | undefined
@@ -40,7 +43,10 @@ export interface ClientSocketEvents {
   received(frames: Buffer[]): void
   /** Called if connecting fails, or if the connection breaks. All received messages are delivered first. */
   ended(reason: Error): void
-  /** Called if a retry would fail, too, because the daemon rejects this client or an option is invalid. */
+  /**
+   * Called if connecting fails and a retry would not help: the daemon rejects this client, or an option is
+   * invalid.
+   */
   refused(error: Error): void
 }
 
@@ -82,7 +88,10 @@ export function createConnectError(code: string, target: string): Error {
   return Object.assign(new Error(`connect ${code} ${target}`), { code })
 }
 
-/** Returns the error for a connection that ended before the daemon replied. A wrong key has this effect. */
+/**
+ * Returns the error for a connection that ended before the daemon replied. One possible cause is a wrong
+ * public key in the address.
+ */
 export function createHandshakeError({ key }: ClientSocketOptions): Error {
   const hint =
     key === undefined

@@ -13,11 +13,11 @@ import {
 import { isResolved, resolveEndpoint } from './network-scope.ts'
 import { createClientSocket } from './sockets.ts'
 
-/** The time without a result after which the next address of the same host name is tried, too. */
+/** How long an attempt may take before the next address of the same host name is tried in parallel. */
 const HEAD_START_MS = 250
 /**
- * The time without a result after which the host name is looked up again. The attempts continue, because the
- * network may be slow.
+ * How long to wait for the last address of a host name before a new round starts with a new lookup. Running
+ * attempts are not abandoned then, because the network may just be slow.
  */
 export const ROUND_MS = 2000
 /** The time after which an attempt is abandoned. */
@@ -45,8 +45,8 @@ export interface ConnectorEvents extends Pick<ClientSocketEvents, 'ready' | 'rec
 }
 
 /**
- * Connects to an endpoint with either transport. Each round looks up the host name and tries its addresses;
- * the first that is ready wins.
+ * Connects to an endpoint, through a direct socket or libzmq. It works in rounds: each round looks up the
+ * host name and tries its addresses. The first socket that is ready becomes the connection.
  */
 export class Connector {
   readonly #options: ClientSocketOptions
@@ -137,8 +137,8 @@ export class Connector {
   }
 
   /**
-   * Looks up the host name. A lookup cannot be cancelled, and occupies a thread of Node's pool, so a slow one
-   * is awaited and not repeated.
+   * Looks up the host name. There is no timeout, because a lookup cannot be cancelled. Starting another one
+   * would only occupy a further thread of Node's pool.
    */
   #lookUp(): void {
     const lookup: Promise<unknown> = resolveEndpoint(this.#options.endpoint, this.#options.reach).then(
@@ -156,8 +156,8 @@ export class Connector {
     this.#lookup = null
     this.#targets = others
     if (others.length > 0) this.#schedule(HEAD_START_MS, () => this.#tryTargets(others))
-    // Split the wait into two timers. If this thread was busy and the first fires late, the second leaves
-    // time to read a result that has already arrived
+    // Wait for ROUND_MS with two timers in a row. If this thread is blocked past the first timer, the second
+    // one leaves time to read a result that arrived meanwhile, before a timeout is reported
     else
       this.#schedule(ROUND_MS - HEAD_START_MS, () =>
         this.#schedule(HEAD_START_MS, () => this.#handleRoundTimeout(target)),
@@ -179,7 +179,8 @@ export class Connector {
     } catch (error) {
       const { code, syscall } = error as NodeJS.ErrnoException
       if (syscall === 'connect' && !SOCKET_LIMIT_CODES.has(code)) {
-        // Report the failure later, because the call that needs this connection is not pending yet
+        // Report the failure asynchronously. The call that triggered this attempt is not registered as
+        // pending yet, and would miss the failure
         this.#schedule(0, () => this.#handleEnd(socket, error as Error))
         return
       }

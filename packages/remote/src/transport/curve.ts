@@ -4,13 +4,16 @@ import { ConfigurationError } from '../common/errors.ts'
 /** The security options of a daemon. */
 export interface ServerSecurity {
   /**
-   * The daemon's certificate, with its secret key; or the path of its files. Then connections are encrypted.
+   * The daemon's certificate with its secret key, or the path of the certificate's files. With a certificate,
+   * connections are encrypted.
    */
   certificate?: Identity | undefined
   /**
-   * The allowed clients: `'*'` (the default) for every client that knows the daemon's key, a directory of
-   * certificates, certificates, or keys. It needs `certificate`. The metadata `name` and `roles` (`trader,
-   * guest`) of a client's certificate identify the caller, for `current().user` and for rules.
+   * The allowed clients: a directory of certificates, or a list of certificates or keys. The default, `'*'`,
+   * allows every client that knows the daemon's key. This option needs `certificate`.
+   *
+   * The metadata `name` and `roles` (such as `trader, guest`) in a client's certificate identify the caller.
+   * Methods read them from `current().user`, and rules can match them.
    */
   clients?: CurveClients | undefined
   /** Lets a daemon without a certificate listen on addresses that other machines can reach. */
@@ -78,7 +81,7 @@ const HOST_AND_PORT = /^[^\s/]+:(\d+|\*)$/
 const PORT = /:(\d+|[*!].*)$/
 
 /**
- * Checks the syntax of addresses. It runs before the checks of who can reach them.
+ * Checks the syntax of addresses. Call it before checking whether other machines can reach them.
  *
  * @param option - The name of the option, for error messages.
  * @throws {@link ConfigurationError} for an address without a scheme such as `tcp://`, or a TCP address
@@ -121,10 +124,10 @@ export function checkNameservers(addresses: readonly string[], certificate: Iden
 }
 
 /**
- * Checks that a daemon has a certificate if its nameservers have keys. Clients then expect a key from each
- * service, and could not reach one without it.
+ * Checks that a daemon has a certificate if its nameservers have keys. Clients of such a nameserver expect
+ * every service to have a key, so they could not connect to this daemon otherwise.
  *
- * @throws {@link ConfigurationError} for a nameserver with a key, and no certificate.
+ * @throws {@link ConfigurationError} if a nameserver has a key, but the daemon has no certificate.
  */
 export function checkCertificateForNameservers(
   nameservers: readonly string[],

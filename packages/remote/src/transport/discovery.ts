@@ -27,8 +27,9 @@ const RECHECK_DELAY_MS = 1000
 const RECEIVE_TIMEOUT_MS = 500
 
 /**
- * Returns a hash that identifies a key to peers that already have it. Beacons carry this hash and not the
- * key, because anyone can send an announcement, so a client must never take a key from one.
+ * Returns the hash of a key that announcements carry instead of the key itself. A client can match the hash
+ * against keys that it already has, but cannot get a key from it. This is deliberate, because anyone can send
+ * an announcement.
  */
 function fingerprint(key: string): string {
   return createHash('sha256').update(key).digest('hex').slice(0, 32)
@@ -146,8 +147,9 @@ class NameserverSearch {
   }
 
   /**
-   * Returns the address to verify, with the key that it must prove; null if the announcement does not
-   * qualify.
+   * Returns the announced address, followed by the key that the nameserver must prove to have, if any.
+   * Returns null if the announcement is malformed, its address is unreachable, or its key is not one that is
+   * wanted.
    */
   #parseAnnouncement(announcement: string, sender: string): string | null {
     const [keyFingerprint = '', announced = '', ...more] = announcement

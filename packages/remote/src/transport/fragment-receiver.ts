@@ -2,7 +2,9 @@ import { BadRequest, TooLarge } from '../common/errors.ts'
 import { MAX_ATTACHMENTS, type Packet, parseHeader } from '../protocol/messages.ts'
 import { checkAttachmentSize, checkJsonSize, MAX_FRAME_BYTES } from './fragmentation.ts'
 
-/** Reassembles the frames of the next message from their parts. */
+/**
+ * Reassembles large frames. The peer sends them as PART messages, ahead of the message that they belong to.
+ */
 export class FragmentReceiver {
   /** The total number of parts received. */
   receivedCount = 0
@@ -20,7 +22,10 @@ export class FragmentReceiver {
     this.#maxJsonBytes = maxJsonBytes
   }
 
-  /** Adds a part. An error in it is reported when its message arrives. */
+  /**
+   * Adds a part. If the part is invalid, the error is kept, and {@link complete} throws it for the message
+   * that the part belongs to.
+   */
   add({ header, attachments: [part] }: Packet): void {
     this.receivedCount++
     if (header.first === true) this.clear()
@@ -56,8 +61,8 @@ export class FragmentReceiver {
   #allocate(size: unknown): Buffer {
     if (typeof size !== 'number' || !Number.isSafeInteger(size) || size <= 0)
       throw new BadRequest('The size of an attachment is malformed')
-    // It is not known yet whether the frame is JSON or an attachment. JSON is always allowed up to this size,
-    // so only larger frames can be refused now
+    // The frame may be the JSON header or an attachment; that is not known yet. The attachment limit is
+    // applied now only above MAX_FRAME_BYTES, because a header is always allowed up to that size
     if (size > MAX_FRAME_BYTES) checkAttachmentSize({ length: size }, this.#maxAttachmentBytes)
     try {
       return Buffer.allocUnsafeSlow(size)

@@ -15,13 +15,15 @@ import { LineSpeed } from './line-speed.ts'
 const copyFrame = (frame: Frame): Frame => (typeof frame === 'string' ? frame : Buffer.from(frame))
 
 /**
- * Sends messages, splitting large ones into parts that are sent as the peer confirms them. Only one large
- * message is sent at a time, so parts need no message id.
+ * Sends messages, and splits large ones into parts. Further parts are sent as the peer confirms earlier ones.
+ * Only one large message is sent at a time, so parts need no message id.
  *
  * Small messages are sent between the parts, so that a call does not time out because another one is large.
- * Some must wait for the large message, though. A DROP waits because it may release a reference that the
- * large message contains. So do a PING that asks whether everything was read, a call on the large call's
- * result, and items of the same stream.
+ * The exceptions, which wait for the large message, are:
+ * - a DROP, because it may release a reference that the large message contains
+ * - a PING that asks whether everything was read
+ * - a call on the large call's result
+ * - later items of the same stream
  *
  * On a slow network, medium-sized messages are split, too. All their parts are sent at once, so no other
  * message overtakes them.
@@ -38,7 +40,10 @@ export class FragmentSender {
   #lastSplit: readonly Frame[] = []
   /** The messages that wait for the current large message. */
   readonly #waiting: Frame[][] = []
-  /** The ordering keys of the current and the waiting messages. */
+  /**
+   * The {@link orderKeyOf} keys of the current and the waiting messages. A new message that depends on one of
+   * them has to wait, too.
+   */
   readonly #orderKeys = new Set<string>()
   /** Whether the current message or a waiting one blocks all later messages. */
   #blocksAllMessages = false
@@ -172,7 +177,7 @@ export class FragmentSender {
   /** Discards the unsent messages, because the connection was lost or replaced. */
   reset(): false {
     this.lineSpeed.reset()
-    // No message was split since the last time that all parts were confirmed
+    // There is nothing to discard unless a split message is still unconfirmed
     if (this.#lastSplit.length === 0) return false
     const lost = [this.#message, ...this.#waiting.splice(0)]
     this.#remainingParts = null

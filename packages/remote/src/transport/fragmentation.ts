@@ -3,14 +3,15 @@
 import { TooLarge } from '../common/errors.ts'
 
 /**
- * The size above which a frame is sent in parts. The parts precede the rest of the message, and are paced by
- * the peer's confirmations. That limits memory, because receiver and sender would otherwise each hold a large
- * attachment twice.
+ * The size above which a frame is always sent in parts. The parts are sent before the rest of the message,
+ * and only as fast as the peer confirms them. This saves memory: without parts, the sender and the receiver
+ * would each hold two copies of a large attachment.
  */
 export const LARGE_FRAME_BYTES: number = 2 ** 20
 /**
- * The maximum size of a frame, except in ZeroJSON 1.0. A string is split only above {@link LARGE_FRAME_BYTES}
- * characters, each of which can take three bytes. Encryption adds some more.
+ * The maximum size in bytes of a frame on the wire; ZeroJSON 1.0 frames can be larger. The largest unsplit
+ * frame is a string of {@link LARGE_FRAME_BYTES} characters, each of which can take three bytes. The extra
+ * 1024 bytes leave room for encryption.
  */
 export const MAX_FRAME_BYTES: number = 3 * LARGE_FRAME_BYTES + 1024
 

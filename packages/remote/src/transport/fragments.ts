@@ -21,7 +21,7 @@ export function* splitMessage(
 ): Generator<Frame[]> {
   const rest = [...frames]
   const maxBytes = line.frameBytes
-  // The parts of a reply name their call, so that the caller can restart its timeout
+  // Each part of a reply carries the id of the call, so that the caller can restart that call's timeout
   const answers = frames[1] === 'OK' ? { answers: Number(readId(frames)) } : {}
   /** The indexes of the split attachments; -1 stands for the header. */
   const large: number[] = []
@@ -38,7 +38,8 @@ export function* splitMessage(
     rest[index] = ''
   }
   const json = String(frames[HEADER_INDEX])
-  // Keep the id, which the peer needs to refuse or skip the message
+  // If the header itself was sent in parts, send a short one in its place. It keeps the id, which the peer
+  // needs to refuse or skip the message
   const short = large[0] === -1 ? `{"id":${readId(frames)}}` : json
   rest[HEADER_INDEX] = `${short.slice(0, -1)},"parts":${JSON.stringify(large)}}`
   yield rest
@@ -50,7 +51,11 @@ export function readId(frames: readonly Frame[]): string {
   return /^\{"id":(\d+)/.exec(getHeaderPrefix(frames))?.[1] ?? 'null'
 }
 
-/** Returns the key by which later messages can depend on this one, or undefined if none can. */
+/**
+ * Returns the ordering key of a call or stream message, such as `call 7` or `stream 3`, or undefined for
+ * other messages. A later message must not overtake this one if {@link predecessorOf} returns the same key
+ * for it.
+ */
 export function orderKeyOf(frames: readonly Frame[]): string | undefined {
   const [, command] = frames
   if (command === 'ITEM') return `stream ${readId(frames)}`
@@ -69,9 +74,9 @@ export function predecessorOf(frames: readonly Frame[]): string {
 }
 
 /**
- * Whether all later messages must wait for this one. That applies to one-way calls, batches and calls of
- * references, because callers often do not await them and rely on their order. It does not apply to calls of
- * interfaces, whose callers can await the reply if the order matters.
+ * Whether all later messages must wait for this one. This is true for one-way calls, batches, and calls to
+ * functions or objects sent by reference. Callers often rely on the order of these calls without awaiting
+ * them. It is false for calls to interfaces, whose callers can await the reply if the order matters.
  */
 export function blocksLaterMessages(frames: readonly Frame[]): boolean {
   const [, command] = frames
@@ -89,9 +94,10 @@ export function waitsForAllEarlier(frames: readonly Frame[]): boolean {
 }
 
 /**
- * Whether a message must be copied before it is queued, because the program cannot know when it is safe to
- * reuse its buffers. For example, a method may change the buffer that it returned. A call's arguments are not
- * copied, because the caller can wait until the call has settled. Items of streams are already copies.
+ * Whether a message must be copied before it is queued. Replies and one-way calls need a copy, because the
+ * program cannot know when it is safe to reuse their buffers. For example, a method may change a buffer after
+ * returning it. An ordinary call needs no copy, because its caller can wait until it has settled. Stream
+ * items are already copies.
  */
 export function needsCopy([, command]: readonly Frame[]): boolean {
   return command === 'OK' || command === 'CAST'

@@ -9,7 +9,10 @@ export interface Heartbeat {
   timeout: number
 }
 
-/** The defaults. A native thread sends the heartbeats, so a busy program still counts as connected. */
+/**
+ * The default heartbeat settings. A native thread sends the heartbeats, so they continue while JavaScript is
+ * busy.
+ */
 export const DEFAULT_HEARTBEAT: Heartbeat = { interval: 1000, timeout: 3000 }
 /** The maximum time to live of a ping. libzmq stores it in 16 bits. */
 const MAX_TIME_TO_LIVE_MS = 65_000

@@ -1,6 +1,7 @@
 /**
- * Guards the paths of `ipc://` addresses, because libzmq removes any file at such a path. With both
- * transports, only a socket file without a listener is removed.
+ * Checks the path of an `ipc://` address before it is bound, because libzmq would remove any file at that
+ * path. With these checks, both libzmq and direct sockets replace only a socket file on which nothing
+ * listens.
  */
 
 import { createHash } from 'node:crypto'
@@ -46,8 +47,9 @@ export async function withFreePaths<Bound>(
 }
 
 /**
- * Locks a path by binding an abstract socket name, which is released when the process exits. Resolves to null
- * if no lock is available; the path is still checked then.
+ * Locks a path by listening on a name derived from it, in Linux's abstract socket namespace. The system frees
+ * that name even if the process is killed. Resolves to null if the lock cannot be taken; the caller then
+ * continues without it.
  */
 async function lockPath(path: string): Promise<Server | null> {
   const folder = process.platform === 'linux' ? await realpath(dirname(path)).catch(() => null) : null
@@ -82,7 +84,7 @@ async function removeStaleSocket(path: string): Promise<void> {
     const code = await new Promise<string | undefined>((resolve) =>
       probe(address, (reason) => resolve(reason?.code)),
     )
-    // If it cannot be removed, binding reports that
+    // Ignore a failure to remove the stale file, because binding will then report an error
     if (code === 'ECONNREFUSED' || code === 'ENOENT') return unlink(path).catch(() => undefined)
     if (code !== undefined && code !== 'EAGAIN')
       throw refusal(code, 'it is unknown whether a process listens there')

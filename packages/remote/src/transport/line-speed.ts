@@ -9,22 +9,24 @@ const MAX_PART_BYTES = LARGE_FRAME_BYTES / 4
 /** The longest time that sending one frame should take. */
 const MAX_FRAME_MS = 500
 /**
- * The maximum ratio of the frame size to the amount of data that was measured. A network may let a short
- * burst pass quickly, so a small sample can overstate its speed.
+ * The frame size can grow to at most this multiple of the bytes that were confirmed during one measurement. A
+ * network may let a short burst pass quickly, so a small sample can overstate its speed.
  */
 const MAX_GROWTH_FACTOR = 4
 /**
- * The range for the number of parts in flight. It limits the memory that each end needs besides the frame
- * itself.
+ * The bounds for the number of unconfirmed parts. The upper bound limits the memory that each end needs in
+ * addition to the whole frame.
  */
 const [MIN_PARTS_IN_FLIGHT, MAX_PARTS_IN_FLIGHT] = [2, 32]
 /** If a part takes longer than this, it delays other messages too much, so fewer parts are sent at once. */
 const SLOW_PART_MS = 400
 
 /**
- * Measures a connection's speed from the parts that its peer confirms. libzmq notices a live peer only
- * between frames, so a frame that takes longer than the heartbeat timeout ends the connection. Frames
- * therefore begin small on each connection, and grow with the measured speed.
+ * Measures a connection's speed from the parts that its peer confirms, and derives the maximum frame size.
+ *
+ * libzmq counts only a complete frame as a sign that the peer is alive. If one frame takes longer to arrive
+ * than the heartbeat timeout, libzmq ends the connection. So frames begin small on each connection, and grow
+ * with the measured speed.
  */
 export class LineSpeed {
   /** Whether the peer accepts parts of frames below `LARGE_FRAME_BYTES`. */
@@ -73,7 +75,8 @@ export class LineSpeed {
   }
 
   /**
-   * Returns to the smallest frames. The connection has ended, perhaps because the network has become slow.
+   * Resets the frame size to the minimum after the connection has ended. It may have ended because the
+   * network has become slow.
    */
   reset(): void {
     this.#inFlight.length = 0

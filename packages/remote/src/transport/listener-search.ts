@@ -6,9 +6,11 @@ import { resolveEndpoint } from './network-scope.ts'
 import { probe } from './probe.ts'
 
 /**
- * Finds the address of an endpoint that accepts connections, or the reason why none does. libzmq cannot do
- * this, because it tries only one address of a host name. The class is used for ZeroJSON 1.0 peers. They have
- * no HELLO, so `Connector` cannot tell when they are ready.
+ * Finds out which IP address of an endpoint's host accepts connections, or why none does. libzmq cannot do
+ * this, because it tries only one address of a host name.
+ *
+ * This class replaces `Connector` for ZeroJSON 1.0 peers. They have no HELLO, so `Connector` cannot tell when
+ * they are ready.
  */
 export class ListenerSearch {
   /** The reason why no listener has been found so far. */

@@ -14,7 +14,10 @@ export function scopeOf(endpoints: readonly string[]): NetworkScope {
   return endpoints.every(isLocal) ? 'machine' : 'anywhere'
 }
 
-/** Whether an endpoint means the same to a peer in this scope as it does here. */
+/**
+ * Whether a peer in this scope can reach the same socket as we do through this endpoint. For example,
+ * `tcp://127.0.0.1:2012` would lead a peer on another machine to its own machine.
+ */
 export function canReach(scope: NetworkScope, endpoint: string): boolean {
   if (isInproc(endpoint)) return scope === 'process'
   return scope !== 'anywhere' || !isLocal(endpoint)
@@ -42,7 +45,9 @@ export function isLoopback(address: string): boolean {
 const TCP_ENDPOINT = /^tcp:\/\/(?:\[([^\]]+)\]|([^[\]:]+)):(\d+)$/
 
 /**
- * Whether {@link resolveEndpoint} would return the endpoint as it is. libzmq interprets unusual forms itself.
+ * Whether an endpoint can be used without a lookup. This is true for an IP address, a transport other than
+ * TCP, and unusual host syntax, which is left to libzmq. It is never true for an endpoint from a peer on
+ * another machine, which {@link resolveEndpoint} must check.
  */
 export function isResolved(endpoint: string, reach: NetworkScope): boolean {
   const [, , name] = TCP_ENDPOINT.exec(endpoint) ?? []
@@ -50,10 +55,10 @@ export function isResolved(endpoint: string, reach: NetworkScope): boolean {
 }
 
 /**
- * Resolves to an endpoint for each current address of the host name, IPv4 first.
+ * Looks up an endpoint's host name, and resolves to one endpoint for each of its addresses, IPv4 first.
  *
- * @param reach - The location of the peer that supplied the endpoint. A name can be pointed at this machine
- *   at any time, so each lookup is checked.
+ * @param reach - The location of the peer that supplied the endpoint. A peer on another machine must not name
+ *   this machine. That is checked on each lookup, because DNS records can change at any time.
  * @throws {@link AccessDenied} (rejects with) if a peer on another machine has named this machine; the errors
  *   of `lookup` in `node:dns`.
  */

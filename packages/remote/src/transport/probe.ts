@@ -29,7 +29,8 @@ export function probe(endpoint: string, done: (reason: NodeJS.ErrnoException | n
       path === undefined &&
       socket.localPort === socket.remotePort &&
       socket.localAddress === socket.remoteAddress
-    // A reset frees the port at once
+    // A socket that has connected to itself occupies the daemon's port. A TCP reset frees the port at once,
+    // unlike a normal close
     if (isSelfConnection) socket.resetAndDestroy()
     else socket.destroy()
     done(isSelfConnection ? createConnectError('ECONNREFUSED', endpoint) : null)

@@ -8,7 +8,7 @@ import { isLoopback, type NetworkScope, scopeOf } from './network-scope.ts'
 /** How long a closed socket still sends its messages. */
 export const LINGER_MS = 1000
 
-/** The size of a full read. A read with fewer messages means that there is no backlog. */
+/** The maximum number of messages that one read returns. If a read returns fewer, no more are waiting. */
 export const MESSAGES_PER_READ = 256
 
 /** A message, and the public key of its sender. */
@@ -45,7 +45,9 @@ export interface ServerSocketOptions extends ServerSecurity {
 
 /** A position in the data that is sent to a peer. */
 export interface FlushMarker {
-  /** Whether the system has taken all data before the marker, or the connection has ended. */
+  /**
+   * Whether all data before the marker has been handed to the operating system, or the connection has ended.
+   */
   readonly isPassed: boolean
 }
 
@@ -58,22 +60,26 @@ export function listAllAddresses({
 }
 
 /**
- * Returns the frame size beyond which a connection is closed; -1 means no limit. Frames between
- * `maxMessageSize` and this size are received, so that the daemon can refuse them with an error.
+ * Returns the frame size beyond which a connection is closed; -1 means no limit. It can exceed
+ * `maxMessageSize`, so that the daemon can still receive a frame that is somewhat too large, and reply with
+ * an error.
  */
 export function getMaxFrameBytes({ maxMessageSize }: ServerSocketOptions): number {
   return maxMessageSize < 0 ? -1 : Math.max(maxMessageSize, MAX_FRAME_BYTES)
 }
 
-/** Returns the scope of all clients of these addresses, or null if it depends on the client. */
+/**
+ * Returns the scope that all clients of these addresses share: this process or this machine. Returns null if
+ * the scope has to be determined for each client.
+ */
 export function getCommonScope(addresses: readonly string[]): NetworkScope | null {
   const [scope = null, ...others] = new Set(addresses.map((each) => scopeOf([each])))
   return others.length > 0 || scope === 'anywhere' ? null : scope
 }
 
 /**
- * Converts a routing id to a map key. Generated ids, which are a zero and four bytes, become numbers, because
- * those are faster.
+ * Converts a routing id to a map key. A generated id (a zero byte and four more bytes) becomes a number,
+ * because numbers are faster keys than strings.
  */
 export function toRoutingKey(id: Buffer): string | number {
   return id.length === 5 && id[0] === 0 ? id.readUInt32BE(1) : id.toString('latin1')
@@ -87,7 +93,10 @@ export abstract class ServerSocket {
   readonly legacyAddress: string | null
   /** The scope of all clients; null if it depends on the client. */
   readonly #scope: NetworkScope | null
-  /** The network addresses of clients that have sent HELLO, by the first frame of their messages. */
+  /**
+   * The network addresses of clients that have sent HELLO. The key is the Buffer that holds the routing id,
+   * which is the first frame of the message.
+   */
   protected readonly peerAddresses: WeakMap<Buffer, string> = new WeakMap()
 
   protected constructor(places: readonly string[], legacyAddress: string | null) {
@@ -114,7 +123,8 @@ export abstract class ServerSocket {
   abstract sendMarked(address: readonly Buffer[], frames: readonly Frame[]): FlushMarker | null
 
   /**
-   * Whether a client is known to be connected. False means unknown; only sending to the client can find out.
+   * Whether a client is known to be connected. False does not mean that it has disconnected; only a failed
+   * `send` shows that.
    */
   abstract isConnected(address: readonly Buffer[]): boolean
 

@@ -1,4 +1,7 @@
-/** Chooses between direct sockets and libzmq. Both speak ZMTP, so each end chooses by itself. */
+/**
+ * Chooses between direct sockets and libzmq. Both speak ZeroMQ's protocol, so the two ends of a connection
+ * need not make the same choice.
+ */
 
 import { setTimeout } from 'node:timers/promises'
 import { context as sharedContext } from 'czmq'

@@ -29,7 +29,7 @@ export function* findReferences(json: unknown, depth: number = 0): Generator<Rec
       yield* findReferences(each, depth + 1)
 }
 
-/** Whether a value itself is sent by reference. */
+/** Whether the value as a whole is sent by reference. Its properties are not examined. */
 export function isReference(value: object): boolean {
   return typeof value === 'function' || stubOrigins.has(value) || isStream(value) || membersOf(value) !== null
 }
@@ -59,7 +59,9 @@ function canEncode(value: unknown, send: References['send']): boolean {
   }
 }
 
-/** Marks a proxy as standing for an interface, and not for a reference of one connection. */
+/**
+ * Marks a proxy as the proxy of an interface. Unlike a stub, such a proxy does not belong to one connection.
+ */
 export function markInterfaceProxy(proxy: object): void {
   stubOrigins.set(proxy, { table: null, id: 0 })
 }

@@ -31,7 +31,8 @@ export function forwardCall(
     ahead,
     timeout: Number.POSITIVE_INFINITY,
   }
-  // Let the route decide how to introspect, because a Pyro object can have its own method of this name
+  // Do not forward `introspect` as an ordinary call. The route decides how to introspect, because a Pyro
+  // object can have its own method of this name
   if (method === 'introspect') return sendIntrospect(binding.route, all)
   return sendCall(binding.route, method, args, all).result
 }
@@ -51,8 +52,8 @@ export interface ProxyBinding {
   readonly route: Route
   readonly options: CallOptions
   /**
-   * The proxy from which {@link call} or {@link createOnewayProxy} derived this one. It must not be released
-   * while this one is in use.
+   * The proxy from which {@link call} or {@link createOnewayProxy} derived this proxy. Holding it here keeps
+   * it from being garbage-collected, and thus released, while the derived proxy is in use.
    */
   readonly origin?: object
 }
@@ -70,8 +71,8 @@ export interface Introduction {
 }
 
 /**
- * Returns the introduction for a proxy, or null if the peer could not reach the service, so that its calls
- * must be forwarded.
+ * Returns the {@link Introduction} with which a peer in `scope` can connect to a proxy's service itself.
+ * Returns null if the peer could not do that. Its calls must then be forwarded through this process.
  */
 export function createIntroduction(proxy: object, scope: NetworkScope): Introduction | null {
   const { route, options } = findBinding(proxy) ?? {}

@@ -53,12 +53,15 @@ interface ImportEntry {
 }
 
 /**
- * The async context of each result that has not been sent yet. It is kept per result, because the reply to a
- * batch contains the results of many calls.
+ * The async context in which each method result was produced, until the result is sent. One context per reply
+ * would not be enough, because the reply to a batch contains the results of many calls.
  */
 const resultScopes = new WeakMap<object, AsyncScope>()
 
-/** Makes a result keep this async context if it is sent by reference. */
+/**
+ * Records the async context in which a result was produced. If the result is sent by reference, the peer's
+ * calls to it run in that context.
+ */
 export function keepScope(result: unknown, scope: AsyncScope | undefined): void {
   if (scope && Object(result) === result) resultScopes.set(result as object, scope)
 }
@@ -90,7 +93,10 @@ export class ReferenceTable implements References {
     this.#port = port
   }
 
-  /** Returns a new id. Ids begin at a random number, so that an id from an earlier connection is refused. */
+  /**
+   * Returns a new reference id. Ids begin at a random number, so that a stale id from an earlier connection
+   * does not match a current reference.
+   */
   #newId(): number {
     this.#lastId = (this.#lastId ?? randomInt(2 ** 47)) + 1
     return this.#lastId
@@ -168,7 +174,10 @@ export class ReferenceTable implements References {
     return membersOf(value) ? { object: this.export(value) } : undefined
   }
 
-  /** Returns the id of an object, and increments its reference count. */
+  /**
+   * Registers a function or object that is being sent by reference, and returns its id. Sending it again
+   * increments its reference count.
+   */
   export(value: object): number {
     const known = this.#ids.get(value)
     const entry = known === undefined ? undefined : this.#exported.get(known)
@@ -192,12 +201,18 @@ export class ReferenceTable implements References {
     return this.#sent.scope
   }
 
-  /** Begins to collect the references that a message sends. */
+  /**
+   * Starts recording the references that are sent, while an outgoing call is encoded. {@link takeCollected}
+   * returns them.
+   */
   collect(): void {
     this.#isCollecting = true
   }
 
-  /** Ends {@link collect}, and returns the references, or undefined if there are none. */
+  /**
+   * Stops the recording that {@link collect} has started. Returns the recorded references, or undefined if
+   * there are none.
+   */
   takeCollected(): SentReferences | undefined {
     const sent = this.#sent
     this.#isCollecting = false
@@ -338,7 +353,7 @@ export class ReferenceTable implements References {
     for (const each of [...this.inflows.values()]) each.fail()
   }
 
-  /** Like {@link clear}, but permanent. */
+  /** Like {@link clear}, for a session that has ended and will not be restarted. */
   end(): void {
     this.#hasEnded = true
     this.clear()

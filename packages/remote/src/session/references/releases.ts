@@ -5,14 +5,19 @@ const MAX_UNCONFIRMED_MESSAGES = 64
 
 interface ReleaseMessage {
   readonly frames: Frame[]
-  /** A reply to this call id, or to a later one, shows that the peer has received the message. */
+  /**
+   * The id that the next call had when this message was sent. A reply to a confirming PING with this id or a
+   * higher one shows that the peer has received the message.
+   */
   nextCallId: number
 }
 
 /**
- * Sends CANCEL messages, and DROP messages that release references, reliably. The connection can break at any
- * moment, so they are kept and resent until the peer replies to a later PING. A DROP decrements a reference
- * count, so it has a sequence number with which the peer ignores duplicates.
+ * Sends CANCEL and DROP messages reliably. The connection can break at any moment, so each message is kept
+ * until the peer has replied to a later PING, and is resent after a reconnection.
+ *
+ * The peer may therefore get a message twice. A DROP decrements a reference count, so it has a sequence
+ * number by which the peer recognises duplicates.
  */
 export class ReleaseSender {
   readonly #send: Send
@@ -44,8 +49,11 @@ export class ReleaseSender {
   }
 
   /**
-   * Discards the messages that were sent before the call `id`, to which the peer has replied. This is valid
-   * only for a call that cannot overtake earlier messages.
+   * Stops keeping the messages that were sent before the call `id`, because they have arrived.
+   *
+   * Call this method only after the peer has replied to that call, and only if that call cannot have
+   * overtaken earlier messages. The PING of `Link.waitUntilRead` never overtakes them, but an ordinary call
+   * can.
    */
   discardSentBefore(id: number): void {
     let known = 0

@@ -21,7 +21,10 @@ export class SentReferences {
     this.ids.set(id, (this.ids.get(id) ?? 0) + 1)
   }
 
-  /** Keeps the streams for another attempt, until the call has succeeded or {@link recover} has ended. */
+  /**
+   * Keeps the call's unread streams open, so that a retry can send them again. They stay open until the call
+   * has succeeded or {@link recover} has ended.
+   */
   hold(): void {
     for (const each of this.uploads) each.hold()
   }
@@ -31,8 +34,8 @@ export class SentReferences {
   }
 
   /**
-   * Runs a function that may retry the failed call. It runs in the caller's async context, so that callbacks
-   * and streams that are sent again still run in that context.
+   * Runs `again`, which may retry the failed call, and then lets the call's streams close. `again` runs in
+   * the async context of the original caller, so that resent callbacks and streams still run in that context.
    */
   async recover(again: () => Promise<unknown>): Promise<unknown> {
     for (const each of this.uploads) each.offer()

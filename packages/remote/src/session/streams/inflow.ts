@@ -6,8 +6,8 @@ import { type Annotations, decodeAnnotations } from '../reply-annotations.ts'
 import { INITIAL_WINDOW_ITEMS, MAX_WINDOW_ITEMS, type StreamPort, WINDOW_BYTES } from './stream-port.ts'
 
 /**
- * The batch size at which prefetching is doubled. A reader that has to wait despite such large batches is
- * faster than the items arrive.
+ * The minimum number of items in a message for the prefetch count to be doubled. It is doubled if such a
+ * message arrives while the reader is waiting, because the reader is then faster than the items arrive.
  */
 const LARGE_BATCH_ITEMS = 64
 
@@ -25,8 +25,8 @@ interface WaitingRead {
 }
 
 /**
- * The callbacks with which the owner keeps a stream alive while it is read. Until its first item is
- * requested, a stream can be garbage-collected.
+ * The callbacks for the first read of a stream and for its end. The owner holds a reference to the stream
+ * between the two. Before the first read, the stream can be garbage-collected.
  */
 export interface InflowEvents {
   onStart(inflow: Inflow): void
@@ -34,9 +34,9 @@ export interface InflowEvents {
 }
 
 /**
- * The reading end of a stream. Leaving a `for await` over it ends the stream at the peer. Items are numbered,
- * and END carries their count, so no loss goes unnoticed. If an item cannot be decoded, the reader gets the
- * items before it, then the error.
+ * The reading end of a stream. Leaving a `for await` loop over the stream also ends it at the peer. Items are
+ * numbered, and the END message carries their count, so lost items are detected. If an item cannot be
+ * decoded, the reader gets the earlier items, and then the error.
  */
 export class Inflow implements AsyncIterableIterator<unknown> {
   /**
@@ -186,14 +186,16 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     if (this.#receivedCount > this.#granted) throw new BadRequest('More items arrived than were requested')
     const annotations = fresh.length === values.length ? decodeAnnotations(header, decode) : undefined
     const failure = decodeAll(fresh, decode)
-    // Use the sender's byte count. If the two ends counted differently, each would wait for the other
+    // Use the byte count that the sender reports. The sender pauses when its own count reaches the limit.
+    // With a lower count here, the reader might never request more, and both ends would wait forever
     if (fresh.length > 0) this.#deliver({ values: fresh, next: 0, bytes: Number(bytes) || 0, annotations })
     if (failure) throw failure.error
   }
 
   /**
-   * Whether a message must be ignored because earlier items were lost with a connection. The peer then
-   * resends all of them in order. Throws if items are missing for any other reason.
+   * Whether a message must be ignored, because earlier items were lost with a connection and have been
+   * requested again. The peer will resend those items and this message in order. Throws if items are missing
+   * although no resend was requested.
    */
   #isAfterGap(seq: unknown): boolean {
     if (Number(seq) <= this.#receivedCount) this.#isAwaitingResend = false
@@ -216,7 +218,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
    * @throws The error of `decode`.
    */
   receiveEnd(header: Header, decode: (data: unknown) => unknown): void {
-    // A peer that no longer knows the stream cannot send its item count
+    // `seq`, the item count, is missing if the peer no longer knows the stream
     if (header.seq !== undefined && this.#isAfterGap(header.seq)) return
     const isFailure = typeof header.code === 'number'
     if (!isFailure && header.result !== undefined) this.#result = decode(header.result)

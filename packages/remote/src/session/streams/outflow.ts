@@ -13,15 +13,20 @@ export interface AnyIterator {
 export interface OutflowEvents {
   /** The correlation id of the call that returned the stream. */
   readonly correlationId: string
-  /** Runs a function as part of that call, in the async context of the code that sent the stream. */
+  /**
+   * Runs a function as part of the call that returned the stream, and in the async context of the code that
+   * sent the stream.
+   */
   run<Result>(body: () => Result): Result
   /** Returns the annotations that the iterator has set since this was last called. */
   takeAnnotations(): object | undefined
   /** Called when the stream fails. */
   onError(error: unknown): void
-  /** Called when the reader has left the stream. */
+  /**
+   * Called when the reader has cancelled the stream, has read it to the end, or has disconnected for good.
+   */
   onReaderLeft(): void
-  /** Called after the reader has left, once the iterator has ended. */
+  /** Called after {@link onReaderLeft}, once the iterator has ended. */
   onClose(): void
 }
 
@@ -75,7 +80,10 @@ export class Outflow {
     return this.#events.correlationId
   }
 
-  /** The stream as an activity of the daemon, which lasts until its reader has left. */
+  /**
+   * Describes the stream as ongoing work that the daemon can wait for. The work ends when the stream is
+   * cancelled or fully read.
+   */
   get activity(): Activity {
     const ended = new Promise<void>((resolve) => this.#leaveCallbacks.push(resolve))
     return { correlationId: this.#events.correlationId, ended }
@@ -113,8 +121,8 @@ export class Outflow {
     try {
       while (!this.#isOver && this.#seq < this.#limit && this.#unconfirmedBytes < WINDOW_BYTES) {
         const next = this.#iterator.next()
-        // Await only promises. For a synchronous generator, awaiting each item would take longer than
-        // everything else
+        // Await only promises. With a synchronous generator, an `await` for each item would take more time
+        // than all the other work
         this.#handleResult('then' in next ? await next : next)
       }
     } catch (error) {

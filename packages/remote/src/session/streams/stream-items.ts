@@ -2,7 +2,10 @@ import type { TooLarge } from '../../common/errors.ts'
 import type { Encoder } from '../../protocol/encoder.ts'
 import { type Frame, packText } from '../../protocol/messages.ts'
 
-/** The limits of one message: the number of items, and roughly its bytes and attachments. */
+/**
+ * A message is full when it reaches one of these numbers of items, bytes or attachments. Its last item may
+ * exceed the latter two.
+ */
 const [MAX_BATCH_ITEMS, MAX_BATCH_BYTES, MAX_BATCH_FRAMES] = [64, 128 * 1024, 100]
 
 /**
@@ -40,7 +43,11 @@ export class ItemMessage {
     return this.#count >= MAX_BATCH_ITEMS || this.#bytes >= MAX_BATCH_BYTES || length >= MAX_BATCH_FRAMES
   }
 
-  /** @throws TypeError for a value that cannot be sent; {@link TooLarge}. The other items are unaffected. */
+  /**
+   * Adds an item. If it throws, the items that were added before can still be sent.
+   *
+   * @throws TypeError for a value that cannot be sent; {@link TooLarge}.
+   */
   add(value: unknown): void {
     const json = this.#encodeAndAttach(value)
     this.#json += this.#count === 0 ? json : `,${json}`

@@ -2,9 +2,9 @@ import { Readable } from 'node:stream'
 import type { AnyIterator } from './outflow.ts'
 
 /**
- * Iterates a Node.js `Readable`, such as a file stream. Unlike a generator, such a stream is active before it
- * is read. An error from that time is kept for the reader, and `return` destroys the stream even if reading
- * never began.
+ * Iterates a Node.js `Readable`, such as a file stream. Unlike a generator, a `Readable` can fail or hold
+ * resources before its first read. So an early error is kept for the reader instead of being an uncaught
+ * exception, and `return` destroys the stream even if it was never read.
  */
 class ReadableIterator implements AsyncIterator<unknown> {
   readonly #stream: Readable

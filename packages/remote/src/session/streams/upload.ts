@@ -2,19 +2,24 @@ import { Gone } from '../../common/errors.ts'
 import type { AnyIterator } from './outflow.ts'
 import { getStreamIterator } from './stream-sources.ts'
 
-/** The uploads of failed calls, by their source streams. */
+/**
+ * Maps a stream that the program passed to a failed call to its {@link Upload}. A retry of the call looks the
+ * stream up here, and takes over the existing iterator.
+ */
 const offeredUploads = new WeakMap<object, Upload>()
 
 /**
- * A stream that is an argument of a call. A daemon that refuses the call cancels the stream, but the call may
- * be retried elsewhere. So an unread stream stays open until the call's last attempt has ended, and each
- * attempt takes over its iterator.
+ * Wraps a stream that is passed as an argument of a call, so that the call can be retried.
+ *
+ * A daemon that refuses a call also cancels the streams in its arguments. If the stream is still unread, this
+ * wrapper delays closing it until the call's last attempt has ended. Each retry creates a new wrapper, which
+ * takes over the iterator from the previous one.
  */
 export class Upload implements AnyIterator {
-  /** Whether an item was requested. Then the stream cannot be sent again. */
+  /** Whether the peer has requested an item. Once it has, a retry cannot send the stream again. */
   isRead = false
   readonly #source: object
-  /** Null after a later attempt has taken it over. */
+  /** The stream's iterator. Null after a retry of the call has taken it over. */
   #iterator: AnyIterator | null
   #held: Promise<void> | null = null
   #release: (() => void) | undefined
@@ -24,7 +29,10 @@ export class Upload implements AnyIterator {
     this.#iterator = iterator
   }
 
-  /** Returns null if the value is not a stream. */
+  /**
+   * Wraps a stream, or returns null if the value is not a stream. If a failed call has offered the stream,
+   * its iterator is reused.
+   */
   static of(source: object): Upload | null {
     const earlier = offeredUploads.get(source)
     const iterator = (earlier ? earlier.#handOver() : null) ?? getStreamIterator(source)
@@ -39,14 +47,17 @@ export class Upload implements AnyIterator {
     return iterator
   }
 
-  /** Keeps the stream open until {@link release}, unless it is read. */
+  /**
+   * Delays closing the stream until {@link release} is called. A stream that has been read is closed without
+   * delay.
+   */
   hold(): void {
     this.#held = new Promise((resolve) => {
       this.#release = resolve
     })
   }
 
-  /** Offers the stream to the next attempt of its failed call. */
+  /** Makes the stream's iterator available to a retry, after the call has failed. */
   offer(): void {
     offeredUploads.set(this.#source, this)
   }

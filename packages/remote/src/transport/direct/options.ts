@@ -4,8 +4,9 @@ import { MAX_FRAME_BYTES } from '../fragmentation.ts'
 import { type Heartbeat, toHeartbeatOptions } from '../heartbeat.ts'
 
 /**
- * Returns the options for direct sockets. `mostFrames` is above the limit for attachments, so that a message
- * with too many of them is still recognised and refused with `TooLarge`.
+ * Returns the options for direct sockets. The socket's limit on frames (`mostFrames`) is twice the limit on
+ * attachments. A message with too many attachments is therefore still received, and can be refused with
+ * `TooLarge`.
  */
 export function createDirectOptions(
   { heartbeat, spin = 0 }: { heartbeat: Heartbeat; spin?: number | undefined },

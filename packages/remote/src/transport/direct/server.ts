@@ -29,7 +29,10 @@ interface PeerRoute {
   readonly id: Buffer
   readonly isRequester: boolean
   hasSent: boolean
-  /** The messages that are held while an earlier connection has the same identity. */
+  /**
+   * The messages received while this connection waits for an earlier one with the same identity to end. Null
+   * if it is not waiting.
+   */
   held: Buffer[][] | null
   /** The connection that waits to take over this identity. */
   successor: { route: PeerRoute; timer: NodeJS.Timeout } | null
@@ -64,7 +67,8 @@ export class DirectServerSocket extends ServerSocket {
     const settings = { ...createDirectOptions(options, LINGER_MS, getMaxFrameBytes(options)), isValid }
     const listeners = new Map<Endpoint, Listener>()
     try {
-      // Bind TCP ports first. An IPC path stays in the file system, and would make another attempt fail
+      // Bind TCP ports before IPC paths. If a port then turns out to be in use, no socket file is left behind
+      // that would make the next attempt fail
       for (const each of [...endpoints].sort((one, other) => other.port - one.port))
         listeners.set(each, listen(each, settings))
     } catch (error) {
@@ -141,8 +145,8 @@ export class DirectServerSocket extends ServerSocket {
   }
 
   #refuseIfAlive(route: PeerRoute): void {
-    // Check for a disconnection that this thread was too busy to notice. Read twice, because the first read
-    // may return only the last messages
+    // Read from the earlier connection, in case it has closed while this thread was busy. Read twice, because
+    // the first read may return its last messages instead of its end
     route.connection.receive()
     route.connection.receive()
     this.#refuseSuccessor(route)
@@ -177,9 +181,10 @@ export class DirectServerSocket extends ServerSocket {
   }
 
   /**
-   * Returns the connection for a routing id. Replies for the earlier connection of a REQ peer are not
-   * delivered once it has sent a request on a new connection. It would mistake them for the reply to that
-   * request.
+   * Returns the connection for a routing id, or undefined if there is none.
+   *
+   * It also returns undefined if `id` came from an earlier connection of a REQ peer that has since sent a new
+   * request. The peer would mistake the old reply for the reply to its new request.
    */
   #findConnection(id: Frame | undefined): Connection | undefined {
     const route = Buffer.isBuffer(id) ? this.#routes.get(toRoutingKey(id)) : undefined

@@ -17,8 +17,9 @@ import { toHeartbeatOptions } from '../heartbeat.ts'
 import { probe } from '../probe.ts'
 
 /**
- * A reconnect interval that never elapses, because the connector makes the next attempt. With -1, libzmq
- * would not report the failure, and would drop unread messages.
+ * A reconnect interval so long that libzmq never reconnects. `Connector` makes the next attempt instead.
+ * Disabling reconnection with -1 would not work, because libzmq would then not report the failure, and would
+ * drop unread messages.
  */
 const NO_RECONNECT_MS = 2 ** 29
 const LOOPBACK = /^tcp:\/\/(127\.0\.0\.1|\[::1\]):\d+$/
@@ -31,10 +32,12 @@ const LOOPBACK = /^tcp:\/\/(127\.0\.0\.1|\[::1\]):\d+$/
  * which lost one in six BYE messages. Without it, libzmq queues messages while there is no connection. So
  * nothing is sent before the event `handshake`, and the socket is not reused after a disconnection.
  *
- * libzmq does not report why it cannot connect. So a {@link probe} follows a failure, and precedes each
- * further attempt while nothing listens. There is no probe if the last connection was accepted. A load
- * balancer that alternates between a healthy and a broken backend would otherwise send every probe to the
- * healthy one, and every real connection to the broken one.
+ * libzmq does not report why it cannot connect. So after a failure, a {@link probe} connects with `node:net`
+ * to find the reason. While nothing listens, each further attempt also starts with a probe.
+ *
+ * An attempt starts without a probe if the previous connection was accepted. The reason is a load balancer
+ * that alternates between a healthy and a broken backend. It would send every probe to the healthy backend,
+ * and every real connection to the broken one.
  */
 export class LibzmqClientSocket implements ClientSocket {
   readonly #attempt: ConnectAttempt
@@ -173,10 +176,11 @@ function wasUnreachable(reason: NodeJS.ErrnoException | undefined): boolean {
 }
 
 /**
- * Adds a source address to a loopback endpoint. While nothing listens at a local port, a client can be given
- * that same port and connect to itself. The port then stays blocked for a minute after the socket is closed,
- * so the daemon could not start. With a source address, libzmq sets SO_REUSEADDR, and on Linux the port stays
- * free.
+ * Adds a source address to a loopback endpoint, so that a failed attempt cannot block the daemon's port.
+ *
+ * While nothing listens at a local port, the system can assign that same port to a client, which then
+ * connects to itself. After that socket is closed, the port stays blocked for a minute, and the daemon cannot
+ * start. With a source address, libzmq sets SO_REUSEADDR, which keeps the port free on Linux.
  */
 function withSourceAddress(target: string): string {
   const host = process.platform === 'linux' ? LOOPBACK.exec(target)?.[1] : undefined

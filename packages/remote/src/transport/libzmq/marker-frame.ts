@@ -9,9 +9,11 @@ const freeCounters: Counter[] = []
 const message = Buffer.alloc(zmq.MSG_T_SIZE)
 
 /**
- * An empty frame that shows when libzmq has finished with all earlier data for the same peer, by handing it
- * to the system or discarding it with the connection. The frame's free function is libzmq's own
- * `zmq_atomic_counter_inc`. So this works with any transport, and no JavaScript runs in the I/O thread.
+ * An empty frame that shows when libzmq has finished with all earlier data for the same peer. libzmq frees
+ * the frame after it has handed that data to the system, or discarded it with the connection.
+ *
+ * The frame's free function is libzmq's own `zmq_atomic_counter_inc`, so freeing it increments a counter that
+ * JavaScript can poll. This works with any transport, and runs no JavaScript in the I/O thread.
  */
 export class MarkerFrame implements FlushMarker {
   /** libzmq's thread increments this counter when it frees the frame, which owns no other memory. */
@@ -36,7 +38,8 @@ export class MarkerFrame implements FlushMarker {
     C.zmq_msg_init_data(message, this.#counter, 0, C.zmq_atomic_counter_inc, null)
     if (isConnected && C.zmq_msg_send(message, pointer, SEND_FLAGS) === 0) return true
     C.zmq_msg_close(message)
-    // Reading `isPassed` frees the counter for reuse
+    // Sending has failed, and closing the message has marked the frame as passed. So this returns false.
+    // Reading `isPassed` also frees the counter for reuse
     return !this.isPassed
   }
 }

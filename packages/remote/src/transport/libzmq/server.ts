@@ -141,7 +141,8 @@ export class LibzmqServerSocket extends ServerSocket {
   }
 
   close(): void {
-    // Unbind inproc names now. Closing frees them only later, and a restarted service binds them immediately
+    // Unbind inproc names explicitly. Closing the socket frees them asynchronously, too late for a service
+    // that restarts immediately
     if (!this.#router.closed)
       for (const each of this.boundAddresses) if (each.startsWith('inproc:')) this.#router.unbindSync(each)
     this.#router.close()
@@ -150,14 +151,17 @@ export class LibzmqServerSocket extends ServerSocket {
 }
 
 /**
- * Binds `legacyAddress` for ZeroJSON 1.0 peers, which do not reply to heartbeats. It uses the same socket,
- * because libzmq gives each endpoint the options that are set when it is bound.
+ * Binds `legacyAddress` without heartbeats, because ZeroJSON 1.0 peers do not reply to them. The other
+ * endpoints of the same socket keep their heartbeats, because libzmq gives each endpoint the options that are
+ * set when it is bound.
  *
- * Relying only on the clients' own heartbeats (`ZMQ_HEARTBEAT_TTL`) would not work. Any message cancels that
- * timer, so a client that stops right after a message would never be detected.
+ * Turning off the daemon's heartbeats on all endpoints, and relying on those that clients send
+ * (`ZMQ_HEARTBEAT_TTL`), would not work. Any message cancels the TTL timer, so a client that stops right
+ * after a message would never be detected.
  */
 async function bindWithoutHeartbeats(router: Router, address: string): Promise<string> {
-  // Bypass the socket's property, which would warn that bound endpoints are unaffected. That is intended here
+  // Set the option on the handle directly. The socket's setter would warn that endpoints that are already
+  // bound keep the old value, which is intended here
   zsocket.setHeartbeatIvl(router.handle, 0)
   return unmapIpv4(await router.bind(address))
 }
@@ -177,8 +181,9 @@ function createRouter(options: ServerSocketOptions, context: Context | undefined
     mandatory: true,
     spin,
     metadataFrames: certificate !== undefined || getCommonScope(all) === null ? METADATA_PROPERTIES : [],
-    // Without `handover`, a peer that reconnects with the same identity is ignored until its old connection
-    // has been read. With CURVE it must be off, so that no peer can take over another's identity
+    // With `handover`, a new connection replaces an old one that has the same identity. Without it, a peer
+    // that reconnects is ignored until its old connection has been read to the end. With CURVE it must be
+    // off, so that no peer can take over another's identity
     handover: certificate === undefined,
     // Use TCP keepalive to detect lost peers that get no heartbeats: those before ZMTP 3.0, and those at
     // `legacyAddress`

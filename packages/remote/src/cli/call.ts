@@ -19,7 +19,7 @@ import { UsageError } from './problems.ts'
 import { pick, type Settings } from './settings.ts'
 import { isTerminal, print, printable, printLine, type Streams } from './streams.ts'
 
-/** The options of `call` that are not settings. */
+/** The options of the `call` command, other than the shared settings in `settings.ts`. */
 export interface CallFlags {
   at?: string
   named?: boolean
@@ -31,8 +31,8 @@ export interface CallFlags {
 }
 
 /**
- * `call`: calls a method and prints its result, with one line for each item of a stream. Without a method,
- * lists the members.
+ * `call`: calls a method and prints its result, with one line for each item of a stream. If no method is
+ * named, lists the methods and attributes of the interface.
  */
 export async function callMethod(
   [name, method, ...texts]: readonly string[],
@@ -137,7 +137,9 @@ function typeAt(parameters: readonly Parameter[], index: number): unknown {
   return last?.rest && index >= parameters.length - 1 ? itemsOf(last.type) : parameters[index]?.type
 }
 
-/** Parses a named argument. As in a query string, a repeated name becomes an array. */
+/**
+ * Parses the values given for one named argument. As in a query string, repeating the name makes an array.
+ */
 async function parseNamedArgument(
   texts: readonly string[],
   streams: Streams,
@@ -155,7 +157,8 @@ async function fetchParameters(
   texts: readonly string[],
   named: boolean,
 ): Promise<Parameter[]> {
-  // A named argument always needs its type: a single value could stand for an array with one item
+  // Named arguments always need the types: if a parameter is an array, a single value must become an array
+  // with one item
   if (!(named ? texts.length > 0 : texts.some(isAmbiguous))) return []
   const about = await introspect(proxy).catch(() => null)
   const found = about && Object.hasOwn(about.methods, method) ? about.methods[method] : undefined
@@ -182,8 +185,8 @@ async function printResult(result: unknown, output: string | undefined, streams:
 }
 
 /**
- * Escapes control characters. Bytes are decoded as text on a terminal, and passed through unchanged
- * elsewhere.
+ * Escapes the control characters in string chunks. If stdout is a terminal, byte chunks are also decoded and
+ * escaped; otherwise they are yielded unchanged.
  */
 async function* escapeChunks(
   chunks: AsyncIterable<string | Uint8Array> | Iterable<Uint8Array>,

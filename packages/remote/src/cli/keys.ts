@@ -28,8 +28,8 @@ function parseMeta(text: string): [string, string] {
 }
 
 /**
- * Loads the certificate if `allowExposed` is set. Given only its path, a daemon or context would refuse a
- * secret key that all users can read.
+ * If `allowExposed` is set, replaces the certificate's path in the settings with the loaded certificate. A
+ * daemon or context that loads the file itself refuses a secret key that all users can read.
  */
 export async function withCertificate(settings: Settings): Promise<Settings> {
   const { certificate, allowExposed } = settings

@@ -5,11 +5,14 @@ import { execute } from './execute.ts'
 
 /** The signals that interrupt a command. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-/** These commands run until a signal arrives, so they exit normally instead of re-raising it. */
+/**
+ * A signal is the normal way to stop these commands, so they then exit with a code. The other commands
+ * re-raise the signal.
+ */
 const SERVER_COMMANDS = ['ns', 'run', 'echo', 'http', 'pyro']
 /**
- * The socket limit for the HTTP gateway. It connects to all instances, and each connection with CURVE takes
- * three sockets.
+ * The socket limit for the HTTP gateway. It is high because the gateway connects to every service instance,
+ * and each connection with CURVE takes three sockets.
  */
 const MAX_GATEWAY_SOCKETS = 65_536
 const ended = new AbortController()
@@ -27,7 +30,7 @@ async function allowManySockets(): Promise<void> {
   try {
     context.maxSockets = Math.min(MAX_GATEWAY_SOCKETS, context.maxSocketsLimit)
   } catch {
-    // libzmq cannot be loaded, which the command reports when it needs a socket
+    // libzmq cannot be loaded. The command will report that error when it opens a socket
   }
 }
 

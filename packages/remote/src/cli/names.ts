@@ -14,7 +14,7 @@ import { CommandError, UsageError } from './problems.ts'
 import type { Settings } from './settings.ts'
 import { isTerminal, printable, printLine, printRows, type Streams } from './streams.ts'
 
-/** The options of the `nsc` commands that are not settings. */
+/** The options of the `nsc` commands, other than the shared settings in `settings.ts`. */
 export interface NamesFlags {
   json?: boolean
   prefix?: string
@@ -45,7 +45,8 @@ export function wrapAction(
       for (const each of records) await printLine(streams, printable(JSON.stringify(each)))
     }
     return withClient(settings, streams.signal, async (context) => {
-      // The first lookup discovers the nameserver, if its address is `lan`
+      // If the nameserver's address is `lan`, this lookup finds the nameserver on the network before the
+      // action needs it
       await context.lookup(NAMESERVER)
       await action(args, flags, context, show, streams)
     })
@@ -84,7 +85,7 @@ export const lookup: NamesAction = async ([name = ''], _, context, show) => {
   await show(records)
 }
 
-/** `nsc register`: registers a service on its behalf. */
+/** `nsc register`: registers a service that cannot register itself. */
 export const register: NamesAction = async ([service = '', address = '', ...names], flags, context) => {
   // Default to the longest lease, because the registration is never renewed
   const { tag: metadata = [], lease = MAX_LEASE_MS, data } = flags
@@ -125,7 +126,8 @@ export const watch: NamesAction = async ([prefix], flags, context, _, streams) =
   const filter = toFilter(flags, prefix)
   const isTable = isTerminal(streams) && !flags.json
   const headings = ['CHANGE', ...HEADINGS]
-  // The columns fit the services that exist now; a later, longer name shifts its own row
+  // Size the columns for the services that exist now. If a longer name arrives later, only its row is
+  // misaligned
   const existing = isTable ? (await context.list(filter)).map((each) => ['registered', ...toRow(each)]) : []
   const widest = headings.map((heading, index) =>
     existing

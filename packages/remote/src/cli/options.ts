@@ -17,7 +17,7 @@ const SHORT_FLAGS: { [Name in SettingName]?: string } = {
   timeout: 't',
 }
 
-/** The defaults that individual commands override, for the help. */
+/** The defaults that the help shows for a command, where they differ from those in `SETTINGS`. */
 const COMMAND_DEFAULTS: Readonly<Record<string, { [Name in SettingName]?: string }>> = {
   ns: { address: DEFAULT_NAMESERVER, service: '/org/pycom/nameserver' },
   run: { nameserver: 'none' },

@@ -65,7 +65,8 @@ export function createProgram(streams: Streams): Command {
   const all = new Command('czmq-remote')
     .description('Services, a nameserver and remote objects in the shell')
     .version(readVersion(), '-V, --version', 'print the version')
-    // Otherwise an option value that begins with -V, such as a token, would print the version
+    // Accept -V only before the subcommand. Otherwise an option value that begins with -V, such as a token,
+    // would print the version
     .enablePositionalOptions()
     .showHelpAfterError('(--help lists all options)')
     .addHelpText('after', HELP_FOOTER)
@@ -108,7 +109,8 @@ function configureCommand(command: Command, streams: Streams): Command {
 }
 
 /**
- * Creates a command with settings. Its action receives the arguments, the settings and the remaining flags.
+ * Creates a command that has an option for each of `settings`. `action` receives the positional arguments,
+ * the merged settings and all parsed options.
  */
 function createCommand(
   streams: Streams,

@@ -1,6 +1,7 @@
-// Kubernetes sets environment variables for every Service in a namespace. For a Service named czmq-remote or
-// czmq-remote-http, they begin with CZMQ_REMOTE_, as our settings do. CZMQ_REMOTE_HTTP_PORT is even the name
-// of a setting. So Kubernetes' variables are recognised by their values as well as their names.
+// Recognises the environment variables that Kubernetes sets for every Service in a namespace. If a Service is
+// named czmq-remote or czmq-remote-http, these variables begin with CZMQ_REMOTE_, like our settings. One of
+// them, CZMQ_REMOTE_HTTP_PORT, even has the same name as a setting. The name alone is therefore not enough,
+// and the value is checked too.
 import { isIP } from 'node:net'
 
 const isAddress = (value: string): boolean => isIP(value) !== 0
@@ -8,7 +9,7 @@ const isPort = (value: string): boolean => /^\d+$/.test(value)
 const isProtocol = (value: string): boolean => /^(tcp|udp|sctp)$/.test(value)
 const isUrl = (value: string): boolean => /^(tcp|udp|sctp):\/\/.+:\d+$/.test(value)
 
-/** The suffixes of these variables, each with a test for its value. */
+/** The name suffixes of Kubernetes' variables, each with a test for the value. */
 const VARIABLE_FORMS: readonly (readonly [RegExp, (value: string) => boolean])[] = [
   [/_SERVICE_HOST$/, isAddress],
   [/_SERVICE_PORT(_\w+)?$/, isPort],

@@ -43,7 +43,7 @@ function parseStacks({ stacks }: Settings): Pick<DaemonOptions, 'stacks'> {
 /** A running daemon, nameserver or gateway. */
 interface Service {
   close(): Promise<void>
-  /** Whether it is a daemon without a nameserver. */
+  /** Whether the service is a daemon that was started without a nameserver. */
   readonly isUnregistered?: boolean
 }
 
@@ -64,7 +64,7 @@ async function serve(
   }
 }
 
-/** Starts a daemon, and a client for validating tokens if one is needed. */
+/** Starts a daemon. If `policy` or `authenticator` is set, also creates a client that validates tokens. */
 async function startDaemon(
   settings: Settings,
   extra: Partial<DaemonOptions>,
@@ -122,13 +122,13 @@ export async function runNameserver(settings: Settings, streams: Streams): Promi
   await serve(streams, names, `names are at ${names.daemon.addresses.join(', ')}`)
 }
 
-/** Opens etcd for HTTP URLs, and a journal file otherwise. */
+/** Opens an etcd store if `place` is a list of HTTP URLs, and a journal file otherwise. */
 async function openStore(place: string | undefined): Promise<Store | undefined> {
   if (place === undefined) return undefined
   return /^https?:/.test(place) ? EtcdStore.open({ endpoints: place.split(',') }) : JournalStore.open(place)
 }
 
-/** `echo`: runs the services for experiments. */
+/** `echo`: runs the `Echo` and `Demo` services, which users can call to try things out. */
 export async function runEcho(
   settings: Settings,
   { shutdown, verbose }: { shutdown?: boolean; verbose?: boolean },
@@ -191,14 +191,15 @@ async function loadModule(name: string): Promise<LoadedModule> {
 }
 
 /**
- * Provides the exported classes and objects that have `@provides`, and the entries of the export
- * `interfaces`.
+ * Provides a module's exported classes and objects that are marked with `@provides`. If the module exports an
+ * object named `interfaces`, also provides each of its entries.
  */
 function provideAll(daemon: Daemon, module: string, exports: Readonly<Record<string, unknown>>): void {
   const before = daemon.interfaces.length
   const providers = [...new Set(Object.values(exports))].filter(isProvider)
   for (const each of providers) if (hasOwnName(each)) daemon.provide(each)
-  // A subclass is provided under its inherited name, unless that name is already taken
+  // A subclass without its own `@provides` name uses the name of its base class. Skip it if that name is
+  // already provided
   for (const each of providers.filter((one) => !hasOwnName(one)))
     if (!daemon.interfaces.includes(classOptionsOf(prototypeOf(each)).name ?? '')) daemon.provide(each)
   for (const [name, each] of Object.entries((exports.interfaces ?? {}) as Record<string, object>))
@@ -219,13 +220,15 @@ function hasOwnName(provider: object): boolean {
   return ownClassOptions(prototypeOf(provider)).name !== undefined
 }
 
-/** Returns `prototype` for a class, and the prototype for an object. */
+/** Returns the `prototype` property of a class, or the prototype of an object. */
 function prototypeOf(provider: object): object {
   const found: unknown = typeof provider === 'function' ? provider.prototype : Object.getPrototypeOf(provider)
   return Object(found) as object
 }
 
-/** Redirects notes to stdout while calls are logged, so that stderr contains only JSON. */
+/**
+ * If calls are logged, redirects diagnostic messages to stdout, so that stderr contains only the JSON log.
+ */
 function redirectNotes(streams: Streams, hasLog: boolean | undefined): Streams {
   return hasLog ? { ...streams, stderr: streams.stdout } : streams
 }

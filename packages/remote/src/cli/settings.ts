@@ -15,18 +15,18 @@ export interface Setting {
   readonly description: string
   /** The default, as the help describes it. */
   readonly byDefault?: string
-  /** Whether `config` hides the value. */
+  /** Whether the `config` command hides the value. */
   readonly secret?: true
 }
 
-/** The default address at which a nameserver listens, and clients look for it. */
+/** The default address of the nameserver, both for `ns` and for clients. */
 export const DEFAULT_NAMESERVER = 'tcp://127.0.0.1:2012'
 
 const DEFAULT_EXPOSURE = 'all but nameservers and authenticators'
 
 /**
- * All settings, by their names in the file. `connectTimeout` is also CZMQ_REMOTE_CONNECT_TIMEOUT and
- * --connect-timeout.
+ * All settings, keyed by their names in the configuration file. The other names are derived: `connectTimeout`
+ * becomes the variable CZMQ_REMOTE_CONNECT_TIMEOUT and the flag --connect-timeout.
  */
 export const SETTINGS = {
   nameserver: {
@@ -210,7 +210,7 @@ function readEnvironmentSettings(env: Readonly<Record<string, string | undefined
       ([name, value]) => name.startsWith(ENV_PREFIX) && name !== `${ENV_PREFIX}CONFIG` && value !== undefined,
     )
     .filter(([name, value]) => !isKubernetesVariable(name, value ?? ''))
-    // As in the other commands, an empty variable means no nameserver
+    // Treat an empty CZMQ_REMOTE_NAMESERVER as unset, as the commands of the other packages do
     .filter(([name, value]) => name !== environmentName('nameserver') || value !== '')
     .map(([name, value]): [string, unknown] => {
       const known = byName.get(name)

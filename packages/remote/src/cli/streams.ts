@@ -44,7 +44,10 @@ export async function waitForInterrupt({ signal }: Streams): Promise<void> {
   await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }))
 }
 
-/** Escapes control characters, so that untrusted text cannot move the cursor. JSON keeps its meaning. */
+/**
+ * Escapes control characters, so that untrusted text cannot move the cursor. Escaped JSON still parses to the
+ * same value.
+ */
 export function printable(text: string): string {
   return escapeControls(text)
 }

@@ -5,7 +5,9 @@ import { NAMESERVER, type NameRecord } from '../services/nameserver-api.ts'
 /** Gateways never expose these interfaces. Programs must call them directly. */
 const HIDDEN_INTERFACES: readonly string[] = [NAMESERVER, AUTHENTICATOR]
 
-/** Which interfaces, instances and metrics a gateway exposes, according to its option `names`. */
+/**
+ * Decides which interfaces, instances and metrics a gateway exposes, based on the gateway's `names` option.
+ */
 export class Exposure {
   readonly #names: RegExp
 
@@ -19,8 +21,8 @@ export class Exposure {
   }
 
   /**
-   * Whether an instance has an exposed interface. The metrics interface is considered only if the instance
-   * has no other interface.
+   * Whether an instance has an exposed interface. The metrics interface counts only when it is the instance's
+   * sole interface.
    */
   hasInstance({ interfaces }: NameRecord): boolean {
     const own = interfaces.filter((each) => each !== METRICS)
@@ -28,8 +30,8 @@ export class Exposure {
   }
 
   /**
-   * Returns the metrics of exposed interfaces. Entries for unknown methods and for objects could belong to
-   * any interface, so they are included only if all interfaces are exposed.
+   * Returns the metrics of exposed interfaces. The entries for unknown methods and for objects passed by
+   * reference name no interface. They are included only if all of the instance's interfaces are exposed.
    */
   filterMetrics({ interfaces }: NameRecord, methods: readonly MethodMetrics[]): MethodMetrics[] {
     const hasAll = interfaces.every((each) => each === METRICS || this.has(each))

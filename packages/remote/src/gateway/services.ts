@@ -70,8 +70,9 @@ export class InterfaceLocator {
   }
 
   /**
-   * Locates an interface. Both successful and failed lookups are cached. A description that requires a token
-   * is cached for that token only.
+   * Locates an interface, and fetches its description. The result is cached, and so is `ServiceNotFound`. The
+   * description is first requested without the caller's token. If that is denied, it is requested with the
+   * token, and cached for that token only.
    */
   async find(name: string, { service, token }: CallTarget = {}): Promise<LocatedInterface> {
     if (!isInterfaceName(name) || !this.isExposed(name))

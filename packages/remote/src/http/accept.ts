@@ -23,7 +23,10 @@ function parseRange(text: string): MediaRange {
   return { type, quality: weight === undefined ? 1 : Number(weight) || 0 }
 }
 
-/** Rates a type by the most specific range that matches: the exact type, then `text/*`, then any type. */
+/**
+ * Rates a type by the most specific range that matches it. An exact match takes precedence over a range such
+ * as `text/*`, which takes precedence over the range for all types.
+ */
 function rateType(type: string, ranges: readonly MediaRange[]): { quality: number; precision: number } {
   const precise = ['*/*', type.replace(/\/.*/, '/*'), type]
   for (let precision = precise.length - 1; precision >= 0; precision--) {

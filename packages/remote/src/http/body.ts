@@ -15,7 +15,7 @@ export interface BodyOptions {
 
 /** The minimum average rate of a body. Otherwise a client could keep a request open by trickling bytes. */
 const MIN_BYTES_PER_SECOND = 1024
-/** Discarding a rejected body stops after a total time, or after a time without data. */
+/** The limits for discarding a rejected body: the total time, and the longest pause between chunks. */
 const [DISCARD_TIMEOUT_MS, DISCARD_IDLE_MS] = [30_000, 2000]
 
 /** Reads request bodies, and limits the memory that they use. */
@@ -102,7 +102,7 @@ class BodyTimer {
   }
 }
 
-/** Whether a part of the body has not been read. */
+/** Whether the request has a body that has not been received in full. */
 export function hasUnreadBody({ headers, complete }: IncomingMessage): boolean {
   return !complete && (headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0)
 }

@@ -57,7 +57,10 @@ export async function handleCall(
   }
 }
 
-/** Formats the header `x-czmq-ignored`. The list and its names are truncated to keep the header small. */
+/**
+ * Formats the `x-czmq-ignored` header, which lists the query fields that were not used as arguments. The list
+ * and the names are truncated to keep the header small.
+ */
 function formatIgnored(names: readonly string[]): string {
   const shown = names.slice(0, 10).map((each) => encodeURIComponent([...each].slice(0, 32).join('')))
   return shown.join(', ')
@@ -78,14 +81,17 @@ export function readCallTarget({
   }
 }
 
-/** Whether a name is a valid method name. The protocol's special names for attribute access are not. */
+/**
+ * Whether a name is a valid method or attribute name. Rejects `.name` and `=name`, which the protocol uses to
+ * get and set attributes.
+ */
 export function isMemberName(name: string): boolean {
   return /^[\p{ID_Start}$][\p{ID_Continue}$]*$/u.test(name)
 }
 
 /**
- * Rejects GET and HEAD for methods that are not idempotent: links, images and prefetching must have no side
- * effects.
+ * Checks that a method is idempotent, and throws otherwise. GET and HEAD may call only such methods, because
+ * links, images and prefetching must have no side effects.
  */
 function checkIdempotent({ name, methods, attributes }: Introspection, method: string): void {
   if (attributes.includes(method) || method === 'introspect') return

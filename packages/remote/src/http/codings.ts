@@ -7,8 +7,8 @@ type Decode = (body: Buffer, options: { maxOutputLength: number }) => Promise<Bu
 
 const [inflateZlib, inflateHeaderless] = [promisify(inflate), promisify(inflateRaw)]
 /**
- * The mask and value that identify a zlib header by its first byte. Some clients omit the header and send raw
- * deflate data.
+ * The mask and value that identify a zlib header by its first byte. A `deflate` body should have this header,
+ * but some clients send raw deflate data without it.
  */
 const [METHOD_MASK, METHOD_DEFLATE] = [0x0f, 8]
 

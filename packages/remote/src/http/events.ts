@@ -71,7 +71,10 @@ function isTemporary(error: unknown): boolean {
   return TEMPORARY_ERRORS.some((each) => error instanceof each)
 }
 
-/** Whether a browser is resuming a broken stream that is still unavailable, and should keep retrying. */
+/**
+ * Whether the browser should be made to retry: it is resuming an event stream that failed temporarily, and
+ * `error` is temporary too.
+ */
 export function shouldRetry(request: IncomingMessage, error: unknown): boolean {
   const { 'last-event-id': id } = request.headers
   return id === BROKEN_ID && isTemporary(error) && selectFormat(request) === EVENTS_FORMAT

@@ -27,8 +27,8 @@ import { Routes } from './routes.ts'
 /** Options of an {@link HttpGateway}. */
 export interface HttpGatewayOptions extends GuardOptions {
   /**
-   * The client that makes the calls. All users of the gateway share its identity. It is not closed with the
-   * gateway.
+   * The client that makes the calls. Services see its identity for all users of the gateway. Closing the
+   * gateway does not close this client.
    */
   context: Context
   /** The port to listen on. Default: a free port. */
@@ -38,8 +38,8 @@ export interface HttpGatewayOptions extends GuardOptions {
   /** The maximum size of a request body in bytes, before and after decompression. Default: 1 MiB. */
   maxBody?: number
   /**
-   * The maximum number of concurrent requests, including streams. A request whose body is still arriving does
-   * not count. Default: 100.
+   * The maximum number of concurrent requests, including streams. A request counts only once its body has
+   * arrived. Default: 100.
    */
   maxConcurrent?: number
   /**
@@ -122,8 +122,8 @@ export class HttpGateway {
     this.#server = createServer((request, response) => void this.#handle(request, response))
     allowHalfClosed(this.#server)
     this.#server.on('checkContinue', (request: IncomingMessage, response: ServerResponse) => {
-      // Do not reuse the connection. If the request is rejected, the client may still send its body, which
-      // would be mistaken for the next request
+      // The client sent `Expect: 100-continue`. If the request is rejected, the client may still send its
+      // body, which would be mistaken for the next request. So do not reuse the connection
       response.shouldKeepAlive = false
       void this.#handle(request, response)
     })
@@ -176,7 +176,10 @@ export class HttpGateway {
     this.#statusCounts.set(statusCode, (this.#statusCounts.get(statusCode) ?? 0) + 1)
   }
 
-  /** Ends an error response, which is already written in full, once the client has finished sending. */
+  /**
+   * Waits until the client has finished sending its body, and then ends the error response. The response must
+   * already be written. If the body does not end in time, closes the connection.
+   */
   async #endAfterBody(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (hasUnreadBody(request)) {
       this.#requests.end(response)
@@ -187,8 +190,8 @@ export class HttpGateway {
   }
 
   /**
-   * Stops accepting connections, waits up to `grace` milliseconds for requests in progress, and then aborts
-   * them. Further calls wait for the same shutdown.
+   * Stops accepting connections, and waits up to `grace` milliseconds for requests in progress. Then aborts
+   * those that remain. Calling it again returns the same promise.
    */
   close(): Promise<void> {
     this.#closing ??= this.#close()

@@ -6,13 +6,15 @@ import { isSameOrigin, normaliseOrigin } from './host.ts'
 
 /** Access control of a gateway. */
 export interface GuardOptions {
-  /** The address to listen on. Default: the loopback address. Any other requires a key. */
+  /**
+   * The address to listen on. Default: 127.0.0.1. An address that other machines can reach requires `key`.
+   */
   host?: string
   /** The key that requests must send as `x-czmq-key`, or as a bearer token; at least 16 characters. */
   key?: string
   /**
-   * The origins of web pages that may call, as `https://example.org`; `*` for all, if there is a key.
-   * Default: only the gateway's own origin.
+   * The origins of web pages that may call the gateway, such as `https://example.org`. `*` allows all
+   * origins, and requires `key`. Default: only the gateway's own origin.
    */
   cors?: readonly string[]
 }
@@ -23,8 +25,8 @@ export class Guard {
   readonly #cors: readonly string[]
 
   /**
-   * @throws {@link ConfigurationError} if the key is too short, if an origin is invalid, or if there is no
-   *   key although other machines or all origins are allowed.
+   * @throws {@link ConfigurationError} if the key is too short or an origin is invalid. Also if the key is
+   *   missing while `host` is reachable from other machines or `cors` contains `*`.
    */
   constructor({ host = '127.0.0.1', key, cors = [] }: GuardOptions) {
     this.#key = key === undefined ? null : new GatewayKey(key)
@@ -48,13 +50,14 @@ export class Guard {
    * @throws {@link HttpFailure} 400, 403, 421.
    */
   checkOrigin({ headers }: IncomingMessage, host: string | undefined): void {
-    // Without a key, prevent DNS rebinding, in which Host is the attacker's domain. A request without Host is
-    // safe: only HTTP/1.0 may omit it, and browsers do not use HTTP/1.0
+    // A gateway without a key accepts only loopback names in Host. This prevents DNS rebinding, in which Host
+    // is the attacker's domain. A missing Host is safe: only HTTP/1.0 may omit it, and browsers do not use
+    // HTTP/1.0
     if (!this.#key && host !== undefined) checkHost(host)
     const { origin, 'sec-fetch-site': site } = headers
-    // A reverse proxy may rewrite Host, so that it no longer matches Origin. Trust the browser's
-    // `same-origin` instead, but only with a key: a page that uses DNS rebinding to the proxy also sends
-    // `same-origin`
+    // A reverse proxy may rewrite Host, so that it no longer matches Origin. So accept a request that the
+    // browser marks as `same-origin`. This is safe only with a key, because a page that reaches the proxy
+    // through DNS rebinding is marked `same-origin` too
     if (this.#key && site === 'same-origin') return
     if (origin !== undefined ? !this.#allowsOrigin(origin, host) : this.#isCrossOrigin(site))
       throw new HttpFailure(

@@ -6,8 +6,8 @@ const CHECK_INTERVAL_MS = 1000
 
 /**
  * Supports clients that half-close the connection after sending their request, as `nc -N` does. Until the
- * server writes, such a client looks the same as one that has disconnected. So the connection stays open for
- * a second, and after that only while output is pending.
+ * server writes, it cannot tell such a client from one that has disconnected. So a half-closed connection is
+ * checked once a second, and closed at the first check that finds no unsent output.
  */
 export function allowHalfClosed(server: Server): void {
   // This property of Node.js is undocumented. Without it, half-closed clients get no response

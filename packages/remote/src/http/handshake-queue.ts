@@ -4,15 +4,18 @@
 import type { NameRecord } from '../services/nameserver-api.ts'
 
 export const MAX_CONCURRENT_HANDSHAKES = 25
-/** After this time, an unresponsive instance releases its slot to the next one. */
+/** The longest time that a request holds a slot, so that unresponsive instances cannot block the queue. */
 export const MAX_SLOT_MS = 1000
 
-/** Paces the first requests to instances with CURVE. */
+/** Limits how many CURVE handshakes run at once, by queueing the first request to each instance. */
 export class HandshakeQueue {
   readonly #waiting: (() => void)[] = []
   #running = 0
 
-  /** Calls `request` when a slot is free, or immediately if the instance has no key. */
+  /**
+   * Calls `request` when a slot is free. An instance without a key does not use CURVE, so its request is not
+   * queued.
+   */
   async run<Result>({ key }: Pick<NameRecord, 'key'>, request: () => Promise<Result>): Promise<Result> {
     if (key === null) return request()
     if (this.#running < MAX_CONCURRENT_HANDSHAKES) this.#running++

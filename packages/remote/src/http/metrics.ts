@@ -11,8 +11,9 @@ export class Scraper {
   readonly #context: Context
   readonly #exposure: Exposure
   /**
-   * The instances of the last complete scrape. Their probes bypass the queue that paces CURVE handshakes.
-   * Otherwise, instances that have stopped responding would fill that queue and delay the others.
+   * The instances that the last complete scrape covered. They are probed without waiting in the
+   * `HandshakeQueue`. Otherwise, any of them that have stopped responding would fill the queue and delay the
+   * others.
    */
   #scrapedIds: ReadonlySet<string> = new Set()
 
@@ -35,7 +36,8 @@ export class Scraper {
 
   async #scrape(): Promise<ServiceMetrics[]> {
     const exposure = this.#exposure
-    // If the metrics interface is exposed, callers can read all metrics anyway
+    // If the metrics interface is exposed, filtering is pointless: callers can read all metrics through that
+    // interface
     const hasAll = exposure.has(METRICS)
     const records = (await this.#context.list()).filter(
       (each) => exposure.hasInstance(each) || (hasAll && each.interfaces.includes(METRICS)),

@@ -63,7 +63,7 @@ const DEFINITION_KEYWORDS: ReadonlySet<string> = new Set(['$defs', 'definitions'
 /** A schema against which references are resolved: the root schema, or one with an `$id`. */
 interface Resource {
   readonly root: unknown
-  /** The component name of the schema, and the prefix of its subschemas' names. */
+  /** The component name of the schema. The names of its subschemas' components begin with this name. */
   readonly name: string
   /** Maps each referenced subschema to the `$ref` of its component. */
   readonly components: Map<unknown, string>
@@ -74,8 +74,8 @@ export class SchemaComponents {
   readonly all: Record<string, unknown> = { Failure: FAILURE_SCHEMA }
 
   /**
-   * Rewrites a schema for use in an operation. Each referenced subschema becomes a separate component,
-   * because client generators cannot follow references into a component.
+   * Rewrites a schema for use in an operation. Each subschema that a `$ref` points to becomes a separate
+   * component, because client generators cannot follow a reference to a part of a component.
    */
   embed(name: string, schema: JsonSchema): JsonSchema {
     return this.#rewrite(schema, { root: schema, name, components: new Map() }) as JsonSchema

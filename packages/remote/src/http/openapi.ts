@@ -17,7 +17,8 @@ import { messageOf, PROBE_TIMEOUT_MS } from './probe.ts'
 type Paths = Record<string, object>
 
 /**
- * Builds the document for all exposed interfaces. The document lists any that could not be described.
+ * Builds the OpenAPI document for all exposed interfaces. Interfaces that could not be described are listed
+ * in `x-czmq-unavailable`.
  *
  * @param options - The caller's token, and whether the gateway has a key.
  */
@@ -108,7 +109,7 @@ function describeOperations(
   const responses = describeResponses(schema?.result ? schemas.embed(`${id}.result`, schema.result) : null)
   const upload = findUploadParameter(method, args)
   const content = {
-    // A method that names no arguments may still take some by position
+    // A method without declared parameters may still take positional arguments
     'application/json': { schema: (schema && !raw) || args.length > 0 ? named : ANY_ARGUMENTS },
     ...(upload && { 'application/octet-stream': {} }),
   }
@@ -129,8 +130,8 @@ function describeOperations(
 const ANY_ARGUMENTS: JsonSchema = { type: ['object', 'array'] }
 
 /**
- * Returns the parameter that can receive an upload: the declared attachment, or else the first one if it is
- * untyped.
+ * Returns the name of the parameter that can receive an upload. This is the method's incoming attachment if
+ * it declares one. Otherwise it is the first parameter, if that has no declared type.
  */
 function findUploadParameter(
   { attachments }: MethodDescription,
@@ -147,8 +148,8 @@ function isNested(schema: unknown): boolean {
 }
 
 /**
- * Describes a query parameter. Objects and arrays are sent as JSON. A rest parameter of scalars repeats its
- * name.
+ * Describes a query parameter. Objects and arrays are sent as JSON, except that a rest parameter of scalars
+ * is sent as repeated fields: `a=1&a=2`.
  */
 function describeParameter({ name, type: schema, optional, rest }: Parameter): object {
   const isJson = isNested(rest ? schema.items : schema)

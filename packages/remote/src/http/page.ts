@@ -7,8 +7,8 @@ import { script, style } from '#page'
 const sha256 = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
 
 /**
- * The HTML of the page. It contains no data about services; the script fetches that with the key that the
- * user enters.
+ * The HTML of the page. It contains no data about services. The page's script fetches the data, using the key
+ * that the user enters.
  */
 export const PAGE: string = `<!doctype html>
 <html lang="en">
@@ -40,7 +40,7 @@ const POLICY = [
 
 export const PAGE_TYPE = 'text/html; charset=utf-8'
 
-/** The policy allows only the page's own inline script and style. */
+/** The page's Content Security Policy, which allows only its own inline script and style. */
 export const PAGE_HEADERS: Readonly<Record<string, string>> = {
   'content-security-policy': POLICY,
 }

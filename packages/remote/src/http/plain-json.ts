@@ -41,7 +41,10 @@ function replaceValue(value: unknown, plain: unknown): unknown {
   return isError(value) ? { name: value.name, message: value.message } : plain
 }
 
-/** Applies `toJSON` to the content of a sealed value, which `JSON.stringify` does not do itself. */
+/**
+ * Calls a value's `toJSON`, if it has one. `JSON.stringify` calls `toJSON` on a `Sealed` wrapper, but not on
+ * the value inside it.
+ */
 function callToJson(value: unknown): unknown {
   const { toJSON } = (value ?? {}) as { toJSON?: unknown }
   return typeof toJSON === 'function' ? Reflect.apply(toJSON, value, []) : value

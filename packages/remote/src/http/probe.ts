@@ -13,7 +13,7 @@ import { SOCKET_LIMIT_CODES } from '../transport/client-socket.ts'
 
 /** The result of probing an instance. */
 export interface ProbeResult {
-  /** Null if the gateway cannot determine the state. */
+  /** Whether the instance replied; null if the gateway could not probe it. */
   readonly up: boolean | null
   /** Null if the instance has no metrics, or they could not be read. */
   readonly methods: readonly MethodMetrics[] | null
@@ -28,8 +28,8 @@ const MAX_METHODS = 10_000
 const LISTENER_REJECTED_MESSAGE = `Method 'read' takes at most 0 arguments, got 1`
 
 /**
- * Returns a proxy that is bound to this instance. Its calls are not retried, and do not wait for a
- * reconnection.
+ * Returns a proxy for the interface `name` of the instance that `record` describes. Calls through the proxy
+ * are not retried, and do not wait for a reconnection.
  */
 export async function connectToInstance<T extends object>(
   context: Context,
@@ -46,7 +46,10 @@ interface MetricsApi {
   read(onFailures?: () => void): unknown
 }
 
-/** Probes one instance. The proxy is reused until a probe fails; the next probe selects an address again. */
+/**
+ * Probes one instance. The connection's proxy is reused between probes. After a failed probe, the next one
+ * chooses among the instance's addresses again.
+ */
 export class Prober {
   readonly #context: Context
   readonly #record: NameRecord
@@ -67,8 +70,8 @@ export class Prober {
   async probe(): Promise<ProbeResult> {
     const before = performance.eventLoopUtilization()
     const probed = await this.#probeOnce()
-    // Retry if this thread was busy, for example with many reconnections: the reply may have been waiting
-    // unread
+    // If this thread was busy, for example with many reconnections, the reply may have arrived in time but
+    // not been read. So probe once more before reporting the instance as down
     const isDoubtful =
       probed.up === false && performance.eventLoopUtilization(before).active > PROBE_TIMEOUT_MS / 2
     return isDoubtful ? this.#probeOnce() : probed

@@ -10,7 +10,10 @@ import { createUnsupportedTypeError, decodeBodyText, parseContentType, parseFiel
 /** The arguments in a body: JSON, the fields of a form, or the bytes of an upload. */
 export type Body = Arguments | URLSearchParams | Buffer
 
-/** The unconverted arguments of a request. How query and form strings are converted depends on the method. */
+/**
+ * The arguments of a request before conversion. Query and form fields are still strings, because converting
+ * them needs the method's parameter types.
+ */
 export interface RawArguments {
   readonly body: Body | null
   /** The query string, still percent-encoded. */
@@ -62,8 +65,8 @@ export function toArguments(
 }
 
 /**
- * Separates arguments from other query fields. The others are decoded leniently, so they cannot fail the
- * request.
+ * Splits a query into the fields that name a parameter, and the names of all other fields. Only the first
+ * group is decoded strictly, so a malformed field that is not used cannot fail the request.
  */
 function splitQuery(
   query: string,
@@ -79,8 +82,8 @@ function splitQuery(
 }
 
 /**
- * Passes an upload as the method's incoming attachment, or else as the first argument that the query does not
- * set.
+ * Builds the arguments for an upload. The bytes go to the method's incoming attachment if it declares one,
+ * and otherwise to the first parameter that has no value in the query.
  */
 function toUploadArguments(
   bytes: Buffer,
@@ -109,8 +112,8 @@ function checkArguments(args: Arguments): Arguments {
 }
 
 /**
- * Converts fields to values. Valid JSON is parsed, unless the parameter is a string. Anything else stays a
- * string.
+ * Converts query or form fields to named arguments. A field that is valid JSON is parsed, unless its
+ * parameter is declared as a string. All other fields stay strings.
  */
 function convertFields(given: URLSearchParams, parameters: readonly Parameter[]): NamedArguments {
   const types = new Map(parameters.map(({ name, type }) => [name, type]))

@@ -73,7 +73,8 @@ export class Routes {
       response.writeHead(204, optionsHeaders(allow)).end()
       return
     }
-    // Load balancers probe without a key, and a busy gateway is still healthy
+    // Handle `/health` before checking the key and the request limit: load balancers send no key, and a busy
+    // gateway is still healthy
     if (target.path.join('/') === 'health' && SAFE_METHODS.includes(method)) {
       if (!(await health.check()))
         throw new HttpFailure(503, 'All nameservers are unreachable or reject this gateway')

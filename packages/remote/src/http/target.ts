@@ -21,7 +21,7 @@ export function parseTarget({ url: text = '/', headers, headersDistinct }: Incom
     throw new HttpFailure(400, 'The request has several Host headers')
   const { host } = headers
   if (text === '*') return { path: [text], query: '', host }
-  // A path can begin with //, which `URL` would parse as a host
+  // Prefix a path with a dummy origin. Otherwise `URL` would read the start of a path such as //a/b as a host
   const isPath = text.startsWith('/')
   const url = URL.canParse(isPath ? `http://gateway${text}` : text)
     ? new URL(isPath ? `http://gateway${text}` : text)
@@ -32,7 +32,7 @@ export function parseTarget({ url: text = '/', headers, headersDistinct }: Incom
     .slice(1)
     .split('/')
     .map((each) => decodePercent(each, 'path'))
-  // A host in the target takes precedence
+  // If the target is a full URL, its host takes precedence over the Host header
   return { path, query: url.search.slice(1), host: isPath ? host : url.host }
 }
 

@@ -1,4 +1,7 @@
-/** A bounded log of recent items. Each reader keeps its own position, and costs nothing while it waits. */
+/**
+ * A bounded log of recent items. Each reader keeps its own position in the log, so no queue builds up for a
+ * slow reader.
+ */
 export class ChangeLog<Item> {
   readonly #limit: number
   #items: Item[] = []
@@ -34,8 +37,8 @@ export class ChangeLog<Item> {
   }
 
   /**
-   * Returns the items after the first `position` items, or null if that position is no longer or not yet in
-   * the log.
+   * Returns the items that were appended since `end` had the value `position`. Returns null if some of them
+   * have been dropped, or if `position` is beyond the end.
    */
   itemsAfter(position: number): Item[] | null {
     const first = this.#end - this.#items.length
@@ -50,14 +53,14 @@ export class ChangeLog<Item> {
 }
 
 /**
- * Converts log items into a reader's output. `items` is null if the reader has missed items that were
- * dropped.
+ * Converts log items into the values that a reader yields. `items` is null if the reader fell so far behind
+ * that the log dropped items before they were read.
  */
 export type Translate<Item, Out> = (items: Item[] | null, end: number) => Out[]
 
 /**
- * Iterates over a {@link ChangeLog}. Unlike in a generator, `return()` takes effect even while `next()` is
- * pending.
+ * Iterates over a {@link ChangeLog}. This is not an async generator, because `return()` must take effect even
+ * while `next()` is pending.
  */
 export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
   readonly #log: ChangeLog<Item>

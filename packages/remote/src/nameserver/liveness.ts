@@ -5,11 +5,12 @@ import { probe } from '../transport/probe.ts'
 const PROBE_TIMEOUT_MS = 1000
 
 /**
- * Checks whether a service has exited without unregistering: all of its addresses refuse connections. The OS
- * accepts connections even for a busy or stopped process. An unreachable service is assumed to be alive.
+ * Checks whether a service has exited without unregistering. It counts as exited only if all of its addresses
+ * refuse connections. A busy or stopped process is not mistaken for that, because the OS still accepts its
+ * connections. An unreachable service is assumed to be alive.
  *
- * @param scope - The network scope of the caller. Remote callers cannot probe addresses that only this
- *   machine reaches.
+ * @param scope - The part of the network from which callers connect. If they can be on other machines,
+ *   addresses that are local to this machine are not probed.
  */
 export async function hasExited(addresses: readonly string[], scope: NetworkScope): Promise<boolean> {
   const found = await Promise.all(addresses.map((each) => isRefused(each, scope).catch(() => false)))
@@ -17,10 +18,12 @@ export async function hasExited(addresses: readonly string[], scope: NetworkScop
 }
 
 async function isRefused(address: string, scope: NetworkScope): Promise<boolean> {
-  // A relative path would be resolved against the wrong working directory
+  // Do not probe a relative IPC path: it is relative to the service's working directory, which is unknown
+  // here
   if (/^ipc:\/\/[^/]/.test(address)) return false
   const codes = await Promise.all((await resolveEndpoint(address, scope)).map(tryConnect))
-  // A host name may resolve to an IPv6 address on a machine without IPv6
+  // Ignore addresses that this machine cannot use, such as a host name's IPv6 address on a machine without
+  // IPv6
   const usable = codes.filter((each) => each !== 'EADDRNOTAVAIL' && each !== 'EAFNOSUPPORT')
   return usable.length > 0 && usable.every((each) => each === 'ECONNREFUSED')
 }

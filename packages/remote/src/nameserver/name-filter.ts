@@ -26,8 +26,8 @@ export function checkNames(name: string, value: unknown): string[] {
 
 const MAX_DATA_LENGTH = 16 * 1024
 /**
- * The maximum nesting depth of `data`. Replies nest it further, in lists of records, and must stay within the
- * protocol's depth limit.
+ * The maximum nesting depth of a record's `data`. It leaves room for the levels that a reply adds around the
+ * data, so that the reply stays within the protocol's depth limit.
  */
 const MAX_DATA_DEPTH = 32
 
@@ -40,8 +40,8 @@ export function checkData(value: unknown): NameData {
 }
 
 /**
- * Whether a value survives a JSON round trip and can be sent to every client. ZeroJSON 1.0 clients can send
- * values that do not.
+ * Whether a value survives a JSON round trip and can be sent to every client. The check is needed because a
+ * ZeroJSON 1.0 client can send values that fail it.
  */
 function isJson(value: unknown, depth: number = 0): boolean {
   if (typeof value !== 'object' || value === null)
@@ -61,7 +61,8 @@ export async function compileAnchored(
   end: '' | '$' = '',
 ): Promise<(text: string) => boolean> {
   if (source === null || source === undefined) return () => true
-  // Compile the pattern alone first, so that it cannot close the surrounding group
+  // Check that the pattern is valid on its own. Otherwise an unbalanced `)` in it could close the group
+  // below, and escape the anchors
   await LinearRegExp.compile(String(source))
   const expression = await LinearRegExp.compile(`^(?:${source})${end}`)
   return (text) => expression.test(text)

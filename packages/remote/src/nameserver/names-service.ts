@@ -49,7 +49,10 @@ type RecordPredicate = (record: NameRecord) => boolean
 export interface NamesServiceOptions {
   registry: Registry
   rules: Rules<NameAction>
-  /** Whether CURVE authenticates callers. Otherwise, each service states its own key when it registers. */
+  /**
+   * Whether CURVE authenticates the callers' keys. If not, a record gets the key that the service claims when
+   * it registers.
+   */
   hasKeys: boolean
   /** The part of the network from which callers can connect. */
   callerScope: NetworkScope
@@ -146,8 +149,8 @@ export class NamesService implements AsyncNameserverApi {
 
   /**
    * Returns the matching records, without the services and interfaces that the rules hide from the caller.
-   * The rules are evaluated only for records that match. These are tested again afterwards, because they may
-   * have matched only through a hidden interface.
+   * `matches` runs twice. The first pass limits the records for which the rules are evaluated. The second
+   * pass drops the records that matched only through a hidden interface.
    */
   #filterVisible(
     callerIdentity: RuleSubject,
@@ -219,9 +222,9 @@ export class NamesService implements AsyncNameserverApi {
   }
 
   /**
-   * Whether a registration may replace the old record. With CURVE, it needs the same key, and with
-   * `exclusive` also the same process. Without CURVE, it needs the same process or, as in PyCOM, the same
-   * address.
+   * Whether a registration may replace the old record. With CURVE, it must have the same key; an exclusive
+   * registration must also come from the same process. Without CURVE, it must come from the same process or,
+   * as in PyCOM, have the same address.
    */
   #mayReplace(old: NameRecord, draft: RecordDraft, isExclusive: boolean): boolean {
     if (this.#hasKeys) return old.key === draft.key && (!isExclusive || old.boot === draft.boot)
@@ -229,8 +232,9 @@ export class NamesService implements AsyncNameserverApi {
   }
 
   /**
-   * Returns the old record if its owner has exited without unregistering. With CURVE this is not checked,
-   * because a restarted service proves its ownership with its key.
+   * Returns the existing record for the draft's name if that record's service has exited without
+   * unregistering. With CURVE, always returns undefined: a restarted service reclaims its name with its key
+   * instead.
    */
   async #findAbandoned(draft: RecordDraft): Promise<NameRecord | undefined> {
     const old = this.#registry.get(draft.service)
@@ -239,8 +243,8 @@ export class NamesService implements AsyncNameserverApi {
   }
 
   /**
-   * Whether the caller owns a record, or a rule allows it to manage the record. Without rules, only the owner
-   * may.
+   * Whether the caller may change or remove a record. The owner always may. Other callers may only if the
+   * nameserver has rules, and they allow `manage`.
    */
   #mayManage({ service, key }: NameRecord, callerIdentity: RuleSubject): boolean {
     return (

@@ -32,8 +32,9 @@ export interface NameserverOptions
   /** The storage for records. Default: in memory. */
   store?: Store
   /**
-   * The nameservers to replicate with: `tcp://10.0.0.3:2012#<key>`. Each must list all the others. With a
-   * certificate, only these peers may replicate the records, and their addresses must have keys.
+   * The addresses of the nameservers to replicate with, such as `tcp://10.0.0.3:2012#<key>`. Each nameserver
+   * must list all the others. If `certificate` is set, the addresses must include keys, and only these peers
+   * may replicate the records.
    */
   peers?: readonly string[]
   /**
@@ -52,8 +53,8 @@ const OPTIONS: OptionSchema<NameserverOptions> = {
 const ACTIONS: readonly NameAction[] = ['register', 'lookup', 'manage']
 
 /**
- * A nameserver: services register with it under leases, clients find them. It is a daemon that provides
- * `org.pycom.nameserver`, also for clients of PyCOM.
+ * A nameserver, where services register under leases and clients look them up. It is a daemon that provides
+ * `org.pycom.nameserver`, so PyCOM's clients can use it too.
  *
  * @example
  * ```ts

@@ -5,11 +5,12 @@ import type { NameVersion } from '../services/nameserver-api.ts'
  * is older, and 0 if they are equal. The order is total, so replicas converge regardless of the order in
  * which records arrive.
  *
- * The epoch is the time at which an owner took the name. It is from the nameserver's clock, so that an owner
- * with a fast clock cannot override the names of others.
+ * The epoch is the time at which an owner took the name. It is read from the nameserver's clock, so that a
+ * service with a fast clock cannot override the names of others.
  *
- * Of two owners, the later one wins. It would seem fairer if the first one won. But among the updates of one
- * owner the latest must win, and these two rules together do not give a transitive order.
+ * If two owners have registered the same name at different nameservers, the later owner wins. Letting the
+ * first owner win would seem fairer. But the latest update must win among the updates of one owner, and
+ * combining these two rules would make the order intransitive.
  */
 export function compareVersions(one: NameVersion, other: NameVersion): number {
   if (one.epoch !== other.epoch) return one.epoch - other.epoch

@@ -6,7 +6,10 @@ import { NameIndex } from './name-index.ts'
 import { compareVersions, EpochClock } from './record-versions.ts'
 import type { Store } from './stores/memory.ts'
 
-/** A record or tombstone as it is replicated. `left` is its remaining lifetime in milliseconds. */
+/**
+ * A record, or the marker of a deleted name, as it is sent to other nameservers. `left` is its remaining
+ * lifetime in milliseconds.
+ */
 export type ReplicationEntry =
   | { record: NameRecord; left: number }
   | { gone: string; version: NameVersion; left: number }
@@ -99,8 +102,8 @@ export class Registry {
   }
 
   /**
-   * Stores the record that `draft` derives from the current one. `draft` may be called again after a
-   * conflict, and throws to reject the write.
+   * Calls `draft` with the service's current record, and stores the result. If another nameserver changes the
+   * record first, `draft` is called again. `draft` can throw to cancel the write.
    *
    * @throws {@link StoreError} (rejects with), or the error from `draft`.
    */
@@ -119,7 +122,10 @@ export class Registry {
     })
   }
 
-  /** A renewal increments the count; a new owner starts a new epoch. */
+  /**
+   * Returns the version for a write. A write by the same process increments the count, and a write by a new
+   * owner starts a new epoch.
+   */
   #nextVersion(old: NameRecord | undefined, { boot }: RecordDraft): NameVersion {
     if (old && old.boot === boot) return { ...old.version, count: old.version.count + 1, origin: this.id }
     if (old) this.#clock.observe(old.version.epoch)
@@ -194,7 +200,7 @@ export class Registry {
       : null
   }
 
-  /** Serialises the operations on one name. */
+  /** Runs `body` after all earlier operations on the same name have finished. */
   #runExclusive<Result>(service: string, body: () => Promise<Result>): Promise<Result> {
     const before = this.#pendingWrites.get(service) ?? Promise.resolve()
     const turn = before.then(body, body)

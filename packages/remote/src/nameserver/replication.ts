@@ -26,8 +26,9 @@ const CONNECT_TIMEOUT_MS = 1000
 const LINGER_MS = 2000
 
 /**
- * Streams all records to a peer nameserver, and then every update. The log holds only names. Their records
- * are looked up when they are sent, so a slow reader skips intermediate versions.
+ * Streams all records to a peer nameserver, and then every update. The update log holds only service names,
+ * and each record is looked up when it is sent. A slow reader therefore gets only the latest version of a
+ * record.
  */
 export class ReplicationService {
   readonly #registry: Registry
@@ -142,7 +143,10 @@ class Peer {
     this.ended = this.#run()
   }
 
-  /** Reads until closed. Starts again with a snapshot whenever the session is lost. */
+  /**
+   * Reads the peer's updates until `close` is called. Whenever the session is lost, reconnects and reads all
+   * records again.
+   */
   async #run(): Promise<void> {
     let pause = MIN_RETRY_DELAY_MS
     while (!this.#isClosed) {

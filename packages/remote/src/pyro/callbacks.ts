@@ -16,9 +16,12 @@ import { isWildcard, resolveAdvertised, stripBrackets } from './uri.ts'
 import type { Importer } from './values/builder.ts'
 import type { Dict } from './values/python.ts'
 
-/** Options of the listener through which Python calls the objects and functions that were passed to it. */
+/**
+ * Options of the callback listener. When a call passes an object or function to Python by reference, Python
+ * calls it back through this listener.
+ */
 export interface PyroCallbackOptions {
-  /** The address to listen on. Default: 127.0.0.1. It must be set if the daemon is on another machine. */
+  /** The address to listen on. Default: 127.0.0.1. Set it if the Pyro daemon is on another machine. */
   host?: string
   /** The port to listen on. Default: a free port. */
   port?: number

@@ -26,26 +26,35 @@ export interface PyroClientOptions {
    * `host` or `host:port` of a Pyro nameserver. There is no search by broadcast. Default: `localhost:9090`.
    */
   nameserver?: string
-  /** Every daemon has serpent, the default, and json. msgpack is much faster for bytes and long lists. */
+  /**
+   * The serializer for calls. Default: serpent. Every daemon supports serpent and json. msgpack is much
+   * faster for bytes and long lists.
+   */
   serializer?: 'serpent' | 'json' | 'msgpack'
   /** How long to wait for a reply, including the time in the proxy's queue. Default: 5000. */
   timeout?: number
-  /** How long to wait for a connection, including the lookup of its name. Default: 5000. */
+  /** How long to wait for a connection, including any lookup at the nameserver. Default: 5000. */
   connectTimeout?: number
   /**
-   * The data for a daemon's `validateHandshake`, and a check of its reply. Default: `'hello'`. The data is
-   * not sent to nameservers, or to other daemons whose proxies a daemon returns.
+   * The data for a daemon's `validateHandshake`, and a function that checks its reply. Default: `'hello'`.
+   * The data is sent only to the daemons whose URIs you pass to `proxy`. Nameservers never receive it, nor do
+   * other daemons that a returned proxy points to.
    */
   handshake?: ClientHandshake
   /** Options of `tls.connect`, for daemons and the nameserver. */
   tls?: ConnectionOptions
   /** The maximum size of a reply in bytes, before and after decompression. Default: 256 MiB. */
   maxMessageSize?: number
-  /** The listener through which Python calls the objects and functions that were passed to it. */
+  /**
+   * Options of the listener through which Python calls back the objects and functions that you pass to it.
+   */
   callbacks?: PyroCallbackOptions
 }
 
-/** The tags of a name. serpent sends a set, except for an empty one; json and msgpack send a list. */
+/**
+ * The tags of a name. With serpent they arrive as a `Set`, or as an empty array if there are none. With json
+ * and msgpack they always arrive as an array.
+ */
 export type PyroTags = Set<string> | string[]
 
 /** The methods of Pyro's nameserver. URIs are strings. */
@@ -96,7 +105,8 @@ const OPTIONS: OptionSchema<PyroClientOptions> = {
 }
 
 /**
- * Calls the objects of Pyro5 daemons. It keeps the process alive while it is connected, so close it.
+ * A client that calls the objects of Pyro5 daemons. Its open connections keep the process alive, so close the
+ * client when you are done.
  *
  * @example
  * ```ts

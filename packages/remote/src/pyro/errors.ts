@@ -77,7 +77,7 @@ export function createRefusalError(reason: unknown, uri: string): RemoteError {
 }
 
 /**
- * Maps errors to Python exception classes. Python accepts only built-in classes and Pyro's own.
+ * Maps errors to Python exception classes. A Pyro client can decode only built-in classes and Pyro's own.
  *
  * `Timeout` maps to the built-in `TimeoutError`. Pyro's own `TimeoutError` is a `CommunicationError`, after
  * which Python would close its connection and lose its session.

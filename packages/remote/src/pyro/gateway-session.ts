@@ -15,13 +15,16 @@ export interface SharedSessionState {
   readonly tls: ConnectionOptions | undefined
   readonly references: ReferenceIndex<GatewaySession>
   readonly all: Set<GatewaySession>
-  /** Sessions that have no connection, but whose references may still be used; oldest first. */
+  /**
+   * Sessions that have no connection, but are kept because Python may still call objects that they returned
+   * by reference. Oldest first.
+   */
   readonly lingering: Set<GatewaySession>
 }
 
 /**
- * How long references outlive the last connection. Python often closes a proxy before it uses another proxy
- * that the first one returned.
+ * How long a session's objects by reference stay callable after its last connection has closed. Python
+ * programs often get such an object from a proxy, close that proxy, and only then call the object.
  */
 const LINGER_MS = 30_000
 /**
@@ -30,14 +33,14 @@ const LINGER_MS = 30_000
  */
 const MAX_LINGERING_SESSIONS = 1000
 /**
- * The maximum number of idle connections to callbacks. Each occupies one of a Pyro daemon's 80 threads, and a
- * program may pass a new callback with each call.
+ * The maximum number of idle connections to Python's callbacks. A limit is needed because a program may pass
+ * a new callback with each call, and each connection occupies one of a Pyro daemon's 80 threads.
  */
 const MAX_IDLE_CALLBACKS = 16
 
 /**
- * The state of a Python proxy of an interface. It is shared with the proxies of the references that its calls
- * return.
+ * The gateway's state for one Python proxy of an interface. If a call returns an object by reference,
+ * Python's connections to that object join the same session.
  */
 export class GatewaySession {
   readonly context: Context

@@ -23,18 +23,18 @@ import { formatUri, isWildcard, type Location, resolveAdvertised, stripBrackets 
 /** Options of a {@link PyroGateway}. Times are in milliseconds. */
 export interface PyroGatewayOptions {
   /**
-   * The client whose nameservers, certificate, token and hooks the gateway uses. It is not closed with the
-   * gateway.
+   * The client whose nameservers, certificate, token and hooks the gateway uses. Closing the gateway does not
+   * close this client.
    */
   context: Context
   /**
-   * The address to listen on. Default: 127.0.0.1 and ::1. Others need `key`, or `tls` with `requestCert` and
-   * `ca`.
+   * The address to listen on. Default: 127.0.0.1 and ::1. An address that other machines can reach requires
+   * `key`, or `tls` with `requestCert` and `ca`.
    */
   host?: string
   /**
-   * The port to listen on. Default: a free port. On 9090, Python finds the gateway as its nameserver without
-   * configuration.
+   * The port to listen on. Default: a free port. With 9090, Pyro's default nameserver port, Python finds the
+   * gateway without configuration.
    */
   port?: number
   /**
@@ -45,7 +45,10 @@ export interface PyroGatewayOptions {
   names?: RegExp
   /** The key that Python must send as `proxy._pyroHandshake = {'key': …}`; at least 16 characters. */
   key?: string
-  /** Options of `tls.createServer`. Its certificate and `ca` are also used to call Python's callbacks. */
+  /**
+   * Options of `tls.createServer`. The gateway also uses the certificate and `ca` from these options when it
+   * connects to Python's callbacks.
+   */
   tls?: TlsOptions
   /** How long a call may take. Default: no limit, as in Pyro. */
   timeout?: number
@@ -75,8 +78,8 @@ const OPTIONS: OptionSchema<PyroGatewayOptions> = {
 const MESSAGES_IN_MEMORY = 16
 
 /**
- * Lets unchanged Pyro5 programs call the services of a nameserver. The id of an object is the name of an
- * interface.
+ * Lets unchanged Pyro5 programs call the services that are registered at a nameserver. Each interface appears
+ * as a Pyro object whose id is the interface's name.
  *
  * @example
  * ```ts
@@ -170,7 +173,7 @@ function checkGatewayOptions({ context, host, port = 0, key, tls }: PyroGatewayO
   if (context === undefined) throw new ConfigurationError('A Pyro gateway needs the option context')
   checkPort(port)
   checkHasNameserver(context)
-  // Without `ca`, Node accepts the certificates of all public authorities
+  // Require `ca`: without it, Node accepts a client certificate from any public authority
   const checksClients =
     tls?.requestCert === true && (tls.rejectUnauthorized ?? true) === true && Boolean(tls.ca)
   if (host !== undefined && isPublic(host) && key === undefined && !checksClients)
@@ -180,8 +183,9 @@ function checkGatewayOptions({ context, host, port = 0, key, tls }: PyroGatewayO
 }
 
 /**
- * Returns the TLS options for calling Python's callbacks, whose daemons also use TLS if `PYRO_SSL` is set.
- * `rejectUnauthorized` is not copied, so their certificates are always checked.
+ * Derives the TLS options for connecting to Python's callbacks from the gateway's server options. With
+ * `PYRO_SSL` set, the daemons that serve those callbacks use TLS too. `rejectUnauthorized` is not copied, so
+ * their certificates are always checked.
  */
 function toClientTls({ key, cert, pfx, passphrase, ca, crl }: TlsOptions): ConnectionOptions {
   return { key, cert, pfx, passphrase, ca, crl }

@@ -32,7 +32,10 @@ export interface Header {
 /** A message that was received. */
 export interface Message extends Header {
   readonly annotations?: Readonly<Record<string, Buffer>> | undefined
-  /** The payload, or an error if the message was too large. The reader then discards the payload. */
+  /**
+   * The payload. If the reader refused the message because of its size, this is the error instead, and the
+   * payload is discarded.
+   */
   readonly data: Buffer | Error
 }
 
@@ -117,7 +120,10 @@ export class MessageReader {
   #end = 0
   #bytesToDiscard = 0
 
-  /** `checkSize` is called with the size from the header on each `next()`, until the message is complete. */
+  /**
+   * Each `next()` calls `checkSize` with the size in the pending message's header. If it returns an error,
+   * the message is refused.
+   */
   constructor(checkSize: (size: number) => Error | undefined) {
     this.#checkSize = checkSize
   }
@@ -172,7 +178,8 @@ function parseMessage(bytes: Buffer, at: number, refusal: Error | undefined): Me
   const start = at + HEADER_BYTES + bytes.readUInt32BE(at + 16)
   const end = start + bytes.readUInt32BE(at + 12)
   const type = bytes.readUInt8(at + 6)
-  // Read the id only for calls. Daemons send one with every reply, but it is unused
+  // Decode the correlation id only for calls. Daemons also send one with every reply, but nothing here uses
+  // it
   const id =
     type === MESSAGE_TYPE.CALL && flags & FLAG.UUID ? bytes.toString('hex', at + 20, at + 36) : undefined
   return {

@@ -1,4 +1,5 @@
-// Converts between Pyro's metadata, this package's introspection, and the members that `findMember` searches.
+// Converts between three descriptions of an object's methods and attributes: Pyro's metadata, this package's
+// `Introspection`, and the `Members` map.
 import { type Introspection, parametersOf } from '../interface/introspection.ts'
 import { createAttributeMember, createMethodMember, type Member, type Members } from '../interface/members.ts'
 import { createMalformedError, toStringList } from './values/builder.ts'
@@ -52,7 +53,10 @@ export function toMetadata(members: Members | undefined): {
   }
 }
 
-/** Serialises a proxy for Python. Without `members`, Python requests them when it connects. */
+/**
+ * Serialises a proxy for Python. If `members` is undefined, Python requests the list of members when it
+ * connects.
+ */
 export function serialiseProxy(uri: string, members: Members | undefined): Dict {
   const { oneway, methods, attrs } = toMetadata(members)
   return dict({

@@ -1,4 +1,5 @@
-// Pyro has no field for a trace, so it is sent in annotations, whose names have four characters.
+// Carries a trace context in Pyro annotations, because Pyro has no field for it. Annotation names must have
+// four characters.
 import { isBytes } from '../common/realms.ts'
 import { readTraceContext, type TraceContext } from '../interface/trace-context.ts'
 

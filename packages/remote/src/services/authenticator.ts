@@ -28,7 +28,7 @@ const DEFAULT_LIFETIME_MS = 3_600_000
 const MAX_TOKENS = 100_000
 
 /**
- * Issues and validates tokens. It keeps only their digests, in memory.
+ * Issues and validates tokens. It stores a hash of each token in memory, never the token itself.
  *
  * @example
  * ```ts

@@ -25,8 +25,8 @@ export interface CallLogEntry {
 }
 
 /**
- * Writes an entry after the call has returned. An exception from `write` would be uncaught here, so it
- * becomes a warning.
+ * Writes an entry for a call that has already returned. No caller is left to catch an exception from `write`,
+ * so the exception is emitted as a warning.
  */
 function writeOrWarn(write: (entry: CallLogEntry) => void, entry: CallLogEntry): void {
   try {
@@ -52,8 +52,8 @@ function formatStacks(thrown: unknown): string | undefined {
 }
 
 /**
- * A hook that logs each call when it ends: `daemon.use(callLog((entry) => console.log(entry)))`. If its
- * stream fails later, the call is logged again, with the error.
+ * A hook that logs each call when it ends: `daemon.use(callLog((entry) => console.log(entry)))`. If a call
+ * returns a stream that fails later, the call is logged a second time, with that error.
  */
 export function callLog(write: (entry: CallLogEntry) => void): Hook {
   return async (call, next) => {

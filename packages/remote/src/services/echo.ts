@@ -32,7 +32,7 @@ export class Demo {
 export interface EchoOptions {
   /** Receives the data of one-way calls. */
   note?: (text: string) => void
-  /** Shuts the service down. Callers can request that only if this is set. */
+  /** Called when a client calls the `shutdown` method. Without this option, that method fails. */
   shutdown?: () => void
 }
 
@@ -133,7 +133,7 @@ export class Echo {
     return { key: caller.key, user: user?.name ?? null, correlationId }
   }
 
-  /** Shuts the service down, if it allows that. */
+  /** Calls the function in the `shutdown` option. Fails if that option was not set. */
   @method({ args: [], doc: 'Shuts the service down, if that was allowed at its start.' })
   shutdown(): void {
     if (!this.#shutdown) throw new RemoteError('This service does not allow callers to shut it down')

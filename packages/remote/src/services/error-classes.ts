@@ -6,11 +6,13 @@ import { CODES, RemoteError } from '../common/errors.ts'
 /** The number of a method's errors with one class and code. */
 export interface ErrorClassCount {
   /**
-   * The class name, such as `TypeError`. It is `(other)` for classes beyond the limit, and for values that
-   * are not errors.
+   * The class name, such as `TypeError`. It is `(other)` for thrown values that are not errors, and for new
+   * classes once the method has 20 entries.
    */
   name: string
-  /** The code of the error or else of its cause, such as `ECONNREFUSED`; empty if there is none. */
+  /**
+   * The error's code, such as `ECONNREFUSED`. If the error has none, this is the code of its cause, or empty.
+   */
   code: string
   /** The number of such errors since the daemon started. */
   count: number
@@ -19,7 +21,10 @@ export interface ErrorClassCount {
 /** The maximum number of entries for a method, besides `(other)`. */
 export const MAX_ERROR_CLASSES = 20
 const OTHER_LABEL = '(other)'
-/** Only identifiers are kept as labels. Any other string might be a sentence or a path. */
+/**
+ * The class names and codes that may be recorded. Other strings are dropped, because they might be a sentence
+ * or a path with a caller's data.
+ */
 const LABEL_PATTERN = /^[\w$.-]{1,64}$/
 const KNOWN_CODES: ReadonlySet<unknown> = new Set(Object.values(CODES))
 
@@ -36,11 +41,11 @@ function labelsOf(error: unknown): [name: string, code: string] {
   try {
     if (typeof error !== 'object' || error === null) return [OTHER_LABEL, '']
     const { name, constructor: made, cause } = error as Error
-    // Most classes that extend Error inherit its name
+    // Most subclasses of Error leave `name` as 'Error', so use the constructor's name for them
     const own = name === 'Error' && made !== Object ? made?.name || name : name
     return [toLabel(own) || OTHER_LABEL, codeOf(error) || codeOf(cause)]
   } catch {
-    // A getter has thrown
+    // A getter of the error has thrown
     return [OTHER_LABEL, '']
   }
 }

@@ -17,11 +17,11 @@ interface PendingListener {
   readonly failed: number
 }
 
-/** A session that has passed a listener. It is disposed of when the session ends. */
+/** The state of a client session that has passed a listener. It is disposed of when the session ends. */
 interface Reader extends Disposable {
   /**
-   * The latest listener; null after the session has ended. It stays referenced after it was called, because
-   * releasing a remote function would send an extra message to the reader.
+   * The latest listener; null after the session has ended. It is kept even after it has been called, because
+   * releasing a remote function would send an extra message to the client.
    */
   latest: PendingListener | null
 }

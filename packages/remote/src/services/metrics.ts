@@ -26,8 +26,8 @@ export interface MethodMetrics {
   /** The number of failed calls, by code. */
   errors: Record<number, number>
   /**
-   * The failures by class and code: at most 20 entries, plus one for all others. Absent until a call fails,
-   * and in daemons of 0.1.0.
+   * The failures by class and code: at most 20 entries, plus one for all others. It is absent until a call
+   * fails. Daemons of 0.1.0 never report it.
    */
   errorClasses?: ErrorClassCount[]
   /** True if this entry counts work from {@link Daemon.workMetrics} instead of calls to a method. */
@@ -43,8 +43,8 @@ export interface MethodMetrics {
 }
 
 /**
- * Counts work that is not a call, such as a task that arrives in a stream. It is shown like the calls of a
- * method.
+ * Counts work that is not a call, such as a task that arrives in a stream. The metrics report this work in
+ * the same form as the calls of a method.
  */
 export interface WorkMetrics {
   /** Adds `change` to the number of work items in progress. */
@@ -55,7 +55,10 @@ export interface WorkMetrics {
   failed(seconds: number, error: unknown): void
 }
 
-/** The maximum number of names for {@link WorkMetrics}. Further names share one entry for each interface. */
+/**
+ * The maximum number of names for {@link WorkMetrics}. Work under further names is counted in the `(other)`
+ * entry of its interface.
+ */
 const MAX_WORK_NAMES = 100
 
 /** Collects the call metrics of a daemon. */
@@ -197,8 +200,8 @@ function createMetrics([name = '', called = '']: readonly string[]): MethodMetri
 }
 
 /**
- * Returns the code to count. Codes above 1000 count as unknown, because applications may define any number of
- * them.
+ * Returns the code under which an error is counted. Codes above 1000 are all counted as `UNKNOWN`, because
+ * applications may define any number of such codes.
  */
 function codeOf(error: unknown): number {
   const { code } = Object(error) as { code?: unknown }

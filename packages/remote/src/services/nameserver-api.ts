@@ -14,7 +14,7 @@ export interface NameRecord {
   service: string
   /** The addresses of the service, in order of preference. */
   address: string[]
-  /** The address for ZeroJSON 1.0 clients, if it differs. */
+  /** A separate address for ZeroJSON 1.0 clients, if the service has one. */
   legacyAddress?: string
   /** The names of the interfaces that the service provides. */
   interfaces: string[]
@@ -24,13 +24,18 @@ export interface NameRecord {
   data?: NameData
   /** The public key of the service. */
   key: string | null
-  /** Distinguishes the service from an earlier one with the same name. */
+  /**
+   * An id that differs for each start of the service. It distinguishes the service from an earlier one with
+   * the same name.
+   */
   boot: string
   /** When the record expires unless it is renewed, on the scale of `Date.now()`. */
   expires: number
   /** How long the record lasts after a renewal, in milliseconds. */
   lease: number
-  /** Whether the tags were set at the nameserver. If so, renewals do not overwrite them. */
+  /**
+   * Whether the tags were set with `set_metadata`. If so, they are kept when the service renews its record.
+   */
   tagged?: boolean
   /** Orders the versions of this record across nameservers. */
   version: NameVersion
@@ -38,7 +43,7 @@ export interface NameRecord {
 
 /** The data with which a service registers. */
 export interface Registering {
-  /** The address for ZeroJSON 1.0 clients, if it differs. */
+  /** A separate address for ZeroJSON 1.0 clients, if the service has one. */
   legacyAddress?: string | undefined
   /** Tags by which clients can find the service. */
   metadata?: string[]
@@ -50,26 +55,30 @@ export interface Registering {
   boot?: string
   /** How long the record lasts, in milliseconds. Default: 60 000. */
   lease?: number
-  /** If another owner has the name, fails with {@link NameTaken} instead of {@link AccessDenied}. */
+  /**
+   * Selects the error if another owner has the name: {@link NameTaken} if true, otherwise
+   * {@link AccessDenied}.
+   */
   safe?: boolean
   /**
-   * With CURVE, also refuses the name to another process (`boot`) with the same key, which could otherwise
-   * take it over. This lets a name serve as a lock.
+   * With CURVE, any process with the owner's key can normally take a name over. If this is true, the
+   * registration fails while another process (a different `boot`) holds the name. This lets a name serve as a
+   * lock.
    */
   exclusive?: boolean
 }
 
 /** A change at a nameserver. */
 export interface NameChange {
-  /** The kind of change. A renewal that changes nothing else is not reported. */
+  /** The kind of change. A renewal that only extends the lease is not reported. */
   type: 'registered' | 'changed' | 'gone'
   /** The new record; for `gone`, the last one. */
   record: NameRecord
 }
 
 /**
- * An item of {@link NameserverApi.follow}: a snapshot or a change, with the position `at` from which to
- * resume.
+ * An item of {@link NameserverApi.follow}: a snapshot of all records, or one change. Pass its `at` to
+ * `follow` to resume after this item.
  */
 export type NameNews = { at: string } & (NameChange | { type: 'all'; records: NameRecord[] })
 
@@ -102,9 +111,15 @@ export interface NameserverApi {
     interfaceName?: string,
     service?: string,
   ): { service: string; address: string; interfaces: string[] }[]
-  /** Removes a service, and returns whether it did. With `boot`, only if the record is from that daemon. */
+  /**
+   * Removes a service, and returns whether it was removed. If `boot` is given, removes it only if the record
+   * has that `boot` id.
+   */
   unregister(service: string, boot?: string): boolean
-  /** Removes all matching services, except those of other owners, and returns their names. */
+  /**
+   * Removes the matching services, and returns their names. With CURVE, it skips services that belong to
+   * another key, unless a rule lets the caller manage them.
+   */
   remove(filter: NameFilter): string[]
   /** Returns the services that provide the interface `name`, or are called `name`. */
   lookup(name: string): NameRecord[]
@@ -119,8 +134,8 @@ export interface NameserverApi {
   /** Yields the existing records, then every change. */
   watch(filter?: NameFilter): AsyncIterable<NameChange>
   /**
-   * Yields the changes since `after`, the `at` of an earlier item. If they are no longer available, it starts
-   * with a snapshot.
+   * Yields changes, resuming after the item whose `at` is passed as `after`. If `after` is omitted, or the
+   * changes since then are no longer available, it starts with a snapshot of all matching records.
    */
   follow(filter?: NameFilter | null, after?: string): AsyncIterable<NameNews>
   /** Returns the number of services that the caller may see. */

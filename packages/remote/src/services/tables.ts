@@ -15,8 +15,8 @@ export interface Table {
   /** Tables with the same title are shown as one, whichever instances offer them. */
   title: string
   /**
-   * The field names are the column headings. A string in the field `problem` marks the row and its instance
-   * as having a problem.
+   * The rows, whose field names become the column headings. If a row has a string in its `problem` field, the
+   * dashboard marks the row and the instance as having a problem.
    */
   rows: readonly Readonly<Record<string, unknown>>[]
   /** The units of the columns whose numbers are not plain counts. */

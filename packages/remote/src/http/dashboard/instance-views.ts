@@ -23,7 +23,10 @@ import {
 
 /** The maximum number of points in a small chart, and in a large one. */
 const [SMALL_CHART_POINTS, LARGE_CHART_POINTS] = [60, 300]
-/** The polling intervals for an instance whose page is open, and for one that is visible in the overview. */
+/**
+ * The polling intervals for an instance whose detail page is open, and for an instance that is listed in the
+ * overview.
+ */
 const [OPENED_POLL_MS, LISTED_POLL_MS] = [1000, 5000]
 const CODE_NAMES: ReadonlyMap<string, string> = new Map(
   Object.entries(CODES).map(([name, code]) => [String(code), name]),
@@ -59,8 +62,9 @@ export function buildSummary({ instances, nameservers, hasNameserver }: Snapshot
 }
 
 /**
- * Builds the overview. Rows are sorted by state, or in descending order of the measure in the query's `sort`.
- * With `group=interface`, an instance has a row under each of its interfaces.
+ * Builds the overview. If the query's `sort` names a measure, such as `rate`, rows are sorted by it, highest
+ * first. Otherwise they are sorted by state. With `group=interface`, an instance has a row under each of its
+ * interfaces.
  */
 export function buildOverview(
   { instances, nameservers }: Snapshot,

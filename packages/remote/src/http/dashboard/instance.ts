@@ -14,8 +14,8 @@ import { TopErrorTracker } from './top-error.ts'
 import type { DownSince, State } from './views.ts'
 
 /**
- * The minimum interval for polling tables, and the interval per row, so that large tables are polled less
- * often.
+ * An instance's tables are polled at an interval of `INTERVAL_PER_ROW_MS` times their number of rows, but at
+ * least `MIN_TABLES_INTERVAL_MS`. Large tables are thus polled less often.
  */
 const [MIN_TABLES_INTERVAL_MS, INTERVAL_PER_ROW_MS] = [2000, 1]
 
@@ -31,11 +31,11 @@ export class Instance {
   unregisteredAt: number | null = null
   /** The time of the last poll; Infinity while a poll is in progress, and -Infinity before the first one. */
   polledAt: number = Number.NEGATIVE_INFINITY
-  /** The time by which the instance should be polled, even if other instances have waited longer. */
+  /** The time at which the instance gets priority for polling over instances that have waited longer. */
   pollDueAt: number = Number.POSITIVE_INFINITY
   /**
-   * The time until which each method gets its own series. Recording these series for all instances all the
-   * time would be too expensive.
+   * Until this time, a separate chart series is recorded for each method. Always recording them for every
+   * instance would be too expensive.
    */
   detailedUntil = 0
   readonly #exposure: Exposure
@@ -46,7 +46,10 @@ export class Instance {
   #prober: Prober | null = null
   #lastProbe: ProbeResult | null = null
   #tablesDueAt = 0
-  /** Incremented on each pause and restart. Replies to requests from an earlier epoch are ignored. */
+  /**
+   * Incremented whenever the instance is paused, restarts or is unregistered. A reply is ignored if this
+   * number has changed since its request was sent.
+   */
   #epoch = 0
 
   constructor(record: NameRecord, exposure: Exposure) {
@@ -72,7 +75,10 @@ export class Instance {
     this.unregisteredAt = null
   }
 
-  /** Resets the state to unknown, because polling is suspended. */
+  /**
+   * Discards the result of the last poll, and leaves a gap in the charts. Called when polling stops, and when
+   * the instance restarts or registers again.
+   */
   pause(): void {
     this.#interrupt()
     this.#lastProbe = null
@@ -99,7 +105,10 @@ export class Instance {
     return [this.series, ...this.#methodSeries.values()]
   }
 
-  /** Requests the next poll at most `time` milliseconds after the last one, if the schedule has room. */
+  /**
+   * Asks for the next poll to happen at most `time` milliseconds after the last one. The poll may be later if
+   * many instances ask.
+   */
   requestPollWithin(time: number): void {
     if (Number.isFinite(this.polledAt)) this.pollDueAt = Math.min(this.pollDueAt, this.polledAt + time)
   }
@@ -145,8 +154,8 @@ export class Instance {
   }
 
   /**
-   * Detects the dashboard's own calls. They are not real load, and a service that rejects them is not
-   * failing.
+   * Whether a metrics entry counts calls that the dashboard itself makes. Such entries are left out: they are
+   * not real load, and a service that rejects these calls should not be shown as failing.
    */
   #isOwnCall({ interface: name, method }: MethodMetrics): boolean {
     if (name === METRICS || method === 'introspect') return true

@@ -15,11 +15,14 @@ import type { NameserverRow } from './views.ts'
 
 /** Polling stops after this time without a request from the page, which sends one every second. */
 const IDLE_TIMEOUT_MS = 4000
-/** How long the first viewer waits for records. A watch sends nothing if the nameserver is empty. */
+/**
+ * How long the first viewer waits for the nameserver's records. The wait needs a limit, because watching an
+ * empty nameserver yields nothing.
+ */
 const FIRST_RECORDS_TIMEOUT_MS = 1000
 /**
- * The maximum number of instances for which all get charts for each method. If there are more, only those
- * whose page was opened get them.
+ * Up to this number of instances, per-method charts are recorded for all of them. Above it, they are recorded
+ * only for instances whose detail page was opened.
  */
 const MAX_DETAILED_INSTANCES = 50
 /** The maximum number of unregistered instances that remain in the list. */
@@ -60,7 +63,10 @@ export class Monitor {
   readonly #handshakes = new HandshakeQueue()
   /** The endpoints whose connections were lost since the last tick. */
   readonly #lostEndpoints = new Set<string>()
-  /** The instances of the previous run. Their charts continue if they are still registered. */
+  /**
+   * The instances that were known when polling last stopped. Those that are still registered when it resumes
+   * are reused, so that they keep their charts.
+   */
   #previousInstances = new Map<string, Instance>()
   #run: PollingRun | null = null
   #viewedAt = 0
@@ -91,8 +97,8 @@ export class Monitor {
   }
 
   /**
-   * Starts or prolongs polling for a viewer. Resolves when the instances are known, or if no nameserver
-   * replies.
+   * Notes a request from a viewer, which starts polling or keeps it running. Resolves when the list of
+   * instances is known, or when no nameserver has replied.
    *
    * @throws {@link HttpFailure} (rejects with) 503 if a nameserver replies, but has not sent its records yet.
    */
@@ -104,7 +110,10 @@ export class Monitor {
     if (run && !run.hasRecords && this.hasNameserver) await this.#checkEmpty(run)
   }
 
-  /** Confirms that the nameserver is empty. If its records are merely late, an empty list would be wrong. */
+  /**
+   * Called when the watch has delivered no records. Asks the nameserver whether it really is empty, and
+   * throws if it is not, so that the viewer is not shown a wrong, empty list.
+   */
   async #checkEmpty(run: PollingRun): Promise<void> {
     const problem = await this.#context.list().then(
       (records) => (records.length > 0 ? 'The list of instances has not arrived yet' : null),
@@ -123,7 +132,8 @@ export class Monitor {
     })
     const stopped = new AbortController()
     const first = new Promise<void>((resolve) => void this.#watchRecords(stopped.signal, resolve))
-    // The records of a watch arrive together, and are all read before the next event loop iteration
+    // A watch delivers the existing records together, so all have been read one event loop iteration after
+    // the first
     const ready = Promise.race([first.then(() => setImmediate()), this.#waitForEmptyList(first)])
     // Respond to the first viewer before opening the connections
     void ready.then(() => setImmediate()).then(() => stopped.signal.aborted || this.#tick(client))
@@ -138,7 +148,10 @@ export class Monitor {
     return run
   }
 
-  /** Waits for the health check and for the first records, so that an empty list is not shown prematurely. */
+  /**
+   * Waits for the nameserver's health check, and for the first record or a timeout. Until then, an empty list
+   * of instances may just be incomplete.
+   */
   async #waitForEmptyList(first: Promise<void>): Promise<void> {
     await Promise.all([
       this.#checkNameserver(),
@@ -196,7 +209,10 @@ export class Monitor {
     }
   }
 
-  /** Returns the instances whose connections were lost. They are polled out of turn. */
+  /**
+   * Returns the instances whose connections were lost since the last tick, so that they can be polled at
+   * once. Clears the set of lost endpoints.
+   */
   #takeLost(instances: readonly Instance[]): Instance[] {
     if (this.#lostEndpoints.size === 0) return []
     const lost = instances.filter(

@@ -45,7 +45,7 @@ export class NameserverRows {
     }
   }
 
-  /** Resets all states to unknown, because polling is suspended. */
+  /** Resets the state of every nameserver to `checking`. Called when polling stops. */
   pause(): void {
     this.#byAddress = new Map()
   }

@@ -7,20 +7,23 @@ export const TICK_MS = 500
 /** The minimum interval between two polls of the same instance. */
 export const MIN_POLL_INTERVAL_MS = 1000
 /**
- * The size of a batch, and how many of its polls may go to instances whose `pollDueAt` is reached, ahead of
- * those that have waited longer.
+ * The number of polls in a batch, and how many of them may go to instances that have reached their
+ * `pollDueAt`. The remaining polls go to the instances that have waited longest.
  */
 const [BATCH_SIZE, MAX_EARLY_POLLS] = [25, 20]
 /**
- * The maximum number of new instances that are polled in addition to a batch. More would delay the calls that
- * the gateway forwards.
+ * The maximum number of instances that get their first poll in one tick, in addition to the batch. A higher
+ * number would delay the calls that the gateway forwards.
  */
 const MAX_NEW_POLLS = 150
 
 /** The fields of an instance that the schedule uses. */
 export type PollTimes = Pick<Instance, 'polledAt' | 'pollDueAt'>
 
-/** Returns the next batch: new instances, those requested out of turn, and those that have waited longest. */
+/**
+ * Returns the instances to poll now: new instances, those that have reached their `pollDueAt`, and those that
+ * have waited longest.
+ */
 export function selectBatch<Each extends PollTimes>(instances: readonly Each[], now: number): Each[] {
   const soon = now + TICK_MS / 2
   const fresh = instances

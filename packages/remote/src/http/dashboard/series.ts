@@ -1,7 +1,7 @@
 import { type Counts, estimateP95, subtractCounts } from './counts.ts'
 import type { Figures, Point } from './views.ts'
 
-/** The period over which figures are averaged. */
+/** The length of the sliding window over which rates, error shares and percentiles are computed. */
 export const WINDOW_MS = 10_000
 /** The period that charts show. */
 export const HISTORY_MS = 300_000
@@ -11,15 +11,18 @@ interface Reading {
   readonly counts: Counts
 }
 
-/** A {@link Point} with a timestamp instead of an age. */
+/** Like a {@link Point}, but the first element is a timestamp instead of an age. */
 type Sample = Point
 
-/** Turns counter readings into figures and charts. Times are values of `performance.now()`. */
+/**
+ * Computes rates, error shares and chart points from successive readings of call counters. Times are values
+ * of `performance.now()`.
+ */
 export class Series {
-  /** The readings within the window. The first one may precede it. */
+  /** The readings of the last `WINDOW_MS`, oldest first. The first one is the baseline, and may be older. */
   #window: Reading[] = []
   #lastCounts: Counts | undefined
-  /** The latest window that had calls. */
+  /** The end time and counts of the most recent window in which there were calls. */
   #lastActiveWindow: Reading | undefined
   readonly #samples: Sample[] = []
   #figures: Figures | null = null

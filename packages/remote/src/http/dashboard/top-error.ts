@@ -3,11 +3,14 @@ import { WINDOW_MS } from './series.ts'
 
 type Totals = ReadonlyMap<string, number>
 
-/** Finds the most frequent error of the period that an instance's figures cover. */
+/**
+ * Finds an instance's most frequent error in the last `WINDOW_MS`. If that window has no errors, the previous
+ * result is kept.
+ */
 export class TopErrorTracker {
   /** The class and code of the error; empty if none is known. */
   label = ''
-  /** The readings within the window. The first one may precede it. */
+  /** The readings of the last `WINDOW_MS`, oldest first. The first one is the baseline, and may be older. */
   #window: { time: number; totals: Totals }[] = []
 
   add(time: number, methods: readonly MethodMetrics[]): void {

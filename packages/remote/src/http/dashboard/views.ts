@@ -18,15 +18,15 @@ export interface Figures {
   inFlight: number
   /** The share of failed calls in the period, from 0 to 1. */
   errors: number | null
-  /** The 95th percentile of the period, in seconds. */
+  /** The 95th percentile of the call durations in the period, in seconds. */
   p95: number | null
   /** The number of calls in the period. */
   calls: number
   failed: number
   /**
-   * The period that the figures cover. `recent` is the last ten seconds. `earlier` is the latest ten seconds
-   * that had calls, if the last ten had none. `start` is the time since the instance started, if no such
-   * window is known.
+   * The period that the figures cover. Normally it is `recent`: the last ten seconds. If those had no calls,
+   * it is `earlier`: the most recent ten seconds that did. If no ten seconds with calls are known, it is
+   * `start`: the whole time since the instance started.
    */
   period: 'recent' | 'earlier' | 'start'
 }
@@ -42,7 +42,9 @@ export interface DownSince {
   /** A value of the gateway's `Date.now()`. */
   at: number
   seconds: number
-  /** False if the peer was already down when the gateway started polling. */
+  /**
+   * Whether `at` is the real start of the outage. False if the peer was already down when polling started.
+   */
   isExact: boolean
 }
 
@@ -66,7 +68,10 @@ export interface Group {
 /** A row of the overview. */
 export interface InstanceRow {
   name: string
-  /** Whether the name was generated. Only the interfaces then identify the instance. */
+  /**
+   * Whether the name was generated automatically. Such a name means nothing to users, who can recognise the
+   * instance only by its interfaces.
+   */
   isUnnamed: boolean
   interfaces: string[]
   addresses: string[]
@@ -75,9 +80,9 @@ export interface InstanceRow {
   /** A sentence that explains the state, or why there are no figures. */
   note: string
   down: DownSince | null
-  /** The class and code of its most frequent recent error while it is failing; otherwise empty. */
+  /** If the instance is failing, the class and code of its most frequent recent error; otherwise empty. */
   cause: string
-  /** Whether its daemon counts calls. */
+  /** Whether the instance's daemon collects call metrics. */
   hasMetrics: boolean
   figures: Figures | null
   history: Point[]
@@ -100,10 +105,10 @@ export interface Slice<Row> {
 
 /** The totals that are shown in every view. */
 export interface Summary {
-  /** Whether a nameserver replies. */
+  /** Whether at least one nameserver replied to the last health check. */
   hasNameserver: boolean
   states: Record<State, number>
-  /** The number of nameservers whose state is a problem. */
+  /** The number of nameservers in one of the `PROBLEM_STATES`. */
   nameserverProblems: number
   rate: number
   failures: number
@@ -114,7 +119,7 @@ export interface Summary {
 export interface MethodRow {
   interface: string
   method: string
-  /** Whether the row counts work (see `WorkMetrics`) instead of calls to a method. */
+  /** Whether the row counts work items, such as tasks (see `WorkMetrics`), instead of calls to a method. */
   isWork: boolean
   figures: Figures
   history: Point[]

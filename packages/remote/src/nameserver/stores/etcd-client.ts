@@ -45,7 +45,10 @@ export const fromBase64 = (text: string | undefined): string => Buffer.from(text
 /** gRPC's status code for an exceeded quota. */
 const GRPC_RESOURCE_EXHAUSTED = 8
 const [HTTP_NOT_FOUND, HTTP_TOO_MANY_REQUESTS] = [404, 429]
-/** Makes a member end the watch if it loses its leader, because it would then miss changes. */
+/**
+ * Asks the cluster member to end the watch if it loses contact with the leader. Such a member receives no
+ * changes, so the watch would miss them.
+ */
 const WATCH_HEADERS = { 'Grpc-Metadata-hasleader': 'true' }
 
 /** A client for the HTTP gateway of etcd v3, with failover between cluster members. */
@@ -85,7 +88,8 @@ export class EtcdClient {
   }
 
   /**
-   * Sends a request to one member. Rejects with a {@link StoreError} if trying other members would not help.
+   * Sends a request to one member. Rejects with a {@link StoreError} if every member would reject the
+   * request, and with another error if a different member might succeed.
    */
   async postTo<Result>(endpoint: string, path: string, body: unknown): Promise<Result> {
     const signal = AbortSignal.timeout(this.#timeoutMs)

@@ -22,8 +22,8 @@ const [CHECK_INTERVAL_MS, RETRY_DELAY_MS] = [3000, 200]
  * Keeps a local copy of the keys under a prefix, by watching one member of the cluster.
  *
  * A watch can stall unnoticed: the connection may be dead, the member frozen or partitioned, or a proxy may
- * route each request to a different member. So the member is polled for its latest change. If the watch does
- * not deliver that change, the next member is watched.
+ * route each request to a different member. So the member is also polled for its latest change. If the watch
+ * does not deliver that change, the watch moves to the next member.
  */
 export class EtcdCluster {
   readonly copy: EtcdCopy
@@ -32,7 +32,9 @@ export class EtcdCluster {
   #history: History = { newest: 0 }
   #loading: Promise<void> | null = null
   #watchController = new AbortController()
-  /** The copy's revision at the last check, if the member had newer changes then; otherwise null. */
+  /**
+   * If the copy was behind the member at the last check, the copy's revision at that time; otherwise null.
+   */
   #laggingRevision: number | null = null
   #isClosed = false
   #wake: () => void = () => undefined
@@ -50,12 +52,15 @@ export class EtcdCluster {
     this.#watchLoop = this.#watchMembers()
   }
 
-  /** Sends a lease request. Its response is not checked against the cluster's history. */
+  /** Sends a request about a lease. Unlike `postChecked`, it does not check the revision of the response. */
   post<Result>(path: string, body: unknown): Promise<Result> {
     return this.#client.post<Result>(path, body)
   }
 
-  /** Sends a request that reads or changes keys. */
+  /**
+   * Sends a request that reads or changes keys. Reloads all keys if the response shows that etcd was restored
+   * or wiped.
+   */
   postChecked<Result extends EtcdResponse>(path: string, body: unknown): Promise<Result> {
     return this.#checkHistory(() => this.#client.post<Result>(path, body))
   }
@@ -83,7 +88,7 @@ export class EtcdCluster {
     return answer
   }
 
-  /** Reloads all keys, and restarts the watch from that revision. */
+  /** Reloads all keys, and restarts the watch from the revision that was loaded. */
   load(): Promise<void> {
     const loading =
       this.#loading ??
@@ -102,7 +107,8 @@ export class EtcdCluster {
   }
 
   /**
-   * Watches the members in turn. Reloads between watches, because etcd may have been compacted or replaced.
+   * Watches one member until its watch ends, then the next. Reloads all keys between two watches, because
+   * etcd may have been compacted or replaced meanwhile.
    */
   async #watchMembers(): Promise<void> {
     const { endpoints } = this.#client
@@ -136,7 +142,7 @@ export class EtcdCluster {
         }
       }
     } catch {
-      // The next member may respond
+      // The watch has failed. `#watchMembers` continues with the next member
     } finally {
       clearInterval(checkTimer)
       watching.abort()
@@ -156,7 +162,10 @@ export class EtcdCluster {
     }
   }
 
-  /** Checks whether the copy has all of a member's changes. The member responds only if it has a leader. */
+  /**
+   * Checks whether the copy has all of a member's changes. Rejects if the member has no leader, because it
+   * then does not respond.
+   */
   async #isCurrent(endpoint: string): Promise<boolean> {
     const { copy } = this
     const ask = (body: object): Promise<RangeResponse> =>

@@ -15,15 +15,15 @@ interface KeyState {
 }
 
 /**
- * A record as it is stored in etcd. Early builds of 0.1.0 drop a record that is not rewritten within its
- * `lease`, but a renewal no longer rewrites it. So `lease` is set to the maximum for them, and `ttl` holds
- * the record's real lease.
+ * A record as it is stored in etcd. `ttl` holds the record's real lease, and `lease` is set to the maximum.
+ * This is for nameservers from early builds of 0.1.0, which drop a record unless it is rewritten within its
+ * `lease`. Later builds renew a record without rewriting it.
  */
 type StoredRecord = NameRecord & { ttl?: number }
 
 /**
- * The minimum time that a record is kept without confirmation from etcd. It is longer than it takes to detect
- * a stalled member of the cluster.
+ * The minimum time that a record is kept without confirmation from etcd. Detecting a stalled member of the
+ * cluster takes less time, so records do not expire meanwhile.
  */
 const MIN_LIFETIME_MS = 15_000
 
@@ -33,8 +33,8 @@ export function toStoredRecord(record: NameRecord): StoredRecord {
 }
 
 /**
- * The local copy of the records in etcd. Expiry is left to etcd: a record is kept while etcd is known to have
- * it, and for one lease after the last confirmation.
+ * The local copy of the records in etcd. Normally a record is removed when etcd reports its deletion. If etcd
+ * becomes unreachable, the record expires one lease after etcd last confirmed it.
  */
 export class EtcdCopy {
   readonly records: Records = new Records()
@@ -61,7 +61,8 @@ export class EtcdCopy {
   }
 
   /**
-   * Applies the value, or the absence, of a key at a revision. It is ignored if a later revision is known.
+   * Updates the copy with the state of a key at a revision. `pair` is undefined if the key does not exist.
+   * Does nothing if the copy already has a later revision.
    */
   applyPair(service: string, pair: EtcdPair | undefined, revision: number): void {
     const known = this.#keys.get(service)
@@ -94,8 +95,8 @@ export class EtcdCopy {
   }
 
   /**
-   * Extends all records, because etcd has confirmed the copy. Returns false if a record has already expired
-   * locally, for example while the machine was suspended.
+   * Extends the expiry of all records. Called when etcd has confirmed that the copy is up to date. Returns
+   * false if a record has already expired locally, for example while the machine was suspended.
    */
   confirm(): boolean {
     let isComplete = true
@@ -117,8 +118,8 @@ export class EtcdCopy {
   }
 
   /**
-   * Discards all revisions, because etcd has lost data. Records stay until their leases end, so that services
-   * can still be found.
+   * Forgets all known revisions. Called when etcd has lost data. The records stay until their leases end, so
+   * that services can still be found.
    */
   resetRevisions(): void {
     this.revision = 0

@@ -9,7 +9,9 @@ import { StoreError } from './store-error.ts'
 
 /** Options of an {@link EtcdStore}. Times are in milliseconds. */
 export interface EtcdOptions {
-  /** The members of the cluster: `http://127.0.0.1:2379`; the first one that responds is used. */
+  /**
+   * The URLs of the cluster's members, such as `http://127.0.0.1:2379`. The first one that responds is used.
+   */
   endpoints: string | readonly string[]
   /** The prefix of all keys; `/czmq/names/` by default. */
   prefix?: string
@@ -36,9 +38,15 @@ const DEFAULT_TIMEOUT_MS = 3000
  * first.
  */
 const MAX_WRITE_ATTEMPTS = 20
-/** The longest lease to which etcd may round up a short one. */
+/**
+ * etcd may grant a longer lease than the one requested. A lease of up to this length is still reused for a
+ * record that asks for less.
+ */
 const MAX_ROUNDED_LEASE_SECONDS = 75
-/** Renewed records are rewritten at this interval, for early builds of 0.1.0 (see `etcd-copy.ts`). */
+/**
+ * A record that is only renewed is still rewritten at this interval. Otherwise nameservers from early builds
+ * of 0.1.0 would drop it (see `StoredRecord` in `etcd-copy.ts`).
+ */
 const REWRITE_INTERVAL_MS: number = MAX_LEASE_MS / 3
 
 /**
@@ -100,7 +108,10 @@ export class EtcdStore implements Store {
     )
   }
 
-  /** Renews the lease of an unchanged record. This writes nothing, so etcd's history does not grow. */
+  /**
+   * Tries to renew the etcd lease of an unchanged record. This writes nothing, so etcd's history does not
+   * grow. Returns false if the record must be written instead.
+   */
   async #renew(record: NameRecord, old: NameRecord | null | undefined): Promise<boolean> {
     const { service } = record
     const lease = this.#findReusableLease(record)
@@ -110,8 +121,8 @@ export class EtcdStore implements Store {
     })
     const [left, wanted] = [Number(result?.TTL ?? 0), toSeconds(record.lease)]
     if (left < wanted || left > Math.max(wanted, MAX_ROUNDED_LEASE_SECONDS)) return false
-    // The copy may have changed during the await. Check again, so that the revision below belongs to the key
-    // with this lease
+    // The copy may have changed during the await. Check that the key still has this lease before reading the
+    // key's revision
     if (this.#findReusableLease(record) !== lease || !this.#copy.records.hasVersion(service, old))
       return false
     const revision = this.#copy.stateOf(service)?.revision ?? 0
@@ -120,7 +131,10 @@ export class EtcdStore implements Store {
     return succeeded === true
   }
 
-  /** Returns the existing lease of a record, or undefined if the record must be written. */
+  /**
+   * Returns the id of the record's etcd lease if renewing it is enough. Returns undefined if the record is
+   * new, has changed, or is due to be rewritten.
+   */
   #findReusableLease(record: NameRecord): string | undefined {
     const known = this.#copy.stateOf(record.service)
     const now = this.get(record.service)
@@ -139,7 +153,10 @@ export class EtcdStore implements Store {
     )
   }
 
-  /** Runs an operation if the key still matches the local copy. Otherwise updates the copy, and retries. */
+  /**
+   * Runs an operation in etcd, provided that the key there still matches the local copy. If it does not,
+   * updates the copy and retries. Returns false if the current record is no longer `old`.
+   */
   async #compareAndSwap(
     service: string,
     old: NameRecord | null | undefined,
@@ -153,8 +170,8 @@ export class EtcdStore implements Store {
       const [pair] = responses?.[0]?.response_range?.kvs ?? []
       if (succeeded === true) done(Number(header.revision))
       else this.#copy.applyPair(service, pair, Number(header.revision))
-      // The key may already have our value: a member may have committed the write and failed before
-      // responding, so that the request was repeated at another member
+      // A failed transaction still counts as done if the key already has our value. This happens when one
+      // member commits the write but fails before responding, and the request is repeated at another member
       const value = action.request_put?.value
       const isDone = succeeded === true || (value !== undefined && pair?.value === value)
       if (isDone) return true

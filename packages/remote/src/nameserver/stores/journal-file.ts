@@ -7,8 +7,8 @@ import { StoreError } from './store-error.ts'
 
 const HEADER = 'czmq-names 1\n'
 /**
- * The message for all writes after a fatal error: a partial line could not be removed, or flushing has
- * failed.
+ * The error message for every write after a fatal error. An error is fatal if a partial line could not be
+ * removed, or if flushing to disk failed.
  */
 const BROKEN_MESSAGE = 'The journal can no longer be written, because of an earlier error'
 
@@ -135,7 +135,8 @@ export class JournalFile {
         for (const each of batch) each.reject(error as Error)
       }
     }
-    // Reset synchronously, so that the next append starts a new loop
+    // Clear this with no await after the loop's last check. Otherwise a line appended in between would not
+    // start a new loop
     this.#writing = null
   }
 
@@ -165,7 +166,8 @@ export class JournalFile {
   }
 
   /**
-   * Atomically replaces all lines. On failure, the file is unchanged. Must not run concurrently with a write.
+   * Atomically replaces all lines. On failure, the file is unchanged. The caller must ensure that no write is
+   * in progress.
    */
   async replace(lines: readonly string[]): Promise<void> {
     const path = `${this.path}.new`
@@ -189,7 +191,10 @@ export class JournalFile {
     await syncFolder(this.path)
   }
 
-  /** Renames a file over the journal. Windows cannot replace an open file, so it is closed first there. */
+  /**
+   * Renames a file over the journal. Windows cannot replace an open file, so on Windows the journal is closed
+   * first.
+   */
   async #renameOverJournal(path: string): Promise<void> {
     if (process.platform !== 'win32') return rename(path, this.path)
     await this.#handle.close()

@@ -19,14 +19,12 @@ import { StoreError } from './store-error.ts'
 /** Options of a {@link JournalStore}. */
 export interface JournalOptions {
   /**
-   * When writes are flushed to disk. With `'always'`, the default, that happens before they are acknowledged,
-   * so they survive a power loss. With an interval in milliseconds, or `'never'`, they are only sure to
-   * survive the exit of the process.
+   * When writes are flushed to disk. With `'always'`, the default, each write is flushed before it is
+   * acknowledged, so it survives a power loss. With an interval in milliseconds, or `'never'`, a write
+   * survives the exit of the process, but a power loss can lose it.
    */
   sync?: SyncPolicy
-  /**
-   * The file is compacted when its lines exceed twice the number of records by this amount. Default: 1000.
-   */
+  /** The file is compacted when it reaches `2 * records + slack` lines. Default: 1000. */
   slack?: number
 }
 

@@ -5,9 +5,9 @@ import { StoreError } from './store-error.ts'
 const MAX_ACQUIRE_ATTEMPTS = 10
 
 /**
- * A lock file that contains the pid and start time of its holder. It is created atomically, and a stale lock
- * is taken over. If two processes take it over at once, the loser notices when {@link check} compares the
- * inode before a write.
+ * A lock file that contains the pid and start time of its holder. It is created atomically. If the holder has
+ * exited, the next process takes the lock over. If two processes do that at once, only one keeps the lock.
+ * The other finds out before its next write, when {@link check} sees that the file's inode has changed.
  *
  * The lock works between processes on one machine, but not between containers that share a file.
  */
@@ -64,7 +64,10 @@ function identifyProcess(pid: number): string {
   }
 }
 
-/** Reads the boot id. After a reboot, another process can have the same pid and start time. */
+/**
+ * Reads the kernel's boot id. The lock includes it because, after a reboot, another process can have the same
+ * pid and start time.
+ */
 function readBootId(): string {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()
@@ -109,14 +112,17 @@ function readLock(path: string): string | null {
   }
 }
 
-/** Removes a stale lock file. If another process has replaced it meanwhile, the new file is restored. */
+/**
+ * Removes a stale lock file. If the removed file turns out to be a new lock that another process has just
+ * created, puts it back.
+ */
 function removeStale(path: string, stale: string): void {
   const movedPath = `${path}.${randomUUID()}`
   try {
     renameSync(path, movedPath)
     if (readLock(movedPath) !== stale) linkSync(movedPath, path)
   } catch {
-    // Another process was faster
+    // Another process has already removed or replaced the lock file
   } finally {
     rmSync(movedPath, { force: true })
   }

@@ -12,16 +12,16 @@ export interface Store {
   /** Returns all records that have not expired. */
   list(): NameRecord[]
   /**
-   * Stores a record until it {@link NameRecord.expires}. With `old`, only if that is still the current
-   * record; `null` means that there must be none.
+   * Stores a record until the time in {@link NameRecord.expires}. If `old` is a record, the write happens
+   * only if `old` is still current. If `old` is `null`, it happens only if the service has no record.
    *
    * @returns Whether the record was stored.
-   * @throws {@link StoreError} (rejects with) if the record cannot be stored. Nothing has changed then,
-   *   except that after `ETIMEDOUT` another machine may have stored it.
+   * @throws {@link StoreError} (rejects with) if the record cannot be stored. The store is then unchanged,
+   *   unless the reason is `ETIMEDOUT`: a remote store may have stored the record without replying in time.
    */
   put(record: NameRecord, old?: NameRecord | null): Promise<boolean>
   /**
-   * Deletes a record. With `old`, only if that is still the current record.
+   * Deletes a service's record. If `old` is given, deletes it only if `old` is still the current record.
    *
    * @returns Whether a record was deleted.
    * @throws {@link StoreError} (rejects with), as {@link put}.

@@ -26,7 +26,8 @@ export class Records {
   }
 
   /**
-   * Whether the current record has the version of `old`. Null expects no record; undefined accepts any state.
+   * Whether the service's current record has the same version as `old`. If `old` is null, returns whether the
+   * service has no record. If `old` is undefined, always returns true.
    */
   hasVersion(service: string, old: NameRecord | null | undefined): boolean {
     if (old === undefined) return true

@@ -9,9 +9,14 @@ import type { Connection } from './connection.ts'
 /** An operation that needs exclusive use of the connection. */
 export interface Task {
   readonly run: (connection: Connection) => unknown
-  /** Whether the task expects no reply. Such tasks still run while the client closes. */
+  /**
+   * Returns whether the task expects no reply. Queued one-way tasks are still sent when the client closes.
+   */
   readonly isOneway?: ((members: Members) => boolean) | undefined
-  /** Whether the task can safely run in a new session. */
+  /**
+   * Whether the task may run on a new connection after the old one was lost, instead of failing with
+   * `SessionExpired`.
+   */
   readonly isSessionless?: boolean
   readonly timeout?: number
   readonly signal?: AbortSignal | undefined
@@ -31,13 +36,13 @@ export interface QueueOptions {
 }
 
 /**
- * How long `close` keeps sending queued one-way calls. If a running call still blocks them after half of this
- * time, its connection is closed, and they are sent over a new one.
+ * How long `close` keeps sending queued one-way calls. If they are still waiting for a running call after
+ * half of this time, that call's connection is closed. The one-way calls are then sent over a new connection.
  */
 const FLUSH_TIMEOUT_MS = 1000
 /**
- * The maximum delay of the timer for deadlines. A pending timer keeps its queue from being garbage-collected,
- * so longer waits are split.
+ * The maximum delay of the deadline timer. A pending timer prevents the queue from being garbage-collected,
+ * so a longer wait uses several timers in a row.
  */
 const MAX_TIMER_DELAY_MS = 60_000
 const NO_DEADLINE = Number.POSITIVE_INFINITY
@@ -57,7 +62,7 @@ export class CallQueue {
   #timer: NodeJS.Timeout | undefined
   #timerDue = NO_DEADLINE
   #isClosed = false
-  /** Whether a session has ended, and no call has reported that yet. */
+  /** Whether the connection was lost, and the next call must report that with `SessionExpired`. */
   #isExpired = false
 
   constructor(options: QueueOptions) {
@@ -104,8 +109,9 @@ export class CallQueue {
   }
 
   /**
-   * Throws `SessionExpired` once if the connection was lost between two calls. A Pyro daemon keeps an
-   * instance for each connection, so calls must not silently continue on a new connection.
+   * Throws `SessionExpired` for the first call after the connection was lost while idle. A Pyro daemon keeps
+   * a separate instance of the object for each connection, so a silent reconnect would hide that the object's
+   * state is lost.
    */
   #checkSession(task: Task): void {
     if (this.#connection?.isLostUnnoticed) {
@@ -143,8 +149,8 @@ export class CallQueue {
   }
 
   /**
-   * Schedules the one timer that all calls share. It is unreferenced, because the socket keeps the process
-   * alive.
+   * Schedules the deadline timer, which all calls share. The timer is unreferenced, because the socket
+   * already keeps the process alive.
    */
   #schedule(due: number): void {
     if (due >= this.#timerDue) return

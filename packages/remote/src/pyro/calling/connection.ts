@@ -36,8 +36,8 @@ export interface ConnectionOptions {
 }
 
 /**
- * The errors after which a daemon closes the connection. It is closed here too, because a further call on it
- * would be lost.
+ * The errors after which a Pyro daemon closes the connection. The client then closes its end too, because a
+ * further call on that connection would be lost.
  */
 const FATAL_ERRORS: readonly unknown[] = [SECURITY_ERROR, 'Pyro5.errors.SerializeError']
 
@@ -88,8 +88,8 @@ export class Connection {
     try {
       this.#reader.push(chunk)
       for (let message = this.#reader.next(); message && this.isOpen; message = this.#reader.next()) {
-        // Accept a refusal with any sequence number, because the daemon may refuse before it has read our
-        // message
+        // A refusal may have any sequence number, because the daemon may refuse the connection before it
+        // reads our message
         if (!this.#pending || (message.sequence !== this.#sequence && message.type !== MESSAGE_TYPE.REFUSED))
           throw createMalformedError('it is not the reply to our call')
         this.#pending.resolve(message)

@@ -12,15 +12,21 @@ import { isRecord } from '../values/python.ts'
 import { Connection, type ConnectionOptions } from './connection.ts'
 import { dial, isRemote } from './dial.ts'
 
-/** The source of a URI, which determines how far it is trusted. */
+/**
+ * Describes where a URI came from. This decides whether it may name a local address, and which handshake data
+ * its daemon receives.
+ */
 export interface Origin {
   /** Whether the URI was sent by a peer on another machine. */
   readonly isRemote: boolean
-  /** The daemon that may receive this client's handshake, as `address:port`; true for any daemon. */
+  /**
+   * The `address:port` of the only daemon that may receive this client's handshake data. True allows any
+   * daemon; false or undefined allows none.
+   */
   readonly trusted?: string | boolean
   /**
-   * The handshake data that a peer has sent as part of the proxy. Untrusted daemons receive it instead of
-   * this client's own data.
+   * The handshake data in the proxy that a peer has sent. If the daemon is not trusted, it receives this data
+   * instead of the client's own.
    */
   readonly handshake?: unknown
 }
@@ -34,7 +40,7 @@ export interface ConnectorOptions extends ConnectionOptions {
 /** One attempt to connect. */
 interface Attempt extends ConnectorOptions {
   readonly signal: AbortSignal
-  /** Creates the importer for the proxies that a daemon sends. */
+  /** Creates the function that turns the Pyro proxies in a daemon's replies into local proxies. */
   readonly importerFor: (origin: Origin) => Importer
 }
 
@@ -75,7 +81,7 @@ async function open({ object, location }: DirectUri, origin: Origin, attempt: At
   })
   const connection = new Connection(socket, { object, location }, attempt)
   try {
-    // Use the socket's address, which is the same for all host names of a daemon
+    // Identify the daemon by the socket's IP address, because one daemon can have several host names
     const { remoteAddress: host, remotePort: port } = socket
     const address = formatLocation(host && port ? { host, port } : location)
     const isTrusted = object !== NAMESERVER && (origin.trusted === true || origin.trusted === address)

@@ -25,8 +25,8 @@ function listLocalAddresses(): string[] {
 }
 
 /**
- * Rejects a loopback location, which a remote peer must not name. `addresses` are the resolved addresses of
- * its host.
+ * Throws if a location is a loopback address or a Unix socket. Used for locations that a peer on another
+ * machine has sent. `addresses` are the IP addresses that the location's host resolves to.
  */
 export function checkNotLoopback(location: Location, addresses: readonly LookupAddress[] = []): void {
   const hosts = 'path' in location ? null : [location.host, ...addresses.map((each) => each.address)]
@@ -40,13 +40,13 @@ export interface DialOptions {
   readonly tls?: ConnectionOptions | undefined
   /** Whether the location was sent by a peer on another machine. */
   readonly isNamedRemotely: boolean
-  /** Destroys the socket, even after it has connected. */
+  /** Aborting this signal destroys the socket, even after it has connected. */
   readonly signal: AbortSignal
 }
 
 /**
- * The read buffer of all sockets. Without `onread`, Node allocates 64 KiB for each read, and passes it
- * through a stream.
+ * The read buffer that all sockets share through the `onread` option. Without that option, Node allocates 64
+ * KiB for each read, and passes the data through a stream.
  */
 const READ_BUFFER = Buffer.allocUnsafeSlow(256 * 1024)
 
@@ -66,8 +66,8 @@ export async function dial(location: Location, options: DialOptions): Promise<So
 }
 
 /**
- * Resolves and checks a location. The socket uses the checked addresses, because a second lookup could return
- * others.
+ * Resolves a location's host, and checks that it is not a loopback address. Returns a `lookup` function that
+ * gives the socket those same addresses, because a second DNS lookup could return unchecked ones.
  */
 async function createCheckedLookup(location: Location): Promise<LookupFunction> {
   checkNotLoopback(location)

@@ -43,15 +43,16 @@ export class ProxyFactory {
     return makeProxy(this.#createRoute(uri, { isRemote: false, trusted: true }), this.#callOptions)
   }
 
-  /** Returns an importer for the proxies that a peer sends. */
+  /** Returns a function that turns the Pyro proxies that a peer sends into local values. */
   importerFor(origin: Origin): Importer {
     return (state) =>
       this.#findExported(state) ?? makeProxy(this.#createImportedRoute(state, origin), this.#callOptions)
   }
 
   /**
-   * Returns the stub that a service receives for a Python proxy. It is a function if the only method is
-   * `call`. The same URI yields the same stub, so that a service can find and remove a listener.
+   * Returns the local stand-in (stub) for a Pyro proxy that Python passes to a service. The stub is a
+   * function if the proxy's only method is `call`. The same URI yields the same stub, so that a service can
+   * recognise a callback that Python passes again, for example to unsubscribe it.
    */
   stubFor(state: ProxyState, origin: Origin): object {
     const { uri, methods, attributes } = state
@@ -99,7 +100,8 @@ export class ProxyFactory {
     }
     const queue: CallQueue = new CallQueue({ label: text, connectTimeout, connect })
     const route = new PyroRoute(text, queue, this.#options)
-    // Track the route instead of the proxy, because methods, streams and the results of `call` also use it
+    // Release the connection when the route is garbage-collected. The proxy may be collected earlier, while
+    // its methods, its streams or proxies derived with `call()` still use the route
     this.#finalizers.register(route, () => this.#deactivate(queue))
     return route
   }

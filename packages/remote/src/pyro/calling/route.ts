@@ -22,7 +22,8 @@ import { forwardAnnotations, PyroStream } from './stream.ts'
 
 export interface RouteOptions extends ConnectionOptions {
   /**
-   * Creates the proxy for an argument that is passed by reference. Its address may depend on the connection.
+   * Creates the Pyro proxy for an argument that is passed by reference. The address in the proxy's URI may
+   * depend on the connection.
    */
   readonly export: (value: object, connection: Connection) => Dict | Promise<Dict>
   /** Returns and clears the reason why a connection to a callback was last refused. */
@@ -34,11 +35,11 @@ export interface RouteOptions extends ConnectionOptions {
  * queued.
  */
 interface PreparedCall extends Request {
-  /** The member name in this package's notation: `name`, `.name` or `=name`. */
+  /** The member name: `name` for a method, `.name` to get an attribute, or `=name` to set one. */
   readonly name: string
   /**
-   * The arguments passed by reference, each with its placeholder in `args`, which is filled in after
-   * connecting.
+   * The arguments passed by reference, each paired with the empty dict that stands for it in `args`. The dict
+   * is filled with a Pyro proxy once the connection is open.
    */
   readonly references: readonly (readonly [value: object, proxy: Dict])[]
 }
@@ -103,8 +104,9 @@ export class PyroRoute implements Route {
   }
 
   /**
-   * Sends a call, and explains a lost connection: a daemon that cannot reach a callback disconnects without
-   * replying.
+   * Sends a call. If the connection is lost after the callback listener has refused a connection, adds the
+   * reason for that refusal to the error. A daemon that cannot reach a callback disconnects without giving a
+   * reason itself.
    */
   #exchange(request: Request, connection: Connection): Promise<Message> {
     const { takeRefusal } = this.#options
@@ -153,7 +155,7 @@ export class PyroRoute implements Route {
     if ((reply.flags & FLAG.STREAM) === 0) return connection.decodeResult(reply)
     const id = String(reply.annotations?.STRM ?? '')
     const { annotations, correlationId } = request
-    // The stream keeps this route, and so its connection, from being garbage-collected
+    // The closure below references this route, so the connection stays open while the stream is in use
     if (id !== '')
       return new PyroStream(id, (task) => this.queue.add(task), {
         annotations,
@@ -196,8 +198,8 @@ export class PyroRoute implements Route {
   }
 
   /**
-   * Runs a batch. Python stops at the first failure, so unless `stop` is set, the remaining calls are sent
-   * again.
+   * Runs a batch. Python stops a batch at its first failure. If `stop` is false, the calls after the failure
+   * are then sent as a new batch.
    */
   async #runBatch(
     batch: Request,

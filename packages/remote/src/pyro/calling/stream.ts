@@ -8,7 +8,8 @@ import type { Request } from './connection.ts'
 const DONE = { value: undefined, done: true } as const
 
 /**
- * The call options that apply to each read. A generator's body runs during the reads, not during the call.
+ * The call options that are applied again to each read of the stream, because a Python generator's body runs
+ * during the reads.
  */
 type StreamOptions = Pick<CallOptions, 'annotations' | 'correlationId' | 'annotated' | 'signal'>
 
@@ -59,7 +60,7 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
     if (this.#endController.signal.aborted) return DONE
     this.#endController.abort()
     const run: Task['run'] = (connection) => connection.send(this.#request('close_stream'))
-    // If this fails, the daemon discards the stream 30 s after the connection has ended
+    // Ignore a failure: the daemon discards the stream anyway, 30 s after the connection has ended
     this.#run({ run, isOneway: () => true, isSessionless: true }).catch(() => undefined)
     return DONE
   }

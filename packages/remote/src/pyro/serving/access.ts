@@ -1,4 +1,4 @@
-// The types with which the owner of a listener authorises connections.
+// The types that a gateway or a callback server uses to authorise the connections to its `Listener`.
 import type { BatchOptions } from '../../session/route.ts'
 import type { TcpLocation } from '../uri.ts'
 import type { Importer } from '../values/builder.ts'
@@ -19,16 +19,16 @@ export interface Greeting extends Caller {
   readonly serializer: Serializer
 }
 
-/** The target and hooks of an accepted connection. */
+/** The object that an accepted connection may call, and the hooks for its calls. */
 export interface Access {
   /**
-   * Opens the target. If it rejects with `AccessDenied`, each call raises that error. Other errors refuse the
-   * connection.
+   * Opens the object that the connection calls. If this rejects with `AccessDenied`, the connection is still
+   * accepted, but each call raises that error. Any other error refuses the connection.
    */
   readonly open: () => Promise<Target>
   /**
-   * Whether the caller has not sent the required key. The strict limits that apply before a handshake, such
-   * as a small message size, then remain in force.
+   * Whether the caller was accepted without the gateway's key. Such a caller keeps the strict limits that
+   * apply before the handshake, such as a small message size.
    */
   readonly isAnonymous?: boolean
   readonly exporter?: Exporter

@@ -16,8 +16,8 @@ import { parseRequest, type Request, runBatch, toTargetCall } from './requests.t
 import type { Target } from './target.ts'
 
 /**
- * Maps stream ids to functions that close them. All connections share it, because Python may close a stream
- * over a second connection.
+ * Maps stream ids to functions that close the streams. All connections share this map, because Python may
+ * close a stream over a different connection than the one that opened it.
  */
 export type StreamIndex = Map<string, () => void>
 
@@ -25,8 +25,8 @@ export interface DispatcherOptions {
   readonly greeting: Greeting
   readonly access: Access
   /**
-   * The object that the connection calls, or the error for all its calls if the caller may not even list the
-   * members.
+   * The object that the connection calls. If the caller is not allowed to list the object's members, this is
+   * instead the error with which every call fails.
    */
   readonly target: Target | Error
   readonly streams: StreamIndex
@@ -42,8 +42,8 @@ interface Reply extends Header {
   annotations: Header['annotations']
   readonly converter: Converter
   /**
-   * Set if this is the reply to a call that has opened a stream: the reply to the stream's latest read. The
-   * annotations of an item are put into that reply.
+   * Set only on the reply to a call that opened a stream. It points to the reply for the stream's latest
+   * read, which receives the annotations that the service sets while it produces an item.
    */
   read?: Reply
 }
@@ -72,8 +72,8 @@ export class Dispatcher {
   }
 
   /**
-   * Runs a call, and returns the reply. Rejects if a one-way call is lost, because only closing the
-   * connection can report that.
+   * Runs a call, and returns the reply, or null for a one-way call. Rejects if a one-way call may not have
+   * reached its service. The connection is then closed, which is the only way to report the loss to Python.
    */
   async dispatch(message: Message, serializer: Serializer): Promise<Buffer | null> {
     const { access, greeting, timeout = Number.POSITIVE_INFINITY } = this.#options

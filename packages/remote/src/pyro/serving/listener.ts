@@ -14,8 +14,8 @@ import { HANDSHAKE_TIMEOUT_MS, Peer } from './peer.ts'
 
 export interface ListenerOptions {
   /**
-   * `localhost` listens on both loopback addresses, because Python tries only the first one that the name
-   * resolves to.
+   * The address to listen on. `localhost` means both 127.0.0.1 and ::1, because Python tries only the first
+   * address that `localhost` resolves to.
    */
   readonly host: string
   readonly port?: number | undefined
@@ -64,7 +64,7 @@ export class Listener {
         return listener
       } catch (error) {
         await listener.close(0)
-        // A port that is free for IPv4 may be taken for IPv6
+        // The port that the OS chose for 127.0.0.1 may be taken on ::1, so try again with a new port
         if (codeOf(error) !== 'EADDRINUSE' || options.port || attempt === MAX_LISTEN_ATTEMPTS) throw error
       }
     }

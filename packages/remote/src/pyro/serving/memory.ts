@@ -1,13 +1,14 @@
 import { Busy } from '../../common/errors.ts'
 
 /**
- * The size up to which a message is small. Small calls need no share of the memory budget. It also limits a
- * handshake, and how much is read ahead during a call.
+ * The maximum size of a small message. Calls up to this size do not count against the memory budget. This is
+ * also the limit for a handshake, and for the input that is buffered while a call runs.
  */
 export const SMALL_MESSAGE_BYTES = 64 * 1024
 
 /**
- * Limits the total memory of large calls, from the arrival of their headers until their replies are written.
+ * Limits the total memory of large calls. A call counts from the arrival of its header until its reply is
+ * written.
  */
 export class MemoryBudget {
   readonly #maxBytes: number
@@ -19,8 +20,8 @@ export class MemoryBudget {
   }
 
   /**
-   * Raises a connection's share to `bytes`, or returns an error. It always succeeds if no other connection
-   * has a share.
+   * Raises a connection's reservation to `bytes`, or returns an error if that would exceed the budget. A
+   * connection may exceed the budget if it is the only one with a reservation.
    */
   reserve(owner: object, bytes: number): Busy | undefined {
     if (bytes <= SMALL_MESSAGE_BYTES) return undefined

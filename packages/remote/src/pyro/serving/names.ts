@@ -15,11 +15,14 @@ export interface NamesOptions {
   readonly exposure: Exposure
   /** The address at which the caller reaches the gateway. */
   readonly location: TcpLocation
-  /** Whether the caller lacks the key. `locate_ns()` and `PYRONAME:` cannot send one. */
+  /**
+   * Whether the caller has not sent the gateway's key. Such callers are accepted because Pyro's `locate_ns()`
+   * and `PYRONAME:` lookups cannot send a key.
+   */
   readonly isAnonymous: boolean
 }
 
-/** The tags of each service that provides a name. */
+/** One list of tags for each service that provides an interface. */
 type Tags = (readonly string[])[]
 
 /** The methods of Pyro's nameserver, with their parameter names. */
@@ -70,8 +73,8 @@ async function loadNames(
     for (const name of interfaces.filter((each) => exposure.has(each))) {
       const tags = found.get(name) ?? []
       found.set(name, tags)
-      // The metrics interface gets no tags. `PYROMETA:` chooses any name with matching tags, and should not
-      // choose the metrics
+      // Give the metrics interface no tags. A `PYROMETA:` URI picks any interface with matching tags, so it
+      // could otherwise pick the metrics instead of the service's own interface
       if (name !== METRICS) tags.push(metadata)
     }
   return found
@@ -109,7 +112,7 @@ async function listNames(
   return found
 }
 
-/** A regex matches at the start, as with Python's `re.match`. */
+/** Creates a filter for names. A regex must match at the start of the name, as with Python's `re.match`. */
 async function createNameFilter(prefix: unknown, regex: unknown): Promise<Filter> {
   if (prefix && regex) throw new RangeError('Filter by prefix or by regex, not by both')
   const text = prefix || regex || ''

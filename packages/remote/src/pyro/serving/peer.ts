@@ -36,8 +36,8 @@ export const HANDSHAKE_TIMEOUT_MS = 5000
 const STALL_TIMEOUT_MS = 30_000
 
 /**
- * The connection of one Pyro client. Messages are handled one at a time, and later ones stay buffered as
- * bytes.
+ * The connection of one Pyro client. Messages are handled one at a time. Those that arrive meanwhile are
+ * buffered, and parsed only when their turn comes.
  */
 export class Peer {
   /** Resolves after the connection has ended, and the one-way calls that it received have been made. */
@@ -101,7 +101,10 @@ export class Peer {
     this.#wake?.()
   }
 
-  /** Resolves when data arrives, the write buffer drains, or the connection ends or starts draining. */
+  /**
+   * Resolves when data arrives, the socket's write buffer empties, the connection ends, or `drain()` is
+   * called.
+   */
   #waitForActivity(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve
@@ -170,8 +173,9 @@ export class Peer {
       if (!access.isAnonymous) this.#limit = this.#options.maxMessageSize
       const limits = { maxMessageSize: this.#limit, reserve: (bytes: number) => this.#reserve(bytes) }
       this.#dispatcher = new Dispatcher({ ...this.#options, ...limits, greeting, access, target })
-      // If access is denied, send no metadata. Python then requests it with a call, whose reply can raise a
-      // `SecurityError`. A refused handshake cannot name an error class
+      // If access is denied, accept the connection but send no metadata. Python then requests the metadata
+      // with a call, and that call raises `SecurityError`. Refusing the handshake could not raise that class,
+      // because a refusal carries only text
       const meta = target instanceof Error ? null : dict(toMetadata(target.members))
       return reply(MESSAGE_TYPE.ACCEPTED, dict({ handshake: DEFAULT_HANDSHAKE, meta }))
     } catch (error) {
@@ -183,8 +187,8 @@ export class Peer {
   }
 
   /**
-   * Sends a refusal, and discards further input for a while. Otherwise a client that is still sending would
-   * miss the reason.
+   * Sends a refusal, and discards further input for a while before closing. If the socket were closed at
+   * once, a client that is still sending would miss the refusal.
    */
   #refuse(refusal: Buffer): void {
     this.#isDiscarding = true

@@ -4,12 +4,15 @@ import { FUNCTION_MEMBERS, serialiseProxy } from '../metadata.ts'
 import { formatUri, type Location } from '../uri.ts'
 import type { Dict } from '../values/python.ts'
 
-/** Returns an unguessable id. Any client that knows an id may use its object. */
+/**
+ * Returns a random id. It must be unguessable, because any client that knows an id may use the object or
+ * stream that has it.
+ */
 export function randomId(prefix: string): string {
   return prefix + randomBytes(16).toString('hex')
 }
 
-/** All references of one listener, by their ids. */
+/** All objects and functions that Python can call by reference through one listener, keyed by id. */
 export type ReferenceIndex<Owner> = Map<string, { readonly value: object; readonly owner: Owner }>
 
 const MAX_REFERENCES = 10_000

@@ -45,8 +45,8 @@ function mergeArguments(member: Member, args: readonly unknown[], kwargs: unknow
 }
 
 /**
- * Makes the calls of a batch until one fails, as a Pyro daemon does. Yields their results, and throws that
- * failure.
+ * Makes the calls of a batch in order, and yields their results. Like a Pyro daemon, it stops at the first
+ * call that fails, and throws that call's error.
  */
 export async function* runBatch(
   target: Target,

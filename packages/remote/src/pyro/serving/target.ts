@@ -15,7 +15,7 @@ import { CALL_METHOD, FUNCTION_MEMBERS, membersFromIntrospection } from '../meta
 
 export interface TargetCall {
   readonly member: Member
-  /** `name`, `.name` or `=name`. */
+  /** `name` for a method, `.name` to get an attribute, or `=name` to set one. */
   readonly method: string
   readonly args: Arguments
 }
@@ -25,8 +25,8 @@ export interface Target {
   readonly members: Members
   call(call: TargetCall, options: BatchOptions): unknown
   /**
-   * Runs a batch. Iterating over the results throws at the first failure. Without this method, calls are made
-   * one by one.
+   * Runs a batch. Iterating over the results throws at the first failed call. If a target lacks this method,
+   * the calls of a batch are made one by one.
    */
   batch?(calls: readonly TargetCall[], options: BatchOptions): Promise<Iterable<unknown>>
 }

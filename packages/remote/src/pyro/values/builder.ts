@@ -17,13 +17,14 @@ export interface ProxyState {
 export type Importer = (state: ProxyState) => unknown
 
 /**
- * The nesting levels that the protocol adds to user values: a call inside a batch, and the dict that encodes
- * bytes.
+ * The nesting levels that Pyro's protocol can add to a user's value, on top of `MAX_VALUE_DEPTH`. They come
+ * from a call inside a batch, and from the dict that encodes bytes.
  */
 const ENVELOPE_DEPTH = 5
 /**
- * The limit for the values of one message, and how many values a container counts as. In V8, a list or dict
- * takes about as much memory as 8 numbers, and a `Set`, `Map` or `Buffer` as much as 24.
+ * The maximum number of values in one message, and the number of values that a container counts as. The costs
+ * reflect memory use: in V8, a list or dict takes about as much as 8 numbers, and a `Set`, `Map` or `Buffer`
+ * as much as 24.
  */
 const [MAX_VALUES, CONTAINER_COST, LARGE_CONTAINER_COST] = [32_000_000, 8, 24]
 const MAX_HASH_COLLISIONS = 1000
@@ -60,7 +61,7 @@ export class ValueBuilder {
     return 8 * (MAX_VALUES - this.#remainingCost)
   }
 
-  /** Charges a value against the limit. */
+  /** Counts `cost` values, and throws if the message then exceeds `MAX_VALUES`. */
   count(cost: number = 1): void {
     this.#remainingCost -= cost
     if (this.#remainingCost < 0)
@@ -69,7 +70,7 @@ export class ValueBuilder {
       )
   }
 
-  /** Charges a container at the given depth against the limits. */
+  /** Counts a container towards `MAX_VALUES`, and throws if it is nested too deeply. */
   enter(depth: number): void {
     if (depth >= MAX_VALUE_DEPTH + ENVELOPE_DEPTH)
       throw new BadRequest(`A value has more than ${MAX_VALUE_DEPTH} levels`)
@@ -84,7 +85,10 @@ export class ValueBuilder {
     return Number.isSafeInteger(value) ? value + 0 : BigInt(text)
   }
 
-  /** Trims a short array. V8 reserves room for at least 17 items in an array that was filled by `push`. */
+  /**
+   * Copies a short array to free its unused capacity. V8 reserves room for at least 17 items in an array that
+   * was filled by `push`.
+   */
   list(items: unknown[]): unknown[] {
     return items.length < 16 ? items.slice() : items
   }
@@ -118,8 +122,8 @@ export class ValueBuilder {
   }
 
   /**
-   * Charges the keys of a `Map` or `Set` against the limit, and rejects too many hash collisions. V8 hashes
-   * only the lowest 64 bits of a bigint, so inserting keys that share them takes quadratic time.
+   * Counts the keys of a `Map` or `Set` towards `MAX_VALUES`, and rejects too many hash collisions. V8 hashes
+   * only the lowest 64 bits of a bigint, so inserting keys that share those bits takes quadratic time.
    */
   #checkKeys(keys: readonly unknown[]): void {
     this.count(LARGE_CONTAINER_COST - CONTAINER_COST + keys.length)

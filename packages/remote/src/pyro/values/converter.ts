@@ -103,8 +103,9 @@ export class Converter {
       dict.set(key, this.convert(each, depth))
     }
     const name = dict.get('__class__')
-    // Python would turn a dict with one of Pyro's class names into an object, such as a proxy that connects
-    // to any address. It also accepts the name as bytes, so only strings are allowed
+    // If `__class__` names one of Pyro's classes, Python turns the dict into an object, such as a proxy that
+    // connects to any address. Python also accepts the class name as bytes, so reject any name that is not a
+    // string
     if (name !== undefined && (typeof name !== 'string' || name.startsWith('Pyro5.')))
       throw new TypeError('The key __class__ must be a string that does not begin with "Pyro5."')
     return dict

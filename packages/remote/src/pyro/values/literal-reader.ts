@@ -1,5 +1,5 @@
-// Reads Python's literals as serpent writes them, and Pyro's json, which has NaN, Infinity and integers of
-// any size.
+// Parses two formats: Python literals as the serpent serializer writes them, and Pyro's variant of JSON,
+// which has NaN, Infinity and integers of any size.
 import { createMalformedError, decodeUtf8, type ValueBuilder } from './builder.ts'
 import type { Syntax } from './literal-writer.ts'
 
@@ -16,7 +16,10 @@ const KEYWORDS: readonly (readonly [string, unknown])[] = [
   ['Infinity', Number.POSITIVE_INFINITY],
   ['-Infinity', Number.NEGATIVE_INFINITY],
 ]
-/** serpent writes subclasses of `float` and `str` with `repr`, and NumPy 2 puts its type around the value. */
+/**
+ * Matches the start of a NumPy 2 value such as `np.float64(1.5)`. These appear because serpent writes
+ * subclasses of `float` and `str` with `repr`.
+ */
 const NUMPY_PREFIX = /np\.(?:float64|str_)\(/y
 const NUMPY_KEYWORDS: typeof KEYWORDS = [
   ['nan', Number.NaN],
@@ -135,7 +138,10 @@ class LiteralReader {
     return this.#builder.list(items)
   }
 
-  /** serpent writes `(1.0-2.0j)`, and also `(0.0+-0.0j)`. */
+  /**
+   * Reads the rest of a complex number, after its real part. serpent writes both `(1.0-2.0j)` and
+   * `(0.0+-0.0j)`.
+   */
   #readComplex(real: unknown, depth: number): unknown {
     this.#accept('+')
     const imag = this.#readValue(depth)

@@ -1,5 +1,5 @@
-// Writes Python's literals for serpent, and Pyro's json. `JSON.stringify` writes strings that are valid in
-// both.
+// Writes two formats: Python literals for the serpent serializer, and Pyro's variant of JSON. Strings are
+// written with `JSON.stringify`, whose output is valid in both.
 import { Complex, type Dict, Float, isInt, type PythonValue, Tuple } from './python.ts'
 
 export type Syntax = 'serpent' | 'json'
@@ -31,13 +31,14 @@ export function writeLiteral(value: PythonValue, syntax: Syntax): string {
   if (!(value instanceof Tuple || value instanceof Set)) return writeBytes(value)
   const items = writeItems(value instanceof Set ? [...value] : value.value, syntax)
   if (syntax === 'json') return `[${items}]`
-  // Python has no literal for an empty set
+  // Python has no literal for an empty set, so send it as an empty tuple
   if (items === '') return '()'
   return value instanceof Set ? `{${items}}` : `(${items},)`
 }
 
 function writeItems(items: readonly PythonValue[], syntax: Syntax): string {
-  // Concatenate short lists, because `join` would copy a large item once for each level of nesting
+  // Use `+` for short lists. `join` copies its items, so a large item would be copied once for each level of
+  // nesting
   if (items.length > 4) return items.map((each) => writeLiteral(each, syntax)).join(',')
   return items.reduce<string>((text, each) => (text && `${text},`) + writeLiteral(each, syntax), '')
 }
@@ -55,7 +56,10 @@ function writeFloat(value: number, syntax: Syntax): string {
   return Number.isInteger(value) && !text.includes('e') ? `${text}.0` : text
 }
 
-/** For each byte, its one or four characters in a literal, as a little-endian number. */
+/**
+ * Maps each byte to its text in a bytes literal, such as `a` or `\x00`. The one or four characters are packed
+ * into a little-endian number.
+ */
 const BYTE_LITERALS = Uint32Array.from({ length: 256 }, (_, byte) => {
   const isPlain = byte >= 0x20 && byte < 0x7f && byte !== 0x22 && byte !== 0x5c
   return isPlain ? byte : Buffer.from(`\\x${byte.toString(16).padStart(2, '0')}`).readUInt32LE()

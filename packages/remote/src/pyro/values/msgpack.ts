@@ -1,7 +1,9 @@
-// Reads and writes MessagePack with Pyro's extensions, whose numbers are little-endian on all supported
-// platforms. @msgpack/msgpack is unsuitable: it allocates the size that a header announces, reads `{1: 2}` as
-// `{'1': 2}`, accepts invalid UTF-8, and refuses the keys `None` and `__proto__`. The checks and conversions
-// around it would be as long as this file.
+// Reads and writes MessagePack with Pyro's extension types. The numbers inside those types are little-endian
+// on all supported platforms.
+//
+// The package @msgpack/msgpack is unsuitable: it allocates the size that a header announces, reads `{1: 2}`
+// as `{'1': 2}`, accepts invalid UTF-8, and refuses the keys `None` and `__proto__`. Working around that
+// would take as much code as this file.
 import { createMalformedError, decodeUtf8, type ValueBuilder } from './builder.ts'
 import { Complex, Float, isInt, type PythonValue, Tuple } from './python.ts'
 
@@ -103,7 +105,7 @@ function decodeExtension(code: number, data: Buffer, builder: ValueBuilder): unk
     return builder.integer(data.toString())
   if (code === EXTENSION_TYPE.TIMESTAMP && data.length === 8)
     return new Date(Math.round(data.readDoubleLE() * 1000))
-  // A C long, which has 4 bytes on Windows
+  // A date is a day number in a C long, which has 4 bytes on Windows and 8 elsewhere
   const day =
     code === EXTENSION_TYPE.DATE && (data.length === 4 || data.length === 8) ? data.readInt32LE() : 0
   if (day >= 1 && day <= MAX_ORDINAL)
@@ -124,7 +126,10 @@ class Writer {
     return this.#data.subarray(0, this.#size)
   }
 
-  /** Writes a type byte, reserves `more` bytes, and returns their offset. It may replace the buffer. */
+  /**
+   * Writes a type byte, reserves `more` bytes after it, and returns their offset. This may replace `#data`
+   * with a larger buffer, so read `#data` only afterwards.
+   */
   #writeType(type: number, more: number): number {
     if (this.#size + more >= this.#data.length)
       this.#data = Buffer.concat([this.#data], 2 * this.#size + more + 64)

@@ -1,5 +1,5 @@
-// Python types that JavaScript lacks. The public functions are typed as returning their argument, so that a
-// proxy's interface can declare plain numbers, tuples and objects.
+// Wrappers for Python types that JavaScript lacks. `float`, `tuple` and `kwargs` return wrappers, but are
+// typed as returning plain values. This lets a proxy's interface declare plain numbers, tuples and objects.
 import { isPlainPrototype } from '../../common/realms.ts'
 import { Float, MarkedValue, Tuple } from '../../protocol/python-types.ts'
 
@@ -29,7 +29,10 @@ export const MAX_INT_DIGITS = 4300
 export { Float, Tuple }
 export class Complex extends MarkedValue<readonly [real: number, imag: number]> {}
 export class Keywords extends MarkedValue<Readonly<Record<string, unknown>>> {}
-/** An internal value that is sent without checks. Unlike user data, it may use Pyro's class names. */
+/**
+ * Wraps a value that this package has already converted, so that `Converter` passes it on unchecked. Unlike
+ * user data, it may use Pyro's class names.
+ */
 export class ConvertedValue extends MarkedValue<PythonValue> {}
 
 export function dict(fields: Readonly<Record<string, PythonValue>>): Dict {
@@ -40,7 +43,7 @@ export function isInt(value: number): boolean {
   return Number.isSafeInteger(value) && !Object.is(value, -0)
 }
 
-/** Whether a value is a plain object, as a dict with ordinary keys is. */
+/** Whether a value is a plain object. A Python dict with ordinary string keys is decoded as one. */
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return (
     typeof value === 'object' && value !== null && isPlainPrototype(Object.getPrototypeOf(value) as object)
@@ -48,8 +51,9 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
 }
 
 /**
- * Sends a whole number as a Python `float`: `float(3)` arrives as `3.0`. Use it only in arguments and
- * results, and do not compute with it. Peers in JavaScript get the number.
+ * Sends a whole number as a Python `float`: `float(3)` arrives as `3.0`. The return value is a wrapper, so
+ * use it only in arguments and results, and do not compute with it. JavaScript peers receive the plain
+ * number.
  */
 export function float(value: number): number {
   if (typeof value !== 'number') throw new TypeError('float() takes a number')
@@ -57,8 +61,8 @@ export function float(value: number): number {
 }
 
 /**
- * Sends values as a Python `tuple`; an array arrives as a `list`. Use it only in arguments and results. Peers
- * in JavaScript get an array.
+ * Sends values as a Python `tuple`, whereas a plain array arrives as a `list`. The return value is a wrapper,
+ * so use it only in arguments and results. JavaScript peers receive an array.
  */
 export function tuple<Items extends unknown[]>(...items: Items): Items {
   return new Tuple(items) as unknown as Items

@@ -117,7 +117,10 @@ export class TestBed {
     return this.context.locate<T>(name, options)
   }
 
-  /** Advances the clock of name leases by this many milliseconds, without renewing them. */
+  /**
+   * Advances the nameserver's simulated clock by this many milliseconds. Names whose leases end in that time
+   * expire, because the daemons do not renew them meanwhile.
+   */
   async advance(milliseconds: number): Promise<void> {
     await this.#store.advance(milliseconds)
   }
@@ -140,7 +143,9 @@ function createInprocAddress(): string {
   return `inproc://test-bed-${randomUUID()}`
 }
 
-/** The lease on the real clock, long enough that only the simulated clock expires records. */
+/**
+ * The lease that records get on the real clock. It is so long that they expire only by the simulated clock.
+ */
 const REAL_LEASE_MS = 24 * 3_600_000
 
 /** A store whose leases expire on a simulated clock. */

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { pause } from '../common/waiting.ts'
 import type { Channel } from './channel.ts'
 
-/** The time without a reply after which the next address is tried, too. */
+/** How long an address may stay silent before the next address is pinged as well. */
 const HEAD_START_MS = 250
 /**
  * How long to wait for the reply to a ping. It is short, because one silent instance delays the lookup of all

@@ -68,8 +68,8 @@ function toSettled(entry: BatchOutcome): Settled {
 }
 
 /**
- * Records and sends a batch. Resolves to the outcomes of all calls, and the indexes of the calls that
- * `record` has returned.
+ * Runs `record` to collect the calls of a batch, and sends them. Resolves to the outcomes of all calls
+ * (`entries`), and the indexes of the calls in the array that `record` returned (`listed`).
  */
 async function recordAndSend(
   proxy: object,

@@ -10,8 +10,8 @@ import type { ChannelOptions } from './channel-options.ts'
 import type { ContextOptions } from './context-options.ts'
 
 /**
- * The number of channels at which idle ones are removed. Without a limit, peers could fill the table by
- * sending ever new addresses.
+ * When the table holds this many channels, the idle ones are removed. Without a limit, peers could fill the
+ * table by sending one new address after another.
  */
 const MAX_IDLE_CHANNELS = 1000
 
@@ -40,8 +40,8 @@ export class ChannelTable {
   }
 
   /**
-   * Returns the channel to an endpoint, and creates it if necessary. Throws `AccessDenied` if the endpoint is
-   * out of the context's reach.
+   * Returns the channel to an endpoint, and creates it if necessary. Throws `AccessDenied` if the context's
+   * option `reach` forbids the endpoint.
    */
   get(endpoint: string, key: string | undefined): Channel {
     return this.#channels.get(channelId(endpoint, key)) ?? this.#create(endpoint, key)
@@ -65,8 +65,9 @@ export class ChannelTable {
   }
 
   /**
-   * Returns the client's certificate for a daemon with this key. A daemon resumes a session only for the
-   * client key that began it, so a generated key pair lasts as long as the context.
+   * Returns the certificate that the client presents to the daemon with this public key. If none is
+   * configured, one is generated and kept for the life of the context, because a client can resume a session
+   * only with the key that began it.
    */
   certificateFor(key: string | undefined): Identity | undefined {
     if (key !== undefined) this.#certificate ??= this.#options.certificate ?? Certificate.generate()
@@ -82,8 +83,8 @@ export class ChannelTable {
   #create(endpoint: string, key: string | undefined): Channel {
     const { context, heartbeat, spin, handshake, lost, connectTimeout = 5000 } = this.#options
     const { patience = 1000, linger = 30_000, reach = 'process' } = this.#options
-    // A peer may have named the nameserver that returned this address, so the address needs the same check as
-    // one from the peer itself
+    // Addresses from a nameserver must be checked against `reach`, too, because an untrusted peer may have
+    // chosen that nameserver
     if (!canReach(reach, endpoint)) throw createOutOfReachError(endpoint)
     const id = channelId(endpoint, key)
     const channel = new Channel({
@@ -115,7 +116,10 @@ export class ChannelTable {
     for (const [id, each] of this.#channels) if (each.isIdle && !each.isDraining) this.#channels.delete(id)
   }
 
-  /** Adds a channel again if it was removed as idle, but a proxy still uses it. */
+  /**
+   * Puts a channel back into the table when it reconnects. A proxy may still use a channel that was removed
+   * as idle.
+   */
   #restore(id: string, channel: Channel): void {
     this.#owner.checkOpen()
     const known = this.#channels.get(id)

@@ -9,8 +9,8 @@ import { ClientSession } from './client-session.ts'
 /** The events that a {@link Channel} reports to its context. */
 export interface ChannelEvents {
   /**
-   * Called before a connection is opened, so that the context can close it later. Throws if the context is
-   * closed.
+   * Called before a channel opens a connection, so that the context can keep track of the channel and close
+   * it later. Throws if the context is closed.
    */
   onOpening: (channel: Channel) => void
   /** Called when the connection breaks, or the daemon shuts down. */
@@ -28,9 +28,9 @@ const SOCKET_LIMIT_BACKOFF_MS = 1000
 let socketLimitUntil = 0
 
 /**
- * A client's connection to one address, shared by all proxies. The first call begins a session. When the
- * daemon shuts down, that session finishes its calls. New calls begin another session with the daemon's
- * successor, if one listens at the address.
+ * A client's connection to one address, shared by all proxies. The first call begins a session with the
+ * daemon. When the daemon shuts down, the calls in flight finish in that session. New calls begin a new
+ * session with the next daemon that listens at the address.
  */
 export class Channel {
   /** Incremented whenever the state that the daemon kept for this client is lost. */
@@ -57,7 +57,8 @@ export class Channel {
   }
 
   /**
-   * Whether connecting has failed, or would fail for lack of descriptors. Other channels are then preferred.
+   * Whether connecting has failed, or would fail because the process has run out of file descriptors. Calls
+   * prefer channels that are not failing.
    */
   get isFailing(): boolean {
     return this.#isFailing || (this.#currentSession === null && performance.now() < socketLimitUntil)
@@ -68,7 +69,7 @@ export class Channel {
     return this.#currentSession?.isConnected === true
   }
 
-  /** Whether calls are sent immediately. */
+  /** Whether calls are sent immediately, without waiting for a connection. */
   get isUsable(): boolean {
     return this.#currentSession?.isUsable === true
   }
@@ -89,8 +90,8 @@ export class Channel {
   }
 
   /**
-   * Records a daemon that a nameserver reports at this address. If it is a new one, a failing channel
-   * reconnects immediately.
+   * Records the boot id of a daemon that a nameserver reports at this address. An unknown id means that a new
+   * daemon has started, so a failing channel reconnects immediately.
    */
   noteDaemon(boot: string): void {
     if (this.#reportedBoots.has(boot)) return
@@ -125,9 +126,9 @@ export class Channel {
 
   #createSession(): ClientSession {
     const session: ClientSession = new ClientSession(this.#options, {
-      // Calls must wait for the welcome whenever the daemon may be shutting down. With CURVE that is always
-      // possible, because such a daemon keeps listening while it shuts down. So calls are sent early only on
-      // a first connection to a fixed address without CURVE
+      // Calls must wait for the daemon's welcome if the daemon may be shutting down. With CURVE, that can
+      // never be ruled out, because such a daemon keeps listening during its shutdown. So calls skip the wait
+      // only on the first connection, without CURVE, to an address that is not from a nameserver
       mustAwaitWelcome: () =>
         this.#isFailing ||
         this.session > 0 ||
@@ -186,7 +187,10 @@ export class Channel {
       : [...this.#retiredSessions]
   }
 
-  /** Makes the outbox wait until the one-way calls that were sent have arrived. */
+  /**
+   * Asks the daemon to confirm that the one-way calls sent so far have arrived, and adds the pending
+   * confirmation to the context's outbox.
+   */
   confirmCasts(): void {
     // Sessions with daemons that are shutting down need no confirmation: such a daemon reads all messages
     // before it ends the session

@@ -23,7 +23,10 @@ const CLIENT_HOST: CallHost = {
   draining: new DrainState(),
   stacks: true,
 }
-/** The host for peers on other machines. Like a daemon, a client does not reveal paths and code to them. */
+/**
+ * Like {@link CLIENT_HOST}, for peers on other machines. It sends errors without stacks, which would reveal
+ * paths and code.
+ */
 const HOST_WITHOUT_STACKS: CallHost = { ...CLIENT_HOST, stacks: false }
 
 /** Creates the client's end of a session. */

@@ -20,9 +20,9 @@ import { ConnectionWait } from './connection-wait.ts'
 /** The callbacks from a {@link ClientSession} to its channel. */
 export interface SessionOwner {
   /**
-   * Whether calls must wait for the daemon's welcome, which is its reply to HELLO. They must wait if the
-   * daemon may be shutting down: if it closed the connection, the client could not find out whether an early
-   * call was executed.
+   * Whether calls must wait for the daemon's welcome, which is its reply to HELLO. This is necessary if the
+   * daemon may be shutting down. Such a daemon may close the connection, and the client would not know
+   * whether a call sent before the welcome was executed.
    */
   mustAwaitWelcome(): boolean
   /** Whether an earlier daemon at this address is still finishing calls. */
@@ -32,7 +32,10 @@ export interface SessionOwner {
   onWelcome(): void
   /** Called when the daemon reports which methods are idempotent and which interfaces have sessions. */
   onMeta(meta: unknown): void
-  /** Called when the session was replaced by a new one, so that its state is lost. */
+  /**
+   * Called when the daemon could not resume the session and has begun a new one. The old session's state is
+   * lost.
+   */
   onRestart(): void
   /** Called when the connection breaks, or the daemon has shut down. */
   onLost(): void
@@ -49,17 +52,20 @@ const newSessionId = (): string => randomUUID().replaceAll('-', '')
  * not reused.
  */
 export class ClientSession {
-  /** Whether anything was sent. */
+  /** Whether calls may already have been sent in this session. */
   hasBegun = false
   readonly #options: ChannelOptions
   readonly #owner: SessionOwner
   readonly #connector: Connector
   readonly #connectionWait: ConnectionWait
   #link: Link | undefined
-  /** The client chooses the id, so that it can resume the session even if the daemon's welcome was lost. */
+  /**
+   * The session id. The client chooses it, so that it can resume the session even if the daemon's welcome was
+   * lost.
+   */
   #id = newSessionId()
   #boot: string | null = null
-  /** Whether the daemon may know the session. */
+  /** Whether HELLO was sent, in which case the daemon may know this session. */
   #hasSentHello = false
   #isUsable = false
   #isWelcomed = false
@@ -87,20 +93,20 @@ export class ClientSession {
   }
 
   /**
-   * The link is created on first use, which overlaps with the time that the daemon takes to accept the
-   * connection.
+   * The link that carries the session's calls. It is created on first use, so that the client does this work
+   * while it waits for the daemon to accept the connection.
    */
   get link(): Link {
     if (this.#link) return this.#link
     this.#link = createClientLink(this.#options, (frames) => this.#isUsable && this.#connector.send(frames))
-    // The variable is needed. V8 allocates a function literal that is assigned directly to a property in its
-    // old generation, where it would keep the session alive until a full garbage collection
+    // Do not inline `reason`. If a function literal is assigned directly to a property, V8 allocates it in
+    // the old generation. There it would keep the session alive until a full garbage collection
     const reason = (): Error | undefined => this.#connector.reason
     this.#link.pendingCalls.reason = reason
     return this.#link
   }
 
-  /** Whether calls are sent immediately. */
+  /** Whether calls are sent immediately, without waiting for a connection. */
   get isUsable(): boolean {
     return this.#isUsable
   }
@@ -126,7 +132,7 @@ export class ClientSession {
       this.end()
       throw error
     }
-    // An inproc connection is usable or refused immediately
+    // Over inproc, the daemon may already have refused the session during `start()`
     if (this.#refusal) throw this.#refusal
     if (!this.#isUsable && this.#connector.isActive) this.#connectionWait.begin()
   }
@@ -277,8 +283,8 @@ export class ClientSession {
       return
     }
     if (handshake && resumed === true && !isKnown) {
-      // The daemon has resumed a session whose first welcome never arrived here. Only that welcome carries
-      // the reply to the handshake, so begin a new session to get one
+      // The daemon has resumed the session, but its first welcome was lost. Only the first welcome of a
+      // session carries the reply to the handshake, so begin a new session
       this.#id = newSessionId()
       this.#handleConnectionLoss()
       return
@@ -361,7 +367,10 @@ export class ClientSession {
     this.end()
   }
 
-  /** Ends the session. Pending calls fail with `unsent` or `sent`, depending on whether they were sent. */
+  /**
+   * Ends the session. Pending calls that were not sent fail with the error `unsent`, and those that were sent
+   * fail with the error `sent`.
+   */
   end(unsent?: RemoteError, sent?: RemoteError): void {
     const error = unsent ?? (this.link.pendingCount > 0 ? this.#createUnreachableError() : undefined)
     this.#connector.stop()

@@ -4,8 +4,8 @@ import { NAMESERVER } from '../services/nameserver-api.ts'
 import type { CallTarget } from '../session/outgoing-call.ts'
 
 /**
- * The token that is sent with a client's calls. It belongs to the context, so it is also sent with calls of
- * objects by reference.
+ * Chooses the token that is sent with a client's calls. There is one for the whole context, so it also covers
+ * calls of objects that were passed by reference.
  */
 export class ClientToken {
   readonly #isDelegating: boolean
@@ -17,9 +17,11 @@ export class ClientToken {
   }
 
   /**
-   * Returns the token for a call. Nameservers and authenticators need none. During an incoming call, a client
-   * with the option `delegate` forwards the caller's token. It does not fall back to its own token, because a
-   * caller without a token could then act as the service.
+   * Returns the token for an outgoing call. Calls of nameservers and authenticators get none.
+   *
+   * With the option `delegate`, a call made while serving an incoming call uses that caller's token. If that
+   * caller has no token, none is sent. Sending the client's own token would give an anonymous caller the
+   * rights of this service.
    */
   tokenFor(target: CallTarget): string | undefined {
     const outer = this.#isDelegating ? currentOrNone() : undefined

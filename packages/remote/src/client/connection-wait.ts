@@ -48,7 +48,10 @@ export class ConnectionWait {
     return setLongTimeout(Math.min(CHECK_INTERVAL_MS, this.#options.connectTimeout), () => this.#check())
   }
 
-  /** Handles a failed attempt. Calls that another instance can serve stop waiting. */
+  /**
+   * Handles a failed connection attempt. Waiting calls that could use another instance fail here, so that
+   * they are retried there.
+   */
   noteFailure(): void {
     this.#hasFailed = true
     this.#options.onFailing()

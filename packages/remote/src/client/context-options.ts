@@ -24,9 +24,10 @@ import type { Balance } from './load-balancing.ts'
 /** Options of a {@link Context}. Times are in milliseconds. */
 export interface ContextOptions {
   /**
-   * The address of the nameserver, with its public key if it has one: `tcp://10.0.0.2:2012#<key>`. The path
-   * of its public certificate can stand for the key. Several addresses are tried in turn. `lan#<key>`
-   * discovers the nameserver with that key in the local network, and `lan` one without CURVE.
+   * The address of the nameserver, with its public key if it has one: `tcp://10.0.0.2:2012#<key>`. Instead of
+   * the key, you can give the path of its public certificate. Several addresses are tried in turn.
+   * `lan#<key>` discovers the nameserver with that key in the local network. `lan` alone discovers a
+   * nameserver without CURVE.
    */
   nameserver?: string | readonly string[]
   /** The options for discovering nameservers in the local network. */
@@ -41,22 +42,22 @@ export interface ContextOptions {
   /** How long to wait for a connection. Default: 5000. */
   connectTimeout?: number
   /**
-   * The reconnect grace period: how long calls that are not idempotent wait for a lost connection. Default:
-   * 1000.
+   * The reconnect grace period: how long calls that are not idempotent wait for a lost connection to be
+   * restored. Default: 1000.
    */
   patience?: number
   /** How long a session survives without a connection. Default: 30 000. */
   linger?: number
   /**
-   * How calls are distributed among instances. By default, of two random instances, the one with fewer calls
-   * in flight is chosen.
+   * How calls are distributed among instances. The default picks two instances at random, and uses the one
+   * with fewer calls in flight.
    */
   balance?: Balance
   /** How long the results of name lookups are cached. Default: 5000. */
   cache?: number
   /**
-   * Whether calls made during an incoming call use its caller's token. If that caller has no token, they have
-   * none.
+   * Whether to forward tokens. If true, a call made while serving an incoming call is sent with that caller's
+   * token, or without a token if that caller has none.
    */
   delegate?: boolean
   /**
@@ -72,21 +73,18 @@ export interface ContextOptions {
    */
   spin?: number
   /**
-   * The context of the sockets. If it is set, all connections use libzmq, even those that could be direct.
+   * The czmq context in which sockets are created. If it is set, all connections use libzmq, even those that
+   * could use the direct transport, which bypasses libzmq.
    */
   context?: SocketContext
   /**
-   * Set if the context connects to addresses that peers have sent: the location of those peers. The context
-   * refuses addresses that the peers could not reach themselves. @internal
+   * Restricts a context that connects to addresses sent by peers. The value is the location of those peers,
+   * and the context refuses addresses that cannot be reached from there. @internal
    */
   reach?: NetworkScope
-  /**
-   * The interval at which daemons are asked to send heartbeats, if their own interval is shorter. @internal
-   */
+  /** Asks daemons to send heartbeats no more often than once in this interval. @internal */
   peerInterval?: number
-  /**
-   * Whether results keep the marks of `float` and `tuple`, because they are forwarded to Python. @internal
-   */
+  /** Whether results preserve Python's `float` and `tuple` types, for forwarding them to Python. @internal */
   pythonTypes?: boolean
   /** Called when a connection breaks, or a service shuts down. @internal */
   lost?: (endpoint: string) => void
@@ -146,7 +144,10 @@ export interface ConnectOptions {
   key?: string
   /** The required version of the interface, such as `1` or `1.4`. Calls are refused if it does not match. */
   wants?: string
-  /** Whether the caller has other services to call, and so does not wait for a lost connection. @internal */
+  /**
+   * Whether the caller can use another service instead. If so, calls do not wait for a lost connection to be
+   * restored. @internal
+   */
   elsewhere?: boolean
 }
 

@@ -116,8 +116,8 @@ export class Context {
   }
 
   /**
-   * Like {@link connect}, for an address that may be from a peer. The text after `#` is never read as a path.
-   * @internal
+   * Like {@link connect}, but never treats the text after `#` as the path of a certificate. Use it for
+   * addresses that may have been sent by a peer. @internal
    */
   connectVerbatim<T extends object>(address: string, name: string, given: ConnectOptions = {}): Remote<T> {
     this.#checkOpen()
@@ -147,8 +147,8 @@ export class Context {
   }
 
   /**
-   * Replaces a certificate path in an address by its key. A context with a `reach` skips this, because its
-   * addresses are from peers, which must not name files.
+   * Replaces a certificate path in an address by the certificate's key. A context with the option `reach`
+   * does not, because its addresses are from peers, and peers must not make it read files.
    */
   #resolveAddressKey(address: string): string {
     return this.#options.reach === undefined && typeof address === 'string' ? resolveKey(address) : address
@@ -232,8 +232,8 @@ export class Context {
     await group.refresh()
     const route = async (patience: number): Promise<Route> =>
       new ServiceRoute(name, await group.instancesFor(name, patience))
-    // Until an instance responds, it is unknown whether the interface has sessions. The first call then finds
-    // out, within its own timeout
+    // The route depends on whether the interface has sessions, which only an instance can report. If none
+    // responds now, the first call asks again, within its own timeout
     const later = (): Promise<Route> => route(Number.POSITIVE_INFINITY)
     return route(LOCATE_TIMEOUT_MS).catch(
       () => new LazyRoute({ uri: group.uri, label: `${name} ${group.label}`, outbox: this.#outbox }, later),
@@ -260,7 +260,7 @@ export class Context {
     this.#token.ownToken = (await authenticator.authenticate(user, credentials)).token
   }
 
-  /** Resolves to the token's user according to the authenticator, or to null without a token. */
+  /** Asks the authenticator for the user of this context's token. Resolves to null if there is no token. */
   async user(address?: string): Promise<User | null> {
     const { ownToken } = this.#token
     return ownToken === undefined ? null : (await this.#connectAuthenticator(address)).validate(ownToken)
@@ -310,7 +310,8 @@ export class Context {
   }
 
   /**
-   * Sends a request to all nameservers, or optionally only to those whose connection is not lost. @internal
+   * Sends a request to all nameservers. With `skipLost`, those whose connection is lost are left out.
+   * @internal
    */
   tellAll<Result>(
     request: (nameserver: Remote<NameserverApi>, isLost: boolean) => PromiseLike<Result>,
@@ -343,8 +344,8 @@ export class Context {
   }
 
   /**
-   * Ends all connections; calls in flight are lost. One-way calls are delivered first, for at most `timeout`;
-   * if that fails, the process emits a `DeliveryWarning`. Further calls do nothing.
+   * Closes all connections; calls in flight are lost. It first waits up to `timeout` for one-way calls to be
+   * delivered, and emits a `DeliveryWarning` if they are not. Calling it again does nothing.
    */
   close(): Promise<void> {
     this.#closing ??= this.#close()

@@ -8,11 +8,16 @@ import { type Balance, chooseChannel, measureLatencies } from './load-balancing.
 import type { FoundInstances } from './locator.ts'
 import type { Outbox } from './outbox.ts'
 
-/** How long a call waits for a nameserver that may know a better instance. */
+/**
+ * How long a call waits for the nameserver to report the current instances, before it uses the known ones.
+ */
 const LOOKUP_TIMEOUT_MS = 2500
 /** How long an instance may take to reply to a ping if there are other instances. */
 const PING_TIMEOUT_MS = 5000
-/** The intervals between lookups while calls wait for an instance, and while an instance is failing. */
+/**
+ * The minimum intervals between lookups: the first applies while calls wait for a connection, and the second
+ * while some instance is failing.
+ */
 const [WAITING_REFRESH_MS, FAILING_REFRESH_MS] = [200, 1000]
 
 interface LookupResult {
@@ -35,11 +40,12 @@ export interface InstanceGroupOptions {
 }
 
 /**
- * The instances of an interface, as a nameserver last reported them. An instance that does not respond gets
- * no calls while others respond, until a nameserver reports a new daemon at its address.
+ * The instances of an interface, as a nameserver last reported them. An instance that does not respond is
+ * avoided as long as others respond. It gets calls again when a nameserver reports a new daemon at its
+ * address.
  *
- * If all known instances are failing, a call first asks the nameserver for new ones. Waiting for the known
- * ones is not enough: the client does not reconnect to a service that has shut down gracefully, and a crashed
+ * If all known instances are failing, a call first asks the nameserver for new ones, because the known ones
+ * may never recover. The client does not reconnect to a service that has shut down gracefully, and a crashed
  * service stays listed until its lease ends.
  */
 export class InstanceGroup implements Instances {
@@ -91,7 +97,8 @@ export class InstanceGroup implements Instances {
   }
 
   /**
-   * Whether an instance is no longer listed, and another one is. Also refreshes the list in the background.
+   * Whether the nameserver no longer lists this channel's instance, and another instance is available. Also
+   * refreshes the list in the background.
    */
   isReplaced(channel: Channel): boolean {
     this.#refreshIfOlderThan(WAITING_REFRESH_MS)
@@ -156,14 +163,17 @@ export class InstanceGroup implements Instances {
         return channel.meta(name)?.session ? new SessionInstance(this, channel) : this
       } catch (error) {
         problem = error
-        // The instance was shutting down, and its successor may have the same address
+        // The instance was shutting down. Allow another attempt at its address, where a new daemon may start
         if (isInterrupted(error)) tried.delete(channel)
       }
     }
   }
 }
 
-/** The instance that holds our session. Another one is chosen only if this one cannot recover. */
+/**
+ * The single instance that holds this client's session. Calls move to another instance only if the session is
+ * certainly lost.
+ */
 class SessionInstance implements Instances {
   readonly hasSeveral = false
   readonly inSession = true

@@ -36,11 +36,14 @@ export interface Instances {
   readonly uri: string
   /** Whether there may be more than one instance. */
   readonly hasSeveral: boolean
-  /** Whether the caller has other services to call, and so does not wait for a daemon's successor. */
+  /**
+   * Whether the caller can use another service instead. If so, calls do not wait for a new daemon to replace
+   * one that has shut down.
+   */
   readonly hasFallback?: boolean
   /**
-   * Whether a call that waits for this channel can use another one. If it cannot, the instances are looked up
-   * again in the background, so a later check may return true.
+   * Whether a call that is waiting for this channel to connect could use another channel. A false result
+   * triggers a new lookup in the background, so a later check may return true.
    */
   canRedirect?(channel: Channel): boolean
   /** Whether the interface has sessions, if that is known before there is a connection. */

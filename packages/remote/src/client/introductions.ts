@@ -13,15 +13,18 @@ interface Client {
 const MAX_URI_LENGTH = 4096
 
 /**
- * The connect timeout for services whose proxies a peer has sent. It is shorter than the default call timeout
- * of 5000 ms, so that the peer's call fails with `ServiceNotAvailable` before it times out.
+ * The connect timeout for a proxy that a peer has passed as a value. It is shorter than the default call
+ * timeout of 5000 ms. So if the proxy's service is unreachable, the peer gets `ServiceNotAvailable` and not a
+ * timeout.
  */
 export const INTRODUCTION_CONNECT_TIMEOUT_MS = 2000
 
 /**
- * Connects to services that peers have introduced by passing their proxies. The URIs are untrusted, so
- * separate clients connect to them. These clients have no token, so none can leak to such a service. They
- * connect only to addresses that the peer could reach itself.
+ * Creates the proxies for introductions. An introduction is a proxy of a third service that a peer has passed
+ * as a value; it arrives as a URI.
+ *
+ * These URIs are untrusted, so separate clients connect to them. Those clients have no token that could leak
+ * to the third service, and connect only to addresses that the peer could reach itself.
  */
 export class Introductions {
   readonly #createClient: (scope: NetworkScope) => Client
@@ -29,15 +32,19 @@ export class Introductions {
   readonly #clients = new Map<NetworkScope, Client>()
   #isClosed = false
 
-  /** @param isSecured - Whether there is a certificate. Then services on other machines need a key. */
+  /**
+   * @param isSecured - Whether the owner has a certificate. If so, addresses on other machines must include a
+   *   public key.
+   */
   constructor(isSecured: boolean, createClient: (scope: NetworkScope) => Client) {
     this.#isSecured = isSecured
     this.#createClient = createClient
   }
 
   /**
-   * Returns the proxy for an introduction by a peer in the given scope. The proxy connects on its first call.
-   * Throws for input that no correct peer sends, such as a local address from a peer on another machine.
+   * Returns a proxy for the URI that a peer has sent; `scope` is that peer's location. The proxy connects on
+   * its first call. Throws for input that no correct peer sends, such as a local address from a peer on
+   * another machine.
    */
   proxyFor({ proxy: uri, wants }: Readonly<Record<string, unknown>>, scope: NetworkScope): object {
     if (typeof uri !== 'string' || uri.length > MAX_URI_LENGTH || this.#isClosed)

@@ -74,7 +74,8 @@ export class LazyRoute implements Route {
 
   cast(method: string, args: Arguments, options: CallOptions): undefined {
     if (this.#foundRoute) sendCast(this.#foundRoute, method, args, options)
-    // Wait for the route like other calls, so that they keep their order
+    // Wait for the lookup as two-way calls do, so that all calls are sent in the order in which they were
+    // made
     else
       void this.#outbox.addCast(
         this.#withRoute(NO_TIMEOUT, async (route) => sendCast(route, method, args, options)),

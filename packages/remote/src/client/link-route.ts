@@ -12,8 +12,8 @@ import type { BatchOptions, Callee, CallOptions, Route, RoutedCall } from '../se
 const DEFAULT_TIMEOUT_MS = 5000
 
 /**
- * Creates an outgoing call from its options. While an incoming call runs, its nested calls inherit its
- * deadline and signal. Calls made after it has ended do not.
+ * Creates an outgoing call from its options. If it is made while an incoming call is running, it inherits
+ * that call's deadline and signal, unless either call is one-way.
  */
 export function createLinkCall(
   target: CallTarget,
@@ -60,8 +60,8 @@ function combineSignals(one: AbortSignal | undefined, other: AbortSignal): Abort
 }
 
 /**
- * Wraps a one-way call that has no connection in a batch. The daemon confirms a batch before it executes it,
- * so the batch can be resent like any call.
+ * Wraps a one-way call in a batch, for when it cannot be sent immediately. Unlike a plain one-way call, a
+ * batch is acknowledged by the daemon before it runs, so it can be queued and resent like a two-way call.
  */
 export function asOnewayBatch(
   method: string,
@@ -101,8 +101,9 @@ export class LinkRoute implements Route {
   }
 
   /**
-   * Calls a method on the pending result of an earlier call. If the daemon refuses the earlier call, it also
-   * refuses this one. This call is then sent again, with its streams, after the earlier call's next attempt.
+   * Calls a method on the result of an earlier call that is still pending. If the daemon refuses the earlier
+   * call, it refuses this call too. Once the earlier call has been retried, this call is sent again, together
+   * with its stream arguments.
    */
   #callOnResult(call: LinkCall): StartedCall {
     let started: StartedCall | undefined

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto'
 import type { Channel } from './channel.ts'
 
 /**
- * How to choose an instance for a call. `leastPending` takes two random instances, and chooses the one with
- * fewer calls in flight. `latency` chooses the one of the two with the shorter expected wait: its measured
- * round trip times its calls in flight. `random` and `roundRobin` ignore the load. With `sticky`, calls with
- * the same key reach the same instance while it is available.
+ * How to choose an instance for a call. `leastPending` picks two instances at random, and uses the one with
+ * fewer calls in flight. `latency` also picks two, and uses the one with the shorter expected wait, estimated
+ * from its round-trip time and its calls in flight. `random` and `roundRobin` ignore the load. With `sticky`,
+ * calls with the same key reach the same instance while it is available.
  */
 export type Balance = 'leastPending' | 'latency' | 'random' | 'roundRobin' | { readonly sticky: string }
 
@@ -29,7 +29,10 @@ function pickRandom(channels: readonly Channel[]): Channel {
   return channels[Math.floor(Math.random() * channels.length)] as Channel
 }
 
-/** Chooses a channel by rendezvous hashing. When an instance is added or removed, only its own keys move. */
+/**
+ * Chooses a channel by rendezvous hashing, so that adding or removing an instance reassigns only the keys
+ * that map to that instance.
+ */
 function pickByKey(key: string, channels: readonly Channel[]): Channel | null {
   const weighed = channels.map((channel) => ({ channel, weight: rendezvousWeight(key, channel.endpoint) }))
   return weighed.reduce((best, each) => (each.weight > best.weight ? each : best)).channel

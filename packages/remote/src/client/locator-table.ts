@@ -6,7 +6,7 @@ import { Locator } from './locator.ts'
 import { Nameservers, pingNameserver } from './nameservers.ts'
 import type { Remote } from './remote-types.ts'
 
-/** The maximum number of cached locators for other nameservers. */
+/** The maximum number of cached locators for nameservers that are named in URIs. */
 const MAX_OTHER_LOCATORS = 1000
 
 interface Client {
@@ -89,7 +89,7 @@ export class LocatorTable {
     return new Locator(nameservers, (record) => this.#owner.channels.getForRecord(record))
   }
 
-  /** Checks that an announced nameserver replies, over a separate connection. */
+  /** Checks that a nameserver found by discovery replies. It uses a temporary connection. */
   async #verifyNameserver(address: string, signal: AbortSignal): Promise<void> {
     const { certificate, context } = this.#options
     const client = this.#owner.newClient({

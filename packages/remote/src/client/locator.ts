@@ -11,7 +11,10 @@ import type { Nameservers } from './nameservers.ts'
 /** The delay between two lookups of a service that is not registered yet. */
 const LOOKUP_RETRY_MS = 100
 
-/** The maximum number of instances that one client calls, unless too many of them are failing. */
+/**
+ * The maximum number of instances that one client connects to. It is exceeded only if more than half of them
+ * are failing.
+ */
 const MAX_CALLED_INSTANCES = 32
 
 /** The services that provide an interface. */
@@ -70,9 +73,9 @@ export class Locator {
   }
 
   /**
-   * Selects the instances that this client calls. Each connection needs descriptors, which are scarce, so a
-   * client calls only a subset of many instances. The subset is stable, and differs between clients. With a
-   * sticky key, all clients select the same subset.
+   * Selects the instances that this client calls. If there are many, it selects a subset, because each
+   * connection uses file descriptors. Each client keeps to its own random subset. With a sticky key, the
+   * subset depends on the key instead, so it is the same in all clients.
    */
   async #selectChannels(records: readonly NameRecord[], balance: Balance | undefined): Promise<Channel[]> {
     this.#seed ??= randomUUID()
@@ -92,8 +95,8 @@ export class Locator {
   }
 
   /**
-   * Looks up the requested service if it has registered only its name. Such a service may provide any
-   * interface.
+   * Looks up the service in `options.service`, and returns it only if it has registered no interfaces. Such a
+   * service is assumed to provide any interface.
    */
   async #lookupBareService(options: LocateOptions): Promise<NameRecord[]> {
     if (options.service === undefined) return []
@@ -104,7 +107,7 @@ export class Locator {
   async #createNotFoundError(name: string, isProvidedByOthers: boolean): Promise<ServiceNotFound> {
     if (isProvidedByOthers)
       return new ServiceNotFound(`${name} is provided, but not by a service that matches the options`)
-    // PyCOM's nameserver and some earlier versions of ours lack this method
+    // Ignore errors, because PyCOM's nameserver and some earlier versions of this package have no `nearest`
     const near = await this.nameservers.ask((nameserver) => nameserver.nearest(name)).catch(() => null)
     const hint = near === null || near === name ? '' : `; did you mean ${near}?`
     return new ServiceNotFound(`No service provides ${name}${hint}`)

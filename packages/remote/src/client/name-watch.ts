@@ -29,9 +29,9 @@ export interface WatchOptions {
 }
 
 /**
- * Yields the changes of names. If a nameserver is lost, the watch continues at the next one, from the same
- * position if possible. It yields only differences from the known records, so no change is repeated and no
- * removal is missed.
+ * Yields the changes to a nameserver's records. If the connection is lost, the watch continues at the next
+ * nameserver, from the same position if possible. It compares incoming records with the known ones and yields
+ * only the differences, so no change is repeated and no removal is missed.
  */
 export class NameWatch implements AsyncIterableIterator<NameChange> {
   readonly #options: WatchOptions

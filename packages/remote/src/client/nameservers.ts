@@ -5,7 +5,10 @@ import { type DiscoveryOptions, discoverNameserver, type VerifyNameserver } from
 import { call } from './proxy.ts'
 import type { Remote } from './remote-types.ts'
 
-/** Matches `lan` and `lan#<key>`, which stand for any nameserver that announces itself (with that key). */
+/**
+ * Matches the addresses that are resolved by discovery in the local network: `lan`, and `lan#<key>` for the
+ * nameserver with that key.
+ */
 const LAN_PATTERN = /^lan(?:#(.{40}))?$/s
 
 /** The options of {@link Nameservers}. */

@@ -2,8 +2,8 @@ import { setLongTimeout } from '../common/timer.ts'
 import { quoteReason, warnOfLostCast } from '../protocol/delivery-warning.ts'
 
 /**
- * The one-way calls of a context that have not arrived yet. Their callers cannot await them, so the context
- * waits for them when it closes.
+ * Tracks the one-way calls of a context whose delivery is not confirmed yet. Callers cannot await these
+ * calls, so the context waits for them when it closes.
  */
 export class Outbox {
   readonly #deliveries = new Set<Promise<void>>()
@@ -24,21 +24,22 @@ export class Outbox {
   }
 
   /**
-   * Like {@link add}, for a call whose caller has no promise. A failure causes a warning. Returns `delivery`.
+   * Like {@link add}, but also emits a warning if the delivery fails, because the caller has no promise that
+   * could reject. Returns `delivery`.
    */
   addCast(delivery: Promise<unknown>): Promise<unknown> {
     const isLate = this.#isDrained
     this.add(delivery)
     delivery.catch((error: unknown) => {
-      // `drain` warns of the calls that it waits for, so warn here only of the others
+      // While `drain` is running, it reports the failures. Warn here only before and after that
       if (isLate || this.#failures === null) warnOfLostCast(this, error)
     })
     return delivery
   }
 
   /**
-   * Waits for at most `timeout` milliseconds, and warns if calls may not have arrived. `confirm` may add more
-   * calls once the others have arrived.
+   * Waits up to `timeout` milliseconds for all deliveries, and warns if calls may not have arrived. When the
+   * outbox first becomes empty, `confirm` is called, and the deliveries that it adds are awaited too.
    */
   async drain(timeout: number, confirm: () => void): Promise<void> {
     const failures: unknown[] = []

@@ -30,8 +30,9 @@ const describeRoute = (route: Route): string => `Remote { ${route.label} }`
 const routesOfTargets = new WeakMap<object, Route>()
 
 /**
- * The prototype of proxy targets. Node's `inspect` reads its custom method from the target, bypassing the
- * proxy. In that method, `this` is the proxy, or the target if `showProxy` is set.
+ * The prototype of the target objects behind remote proxies. It holds the custom `inspect` method, because
+ * Node reads that method from the target and bypasses the proxy. Inside the method, `this` is the proxy, or
+ * the target if `showProxy` is set.
  */
 const TARGET_PROTOTYPE: object = {
   __proto__: null,
@@ -48,7 +49,10 @@ function createProxyTarget(route: Route): object {
   return target
 }
 
-/** Returns the members that JavaScript uses to convert a value to a primitive. They make no remote call. */
+/**
+ * Returns a local implementation of `valueOf`, `toString` or a similar conversion method, so that converting
+ * a proxy to a primitive makes no remote call. Returns undefined for other names.
+ */
 function getConversionMember(
   proxy: object,
   route: Route,
@@ -60,14 +64,14 @@ function getConversionMember(
 }
 
 /**
- * The names that are never remote members. Other code probes them on any value, and must not take a proxy for
- * a promise, or for an object with `toJSON`.
+ * The names that a proxy never treats as remote members. Other code looks for them on arbitrary values: a
+ * proxy with `then`, for example, would be mistaken for a promise.
  */
 const NON_REMOTE_NAMES = new Set(['then', 'toJSON', 'constructor', ...LIFECYCLE_HOOKS])
 
 /**
- * Creates a proxy that makes its calls through a route. If `isStub` is true, the proxy stands for an object
- * that a peer has passed by reference. When it is sent back, that peer receives the original object.
+ * Creates a proxy that makes its calls through a route. `isStub` is true if the proxy stands for an object
+ * that a peer has passed by reference. If such a proxy is sent back, the peer receives its original object.
  */
 export function makeProxy(route: Route, options: CallOptions, isStub: boolean = false): object {
   const members = new Map<string, unknown>()
@@ -104,8 +108,8 @@ export function makeFunction(route: Route, options: CallOptions): object {
 }
 
 /**
- * Creates a member that can be called as a method, or awaited as an attribute. Only the peer knows which it
- * is.
+ * Creates a member of a proxy. It can be both called as a method and awaited as an attribute, because only
+ * the peer knows which of the two it is.
  */
 function createMember(route: Route, options: CallOptions, name: string): unknown {
   const call = (...args: unknown[]): Reply<unknown> => {

@@ -29,7 +29,10 @@ type Unsendable = symbol | WeakMap<WeakKey, unknown> | WeakSet<WeakKey> | WeakRe
 /** Values that are sent as streams, such as generators and the iterator of an array. */
 type Stream<Item> = AsyncIterable<Item> | IterableIterator<Item>
 
-/** Whether a type has only symbol members, as `Iterable` does. Its value may be a generator or an array. */
+/**
+ * Whether `T` is an iterable without named members, such as `Iterable<number>`. Such a type does not reveal
+ * whether the actual value is a generator or an array.
+ */
 type IsIterable<T> =
   T extends Iterable<unknown> ? ([Exclude<keyof T, symbol>] extends [never] ? true : false) : false
 
@@ -37,8 +40,8 @@ type IsIterable<T> =
 type ItemOf<T> = T extends Iterable<infer Item> ? Item : never
 
 /**
- * The type of a value at the receiver: functions return promises, and objects with methods become proxies. It
- * is `never` for values that cannot be sent.
+ * The type that a value of type `T` has after it was sent to a peer. Functions return promises, and objects
+ * with methods become proxies. Values that cannot be sent become `never`.
  */
 export type Received<T> =
   IsAny<T> extends true
@@ -64,8 +67,8 @@ export type Received<T> =
                       : Remote<T>
 
 /**
- * The type of an argument. It is `never` for values that cannot be sent, also inside arrays and plain
- * objects.
+ * The type that a proxy accepts for a parameter of type `T`. Values that cannot be sent become `never`, even
+ * inside arrays and plain objects.
  */
 export type Sent<T> =
   IsAny<T> extends true
@@ -84,15 +87,18 @@ export type Sent<T> =
                 ? { [Name in keyof T]: Sent<T[Name]> }
                 : T
 
-/** The return type of a callback. The peer awaits the result in any case, so it need not be a promise. */
+/**
+ * The type that a callback may return. If the service declares a promise, a plain value is accepted too,
+ * because the service receives a promise in either case.
+ */
 type CallbackResult<Result> = Result extends Promise<infer Value> ? Value | Result : Result
 
 type ReceivedAll<Args extends readonly unknown[]> = { [Index in keyof Args]: Received<Args[Index]> }
 type SentAll<Args extends readonly unknown[]> = { [Index in keyof Args]: Sent<Args[Index]> }
 
 /**
- * The result of a call. You can iterate a stream, or call methods of an object, without awaiting the result
- * first.
+ * The promise that a remote call returns. If the result is a stream or an object with methods, you can
+ * iterate it or call its methods directly on the promise, without awaiting it first.
  */
 export type Answer<T> =
   IsAny<T> extends true
@@ -109,7 +115,10 @@ export type Answer<T> =
               ? Promise<Received<T>> & AsyncIterable<Received<ItemOf<T>>>
               : Promise<Received<T>> & Omit<Remote<T>, keyof Promise<unknown>>
 
-/** The arguments and result of each overload of a function. Plain inference sees only the last overload. */
+/**
+ * A list with `[arguments, result]` for each overload of a function, up to four. A plain `infer` would see
+ * only the last overload.
+ */
 export type Signatures<T> = T extends {
   (...args: infer A): infer Q
   (...args: infer B): infer R
@@ -131,8 +140,9 @@ export type Overloaded<List> = List extends readonly [infer First, ...infer Rest
   : unknown
 
 /**
- * Whether a signature is unchanged for callers, because it returns a promise of a value that keeps its type.
- * Type parameters are inferred as `unknown` here.
+ * Whether a method has the same signature on a proxy as on the service. That is the case if it already
+ * returns a promise, and sending changes neither its argument types nor its result type. `Promise<unknown>`
+ * always qualifies, because that is how the result of a generic method is inferred.
  */
 type IsSameForCallers<Args, Result> = [Result] extends [never]
   ? false
@@ -149,8 +159,8 @@ type IsSameForCallers<Args, Result> = [Result] extends [never]
 type SentArguments<Args> = Args extends readonly unknown[] ? SentAll<Args> : never
 
 /**
- * The type of a method on a proxy. If its signature is unchanged for callers, it keeps its type, including
- * type parameters.
+ * The type of a method on a proxy. If no overload changes when it is called remotely, the original type is
+ * used, which preserves its type parameters.
  */
 type RemoteMethod<T, All = Signatures<T>> = false extends {
   [Index in keyof All]: All[Index] extends [infer Args, infer Result] ? IsSameForCallers<Args, Result> : false

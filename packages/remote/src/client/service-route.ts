@@ -34,7 +34,7 @@ interface CallRequest {
 interface FailedAttempt {
   readonly channel: Channel
   readonly request: CallRequest
-  /** Undefined in the first attempt. */
+  /** The state of the retries; undefined if this was the first attempt. */
   readonly retries: RetryState | undefined
 }
 
@@ -54,16 +54,16 @@ function withTimeLeft(request: CallRequest): CallRequest {
 }
 
 /**
- * Restarts the timeout of a refused one-way call. The time that it waited at the refusing daemon does not
- * count.
+ * Restarts the timeout of a one-way call that a daemon has refused, so that the time spent waiting for that
+ * daemon does not count. Returns other requests unchanged.
  */
 function restartCastTimeout(request: CallRequest): CallRequest {
   return request.options.isCast ? { ...request, ...createRequest('', [], request.options) } : request
 }
 
 /**
- * Makes later attempts reuse the first attempt's `annotated` callback, which is bound to the caller's async
- * context.
+ * Copies the `annotated` callback of a failed call into the request for its retry. That callback is bound to
+ * the caller's async context, unlike the one in the original options.
  */
 function inheritAnnotated({ annotated }: LinkCall, attempt: FailedAttempt): FailedAttempt {
   const { request } = attempt
@@ -152,13 +152,13 @@ export class ServiceRoute implements Route {
   }
 
   /**
-   * Returns the function that retries a failed call. The failure is reported from a socket or timer, outside
-   * the caller's context. The function restores that context, so that the next attempt inherits the same
-   * token, deadline, signal and trace as the first.
+   * Returns the function that retries a failed call. Failures are reported by a socket or timer, outside the
+   * caller's async context. The function restores that context, so that the retry inherits the same token,
+   * deadline, signal and trace as the first attempt.
    *
    * Do not inline this method or `#createRedirectCheck`. If a function literal is assigned directly to a
    * property, V8 allocates it in the old generation. There it keeps the call's arguments alive until a full
-   * garbage collection, and batches take a quarter longer.
+   * garbage collection, which makes batches take 25% longer.
    */
   #createRetryHandler(call: LinkCall, attempt: FailedAttempt): (error: unknown) => Promise<unknown> {
     return (error) =>
@@ -214,8 +214,8 @@ export class ServiceRoute implements Route {
   }
 
   /**
-   * Retries a call that was not executed or is idempotent. It tries other instances first, then the daemon's
-   * successor.
+   * Retries a failed call if that is safe, which means that it was not executed or is idempotent. Other
+   * instances are tried first, and then a new daemon at the same address.
    */
   async #retry(error: unknown, attempt: FailedAttempt, sent: SentReferences | undefined): Promise<unknown> {
     const { channel } = attempt
@@ -269,7 +269,8 @@ export class ServiceRoute implements Route {
   cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
     const picked = this.#instances.pick(NO_CHANNELS)
     if (!(picked instanceof Promise)) return this.#castOn(picked, method, args, options)
-    // Wait for the channel like other calls, so that they keep their order
+    // Wait for the channel as two-way calls do, so that all calls are sent in the order in which they were
+    // made
     const channel = withTimeout(picked, Number.POSITIVE_INFINITY, undefined)
     const sent = channel.then((each) => [this.#castOn(each, method, args, options)])
     void this.#instances.outbox.addCast(sent)

@@ -8,7 +8,10 @@ import { asOnewayBatch, createLinkCall, LinkRoute } from './link-route.ts'
 import type { Outbox } from './outbox.ts'
 import { makeFunction, makeProxy } from './proxy.ts'
 
-/** Returns the factory for a client's stubs, which stand for a daemon's functions and objects. */
+/**
+ * Returns the factory for a client's stubs. A stub is the local proxy of a function or object that a daemon
+ * has passed by reference.
+ */
 export function createClientStubFactory(outbox: Outbox): LinkOptions['stub'] {
   return (link, id, kind) => createStub(new ObjectRoute(link, id, outbox), kind)
 }
@@ -23,8 +26,8 @@ function createStub(route: Route, kind: 'function' | 'object'): object {
 }
 
 /**
- * A route to a function or object that a service has passed to a client. One-way calls wait for a lost
- * connection.
+ * A route to a function or object that a service has passed to a client. While the connection is lost,
+ * one-way calls are queued until it is restored.
  */
 class ObjectRoute extends LinkRoute {
   readonly #outbox: Outbox
@@ -50,9 +53,9 @@ class ObjectRoute extends LinkRoute {
 }
 
 /**
- * A route from a daemon to a client's callback. Services often ignore a callback's result, which is typed as
- * `void`. So a call that fails because the client has disconnected must not cause an unhandled rejection.
- * One-way calls are not queued, because the client may never reconnect.
+ * A route from a daemon to a client's callback. Services often ignore the promise that a callback returns. So
+ * if the client has disconnected, the failed call must not cause an unhandled rejection. One-way calls are
+ * not queued, because the client may never reconnect.
  */
 class CallbackRoute extends LinkRoute {
   override call(method: string, args: Arguments, options: CallOptions): RoutedCall {

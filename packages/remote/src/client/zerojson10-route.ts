@@ -52,7 +52,7 @@ const timeLeft = ({ deadline }: TimedOptions): number => Math.max(0, Math.ceil(d
 export class ZeroJson10Route implements Route {
   readonly #options: ZeroJson10Options
   #dealer: Dealer | null = null
-  /** Finds out why a socket that has had no reply yet cannot connect. */
+  /** Probes the endpoint to find out why connecting fails. It is stopped when a reply arrives. */
   #search: ListenerSearch | null = null
   #observer: Observer | null = null
   #queueTail: Promise<unknown> = Promise.resolve()
@@ -77,8 +77,8 @@ export class ZeroJson10Route implements Route {
   }
 
   /**
-   * Makes a call with named arguments, as ZeroJSON 1.0 requires. The names are from the service's
-   * `introspect`.
+   * Makes a call with named arguments, as ZeroJSON 1.0 requires. Positional arguments get their names from
+   * the service's `introspect` method.
    */
   async #callWithNames(method: string, args: Arguments, options: TimedOptions): Promise<unknown> {
     if (!Array.isArray(args)) return this.#enqueue(method, args, undefined, options)
@@ -145,7 +145,7 @@ export class ZeroJson10Route implements Route {
       )
       return this.#parseReply(await dealer.receive(wait()))
     } catch (error) {
-      // The socket fails with EAGAIN or an abort only if no reply has arrived
+      // EAGAIN (the timeout) and an abort both mean that no reply has arrived. Rethrow other errors unchanged
       if ((error as { code?: unknown }).code !== 'EAGAIN' && !signal?.aborted) throw error
       throw this.#abandonCall(error, options)
     } finally {
@@ -239,7 +239,7 @@ export class ZeroJson10Route implements Route {
   }
 
   cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> {
-    // An error in a reply shows that the call has arrived
+    // If the service replied with an error, the call was still delivered, so do not report it as lost
     const delivery = this.call(method, args, options).result.catch((error: unknown) => {
       if (!isReceived(error)) throw error
     })

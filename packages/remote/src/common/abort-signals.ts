@@ -16,7 +16,7 @@ interface AbortListeners {
 
 const listenersBySignal = new WeakMap<AbortSignal, AbortListeners>()
 
-/** Calls `callback` when the signal is aborted. Returns a function that removes it. */
+/** Calls `callback` when the signal is aborted. Returns a function that removes the callback. */
 export function onAbort(signal: AbortSignal, callback: () => void): () => void {
   const { callbacks, abort } = listenersBySignal.get(signal) ?? listenTo(signal)
   callbacks.add(callback)
@@ -42,8 +42,8 @@ function listenTo(signal: AbortSignal): AbortListeners {
 const sourcesBySignal = new WeakMap<AbortSignal, readonly AbortSignal[]>()
 
 /**
- * Like `AbortSignal.any`, but keeps its sources alive. Node 20 would garbage-collect a signal from
- * `AbortSignal.timeout`, and never abort it.
+ * Like `AbortSignal.any`, but the returned signal keeps the given signals alive. Otherwise Node 20 may
+ * garbage-collect a given signal from `AbortSignal.timeout`, and the timeout would never fire.
  */
 export function anySignal(...signals: AbortSignal[]): AbortSignal {
   const any = AbortSignal.any(signals)

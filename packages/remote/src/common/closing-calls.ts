@@ -7,9 +7,10 @@ export interface Activity {
 }
 
 /**
- * The calls that await `close()` of the daemon that they run in. The daemon waits for these calls in turn, so
- * `close()` must resolve for them early to avoid a deadlock. It resolves when only the closing calls and
- * their callers are still running. The callers are recognised by having the same correlation id.
+ * Prevents a deadlock when a remote method awaits `close()` of its own daemon. `close()` normally waits for
+ * all running calls, which would include that call, the "closing call". So for a closing call, `close()`
+ * resolves as soon as only closing calls and the calls that led to them are still running. The calls that led
+ * to a closing call have the same correlation id.
  */
 export class ClosingCalls {
   readonly #ids: Set<string>
@@ -44,7 +45,10 @@ export class ClosingCalls {
     for (const resolve of this.#wakeCallbacks.splice(0)) resolve()
   }
 
-  /** Stops the waiting when the grace period is over. Resolves when the closing calls have ended. */
+  /**
+   * Makes {@link waitForOthers} resolve, because the shutdown grace period is over. Resolves when the closing
+   * calls have ended.
+   */
   async expireGrace(): Promise<void> {
     this.#isGraceOver = true
     this.#wake()

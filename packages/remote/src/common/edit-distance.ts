@@ -1,6 +1,6 @@
-// Computes Levenshtein distances with Myers' bit vectors, in Hyyrö's form for strings of any length. Two
-// integers hold 32 rows of the usual table. So one string can be compared with all names of a large
-// nameserver quickly.
+// Computes Levenshtein distances with Myers' bit-vector algorithm, in Hyyrö's variant for strings of any
+// length. It represents 32 rows of the usual dynamic-programming table in two integers. That is fast enough
+// to compare a string with all names of a large nameserver.
 
 /** The number of table rows that one integer holds. */
 const ROWS_PER_BLOCK = 32
@@ -50,11 +50,12 @@ function getPositionMask({ ascii, others }: Block, code: number): number {
 }
 
 /**
- * Computes one block of rows. `steps` holds the differences between neighbouring columns: of the row above on
- * entry, and of the block's last row on return.
+ * Computes one block of rows of the table. `steps` holds the differences between neighbouring cells in a row.
+ * On entry, it describes the row above the block. On return, it describes the block's last row.
  */
 function computeBlock(block: Block, other: string, steps: Int8Array): void {
-  // The rows in which the current column grows by one, and those in which it shrinks
+  // Bit masks of the rows whose cell in the current column is one more (`up`) or one less (`down`) than the
+  // cell above
   let up = -1
   let down = 0
   for (let at = 0; at < other.length; at++) {

@@ -3,7 +3,8 @@ import { BadRequest } from './errors.ts'
 
 const MAX_PATTERN_LENGTH = 200
 /**
- * The maximum number of RE2 instructions. With counted repetition, 30 characters can compile to thousands.
+ * The maximum size of a compiled pattern, in RE2 instructions. Limiting the length is not enough: with
+ * repetitions such as `{1000}`, 30 characters can compile to thousands of instructions.
  */
 const MAX_INSTRUCTIONS = 1000
 /** The matching time that one expression may use in one event loop iteration. */
@@ -11,10 +12,11 @@ const MAX_MATCH_TIME_MS = 500
 
 /**
  * A regular expression that is safe to accept from a peer. JavaScript's `RegExp` backtracks, so short
- * patterns such as `(a|a)(a|a)…` and `a?a?…aa` take exponential time. RE2 runs in time linear in the input,
- * but supports neither backreferences nor lookaround.
+ * patterns such as `(a|a)(a|a)…` and `a?a?…aa` take exponential time. This class uses RE2, which runs in time
+ * linear in the input, but supports neither backreferences nor lookaround.
  *
- * Like `RegExp`, it matches anywhere in a string unless it is anchored. Tests compare the results of both.
+ * Like `RegExp`, it matches anywhere in a string unless it is anchored. Tests check that its results agree
+ * with `RegExp`.
  */
 export class LinearRegExp {
   readonly #compiled: RE2JS

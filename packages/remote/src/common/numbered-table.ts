@@ -9,14 +9,14 @@ const INITIAL_SLOTS = 4
 const MAX_IDLE_SLOTS = 4096
 
 /**
- * A map for ids that mostly count up, such as call ids. With a `Map`, garbage collection would take a third
- * of the time of a call. The reason is that the old table of a rehashed `Map` references the new one, so V8
- * keeps removed entries alive until a full garbage collection.
+ * A map for short-lived items whose ids mostly count up, such as calls. It replaces `Map`, with which garbage
+ * collection would take a third of the time of a call. When V8 rehashes a `Map`, the old hash table keeps a
+ * reference to the new one, which keeps removed entries alive until a full garbage collection.
  */
 export class NumberedTable<Item extends NumberedItem> {
   /** An item's slot is given by the low bits of its id. */
   #slots: (Item | undefined)[] = createSlots(INITIAL_SLOTS)
-  /** The items whose slot is taken by a long-lived item. */
+  /** The items whose slot was already occupied by another item. */
   readonly #overflow = new Map<number, Item>()
   #size = 0
 

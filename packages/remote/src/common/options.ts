@@ -158,7 +158,7 @@ function createTypeError(name: string, { is }: OptionType, value: unknown): Conf
 
 const MAX_SHOWN_LENGTH = 40
 
-/** Describes a value for an error message. Strings of options with secret names are hidden. */
+/** Describes a value for an error message. A string is not shown if the option's name suggests a secret. */
 function describeValue(name: string, value: unknown): string {
   if (isString(value)) {
     if (isSecretName(name.slice(name.lastIndexOf('.') + 1))) return 'a string'

@@ -11,7 +11,8 @@ export function isPlainPrototype(prototype: object | null): boolean {
 }
 
 /**
- * Whether a value is an error, including a `DOMException` and an instance of a class written without `class`.
+ * Whether a value is an error. This includes a `DOMException`, and an object that only inherits from
+ * `Error.prototype`.
  */
 export function isError(value: unknown): value is Error {
   return types.isNativeError(value) || value instanceof Error || value instanceof DOMException

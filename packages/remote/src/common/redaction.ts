@@ -3,32 +3,40 @@ import { types } from 'node:util'
 /** Matches the names of variables and fields that may hold secrets. It errs on the side of hiding. */
 const SECRET_NAME =
   /pass|phrase|pw|secret|token|jwt|key|cred|auth(?!or(?!i))|cookie|session|signature|private|bearer|csrf|xsrf|salt|seed|mnemonic|dsn|conn\w*str|iban|cvc|cvv/i
-/** Secret names that must match a whole word, because many harmless names contain them. */
+/**
+ * Matches short words that suggest a secret. They count only as whole words, because many harmless names
+ * contain them.
+ */
 const SECRET_WORD = /(?<![a-z])(pin|t?otp|tan|sid|ssn|pat|card)(?![a-z])/i
-/** Environment variables that hold locations, although their names look secret. */
+/**
+ * Matches environment variables that are not secret although their names suggest it. They hold paths or
+ * addresses.
+ */
 const LOCATION_VARIABLE = /^(OLD)?PWD$|^SSH_AUTH_SOCK$|^(XDG|DBUS)_/
 /**
- * The minimum length of a secret that is searched for inside other strings. Shorter secrets occur in too many
- * strings by chance, so they must match a whole string.
+ * The minimum length of a secret that is searched for inside other strings. A shorter secret would occur in
+ * too many strings by chance, so it is recognised only if it equals the whole string.
  */
 const MIN_SECRET_LENGTH = 4
 const MAX_DEPTH = 4
 /** The maximum number of values to inspect. More would take too long. */
 const MAX_VALUES = 20_000
-/** Longer values are not encoded or decoded to find other spellings of a secret. */
+/** The maximum size of a value that is encoded or decoded to find other spellings of a secret. */
 const MAX_ENCODED_BYTES = 4096
 export const HIDDEN = '(hidden)'
 
-/** Whether a value with that name is hidden. */
+/** Whether a variable or field name suggests a secret, so that its value must be hidden. */
 export function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name) || SECRET_WORD.test(name.replace(/(?<=[a-z\d])(?=[A-Z])/g, '_'))
 }
 
 /**
- * A collection of secret strings: the values with secret names in the functions on the stack, their objects,
- * their modules and the environment. These strings are hidden everywhere. So are their substrings, strings
- * that contain them, and their forms in another case, base64, hexadecimal or URL encoding. Other
- * transformations are not recognised.
+ * Collects secret strings, so that they can be hidden wherever else they appear. A string is secret if it is
+ * stored under a name that suggests a secret. The sources are the environment, and the variables, `this` and
+ * modules of the functions on the stack.
+ *
+ * A secret is also recognised in part, inside a longer string, in another case, and in base64, hexadecimal or
+ * URL encoding. Other transformations are not recognised.
  */
 export class Secrets {
   readonly #texts = new Set<string>()
@@ -44,8 +52,10 @@ export class Secrets {
   }
 
   /**
-   * Collects the secrets in a value; with `isSecret`, the whole value is secret. Of a WeakMap, only the entry
-   * for `self` is read, because compilers may implement a private field as a WeakMap that is keyed by `this`.
+   * Collects the secrets in a value. If `isSecret` is true, everything in the value is secret.
+   *
+   * `self` is the `this` of the stack frame. Compilers may implement a private field as a WeakMap keyed by
+   * `this`, so the entry for `self` is read from each WeakMap.
    */
   add(value: unknown, self: unknown, isSecret: boolean = false, depth: number = 0): void {
     if (typeof value === 'string') this.#addText(value, isSecret)
@@ -78,8 +88,8 @@ export class Secrets {
   }
 
   /**
-   * Whether a string contains a secret, or a word that looks like a generated key. If the limit of values was
-   * reached, every string counts as secret.
+   * Whether a string contains a secret, or a word that looks like a generated key. Always true once
+   * `MAX_VALUES` values were inspected, because some secrets may then be missing from the collection.
    */
   occursIn(text: string): boolean {
     if (this.#remainingValues <= 0) return true
@@ -101,7 +111,10 @@ export class Secrets {
   }
 }
 
-/** Returns a string with its URL-decoded form and its base64 and hex words decoded, all in lower case. */
+/**
+ * Returns the possible readings of a string, in lower case: the string itself, its URL-decoded form, and each
+ * of its words decoded as base64 and as hexadecimal.
+ */
 function listDecodings(text: string): string[] {
   const words = text.length > MAX_ENCODED_BYTES ? [] : text.split(/[\s,;]+/)
   const encoded = words.filter((each) => each.length >= MIN_SECRET_LENGTH && /^[\w+/-]+=*$/.test(each))
@@ -126,7 +139,10 @@ const NAME_VALUE_PAIR = /(?<![\w.-])([\w.-]+)["']?\s*[=:]\s*["']?([^\s"';&,]+)/g
 /** Matches the credentials of an `Authorization` header. */
 const AUTH_CREDENTIALS = /\b(?:basic|bearer|digest|negotiate)\s+(\S+)/gi
 
-/** Returns the parts of a string that its own content marks as secret, such as `password=…`. */
+/**
+ * Returns the secrets that a string identifies by itself: the value in `password=…`, the word after `Bearer`,
+ * and the credentials in a URL.
+ */
 function findLabelledSecrets(text: string): string[] {
   const named = [...text.matchAll(NAME_VALUE_PAIR)].filter(([, name = '']) => isSecretName(name))
   const found = [

@@ -3,7 +3,10 @@
  * compiled, so it is valid. The main task is to skip brackets in strings, comments and regular expressions.
  */
 
-/** A word, a character such as `(` or `,`, or the `value` of a literal. */
+/**
+ * A token of the source: a word (`name`), punctuation such as `(` or `,` (`sign`), or a string, template or
+ * regular expression (`value`).
+ */
 export interface Token {
   readonly kind: 'name' | 'sign' | 'value'
   readonly text: string
@@ -22,7 +25,10 @@ const ESCAPE = /\\u(?:\{([\da-fA-F]+)\}|([\da-fA-F]{4}))/g
 const KEYWORDS_BEFORE_VALUE = new Set(
   'return typeof instanceof in of new delete void throw case do else yield await extends'.split(' '),
 )
-/** Keywords whose parentheses are followed by a statement. */
+/**
+ * Keywords whose condition in parentheses is followed by a statement. A slash after the closing parenthesis
+ * begins a regular expression.
+ */
 const KEYWORDS_BEFORE_STATEMENT = new Set(['if', 'while', 'for', 'with'])
 
 /** Reads the tokens of a source one by one. */
@@ -84,7 +90,10 @@ export class Tokenizer {
     }
   }
 
-  /** Whether a slash is a division here. */
+  /**
+   * Whether the last token ended a value. If so, a slash is a division and not the start of a regular
+   * expression.
+   */
   #isAfterValue(): boolean {
     if (this.#lastToken === null) return false
     const { kind, text } = this.#lastToken

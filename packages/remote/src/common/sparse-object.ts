@@ -1,6 +1,9 @@
 const HIGHEST_INDEX = 2 ** 32 - 2
 
-/** Whether a key begins with a digit, so that an object with it may need {@link createSparseObject}. */
+/**
+ * Whether a key begins with a digit, and so may be an array index. Objects with such keys should be created
+ * by {@link createSparseObject}.
+ */
 export function mayBeIndex(key: unknown): boolean {
   return typeof key === 'string' && key.charCodeAt(0) >= 0x30 && key.charCodeAt(0) <= 0x39
 }

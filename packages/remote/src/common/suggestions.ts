@@ -1,8 +1,8 @@
 import { distanceTo } from './edit-distance.ts'
 
 /**
- * Returns the name among `names` that was probably meant, or undefined if none is similar. Only similar names
- * are passed to `isAllowed`, which can rule them out.
+ * Returns the entry of `names` that is most similar to a misspelt name, or undefined if none is similar
+ * enough. `isAllowed` can exclude entries; it is called only for similar ones.
  */
 export function findNearestName(
   name: string,

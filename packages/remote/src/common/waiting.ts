@@ -3,7 +3,8 @@ import { Cancelled, ServiceNotAvailable } from './errors.ts'
 import { setLongTimeout } from './timer.ts'
 
 /**
- * Calls `end` after `time` milliseconds, or when the signal is aborted. Returns a function that cancels this.
+ * Calls `end` after `time` milliseconds, or when the signal is aborted. Returns a function that removes the
+ * timer and the abort listener.
  */
 function onTimeoutOrAbort(time: number, signal: AbortSignal | undefined, end: () => void): () => void {
   const timer = setLongTimeout(time, end)

@@ -1,5 +1,5 @@
-// Binds the arguments of a call to the parameters of its method. Callers send them by position or by name;
-// gateways turn a mixture of both into names.
+// Binds the arguments of a call to the parameters of its method. A call has either positional or named
+// arguments. Gateways accept a mixture of both, and convert it to named arguments.
 
 import { BadRequest } from '../common/errors.ts'
 import { findNearestName } from '../common/suggestions.ts'
@@ -9,8 +9,8 @@ import type { Argument } from './signature.ts'
 type NamedArguments = Readonly<Record<string, unknown>>
 
 /**
- * Returns the arguments in their order. If a missing argument has a schema, that schema decides whether it is
- * required.
+ * Returns the arguments of a call as an array, in the order of the method's parameters. A missing argument
+ * that has a schema is not an error here, because the schema decides later whether it is required.
  *
  * @throws {@link BadRequest} if the arguments do not match the method's parameters.
  */

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { randomUUID } from 'node:crypto'
-// `performance` is imported, because the getter of the global takes as long as reading the clock
+// `performance` is imported, because the global is a getter that takes as long as reading the clock
 import { performance } from 'node:perf_hooks'
 import type { AsyncScope } from '../common/async-scope.ts'
 import { Cancelled, Timeout } from '../common/errors.ts'
@@ -14,7 +14,7 @@ import type { TraceContext } from './trace-context.ts'
 export interface Caller {
   /** The public key of the caller, if CURVE has authenticated it. */
   readonly key: string | null
-  /** The token of `org.pycom.auth` that arrived with the call. */
+  /** The authentication token that arrived with the call, in the extension `org.pycom.auth`. */
   readonly token: string | null
   /**
    * The network address from which the session was opened, such as `'10.0.0.2'`. Known only for callers that
@@ -59,19 +59,19 @@ export class CallContext {
   /** The trace that the call is part of, if its caller sent one. */
   readonly trace: TraceContext | undefined
   /**
-   * The async context that hooks set around the method. References that the method returns run in it.
-   * @internal
+   * The async context in which the method ran, as set up by hooks. Functions, objects and streams that the
+   * method returns run in this context too. @internal
    */
   declare scope?: AsyncScope
   /**
-   * Whether this is a one-way call. Its nested calls do not inherit {@link signal}, because its caller may
-   * disconnect. @internal
+   * Whether this is a one-way call. Calls made from it do not inherit {@link signal}, because they must
+   * continue if the caller disconnects. @internal
    */
   declare isOneway?: true
   readonly #id: number | undefined
   readonly #store: SessionState
   readonly #draining: DrainState | undefined
-  /** The deadline, from `performance.now()`, because the system clock may be changed meanwhile. */
+  /** The deadline on the clock of `performance.now()`, which changes of the system clock do not affect. */
   #monotonicDeadline: number
   #deadline: number | undefined
   #isAwaited = true
@@ -120,7 +120,10 @@ export class CallContext {
     return this.#deadline
   }
 
-  /** Returns the id that the caller gave the call, if the call belongs to this session. @internal */
+  /**
+   * Returns the id that the caller gave this call, or undefined if the call belongs to another session than
+   * `store`. @internal
+   */
   idIn(store: SessionState): number | undefined {
     return store === this.#store ? this.#id : undefined
   }
@@ -131,8 +134,8 @@ export class CallContext {
   }
 
   /**
-   * Whether the call has ended. Timers and promises keep the context of the call that created them forever.
-   * Remote calls that they make after the end must not inherit this call's deadline and signal. @internal
+   * Whether the call has ended. Timers and promises that it created still have it as their current call. This
+   * flag keeps the remote calls that they make later from inheriting its deadline and signal. @internal
    */
   get isOver(): boolean {
     return this.#isOver
@@ -145,8 +148,8 @@ export class CallContext {
   }
 
   /**
-   * The user of the caller's token, or else of its certificate in the daemon's `clients`; null for an
-   * anonymous caller.
+   * The user that the caller's token identifies. Without one, it is the user named in the caller's
+   * certificate in the daemon's `clients`. Null for an anonymous caller.
    */
   get user(): User | null {
     return this.#user
@@ -209,12 +212,12 @@ export class CallContext {
   }
 
   /**
-   * Aborted with {@link signal}, and also when the daemon starts to shut down. Use it in streams and calls
-   * that never end by themselves, because the shutdown waits for them.
+   * A signal that is aborted whenever {@link signal} is, and also when the daemon starts to shut down. Use it
+   * to stop streams and calls that never end by themselves. Otherwise the shutdown waits for them.
    */
   get ending(): AbortSignal {
-    // The shutdown must not abort `signal` itself, so this needs its own controller. Otherwise a stream that
-    // stops on `signal` would end early, and look complete to its reader
+    // This signal needs its own controller, because the shutdown must not abort `signal`. If it did, a stream
+    // that stops on `signal` would end early, and its reader would take it for complete
     if (this.#endingController) return this.#endingController.signal
     this.#endingController = new AbortController()
     if (this.signal.aborted) this.#endingController.abort(this.signal.reason)
@@ -239,7 +242,8 @@ export class CallContext {
   }
 
   /**
-   * Throws if the call was cancelled or has timed out. It is called before a delayed method starts. @internal
+   * Throws if the call was cancelled or has timed out. Call it before starting a method that had to wait.
+   * @internal
    */
   checkWanted(): void {
     if (!this.#isAwaited) return
@@ -268,7 +272,10 @@ export class CallContext {
     for (const each of this.#streamErrorListeners ?? []) each(error)
   }
 
-  /** Creates a context of the same call for work that outlives its reply. @internal */
+  /**
+   * Creates a context with the same caller, session and trace, but without this call's deadline and signal.
+   * It is for work that outlives the reply. @internal
+   */
   derived(): CallContext {
     const context = new CallContext({
       caller: this.caller,
@@ -302,7 +309,10 @@ export class CallContext {
     this.#releaseCallbacks.push(done)
   }
 
-  /** Removes and returns the callbacks of {@link afterwards}. The caller must run them. @internal */
+  /**
+   * Removes and returns the callbacks that {@link afterwards} has added. The code that takes them must run
+   * them. @internal
+   */
   takeAfterwards(): readonly (() => void)[] {
     const taken = this.#releaseCallbacks
     if (taken.length > 0) this.#releaseCallbacks = []

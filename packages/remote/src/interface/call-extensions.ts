@@ -6,7 +6,10 @@ import type { TraceContext } from './trace-context.ts'
 export interface Along {
   /** Named values that the method can read from `current().annotations`. */
   annotations?: Readonly<Record<string, unknown>> | undefined
-  /** The token of `org.pycom.auth`. Default: the token from {@link Context.authenticate}. */
+  /**
+   * The authentication token, which is sent in the extension `org.pycom.auth`. Default: the token from
+   * {@link Context.authenticate}.
+   */
   token?: string | undefined
   /**
    * The required version of the interface, such as `1` or `1.4`. The call is refused if it does not match.
@@ -22,9 +25,11 @@ export interface Along {
 export const AUTH_EXTENSION = 'org.pycom.auth'
 
 /**
- * Returns the `extensions` field of a call, or undefined if it is empty. `trace` is the correlation id;
- * `traceparent` and `tracestate` are from W3C Trace Context. `wants` is the required interface version. The
- * daemon checks it, because the first call is sent before the client knows the daemon's versions.
+ * Returns the `extensions` field of a call's header, or undefined if it would be empty.
+ *
+ * Despite its name, the key `trace` holds the correlation id. The W3C trace is in `traceparent` and
+ * `tracestate`. `wants` is the required interface version. It is sent for the daemon to check, because the
+ * client sends its first call before it knows the daemon's versions.
  */
 export function packExtensions(
   along: Along & { readonly ahead?: number | undefined },

@@ -1,9 +1,10 @@
 /**
- * Stores the options that decorators declare for classes and members. Each option has the value from the
- * nearest class in the inheritance chain, beginning with the class itself; `undefined` counts as not set.
+ * Stores the options that decorators declare for classes and members. A class inherits each option that it
+ * does not set from its nearest base class that does; `undefined` counts as not set.
  *
- * A member is identified by its class's metadata and its name. Its function is less reliable, because an
- * outer decorator may replace it. The function is used only if the compiler provides no metadata.
+ * A member's options are stored under its name and its class's decorator metadata. If the compiler provides
+ * no metadata, they are found by the member's function instead. That is less reliable, because an outer
+ * decorator may replace the function.
  */
 import { isPlainPrototype } from '../common/realms.ts'
 import type { MethodSchema } from './schema.ts'
@@ -25,12 +26,13 @@ export interface MethodOptions {
   /** The names of the results, for peers of ZeroJSON 1.0 and {@link introspect}. */
   results?: readonly string[]
   /**
-   * For ZeroJSON 1.0: the argument that is the incoming attachment, and the result that is the outgoing one.
+   * For ZeroJSON 1.0: the name of the argument that receives the request's attachment, and the name of the
+   * result that is sent as the reply's attachment.
    */
   attachments?: readonly [incoming: string | null, outgoing: string | null]
   /**
-   * Whether callers may set the attribute, if it has a setter. A standard (not experimental) decorator on the
-   * setter or accessor has the same effect.
+   * Whether callers may set the attribute, which must have a setter. Decorating the setter or accessor has
+   * the same effect, except with `experimentalDecorators`.
    */
   settable?: boolean
   /** A description of the method, for {@link introspect}. */
@@ -58,8 +60,9 @@ export interface BehaviorOptions {
   /** The lifetime of instances. Default: `'single'`. */
   instance?: InstanceMode
   /**
-   * Creates an instance, in place of `new`. If it returns a promise, calls wait for it. It receives the
-   * provided class, which may be a subclass of the one with this option.
+   * A factory that creates instances in place of `new`. If it returns a promise, calls wait for it. Its
+   * argument is the class that the daemon provides, which may be a subclass of the class that declares this
+   * option.
    */
   create?: (provided: new (...args: unknown[]) => object) => object | Promise<object>
 }
@@ -89,7 +92,7 @@ type DescriptorPart = 'value' | 'get' | 'set'
 /** The decorators' settings for one member of one class. */
 export interface Declaration {
   readonly options: MethodOptions
-  /** The functions that can be called remotely. */
+  /** The parts of the member (method, getter, setter) that can be called remotely. */
   readonly exposed: readonly DescriptorPart[]
   /** The original method, before outer decorators replaced it. */
   readonly body?: AnyFunction | undefined
@@ -121,9 +124,12 @@ export interface DecoratedMember {
   readonly name: string | symbol
   /** Whether the member is private or static. */
   readonly isHidden: boolean
-  /** The metadata of its class, or else its prototype; undefined if the compiler gives neither. */
+  /**
+   * The object that identifies the member's class: the decorator metadata, or the prototype with
+   * `experimentalDecorators`. Undefined if the compiler provides neither.
+   */
   readonly owner: object | undefined
-  /** Empty for a field. */
+  /** The member's method, getter or setter; empty for a field. */
   readonly functions: readonly AnyFunction[]
   readonly parts: readonly DescriptorPart[]
 }
@@ -139,8 +145,8 @@ export function parseDecoratorArguments([first, second, descriptor]: readonly un
     return { name, isHidden: isPrivate || isStatic, owner: metadata, functions, parts: PARTS_BY_KIND[kind] }
   }
   const { value, get } = (descriptor ?? {}) as PropertyDescriptor
-  // An experimental decorator applies to both getter and setter, so it does not imply that callers may set
-  // the attribute
+  // An experimental decorator cannot be put on the setter alone. So if there is a getter, expose only the
+  // getter
   const parts = value ? PARTS_BY_KIND.method : get ? PARTS_BY_KIND.getter : PARTS_BY_KIND.setter
   const [name, isHidden] = [second as string | symbol, typeof first === 'function']
   return { name, isHidden, owner: first as object, functions: listFunctions(descriptor), parts }

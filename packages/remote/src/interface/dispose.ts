@@ -1,6 +1,6 @@
 /**
- * Disposes of an instance if it is disposable. For a promise, it does so when the promise resolves, but does
- * not wait, because that may never happen.
+ * Disposes of an instance if it is disposable. Given a promise, it disposes of the instance once the promise
+ * resolves. It does not wait for that, because the promise may never resolve.
  */
 export async function disposeInstance(instance: object): Promise<void> {
   if (instance instanceof Promise) void instance.then(disposeInstance).catch(() => undefined)

@@ -2,7 +2,7 @@ import { Moved } from '../common/errors.ts'
 
 /** Tracks whether a daemon is shutting down, and aborts the registered controllers when that begins. */
 export class DrainState {
-  /** The correlation ids of the calls that have closed the daemon. */
+  /** The correlation ids of the remote calls from which the daemon's `close()` was called. */
   readonly closingIds: Set<string> = new Set()
   #hasBegun = false
   readonly #controllers = new Set<AbortController>()

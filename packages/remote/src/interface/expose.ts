@@ -28,7 +28,7 @@ import {
 
 const membersByPrototype = new WeakMap<object, Members>()
 const exposedMembers = new WeakMap<object, Members>()
-/** The members of provided objects, if the option `methods` names them. */
+/** The members that an object exposes because it was passed to `provide` with the option `methods`. */
 const providedMembers = new WeakMap<object, Members>()
 /** The options that were passed to {@link expose} for each object. */
 const exposedOptions = new WeakMap<object, NamedOptions>()
@@ -36,7 +36,10 @@ const exposedOptions = new WeakMap<object, NamedOptions>()
 /** Names that would change how JavaScript treats a proxy, or that this package uses itself. */
 const RESERVED_NAMES = new Set(['then', 'constructor', 'introspect', '__proto__', 'prototype', 'toJSON'])
 
-/** NestJS calls these methods of every provider that has them, so a proxy must not seem to have them. */
+/**
+ * The lifecycle hooks of NestJS. NestJS calls them on every injected object that has them, so proxies must
+ * hide these names.
+ */
 export const LIFECYCLE_HOOKS: ReadonlySet<string> = new Set([
   'onModuleInit',
   'onApplicationBootstrap',
@@ -47,7 +50,10 @@ export const LIFECYCLE_HOOKS: ReadonlySet<string> = new Set([
 
 /** Python's special methods, except those that Pyro's protocol or JavaScript itself uses. */
 const PYTHON_SPECIAL_METHOD = /^__(?!(?:proto|getattr|setattr|class)__$)[a-z][a-z\d_]*__$/
-/** The special methods that Python's syntax calls on a Pyro proxy. A plain object exposes them by default. */
+/**
+ * The special methods that Python calls on a Pyro proxy for `len()`, indexing and iteration. A plain object
+ * exposes them by default, although their names begin with `_`.
+ */
 const CONTAINER_METHODS = new Set(['__len__', '__getitem__', '__setitem__', '__delitem__', '__iter__'])
 
 function checkMemberName(name: string | symbol): string {
@@ -95,8 +101,8 @@ export function createMemberDecorator(options: MethodOptions): (...args: unknown
     const member = parseDecoratorArguments(args)
     if (member.isHidden) throw new ConfigurationError(`The member ${String(member.name)} cannot be exposed`)
     checkMemberName(member.name)
-    // Without type checking, the decorator may be applied to a field, which has no value until an instance is
-    // created
+    // TypeScript rejects this decorator on a field, but JavaScript does not. A field cannot be exposed,
+    // because it has no value until an instance is created
     if (member.functions.length === 0)
       throw new ConfigurationError(
         `The field ${String(member.name)} cannot be exposed: make it a method or an accessor`,
@@ -114,8 +120,8 @@ export function idempotent(...args: unknown[]): void {
 }
 
 /**
- * Exposes a method as a callback: `@callback((error) => log(error))`. Its errors are sent to the caller as
- * usual. They are also passed to the function, because the caller may ignore them.
+ * Exposes a method as a callback: `@callback((error) => log(error))`. Errors that the method throws are sent
+ * to the caller as usual. They are also passed to `onError`, because the caller may ignore them.
  */
 export function callback(onError: (error: unknown) => void): MemberDecorator & ExperimentalDecorator {
   return createMemberDecorator({ onError })
@@ -177,8 +183,8 @@ export function getNamedMembers(Class: AnyClass, methods: NamedOptions): Members
 
 /**
  * Checks that an object has the named methods. `where` is the name of its class, or empty for a plain object.
- * A missing method is an error for a class. For a plain object it only causes a warning, because all its
- * functions are exposed anyway.
+ * If a method is missing from a class, it throws. If it is missing from a plain object, it only warns,
+ * because a plain object exposes all its functions whether they are named or not.
  */
 function checkMethodNames(where: string, object: object, names: readonly string[]): void {
   const known = names.length === 0 ? [] : listPropertyNames(object)
@@ -202,9 +208,11 @@ export type ObjectOptions<T extends object = object> = { [Name in keyof T]?: Met
 
 /**
  * Exposes the functions of an object, which is then passed by reference. Names that begin with `_` stay
- * hidden, except `__len__` and Python's other container methods. For an instance of a class, it exposes the
- * methods that have decorators or are named in `methods`. If `methods` names any, other functions stay
- * hidden.
+ * hidden, except `__len__` and Python's other container methods.
+ *
+ * For an instance of a class, it exposes the methods that have decorators or are named in `methods`. If
+ * `methods` names a method of the class, functions in the instance's own fields are exposed only if they are
+ * named too.
  *
  * @returns The same object.
  * @throws {@link ConfigurationError} if the object has no functions, or lacks a name in `methods`.
@@ -218,18 +226,18 @@ export function expose<T extends object>(object: T, methods: ObjectOptions<T> = 
 }
 
 /**
- * Returns the members of an object for an interface with the option `methods`. Members that other interfaces
- * provide from the same object are not included. Options that {@link expose} set for the same members still
- * apply.
+ * Returns the members of an object that is passed to `provide` with the option `methods`. If the object is
+ * also provided under other interface names, their `methods` have no effect here. A named member keeps the
+ * options that {@link expose} has set for it.
  */
 export function getProvidedMembers(object: object, methods: NamedOptions): Members {
   return collectObjectMembers(object, inheritOptions(methods, exposedOptions.get(object) ?? {}))
 }
 
 /**
- * Sets the members that a provided object exposes when it is sent by reference. If several interfaces provide
- * the object, only the members that all of them have are exposed, because callers of one interface may not be
- * allowed to call another.
+ * Sets the members that a provided object exposes when it is sent by reference. If the object is provided
+ * under several interfaces, only the members common to all of them are exposed. Otherwise a caller that may
+ * use only one interface could reach the members of another.
  */
 export function exposeProvided(object: object, members: Members): void {
   const before = providedMembers.get(object) ?? members
@@ -296,8 +304,8 @@ export function membersOf(object: object): Members | null {
 }
 
 /**
- * Like {@link membersOf}, but ignores the members that are exposed only because an interface provides the
- * object.
+ * Like {@link membersOf}, but returns only the members exposed by decorators or {@link expose}, and ignores
+ * {@link exposeProvided}.
  */
 export function getExposedMembers(object: object): Members | null {
   const own = exposedMembers.get(object)

@@ -1,6 +1,9 @@
 import { disposeInstance } from './dispose.ts'
 
-/** A call that reports when all references that it returned have been released. */
+/**
+ * The part of a call's context that is used here. `afterwards` runs a callback once the call has ended and
+ * the streams and objects that it returned have been released.
+ */
 interface ReleaseNotifier {
   afterwards(done: () => void): void
 }
@@ -14,7 +17,10 @@ interface Usage {
 /** The use counts of disposable instances. Other instances need no counting. */
 const usageByInstance = new WeakMap<object, Usage>()
 
-/** Keeps an instance alive for a call, and for the streams and objects that the call returns. */
+/**
+ * Delays the disposal of an instance until a call has ended, and the streams and objects that it returned
+ * have been released.
+ */
 export function retainInstance(instance: object, call: ReleaseNotifier): void {
   if (!(Symbol.dispose in instance || Symbol.asyncDispose in instance)) return
   const known = usageByInstance.get(instance) ?? { count: 0, isRetired: false }

@@ -9,7 +9,7 @@ export interface Introspection {
   name: string
   /** Null if the interface has no version. */
   version: string | null
-  /** Always empty. Each method has its own `docstring`. */
+  /** The option `doc` of the interface, or an empty string. Each method has its own `docstring`. */
   docstring: string
   /** Further data that the interface declares. */
   data: Readonly<Record<string, unknown>>
@@ -27,9 +27,14 @@ export interface MethodDescription {
   optional_arguments: string[]
   /** All arguments in their order. Present only if an optional argument comes before a required one. */
   order?: string[]
-  /** The name of the rest parameter, if there is one. By name, it takes a list of arguments. */
+  /**
+   * The name of the rest parameter, if there is one. In a call with named arguments, its value is an array.
+   */
   rest?: string
-  /** Present if the method takes any arguments as one value, and does not declare their names. */
+  /**
+   * Present if the method receives all arguments as one value (the option `raw`), and does not declare their
+   * names.
+   */
   raw?: true
   /** The names from the method's option `results`. */
   results: string[]
@@ -46,8 +51,8 @@ export interface MethodDescription {
 }
 
 /**
- * Describes the members of an object, without version, documentation or data. It waits for asynchronous
- * schemas.
+ * Describes the members of an object, leaving `version`, `docstring` and `data` empty. It is asynchronous,
+ * because finding the optional arguments may run asynchronous schemas.
  */
 export async function describeMembers(name: string, members: Members): Promise<Introspection> {
   for (const each of [...members.values()].flatMap(findOptionalArguments))

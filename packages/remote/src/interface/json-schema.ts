@@ -64,7 +64,10 @@ export function itemsOf(schema: unknown): unknown {
   return schema.items ?? alternatives.map(itemsOf).find((each) => each !== undefined)
 }
 
-/** The maximum number of references that are resolved in one schema, which may be recursive. */
+/**
+ * The maximum number of `$ref`s that are resolved in one schema. Without a limit, a recursive schema would be
+ * expanded forever.
+ */
 const MAX_REFERENCES = 100
 
 /** Resolves the references in those parts of a schema that {@link typesOf} and {@link itemsOf} read. */

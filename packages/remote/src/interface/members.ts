@@ -17,7 +17,9 @@ export interface Member {
   readonly oneway: boolean
   /** Null if the arguments cannot be determined. */
   readonly args: readonly Argument[] | null
-  /** Whether the arguments were declared, so that their number is checked. */
+  /**
+   * Whether the option `args` declares the arguments. Only then is the number of arguments in a call checked.
+   */
   readonly strict: boolean
   readonly results: readonly string[]
   readonly attachments: readonly [string | null, string | null]
@@ -65,8 +67,9 @@ function resolveMember(chain: readonly object[], name: string, given?: MethodOpt
 }
 
 /**
- * Creates a method that may override another one. If it takes more arguments than an inherited `args` option
- * declares, that option is ignored. `at` is the position of the method's class in the prototype chain.
+ * Creates the member for a method that may override an inherited one. An inherited `args` option is ignored
+ * if the method has more parameters than that option lists. `at` is the position of the method's class in the
+ * prototype chain.
  */
 function createOverridingMethod(
   name: string,

@@ -1,6 +1,6 @@
-// JSON, query strings and Python's serializers have no dates and no bigints. If a schema reports that it
-// expects a Date or a bigint, the value is converted from its usual spelling, so that every caller can call
-// the method.
+// Converts arguments to dates and bigints for callers that cannot send these types: JSON, query strings and
+// Python's serializers lack them. A value is converted only if a schema has rejected it and reports that it
+// expects a Date or a bigint.
 
 /** An issue of a schema, with the fields that zod, valibot and arktype add. */
 interface Issue {
@@ -18,8 +18,9 @@ const ISO_DATE = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d
 const INTEGER = /^-?\d{1,4300}$/
 
 /**
- * Converts values in place to the Date or bigint that a schema's issues expect. Each value is found in
- * `holder` by following `path`, and then the issue's own path. Returns whether any value was converted.
+ * Converts the values that a schema has rejected to the Date or bigint that it expected. `path` leads from
+ * `holder` to the validated value, and each issue's own path continues from there. The values are replaced in
+ * place. Returns whether any value was converted.
  */
 export function reviveValues(
   holder: object,

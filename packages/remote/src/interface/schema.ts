@@ -15,7 +15,10 @@ export interface Schema<Value = unknown> {
     readonly vendor: string
     /** Returns the validated value, or its issues. */
     validate(value: unknown): SchemaResult<Value> | Promise<SchemaResult<Value>>
-    /** The description for {@link introspect}, if the library implements Standard JSON Schema. */
+    /**
+     * Converts the schema to JSON Schema for {@link introspect}. Present if the library implements Standard
+     * JSON Schema.
+     */
     readonly jsonSchema?: {
       readonly input: (options: { readonly target: string }) => Record<string, unknown>
       readonly output: (options: { readonly target: string }) => Record<string, unknown>
@@ -57,13 +60,13 @@ interface Issue {
 interface Signature {
   readonly name: string
   readonly args: readonly Argument[] | null
-  /** Whether `args` were declared. */
+  /** Whether `args` comes from the method's option `args`, and not from its source. */
   readonly strict: boolean
 }
 
 /**
- * Returns the schema for each item of the rest parameter, or undefined unless that parameter has exactly one
- * schema.
+ * Returns the schema that applies to each item of a method's rest parameter. This is the last schema, if the
+ * method has a rest parameter and as many schemas as parameters. Otherwise it returns undefined.
  */
 export function restSchemaOf({ args }: Signature, { args: schemas = [] }: MethodSchema): Schema | undefined {
   return (args?.at(-1)?.rest && schemas.length === args.length && schemas.at(-1)) || undefined
@@ -71,9 +74,9 @@ export function restSchemaOf({ args }: Signature, { args: schemas = [] }: Method
 
 /**
  * Validates the arguments, and returns the values that their schemas produce. An omitted optional argument
- * stays undefined if its schema has no value for it.
+ * stays undefined, unless its schema supplies a default.
  *
- * @throws {@link BadRequest} (rejects with), whose `data.issues` lists all problems.
+ * @throws {@link BadRequest} (rejects with) for invalid arguments. Its `data.issues` lists all problems.
  */
 export async function checkArguments(
   method: Signature,
@@ -110,8 +113,8 @@ export async function checkArguments(
 }
 
 /**
- * Warns of an invalid item of a rest parameter. It does not throw, because earlier versions checked only the
- * first item, so existing programs may pass later items of another type.
+ * Warns of an invalid item of a rest parameter. It does not throw, because that could break existing
+ * programs: earlier versions validated only the first item.
  */
 function warnOfInvalidRestItem({ name, args }: Signature): void {
   warnOfOption(
@@ -121,12 +124,16 @@ function warnOfInvalidRestItem({ name, args }: Signature): void {
 
 const acceptsMissingCache = new WeakMap<Schema, boolean | Promise<void>>()
 
-/** After this time, a schema that has not validated `undefined` counts as refusing it. */
+/**
+ * How long to wait for an asynchronous schema to validate `undefined`. If it takes longer, its argument
+ * counts as required.
+ */
 const PROBE_TIMEOUT_MS = 1000
 
 /**
- * Whether a schema accepts a missing argument. JSON Schema cannot express that, so the schema is probed with
- * `validate`. While an asynchronous probe is pending, a promise is returned.
+ * Whether a schema accepts a missing argument. JSON Schema cannot express that, so this function validates
+ * `undefined` and caches the result. While an asynchronous schema is still validating, it returns a promise;
+ * call it again when that has resolved.
  */
 export function acceptsMissing(schema: Schema): boolean | Promise<void> {
   if (!acceptsMissingCache.has(schema)) acceptsMissingCache.set(schema, probeMissing(schema))
@@ -145,8 +152,8 @@ function probeMissing(schema: Schema): boolean | Promise<void> {
 }
 
 function validateMissing(schema: Schema & Partial<ZodSchema>): boolean | Promise<boolean> {
-  // zod's `validate` first runs asynchronous checks without awaiting them, so their rejection would be
-  // unhandled
+  // Avoid zod's `validate`. It first tries to validate synchronously, which starts asynchronous checks
+  // without awaiting them. A check that rejects would cause an unhandled rejection
   if (schema['~standard'].vendor === 'zod' && schema.safeParseAsync)
     return schema.safeParseAsync(undefined).then(({ success }) => success)
   const result = schema['~standard'].validate(undefined)

@@ -4,7 +4,7 @@ import { type Token, Tokenizer } from '../common/source-tokens.ts'
 export interface Argument {
   name: string
   optional: boolean
-  /** Set for a rest parameter. Passed by name, its value is an array of arguments. */
+  /** Set for a rest parameter. In a call with named arguments, its value is an array. */
   rest?: true
 }
 
@@ -34,7 +34,10 @@ export function readFunctionArguments(method: AnyFunction): Argument[] | null {
   return parseParameters(tokens, [before, token])
 }
 
-/** Parses the parameter list. It skips a computed method name, which may contain parentheses, too. */
+/**
+ * Parses the parameter list of a function. A computed method name before the list is skipped, because it may
+ * contain parentheses too.
+ */
 function parseParameters(tokens: Tokenizer, first: readonly (Token | null)[]): Argument[] | null {
   const rest = [...first]
   const next = (): Token | null => (rest.length > 0 ? (rest.shift() ?? null) : tokens.next())
@@ -54,7 +57,8 @@ function parseParameters(tokens: Tokenizer, first: readonly (Token | null)[]): A
 }
 
 /**
- * Parses one parameter. Tokens inside brackets have no text here, so an equals sign means a default value.
+ * Parses one parameter. `parseParameters` has blanked the tokens inside brackets, so any remaining `=` starts
+ * the parameter's default value.
  */
 function parseParameter(tokens: readonly Token[], index: number): Argument {
   const isRest = tokens[0]?.text === '.'

@@ -2,8 +2,8 @@ import { isStringSchema, itemsOf, resolveReferences, typesOf } from './json-sche
 
 /**
  * Parses a string from a query, a form or a command line as JSON, or returns it unchanged if it is not JSON.
- * Ids must arrive as written, so `12E3`, `1.10` and numbers with too many digits remain strings, unless a
- * number is expected.
+ * Strings that would change as numbers, such as `12E3`, `1.10` or a very long integer, may be ids, and stay
+ * strings. If the schema expects a number, they are converted, except integers that would lose digits.
  *
  * @param schema - The JSON Schema of the value, if the method has one.
  */
@@ -21,8 +21,8 @@ function convert(text: string, type: unknown): unknown {
 }
 
 /**
- * Parses the values of a name that may be repeated. The result is an array if there are several values, or if
- * the schema expects an array.
+ * Parses all values of one parameter, which may be repeated, as in `?tag=a&tag=b`. The result is an array if
+ * there are several values, or if the schema expects an array.
  */
 export function parseTextValues(texts: readonly string[], schema?: unknown): unknown {
   const type = resolveReferences(schema)
@@ -34,7 +34,7 @@ export function parseTextValues(texts: readonly string[], schema?: unknown): unk
   return types.includes('array') && !types.includes(typeOf(value)) ? list() : value
 }
 
-/** Whether a string is valid JSON, and so could stand for another value. */
+/** Whether a string is valid JSON, so that it could mean either itself or the parsed value. */
 export function isAmbiguous(text: string): boolean {
   return tryParseJson(text) !== undefined
 }

@@ -2,8 +2,8 @@ import type { Header } from '../protocol/messages.ts'
 
 /**
  * Reads W3C Trace Context and Baggage. A call forwards its trace unchanged, with two exceptions. A
- * `traceparent` of a later version is converted to version 00, and a `tracestate` or `baggage` that is too
- * long loses whole entries.
+ * `traceparent` of a later version is converted to version 00. A `tracestate` or `baggage` that is too long
+ * is shortened by dropping whole entries.
  */
 
 /** Captures the version, the trace and parent ids, the flags, and any suffix of a later version. */
@@ -15,7 +15,10 @@ const MAX_STATE_LENGTH = 512
 const MAX_STATE_ENTRIES = 32
 /** Entries of a `tracestate` that are longer than this are removed first when it must be shortened. */
 const LONG_ENTRY_LENGTH = 128
-/** A longer `tracestate` is ignored. Node.js does not accept such a header either. */
+/**
+ * The maximum length of an incoming `tracestate`; a longer one is ignored. Node.js has the same limit for
+ * HTTP headers.
+ */
 const MAX_HEADER_LENGTH = 16 * 1024
 /** The limits of W3C Baggage. */
 const MAX_BAGGAGE_BYTES = 8192

@@ -5,18 +5,24 @@ import type { TraceContext } from './trace-context.ts'
 
 /** An outgoing call, as published on `tracing:czmq:remote:call:*`. */
 export interface CallEvent {
-  /** A batch is one event. A one-way call ends when it was sent. */
+  /**
+   * The kind of call. A batch has a single event for all its calls. The event of a one-way call ends when the
+   * call has been sent.
+   */
   readonly kind: 'call' | 'oneway' | 'batch'
-  /** Empty for an object or function by reference. For Pyro, it is the object or name in the proxy's URI. */
+  /**
+   * The name of the interface; empty for an object or function by reference. For Pyro, it is the object or
+   * name in the proxy's URI.
+   */
   readonly interface: string
-  /** Empty for a batch, and for a function by reference. */
+  /** The name of the method; empty for a batch, and for a function by reference. */
   readonly method: string
-  /** For a batch, its calls: `{ method, args }`. */
+  /** The arguments. For a batch, it is the list of its calls, each as `{ method, args }`. */
   readonly args: Arguments
   /**
-   * The peer's address, such as `tcp://10.0.0.2:2013`. For a service that is found by name, it is set when an
-   * instance was chosen, so read it in `asyncEnd`. A daemon that calls back its client has only the `address`
-   * of the {@link Caller}.
+   * The peer's address, such as `tcp://10.0.0.2:2013`. For a service that is found by name, it is set only
+   * when an instance has been chosen, so read it in `asyncEnd`. When a daemon calls back a client, it is the
+   * `address` of that {@link Caller}.
    */
   address: string | undefined
   /** The trace that is sent with the call. A subscriber of `start` may set it. */
@@ -29,7 +35,7 @@ export interface CallEvent {
 
 /** An incoming call, as published on `tracing:czmq:remote:serve:*`. */
 export interface ServeEvent {
-  /** Null for an object or function by reference. */
+  /** The name of the interface; null for an object or function by reference. */
   readonly interface: string | null
   /** The name of the method. */
   readonly method: string

@@ -8,7 +8,9 @@ const descriptionCache = new WeakMap<Member, ValueDescription>()
 const ANY_SCHEMA: JsonSchema = {}
 const JSON_SCHEMA_TARGET = { target: 'draft-2020-12' }
 
-/** The schemas of types that JSON lacks, as they are written over HTTP. The keys are zod's type names. */
+/**
+ * The JSON Schemas of dates and bigints, which are sent as strings over HTTP. The keys are zod's type names.
+ */
 const STRING_FORMATS: ReadonlyMap<unknown, JsonSchema> = new Map([
   ['date', { type: 'string', format: 'date-time' }],
   ['bigint', { type: 'string', pattern: '^-?\\d+$' }],
@@ -20,8 +22,8 @@ interface ZodPart {
 }
 
 /**
- * The conversion options for each schema library, so that a type that JSON lacks does not make the whole
- * conversion fail.
+ * The options for converting to JSON Schema, by schema library. Without them, a single type that JSON lacks,
+ * such as a date, would make the whole conversion fail.
  */
 const LIBRARY_OPTIONS: ReadonlyMap<unknown, object> = new Map([
   [
@@ -35,8 +37,8 @@ const LIBRARY_OPTIONS: ReadonlyMap<unknown, object> = new Map([
 ])
 
 /**
- * Returns for each argument whether a caller may omit it, or a promise while its schema is still being
- * probed.
+ * Returns for each argument whether a caller may omit it. An entry is a promise if that is not known yet,
+ * because the argument's asynchronous schema is still validating `undefined`.
  */
 export function findOptionalArguments({ args, schema }: Member): (boolean | Promise<void>)[] {
   return (args ?? []).map(({ optional }, index) => {
@@ -89,7 +91,7 @@ function toJsonSchema(
     const options = libraryOptions ? { ...JSON_SCHEMA_TARGET, libraryOptions } : JSON_SCHEMA_TARGET
     const { $schema: _, ...json } = schema?.['~standard'].jsonSchema?.[end](options) ?? { $schema: null }
     if (Object.keys(json).length === 0) return null
-    // An `$id` makes the schema's references relative to its own root
+    // The schema will be nested in a larger one. An `$id` keeps its `$ref`s relative to its own root
     return JSON.stringify(json).includes('"$ref"') ? { $id: name, ...json } : json
   } catch {
     return null

@@ -1,5 +1,5 @@
-// The timer function is imported, because fake timers in a program's tests replace the global one and would
-// stop the daemon
+// `setImmediate` is imported, because fake timers in a program's tests replace the global function, which
+// would stall the daemon
 import { setImmediate } from 'node:timers'
 import { estimateSize, findCommand, type QueueDelay } from '../protocol/messages.ts'
 import type { IncomingMessage } from '../transport/server-socket.ts'
@@ -7,24 +7,24 @@ import { Cancellations } from './cancellations.ts'
 import { ConnectionQueues } from './connection-queues.ts'
 
 /**
- * The maximum duration of a slice, which is a period of handling messages without reading. Reading between
- * slices keeps the recorded arrival times accurate.
+ * The maximum duration of a slice, which is a period in which the daemon handles messages and reads no new
+ * ones. Arrival times are recorded when messages are read, so short slices keep them accurate.
  */
 const SLICE_MS = 10
 /**
- * The maximum number of messages in the first slice. The limit for later slices follows from the measured
- * time per message. A time limit alone is not enough: a method may do its work after an `await`, which is
- * after the slice has ended.
+ * The maximum number of messages in the first slice. For later slices, the limit is computed from the
+ * measured time per message. `SLICE_MS` alone is not enough, because it misses the work that methods do after
+ * an `await`.
  */
 const FIRST_SLICE_MESSAGES = 16
 /**
- * The pacing of calls that are handled without queuing. The clock is read every `stride` messages. After
- * `slice` milliseconds, the remaining messages are queued.
+ * Limits how long calls are handled directly, without being queued. The clock is read after every `stride`
+ * messages. Once `slice` milliseconds have passed, the remaining messages are queued.
  */
 const CALL_PACING = { stride: 1, slice: SLICE_MS }
 /**
- * The pacing of other messages, such as one-way calls. It is less strict, because they have no deadline, and
- * reading the clock or queuing would slow down fast one-way calls.
+ * Like {@link CALL_PACING}, for other messages such as one-way calls. The limits are looser, because these
+ * messages have no deadline, and reading the clock or queuing would slow them down.
  */
 const NON_CALL_PACING = { stride: 16, slice: 5 * SLICE_MS }
 /**
@@ -43,8 +43,9 @@ type MessageHandler = (message: IncomingMessage, delay: QueueDelay | undefined) 
  * immediately. Otherwise it alternates between reading everything that has arrived and handling messages for
  * a short time, called a slice.
  *
- * By reading ahead, it learns how long each call has waited, and which calls were cancelled. It reads ahead
- * only if calls are waiting. Other messages, such as one-way calls, have no deadline and cannot be cancelled.
+ * Reading ahead shows the daemon how long each call has waited, and which calls were cancelled. It reads
+ * ahead only while two-way calls are waiting, because other messages have no deadline and cannot be
+ * cancelled.
  */
 export class Backlog {
   readonly cancellations: Cancellations = new Cancellations()
@@ -52,17 +53,23 @@ export class Backlog {
   readonly #queues = new ConnectionQueues()
   /** The number of calls in the queues. */
   #queuedCalls = 0
-  /** Whether a slice is scheduled. New calls are then queued, too. */
+  /**
+   * Whether the daemon has fallen behind, so that a slice is scheduled. While this is true, new calls are
+   * queued.
+   */
   #isBehind = false
   #hasMore = false
-  /** When the last slice began, and how many messages it handled, not counting skipped ones. */
+  /** When the last slice began, and how many messages it handled. Calls that were skipped are not counted. */
   #slice = { start: 0, handled: 0 }
-  /** When the last slice ended. A single long call may have filled the whole slice. */
+  /**
+   * When the last slice ended. `MAX_LOOK_AHEAD_MS` counts from here and not from the slice's start, because
+   * one long call can make a slice last any time.
+   */
   #pausedAt = 0
   #sliceQuota = FIRST_SLICE_MESSAGES
   /**
-   * The milliseconds per message in the last three slices. The minimum is the estimate, so that one long call
-   * does not look like overload.
+   * The milliseconds per message in each of the last three slices. The smallest value is used to estimate the
+   * backlog, so that one long call does not look like overload.
    */
   #recentCosts = [0, 0, 0]
 
@@ -94,8 +101,8 @@ export class Backlog {
   }
 
   /**
-   * Handles up to `count` queued messages, none of which is a call. `add` passes twice the number of new
-   * messages, so that the queues shrink.
+   * Handles up to `count` queued messages. It is used only while no calls are queued. `add` passes twice the
+   * number of new messages as `count`, so that the queues shrink faster than they grow.
    */
   #catchUp(count: number): void {
     for (let left = count; left > 0; left--) {
@@ -178,8 +185,9 @@ export class Backlog {
 }
 
 /**
- * Copies a message for the queue. If the transport's own message objects stayed alive in the queue, V8 would
- * allocate all later ones in its old generation (pretenuring). One-way calls would then take 50% longer.
+ * Copies a message for the queue. Queued objects live long. If they were the transport's own objects, V8
+ * would start to allocate all of the transport's messages in the old generation (pretenuring). One-way calls
+ * would then take 50% longer.
  */
 function copyMessage({ frames, key }: IncomingMessage): IncomingMessage {
   return { frames: frames.slice(), key }

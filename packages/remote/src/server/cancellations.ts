@@ -12,8 +12,8 @@ function getCancelledCall({ frames }: IncomingMessage): string | null {
 }
 
 /**
- * The calls whose CANCEL has been read, but not handled yet. They are not started, so a daemon that was busy
- * does no work for callers that have given up.
+ * The calls for which a CANCEL has been read, but not handled yet. The daemon skips these calls, so that it
+ * does no work for callers that gave up while it was busy.
  */
 export class Cancellations {
   readonly #calls = new Set<string>()

@@ -13,8 +13,8 @@ type Users = Map<string, User | null>
 const CACHE_MS = 5000
 
 /**
- * Copies an iterable of clients into an array. They are read twice, for keys and for names, and an iterator
- * can be read only once.
+ * Copies the option `clients` into an array if it is an iterable. The daemon reads the option twice, for the
+ * keys and for the user names, but an iterator can be read only once.
  */
 export function toClientList(clients: CurveClients | undefined): CurveClients | undefined {
   return typeof clients === 'object' && clients !== null && Symbol.iterator in clients
@@ -86,7 +86,8 @@ class CertificateDirectory {
   async find(key: string): Promise<User | null> {
     try {
       const users = await this.#getCachedUsers()
-      // An accepted client has a certificate. If it is not in the cache, it is new
+      // Every accepted client has a certificate. So a key that is missing from the cache was added since the
+      // last read
       if (!users.has(key)) users.set(key, (await this.#read()).get(key) ?? null)
       return users.get(key) ?? null
     } catch (cause) {

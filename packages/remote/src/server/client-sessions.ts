@@ -16,11 +16,11 @@ export class Session {
   readonly link: Link
   /** The client's return address; null while it is disconnected. */
   address: Buffer[] | null
-  /** The load of the session's connection. */
+  /** The counters for the session's connection, such as its numbers of running calls and sessions. */
   load: ConnectionLoad
   /** Whether the client sends its calls elsewhere when it learns that the daemon is shutting down. */
   canRedirect = false
-  /** Whether a message has arrived since the last sweep. */
+  /** Whether a message has arrived since {@link SessionTable.sweep} last ran. */
   wasActive = true
   /** The PING interval in milliseconds that the client has requested, and when the last PING was sent. */
   readonly pings = { interval: 0, sentAt: 0 }
@@ -79,16 +79,16 @@ export function toAddressKey(address: readonly Buffer[]): string | number {
   if (!first || address.length !== 2)
     return address.map((each) => `${each.length}:${each.toString('latin1')}`).join()
   const key = toRoutingKey(first)
-  // The address of a client behind a proxy has several frames, and its key (above) begins with a digit. A
-  // direct client chooses its own id, so without the `#` it could choose one that equals such a key
+  // A client chooses its own routing id. The prefix `#` keeps it from choosing one that equals the key of a
+  // client behind a proxy. Those keys are built above from several frames, and begin with a digit
   return typeof key === 'number' ? key : `#${key}`
 }
 
 /**
- * The sessions of a daemon, and the detection of disconnected clients. With the ROUTER option `mandatory`,
- * sending to a disconnected client fails. So a PING is sent to each client that has been silent for a
- * heartbeat interval, unless the socket knows that the client is connected. This needs no metadata from
- * libzmq, and also works over inproc.
+ * Holds the sessions of a daemon, and detects disconnected clients. Each client that has been silent for a
+ * heartbeat interval is sent a PING, unless the socket knows that it is connected. If the client has
+ * disconnected, sending fails, because the ROUTER socket has the option `mandatory`. This technique needs no
+ * metadata from libzmq, and also works over inproc.
  */
 export class SessionTable {
   readonly loads: ConnectionLoads = new ConnectionLoads()
@@ -127,8 +127,8 @@ export class SessionTable {
   }
 
   /**
-   * Returns the id for a new session. The client's own id is used if it is valid and free, so that the client
-   * can resume the session even if the welcome is lost.
+   * Returns the id for a new session. The id that the client proposed is used if it is valid and unused. The
+   * client can then resume the session even if the reply to its HELLO is lost.
    */
   chooseId(wanted: unknown): string {
     const isFree = typeof wanted === 'string' && /^[\da-f]{32}$/.test(wanted) && !this.#byId.has(wanted)
@@ -136,8 +136,8 @@ export class SessionTable {
   }
 
   /**
-   * Adds a session. If a client has connected twice before it was accepted, the later session replaces the
-   * earlier one.
+   * Adds a session, replacing any earlier one with the same id. That happens if a client reconnects while its
+   * first handshake is still running.
    */
   add(session: Session): void {
     const earlier = this.#byId.get(session.id)
@@ -193,8 +193,9 @@ const IDLE_TIMEOUT_MS = 3_600_000
 const MAX_SESSIONS = 20_000
 
 /**
- * The sessions of ZeroJSON 1.0, by id. A session ends after an hour without use. Each request without an id
- * creates a session, so their number is limited, and the least recently used one ends first.
+ * The sessions of ZeroJSON 1.0, by id. A session ends after an hour without use. The number of sessions is
+ * limited, because every request without a session id may create one. At the limit, the least recently used
+ * session ends.
  */
 export class SessionTable10 {
   /** The sessions, least recently used first. */

@@ -8,7 +8,7 @@ export interface QueuedMessage {
   readonly size: number
 }
 
-/** A first-in, first-out queue. `Array#shift` copies long arrays. */
+/** A first-in, first-out queue. It avoids `Array#shift`, which is slow because it copies long arrays. */
 class Fifo<Item> {
   #front: Item[] = []
   #back: Item[] = []

@@ -41,7 +41,10 @@ function createWildcardError(wildcard: string): ConfigurationError {
   )
 }
 
-/** Warns about an advertised address without a host. The daemon can still be reached directly. */
+/**
+ * Warns about an advertised address without a usable host. This is not an error, because clients that know
+ * the daemon's real address can still connect.
+ */
 function warnIfHostIsMissing(advertised: string): void {
   if (!advertised.startsWith('tcp://:') && !isWildcard(advertised)) return
   process.emitWarning(

@@ -25,9 +25,9 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
   /** One or more addresses to listen on: `tcp://127.0.0.1:*`, `ipc://…`, `inproc://…`. */
   address: string | readonly string[]
   /**
-   * An additional address without heartbeats. Use it for ZeroJSON 1.0 peers whose attachments take longer
-   * than the heartbeat timeout, because they send no heartbeats during an attachment. Nameservers return this
-   * address to 1.0 clients.
+   * An additional address on which heartbeats are turned off. Use it for ZeroJSON 1.0 peers with large
+   * attachments. These peers send no heartbeats during a transfer, so on the normal address a long transfer
+   * would hit the heartbeat timeout. Nameservers return this address to 1.0 clients.
    */
   legacyAddress?: string
   /**
@@ -38,14 +38,14 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
    */
   stacks?: Stacks
   /**
-   * The maximum number of concurrent calls per connection, and of clients that share a connection behind a
-   * proxy. Default: 16 384.
+   * The maximum number of concurrent calls per connection. It also limits the number of clients that share
+   * one connection through a proxy. Default: 16 384.
    */
   maxInFlight?: number
   /**
    * The maximum number of bytes of replies and streams that a client may leave unread; -1 means no limit.
-   * Beyond it, the client's new calls wait until it has read more, while running calls still reply. Callbacks
-   * to the client are queued, up to the same number of bytes; further ones are refused with `Busy`. Default:
+   * Above the limit, running calls still reply, but the client's new calls wait until it has read more.
+   * Callbacks to the client are queued up to the same number of bytes, and then refused with `Busy`. Default:
    * 64 MiB.
    */
   maxUnread?: number
@@ -56,8 +56,9 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
   /** The heartbeat settings. A field that is left out keeps its default. */
   heartbeat?: Partial<Heartbeat>
   /**
-   * The maximum size in bytes of an attachment, and of the JSON of a call's values; 3 MiB of JSON are always
-   * allowed. -1 means no limit. By default, attachments have no limit, and JSON is limited to 64 MiB.
+   * The maximum size in bytes of an attachment, and of the JSON of a call's values; -1 means no limit. The
+   * limit for JSON is never lower than 3 MiB. By default, attachments have no limit, and JSON is limited to
+   * 64 MiB.
    */
   maxMessageSize?: number
   /** Identifies callers by tokens. Without it, users are identified by the certificates in `clients`. */
@@ -75,7 +76,8 @@ export interface DaemonOptions extends ServerSecurity, RegistrationOptions, Rule
    */
   spin?: number
   /**
-   * The context of the sockets. If it is set, all connections use libzmq, even those that could be direct.
+   * The czmq context in which sockets are created. If it is set, all connections use libzmq, even those that
+   * could use the direct transport, which bypasses libzmq.
    */
   context?: SocketContext
 }

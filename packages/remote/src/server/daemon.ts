@@ -183,8 +183,9 @@ export class Daemon {
   }
 
   /**
-   * Returns the counters for work that is not a call, such as the jobs of a queue. Metrics and the dashboard
-   * show it like a method of the interface. After 100 names, further ones share the entry `(other)`.
+   * Returns the counters for work that is not a call, such as the jobs of a queue. In the metrics and the
+   * dashboard, the work appears as a method `name` of the interface. After 100 different names, further names
+   * share the entry `(other)`.
    *
    * @throws {@link ConfigurationError} without the option `metrics`.
    */
@@ -225,8 +226,8 @@ export class Daemon {
 
   /**
    * Resolves when the nameservers know the current interfaces, or immediately if there is no nameserver.
-   * While none can be reached, it waits and emits a process warning. It rejects if they refuse the
-   * registration, or if the daemon is closed first.
+   * While no nameserver can be reached, it stays pending, and the daemon emits a process warning. It rejects
+   * if the nameservers refuse the registration, or if the daemon is closed first.
    */
   get registered(): Promise<void> {
     return this.#registration?.registered ?? Promise.resolve()
@@ -294,16 +295,19 @@ export class Daemon {
 
   /**
    * Shuts down gracefully. The daemon stops listening, unregisters from the nameserver, and asks clients to
-   * send new calls to its successor. Calls that still arrive are refused with {@link Moved}. It waits up to
-   * `grace` for running calls, and disposes of the instances that it created. Further calls do nothing. With
-   * libzmq as the {@link transport}, the port stays open until the end, and new clients are refused.
+   * send new calls to another daemon. Calls that still arrive are refused with {@link Moved}. The daemon
+   * waits up to `grace` for running calls, and then disposes of the instances that it created. If the
+   * {@link transport} is libzmq, the port stays open until the shutdown is complete, but new clients are
+   * refused. Calling `close` again does nothing.
    *
-   * @returns Resolves when the shutdown is complete. Inside a call of this daemon, it resolves when all other
-   *   calls have finished, and the shutdown completes after that call has replied.
+   * @returns Resolves when the shutdown is complete. If a remote method of this daemon calls `close`, it
+   *   resolves earlier, when all other calls have finished. The shutdown then completes after that method has
+   *   replied.
    */
   close(): Promise<void> {
     this.#closing ??= outsideCalls(() => this.#close())
-    // An instance that closes the daemon while it is being disposed of must not wait for the shutdown
+    // An instance may call `close()` from its dispose method. The shutdown is waiting for that method, so
+    // resolve immediately to avoid a deadlock
     if (disposingDaemon.getStore() === this) return Promise.resolve()
     const call = currentOrNone()
     return !call || call.isOver ? this.#closing : this.#closeFromCall(call, this.#closing)

@@ -49,7 +49,7 @@ export class Greeter {
   readonly #admission: Admission | null
   readonly #shutdown: Shutdown
   readonly #send: GreeterParts['send']
-  /** The most distant location from which clients can reach the daemon's addresses. */
+  /** How far away this daemon's clients can be, judging by the addresses that it listens on. */
   readonly #scope: NetworkScope
 
   constructor(options: SessionOptions, { sessions, traffic, admission, shutdown, send }: GreeterParts) {

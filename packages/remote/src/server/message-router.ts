@@ -96,15 +96,15 @@ export class MessageRouter {
   }
 
   /**
-   * Sends an interface's current metadata to all connected clients. Other clients receive it when they
-   * connect.
+   * Sends an interface's current metadata to all connected clients. Disconnected clients receive it when they
+   * reconnect.
    */
   broadcastMeta(name: string): void {
     const meta = { [name]: this.#provider.metaFor(name) }
     for (const each of this.#sessions) if (each.address) this.#send(each, pack('HELLO', { meta }))
   }
 
-  /** Receives the messages of one read. */
+  /** Receives the messages that the socket has read in one batch. */
   readonly receiveMessages: MessageListener = (messages, hasMore, waited) => {
     const accepted = this.#traffic.filterFlooder(messages, hasMore)
     this.#malformedCount += messages.length - accepted.length
@@ -171,8 +171,8 @@ export class MessageRouter {
   }
 
   /**
-   * Handles a message without a session. It is a ZeroJSON 1.0 request, or from a 2.0 client whose session has
-   * expired.
+   * Handles a message whose sender has no session. The sender is either a ZeroJSON 1.0 client, or a 2.0
+   * client whose session has expired.
    */
   #handleSessionless(address: Buffer[], body: Buffer[], key: string | null): void {
     const command = parseCommand(body[0])

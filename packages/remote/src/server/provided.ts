@@ -70,7 +70,10 @@ const PROVIDE_OPTIONS: OptionSchema<ProvideOptions> = {
   version: STRING_OPTION,
 }
 
-/** The placeholder for the members of a provided proxy, which only the other service knows. */
+/**
+ * Marks an interface whose target is a proxy of another service. The map is empty, because only that service
+ * knows the members.
+ */
 export const FORWARDED_MEMBERS: Members = new Map()
 
 /**
@@ -108,8 +111,8 @@ function provideClass(name: unknown, target: AnyClass, options: ProvideOptions):
 }
 
 /**
- * Returns a factory for instances of a class. If an instance is sent by reference, it exposes `named`, the
- * members from the option `methods`.
+ * Returns a factory for instances of a class. `named` holds the members from the option `methods`. An
+ * instance exposes these members when it is sent by reference.
  */
 function createInstanceFactory(
   target: AnyClass,
@@ -129,8 +132,8 @@ function createInstanceFactory(
 }
 
 /**
- * Throws if an inherited `create` has returned an instance of a base class, which would lack the subclass's
- * overrides.
+ * Throws if a `create` option that the class inherits has returned an instance of a base class, although the
+ * class overrides one of its members. The override would silently be ignored.
  */
 function checkCreatedInstance(instance: object, { name, prototype }: AnyClass): void {
   const chain = getPrototypeChain(prototype as object)
@@ -193,7 +196,8 @@ function provideProxy(name: unknown, target: object, options: ProvideOptions): P
 type DeclaredOptions = ClassOptions & Pick<ProvideOptions, 'doc'>
 
 /**
- * Merges the options of `provide` with those that the class declares or inherits. The former take precedence.
+ * Merges the options of `provide` with those that the class declares or inherits. The options of `provide`
+ * take precedence.
  */
 function resolveOptions(prototype: object | null, options: ProvideOptions): DeclaredOptions {
   const declared = mergeOptions<DeclaredOptions>([options, classOptionsOf(prototype)])

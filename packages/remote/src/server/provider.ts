@@ -25,8 +25,8 @@ interface InterfaceMeta {
 }
 
 /**
- * The instances that serve more than one call, by interface. An instance that is still being created is a
- * promise.
+ * Maps interface names to the instances that serve them, except instances that are created per call. While an
+ * instance is being created, the map holds its promise.
  */
 export type InstanceMap = Map<string, object>
 
@@ -171,7 +171,8 @@ export class Provider {
   }
 
   /**
-   * Returns the metadata for the welcome: which methods are idempotent, and which interfaces have sessions.
+   * Returns the metadata that is sent in the reply to a client's HELLO: which methods are idempotent, and
+   * which interfaces have sessions.
    */
   meta(): Record<string, InterfaceMeta> {
     if (this.#meta) return this.#meta
@@ -198,8 +199,8 @@ function getOrCreateInstance(
 ): object {
   const known = instances.get(name)
   if (known) return known
-  // The factory can read the first caller from `current()`. It gets its own call context, so that cancelling
-  // that call does not cancel an instance that other calls may need
+  // Run the factory in a copy of the first call's context. It can then read the caller from `current()`, but
+  // cancelling that call does not abort the creation of an instance that other calls may need
   const created = runInCall(context.derived(), createInstance)
   const instance = isThenable(created) ? Promise.resolve<object>(created) : created
   instances.set(name, instance)
@@ -207,7 +208,10 @@ function getOrCreateInstance(
   return instance
 }
 
-/** Stores an instance once it has been created. If that fails, the next call tries again. */
+/**
+ * Replaces the promise of an instance in the map by the instance, once it has been created. If the creation
+ * fails, the entry is removed, so that the next call tries again.
+ */
 function storeWhenCreated(name: string, pending: Promise<object>, instances: InstanceMap): void {
   const isWanted = (): boolean => instances.get(name) === pending
   pending.then(

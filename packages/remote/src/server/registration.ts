@@ -28,8 +28,8 @@ export interface RegistrationOptions {
   service?: string
   /**
    * The addresses of the nameservers, with their public keys if they have any. The daemon registers with
-   * each. `lan#<key>` discovers the nameserver with that key in the local network, and `lan` one without
-   * CURVE.
+   * each. `lan#<key>` discovers the nameserver with that key in the local network. `lan` alone discovers a
+   * nameserver without CURVE.
    */
   nameserver?: string | readonly string[]
   /** The options for discovering nameservers in the local network. */
@@ -70,19 +70,23 @@ interface RegisteredDaemon {
 
 const CONNECT_TIMEOUT_MS = 5000
 /**
- * The maximum interval between heartbeats. They can be rare, because the lease keeps the name registered, and
- * they only have to detect a silent nameserver. At one per second, they would be most of the work of an idle
- * daemon and its nameserver.
+ * The maximum interval between heartbeats to a nameserver. They only have to detect a silent nameserver,
+ * because it is the lease that keeps the name registered. One heartbeat per second would be most of the work
+ * of an idle daemon and its nameserver.
  */
 const MAX_HEARTBEAT_INTERVAL_MS = 5000
 /** The delay before the first retry. It doubles after each failure, up to the renewal interval. */
 const FIRST_RETRY_MS = 100
 /**
- * The maximum retry delay while another service has the name. It is short because that service may be this
- * daemon's predecessor. Once the predecessor exits, clients have to wait until this daemon has registered.
+ * The maximum retry delay while another service has the name. That service may be an old daemon that this one
+ * replaces. The delay is short, because clients find no service between the old daemon's exit and the next
+ * retry.
  */
 const MAX_NAME_TAKEN_RETRY_MS = 500
-/** How long a daemon that shuts down waits for a registration in flight, and then for its removal. */
+/**
+ * How long a daemon that shuts down waits for a registration in flight. The same limit applies again to
+ * unregistering.
+ */
 const SHUTDOWN_TIMEOUT_MS = 500
 
 /** Keeps a daemon registered at its nameservers until it shuts down. */
@@ -114,7 +118,7 @@ export class Registration {
       heartbeat: { interval },
       peerInterval: interval,
       connectTimeout: Math.min(CONNECT_TIMEOUT_MS, lease),
-      // The nameserver's successor may have no records, so register again
+      // The nameserver may have restarted without its records, so register again
       lost: () => this.schedule(),
       ...(discovery && { discovery }),
       ...(certificate !== undefined && { certificate }),
@@ -170,8 +174,8 @@ export class Registration {
   }
 
   /**
-   * Schedules a retry, and emits warnings. Unreachable nameservers cause a warning only if all nameservers
-   * have failed.
+   * Schedules a retry, and emits a warning for each failure. An unreachable nameserver is reported only if
+   * all nameservers have failed.
    */
   #handleFailure(problems: readonly unknown[], haveAllFailed: boolean): void {
     if (this.#shutdownController.signal.aborted) return
@@ -215,7 +219,8 @@ export class Registration {
       ...(data && { data }),
       ...legacy,
     }
-    // A shutdown does not wait for a nameserver whose connection is lost
+    // If the connection to a nameserver is lost, let the daemon's shutdown cancel the call instead of waiting
+    // for it
     const results = await this.#context.tellAll((each, isLost) =>
       call(each, { idempotent: true, signal: isLost ? this.#shutdownController.signal : undefined }).register(
         list,
@@ -242,7 +247,7 @@ export class Registration {
     const { service, boot } = this.#daemon
     const about = (each: Remote<NameserverApi>): PromiseLike<boolean> =>
       call(each, { timeout: SHUTDOWN_TIMEOUT_MS, retries: 0 }).unregister(service, boot)
-    // The timeout of a call does not include the discovery of its nameserver
+    // `withTimeout` is needed, because a call's own timeout does not cover the discovery of its nameserver
     await withTimeout(this.#context.tellAll(about, true), SHUTDOWN_TIMEOUT_MS, undefined).catch(
       () => undefined,
     )

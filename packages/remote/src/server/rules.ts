@@ -9,9 +9,9 @@ import { matchesGlob } from './glob.ts'
 export type NameAction = 'register' | 'lookup' | 'manage'
 
 /**
- * An access rule: `{ allow: 'register', keys: [key], names: ['/com/foo/*', 'com.foo.*'] }`. The caller must
- * match one of `keys`, `users` and `roles`; a rule without them matches every caller. The first matching rule
- * applies.
+ * An access rule: `{ allow: 'register', keys: [key], names: ['/com/foo/*', 'com.foo.*'] }`. A rule matches a
+ * caller that is listed in any of `keys`, `users` or `roles`. If it has none of these fields, it matches
+ * every caller. The first matching rule applies.
  */
 export interface Rule<Action extends string = string> {
   /** The actions that the rule allows; `'*'` means all. Set either this or `deny`. */
@@ -119,7 +119,7 @@ function matchesAction(rule: Rule, action: string, name: string): boolean {
 
 function matchesCaller({ keys, users, roles }: Rule, { key, user }: RuleSubject): boolean {
   if (!keys && !users && !roles) return true
-  // Keys are not patterns, because Z85 contains `*`
+  // Compare keys exactly and not as patterns, because `*` is an ordinary character in a Z85 key
   if (key !== null && keys?.includes(key)) return true
   if (user === null) return false
   const matchesAny = (patterns: readonly string[] | undefined, text: string): boolean =>
@@ -128,9 +128,9 @@ function matchesCaller({ keys, users, roles }: Rule, { key, user }: RuleSubject)
 }
 
 /**
- * Returns a hook that checks the rules before each call of an interface, for a name such as
- * `com.foo.stock.price`. It runs after the authentication hook. As a hook, it also covers ZeroJSON 1.0,
- * batches and one-way calls.
+ * Returns a hook that checks the rules before each call of an interface. The rules are matched against
+ * `interface.method`, such as `com.foo.stock.price`. The hook runs after the authentication hook. Like all
+ * hooks, it also runs for ZeroJSON 1.0, batches and one-way calls.
  *
  * The arguments of a denied call may already have been decoded, but their size is limited. Calls of objects
  * by reference are not checked, because a caller can get such an object only from an allowed call.

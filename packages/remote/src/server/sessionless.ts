@@ -4,8 +4,9 @@ import type { ConnectionLoads } from '../session/connection-load.ts'
 import { type IncomingMessage, MESSAGES_PER_READ, type ServerSocket } from '../transport/server-socket.ts'
 
 /**
- * The maximum number of sessionless messages from one connection in a burst. No honest client has this many
- * calls in flight.
+ * The maximum number of messages that a connection may send outside a session in one burst. A burst lasts
+ * until the daemon has read everything that has arrived. No well-behaved client has this many calls in
+ * flight.
  */
 const MAX_BURST_MESSAGES = 20_000
 /**
@@ -15,8 +16,9 @@ const MAX_BURST_MESSAGES = 20_000
 const FLOOD_SHARE_DIVISOR = 8
 
 /**
- * Limits the traffic outside of sessions. Peers without a session cannot be asked how much they have read, so
- * those that send too much or read too little are ignored.
+ * Limits the traffic with peers that have no session. Flow control is impossible without a session, because
+ * the peer cannot be asked how much it has read. So the daemon ignores a peer that sends too much or reads
+ * too little.
  */
 export class SessionlessTraffic {
   readonly #socket: ServerSocket
@@ -55,7 +57,10 @@ export class SessionlessTraffic {
     this.sendIfRoom(address, pack('FAIL', header))
   }
 
-  /** Sends a message that is not the result of an executed call, unless the peer has too much unread data. */
+  /**
+   * Sends a message unless the peer has too much unread data, and returns whether it was sent. The results of
+   * executed calls must not be dropped, so they use {@link send}.
+   */
   sendIfRoom(address: Buffer[], frames: Frame[]): boolean {
     return !this.#loads.forAddress(address).sessionless.exceeds(this.#maxUnread) && this.send(address, frames)
   }
@@ -70,8 +75,8 @@ export class SessionlessTraffic {
   }
 
   /**
-   * Whether a peer gets no more replies, because it leaves too much unread or sends faster than the daemon
-   * reads. libzmq queues everything that arrives, so the excess must be discarded quickly.
+   * Whether a peer's messages are to be discarded, because it leaves too much unread or sends faster than the
+   * daemon reads. Discarding must be quick, because libzmq queues everything that arrives.
    */
   isIgnored(address: Buffer[]): boolean {
     return (

@@ -29,8 +29,9 @@ async function timesOut(promise: Promise<unknown>, time: number): Promise<boolea
 }
 
 /**
- * Resolves when a client has replied to a PING, or has stayed silent. The reply may be queued behind large
- * one-way calls, which arrive in parts. So the timeout restarts as long as parts arrive.
+ * Sends a PING to a client, and resolves when the client replies or the timeout expires. The reply may be
+ * queued behind large one-way calls, which arrive in parts. So the timeout restarts as long as parts keep
+ * arriving.
  */
 async function waitForConfirmation({ link }: Session): Promise<void> {
   const reply = link.waitUntilRead()
@@ -49,7 +50,10 @@ export class Shutdown {
   /** The calls that await the daemon's `close()`. */
   readonly closingCalls: ClosingCalls = new ClosingCalls(() => this.#activities, this.draining.closingIds)
   readonly #options: ShutdownOptions
-  /** The promises that must resolve before the daemon has received all messages that clients will send. */
+  /**
+   * The steps that the shutdown still waits for: the end of listening, and each client's confirmation. After
+   * them, no more calls arrive.
+   */
   readonly #pendingSteps: Promise<unknown>[] = []
 
   constructor(options: ShutdownOptions) {
@@ -68,13 +72,16 @@ export class Shutdown {
    * calls.
    */
   begin(): void {
-    // Notify clients first, because aborting a call may cause a refusal immediately
+    // Notify the clients first. `draining.begin()` aborts calls, which may send a refusal immediately
     for (const each of this.#options.sessions) this.notifyClient(each)
     this.draining.begin()
     this.#pendingSteps.push(this.#options.socket.stopListening())
   }
 
-  /** Asks a client to send its calls elsewhere. Clients of earlier versions learn that from refusals. */
+  /**
+   * Asks a client to send its calls to another daemon. Clients of earlier versions do not support this
+   * request, and notice the shutdown only when a call is refused.
+   */
   notifyClient(session: Session): void {
     session.link.runningCalls.drain()
     if (!session.canRedirect) return
@@ -90,7 +97,7 @@ export class Shutdown {
     // After the grace period, let the calls that awaited `close()` continue and reply
     if (await timesOut(this.#waitUntilDrained(), grace))
       await Promise.race([this.closingCalls.expireGrace(), setTimeout(LAST_REPLIES_MS)])
-    // A reply is sent in the event loop iteration after its call
+    // Wait for the last replies, which are sent one event loop iteration after their calls have finished
     await setImmediate()
   }
 
@@ -99,7 +106,7 @@ export class Shutdown {
     do {
       await Promise.all(this.#pendingSteps.splice(0))
       await Promise.all([
-        // A disconnected client does not read its streams
+        // Do not wait for the streams of a disconnected client, because it cannot read them
         ...[...sessions].map((each) => each.link.runningCalls.waitUntilIdle(() => each.address !== null)),
         ...getLegacyCalls().map((each) => each.ended),
       ])

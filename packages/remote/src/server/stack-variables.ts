@@ -36,13 +36,13 @@ interface PrivateField {
 class ExceptionWatcher {
   readonly #session: Session
   /**
-   * The script ids of Node and of this library. The service's own frames end at the first frame from one of
-   * these scripts.
+   * The ids of the scripts that belong to Node or to this library. They are used to tell the service's own
+   * stack frames from internal ones.
    */
   readonly #internalScripts = new Set<string>()
   /**
-   * The inspector's id of a callback. The inspector reports objects only by id. Asking it to call this
-   * function with those ids yields the real objects.
+   * The inspector's id of a function that stores its arguments in `#received`. The inspector reports objects
+   * only by id. To get the real objects, `#resolveObjects` asks it to call that function with those ids.
    */
   readonly #receiverId: string
   readonly #isDebugged: () => boolean
@@ -232,8 +232,8 @@ let watcherUsers = 0
 
 /**
  * Starts to add the variables of the throwing functions to the stacks of errors. Resolves to a function that
- * undoes this call; the watching stops when all calls are undone. While it is active, each error thrown in
- * this thread takes a few milliseconds, and other code is slower, too.
+ * stops this. If it was started several times, it stays active until each start has been stopped. While it is
+ * active, each error thrown in this thread takes a few milliseconds, and other code is slower, too.
  *
  * @throws {@link ConfigurationError} (rejects with) if Node was built without its inspector.
  */

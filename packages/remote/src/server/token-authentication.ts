@@ -89,7 +89,10 @@ class TokenCache {
     return user
   }
 
-  /** Validates a token. Other calls may share the result, so it is not cancelled with the first call. */
+  /**
+   * Validates a token. This runs outside the current call, so that cancelling that call does not affect other
+   * calls that share the result.
+   */
   async #validateToken(token: string): Promise<User> {
     const user = await outsideCalls(async () => this.#validate(token)).catch((cause: unknown) => {
       throw new AccessDenied('The token could not be validated', { cause })

@@ -101,7 +101,8 @@ export class ZeroJson10Calls {
     try {
       return await runInCall(context, run)
     } finally {
-      // Results by reference are refused, so nothing outlives the call
+      // The context can end now, because a ZeroJSON 1.0 call cannot return a stream or object that still
+      // needs it
       context.end()
     }
   }
@@ -160,7 +161,10 @@ function toErrorHeader(error: unknown): object {
   return { code, error: text.replace(/; (did you mean|if it is optional,) .*$/s, '') }
 }
 
-/** Whether a thrown value is a `RemoteError`. `instanceof` throws for a revoked proxy. */
+/**
+ * Whether a thrown value is a `RemoteError`. The `try` is needed, because `instanceof` throws for a revoked
+ * proxy.
+ */
 function isRemoteError(error: unknown): boolean {
   try {
     return error instanceof RemoteError

@@ -42,7 +42,7 @@ describe('the thread scheduling options of a Context', () => {
     ['{ threadSchedulingPolicy: 5 }', 'ok'],
     ['{ threadSchedulingPolicy: 99 }', 'ERR_INVALID_ARG_VALUE'],
   ]) {
-    it(`${options} without privileges: ${expected}`, async () => {
+    it(`${expected === 'ok' ? 'accepts' : `throws ${expected} for`} ${options} in an unprivileged process`, async () => {
       assert.equal(
         await runUnprivileged(`new Push({ context: new Context(${options}), linger: 0 }).close()`),
         expected,

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 
 /**
  * A placeholder in index.js for the call `require("./later.cjs")`. That call makes a user's bundler include
- * later.cjs. It is inserted only after our own build, because esbuild would rewrite it.
+ * later.cjs. The call replaces the placeholder after our own build, because esbuild would rewrite the call.
  */
 const REQUIRE_PLACEHOLDER = 'laterPartOfTheBundle'
 

@@ -12,8 +12,8 @@ type AsyncFunction = new (code: string) => () => Promise<unknown>
 const AsyncFunction = (async () => {}).constructor as AsyncFunction
 
 /**
- * The script options that make `import()` in evaluated code resolve from the working directory. Such code
- * inherits the options of the script that called the indirect `eval`.
+ * Script options that make `import()` resolve from the working directory. They also apply to code that is run
+ * with `eval`, because that code inherits the options of the script that calls `eval`.
  */
 const SCRIPT_OPTIONS = {
   filename: CODE_FILE,

@@ -5,8 +5,8 @@ import { type AnyFunction, register } from './known.ts'
 /**
  * Defines a Python function for Python engines to run.
  *
- * @param source an expression that evaluates to a callable, or statements, whose last function or class is
- *   used
+ * @param source either an expression that evaluates to a callable, or statements. With statements, the last
+ *   function or class that they define is used
  * @example
  * ```ts
  * const area = python<(radius: number) => number>('lambda radius: 3.14159 * radius ** 2')

@@ -19,7 +19,7 @@ async function* scriptCounts(length: number): AsyncGenerator<number> {
 }
 
 describeEngines('a stream of a Node.js engine', { count: 1 }, (engines) => {
-  it('stops wrapping the steps of a fast generator in interruptible scripts, even if those are slow to start', async () => {
+  it('stops running a fast generator in interruptible scripts, even if each script is slow to start', async () => {
     const counts = await collect(engines().stream(scriptCounts, 300))
     ok((counts[50] ?? 0) >= 50)
     equal(new Set(counts.slice(150)).size, 1)

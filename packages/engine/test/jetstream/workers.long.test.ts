@@ -50,7 +50,7 @@ describeNats('workers of a queue', (nats) => {
     equal(count, 129)
   })
 
-  it('retry a task on its own after a worker dies, so that only the task that kills workers fails', async () => {
+  it('retry each task in isolation after a worker dies, so that only the task that kills workers fails', async () => {
     const options = nats().createQueueOptions({ ackWait: 2000 })
     await using queue = await JetStreamQueue.open(options)
     const work = async (kills: boolean) => {

@@ -70,7 +70,7 @@ describe('a draining daemon', () => {
     assert.deepEqual(totals, [42, 42])
   })
 
-  it('rejects a call on a remote object with Moved if only the call that awaits close() and later one-way calls are running', async () => {
+  it('rejects a call on a remote object with Moved, even while one call awaits close() and a later one-way call runs', async () => {
     const { gate, draining, shop } = await start()
     const order = await shop.order()
     const stopped = shop.stop()

@@ -73,7 +73,7 @@ export const together: readonly RegExp[] = [
   /^ip (ext|large-)?community-list (standard |expanded |regexp )?\S+(?= (permit|deny) )/,
 ]
 
-/** The classes of a policy, and servers that are tried in order. */
+/** Lines whose order matters, such as a policy's classes and servers that are tried in turn. */
 export const appended: readonly RegExp[] = [
   /^class(?= )/,
   /^server(?=(-private)? )/,

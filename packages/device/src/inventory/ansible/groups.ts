@@ -3,8 +3,8 @@ import type { Values } from '../values.ts'
 import { expandHostPattern } from './host-pattern.ts'
 
 /**
- * The limit on the work of expanding host patterns. Each expanded name counts once, and once more for each of
- * its variables.
+ * The maximum number of names and variables that host patterns may expand to in total. A name with n
+ * variables counts as n + 1.
  */
 const MAX_MENTIONS = 20 * MAX_DEVICES
 

@@ -293,7 +293,7 @@ suite('direct sockets', () => {
     assert.equal(String(messages), 'bye')
   })
 
-  it('receive all data that a peer wrote before closing while JavaScript was busy', async () => {
+  it('receive all data from a peer that writes and then closes, even if the event loop is blocked', async () => {
     const { peers, address } = await plainServer(ROUTER.opening)
     const { messages, events, ready } = client(address)
     await ready()

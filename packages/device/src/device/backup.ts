@@ -51,7 +51,7 @@ export async function backup(connection: Connection, options: BackupOptions): Pr
   }
   // Hide secrets in the error, because it may be printed or logged
   const parts = { ...Reply.partsOf(reply), text: hideSecrets(reply.text, data), ok: false }
-  const error = connection.replies.refusalError(new Reply(parts, parts.platform))
+  const error = connection.replyFactory.refusalError(new Reply(parts, parts.platform))
   if (reply.ok)
     error.message = `The configuration of ${connection.name} is incomplete: the output of ${JSON.stringify(reply.command)} ${defect}`
   throw Object.assign(error, { screen: hideSecrets(error.screen, data) })

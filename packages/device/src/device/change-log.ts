@@ -38,9 +38,9 @@ export class ChangeLog {
     if (
       reply.unclear &&
       onUnclear === undefined &&
-      connection.replies.isLikelyRefused(raw, [...own, ...remarks])
+      connection.replyFactory.isLikelyRefused(raw, [...own, ...remarks])
     )
-      throw connection.replies.refusalError(reply, this.replies)
+      throw connection.replyFactory.refusalError(reply, this.replies)
     this.#record(reply)
   }
 
@@ -73,8 +73,8 @@ export class ChangeLog {
     connection.likelyRefusal = null
     if (reply === null || this.#options.onUnclear === 'warn') return
     const at = this.replies.indexOf(reply)
-    const error = connection.replies.refusalError(reply, at < 0 ? [] : this.replies.slice(0, at))
-    error.message = `${connection.replies.describeUnclear(reply)}. Nothing was ${action}, because such a reply is usually a refusal`
+    const error = connection.replyFactory.refusalError(reply, at < 0 ? [] : this.replies.slice(0, at))
+    error.message = `${connection.replyFactory.describeUnclear(reply)}. Nothing was ${action}, because such a reply is usually a refusal`
     throw error
   }
 
@@ -83,13 +83,13 @@ export class ChangeLog {
     const { onError, onUnclear, remarks = [] } = this.#options
     const reply = this.#judge(raw)
     const isDefault = onUnclear === undefined && onError !== 'continue'
-    if (reply.unclear && isDefault && connection.replies.isLikelyRefused(raw, remarks))
+    if (reply.unclear && isDefault && connection.replyFactory.isLikelyRefused(raw, remarks))
       connection.likelyRefusal ??= reply
     return reply
   }
 
   #judge(raw: RawReply, remarks: readonly RegExp[] = []): Reply {
-    return this.#connection.replies.forChange(raw, [...(this.#options.remarks ?? []), ...remarks])
+    return this.#connection.replyFactory.forChange(raw, [...(this.#options.remarks ?? []), ...remarks])
   }
 
   #isRefusal({ ok, unclear }: Reply): boolean {
@@ -98,8 +98,8 @@ export class ChangeLog {
 
   #record(reply: Reply): void {
     const connection = this.#connection
-    if (this.#isRefusal(reply)) throw connection.replies.refusalError(reply, this.replies)
-    if (reply.unclear) connection.warn('CZMQ_DEVICE_UNCLEAR', connection.replies.describeUnclear(reply))
+    if (this.#isRefusal(reply)) throw connection.replyFactory.refusalError(reply, this.replies)
+    if (reply.unclear) connection.warn('CZMQ_DEVICE_UNCLEAR', connection.replyFactory.describeUnclear(reply))
     this.replies.push(reply)
   }
 }

@@ -185,13 +185,13 @@ export class Change {
     if (connection.mode === 'config' || !connection.profile.behaviour.modes.leadsTo('config')) return
     if (session !== undefined) {
       await this.#enterStartMode()
-      const reply = connection.replies.forChange(
+      const reply = connection.replyFactory.forChange(
         await connection.exchange(this.#fillPlaceholders(session), {}),
       )
       // Fail if the device knows the command but refused it. In the plain mode `config`, each line would take
       // effect at once
       if (connection.mode !== 'config' && !reply.ok && !UNKNOWN_COMMAND.test(reply.text))
-        throw connection.replies.refusalError(reply, this.replies)
+        throw connection.replyFactory.refusalError(reply, this.replies)
     }
     await this.#log.enter('config')
   }
@@ -213,10 +213,10 @@ export class Change {
       )
     // If the caller was already in this mode, any uncommitted changes are the caller's own
     if (pending === undefined || before === 'config') return
-    const reply = connection.replies.forCommand(await connection.exchange(pending, {}))
+    const reply = connection.replyFactory.forCommand(await connection.exchange(pending, {}))
     if (reply.text.search(changes) < 0) return
     // Another user's changes would be committed or discarded together with ours
-    const error = connection.replies.refusalError(reply)
+    const error = connection.replyFactory.refusalError(reply)
     error.message = `${connection.name} has uncommitted changes, so no line was sent. Commit or discard them first`
     throw error
   }

@@ -46,7 +46,7 @@ export class Connection {
   readonly #stateTracker = new SessionStateTracker()
   readonly endpoint: Endpoint
   readonly observer: Observer
-  readonly replies: ReplyFactory
+  readonly replyFactory: ReplyFactory
   #session: Session | null = null
 
   constructor(route: Route, options: Required<DeviceOptions>) {
@@ -62,7 +62,7 @@ export class Connection {
     this.name = name
     this.trial = new TrialTracker(name, (message) => this.warn('CZMQ_DEVICE_ROLLED_BACK', message))
     this.observer = new Observer(this.#formatTitle(), to.address.user, redactor)
-    this.replies = new ReplyFactory({
+    this.replyFactory = new ReplyFactory({
       name,
       hide: (text) => redactor.hideAll(text),
       profile: () => this.profile,
@@ -157,7 +157,7 @@ export class Connection {
       }
       const refused = isUsable ? await session.setUp(signal, this.#listRules()) : null
       this.reached = this.#target.hop
-      if (refused !== null) throw this.replies.refusedStepError(refused)
+      if (refused !== null) throw this.replyFactory.refusedStepError(refused)
     } catch (error) {
       const isSilent =
         error instanceof Timeout && session.screen === '' && this.#target.address.protocol === 'local'
@@ -214,7 +214,7 @@ export class Connection {
     await this.open(options.signal, command)
     const isLine = this.mode === 'config' && !OPERATIONAL_PREFIX.test(command)
     const raw = await this.exchange(command, options)
-    const reply = isLine ? this.replies.forConfigCommand(raw) : this.replies.forCommand(raw)
+    const reply = isLine ? this.replyFactory.forConfigCommand(raw) : this.replies.forCommand(raw)
     const { accept, commit } = this.profile.configuration ?? {}
     if (reply.ok && this.trial.isHeld && [accept, commit].includes(command.trim())) this.trial.set(null)
     return reply
@@ -271,7 +271,7 @@ export class Connection {
     }
     this.#stateTracker.recordCommand(session.position)
     if (this.mode !== 'config') this.trial.release()
-    if (refused !== null) throw this.replies.refusedStepError(refused)
+    if (refused !== null) throw this.replyFactory.refusedStepError(refused)
   }
 
   /**

@@ -147,7 +147,7 @@ export function device(target: Target | readonly Target[], options: DeviceOption
   const close = () => queue.run(() => connection.close())
   const call = async (command: string, callOptions: CommandOptions = {}): Promise<string> => {
     const reply = await run(command, callOptions)
-    if (!reply.ok) throw connection.replies.refusalError(reply)
+    if (!reply.ok) throw connection.replyFactory.refusalError(reply)
     return reply.text
   }
   const open = async () => {

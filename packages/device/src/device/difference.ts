@@ -8,7 +8,7 @@ export async function diffRunning(connection: Connection, wanted: string): Promi
   const configuration = await requireConfiguration(connection)
   const { behaviour } = connection.profile
   const running = await runInMode(connection, behaviour.start, () => connection.run(configuration.show, {}))
-  if (!running.ok) throw connection.replies.refusalError(running)
+  if (!running.ok) throw connection.replyFactory.refusalError(running)
   return diff(running.text, wanted, configuration)
 }
 

@@ -41,9 +41,9 @@ export class Worker {
   /** The tasks that this worker holds, keyed by sequence number. */
   readonly #heldMessages = new Map<number, JsMsg>()
   /** Aborted when the worker stops accepting tasks. */
-  readonly #stopPulling = new AbortController()
+  readonly #pullController = new AbortController()
   /** Aborted when the running tasks must stop as well. */
-  readonly #abortTasks = new AbortController()
+  readonly #taskController = new AbortController()
   /** The number of tasks that are held or requested. */
   #reservedCount = 0
   #failure: { error: unknown } | null = null
@@ -55,7 +55,7 @@ export class Worker {
     this.#graceMs = grace
     this.#capacity = new Capacity(engines)
     // Lift the listener limit, because each running task adds a listener
-    setMaxListeners(0, this.#abortTasks.signal)
+    setMaxListeners(0, this.#taskController.signal)
   }
 
   /** Resolves when the signal has been aborted and the worker holds no more tasks. */
@@ -80,17 +80,17 @@ export class Worker {
     clearInterval(timer)
     unsubscribe()
     this.#runner.release()
-    this.#abortTasks.abort()
+    this.#taskController.abort()
     signal.removeEventListener('abort', stop)
     if (this.#failure !== null) throw this.#failure.error
   }
 
   #beginShutdown(): void {
-    if (this.#stopPulling.signal.aborted) return
-    this.#stopPulling.abort()
+    if (this.#pullController.signal.aborted) return
+    this.#pullController.abort()
     this.#requests.drain()
-    const timer = setTimeout(() => this.#abortTasks.abort(), this.#graceMs)
-    this.#abortTasks.signal.addEventListener('abort', () => clearTimeout(timer))
+    const timer = setTimeout(() => this.#taskController.abort(), this.#graceMs)
+    this.#taskController.signal.addEventListener('abort', () => clearTimeout(timer))
   }
 
   #fail(error: unknown): void {
@@ -107,7 +107,7 @@ export class Worker {
 
   /** Requests as many tasks as the worker has capacity for. */
   #refill(consumer: Consumer): void {
-    if (this.#stopPulling.signal.aborted) {
+    if (this.#pullController.signal.aborted) {
       if (this.#reservedCount === 0) this.#resolveStopped()
       return
     }
@@ -127,14 +127,14 @@ export class Worker {
     this.#reservedCount += count
     try {
       const request = await this.#requests.add(consumer, count)
-      if (this.#stopPulling.signal.aborted || this.#isolatedTask !== null) this.#requests.drain()
+      if (this.#pullController.signal.aborted || this.#isolatedTask !== null) this.#requests.drain()
       for await (const message of request) {
         unused--
         void this.#run(message).finally(() => release(1))
       }
     } catch (error) {
       if (this.#store.connection.nats.isClosed()) this.#fail(error)
-      await delay(RETRY_DELAY_MS, undefined, { signal: this.#stopPulling.signal }).catch(() => {})
+      await delay(RETRY_DELAY_MS, undefined, { signal: this.#pullController.signal }).catch(() => {})
     }
     release(unused)
   }
@@ -145,12 +145,12 @@ export class Worker {
     this.#heldMessages.set(message.seq, message)
     const delivery = new Delivery(this.#store, message, this.#name)
     try {
-      if (this.#stopPulling.signal.aborted)
+      if (this.#pullController.signal.aborted)
         await delivery.requeue(false, AbortSignal.timeout(REQUEUE_TIMEOUT_MS))
       else await this.#admit(delivery)
     } catch (error) {
       // Stop pulling first, or the returned task would be delivered here again
-      if (!this.#abortTasks.signal.aborted) this.#fail(error)
+      if (!this.#taskController.signal.aborted) this.#fail(error)
       await delivery.requeue(false, AbortSignal.timeout(REQUEUE_TIMEOUT_MS))
     } finally {
       this.#heldMessages.delete(message.seq)
@@ -159,15 +159,15 @@ export class Worker {
   }
 
   async #admit(delivery: Delivery): Promise<void> {
-    const { signal } = this.#abortTasks
+    const { signal } = this.#taskController
     const isSuspect = await delivery.isSuspect(signal)
     if (this.#isolatedTask !== null) return delivery.requeue(false, signal)
     if (isSuspect) {
       this.#isolatedTask = delivery
       this.#requests.drain()
-      const timeout = delay(ISOLATION_WAIT_MS, undefined, { signal: this.#stopPulling.signal, ref: false })
+      const timeout = delay(ISOLATION_WAIT_MS, undefined, { signal: this.#pullController.signal, ref: false })
       await Promise.race([Promise.allSettled(this.#runningTasks), timeout.catch(() => {})])
-      if (this.#stopPulling.signal.aborted) return delivery.requeue(false, signal)
+      if (this.#pullController.signal.aborted) return delivery.requeue(false, signal)
     }
     const running = this.#handle(delivery)
     this.#runningTasks.add(running)
@@ -175,7 +175,7 @@ export class Worker {
   }
 
   async #handle(delivery: Delivery): Promise<void> {
-    const { signal } = this.#abortTasks
+    const { signal } = this.#taskController
     const start = performance.now()
     const decision = await delivery.begin(signal)
     if (decision === 'taken') return
@@ -203,7 +203,7 @@ export class Worker {
   }
 
   async #handleFailure(delivery: Delivery, error: unknown): Promise<void> {
-    const { signal } = this.#abortTasks
+    const { signal } = this.#taskController
     signal.throwIfAborted()
     if (error instanceof NoEngineFree) {
       this.#capacity.reset()

@@ -46,12 +46,6 @@ const STALE_REPLY_WARNING =
  * times out. After an invalid reply, it closes the connection at once, and the client retries.
  */
 const CLOSING_DELIMITER = Buffer.from('close')
-/**
- * The delay before status 300 is sent to a server that connects. A libzmq without this project's patches
- * treats an immediate reply as a protocol error, and never reconnects. The delay is shorter than the default
- * reconnect interval, so that the reply cannot be applied to the next peer.
- */
-const TEMPORARY_FAILURE_DELAY_MS = 50
 
 /** Replies to libzmq's authentication requests for one context. */
 export class Agent {
@@ -264,12 +258,10 @@ export class Agent {
   #reply(envelope: Buffer[], request: ZapRequest, verdict: Verdict, question: number | null = null): void {
     // Count before replying, so that the program never sees a client that has not been counted
     this.#link.count(COUNTER_BY_STATUS[verdict.status])
-    const role = verdict.status === 300 ? this.#roleOf(request) : undefined
     // Force the connection to close only if the server binds. A server that connects would never reconnect
-    const route = role === 'binds' ? envelope.with(-1, CLOSING_DELIMITER) : envelope
-    const send = () => this.#socket?.send([...route, ...encodeReply(request.requestId, verdict)])
-    if (role === 'connects' && !this.#isClosing) setTimeout(send, TEMPORARY_FAILURE_DELAY_MS)
-    else send()
+    const closes = verdict.status === 300 && this.#roleOf(request) === 'binds'
+    const route = closes ? envelope.with(-1, CLOSING_DELIMITER) : envelope
+    this.#socket?.send([...route, ...encodeReply(request.requestId, verdict)])
     this.#link.reportDecision(() => ({ ...toDecisionReport(request, verdict), question }))
     if (this.#verbose) logDecision(request, verdict)
   }

@@ -146,11 +146,16 @@ describe('a server whose authentication is temporarily unavailable', () => {
     curveClient(client, { serverKey: service.publicKey, certificate: ada })
     const server = scene.push({ linger: 30_000 })
     let calls = 0
-    curveServer(server, {
-      certificate: service,
-      allow: [ada],
-      handler: () => ({ status: ++calls > 1 ? 200 : 300 }),
-    })
+    const handler = async () => {
+      if (++calls > 1) return { status: 200 as const }
+      // An unpatched libzmq gives up if the reply arrives while its I/O thread is still sending the request.
+      // A message that passes through that thread proves that it has finished
+      const marker = scene.pull()
+      greet(scene.push(), await marker.bind('tcp://127.0.0.1:*'))
+      await assertGreeted(marker)
+      return { status: 300 as const }
+    }
+    curveServer(server, { certificate: service, allow: [ada], handler })
     server.connect(await client.bind('tcp://127.0.0.1:*'))
     await server.send('hello')
     server.close()

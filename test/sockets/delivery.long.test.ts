@@ -239,7 +239,17 @@ describeIf('the addon', hasAddon)('a CURVE server that connects', function () {
         curveClient(sink, { serverKey: service.publicKey, certificate: ada })
         const socket = new Push()
         let calls = 0
-        curveServer(socket, { certificate: service, allow: [ada], handler: () => ({ status: ++calls > 1 ? 200 : 300 }) })
+        const handler = async () => {
+          if (++calls > 1) return { status: 200 }
+          // Wait until the I/O thread has sent the request, or an unpatched libzmq would not reconnect
+          const [pull, push] = [new Pull(), new Push()]
+          push.connect(await pull.bind('${ANY_ENDPOINT}'))
+          await push.send('marker')
+          await pull.receive()
+          for (const each of [pull, push]) each.close()
+          return { status: 300 }
+        }
+        curveServer(socket, { certificate: service, allow: [ada], handler })
         socket.connect(await sink.bind('${ANY_ENDPOINT}'))
         await socket.send('last')
         socket.close()

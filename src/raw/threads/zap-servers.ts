@@ -33,9 +33,6 @@ export type ServerRole = 'binds' | 'connects'
 /** Receives a {@link serverName} and its new role, which is null if the server was removed. */
 export type RoleListener = (server: string, role: ServerRole | null) => void
 
-/** The maximum number of closed servers that keep their settings because they may still linger. */
-export const MAX_LINGERING_SERVERS = 1000
-
 /** The name of each mechanism, and the option that makes a socket its server. */
 const MECHANISMS: Readonly<Record<number, { name: string; option: number }>> = {
   [PLAIN]: { name: 'PLAIN', option: PLAIN_SERVER },
@@ -48,8 +45,6 @@ const MECHANISMS: Readonly<Record<number, { name: string; option: number }>> = {
  * lingers.
  */
 const roles = new Map<string, ServerRole>()
-/** The names of closed servers that connect, oldest first. */
-const lingering: string[] = []
 let listener: RoleListener | undefined
 
 /** Whether the socket is the side that authenticates its peers. With the NULL mechanism, both sides do. */
@@ -82,17 +77,11 @@ export function noteRole(socket: Pointer, address: string, role: ServerRole): vo
   listener?.(name, role)
 }
 
-/**
- * Forgets a server whose domain will never be used again, and returns its role. A server that connects may
- * still linger after it is closed. So its role is kept until {@link MAX_LINGERING_SERVERS} more such servers
- * have been closed.
- */
+/** Forgets a server whose domain is never used again. Returns its role. */
 export function forgetRole(server: ZapServer): ServerRole | undefined {
   const name = serverName(server)
   const role = roles.get(name)
-  if (role === 'connects') lingering.push(name)
-  const expired = role === 'connects' ? lingering.splice(0, lingering.length - MAX_LINGERING_SERVERS) : [name]
-  for (const each of expired) if (roles.delete(each)) listener?.(each, null)
+  if (roles.delete(name)) listener?.(name, null)
   return role
 }
 

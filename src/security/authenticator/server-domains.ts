@@ -3,12 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { ownedSockets } from '../../handles/handle.ts'
 import type { ZapAgent } from '../../raw/threads/zap-agent.ts'
 import type { AgentSetting, KeySource } from '../../raw/threads/zap-commands.ts'
-import {
-  forgetRole,
-  MAX_LINGERING_SERVERS,
-  type ZapServer,
-  zapServerOf,
-} from '../../raw/threads/zap-servers.ts'
+import { forgetRole, type ZapServer, zapServerOf } from '../../raw/threads/zap-servers.ts'
 import type { Context } from '../../sockets/context/index.ts'
 import { ALL_DOMAINS, isPrivateDomain } from '../../zap/domains.ts'
 import type { Handler } from './agent-port.ts'
@@ -27,6 +22,9 @@ interface ServerHandler {
   readonly original: Handler
   readonly bound: Handler
 }
+
+/** The maximum number of closed servers that keep their settings because they may still linger. */
+const MAX_LINGERING_SERVERS = 1000
 
 const domainsByContext = new WeakMap<Context, ServerDomains>()
 

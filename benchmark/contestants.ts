@@ -102,7 +102,12 @@ export function socketContestants(cName: string): Contestants {
 /** Returns czmq's sockets with busy-waiting enabled. */
 export function spinningContestants(): Contestants {
   const czmq = withArguments(nodeProgram('sockets.ts'), 'czmq')
-  return filterSelected({ 'czmq sockets, `spin: 200`': { ...czmq, env: { SPIN: '200' } } })
+  return filterSelected({
+    'czmq sockets, `spin: 200`': { ...czmq, env: { SPIN: '200' } },
+    ...(process.env.CZMQ_LIBRARY && {
+      "czmq sockets, `spin: 200`, system's library": { ...czmq, env: { ...DEFAULT_LIBRARY_ENV, SPIN: '200' } },
+    }),
+  })
 }
 
 /** Returns receivers that reuse one buffer instead of allocating memory for each message. */

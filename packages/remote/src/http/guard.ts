@@ -92,7 +92,7 @@ export class Guard {
     if (origin === undefined || !this.#isListedInCors(origin)) return {}
     return {
       'access-control-allow-origin': origin,
-      'access-control-expose-headers': 'x-correlation-id',
+      'access-control-expose-headers': 'retry-after, x-correlation-id, x-czmq-ignored',
       vary: 'origin',
     }
   }

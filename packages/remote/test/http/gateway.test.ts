@@ -364,6 +364,7 @@ describe('the HTTP gateway', () => {
     await start({ cors: ['https://good.example'] })
     const good = await raw({ origin: 'https://good.example' })
     assert.equal(good.headers['access-control-allow-origin'], 'https://good.example')
+    assert.match(String(good.headers['access-control-expose-headers']), /retry-after.*x-czmq-ignored/)
     const asked = await raw(
       { origin: 'https://good.example', 'access-control-request-method': 'POST' },
       'OPTIONS',

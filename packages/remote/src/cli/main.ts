@@ -15,14 +15,14 @@ const SERVER_COMMANDS = ['ns', 'run', 'echo', 'http', 'pyro']
  * and each connection with CURVE takes three sockets.
  */
 const MAX_GATEWAY_SOCKETS = 65_536
-const ended = new AbortController()
+const stopController = new AbortController()
 let caught: NodeJS.Signals | null = null
 
 function interrupt(name: NodeJS.Signals): void {
   caught = name
   // A second signal kills the process immediately
   for (const each of SIGNALS) process.removeListener(each, interrupt)
-  ended.abort(new Error(name))
+  stopController.abort(new Error(name))
 }
 
 async function allowManySockets(): Promise<void> {
@@ -35,12 +35,12 @@ async function allowManySockets(): Promise<void> {
 }
 
 for (const each of SIGNALS) process.on(each, interrupt)
-process.stdout.on('error', (error) => ended.abort(error))
+process.stdout.on('error', (error) => stopController.abort(error))
 
 const { stdin, stdout, stderr, env } = process
 const args = process.argv.slice(2)
 if (args[0] === 'http') await allowManySockets()
-const code = await execute(args, { stdin, stdout, stderr, env, signal: ended.signal })
+const code = await execute(args, { stdin, stdout, stderr, env, signal: stopController.signal })
 for (const each of SIGNALS) process.removeListener(each, interrupt)
 if (caught !== null && !SERVER_COMMANDS.includes(args[0] ?? '')) process.kill(process.pid, caught)
 if (!stdout.destroyed) await new Promise<void>((resolve) => void stdout.write('', () => resolve()))

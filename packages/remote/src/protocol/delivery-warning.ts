@@ -19,7 +19,7 @@ export function quoteReason(reason: unknown): string {
  * Emits a `DeliveryWarning` for a failure that no caller waits for, unless `source` has emitted one within
  * the last minute.
  */
-export function warnOfDelivery(source: object, text: string, reason: unknown): void {
+export function warnOfFailedDelivery(source: object, text: string, reason: unknown): void {
   const now = performance.now()
   if (now < (warnedAt.get(source) ?? Number.NEGATIVE_INFINITY) + WARNING_INTERVAL_MS) return
   warnedAt.set(source, now)
@@ -27,7 +27,7 @@ export function warnOfDelivery(source: object, text: string, reason: unknown): v
   process.emitWarning(`${text}: ${quoteReason(reason)}`, { type: 'DeliveryWarning', detail })
 }
 
-/** Calls {@link warnOfDelivery} for a one-way call. */
+/** Calls {@link warnOfFailedDelivery} for a one-way call. */
 export function warnOfLostCast(source: object, reason: unknown): void {
-  warnOfDelivery(source, 'A one-way call may not have arrived', reason)
+  warnOfFailedDelivery(source, 'A one-way call may not have arrived', reason)
 }

@@ -33,7 +33,7 @@ export interface PyroCallbackOptions {
 
 interface CallbacksOptions extends PyroCallbackOptions {
   readonly maxMessageSize: number
-  readonly importerFor: (caller: Pick<Caller, 'isRemote'>) => Importer
+  readonly createImporter: (caller: Pick<Caller, 'isRemote'>) => Importer
 }
 
 /**
@@ -102,7 +102,7 @@ export class Callbacks {
     return {
       open: () => createReferenceTarget(value),
       exporter: (each) => this.#references.export(each, location),
-      importer: this.#options.importerFor({ isRemote }),
+      importer: this.#options.createImporter({ isRemote }),
       around: (run, options) => withContext(run, options, store),
       release: () => void releaseResources(store.resources),
     }

@@ -130,7 +130,7 @@ export class PyroClient {
     this.#callbacks = new Callbacks({
       ...callbacks,
       maxMessageSize,
-      importerFor: (caller) => this.#proxies.importerFor(caller),
+      createImporter: (caller) => this.#proxies.createImporter(caller),
     })
     this.#proxies = new ProxyFactory({
       ...options,

@@ -2,7 +2,7 @@
 
 import { runDetached } from '../common/async-scope.ts'
 import type { CallContext } from '../interface/call-context.ts'
-import { warnOfDelivery } from '../protocol/delivery-warning.ts'
+import { warnOfFailedDelivery } from '../protocol/delivery-warning.ts'
 
 /** An instance is considered failing if at least this fraction of its calls fail. */
 export const FAILING_RATIO = 0.05
@@ -63,7 +63,7 @@ export class FailureWatch {
       // The listener must not inherit the deadline, token or trace of the failed call
       runDetached(async () => waiting.listener()).catch((error: unknown) => {
         // No warning is needed if the reader has disconnected, or has read the metrics again
-        if (reader.latest === waiting) warnOfDelivery(this, NOT_NOTIFIED_WARNING, error)
+        if (reader.latest === waiting) warnOfFailedDelivery(this, NOT_NOTIFIED_WARNING, error)
       })
     }
   }

@@ -1,7 +1,7 @@
 import { type AsyncScope, captureScope } from '../common/async-scope.ts'
 import { createEarlyTimeout, runInCall } from '../interface/call-context.ts'
 import { hasServeSubscribers, traceIncomingCall } from '../interface/tracing.ts'
-import { warnOfDelivery } from '../protocol/delivery-warning.ts'
+import { warnOfFailedDelivery } from '../protocol/delivery-warning.ts'
 import type { Header } from '../protocol/messages.ts'
 import type { CallExecutor } from './batch.ts'
 import { type CallHost, IncomingCall, invokeObject, type ReceivedCall } from './incoming-call.ts'
@@ -90,7 +90,7 @@ export class Invoker implements CallExecutor {
   warnOfDroppedCast(reason: unknown): void {
     // Warnings are rate-limited per object in the first argument. Pass `draining`, which all sessions of a
     // daemon share, so that the limit applies to the whole daemon. `host` differs for each session
-    warnOfDelivery(this.host.draining, 'A one-way call was not executed', reason)
+    warnOfFailedDelivery(this.host.draining, 'A one-way call was not executed', reason)
   }
 
   releaseUnread(calls: unknown): void {

@@ -210,7 +210,7 @@ describe('Pyro input validation', () => {
   })
 
   it('requires callbacks.host to pass a callback to a daemon on another machine', async () => {
-    const callbacks = also(new Callbacks({ maxMessageSize: 1, importerFor: () => () => null }))
+    const callbacks = also(new Callbacks({ maxMessageSize: 1, createImporter: () => () => null }))
     const connection = { socket: { remoteAddress: '192.0.2.1' } as Socket } as Connection
     await assert.rejects(
       callbacks.export(() => 1, connection),

@@ -70,7 +70,7 @@ export class Instance {
       this.methods = []
       this.tables = []
     }
-    if (routeKeyOf(record) !== routeKeyOf(this.#record)) this.#prober = null
+    if (serialiseProberInputs(record) !== routeKeyOf(this.#record)) this.#prober = null
     this.#record = record
     this.unregisteredAt = null
   }
@@ -227,7 +227,7 @@ export class Instance {
 }
 
 /** Serialises the fields of a record that a {@link Prober} depends on. */
-function routeKeyOf({ address, key, interfaces }: NameRecord): string {
+function serialiseProberInputs({ address, key, interfaces }: NameRecord): string {
   return JSON.stringify([address, key, interfaces])
 }
 

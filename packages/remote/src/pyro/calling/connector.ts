@@ -41,7 +41,7 @@ export interface ConnectorOptions extends ConnectionOptions {
 interface Attempt extends ConnectorOptions {
   readonly signal: AbortSignal
   /** Creates the function that turns the Pyro proxies in a daemon's replies into local proxies. */
-  readonly importerFor: (origin: Origin) => Importer
+  readonly createImporter: (origin: Origin) => Importer
 }
 
 /** Resolves a URI, connects, and performs the handshake. */
@@ -74,7 +74,7 @@ async function lookUp({ protocol, object }: Uri, names: Connection): Promise<Dir
 }
 
 async function open({ object, location }: DirectUri, origin: Origin, attempt: Attempt): Promise<Connection> {
-  const { serializer, handshake = {}, importerFor } = attempt
+  const { serializer, handshake = {}, createImporter } = attempt
   const uri = formatUri(object, location)
   const socket = await dial(location, { ...attempt, isNamedRemotely: origin.isRemote }).catch((cause) => {
     throw cause instanceof RemoteError ? cause : createUnavailableError(uri, cause)
@@ -92,7 +92,7 @@ async function open({ object, location }: DirectUri, origin: Origin, attempt: At
     const given: unknown = isTrusted && typeof data === 'function' ? data(place) : data
     const answer = await connection.sendHandshake(new Converter(serializer.name).convert(given), uri)
     check?.(answer, place)
-    connection.importer = importerFor({
+    connection.importer = createImporter({
       isRemote: origin.isRemote || isRemote(socket),
       trusted: isTrusted && address,
     })

@@ -44,7 +44,7 @@ export class ProxyFactory {
   }
 
   /** Returns a function that turns the Pyro proxies that a peer sends into local values. */
-  importerFor(origin: Origin): Importer {
+  createImporter(origin: Origin): Importer {
     return (state) =>
       this.#findExported(state) ?? makeProxy(this.#createImportedRoute(state, origin), this.#callOptions)
   }
@@ -94,7 +94,7 @@ export class ProxyFactory {
     const connect = async (signal: AbortSignal): Promise<Connection> => {
       if (this.#isClosed && !this.#active.has(queue)) throw createClosedError()
       this.#activate(queue)
-      const attempt = { ...this.#options, signal, importerFor: (each: Origin) => this.importerFor(each) }
+      const attempt = { ...this.#options, signal, createImporter: (each: Origin) => this.createImporter(each) }
       // Connect outside the current call, or the socket would keep that call's async context alive
       return outsideCalls(() => connectTo(uri, origin, attempt))
     }

@@ -105,7 +105,10 @@ export function spinningContestants(): Contestants {
   return filterSelected({
     'czmq sockets, `spin: 200`': { ...czmq, env: { SPIN: '200' } },
     ...(process.env.CZMQ_LIBRARY && {
-      "czmq sockets, `spin: 200`, system's library": { ...czmq, env: { ...DEFAULT_LIBRARY_ENV, SPIN: '200' } },
+      "czmq sockets, `spin: 200`, system's library": {
+        ...czmq,
+        env: { ...DEFAULT_LIBRARY_ENV, SPIN: '200' },
+      },
     }),
   })
 }

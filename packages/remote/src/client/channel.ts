@@ -170,8 +170,8 @@ export class Channel {
   }
 
   /**
-   * Returns the error for a socket that could not be opened. If the process has run out of sockets, channels
-   * that are already connected are preferred for a while.
+   * Returns the error for a socket that could not be opened. If the process has run out of sockets, also
+   * marks all channels without a session as failing for a while, so that calls prefer connected channels.
    */
   #toOpenError(cause: unknown): unknown {
     const { code } = (cause ?? {}) as { code?: unknown }

@@ -4,8 +4,8 @@ import { MIN_FRAME_BYTES } from '../transport/line-speed.ts'
 
 /**
  * Matches the field `ttl` in a call's header: the number of milliseconds that the caller will still wait.
- * Text in the arguments cannot be matched by mistake, because `ttl` comes before them. Nor can the interface
- * and method names, because quotes in them are escaped.
+ * The first match is always the real field, because `ttl` precedes the arguments, and quotes in the interface
+ * and method names are escaped.
  */
 const TTL_FIELD = /,"ttl":\d+/
 

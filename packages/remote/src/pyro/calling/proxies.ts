@@ -94,7 +94,11 @@ export class ProxyFactory {
     const connect = async (signal: AbortSignal): Promise<Connection> => {
       if (this.#isClosed && !this.#active.has(queue)) throw createClosedError()
       this.#activate(queue)
-      const attempt = { ...this.#options, signal, createImporter: (each: Origin) => this.createImporter(each) }
+      const attempt = {
+        ...this.#options,
+        signal,
+        createImporter: (each: Origin) => this.createImporter(each),
+      }
       // Connect outside the current call, or the socket would keep that call's async context alive
       return outsideCalls(() => connectTo(uri, origin, attempt))
     }

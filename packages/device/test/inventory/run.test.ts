@@ -82,7 +82,7 @@ describe('Inventory.run', () => {
     throws(() => inventory.get('sw77'), /no device "sw77"/)
   })
 
-  it('adds the port to the names of devices that share a host, and accepts a driver's other names in a platform filter', () => {
+  it('adds the port to the names of devices that share a host, and accepts the other names of a driver in a platform filter', () => {
     const all = Inventory.of(['ssh://gate:2201/ios', 'ssh://gate:2202', 'ada:pw@other'])
     deepEqual(
       [...all].map(({ name }) => name),

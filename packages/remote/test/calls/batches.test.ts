@@ -35,7 +35,7 @@ describe('errors in a batch', () => {
 describe('one-way calls in a batch', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('do not make batch() wait for their methods, whether the batch is one-way or normal', async () => {
+  it('do not delay the result of batch(), in either a one-way or a normal batch', async () => {
     const daemon = await start()
     const gate = deferred()
     const notes: string[] = []

@@ -6,7 +6,7 @@ import { Stock, stockEvents } from '../helpers/stock.ts'
 describe('the context of a call', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('provides the session, the annotations and a correlation id that nested calls share', async () => {
+  it('provides the session and the annotations, and shares its correlation id with nested calls', async () => {
     const daemon = await start()
     const com = context()
     daemon.provide('com.foo.inner', { id: () => current().correlationId, left: () => current().remaining })

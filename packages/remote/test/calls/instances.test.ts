@@ -122,7 +122,7 @@ describe('instances of a service class', () => {
     await until(() => stockEvents.length === 11)
   })
 
-  it("make the call reject in 'percall' mode if their dispose method throws, whatever the result type", async () => {
+  it("report an error from their dispose method to the caller in 'percall' mode", async () => {
     class Transaction {
       @method number(): number {
         return 1

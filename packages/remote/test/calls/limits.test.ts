@@ -109,7 +109,7 @@ describe('limits', () => {
     await proxy.wait()
   })
 
-  it('maxInFlight applies per connection, even if several clients share the connection through a proxy', async () => {
+  it('maxInFlight applies per connection, even if a broker sends the calls of several clients over one connection', async () => {
     const daemon = await start({ maxInFlight: 3 })
     const gate = deferred()
     daemon.provide('com.foo.gate', { wait: () => gate.promise })

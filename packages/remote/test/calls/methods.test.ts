@@ -189,7 +189,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert(left > 0 && left <= 60_000)
     })
 
-    it('reject with Timeout if the deadline passes first in the daemon, even if the aborted method returns a value', async () => {
+    it('reject with Timeout if the daemon detects the timeout before the client, even if the method then returns a value', async () => {
       await ping(stock)
       // The client's deadline never passes
       const now = performance.now()
@@ -237,7 +237,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.deepEqual([settled[0]?.status, settled[1]], ['rejected', { status: 'fulfilled', value: 4 }])
     })
 
-    it('return batch results in the order of the array that the batch() callback returns', async () => {
+    it('in a batch return their results in the order in which the batch() callback lists the calls', async () => {
       const list = await batch(stock, (each) => {
         each.count()
         const [a, b] = [each.price('A'), each.price('B')]
@@ -253,7 +253,7 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
       assert.deepEqual([settled.length, settled[1]?.status], [2, 'rejected'])
     })
 
-    it('are not sent if the batch() callback returns anything other than an array of its own calls', async () => {
+    it("in a batch are not sent unless the batch() callback returns an array of that batch's calls", async () => {
       const before = await stock.count()
       const others = [undefined, 'text', { result: 1 }, stock.price('A')]
       for (const other of others)

@@ -17,7 +17,7 @@ import { deferred, useFixtures } from '../helpers/fixtures.ts'
 describe('values passed by reference', () => {
   const { daemon: start, context } = useFixtures()
 
-  it('are garbage-collected if the daemon refuses the call, and the daemon decodes none of the arguments', async () => {
+  it('are not decoded by a daemon that refuses the call, and can then be garbage-collected', async () => {
     const gate = deferred()
     const rules: Rule<'call'>[] = [{ deny: 'call', names: ['*.never'] }, { allow: 'call' }]
     const daemon = await start({ maxInFlight: 1, rules })
@@ -127,7 +127,7 @@ describe('listeners', () => {
     assert.deepEqual(unheard.splice(0), [])
   })
 
-  it('cause no unhandled rejection if they throw or disconnect while the service ignores their result', async () => {
+  it('cause no unhandled rejection in a service that does not await them, even if they throw or disconnect', async () => {
     const daemon = await start()
     interface Listener {
       hear(text: string): void
@@ -166,7 +166,7 @@ describe('listeners', () => {
     await setImmediate()
   })
 
-  it('cause no unhandled rejection if the service ignores calls that it pipelines on their results', async () => {
+  it('cause no unhandled rejection in a service that does not await a pipelined call such as listener.next().next()', async () => {
     const daemon = await start()
     interface Step {
       next(): Step

@@ -47,7 +47,7 @@ describe('a returned file stream', () => {
   const { daemon: start, context } = useFixtures()
   const folder = freshFolder()
 
-  it('rejects on reading if the file is missing, and is closed if the client never reads it', async () => {
+  it("makes the client's read reject if the file is missing, and is closed if the client never reads", async () => {
     const path = join(folder(), 'file')
     writeFileSync(path, 'x'.repeat(200_000))
     const daemon = await start()

@@ -120,7 +120,7 @@ describe('a proxy that is passed to another peer', () => {
     })
   })
 
-  it('is refused if it comes from another machine and points to a local address', async () => {
+  it('is refused if a peer on another machine sends it with an address that is local to the recipient', async () => {
     const one = await stock()
     const [{ address: outside } = { address: undefined }] = Object.values(networkInterfaces())
       .flatMap((each) => each ?? [])
@@ -165,7 +165,7 @@ describe('a proxy that is passed to another peer', () => {
     assert.equal(one.statistics.sessions, 1)
   })
 
-  it('cannot reach a local address through a remote nameserver', async function () {
+  it('cannot use a loopback address that a nameserver on another machine returns', async function () {
     const [{ address } = { address: undefined }] = Object.values(networkInterfaces())
       .flatMap((each) => each ?? [])
       .filter(({ internal, family }) => !internal && family === 'IPv4')
@@ -279,7 +279,7 @@ describe('a proxy that is passed to another peer', () => {
     assert.equal(front.unprovide(behind), true)
     await assert.rejects(async () => proxy.price('A'), { name: 'Moved' })
   })
-  it("forwards the 'ahead' option of streams, and forwards annotations in both directions", async () => {
+  it("forwards the 'ahead' option, call annotations and reply annotations when a second daemon provides the proxy", async () => {
     const [one, front] = [await start(), await start()]
     let made = 0
     one.provide('com.foo.queue', {

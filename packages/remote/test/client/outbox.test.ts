@@ -77,7 +77,7 @@ describe('a one-way call that cannot be delivered', () => {
     await assertOneWarning(/^A one-way call may not have arrived: "ServiceNotAvailable/)
   })
 
-  it('causes a warning after the context was closed', async () => {
+  it('causes a warning if the call is made after the context was closed', async () => {
     const [com, { address, notes }] = [context(), await serve()]
     const proxy = com.connect<Notes>(address, 'test.notes')
     oneway(proxy).note('in time')
@@ -112,14 +112,14 @@ describe('a one-way call that cannot be delivered', () => {
     await assertOneWarning(/^A one-way call may not have arrived: "AccessDenied: no"$/)
   })
 
-  it('does not throw if the handshake fails at once', async () => {
+  it('causes a warning instead of throwing if handshake.data() throws', async () => {
     const { address } = await daemon({ address: 'inproc://failing' })
     const com = context({ handshake: { data: () => assert.fail('no credentials') } })
     oneway(com.connect<Notes>(address, 'test.notes')).note(1)
     await assertOneWarning(/no credentials/)
   })
 
-  it("causes a warning from close() that quotes the peer's reason, shortened to one line", async () => {
+  it("makes close() warn with the daemon's reason for refusing the session, shortened to one line", async () => {
     const handshake = (): never => {
       throw new AccessDenied('a\n'.repeat(10_000))
     }
@@ -130,7 +130,7 @@ describe('a one-way call that cannot be delivered', () => {
   })
 
   for (const when of ['before', 'after'])
-    it(`causes a warning in the daemon if its method does not exist, ${when} connecting`, async () => {
+    it(`causes a warning in the daemon if the method does not exist (called ${when} connecting)`, async () => {
       const proxy = context().connect<Notes>((await serve()).address, 'test.notes')
       if (when === 'after') await ping(proxy)
       oneway(proxy).fail()
@@ -138,7 +138,7 @@ describe('a one-way call that cannot be delivered', () => {
       await assertOneWarning(/^A one-way call was not executed: "MethodNotFound: Method 'nose'/)
     })
 
-  it('causes no warning in the daemon if the call is a normal one, whose caller receives the error', async () => {
+  it('differs from a normal call, which rejects with MethodNotFound and causes no warning', async () => {
     const proxy = context().connect<Notes>((await serve()).address, 'test.notes')
     await assert.rejects(invoke(proxy, 'nose'), { name: 'MethodNotFound' })
     await setImmediate()
@@ -181,7 +181,7 @@ describe('a one-way call that cannot be delivered', () => {
       await assertOneWarning(/The connection was closed"$/)
     })
 
-    it('is delivered if the connection is restored while the context closes', async () => {
+    it('is delivered after all if the connection is restored while the context closes', async () => {
       const { com, book, notes, restore } = await connectAndBreak({ patience: 60_000 })
       oneway(book).note(1)
       const sent = batch(oneway(book), (each) => [each.note(2)])
@@ -209,7 +209,7 @@ describe('a one-way call that cannot be delivered', () => {
       await assertOneWarning(/^A one-way call may not have arrived/)
     })
 
-    it('causes no warning if the call was in fact delivered and the method threw', async () => {
+    it('differs from a delivered call whose method throws, which causes no warning', async () => {
       const proxy = await connect()
       oneway(proxy).fail()
       await ping(proxy)

@@ -135,7 +135,7 @@ describe('the arguments of a call', () => {
       assert.match(JSON.stringify(await post('search?query=b', body)), /got the argument 'query' twice/)
   })
 
-  it('exclude unknown query fields if the request has a body, and x-czmq-ignored lists those fields', async () => {
+  it('do not include unknown query fields of a request with a body; the x-czmq-ignored header lists those fields', async () => {
     const response = await send('store?_=123&nmae=x&%ff%0a=%', new Uint8Array(1))
     assert.equal(await response.json(), '1 bytes as unnamed')
     assert.equal(response.headers.get('x-czmq-ignored'), '_, nmae, %EF%BF%BD%0A')
@@ -152,7 +152,7 @@ describe('the arguments of a call', () => {
       await assert.rejects(invoke(proxy, 'book', [new Date(), seats]), /1: not a bigint/)
   })
 
-  it('count as required if validating undefined against their schema fails or never settles', async () => {
+  it('are required if their schema rejects undefined or never finishes validating undefined', async () => {
     const silent = schemaOf({}, () => new Promise(() => undefined))
     const failing = schemaOf({}, () => Promise.reject(new Error('no value')))
     const args = [silent, failing]
@@ -165,7 +165,7 @@ describe('the arguments of a call', () => {
     assert.deepEqual(run?.required_arguments, ['a', 'b'])
   })
 
-  it('are described by introspect() and OpenAPI as required, optional or rest, matching how calls treat them', async () => {
+  it('are correctly marked as required, optional or rest by introspect() and in the OpenAPI document', async () => {
     const { search, middle, tag } = (await introspect(proxy)).methods
     assert.deepEqual([search?.required_arguments, search?.optional_arguments], [['query'], ['limit', 'page']])
     assert.deepEqual([middle?.schema?.arguments.required, tag?.rest], [['query'], 'others'])

@@ -73,7 +73,7 @@ describe('work that outlives its call', () => {
     assert.equal(await prices[0], 42)
   })
 
-  it('has no deadline and is not aborted if a one-way call started it', async () => {
+  it('has no deadline and no aborted signal when started by a one-way call', async () => {
     const ran: [remaining: number, isAborted: boolean][] = []
     const run = (): void => void ran.push([current().remaining, current().signal.aborted])
     daemon.provide('com.foo.jobs', { run, told: run }, { methods: { told: { oneway: true } } })
@@ -112,7 +112,7 @@ describe('work that outlives its call', () => {
     await until(async () => (await com.lookup('com.foo.worker')).some((each) => each.service === service))
   })
 
-  it('continues for other callers when the first caller cancels, if it is a name lookup or runs in outsideCalls()', async () => {
+  it('still serves a second caller after the first caller cancels (a shared name lookup, and outsideCalls())', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 1000 }))
     const listed = await start({ nameserver: names.address })
     listed.provide('com.foo.listed', { price: () => 43 })

@@ -217,7 +217,7 @@ describe('the factory of a service class', () => {
     assert.equal(await context().connect<Users>(daemon.address, 'com.foo.admins').from(), 'admins, made')
   })
 
-  it('may return a base class instance, unless the subclass overrides a method', async () => {
+  it('may return an instance of the base class for a subclass that overrides no method', async () => {
     @behavior({ create: async () => new Fixed('fixed') })
     class Fixed extends Users {}
     class Same extends Fixed {}
@@ -263,7 +263,7 @@ describe('a decorator above or below @method', () => {
     await assert.rejects(async () => stock.far(-1), { message: /too low/ })
   })
 
-  it('preserves the method in code compiled by TypeScript, even if the class is replaced', async () => {
+  it('preserves the method in code compiled by TypeScript, even if a class decorator replaces the class', async () => {
     const source = `
       const replaced = (Class) => class extends Class {}
       class Stock { @logged @method price() { return 42 } }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { parseTextValue, parseTextValues } from '../../src/interface/text-value.ts'
 
 describe('parsing a value from a string', () => {
-  it('parses JSON, but keeps a numeric string that would not round-trip as a number', () => {
+  it('parses JSON, but leaves strings such as 007 and 1.10 unchanged, because a number would print differently', () => {
     const values = {
       42: 42,
       '-1.5': -1.5,
@@ -29,7 +29,7 @@ describe('parsing a value from a string', () => {
     assert.equal(parseTextValue('true', { type: 'string' }), 'true')
   })
 
-  it('returns an array if a name is repeated or the schema expects an array', () => {
+  it('returns an array if an argument is given several times or its schema expects an array', () => {
     assert.deepEqual(parseTextValues(['a', '2', '2e3']), ['a', 2, '2e3'])
     const texts = { type: 'array', items: { type: 'string' } }
     assert.deepEqual(parseTextValues(['1', '2'], texts), ['1', '2'])

@@ -65,7 +65,7 @@ describe('the custom properties of an error', () => {
       (error: RemoteError) => error,
     )
 
-  it('arrive in error.fields, and directly on the error unless the name clashes with an existing property', async () => {
+  it('arrive in error.fields, and are also set on the error itself unless it already has a property of that name', async () => {
     const found = await failure('status')
     assert.deepEqual(found.fields, { status: 404, details: { id: 7, at: new Date(0) } })
     assert.equal(found.status, 404)

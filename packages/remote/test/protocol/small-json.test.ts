@@ -51,7 +51,7 @@ describe('the fast path for small JSON', () => {
       assert.deepStrictEqual(read(JSON.stringify(header)), header)
   })
 
-  it('declines unusual or invalid input, such as floats, escapes and __proto__ keys', () => {
+  it('returns undefined for unsupported or invalid input, such as floats, escapes and __proto__ keys', () => {
     for (const json of [
       '01',
       '-0',

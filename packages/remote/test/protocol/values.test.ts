@@ -61,7 +61,7 @@ describe('encoded values', () => {
     )
   })
 
-  it('are rejected with BadRequest if they use an attachment twice, which would amplify memory use', () => {
+  it('are rejected with BadRequest if they refer to the same attachment twice', () => {
     const attachments = [Buffer.alloc(8), Buffer.alloc(8)]
     const decode = (json: string): unknown => new Decoder(attachments, NO_REFERENCES).decode(JSON.parse(json))
     assert.throws(

@@ -78,7 +78,7 @@ describe('a handshake', () => {
     await assert.rejects(async () => old.count(), { code: 5, message: /requires a handshake/ })
   })
 
-  it('makes an inproc call reject, without leaking a timer, if handshake.data() throws', async () => {
+  it('makes a call over inproc reject if handshake.data() throws, and leaves no timer running', async () => {
     const daemon = await start({ address: 'inproc://admission' })
     const data = (): never => {
       throw new Error('no credentials')
@@ -130,7 +130,7 @@ describe('a handshake', () => {
     assert.equal(calls, 0)
   })
 
-  it('queues at most maxInFlight messages', async () => {
+  it('refuses further calls once maxInFlight calls are waiting for the handshake to complete', async () => {
     const { promise, resolve } = deferred()
     const daemon = await start({ handshake: () => promise, maxInFlight: 10 })
     const stranger = also(new Dealer({ linger: 0 }))
@@ -145,7 +145,7 @@ describe('a handshake', () => {
     resolve()
   })
 
-  it('cannot be skipped by a service that falsely claims to resume a session', async () => {
+  it('cannot be bypassed: the client sends no call to a service that falsely claims to resume a session', async () => {
     const router = also(new Router({ linger: 0 }))
     const address = await router.bind('tcp://127.0.0.1:*')
     const seen: string[] = []

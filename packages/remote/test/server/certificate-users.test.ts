@@ -62,7 +62,7 @@ describe('names and roles in certificates', () => {
     assert.deepEqual(await as(bob).who(), { name: '', roles: ['guest'] })
   })
 
-  it("are unavailable while the 'clients' directory is missing, and calls wait until it exists again", async () => {
+  it("cannot be read while the 'clients' directory is missing, so calls wait until the directory is restored", async () => {
     const clients = join(folder(), 'clients')
     await new CertificateStore(clients).add(ada)
     const as = await asked({ clients })
@@ -74,7 +74,7 @@ describe('names and roles in certificates', () => {
     assert.deepEqual(await calling, user)
   })
 
-  it('are available in the handshake function, and are overridden by the user of a token', async () => {
+  it("are available in the handshake function, but a token's user takes precedence in calls", async () => {
     const comers: unknown[] = []
     const as = await asked({
       clients: [ada],
@@ -87,7 +87,7 @@ describe('names and roles in certificates', () => {
     assert.deepEqual(await call(com, { token: 'Eve' }).who(), { name: 'Eve', roles: [] })
   })
 
-  it("are matched by a nameserver's rules, which then require the 'clients' option", async () => {
+  it("can be used in a nameserver's rules, but only if the nameserver has the 'clients' option", async () => {
     const options = {
       address: 'tcp://127.0.0.1:*',
       certificate: service,

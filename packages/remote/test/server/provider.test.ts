@@ -54,7 +54,7 @@ describe('instances from an asynchronous factory', () => {
     daemon = await start()
   })
 
-  it('are shared by concurrent calls that wait for the factory, which runs again after a failure', async () => {
+  it('are created once for concurrent calls, and the next call retries if the factory fails', async () => {
     daemon.provide('com.foo.users', Users, { create })
     const users = connect()
     const first = [users.find('Ada'), connect().find('Bob')]
@@ -164,7 +164,7 @@ describe('a class without decorators', () => {
       await assert.rejects(async () => each(), { name: 'MethodNotFound' })
   })
 
-  it("exposes only each interface's own 'methods' if one instance is provided under several interfaces", async () => {
+  it("can have one instance provided under several interfaces, each exposing only its own 'methods' list", async () => {
     const made = new Stock('one')
     const create = (): Stock => made
     const all = { methods: { price: {}, hidden: {}, itself: {} } }

@@ -23,7 +23,7 @@ const createSubject = (key: string | null, name?: string, roles: string[] = []) 
 })
 
 describe('rules', () => {
-  it('apply in order, and deny unmatched requests unless no rules are configured', () => {
+  it("apply in order and deny unmatched requests; without the 'rules' option, every request is allowed", () => {
     const actions = ['register', 'lookup'] as const
     assert(new Rules({}, actions).allows('register', 'x', createSubject(null)))
     assert(!new Rules({ rules: [] }, actions).allows('register', 'x', createSubject(null)))
@@ -311,7 +311,7 @@ describe('access control', () => {
     await assert.rejects(async () => (await api(null)).price(), AccessDenied)
   })
 
-  it('invalid rules make Daemon.start() and Nameserver.start() reject, and leak nothing', async () => {
+  it('Daemon.start() and Nameserver.start() reject invalid rules with ConfigurationError', async () => {
     const rules = [{ allow: 'cal' as never }]
     await assert.rejects(Daemon.start({ address: 'tcp://127.0.0.1:*', rules }), ConfigurationError)
     for (const each of [rules, [{ deny: 'lookup' as const, users: ['eve'] }]])

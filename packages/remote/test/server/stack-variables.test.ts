@@ -139,7 +139,7 @@ describe('local variables in stack traces', () => {
     )
   })
 
-  it("are not captured for a daemon without stacks: 'variables', or after the capturing daemon has closed", async () => {
+  it("are omitted for a daemon without stacks: 'variables', and for errors thrown while no daemon captures variables", async () => {
     const daemon = await start({ stacks: 'variables' })
     assert.doesNotMatch(await stackOf(await bankOf({})), /variables:/)
     assert.equal(await stackOf(await bankOf({ stacks: false })), '')
@@ -181,7 +181,7 @@ describe('local variables in stack traces', () => {
     await until(areFreed(last), { interval: 500 })
   })
 
-  it("require stacks: 'variables', and Daemon.start() rejects an unknown value such as 'all'", async () => {
+  it("cannot be enabled with stacks: 'all', which Daemon.start() rejects", async () => {
     await assert.rejects(Daemon.start({ address: 'inproc://x', stacks: 'all' as never }), ConfigurationError)
     await assert.rejects(Daemon.start({ address: 'nowhere', stacks: 'variables' }))
   })

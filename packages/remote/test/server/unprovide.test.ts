@@ -126,7 +126,7 @@ describe('an interface that is provided after clients have connected', () => {
     return daemon
   }
 
-  it('has all calls of a session sent to one service, even if several services provide the interface', async () => {
+  it("keeps a session's calls on one service, even with round-robin balancing across several services", async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const com = context({ nameserver: names.address })
     const both = [await counting(names, com), await counting(names, com)]

@@ -227,7 +227,7 @@ describe('the address for ZeroJSON 1.0 peers', () => {
   const { daemon: start, context, also } = useFixtures()
   const folder = freshFolder()
 
-  it('is the advertised host with the legacy port, the IPC path, or legacyAdvertise', async () => {
+  it('is legacyAdvertise if set, and otherwise legacyAddress, with the advertised host in the case of TCP', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const old = context().connect<NameserverApi>(names.address, NAMESERVER, { version: '1.0' })
     let count = 0
@@ -290,7 +290,7 @@ describeWith('a ZeroJSON 1.0 peer written with pyzmq', interpreter !== null, pyt
     return JSON.parse(await client.readLine()) as string[]
   }
 
-  it('works as a server, with results, errors, sessions, attachments and introspection', async () => {
+  it('a czmq client calls a Python server, with results, errors, sessions, attachments and introspection', async () => {
     const server = peer('server')
     interface Peer {
       echo(x: unknown): unknown
@@ -316,7 +316,7 @@ describeWith('a ZeroJSON 1.0 peer written with pyzmq', interpreter !== null, pyt
     )
   })
 
-  it('works as a client, with results, errors, sessions and attachments', async () => {
+  it('a Python client calls a czmq daemon, with results, errors, sessions and attachments', async () => {
     const daemon = await start()
     daemon.provide(Demo)
     daemon.provide(Counter)
@@ -341,7 +341,7 @@ describeWith('a ZeroJSON 1.0 peer written with pyzmq', interpreter !== null, pyt
     assert.equal((JSON.parse(second) as { result: number }).result, 2)
   })
 
-  it('can register with a czmq nameserver, look up services and be looked up', async () => {
+  it('a Python program uses a czmq nameserver to register and look up services', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const server = peer('server')
     const address = await server.readLine()
@@ -377,7 +377,7 @@ describeWith('a ZeroJSON 1.0 peer written with pyzmq', interpreter !== null, pyt
     assert.deepEqual(await proxy.echo(1), { x: 1 })
   })
 
-  it("causes ServiceNotAvailable within the call's timeout if the peer's process has exited", async () => {
+  it('a call to a Python server that has exited rejects with ServiceNotAvailable within the timeout', async () => {
     const server = peer('server', await freeAddress())
     const address = await server.readLine()
     await server.close()

@@ -31,7 +31,7 @@ describe('release messages', () => {
     answer = deferred()
   })
 
-  it('are resent until a later call gets a reply', () => {
+  it('are kept for resending until the reply to a later call confirms that they arrived', () => {
     const releases = made()
     releases.send(['a'])
     nextId = 2

@@ -129,7 +129,7 @@ describe('a sealed value', () => {
     assert.deepEqual(await old.bytes(), Buffer.from(bytes))
   })
 
-  it('is not affected by changes to a value that open() returned earlier', () => {
+  it('is not affected by modifying the result of an earlier open()', () => {
     const original = { small: Buffer.alloc(1), large: new Uint8Array(2 ** 16), buffer: Buffer.alloc(2 ** 16) }
     const sealed = seal(original)
     for (const each of Object.values(sealed.open())) each.fill(7)

@@ -202,14 +202,14 @@ describe('streams', () => {
       }
     }
 
-    it('reject in a reading client after all earlier items have been delivered', async () => {
+    it("make the client's read reject after all earlier items have been delivered", async () => {
       const seen: unknown[] = []
       await assert.rejects(collect(connect({ points }).points(), seen), /no such point/)
       assert.equal(seen.length, 700)
       await until(() => ended === 1)
     })
 
-    it("reject in a reading service, and close the client's generator", async () => {
+    it("make the service's read reject, and close the client's generator", async () => {
       const streams = connect({
         count: async (items: AsyncIterable<unknown>) => (await collect(items)).length,
       })
@@ -242,7 +242,7 @@ describe('streams', () => {
       assert.throws(() => inflow.receiveItems({ seq: 2 }, ['c'], decode), /missing/)
     })
 
-    it('reject more items than were requested', () => {
+    it('fail if the sender sends more items than were requested', () => {
       void inflow.next()
       const items = (length: number): unknown[] => Array.from({ length }, () => 0)
       inflow.receiveItems({ seq: 0 }, items(256), decode)

@@ -32,7 +32,7 @@ describe('the key in an address', () => {
     assert.equal(await context().proxy<{ run(): 1 }>(`name:com.foo.x@${names.address}#${path}`).run(), 1)
   })
 
-  it('causes an error that does not quote the key if it is invalid, in every API that takes an address', async () => {
+  it('is rejected if invalid, by every API that takes an address, and the error message does not reveal the key', async () => {
     writeFileSync(join(folder(), 'other'), 'not a certificate')
     const cases = [
       [KEY.slice(0, 37), /not 40 characters of Z85: it has 37/],
@@ -61,7 +61,7 @@ describe('the key in an address', () => {
     }
   })
 
-  it("is not split off an inproc name that contains '#'", () => {
+  it("is not confused with a '#' that is part of an inproc name", () => {
     assert.equal(uriOf(context().connect('inproc://a#1', 'com.foo.x')), 'com.foo.x@inproc://a#1')
   })
 

@@ -30,7 +30,7 @@ describe('a connector', () => {
   const folder = freshFolder()
 
   itWithFifos(
-    'names a pending DNS lookup in its timeout error, and connects once the lookup finishes',
+    'mentions a pending DNS lookup in its timeout error, and connects once the lookup finishes',
     async () => {
       const service = await daemon()
       service.provide('test.one', { one: () => 1 })

@@ -68,7 +68,7 @@ describe('discovery', () => {
     }
   })
 
-  it('requires the key of a CURVE nameserver, and never broadcasts it', async () => {
+  it('finds a CURVE nameserver only if the client has its public key, which is never broadcast', async () => {
     await start({ certificate: root })
     assert(!(await overheard()).includes(root.publicKey))
     assert.deepEqual(await client(`lan#${root.publicKey}`).list(), [])
@@ -112,7 +112,7 @@ describe('discovery', () => {
     assert.deepEqual(await client('lan').list(), [])
   })
 
-  it('announces only reachable addresses', async () => {
+  it('refuses to announce an inproc address, and finds a nameserver that listens on 0.0.0.0', async () => {
     await assert.rejects(start({ address: 'inproc://names' }), ConfigurationError)
     await start({ address: 'tcp://0.0.0.0:*', insecure: true })
     assert.match(await overheard(), /^czmq-names 1 - tcp:\/\/0\.0\.0\.0:\d+$/)

@@ -311,7 +311,7 @@ describe('fragmentation of large frames', function () {
     }
   })
 
-  it('is not needed by ZeroJSON 1.0 clients, which use legacyAddress, where there is no heartbeat timeout', async () => {
+  it('is not used for ZeroJSON 1.0 clients, whose slow uploads succeed because legacyAddress has no heartbeat timeout', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const daemon = await start({
       heartbeat: HEARTBEAT,

@@ -20,7 +20,7 @@ describe('the option spin', () => {
   ]
 
   for (const { name, options, key } of cases)
-    it(`changes neither results nor the context of calls (${name})`, async () => {
+    it(`does not change results, or carry AsyncLocalStorage values from one call into another (${name})`, async () => {
       const tenants = new AsyncLocalStorage<string>()
       const service = await daemon({ ...options, spin: 2000 })
       service.provide('test.spin', {

@@ -56,7 +56,7 @@ describe('URIs', () => {
     assert.equal(await context().proxy<Who>(`name:com.b@${names.address}`).who(), 'com.b of /b/1')
   })
 
-  it('resolve services that share an address, and a service registered without interfaces', async () => {
+  it('can refer to services that share an address, and to a service registered without interfaces', async () => {
     const one = await service('/a/1', [], ['com.a'])
     const com = context({ nameserver: names.address })
     await com.nameserver().register(one.address, ['com.a'], '/a/2')
@@ -85,7 +85,7 @@ describe('URIs', () => {
     assert.equal(plain.uriOf('com.foo.adder'), `com.foo.adder@${plain.address}`)
   })
 
-  it("use the TCP port for an advertised wildcard port, even if the daemon's first address is not TCP", async () => {
+  it("get the daemon's TCP port in place of '*' in 'advertise', even if the daemon's first address is inproc", async () => {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const options = { nameserver, advertise: 'tcp://127.0.0.1:*' }
     const daemon = await start({ ...options, address: ['inproc://adder7', 'tcp://127.0.0.1:*'] })
@@ -100,7 +100,7 @@ describe('URIs', () => {
     await assert.rejects(start({ nameserver, ...legacy }), refusal)
   })
 
-  it('never contain a wildcard address', async () => {
+  it('from daemon.uriOf() never contain the wildcard address 0.0.0.0', async () => {
     const wide = 'tcp://0.0.0.0:*'
     const [lost, found, told] = [
       await start({ address: wide, insecure: true }),

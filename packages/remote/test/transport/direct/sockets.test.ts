@@ -232,7 +232,7 @@ suite('direct sockets', () => {
     assert.ok(peer.bytes.includes(encodeCommand('PING', '\0\x03')))
   })
 
-  it('disconnect a peer that hangs before its first PING while output is queued for it', async () => {
+  it('disconnect an unresponsive peer that has never sent a PING, even while outgoing messages are queued', async () => {
     const { peers, address } = await plainServer(ROUTER.opening)
     const { socket, events, ready } = client(address, { interval: 1000, timeout: 1200 })
     await ready()

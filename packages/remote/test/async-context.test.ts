@@ -16,7 +16,7 @@ async function collectItems<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
 }
 
 for (const { name, options } of TRANSPORTS)
-  describe(`AsyncLocalStorage (${name})`, () => {
+  describe(`the AsyncLocalStorage store (${name})`, () => {
     const { context, daemon } = useFixtures()
     after(() => store.disable())
 
@@ -26,7 +26,7 @@ for (const { name, options } of TRANSPORTS)
       return { service, proxy: com.connect<T>(service.address, 'test.stores') }
     }
 
-    it('gives the callback of each concurrent call the store of its own caller', async () => {
+    it('in a callback is the store of the caller that passed the callback, even with concurrent calls', async () => {
       const gate = deferred()
       let waiting = 0
       const { proxy } = await serve({
@@ -42,7 +42,7 @@ for (const { name, options } of TRANSPORTS)
       )
     })
 
-    it('runs a listener with the store of the caller that subscribed, not of the caller that emitted', async () => {
+    it('in a listener is the store of the caller that subscribed, not of the caller that emitted', async () => {
       const listeners: { hear: Ask }[] = []
       const { proxy } = await serve({
         on: (listener: { hear: Ask }) => void listeners.push(listener),
@@ -52,7 +52,7 @@ for (const { name, options } of TRANSPORTS)
       assert.deepEqual(await store.run('emitter', () => proxy.emit()), TENANTS)
     })
 
-    it('keeps the store in the callback of a retried call and of a one-way call', async () => {
+    it('is preserved in the callback of a retried call and of a one-way call', async () => {
       const heard = deferred<string>()
       let attempts = 0
       const { proxy } = await serve({
@@ -67,7 +67,7 @@ for (const { name, options } of TRANSPORTS)
       assert.equal(await heard.promise, 'bob')
     })
 
-    it('gives a generator argument the store of the caller', async () => {
+    it("inside a generator argument is the caller's store", async () => {
       const { proxy } = await serve({
         distinct: async (items: AsyncIterable<string>) => [...new Set(await collectItems(items))],
       })
@@ -78,7 +78,7 @@ for (const { name, options } of TRANSPORTS)
         assert.deepEqual(await store.run(each, () => proxy.distinct(items())), [each])
     })
 
-    it('keeps a store set by a hook while a stream runs and cleans up, and inside a returned function', async () => {
+    it("set by a hook stays active in a stream, in the stream's finally block and in a returned function", async () => {
       const closed = deferred<string>()
       const { service, proxy } = await serve({
         *rows() {
@@ -100,7 +100,7 @@ for (const { name, options } of TRANSPORTS)
       assert.equal(await (await proxy.later()).ask(), 'later')
     })
 
-    it('gives each stream of a batch the store of its own call', async () => {
+    it('in each stream of a batch is the store of the call that opened the stream', async () => {
       function* rows(): Generator<string> {
         yield read()
       }
@@ -110,7 +110,7 @@ for (const { name, options } of TRANSPORTS)
       assert.deepEqual(await Promise.all(streams.map(collectItems)), [['one'], ['two']])
     })
 
-    it("does not expose the store that was active at Daemon.start() to the daemon's methods", async () => {
+    it("that was active at Daemon.start() is not visible to the daemon's methods", async () => {
       const { proxy } = await store.run('ada', () => serve({ read }))
       assert.equal(await store.run('bob', () => proxy.read()), 'none')
     })

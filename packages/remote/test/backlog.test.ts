@@ -41,11 +41,11 @@ describe('the backlog of a daemon', () => {
     assert.equal(await firstSlice('CAST'), 64)
   })
 
-  it('handles calls for 10 ms, then yields to the event loop', async () => {
+  it('handles two-way calls for 10 ms, then yields to the event loop', async () => {
     assert.equal(await firstSlice('CALL'), 11)
   })
 
-  it('defers a call while more messages are being read, and keeps later messages in order', () => {
+  it('defers a two-way call while more messages are being read, and keeps later messages in order', () => {
     const { backlog, handled } = start()
     const messages = [message('CALL', { id: 1 }), message('CAST', {})]
     for (const each of messages) backlog.add([each], true, 0)

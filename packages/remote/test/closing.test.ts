@@ -9,7 +9,7 @@ import { deferred, useFixtures } from './helpers/fixtures.ts'
  */
 const LONG_GRACE = { grace: 60_000 }
 
-describe('a daemon that is closed by its own method', () => {
+describe('when a remote method closes its own daemon', () => {
   const { daemon: start, context, also } = useFixtures()
   let daemon: Daemon
 
@@ -31,12 +31,12 @@ describe('a daemon that is closed by its own method', () => {
     daemon.provide('com.foo.control', service)
   })
 
-  it('replies to that call before it closes', async () => {
+  it('the caller receives the reply before the daemon closes', async () => {
     assert.equal(await connect().stop(), 'stopped')
     await daemon.close()
   })
 
-  it('replies to concurrent calls that await close(), directly or through a nested call, once all other calls have finished', async () => {
+  it('concurrent calls that await close(), even in a nested call, get their replies after all other calls finish', async () => {
     const [gate, together] = [deferred(), deferred()]
     let stopping = 0
     let isDone = false
@@ -62,13 +62,13 @@ describe('a daemon that is closed by its own method', () => {
     assert.deepEqual(await answers, [undefined, true, true, true])
   })
 
-  it('sends the remaining items of a stream whose generator called close()', async () => {
+  it('a generator that called close() still delivers its remaining items', async () => {
     const items: string[] = []
     for await (const each of connect().stopped()) items.push(each)
     assert.deepEqual(items, ['stopping', 'stopped'])
   })
 
-  it('replies to that call if the caller uses ZeroJSON 1.0', async () => {
+  it('a ZeroJSON 1.0 caller receives the reply', async () => {
     const request = also(new Request({ linger: 0 }))
     request.connect(daemon.address)
     await request.send(['CALL', '{"interface":"com.foo.control","method":"stop","args":[]}'])
@@ -76,7 +76,7 @@ describe('a daemon that is closed by its own method', () => {
     assert.equal(JSON.parse(String(answer)).result, 'stopped')
   })
 
-  it('replies to that call even if another call never ends', async () => {
+  it('the caller receives the reply even if another call never ends', async () => {
     daemon = await start({ grace: 50 })
     const begun = deferred()
     daemon.provide('com.foo.control', service)
@@ -91,7 +91,7 @@ describe('a daemon that is closed by its own method', () => {
     assert.equal(await connect().stop(), 'stopped')
   })
 
-  it('closes even if the disposal of an instance calls close() again', async () => {
+  it("close() resolves even if an instance's asyncDispose method calls close() again", async () => {
     @provides('com.foo.owner')
     class Owner {
       @method hello(): string {
@@ -107,7 +107,7 @@ describe('a daemon that is closed by its own method', () => {
     await daemon.close()
   })
 
-  it("replies to that call if the daemon is a nameserver's and the method calls Nameserver.close()", async () => {
+  it('the caller receives the reply if the method calls Nameserver.close()', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...LONG_GRACE }))
     const control = {
       stop: async () => {

@@ -38,7 +38,7 @@ describe('error and work metrics', () => {
     assert.deepEqual([others.length, last?.method, last?.calls, last?.seconds], [100, '(other)', 402, 201])
   })
 
-  it("make workMetrics() throw a ConfigurationError unless the 'metrics' option is set", async () => {
+  it("are off without the 'metrics' option: workMetrics() throws a ConfigurationError", async () => {
     const made = await daemon({})
     assert.throws(() => made.workMetrics('com.foo.jobs', 'mail'), ConfigurationError)
   })

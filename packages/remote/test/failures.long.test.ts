@@ -61,7 +61,7 @@ describe('service failures', function () {
   const client = (options: ContextOptions = {}): Context =>
     context({ heartbeat: HEARTBEAT, patience: 300, ...options })
 
-  it('when a service is killed, calls in flight fail at once, and new calls go to its successor', async () => {
+  it('when a service is killed, calls in flight fail at once, and new calls reach the restarted service', async () => {
     const first = program(await freeAddress())
     const address = await first.readLine()
     const com = client({ connectTimeout: 100_000 })
@@ -148,7 +148,7 @@ describe('when one of several services is down', function () {
   }
   const threeOf = (cart: Remote<Cart>): Promise<number[]> => Promise.all([cart.add(), cart.add(), cart.add()])
 
-  it('a session sticks to a live service, whichever service was tried first', async () => {
+  it('all calls of a session go to one live service, whichever service was tried first', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     for (const service of ['/one', '/two']) {
       const daemon = await start({ nameserver: names.address, service })
@@ -164,7 +164,7 @@ describe('when one of several services is down', function () {
     }
   })
 
-  it('a session sticks to one service even if all of them refused the first call', async () => {
+  it('all calls of a session go to one service, even after every service refused the first call', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     let isOpen = false
     const handshake = (): void => {
@@ -182,7 +182,7 @@ describe('when one of several services is down', function () {
     assert.deepEqual(await threeOf(cart), [1, 2, 3])
   })
 
-  it('the others take its calls at once, although the dead service is still registered', async () => {
+  it('calls go to the other services at once, although the dead service is still registered', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const daemon = await start({ nameserver: names.address })
     daemon.provide('com.foo.desk', { who: () => 'the other' })
@@ -211,11 +211,11 @@ async function abortUntilSeen(
   } while (!(await worker.stopped()).includes(name))
 }
 
-describe('the client and the service', function () {
+describe('a client, a nameserver and two services in separate processes', function () {
   this.timeout(180_000)
   const { context, also } = useFixtures()
 
-  it('both learn the outcome of each call, with a nameserver and two services in separate processes', async () => {
+  it('report timeouts, cancellations, overload, shutdown and unreachable peers with the matching errors', async () => {
     const names = also(
       startTypeScript(join(import.meta.dirname, 'helpers/nameserver.ts'), [await freeAddress()]),
     )
@@ -411,7 +411,7 @@ describe('when a connection breaks', function () {
     )
   })
 
-  it('streams and calls that are cancelled during the outage end in the service', async () => {
+  it('the service still ends the streams and calls that the client cancelled during the outage', async () => {
     const stream = await worker.numbers(3000)
     await stream.next()
     const giveUp = new AbortController()
@@ -572,7 +572,7 @@ describe('when a daemon shuts down', function () {
     assert.equal(finished, 5)
   })
 
-  it("grace: Infinity never expires, and neither does a client's timeout or connectTimeout of Infinity", async () => {
+  it('a running call finishes if grace, timeout and connectTimeout are all Infinity', async () => {
     const forEver = Number.POSITIVE_INFINITY
     const daemon = await start({ grace: forEver })
     const gate = deferred()
@@ -638,7 +638,7 @@ describe('when a daemon shuts down', function () {
     ])
   })
 
-  it("batches fail over to another daemon, but reject at once if the client's context is closed", async () => {
+  it("batches fail over to another daemon; after the client's context closes, they reject at once", async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const gate = deferred()
     const daemons: Daemon[] = []

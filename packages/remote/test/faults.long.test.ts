@@ -50,7 +50,7 @@ function printMemoryGrowth(what: string, client: number, service: number): void 
     console.log(`      ${what}: the client's memory grows by ${here} MiB, the service's by ${there} MiB`)
 }
 
-describe('fault tolerance', function () {
+describe('@czmq/remote under faults', function () {
   this.timeout(IS_LONG_RUN ? 600_000 : 180_000)
   const { daemon: start, context, also } = useFixtures()
   let folder = ''
@@ -86,7 +86,7 @@ describe('fault tolerance', function () {
     assert(reasons.every((each) => each instanceof ConnectionLost && each.delivered === 'unknown'))
   })
 
-  it('executes a call at most once, and exactly once if it gets a reply', async () => {
+  it('executes every call at most once, and every call that gets a reply exactly once', async () => {
     const peers = [worker(await freeAddress())]
     const address = await (peers[0] as Program).readLine()
     const forwarder = also(new Forwarder(address))
@@ -201,7 +201,7 @@ describe('fault tolerance', function () {
     assert.deepEqual(counts, [3, 3])
   })
 
-  it('does not retry a call on another service if the method has started and a nested call was refused', async () => {
+  it('does not retry a call on another service if the Busy error came from a nested call', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const full = await start()
     full.provide('com.foo.store', {

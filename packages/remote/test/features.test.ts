@@ -81,7 +81,7 @@ describe('arguments and results with schemas', () => {
     await assert.rejects(async () => order('book', 13), { code: 1, message: /returned an invalid result/ })
   })
 
-  it("fall back to the method's default for a missing argument, unless the schema has a default", async () => {
+  it("use the schema's default for a missing argument, or the method's default if the schema has none", async () => {
     const daemon = await start()
     const euro: Schema<string> = {
       '~standard': {
@@ -116,7 +116,7 @@ describe('interface versions', () => {
     }
   }
 
-  it("match if the major versions are equal and the service's version is at least the one in 'wants'", async () => {
+  it("are compatible if the service has the same major version as 'wants' and is not older", async () => {
     const daemon = await start()
     daemon.provide(Old)
     daemon.provide('com.foo.none', { who: () => 'none' })
@@ -267,7 +267,7 @@ describe('token authentication', () => {
     await assert.rejects(people.authenticate(1 as never, 1), AccessDenied)
   })
 
-  it('lets a service delegate the token of its caller', async () => {
+  it("lets a service forward its caller's token in nested calls with 'delegate'", async () => {
     const delegating = context({ delegate: true })
     const front = await start({ authentication: { validate: (token) => people.validate(token) } })
     front.provide(
@@ -326,7 +326,7 @@ describe('traces', () => {
     assert.equal((await call(outer, { trace: nonsense }).trace())[0]?.[0], undefined)
   })
 
-  it('are published on diagnostics channels, where a tracer can set them', async () => {
+  it('are published on diagnostics channels, where a subscriber can set the trace of a call', async () => {
     const { address, com } = await chain()
     const seen: string[] = []
     const calls = tracingChannel<unknown, CallEvent>('czmq:remote:call')

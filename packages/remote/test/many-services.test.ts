@@ -57,7 +57,7 @@ describe('many services with the same interface', () => {
     assert.equal(one, other)
   })
 
-  it('are called over the existing connections when file descriptors run out', async () => {
+  it('are still called over the existing connections when the client runs out of file descriptors', async () => {
     const limited = ['-c', 'ulimit -n 256; exec "$0" --import tsx "$@"', process.execPath]
     const client = also(
       new Program('sh', [...limited, join(import.meta.dirname, 'helpers/few-files.ts'), names.address]),

@@ -16,7 +16,7 @@ describe('one-way calls', () => {
   const { daemon: start, context } = useFixtures()
   const warnings = recordDeliveryWarnings()
 
-  it("that waited for a connection are all executed, even if they stay in the daemon's queue past their timeout", async () => {
+  it("that waited for a connection are all executed, even if their timeout expires in the daemon's queue", async () => {
     const daemon = await start()
     const written: object[] = []
     const entries = Array.from({ length: 10 }, (_, index) => ({ index, ttl: 7 }))
@@ -53,7 +53,7 @@ describe('one-way calls', () => {
     assert.deepEqual(await Promise.all(outcomes), ['written', 'written'])
   })
 
-  it('are still delivered if the enclosing call is cancelled while they wait for a connection', async () => {
+  it('that are waiting for a connection are still delivered after the call that made them is cancelled', async () => {
     const [front, address] = [await start(), await freeAddress()]
     const com = context()
     const [begun, ended] = [deferred(), deferred()]

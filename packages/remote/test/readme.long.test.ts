@@ -39,7 +39,7 @@ describe('the manual of @czmq/remote', function () {
     assert.equal(/<!-- shop.module.ts -->\n```typescript\n(.*?)```/s.exec(manual)?.[1], module)
   })
 
-  it('starts with examples that have no decorators, and so need no compiler', () => {
+  it('uses no decorators in its first three examples, so they need no compiler', () => {
     for (const { name, text } of shown.slice(0, 3)) assert.doesNotMatch(text, /^\s*@\w/m, name)
   })
 

@@ -20,7 +20,7 @@ describe('rolling restarts of three instances under constant load', function () 
 
   for (const isSecured of [false, true])
     for (const way of ['through a nameserver', 'behind a TCP forwarder'])
-      it(`neither lose nor duplicate calls, ${way}, ${isSecured ? 'with' : 'without'} CURVE`, async () => {
+      it(`neither lose nor duplicate calls (${way}, ${isSecured ? 'with' : 'without'} CURVE)`, async () => {
         const certificate = isSecured ? Certificate.generate() : undefined
         const key = certificate ? `#${certificate.publicKey}` : ''
         const names =

@@ -37,7 +37,7 @@ const STREAMS: Record<string, () => AsyncIterable<number> | Iterable<number>> = 
   'a web stream': () => Readable.toWeb(Readable.from(numbers())) as AsyncIterable<number>,
 }
 
-describe('a retried call', () => {
+describe('call retries', () => {
   const { also, context, daemon } = useFixtures()
 
   /** Creates a proxy that is connected to the old daemon, and that will reconnect to the new one. */
@@ -66,7 +66,7 @@ describe('a retried call', () => {
   }
 
   for (const [what, make] of Object.entries(STREAMS))
-    it(`sends all items of ${what} after a daemon refused the call`, async () => {
+    it(`a retried call sends all items of ${what} after a daemon refused the first attempt`, async () => {
       const { old, proxy } = await start()
       const result = proxy.upload(make())
       void old.close()
@@ -74,14 +74,14 @@ describe('a retried call', () => {
     })
 
   for (const [what, make] of Object.entries(STREAMS))
-    it(`sends all items of ${what} if the call is pipelined on a call that the daemon refused`, async () => {
+    it(`a pipelined call sends all items of ${what} after the call that it depends on was refused`, async () => {
       const { old, proxy } = await start()
       const result = proxy.open().upload(make())
       void old.close()
       assert.deepEqual(await result, ['new', [1, 2]])
     })
 
-  it('keeps its stream argument open across Busy replies, and closes the stream after the last attempt', async () => {
+  it('a stream argument stays open across Busy replies, and is closed after the last attempt', async () => {
     const [service, gate] = [await daemon({ maxInFlight: 1 }), deferred()]
     service.provide('test.retry', { ...serviceNamed('one'), wait: () => gate.promise })
     const proxy = context().connect<Service & { wait(): void }>(service.address, 'test.retry')
@@ -95,7 +95,7 @@ describe('a retried call', () => {
     assert.deepEqual(await patient, ['one', [1, 2]])
   })
 
-  it('is not sent again once part of its stream argument has been read, even if the call is idempotent', async () => {
+  it('even an idempotent call is not retried once part of its stream argument has been read', async () => {
     const { forwarder, proxy } = await start()
     async function* yieldAcrossReset(): AsyncGenerator<number> {
       yield 1
@@ -107,7 +107,7 @@ describe('a retried call', () => {
     })
   })
 
-  it('keeps its callbacks and streams while a service crashes and is replaced', async () => {
+  it('callback and stream arguments still work when a call is retried on the replacement of a crashed service', async () => {
     const { proxy, crash } = await start()
     const replace = await crash()
     const results = Promise.all([proxy.ask(() => 7), proxy.upload(numbers())])
@@ -118,7 +118,7 @@ describe('a retried call', () => {
     ])
   })
 
-  it('deducts the time spent waiting for a connection from its timeout', async () => {
+  it('the time spent waiting for a connection is deducted from the timeout', async () => {
     const { forwarder, proxy, crash } = await start()
     const replace = await crash()
     const result = call(proxy, { timeout: 60_000 }).caller()
@@ -129,7 +129,7 @@ describe('a retried call', () => {
     assert.ok((await result).remaining <= 60_001 - waited)
   })
 
-  it('inherits the token, deadline and trace of the enclosing call', async () => {
+  it('a retried nested call inherits the token, deadline and trace of the enclosing call', async () => {
     const com = context({ delegate: true })
     com.token = 'of the service'
     const { old, proxy } = await start(com)
@@ -148,7 +148,7 @@ describe('a retried call', () => {
     assert.ok(remaining <= 30_000)
   })
 
-  it('runs the `annotated` callback in the async context of its caller', async () => {
+  it("a retried call runs the `annotated` callback in the caller's async context", async () => {
     const { old, proxy } = await start()
     const storage = new AsyncLocalStorage<string>()
     const seen: unknown[] = []
@@ -236,7 +236,7 @@ describe('calls that wait for a lookup', () => {
     }
   })
 
-  it('add only one abort listener to a signal that they share with each other and with watch()', async () => {
+  it('add only one abort listener to an AbortSignal shared by several calls and watch()', async () => {
     const { com, proxy } = await start()
     const { signal } = new AbortController()
     const calls = [1, 2, 3].map((each) => call(proxy, { signal }).note(each))

@@ -196,7 +196,7 @@ describe('security', () => {
     assert.equal(daemon.statistics.sessions, 0)
   })
 
-  it("a client needs only the nameserver's key, because lookups return the keys of services", async () => {
+  it("a client needs to know only the nameserver's key, because lookups return the keys of services", async () => {
     const root = Certificate.generate()
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate: root }))
     const nameserver = `${names.address}#${root.publicKey}`
@@ -213,7 +213,7 @@ describe('security', () => {
     await assert.rejects(async () => com.nameserver().unregister('/com/foo/who'), AccessDenied)
   })
 
-  it('a client or daemon with a certificate requires the key of a remote nameserver', async () => {
+  it('a client or daemon with a certificate refuses a remote nameserver address that has no key', async () => {
     for (const nameserver of ['tcp://10.255.0.1:2012', 'lan']) {
       assert.throws(() => context({ nameserver, certificate: ada }), ConfigurationError)
       await assert.rejects(start({ nameserver, certificate: service }), ConfigurationError)

@@ -52,7 +52,7 @@ describe('the test bed', () => {
     })
   })
 
-  it('starts additional daemons, and a sticky key stays on one daemon for as long as that daemon runs', async () => {
+  it('starts additional daemons, and routes a sticky key to the same daemon until that daemon closes', async () => {
     await using bed = await TestBed.start()
     const daemons = [bed.daemon, await bed.start(), await bed.start()]
     for (const [index, each] of daemons.entries()) each.provide('com.foo.who', who(String(index)))

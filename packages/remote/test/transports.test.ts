@@ -99,7 +99,7 @@ for (const { name, options } of TRANSPORTS)
     })
 
     itOnPosix(
-      'replaces only a stale socket at an ipc:// path, and fails with EADDRINUSE if a daemon is listening there',
+      'replaces only a stale socket at an ipc:// path, and fails with EADDRINUSE if the path is in use',
       async () => {
         const address = `ipc://${folder()}/socket`
         const results = await Promise.allSettled([serve('one', { address }), serve('one', { address })])
@@ -114,7 +114,7 @@ for (const { name, options } of TRANSPORTS)
       },
     )
 
-    it('sends new calls to the successor at the same address while a daemon drains', async () => {
+    it('sends new calls to a new daemon at the same address while the old daemon finishes its calls', async () => {
       const [old, next] = [await serve('old'), await serve('new')]
       const forwarder = also(new Forwarder())
       forwarder.backends = [old.service.address, old.service.address, next.service.address]
@@ -141,7 +141,7 @@ for (const { name, options } of TRANSPORTS)
       assert.equal(await connect(await forwarder.start()).who(), 'healthy')
     })
 
-    it('finds the successor of a closed service through the nameserver, and sends it the waiting call', async () => {
+    it('finds the successor of a closed service through the nameserver, and delivers the pending call there', async () => {
       const { address: nameserver } = also(
         await Nameserver.start({ address: 'tcp://127.0.0.1:*', ...options }),
       )
@@ -192,7 +192,7 @@ for (const { name, options } of TRANSPORTS)
       assert.deepEqual(notes, [1, 2])
     })
 
-    it('warns if a context closes after the connection of a one-way call has broken', async () => {
+    it('warns when a context closes with a one-way call that was sent on a broken connection', async () => {
       const [{ service }, forwarder] = [await serve('one'), also(new Forwarder())]
       forwarder.backends = [service.address]
       const com = context(options)
@@ -220,7 +220,7 @@ describe('a client', () => {
   const { also, context, daemon } = useFixtures()
   const folder = freshFolder()
 
-  it('keeps its generated key and its session across a reconnection if it has no certificate', async () => {
+  it('without a certificate keeps its generated key and its session after reconnecting', async () => {
     const certificate = Certificate.generate()
     const service = await daemon({ certificate })
     const forwarder = also(new Forwarder())

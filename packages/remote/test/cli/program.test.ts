@@ -392,7 +392,7 @@ describe('the command czmq-remote', () => {
     )
   })
 
-  it('accepts a world-readable secret key with --allow-exposed, and aligns lists on a terminal', async () => {
+  it('accepts a world-readable secret key with --allow-exposed, and aligns columns on a terminal', async () => {
     const file = join(folder, 'names')
     await readOutput(['keygen', file])
     chmodSync(`${file}_secret`, 0o444)

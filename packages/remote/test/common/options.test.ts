@@ -42,7 +42,7 @@ describe('invalid options', () => {
     })
   })
 
-  it('are rejected by every function that takes options, if they have the wrong type', async () => {
+  it('of the wrong type are rejected by every function that takes options', async () => {
     const names = also(await Nameserver.start({ address: ADDRESS }))
     const com = context({ nameserver: names.address })
     const proxy = com.connect<{ add(): void }>((await start()).address, 'com.foo.adder')
@@ -99,7 +99,7 @@ describe('invalid options', () => {
     )
   })
 
-  it('cause only a warning if connect() is given an unknown option name', async () => {
+  it('cause a warning, not an error, if connect() is given an unknown option name', async () => {
     const warned = once(process, 'warning')
     context().connect('tcp://127.0.0.1:1', 'com.foo', { vershun: '2.0' } as object)
     const [warning] = await warned
@@ -151,7 +151,7 @@ describe('options that are null', () => {
 })
 
 describe('an address', () => {
-  it('is rejected with a ConfigurationError that explains the syntax if its scheme or port is missing', async () => {
+  it('without a scheme or port is rejected with a ConfigurationError that explains the syntax', async () => {
     const wrong: [string, RegExp][] = [
       ['127.0.0.1:2013', /write tcp:\/\/127\.0\.0\.1:2013$/],
       ['localhost:*', /write tcp:\/\/localhost:\*$/],

@@ -35,7 +35,7 @@ describe('a value from another realm', () => {
     }
   })
 
-  it('is recognised as an error if it is an Error that a method throws or returns', async () => {
+  it('is recognised as an Error when a method throws or returns such an error', async () => {
     const daemon = await start({ metrics: true })
     const service = ofRealm(`({
       answer: () => new RangeError('too far', { cause: new Error('why') }),

@@ -5,7 +5,7 @@ import { record } from '../helpers/records.ts'
 
 const DAY_MS = 24 * 3_600_000
 
-describe('timers with long delays', () => {
+describe('a long timeout', () => {
   const real = globalThis.setTimeout
   /** The delays of the timers that have fired, in milliseconds. */
   let waited: number[]
@@ -30,7 +30,7 @@ describe('timers with long delays', () => {
     globalThis.setTimeout = real
   })
 
-  it('wait in several steps, and never fire if the delay is Infinity', () => {
+  it('is split into several timers, and never fires if the delay is Infinity', () => {
     for (const time of [0, 5, 2 ** 31 - 1, 2 ** 31, 100 * DAY_MS]) {
       let done = false
       waited = []
@@ -44,7 +44,7 @@ describe('timers with long delays', () => {
     for (let step = 0; step < 100; step++) fire()
   })
 
-  it('keep MemoryStore from busy-looping on a record that expires in 100 days', async () => {
+  it('of 100 days on a record does not make MemoryStore busy-loop', async () => {
     const store = new MemoryStore()
     await store.put(record('a', { expires: Date.now() + 100 * DAY_MS }))
     fire()

@@ -51,7 +51,7 @@ describe('request bodies in the HTTP gateway', () => {
     assert.deepEqual([await size(100_000), await size(100_001), await size(50_000_000)], [200, 413, 413])
   })
 
-  it('do not block other requests while incomplete, and time out with 408', async () => {
+  it('that are incomplete time out with 408, and do not block other requests', async () => {
     const gateway = await start({ maxConcurrent: 2, timeout: 1000 })
     const held = Array.from({ length: 10 }, () => sendHeadOnly(gateway))
     await Promise.all(held.map((each) => once(each, 'connect')))
@@ -63,7 +63,7 @@ describe('request bodies in the HTTP gateway', () => {
     }
   })
 
-  it('time out if they arrive one byte at a time', async () => {
+  it('time out with 408 even if single bytes keep arriving', async () => {
     const socket = sendHeadOnly(await start({ timeout: 500 }), 1_000_000)
     const timer = setInterval(() => socket.write('x'), 50)
     const [data] = (await once(socket, 'data')) as [Buffer]

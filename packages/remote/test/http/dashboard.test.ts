@@ -84,7 +84,7 @@ describe('the dashboard API', () => {
     assert.equal((await get('instance', 'name=/none')).view, null)
   })
 
-  it('counts the calls that an overloaded instance refuses as failed', async () => {
+  it('counts a call as failed if an overloaded instance refuses the call', async () => {
     let finish = (): void => {}
     const run = (): Promise<void> => new Promise((resolve) => (finish = resolve))
     const { address } = await start('/a', { 'com.foo.a': { run } }, { maxInFlight: 1 })
@@ -127,7 +127,7 @@ describe('the dashboard API', () => {
     assert.deepEqual([(await rows())[0]?.figures?.calls, refused], [7, 1])
   })
 
-  it('keeps passing a listener to read() after an unrelated BadRequest', async () => {
+  it("keeps passing a listener to an instance's metrics read() after an unrelated BadRequest", async () => {
     const given: number[] = []
     const read = (...args: unknown[]): unknown => {
       if (given.push(args.length) === 1) throw new BadRequest('Not now')

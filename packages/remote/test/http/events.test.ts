@@ -52,7 +52,7 @@ describe('server-sent events of the gateway', () => {
     }
   })
 
-  it('let a browser restart a broken stream as soon as a service is available', async () => {
+  it('let a browser reconnect and restart an interrupted stream once a new service is available', async () => {
     const { url } = await start()
     const object = {
       follow: async function* () {

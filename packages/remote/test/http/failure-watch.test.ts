@@ -3,7 +3,7 @@ import { BadRequest, current, type Daemon, METRICS, type Remote } from '../../sr
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
 import { recordDeliveryWarnings } from '../helpers/warnings.ts'
 
-describe('the listener of org.czmq.metrics.read', () => {
+describe('a failure listener passed to org.czmq.metrics.read()', () => {
   const { context, daemon } = useFixtures()
   const warnings = recordDeliveryWarnings()
   let metrics: Remote<{ read(onFailures?: unknown): unknown }>
@@ -25,7 +25,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     await metrics.read()
   }
 
-  it('is called once, when 5% of the subsequent calls have failed', async () => {
+  it('is called only once, when 5% of the calls since read() have failed', async () => {
     await fail()
     await listen('first')
     await Promise.all(Array.from({ length: 30 }, () => service.pass()))
@@ -44,7 +44,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     assert.deepEqual(notified, ['second'])
   })
 
-  it('causes at most one warning a minute if it throws', async () => {
+  it('that throws causes at most one warning a minute', async () => {
     for (const name of ['first', 'second']) {
       await metrics.read(() => {
         notified.push(name)
@@ -58,7 +58,7 @@ describe('the listener of org.czmq.metrics.read', () => {
     assert.match(warnings[0] ?? '', /^A reader .* could not be notified .*first\\nline"$/)
   })
 
-  it('causes no warning if it rejects after a later read() has replaced it', async () => {
+  it('that rejects after being replaced by a later read() causes no warning', async () => {
     const { promise, resolve } = deferred()
     await metrics.read(() => promise.then(() => Promise.reject(new Error('late'))))
     await fail()

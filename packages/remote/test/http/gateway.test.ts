@@ -159,7 +159,7 @@ describe('the HTTP gateway', () => {
     assert.equal((await ask('call/com.foo.shop/introspect')).status, 200)
   })
 
-  it("matches every request the same way if the 'names' RegExp has the g and y flags", async () => {
+  it("gives the same result for repeated requests if the 'names' RegExp has the g and y flags", async () => {
     await start({ names: /^com\.foo/gy })
     for (let each = 0; each < 3; each++)
       assert.equal((await ask('call/com.foo.shop/price?symbol=1')).status, 200)
@@ -185,7 +185,7 @@ describe('the HTTP gateway', () => {
     assert.equal((await ask('call/com.foo.shop/object')).status, 501)
   })
 
-  it('reports failures with an HTTP status, an error code and a suggested name', async () => {
+  it('reports failures with an HTTP status and an error code, and suggests a name for a misspelt method', async () => {
     const failure = async (path: string, status: number, expected: object): Promise<void> => {
       const answer = await ask(path)
       assert.equal(answer.status, status, path)

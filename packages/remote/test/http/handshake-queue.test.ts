@@ -11,7 +11,7 @@ import { deferred, useFixtures } from '../helpers/fixtures.ts'
 describe("the gateway's CURVE handshakes", () => {
   const { also, context } = useFixtures()
 
-  it('run only a limited number at a time, and do not delay requests to instances without CURVE', async () => {
+  it('have a concurrency limit, which does not delay requests to instances without CURVE', async () => {
     const queue = new HandshakeQueue()
     const replies = Array.from({ length: MAX_CONCURRENT_HANDSHAKES + 2 }, () => deferred<number>())
     let begun = 0

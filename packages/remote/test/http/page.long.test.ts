@@ -51,7 +51,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
   }
   const submit = (): Promise<void> => page.locator('button[type=submit]').click()
 
-  it('marks a failing instance and a killed one within 5 s, and reports a lost gateway', async () => {
+  it('flags a failing instance and a killed instance within 5 s, and reports a lost connection to the gateway', async () => {
     const program = join(import.meta.dirname, 'killed-service.ts')
     const killed = also(startTypeScript(program, [await freeAddress(), nameserver, '/killed']))
     await start('/a-good', { run: () => 1 }, { metrics: false })
@@ -83,7 +83,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await waitForText(page, '[role=alert]', /The gateway does not respond/)
   })
 
-  it('shows the interfaces of an unnamed instance, groups by interface, and keeps legends and tiles consistent', async () => {
+  it('labels an unnamed instance with its interfaces, groups by interface, and shows the same value in legend and tile', async () => {
     const unnamed = await daemon({ nameserver, metrics: true, grace: 0 })
     const work = unnamed.workMetrics('com.foo.x', 'job')
     unnamed.provide('com.foo.x', { run: () => 1 })
@@ -130,7 +130,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     assert.deepEqual(errors, [])
   })
 
-  it('calls a chosen instance with key and token, and copies the call as curl', async () => {
+  it('calls the selected instance with a gateway key and a token, and copies the call as a curl command', async () => {
     const key = 'a key of sufficient length'
     const authentication = { policy: 'required', validate: (name: string) => ({ name, roles: [] }) } as const
     for (const service of ['/1', "/it's 2"])
@@ -196,7 +196,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await until(() => hasEnded)
   })
 
-  it('polls each service about once a second however many viewers there are, and stops when none is connected', async () => {
+  it('polls each service about once a second regardless of the number of viewers, and stops without viewers', async () => {
     const watched = await start('/1', { run: () => 1 })
     const reads = (): number => watched.metrics().find((each) => each.interface === METRICS)?.calls ?? 0
     const begin = performance.now()

@@ -177,7 +177,7 @@ describe("the gateway's HTTP handling", () => {
     assert.match(String(xml.headers.get('accept')), /^application\/json, /)
   })
 
-  it('rejects a query that is not UTF-8, and uses the query of a POST without a body', async () => {
+  it('rejects a query that is not UTF-8, and takes the arguments from the query if a POST has no body', async () => {
     const echo = `${gateway.url}call/com.foo.x/echo`
     assert.equal((await fetch(`${echo}?value=%E9`)).status, 400)
     assert.equal(await (await fetch(`${echo}?value=100%+%25+a%3Db=c`)).json(), '100% % a=b=c')

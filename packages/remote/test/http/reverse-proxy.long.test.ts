@@ -24,7 +24,7 @@ describeWith('chromium', hasBrowser, 'the dashboard behind a reverse proxy', fun
   this.timeout(180_000)
   const { start } = useGateway({ answer: () => 42 })
 
-  it('calls a method under a path prefix without a trailing slash', async () => {
+  it('can call a method when opened at a path prefix without a trailing slash', async () => {
     const key = 'a key of sufficient length'
     const proxy = reverseProxy(new URL((await start({ key })).url))
     const browser = await launchBrowser()

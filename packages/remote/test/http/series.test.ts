@@ -7,7 +7,7 @@ import { TopErrorTracker } from '../../src/http/dashboard/top-error.ts'
 const counts = (calls: number, failed = 0): Counts => ({ calls, failed, inFlight: 0, buckets: [0, calls] })
 
 describe("the dashboard's statistics", () => {
-  it('cover the last ten seconds, and fall back to earlier calls or to the totals if the instance is idle', () => {
+  it('cover the last ten seconds; for an idle instance, the error rate comes from earlier calls or the totals', () => {
     const series = new Series()
     const at = (second: number, calls: number, failed: number): unknown[] => {
       const { rate, errors, period } = series.add(second * 1000, counts(calls, failed))

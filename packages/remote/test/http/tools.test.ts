@@ -14,7 +14,7 @@ const schemaOf = (json: JsonSchema): Schema => ({
   },
 })
 
-describe("the gateway's routes for tools", () => {
+describe("the gateway's support for external tools", () => {
   let bed: TestBed
   let gateway: HttpGateway
   const key = 'a key of sufficient length'
@@ -29,7 +29,7 @@ describe("the gateway's routes for tools", () => {
     await bed.close()
   })
 
-  it('describe methods in valid OpenAPI, with their schemas', async () => {
+  it('the OpenAPI document is valid, and includes the schemas of methods', async () => {
     const node = schemaOf({
       type: 'object',
       properties: { default: { $ref: '#' }, leaf: { $ref: '#/$defs/leaf' } },
@@ -59,7 +59,7 @@ describe("the gateway's routes for tools", () => {
     assert.deepEqual(Object.keys(unavailable), ['com.foo.closed'])
   })
 
-  it('report an unresponsive service as down in /metrics, while /health stays ok until the nameserver closes', async () => {
+  it('/metrics reports an unresponsive service as down, and /health stays ok until the nameserver closes', async () => {
     const silent = await bed.start({ service: '/silent', metrics: true, grace: 0 })
     for (const each of [bed.daemon, silent]) each.provide('com.foo.a', { run: () => 1 })
     silent.use(() => new Promise(() => {}))
@@ -79,7 +79,7 @@ describe("the gateway's routes for tools", () => {
     await until(async () => (await fetch(`${gateway.url}health`)).status === 503)
   })
 
-  it('call the instance named in x-czmq-service, and require a valid token to describe a protected interface', async () => {
+  it('x-czmq-service selects the instance to call, and describing a protected interface requires a valid token', async () => {
     const validate = (token: string) => (token === 'good' ? { name: 'ada', roles: [] } : null)
     const other = await bed.start({ service: '/två', authentication: { policy: 'required', validate } })
     for (const each of [bed.daemon, other])

@@ -44,7 +44,7 @@ describeEtcd('names in etcd', function (etcd) {
     for (const each of [one, other]) await each.close()
   })
 
-  it('are stored with a one-day lease field, for compatibility with nameservers that expect a write on each renewal', async () => {
+  it('are stored with a lease field of one day, for compatibility with nameservers that write on every renewal', async () => {
     const store = await etcd().fresh()
     await register(store, 'a')
     const { lease } = JSON.parse(atob((await all()).kvs[0]?.value ?? '')) as NameRecord
@@ -82,7 +82,7 @@ describeEtcd('names in etcd', function (etcd) {
     await own.close()
   })
 
-  it('are rejected with ENOSPC when etcd is full, but existing ones are still renewed', async () => {
+  it('are still renewed when etcd is full, while new names are rejected with ENOSPC', async () => {
     const own = await Etcd.make('--quota-backend-bytes', '200000')
     const store = await own.fresh()
     await register(store, 'a')
@@ -112,7 +112,7 @@ describeEtcd('names in etcd', function (etcd) {
     await own.close()
   })
 
-  describe('with several members', () => {
+  describe('in a cluster of several etcd members', () => {
     let members: Etcd[]
     beforeEach(async () => {
       members = await Etcd.makeCluster(3)
@@ -121,7 +121,7 @@ describeEtcd('names in etcd', function (etcd) {
     const open = (...list: Etcd[]): Promise<EtcdStore> =>
       EtcdStore.open({ endpoints: list.map((each) => each.endpoint), timeout: 3000 })
 
-    it('are watched through another member when one stops responding', async () => {
+    it('are watched through another member when one member stops responding', async () => {
       const [silent, ...others] = members
       assert(silent)
       const [store, other] = [await open(silent, ...others), await open(...others)]
@@ -134,7 +134,7 @@ describeEtcd('names in etcd', function (etcd) {
       for (const each of [store, other]) await each.close()
     })
 
-    it('can be registered while one member is killed', async () => {
+    it('are all registered even if one member is killed during registration', async () => {
       const store = await open(...members)
       const names = Array.from({ length: 200 }, (_, index) => `service ${index}`)
       const registered = Promise.all(names.map((each) => register(store, each)))

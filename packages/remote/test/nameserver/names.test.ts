@@ -40,7 +40,7 @@ interface Who {
   wait(): Promise<void>
 }
 
-describe('a nameserver', () => {
+describe('name resolution', () => {
   const { daemon: start, context, also } = useFixtures()
   const folder = freshFolder()
   let names: Nameserver
@@ -58,7 +58,7 @@ describe('a nameserver', () => {
     return daemon
   }
 
-  it('closes without waiting for watchers that have just disconnected', async () => {
+  it('Nameserver.close() does not wait for watchers that have just disconnected', async () => {
     for (let round = 0; round < 5; round++) {
       const address = `ipc://${folder()}/names`
       const own = also(await Nameserver.start({ address, grace: 600_000 }))
@@ -71,7 +71,7 @@ describe('a nameserver', () => {
     }
   })
 
-  it('returns the addresses of services', async () => {
+  it('locate() and lookup() find a registered service by its interface', async () => {
     const daemon = await service('/com/foo/who/1', { metadata: ['fast', 'gpu'] })
     const who = await com.locate<Who>('com.foo.who')
     assert.equal(await who.who(), '/com/foo/who/1')
@@ -84,7 +84,7 @@ describe('a nameserver', () => {
     assert.equal((await com.nameserver().stat()).services, 1)
   })
 
-  it('lists by prefix, regular expression and interface, and finds by tags', async () => {
+  it('the nameserver lists services by prefix, regular expression or interface, and finds them by tag', async () => {
     await service('/com/foo/who/1', { metadata: ['fast', 'gpu'] })
     await service('/com/foo/who/2', { metadata: ['fast'] })
     const nameserver = com.nameserver()
@@ -102,7 +102,7 @@ describe('a nameserver', () => {
     assert.equal(await (await com.locate<Who>('com.foo.who', { tags: ['gpu'] })).who(), '/com/foo/who/1')
   })
 
-  it('removes all services that match a filter, and rejects an empty filter', async () => {
+  it('remove() deletes all services that match a filter, and rejects an empty filter', async () => {
     for (const each of ['/a/1', '/a/2', '/b/1', '/b/2'])
       await com.nameserver().register('tcp://127.0.0.1:1', ['x'], each)
     const nameserver = com.nameserver()
@@ -120,7 +120,7 @@ describe('a nameserver', () => {
     )
   })
 
-  it('stores and updates the data of services, and notifies watchers', async () => {
+  it("the nameserver stores and updates a service's 'data', and notifies watchers", async () => {
     const data = { zone: 'eu', weight: 3, limits: [1, null, { deep: true }] }
     const daemon = await service('/com/foo/who/1', { data })
     const find = async (): Promise<unknown> => (await com.lookup('com.foo.who'))[0]?.data
@@ -163,7 +163,7 @@ describe('a nameserver', () => {
     assert.equal((await com.list()).length, 1)
   })
 
-  it('looks up names, interfaces and tags without scanning all records', async () => {
+  it('the nameserver looks up names, interfaces and tags without scanning all records', async () => {
     const store = new MemoryStore()
     const all = store.list.bind(store)
     const rules: Rule<NameAction>[] = [{ deny: 'lookup', names: ['com.foo.hidden'] }, { allow: '*' }]
@@ -200,7 +200,7 @@ describe('a nameserver', () => {
     store.list = all
   })
 
-  it('suggests a similar name, but only one that the caller may look up', async () => {
+  it('a failed lookup suggests a similar name, but never a name that the rules hide from the caller', async () => {
     const rules: Rule<NameAction>[] = [{ deny: 'lookup', names: ['*hidden*'] }, { allow: '*' }]
     const some = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', rules }))
     const com = context({ nameserver: some.address })
@@ -217,14 +217,14 @@ describe('a nameserver', () => {
     )
   })
 
-  it('makes locate() reject if no service provides an interface, or wait if lookupDelay is set', async () => {
+  it('if no service provides an interface, locate() rejects; with lookupDelay, locate() waits for a service', async () => {
     await assert.rejects(com.locate('com.foo.who'), ServiceNotFound)
     const waiting = com.locate<Who>('com.foo.who', { lookupDelay: 60_000 })
     await service('/com/foo/who/1')
     assert.equal(await (await waiting).who(), '/com/foo/who/1')
   })
 
-  it('removes a service when the service closes or its lease expires', async () => {
+  it('the nameserver removes a service that closes or whose lease expires', async () => {
     const daemon = await service('/com/foo/who/1')
     await daemon.close()
     assert.equal(await com.nameserver().count(), 0)
@@ -238,7 +238,7 @@ describe('a nameserver', () => {
     await assert.rejects(com.locate('com.foo.mute'), ServiceNotFound)
   })
 
-  it('keeps a service that renews its lease', async () => {
+  it('a service that renews its lease stays registered', async () => {
     const name = '/com/foo/who/1'
     const expiry = async (): Promise<number> =>
       (await com.nameserver().lookup(name))[0]?.expires ?? assert.fail('the name has expired')
@@ -262,7 +262,7 @@ describe('a nameserver', () => {
     }
   })
 
-  it('has its services register again at once after it restarts empty', async () => {
+  it('services register again immediately when the nameserver restarts without its records', async () => {
     const address = `ipc://${join(folder(), 'names')}`
     const first = also(await Nameserver.start({ address }))
     await service('/com/foo/who/1', { nameserver: address, lease: 3_600_000 })
@@ -272,7 +272,7 @@ describe('a nameserver', () => {
     assert.equal(await who.who(), '/com/foo/who/1')
   })
 
-  it("rejects registering another process's name: AccessDenied by default, NameTaken with 'safe'", async () => {
+  it("registering another process's name fails with AccessDenied, or with NameTaken if 'safe' is set", async () => {
     await service('/com/foo/who/1')
     const nameserver = com.nameserver()
     const take = (options: object) => async () =>
@@ -282,7 +282,7 @@ describe('a nameserver', () => {
     assert.equal(await nameserver.unregister('/com/foo/who/1', 'another boot'), false)
   })
 
-  it('gives an exclusive name to only one process, even if several share a key', async () => {
+  it('only one process gets an exclusive name, even if several processes share a key', async () => {
     const [root, shared] = [Certificate.generate(), Certificate.generate()]
     const secured = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate: root }))
     const nameserver = `${secured.address}#${root.publicKey}`
@@ -298,7 +298,7 @@ describe('a nameserver', () => {
     await take('one')
   })
 
-  it("reassigns a name if the name's previous owner is unreachable", async () => {
+  it('a service can take over a name whose previous owner is unreachable', async () => {
     const killed = 'tcp://127.0.0.1:1'
     await com.nameserver().register(killed, ['com.foo.who'], '/com/foo/who/1', { boot: 'killed' })
     const { address } = await service('/com/foo/who/1')
@@ -308,7 +308,7 @@ describe('a nameserver', () => {
     await assert.rejects(async () => com.nameserver().register(killed, ['com.foo.x'], '/x'), AccessDenied)
   })
 
-  it('rejects unsafe regular expressions and overlong names', async () => {
+  it('the nameserver rejects unsafe regular expressions and overlong names', async () => {
     const nameserver = com.nameserver()
     for (const regex of ['(a)\\1', '(?=a)', '('.repeat(3), 'x'.repeat(201), '(a{99}){99}'])
       await assert.rejects(async () => nameserver.list({ regex }), { name: 'BadRequest' }, regex)
@@ -318,14 +318,14 @@ describe('a nameserver', () => {
     await assert.rejects(async () => nameserver.register('tcp://127.0.0.1:1', [1] as never, 'a'), { code: 4 })
   })
 
-  it('caps leases at one day, and rejects invalid addresses', async () => {
+  it('the nameserver caps leases at one day, and rejects invalid addresses', async () => {
     const nameserver = com.nameserver()
     await nameserver.register('tcp://127.0.0.1:1', ['com.foo.x'], '/x', { lease: 1e9 })
     assert.equal((await nameserver.lookup('/x'))[0]?.lease, 86_400_000)
     await assert.rejects(async () => nameserver.register('127.0.0.1:1', ['com.foo.x'], '/y'), BadRequest)
   })
 
-  it('streams changes to watchers', async () => {
+  it('watch() streams changes to registrations', async () => {
     const seen: string[] = []
     const watching = (async () => {
       for await (const { type, record } of com.nameserver().watch({ prefix: '/com' })) {
@@ -341,7 +341,7 @@ describe('a nameserver', () => {
     assert.deepEqual(seen, ['registered /com/foo/who/1', 'changed /com/foo/who/1', 'gone /com/foo/who/1'])
   })
 
-  it('resumes follow() from a position, or from the start if the position is unknown', async () => {
+  it('follow() resumes from a given position, or starts from the beginning if the position is unknown', async () => {
     const nameserver = com.nameserver()
     const register = (name: string) => nameserver.register('tcp://127.0.0.1:1', ['com.foo.x'], name)
     const following = async (count: number, after?: string): Promise<NameNews[]> => {
@@ -379,7 +379,7 @@ describe('a nameserver', () => {
       assert.deepEqual(told(await following(1, each)), [['/a/1', '/a/3']], each)
   })
 
-  it('lets clients balance calls across services, preferring those with fewer calls in flight', async () => {
+  it('clients balance calls across services, and prefer services with fewer calls in flight', async () => {
     const daemons = [await service('/com/foo/who/1'), await service('/com/foo/who/2')]
     const turns = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
     const answers = []
@@ -398,7 +398,7 @@ describe('a nameserver', () => {
     await busy
   })
 
-  it('lets clients reach restarted services, at the same address or a new one', async () => {
+  it('clients reach a restarted service, at the same address or a new one', async () => {
     const address = `ipc://${join(folder(), 'who')}`
     const [one, other] = [await service('/com/foo/who/1', { address }), await service('/com/foo/who/2')]
     const who = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
@@ -418,7 +418,7 @@ describe('a nameserver', () => {
     assert.equal(await busy.who(), '/com/foo/who/3')
   })
 
-  it('can be down while clients that have already located an interface fail over between its services', async () => {
+  it('a located proxy still fails over between services while the nameserver is down', async () => {
     const one = await service('/com/foo/who/1')
     const two = await service('/com/foo/who/2')
     const who = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
@@ -433,7 +433,7 @@ describe('a nameserver', () => {
     assert.equal(two.statistics.malformed, 0)
   })
 
-  it('does not delay lookups or daemon shutdowns after it has closed, if a second nameserver is running', async () => {
+  it('lookups and daemon shutdowns are not delayed when one of two nameservers has closed', async () => {
     const other = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const nameserver = [names.address, other.address]
     const daemons = []
@@ -460,7 +460,7 @@ describe('a nameserver', () => {
     assert.equal((await both.lookup('com.foo.who')).length, 0)
   })
 
-  it('causes a RegistrationWarning when it refuses a registration, and the daemon keeps retrying', async () => {
+  it('if the nameserver refuses a registration, the daemon emits a RegistrationWarning and keeps retrying', async () => {
     await com.nameserver().register(names.address, ['x'], '/com/foo/who/1')
     const warned = once(process, 'warning')
     const daemon = await start({ service: '/com/foo/who/1', nameserver: names.address, grace: 100 })
@@ -477,7 +477,7 @@ describe('a nameserver', () => {
     assert.equal(await who.who(), 'ada')
   })
 
-  it('may start after its services, which keep trying to register until they are closed', async () => {
+  it('services that start before the nameserver keep trying to register until they are closed', async () => {
     const warnings: Error[] = []
     const note = (warning: Error): number => warnings.push(warning)
     process.on('warning', note)
@@ -499,7 +499,7 @@ describe('a nameserver', () => {
     assert(warnings.every((each) => each.name === 'RegistrationWarning'))
   })
 
-  it('does not delay daemon.close() if the nameserver was never reached', async () => {
+  it('daemon.close() does not wait for a nameserver that was never reached', async () => {
     const daemon = await start({ nameserver: [await freeAddress(), names.address] })
     daemon.provide('com.foo.who', { who: () => 'ada' })
     await until(async () => (await com.lookup('com.foo.who')).length > 0)
@@ -508,7 +508,7 @@ describe('a nameserver', () => {
     await until(async () => (await com.lookup('com.foo.who')).length === 0, { timeout: 5000 })
   })
 
-  it('may return several addresses for a service, and the client uses one that responds', async () => {
+  it('if a service has several addresses, the client uses an address that responds', async () => {
     const stale = join(folder(), 'stale')
     writeFileSync(stale, '')
     for (const dead of [
@@ -529,7 +529,7 @@ describe('a nameserver', () => {
     }
   })
 
-  it('is not queried by String(proxy), and an unserialisable one-way call that awaits a lookup causes no unhandled rejection', async () => {
+  it('a located proxy can be converted to a string, and an unserialisable one-way call causes no unhandled rejection', async () => {
     const rejections: unknown[] = []
     const note = (reason: unknown): number => rejections.push(reason)
     process.on('unhandledRejection', note)
@@ -548,7 +548,7 @@ describe('a nameserver', () => {
     assert.deepEqual(rejections, [])
   })
 
-  it("is skipped for the next one in the 'nameserver' list if it is down", async () => {
+  it('a client skips a nameserver that is down, and uses the next one in its list', async () => {
     await service('/com/foo/who/1')
     const patient = context({ nameserver: ['tcp://127.0.0.1:1', names.address], connectTimeout: 2000 })
     assert.equal(await (await patient.locate<Who>('com.foo.who')).who(), '/com/foo/who/1')

@@ -268,7 +268,7 @@ describe('peered nameservers', () => {
     )
   })
 
-  it('let watch() fail over to another nameserver without duplicate events', async () => {
+  it("let a client's watch() fail over from one to another without duplicate events", async () => {
     const one = await start('a', ['b'])
     const two = await start('b', ['a'])
     await until(() => one.peers.heard === 1 && two.peers.heard === 1)

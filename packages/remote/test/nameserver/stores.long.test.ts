@@ -135,7 +135,7 @@ describe('JournalStore', function () {
     await second.close()
   })
 
-  it('loses only the last line if that line is truncated', async () => {
+  it('loses only the last record if the file ends in a truncated line', async () => {
     const first = await JournalStore.open(path())
     await first.put(record('a'))
     const before = readFileSync(path()).length
@@ -217,7 +217,7 @@ describe('JournalStore', function () {
     assert(!existsSync(`${path()}.new`))
   })
 
-  it('keeps all acknowledged writes after kill −9, and recovers the lock', async () => {
+  it('keeps all acknowledged writes after kill −9, and takes over the stale lock', async () => {
     const child = startTypeScript(join(import.meta.dirname, '../helpers/journal.ts'), [path()])
     const acknowledged: string[] = []
     while (acknowledged.length < 300) acknowledged.push(await child.readLine())

@@ -37,7 +37,7 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     uri = await python().run('serve()')
   })
 
-  it('rejects one call with SessionExpired after the daemon closes the connection, then starts a new session', async () => {
+  it('rejects the next call with SessionExpired after the daemon disconnects, then starts a new session', async () => {
     const lab = client().proxy<Lab>(uri)
     const hangUp = async (): Promise<void> => {
       await lab.run('notes.append(api.current_context.client.sock)')
@@ -78,7 +78,7 @@ describeWithPyro('a PyroClient that calls Pyro5', () => {
     assert.deepEqual(parts.slice(0, 2), ['one', 'two'])
   })
 
-  it('decodes NumPy floats and strings, and rejects a repr from serpent that it cannot parse', async () => {
+  it('decodes NumPy floats and strings, and rejects a Python repr that cannot be parsed', async () => {
     const lab = client().proxy<Lab>(uri)
     await python().run("def shown(text): return type('Shown', (float,), {'__repr__': lambda _: text})()")
     const texts = ['np.float64(1.5)', 'np.float64(-inf)', 'np.float64(1e-07)', "np.str_('a)')"]
@@ -101,7 +101,7 @@ class Odd:
       assert.deepEqual(Object.keys((await introspect(each)).methods).sort(), ['fail', 'introspect'])
   })
 
-  it('explains why a daemon that uses marshal cannot call back', async () => {
+  it('explains that callbacks are refused if the daemon uses the marshal serializer', async () => {
     await python().run("api.config.SERIALIZER = 'marshal'")
     try {
       const called = client()
@@ -121,7 +121,7 @@ class Odd:
         await python().run('events.clear(); notes.clear(); api.config.COMPRESSION = False')
       })
 
-      it('makes calls with keywords, attributes and one-way calls', async () => {
+      it('supports keyword arguments, attributes and one-way calls', async () => {
         assert.deepEqual(
           await Promise.all([lab.add(1), lab.add(1, kwargs({ b: 2 })), lab.count()]),
           [11, 3, 1],
@@ -139,7 +139,7 @@ class Odd:
         assert.equal(uriOf(lab), uri)
       })
 
-      it('makes batches', async () => {
+      it('sends batches of calls', async () => {
         assert.deepEqual(await batch(lab, (each) => [each.add(1, 2), each.add(1, kwargs({ b: 5 }))]), [3, 6])
         await assert.rejects(
           batch(lab, (each) => [each.run('1/0'), each.count()]),
@@ -343,7 +343,7 @@ class Odd:
     })
   })
 
-  it('does not retain results while a proxy stays busy', async () => {
+  it('lets a result be garbage-collected while later calls on the proxy are still running', async () => {
     const lab = client().proxy<Lab>(uri)
     await python().run('events.clear()')
     const result = lab.echo([1]).then((value) => new WeakRef(value as object))
@@ -404,7 +404,7 @@ class Odd:
     }
   })
 
-  it("uses Pyro's nameserver", async () => {
+  it('registers and looks up names in a Pyro nameserver', async () => {
     const nameserver = await python().run('nameserver()')
     const pyro = client({ nameserver })
     const names = pyro.nameserver()
@@ -421,7 +421,7 @@ class Odd:
     await assert.rejects(lab.count(), { name: 'ServiceNotFound' })
   })
 
-  it('creates proxies that a czmq daemon can pass to provide() or return from a method', async () => {
+  it('returns proxies that can be passed to daemon.provide() or returned from a remote method', async () => {
     const python = client().proxy<Lab>(uri)
     const front = await daemon()
     front.provide('com.lab', python)

@@ -256,7 +256,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await waitForEvent('disposed at 1')
   })
 
-  it('does not wait for a normal method that is called with the one-way flag', async () => {
+  it('does not wait for the result if an ordinary method is called with the one-way flag', async () => {
     await start()
     await expect("shop._pyroInvoke('wait', [], {}, flags=Pyro5.protocol.FLAGS_ONEWAY); shop.count()", '1')
     await waitForEvent('waiting')
@@ -287,7 +287,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await until(isAccepted)
   })
 
-  it('ends the connection if a one-way call cannot be delivered', async () => {
+  it('closes the connection if a one-way call cannot be delivered', async () => {
     await start({ maxMessageSize: 10_000 })
     for (const each of ['False', 'True'])
       await expect(
@@ -433,7 +433,7 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     )
   })
 
-  it('times calls out without ending the session', async () => {
+  it('raises TimeoutError for a slow call, and keeps the session open', async () => {
     await start({ timeout: 500 })
     await withStoppedClock(() => expect('shop.count()', '1'))
     await expect('type(caught(shop.wait)) is TimeoutError', 'True')

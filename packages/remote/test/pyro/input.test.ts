@@ -135,7 +135,7 @@ describe('the Pyro parsers', () => {
     assert.throws(() => reader.next(), /more than 1000/)
   })
 
-  it('reassemble messages from any chunking, and skip oversized ones', () => {
+  it('reassemble messages however the bytes are split into chunks, and skip oversized messages', () => {
     const property = fc.property(
       fc.array(fc.string({ maxLength: 30, size: 'max' })),
       fc.integer({ min: 1, max: 99 }),

@@ -107,7 +107,7 @@ holder = threading.Thread(target=lambda: proxy(uri).hold([[]] * 60_000)); holder
       await expect(`api.locate_ns('127.0.0.1', port).lookup(${each})`, /^MessageTooLargeError.*65536 bytes/)
   })
 
-  it('closes the oldest unauthenticated connection when there are more than 1,000, and accepts the new caller', async () => {
+  it('closes the oldest of 1,000 unauthenticated connections to accept a new caller', async () => {
     const key = 'a key of some length'
     const gateway = await start({ key, maxConnections: 1 })
     const sockets: Socket[] = []
@@ -194,7 +194,7 @@ describe("the limits of Pyro's sessions and connections", () => {
     }
   })
 
-  it('the oldest idle session with references is ended when there are more than 1,000', async () => {
+  it('at most 1,000 idle sessions keep their references, and the oldest session is ended first', async () => {
     const sessions = newSessions()
     for (let each = 0; each <= 1000; each++) {
       const access = new GatewaySession(sessions, greeting).attach(caller, open)

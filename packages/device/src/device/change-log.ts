@@ -49,14 +49,14 @@ export class ChangeLog {
    * configuration line. Some devices apply a block, and report its errors, only when the block is left.
    */
   readonly enter = async (mode: string): Promise<void> => {
-    const { replies } = this.#connection
+    const { replyFactory } = this.#connection
     const steps: (readonly [said: RawReply, from: string])[] = []
     await this.#connection.enter(mode, (command, output, from) =>
       steps.push([{ command, output, duration: 0 }, from]),
     )
     for (const [raw, from] of steps) {
       const reply =
-        from === 'config' ? this.#judgeLine(raw) : replies.forStep(raw, this.#options.remarks ?? [])
+        from === 'config' ? this.#judgeLine(raw) : replyFactory.forStep(raw, this.#options.remarks ?? [])
       if (!reply.ok) this.#record(reply)
     }
   }

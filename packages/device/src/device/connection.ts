@@ -214,7 +214,7 @@ export class Connection {
     await this.open(options.signal, command)
     const isLine = this.mode === 'config' && !OPERATIONAL_PREFIX.test(command)
     const raw = await this.exchange(command, options)
-    const reply = isLine ? this.replyFactory.forConfigCommand(raw) : this.replies.forCommand(raw)
+    const reply = isLine ? this.replyFactory.forConfigCommand(raw) : this.replyFactory.forCommand(raw)
     const { accept, commit } = this.profile.configuration ?? {}
     if (reply.ok && this.trial.isHeld && [accept, commit].includes(command.trim())) this.trial.set(null)
     return reply

@@ -70,7 +70,7 @@ export class Instance {
       this.methods = []
       this.tables = []
     }
-    if (serialiseProberInputs(record) !== routeKeyOf(this.#record)) this.#prober = null
+    if (serialiseProberInputs(record) !== serialiseProberInputs(this.#record)) this.#prober = null
     this.#record = record
     this.unregisteredAt = null
   }

@@ -4,6 +4,7 @@
 
 import { inspect } from 'node:util'
 import { workerData } from 'node:worker_threads'
+import { afterExitCleanup } from '../handles/exit-listener.ts'
 import {
   C,
   CzmqError,
@@ -41,9 +42,8 @@ async function run(): Promise<void> {
   try {
     if (endpoint) pipe = context ? connectForkPipe(endpoint, context) : connectActorPipe(endpoint)
   } finally {
-    // Creating the pipe has added czmq's own exit listener, which closes the sockets. The listener below is
-    // added later, so the flag is set after the sockets are closed
-    process.on('exit', () => setFlag(flags, FLAG.ended))
+    // The parent expects the sockets to be closed when it sees this flag
+    afterExitCleanup(() => setFlag(flags, FLAG.ended))
   }
   const call = await loadTask(task)
   const [ownContext, ownPipe] = [pipe?.owner, pipe].map((each) => (api === 'pointers' ? each?.pointer : each))

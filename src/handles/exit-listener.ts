@@ -21,6 +21,18 @@ const processInternals = process as unknown as { emit: Emit; reallyExit: (code?:
  */
 const LISTENER_MARK = Symbol.for('czmq.exitListener')
 
+/** Calls `finish` once, after the other `exit` listeners and the cleanup of every copy of this package. */
+export function afterExitCleanup(finish: () => void): void {
+  afterExitListeners((code) => {
+    try {
+      // The order of the marked listeners is undefined, but each of them runs only once
+      for (const each of process.listeners('exit')) if (LISTENER_MARK in each) each(code as number)
+    } finally {
+      finish()
+    }
+  })
+}
+
 /** Calls `finish` once, after the other `exit` listeners. */
 export function afterExitListeners(finish: (code: unknown) => void): void {
   let hasRun = false

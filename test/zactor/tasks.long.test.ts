@@ -86,6 +86,19 @@ describe('actor shutdown', () => {
     assert.equal(code, 0, stderr)
   })
 
+  it("runs the task's exit listeners before zactor.destroy returns", async () => {
+    const { code, stdout, stderr } = await run(`
+      const done = new Int32Array(new SharedArrayBuffer(4))
+      zactor.destroy(zactor.new((pipe, done) => {
+        process.on('exit', () => { Atomics.wait(done, 0, 0, 200); Atomics.store(done, 0, 1) })
+        zsock.signal(pipe, 0)
+        zstr.recv(pipe)
+      }, done))
+      console.log(Atomics.load(done, 0))
+      C.zsys_set_max_sockets(0)`)
+    assert.deepEqual([code, stdout], [0, '1\n'], stderr)
+  })
+
   it('is forced at process exit, even if the task is blocked', async () => {
     const { code, stdout, stderr } = await run(`
       zactor.new((pipe) => { zsock.signal(pipe, 0); for (;;) zstr.recv(pipe) })

@@ -60,8 +60,9 @@ function report(): void {
 async function publishKill(): Promise<void> {
   const repeatTimer = setInterval(() => control.trySend('kill'), 100)
   const giveUpTimer = setTimeout(() => control.close(), Number(idleTimeout))
-  // XPUB receives a 1 for the first subscription, and a 0 when the last subscriber disconnects
-  for await (const [request] of control) if (request?.[0] === 0) break
+  // XPUB receives a 1 for the first subscription, and a 0 when the last subscriber disconnects. A 0 is
+  // outdated if another subscription is queued behind it
+  for await (const [request] of control) if (request?.[0] === 0 && !control.readable) break
   clearInterval(repeatTimer)
   clearTimeout(giveUpTimer)
 }

@@ -18,6 +18,7 @@ const sink = new Push()
 const control = new Subscriber()
 control.subscribe('kill')
 control.connect(controlAt)
+const canReceiveKill = new Promise((resolve) => control.events.once('handshake', resolve))
 sink.connect(resultsAt)
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 
@@ -29,7 +30,7 @@ const allConnected = new Promise<void>((resolve) => {
   })
 })
 console.log(`ventilator: tasks at ${await tasks.bind(tasksAt)}`)
-await allConnected
+await Promise.all([allConnected, canReceiveKill])
 
 await sink.send(['expect', count])
 for (let task = 1; task <= Number(count); task++) await tasks.send(task)

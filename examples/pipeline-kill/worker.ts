@@ -21,7 +21,8 @@ control.connect(controlAt)
 const results = new Push()
 results.connect(resultsAt)
 const tasks = new Pull()
-tasks.connect(tasksAt)
+// Take no tasks until the kill signal can arrive, or the sink might finish without this worker
+control.events.once('handshake', () => tasks.connect(tasksAt))
 
 await Promise.all([watchForKill(), processTasks()])
 

@@ -40,12 +40,15 @@ describe('an output of many megabytes', () => {
       const take = async (count: number) => {
         const start = process.cpuUsage()
         equal((await host(`${command} ${count}`)).length >= count * 400_000, true)
-        return process.cpuUsage(start).user
+        // Only the sum is exact, because the kernel divides it between user and system by sampling
+        const { user, system } = process.cpuUsage(start)
+        return user + system
       }
-      const short = await take(4)
-      // Ten times as much would take a hundred times as long if it were quadratic
-      const long = await take(40)
-      equal(long < 30 * short, true, `${short} and ${long} µs`)
+      let inParts = 0
+      for (let part = 0; part < 40; part++) inParts += await take(1)
+      // Quadratic time would be 40 times as long
+      const whole = await take(40)
+      equal(whole < 8 * inParts, true, `40 parts take ${inParts} µs, the whole ${whole} µs`)
     })
 
   it('uses less than twice maxOutput in memory', async () => {

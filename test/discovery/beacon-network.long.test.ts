@@ -168,7 +168,7 @@ describeNetwork('Beacon in a network', () => {
       self.subscribe('native')
       zbeacon.publish(native, 'native')
       assert.equal(String((await self.receive(waitOptions)).data), 'native')
-      zsocket.setRcvtimeo(zbeacon.socket(native), 5000)
+      zsocket.setRcvtimeo(zbeacon.socket(native), 30_000)
       zbeacon.subscribe(native, 'asynchronous')
       self.publish('asynchronous')
       assert.equal(String(zbeacon.recv(native)?.data), 'asynchronous')

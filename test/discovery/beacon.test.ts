@@ -52,10 +52,11 @@ describe('Beacon', () => {
     self.subscribe()
     const start = performance.now()
     self.publish('tick', { interval: 50 })
-    for (let count = 0; count < 5; count++) await self.receive(waitOptions)
-    const elapsed = performance.now() - start
+    const times: number[] = []
+    while (times.length < 5) times.push(await self.receive(waitOptions).then(() => performance.now() - start))
+    const gaps = times.slice(1).map((time, index) => time - Number(times[index]))
     // The first is sent at once. The default interval would be one second
-    assert.ok(elapsed > 4 * 49 && elapsed < 4000, `${elapsed} ms`)
+    assert.ok(Number(times[4]) > 4 * 49 && Math.min(...gaps) < 500, `${times} ms`)
   })
 
   it('announces the latest data, and nothing after silence()', async () => {

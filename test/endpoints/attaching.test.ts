@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { Dealer, Pull, Push, zctx, zmonitor, zmq, zsock, zsocket } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
@@ -129,10 +130,15 @@ describe('a socket with endpoints', () => {
       const address = await open('Dealer').bind('tcp://127.0.0.1:*')
       const sender = open('Dealer')
       const own = await sender.bind('tcp://127.0.0.1:*')
-      const start = performance.now()
-      for (let round = 0; round < 15; round++) for (const each of [address, own]) sender.connect(each)
-      // Waiting for a command that libzmq does not send would take 100 ms each time
-      assert.ok(performance.now() - start < 1500)
+      for (const each of [address, own]) {
+        const times = Array.from({ length: 15 }, () => {
+          const start = performance.now()
+          sender.connect(each)
+          return performance.now() - start
+        })
+        // Waiting for a command that libzmq does not send would take 100 ms each time
+        assert.ok(times.filter((time) => time < 50).length > times.length / 2, `${times} ms`)
+      }
     })
 
     it(`binds at once to an address that this thread has just released: ${name}`, async () => {
@@ -168,9 +174,7 @@ describe('a socket with endpoints', () => {
     using sender = new Push({ linger: 0 })
     const address = await receiver.bind('tcp://127.0.0.1:*')
     sender.connect(address)
-    const start = performance.now()
-    await sender.unbind(address)
-    assert.ok(performance.now() - start < 900)
+    assert.equal(await Promise.race([sender.unbind(address), setImmediate('still waiting')]), undefined)
   })
 
   it('rejects bind() with EADDRINUSE if another socket has the port', async () => {

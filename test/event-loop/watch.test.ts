@@ -107,8 +107,7 @@ for (const [way, make] of loops) {
            const watcher = ioBackend().watch(readable, () => { console.log('told'); watcher.close() })
            watcher.start()
            watcher.${reference}()
-           setTimeout(() => descriptorCalls().writeByte(writable), 300).unref()
-           if ('${reference}' === 'ref') setTimeout(() => {}, 310)`,
+           if ('${reference}' === 'ref') setTimeout(() => descriptorCalls().writeByte(writable), 300).unref()`,
           { env: { CZMQ_EVENT_LOOP: way } },
         )
         assert.deepEqual([outcome.code, outcome.stderr], [0, ''])

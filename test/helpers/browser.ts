@@ -6,7 +6,7 @@ import type { Browser, Page } from 'puppeteer-core'
 
 const BROWSER_NAMES = ['chromium', 'chromium-browser', 'google-chrome']
 /** The time limit for any step in milliseconds, with a margin for a busy machine. */
-const DEADLINE_MS = 40_000
+const DEADLINE_MS = 120_000
 /** Flags that keep Chromium from contacting Google's servers. */
 const OFFLINE_FLAGS = [
   '--disable-background-networking',

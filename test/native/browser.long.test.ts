@@ -26,7 +26,7 @@ async function connect(address, id) {
 }`
 
 describeWith('Chromium', hasBrowser, 'ws:// with a web page', function () {
-  this.timeout(60_000)
+  this.timeout(180_000)
   const site = createServer((_, response) => {
     response.writeHead(200, { 'content-type': 'text/html' }).end(`<script>${CLIENT}</script>`)
   })

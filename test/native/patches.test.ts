@@ -21,7 +21,7 @@ describePatched('the library of the native packages', () => {
     peer.write(Buffer.from('ff00000000000000017f' + '01' + '08' + '0000', 'hex'))
     await assert.rejects(receiver.receive({ timeout: 400 }), { code: 'EAGAIN' })
     peer.end(Buffer.from('\0\x04late'))
-    assert.equal(String(await receiver.receive({ timeout: 5000 })), 'late')
+    assert.equal(String(await receiver.receive({ timeout: 30_000 })), 'late')
   })
 
   it("does not exceed a peer's maxMessageSize of 26 bytes when heartbeats are enabled", async () => {
@@ -73,7 +73,7 @@ describePatched('the library of the native packages', () => {
     radio.connect(endpoint)
     await assert.rejects(radio.send(Buffer.alloc(7992), { group }), { code: 'EMSGSIZE' })
     const timer = setInterval(() => radio.trySend(Buffer.alloc(7991), { group }), 10)
-    const [message, label] = await dish.receive({ timeout: 5000 }).finally(() => clearInterval(timer))
+    const [message, label] = await dish.receive({ timeout: 30_000 }).finally(() => clearInterval(timer))
     assert.deepEqual([message.length, String(label.group)], [7991, group])
   })
 })

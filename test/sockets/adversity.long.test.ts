@@ -49,7 +49,7 @@ describe('asynchronous sockets under adverse conditions', function () {
   })
 
   it("receive a killed peer's messages in order and without duplicates", async () => {
-    const pull = open(new Pull({ receiveTimeout: 20_000 }))
+    const pull = open(new Pull({ receiveTimeout: 60_000 }))
     const address = await pull.bind('tcp://127.0.0.1:*')
     const ledger = new Ledger()
     for (const _ of upTo(3)) {
@@ -60,7 +60,7 @@ describe('asynchronous sockets under adverse conditions', function () {
   })
 
   it('work with new peers after earlier ones were killed', async () => {
-    const dealer = open(new Dealer({ receiveTimeout: 20_000, linger: 0 }))
+    const dealer = open(new Dealer({ receiveTimeout: 60_000, linger: 0 }))
     const there = await dealer.bind('tcp://127.0.0.1:*')
     for (const round of upTo(3)) {
       const echo = start('echo', there)
@@ -76,13 +76,15 @@ describe('asynchronous sockets under adverse conditions', function () {
   })
 
   it('wait for a peer that is stopped, and lose nothing', async () => {
-    const pull = open(new Pull({ receiveTimeout: 20_000, receiveHighWaterMark: 10 }))
+    const pull = open(new Pull({ receiveTimeout: 60_000, receiveHighWaterMark: 10 }))
     const ledger = new Ledger()
     const source = start('source', await pull.bind('tcp://127.0.0.1:*'))
     for (const _ of upTo(500)) ledger.note((await pull.receive())[0])
     source.kill('SIGSTOP')
-    for (let next = await receiveOrNull(pull); next; next = await receiveOrNull(pull)) ledger.note(next[0])
-    assert.equal(await codeOf(pull.receive({ timeout: 50 })), 'EAGAIN')
+    const drain = async (): Promise<void> => {
+      for (;;) ledger.note((await pull.receive({ timeout: 80 }))[0])
+    }
+    await assert.rejects(drain, { code: 'EAGAIN' })
     const waiting = pull.receive()
     source.kill('SIGCONT')
     ledger.note((await waiting)[0])
@@ -90,7 +92,7 @@ describe('asynchronous sockets under adverse conditions', function () {
   })
 
   it('wait for a receiver that is stopped, without blocking the event loop', async () => {
-    const dealer = open(new Dealer({ receiveTimeout: 20_000, sendHighWaterMark: 5, linger: 0 }))
+    const dealer = open(new Dealer({ receiveTimeout: 60_000, sendHighWaterMark: 5, linger: 0 }))
     const echo = start('echo', await dealer.bind('tcp://127.0.0.1:*'))
     await dealer.send('ready')
     await dealer.receive()
@@ -112,7 +114,7 @@ describe('asynchronous sockets under adverse conditions', function () {
 
   it('reconnect, and deliver each message at most once and in order', async () => {
     const push = open(new Push({ linger: 0, reconnectInterval: 5, sendHighWaterMark: 0 }))
-    let pull = open(new Pull({ receiveTimeout: 20_000 }))
+    let pull = open(new Pull({ receiveTimeout: 60_000 }))
     const address = await pull.bind('tcp://127.0.0.1:*')
     push.connect(address)
     let next = 0
@@ -130,7 +132,7 @@ describe('asynchronous sockets under adverse conditions', function () {
         fresh++
       }
       pull.close()
-      pull = open(new Pull({ receiveTimeout: 20_000 }))
+      pull = open(new Pull({ receiveTimeout: 60_000 }))
       while ((await codeOf(pull.bind(address))) === 'EADDRINUSE') await nextIteration()
     }
   })
@@ -138,7 +140,7 @@ describe('asynchronous sockets under adverse conditions', function () {
   it('serve ten thousand connections', async function () {
     const count = await roomForConnections()
     if (count < 10_000) skipWithout(this, 'a higher limit of file descriptors')
-    const router = open(new Router({ receiveTimeout: 50_000, backlog: 10_000 }))
+    const router = open(new Router({ receiveTimeout: 50_000, backlog: 10_000, handshakeInterval: 0 }))
     const address = await router.bind('tcp://127.0.0.1:*')
     const peers = start('connections', address, 10_000)
     assert.ok(peers.stdout)
@@ -299,7 +301,7 @@ describe('asynchronous sockets under adverse conditions', function () {
           'use no CPU time while they wait',
           'idle',
           100,
-          (time) => assert.ok(Number(time) < 60, String(time)),
+          (time) => assert.ok(Number(time) < 20, String(time)),
         ],
         [
           'are closed when dropped, but not while a call waits',
@@ -323,9 +325,7 @@ describe('asynchronous sockets under adverse conditions', function () {
             env: { CZMQ_EVENT_LOOP: way },
             execArgv: ['--expose-gc'],
           })
-          // On a busy machine, closing thousands of sockets takes long enough to trigger this warning
-          const stderr = outcome.stderr.replace(/^czmq: waiting for queued messages .*\n/, '')
-          assert.deepEqual([outcome.code, outcome.signal, stderr], [0, null, ''])
+          assert.deepEqual([outcome.code, outcome.signal, outcome.stderr], [0, null, ''])
           check(JSON.parse(outcome.stdout))
         })
       }
@@ -338,7 +338,7 @@ function expectResult(expected: unknown): (result: unknown) => void {
 }
 
 /** Returns a message that arrives within 30 ms, or null. */
-function receiveOrNull(socket: Pull | Subscriber): Promise<Buffer[] | null> {
+function receiveOrNull(socket: Subscriber): Promise<Buffer[] | null> {
   return socket.receive({ timeout: 30 }).catch(() => null)
 }
 

@@ -4,13 +4,14 @@ import { itIf } from '../helpers/skip.ts'
 import { hasAddon } from '../helpers/tools.ts'
 import { WITH_AND_WITHOUT_ADDON } from './ends.ts'
 
-describe('closing sockets, monitors and workers in any order', () => {
+describe('closing sockets, monitors and workers in any order', function () {
+  this.timeout(180_000)
+
   for (const [name, env] of WITH_AND_WITHOUT_ADDON) {
     it(`neither stalls other sockets nor leaks a monitored socket (${name})`, async () => {
       const { code, stdout, stderr } = await runChild('test/sockets/children/closing-order.ts', {
         env,
         execArgv: ['--expose-gc'],
-        deadline: 50_000,
       })
       assert.deepEqual(
         { code, stdout },

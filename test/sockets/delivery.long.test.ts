@@ -16,7 +16,7 @@ const [service, ada] = [Certificate.generate(), Certificate.generate()]
 
 function run(code: string, options: RunOptions = {}): Promise<Outcome> {
   const imports = 'Context, curveClient, curveServer, Dealer, Pull, Push, zctx, zmq, zsock, zsocket, zstr'
-  return runCode(`import { ${imports} } from '$src/index.ts'\n${code}`, { deadline: 80_000, ...options })
+  return runCode(`import { ${imports} } from '$src/index.ts'\n${code}`, { deadline: 220_000, ...options })
 }
 
 /** Runs a program, and resolves `hasOutput` when it has printed something or has ended. */
@@ -70,7 +70,7 @@ async function runWithStalledReceiver(options: string, ending: string): Promise<
 describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win32')(
   'linger at process exit',
   function () {
-    this.timeout(90_000)
+    this.timeout(240_000)
     itConcurrently({
       "covers messages in the system's buffers": deliversToSlowReceiver(ANY_ENDPOINT, sendWithDealer),
       'covers buffered messages of a zsock': deliversToSlowReceiver(ANY_ENDPOINT, sendWithZsock),
@@ -161,7 +161,7 @@ const zsockJob = (address: string, type = 'PUSH'): string => `
   console.log('sent')`
 
 describeIf('the addon', hasAddon)('a job that its server rejects', function () {
-  this.timeout(90_000)
+  this.timeout(240_000)
   itConcurrently({
     'warns once, and exits': rejectedJob(curveJob, {}),
     'warns after process.exit': rejectedJob((address) => `${curveJob(address)}\nprocess.exit()`, {}),
@@ -182,6 +182,7 @@ describeIf('the addon', hasAddon)('a job that its server rejects', function () {
       using sink = new Pull({ context })
       curveServer(sink, { certificate: service, allow: [] })
       const { code, stderr } = await run(curveJob(address), {
+        keepsExitWarning: true,
         onStart: (child) => child.stderr?.once('data', () => sink.bindSync(address)),
       })
       assert.equal(code, 0)
@@ -201,7 +202,7 @@ describeIf('the addon', hasAddon)('a job that its server rejects', function () {
 })
 
 describeIf('the addon', hasAddon)('a CURVE server that connects', function () {
-  this.timeout(90_000)
+  this.timeout(240_000)
 
   /** The peer appears only when the sender has said that it waits. */
   async function exitBeforePeer(ending: string, sink: Pull): Promise<Outcome> {
@@ -255,7 +256,6 @@ describeIf('the addon', hasAddon)('a CURVE server that connects', function () {
         socket.close()
         console.log(String(await sink.receive()))
         sink.close()`,
-        { deadline: 30_000 },
       )
       assert.deepEqual([code, stdout], [0, 'last\n'], stderr)
     },

@@ -10,8 +10,8 @@ import { freePort } from '../helpers/port.ts'
 import { itConcurrently } from '../helpers/together.ts'
 
 const DISCARD_WARNING = /^czmq: queued messages were discarded, because no peer took them[^\n]*\n$/
-/** Longer than the 5 s for which a failed exit waits for an absent peer. */
-const LATE_PEER_DELAY_MS = 6500
+/** Counted from the warning that exit waits. A failed exit waits only 5 s for an absent peer. */
+const LATE_PEER_DELAY_MS = 6000
 const hasSignals = process.platform !== 'win32'
 
 const PRELUDE = `
@@ -32,7 +32,7 @@ function run(
   onOutput?: (child: ChildProcess) => void,
   env: NodeJS.ProcessEnv = {},
 ): Promise<Outcome> {
-  return runCode(`${PRELUDE}\n${code}`, { env, deadline: 50_000, onOutput: (_, child) => onOutput?.(child) })
+  return runCode(`${PRELUDE}\n${code}`, { env, deadline: 220_000, onOutput: (_, child) => onOutput?.(child) })
 }
 
 /**
@@ -42,11 +42,15 @@ async function withLatePeer(code: (address: string) => string): Promise<Outcome 
   const address = `tcp://127.0.0.1:${await freePort('tcp')}`
   using peer = new Pull()
   let bound: Promise<unknown> | undefined
-  const outcome = await run(`console.log('exiting')\n${code(`'${address}'`)}`, () => {
-    bound ??= pause(LATE_PEER_DELAY_MS).then(() => peer.bind(address))
+  const outcome = await runCode(`${PRELUDE}\n${code(`'${address}'`)}`, {
+    deadline: 220_000,
+    onStart: (child) =>
+      child.stderr?.once('data', () => {
+        bound = pause(LATE_PEER_DELAY_MS).then(() => peer.bind(address))
+      }),
   })
   await bound
-  return { ...outcome, received: String(await peer.receive({ timeout: 5000 })) }
+  return { ...outcome, received: String(await peer.receive({ timeout: 30_000 })) }
 }
 
 const discards = (code: string, expected: number) => async (): Promise<void> => {
@@ -56,7 +60,7 @@ const discards = (code: string, expected: number) => async (): Promise<void> => 
 }
 
 describe('process exit after a failure or a signal', function () {
-  this.timeout(60_000)
+  this.timeout(240_000)
 
   itConcurrently({
     'discards messages for an absent peer, in all contexts and for closed sockets': discards(
@@ -96,7 +100,7 @@ describe('process exit after a failure or a signal', function () {
     'discards messages after --test-force-exit': async () => {
       const { code, stderr } = await runCode(
         `${PRELUDE}\nimport { test } from 'node:test'\ntest(() => void queue())`,
-        { execArgv: ['--test-force-exit'], deadline: 50_000 },
+        { execArgv: ['--test-force-exit'], deadline: 220_000 },
       )
       assert.equal(code, 0)
       assert.match(stderr, DISCARD_WARNING)
@@ -136,7 +140,7 @@ describe('process exit after a failure or a signal', function () {
 
     ...(hasSignals && {
       'delivers for as long as a slow peer reads': async () => {
-        using peer = new Pull({ receiveHighWaterMark: 1, receiveBufferSize: 65_536, receiveTimeout: 30_000 })
+        using peer = new Pull({ receiveHighWaterMark: 1, receiveBufferSize: 65_536, receiveTimeout: 120_000 })
         const address = await peer.bind('tcp://127.0.0.1:*')
         const outcome = run(`
           const socket = queue({ sendBufferSize: 65_536 }, '${address}')

@@ -10,8 +10,7 @@ async function runScenario(scenario: string, backend: string, place = 'main'): P
     execArgv: ['--expose-gc'],
     env: { CZMQ_EVENT_LOOP: backend },
   })
-  // Closing many sockets can take long enough to trigger this warning
-  assert.deepEqual([code, stderr.replace(/^czmq: waiting for queued messages .*\n/, '')], [0, ''])
+  assert.deepEqual([code, stderr], [0, ''])
   return stdout.trim()
 }
 

@@ -88,9 +88,8 @@ describe('Loop', () => {
     await left.send('untouched')
     let calls = 0
     loop.reader(right, () => {
-      calls++
+      if (++calls === 2) loop.timer(5, 1, () => loop.stop())
     })
-    loop.timer(5, 1, () => loop.stop())
     await loop.run({ timeout: 30_000 })
     assert.ok(calls > 1)
   })

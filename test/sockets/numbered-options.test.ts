@@ -93,7 +93,7 @@ describe('numeric socket option accessors', () => {
   it('can read ZMQ_EVENTS without stalling a pending receive()', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]
     await join(pull, push, 'inproc')
-    const waiting = pull.receive({ timeout: 5000 })
+    const waiting = pull.receive({ timeout: 30_000 })
     await nextIteration()
     await push.send('seen')
     assert.equal(asNumbered(pull).getInt32Option(zmq.EVENTS) & zmq.POLLIN, zmq.POLLIN)

@@ -76,13 +76,13 @@ describe('poll', () => {
   it('keeps yielding a socket with an unread message, without starving timers', async () => {
     await toA.send('untouched')
     let fired = false
-    setTimeout(() => {
+    const fire = (): void => {
       fired = true
-    }, 5)
+    }
     let times = 0
     for await (const { socket } of poll([a, b])) {
       assert.equal(socket, a)
-      times++
+      if (++times === 2) setTimeout(fire, 5)
       if (fired) break
     }
     assert.ok(times > 1)

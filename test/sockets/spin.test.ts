@@ -88,11 +88,15 @@ describe('the option spin', () => {
       const socket = new Pull({ spin: 10_000 })
       const timeOut = () => socket.receive({ timeout: 12 }).catch(() => undefined)
       for (let count = 0; count < 4; count++) await timeOut()
-      const before = process.cpuUsage()
-      for (let count = 0; count < 25; count++) await timeOut()
-      const { user, system } = process.cpuUsage(before)
-      console.log((user + system) / 1000)`)
+      const times = []
+      for (let count = 0; count < 25; count++) {
+        const before = process.cpuUsage()
+        await timeOut()
+        const { user, system } = process.cpuUsage(before)
+        times.push((user + system) / 1000)
+      }
+      console.log(times.sort((one, other) => one - other)[12])`)
     assert.deepEqual([code, stderr], [0, ''])
-    assert.ok(Number(stdout) < 125, `${stdout} ms of CPU time, where spinning would take 250`)
+    assert.ok(Number(stdout) < 5, `a median of ${stdout} ms of CPU time, where spinning would take 10`)
   })
 })

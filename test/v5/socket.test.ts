@@ -5,6 +5,7 @@ import { inherits } from 'node:util'
 import * as czmq from '../../src/index.ts'
 import * as zmq from '../../src/v5-compat.ts'
 import { runCode } from '../helpers/child.ts'
+import { freePort } from '../helpers/port.ts'
 import { collect, join, nextWarning, useSockets } from './sockets.ts'
 
 describe('v5-compat sockets', () => {
@@ -117,9 +118,8 @@ describe('v5-compat sockets', () => {
     const { code, stdout, stderr } = await runCode(`
       import { once } from 'node:events'
       import { socket } from '$src/v5-compat.ts'
-      const pull = socket('pull').bindSync('tcp://127.0.0.1:*')
-      const address = pull.last_endpoint
-      await once(pull.unbind(address), 'unbind')
+      const pull = socket('pull')
+      const address = 'tcp://127.0.0.1:${await freePort('tcp')}'
       const push = socket('push', { reconnect_ivl: 1 }).monitor().connect(address).send('late')
       const other = socket('push', { reconnect_ivl: 1, linger: 0 }).monitor().connect(address)
       push.close().unmonitor()

@@ -63,7 +63,7 @@ const programs: Record<string, () => Promise<unknown>> = {
     await once(process, 'never')
   },
 
-  /** Measures the CPU time of sockets that wait for messages. */
+  /** Measures the CPU time of waiting sockets in the quietest 100 ms, because V8 may still be compiling. */
   idle: async () => {
     const pulls: Pull[] = []
     for (const _ of upTo(COUNT)) {
@@ -74,12 +74,15 @@ const programs: Record<string, () => Promise<unknown>> = {
       void pull.receive().catch(() => undefined)
       pulls.push(pull)
     }
-    await new Promise((resolve) => setTimeout(resolve, 100))
-    const before = process.cpuUsage()
-    await new Promise((resolve) => setTimeout(resolve, 300))
-    const { user, system } = process.cpuUsage(before)
+    const times: number[] = []
+    for (const _ of upTo(4)) {
+      const before = process.cpuUsage()
+      await new Promise((resolve) => setTimeout(resolve, 100))
+      const { user, system } = process.cpuUsage(before)
+      times.push((user + system) / 1000)
+    }
     for (const each of pulls) each.close()
-    return (user + system) / 1000
+    return Math.min(...times)
   },
 
   /**

@@ -1,6 +1,7 @@
 /** Sockets on which no call waits; run as `idle-sockets.ts <scenario> <place>`. */
 import { isMainThread, Worker, workerData } from 'node:worker_threads'
 import {
+  Context,
   Dealer,
   Dish,
   Pull,
@@ -97,11 +98,14 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     const address = await router.bind('tcp://127.0.0.1:*')
     const answers: string[] = []
     for (const text of ['before', 'after']) {
-      using client = new Dealer({ routingId: 'ada' })
+      using context = new Context()
+      using client = new Dealer({ context, routingId: 'ada' })
       client.connect(address)
       await client.send(text)
       answers.push(String(await router.receive(WAIT_OPTIONS)))
       client.close()
+      // This returns when the connection is closed
+      context.close()
       await settle()
     }
     return answers.join(' ')
@@ -112,12 +116,12 @@ const scenarios: Record<string, () => Promise<unknown>> = {
     dish.join('news')
     using radio = new Radio()
     radio.connect(await dish.bind('tcp://127.0.0.1:*'))
-    for (let count = 0; count < 100; count++) {
+    for (let count = 0; count < 5; count++) {
       radio.trySend(String(count), { group: 'news' })
-      await delay(10)
+      await settle()
     }
     const first = dish.tryReceive()
-    return first && Number(String(first[0])) < 99
+    return first && Number(String(first[0])) < 4
   },
 
   /** Measures the CPU time in milliseconds while messages stay unread. */

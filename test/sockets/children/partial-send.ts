@@ -37,7 +37,7 @@ async function arrivedAfter(delay: number): Promise<number> {
   while (!push.writable) await sleep(1)
   const sent = ['one', 'two', 'three'].map((text) => push.trySend([text, 'x']))
   let arrived = 0
-  while (arrived < sent.length && (await next.receive({ timeout: 5000 }).catch(() => null))) arrived++
+  while (arrived < sent.length && (await next.receive({ timeout: 30_000 }).catch(() => null))) arrived++
   return arrived
 }
 

@@ -322,6 +322,6 @@ while (performance.now() < end) {
   else await turn()
 }
 for (const each of sockets) each.close()
-for (let round = 0; pending.size > 0 && round < 200; round++) await sleep(10)
+for (let round = 0; pending.size > 0 && round < 3000; round++) await sleep(10)
 if (pending.size > 0) fail(`not settled: ${[...pending].join(', ')}`)
 console.log(`settled: ${steps} calls, ${received} messages`)

@@ -56,7 +56,9 @@ export class EtcdServer {
 
   /** Starts or restarts the server with its existing data, and resolves when it is healthy. */
   async start(flags: readonly string[] = this.flags): Promise<void> {
-    this.#process = spawn('etcd', flags, { stdio: 'ignore' })
+    // A slow fsync makes etcd fail requests and elect new leaders. Written data survives a kill without it
+    const env = { ...process.env, ETCD_UNSAFE_NO_FSYNC: 'true' }
+    this.#process = spawn('etcd', flags, { stdio: 'ignore', env })
     await until(() => this.#isHealthy(), { description: 'etcd to start' })
   }
 

@@ -118,13 +118,14 @@ describeEtcd('names in etcd', function (etcd) {
       members = await Etcd.makeCluster(3)
     })
     afterEach(() => Promise.all(members.map((each) => each.close())))
-    const open = (...list: Etcd[]): Promise<EtcdStore> =>
-      EtcdStore.open({ endpoints: list.map((each) => each.endpoint), timeout: 3000 })
+    // A request that was forwarded to a lost leader fails after etcd's own timeout of 7 s
+    const open = (list: Etcd[], timeout = 60_000): Promise<EtcdStore> =>
+      EtcdStore.open({ endpoints: list.map((each) => each.endpoint), timeout })
 
     it('are watched through another member when one member stops responding', async () => {
       const [silent, ...others] = members
       assert(silent)
-      const [store, other] = [await open(silent, ...others), await open(...others)]
+      const [store, other] = [await open(members, 3000), await open(others)]
       await register(other, 'a')
       await until(() => store.get('a') !== undefined)
       silent.signal('SIGSTOP')
@@ -135,9 +136,10 @@ describeEtcd('names in etcd', function (etcd) {
     })
 
     it('are all registered even if one member is killed during registration', async () => {
-      const store = await open(...members)
+      const store = await open(members)
       const names = Array.from({ length: 200 }, (_, index) => `service ${index}`)
-      const registered = Promise.all(names.map((each) => register(store, each)))
+      const lasting = { lease: 600_000, expires: Date.now() + 600_000 }
+      const registered = Promise.all(names.map((each) => register(store, each, lasting)))
       await members[0]?.kill()
       await registered
       assert.deepEqual(new Set(store.list().map((each) => each.service)), new Set(names))

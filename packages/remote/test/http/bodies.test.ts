@@ -4,6 +4,7 @@ import type { Socket } from 'node:net'
 import { gzipSync } from 'node:zlib'
 import { until } from '../../../../test/helpers/until.ts'
 import type { HttpGateway } from '../../src/http.ts'
+import { withStoppedClock } from '../helpers/clock.ts'
 import { connectTo, readResponse, useGateway } from './gateway.ts'
 
 const BINARY_HEADERS = { 'content-type': 'application/octet-stream' }
@@ -55,7 +56,7 @@ describe('request bodies in the HTTP gateway', () => {
     const gateway = await start({ maxConcurrent: 2, timeout: 1000 })
     const held = Array.from({ length: 10 }, () => sendHeadOnly(gateway))
     await Promise.all(held.map((each) => once(each, 'connect')))
-    const response = await fetch(`${gateway.url}call/com.foo.x/one`)
+    const response = await withStoppedClock(() => fetch(`${gateway.url}call/com.foo.x/one`))
     assert.equal(await response.json(), 1)
     for (const { status, head } of await Promise.all(held.map(readResponse))) {
       assert.equal(status, 408)

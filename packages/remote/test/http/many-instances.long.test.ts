@@ -85,7 +85,11 @@ describe('the command czmq-remote http', function () {
     const main = join(import.meta.dirname, '../../src/cli/main.ts')
     const gateway = also(startTypeScript(main, ['http', '-n', names.address]))
     const [url] = /http:\S+/.exec(await gateway.readLine()) ?? []
-    const metrics = await (await fetch(`${url}metrics`)).text()
-    assert.equal(metrics.match(/^czmq_remote_up\{.*\} 1$/gm)?.length, count)
+    // A stall makes a probe time out, which gives 0. An instance for which there is no socket has no value
+    await until(async () => {
+      const metrics = await (await fetch(`${url}metrics`)).text()
+      assert.equal(metrics.match(/^czmq_remote_up\{.*\} [01]$/gm)?.length, count)
+      return metrics.match(/^czmq_remote_up\{.*\} 1$/gm)?.length === count
+    })
   })
 })

@@ -61,14 +61,19 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     await waitForText(page, '.tile', /3 of 3/)
     await waitForText(page, 'tr', /\/a-good.*metrics: true/)
     await killed.close()
+    // The page polls once a second. Its polls measure the time, because they pause during a stall
+    let polls = 0
+    page.on('response', (response) => {
+      if (response.url().includes('/dashboard/')) polls++
+    })
     const failing = context().connect<{ run(): void }>(address, 'com.foo.x')
     await Promise.allSettled(Array.from({ length: 96 }, () => failing.run()))
     await waitForText(
       page,
       'tbody',
       /^Down\/killed.*Since [\d:]+, for \d+ s.*Failing\/failing.*96 of 96 calls failed.*Up\/a-good/,
-      5000,
     )
+    assert(polls <= 5, `${polls} polls`)
 
     await page.focus('.filter')
     await page.keyboard.type('failing')

@@ -500,12 +500,12 @@ describe('name resolution', () => {
   })
 
   it('daemon.close() does not wait for a nameserver that was never reached', async () => {
-    const daemon = await start({ nameserver: [await freeAddress(), names.address] })
+    const daemon = await start({ nameserver: [await freeAddress(), names.address], lease: 3_600_000 })
     daemon.provide('com.foo.who', { who: () => 'ada' })
     await until(async () => (await com.lookup('com.foo.who')).length > 0)
     // The clock is stopped, so that no connection attempt times out
     await withStoppedClock(() => daemon.close())
-    await until(async () => (await com.lookup('com.foo.who')).length === 0, { timeout: 5000 })
+    await until(async () => (await com.lookup('com.foo.who')).length === 0)
   })
 
   it('if a service has several addresses, the client uses an address that responds', async () => {

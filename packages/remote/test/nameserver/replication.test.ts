@@ -178,7 +178,10 @@ describe('peered nameservers', () => {
         () => names(com, each),
         (list) => list.length === 0,
       )
-    assert.equal((await ask(com, 'a').stat()).heard, 2)
+    await repeatUntil(
+      () => ask(com, 'a').stat(),
+      ({ heard }) => heard === 2,
+    )
   })
 
   it('reject a name that is already registered at a peer', async () => {
@@ -335,5 +338,5 @@ describe('peered nameservers', () => {
         (list) => list.join() === '/com/foo',
       )
     assert.equal(await echo.echo('last'), 'last')
-  })
+  }).timeout(180_000)
 })

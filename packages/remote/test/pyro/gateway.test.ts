@@ -251,7 +251,12 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     await waitForEvent('disposed at 2')
     await waitForEvent('items 1000000')
     assert.equal(events.filter((each) => typeof each === 'number').length, 50)
-    await expect('other._pyroTimeout = 0.1; other.wait()', /^TimeoutError/)
+    // Python starts to wait for the reply only after a line on stdin, so that it cannot give up too early
+    await python().run('c = other._pyroConnection; c.recv = lambda n, recv=c.recv: (input(), recv(n))[1]')
+    const timedOut = expect('other._pyroTimeout = 0.1; other.wait()', /^TimeoutError/)
+    await waitForEvent('waiting')
+    python().writeLine('')
+    await timedOut
     await waitForEvent('aborted')
     await waitForEvent('disposed at 1')
   })

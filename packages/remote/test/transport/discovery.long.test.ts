@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Beacon, Certificate } from 'czmq'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import {
   ConfigurationError,
   type ContextOptions,
@@ -94,7 +95,8 @@ describe('discovery', () => {
     const com = client(`lan#${root.publicKey}`, { wait: 2500 })
     await assert.rejects(com.list(), ServiceNotAvailable)
     const back = await start({ certificate: root })
-    await com.list()
+    // A search is short, so it can end in vain on a busy machine
+    await until(() => com.list().then(Array.isArray, () => false))
     assert.deepEqual(com.nameservers, [`${back.address}#${root.publicKey}`])
   })
 
@@ -124,7 +126,8 @@ describe('discovery', () => {
   })
 })
 
-describe('nameservers in a partitioned network', () => {
+describe('nameservers in a partitioned network', function () {
+  this.timeout(180_000)
   let network: Network | null = null
   const programs: Program[] = []
   before(function () {

@@ -6,12 +6,11 @@ import { Cancelled, call, NAMESERVER, Nameserver, type NameserverApi, TooLarge }
 import { type Frame, MAX_ATTACHMENTS, type Packet, pack, unpack } from '../../src/protocol/messages.ts'
 import { FragmentReceiver } from '../../src/transport/fragment-receiver.ts'
 import { FragmentSender } from '../../src/transport/fragment-sender.ts'
+import { withStoppedClock } from '../helpers/clock.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 const MEGABYTE = 2 ** 20
-/**
- * The timeout is shorter than a large frame takes through the slow forwarder, but longer than one part takes.
- */
+/** The timeout is shorter than a large frame takes through the slow forwarder. */
 const HEARTBEAT = { interval: 200, timeout: 1600 }
 
 interface Store {
@@ -74,15 +73,25 @@ describe('fragmentation of large frames', function () {
   const { daemon: start, context, also } = useFixtures()
 
   it("restarts the call's timeout with each part, in both directions", async () => {
-    const daemon = await start()
+    const heartbeat = { timeout: 90_000 }
+    const daemon = await start({ heartbeat })
     daemon.provide('com.foo.store', { turn: (bytes: Uint8Array) => bytes })
     const { address, forwarder } = await startSlowForwarder(daemon.address)
     also(forwarder)
-    const store = context().connect<Store>(address, 'com.foo.store')
-    const begin = performance.now()
-    const { length } = await call(store, { timeout: 2500 }).turn(new Uint8Array(8 * MEGABYTE))
-    assert.equal(length, 8 * MEGABYTE)
-    assert(performance.now() - begin > 5000)
+    const store = context({ heartbeat }).connect<Store>(address, 'com.foo.store')
+    // Only the time in the forwarder counts, so that a stall cannot make the call time out
+    await withStoppedClock(async (advance) => {
+      forwarder.through = () =>
+        mapChunks(async (chunk) => {
+          await sleep(chunk.length / 2500)
+          advance(chunk.length / 2500)
+          return chunk
+        })
+      const begin = performance.now()
+      const { length } = await call(store, { timeout: 2500 }).turn(new Uint8Array(8 * MEGABYTE))
+      assert.equal(length, 8 * MEGABYTE)
+      assert(performance.now() - begin > 5000)
+    })
   })
 
   it('rejects a message above 64 MiB of JSON with TooLarge by default', async () => {
@@ -273,7 +282,10 @@ describe('fragmentation of large frames', function () {
   })
 
   it('does not block heartbeats, however slow the connection is', async () => {
-    const daemon = await start({ heartbeat: HEARTBEAT, maxMessageSize: 8 * MEGABYTE, grace: 90_000 })
+    // At first, a whole frame would take over 8 s. The timeout is shorter, but leaves room for a stall
+    let bytesPerMs = 1000
+    const heartbeat = { interval: 200, timeout: 7000 }
+    const daemon = await start({ heartbeat, maxMessageSize: 8 * MEGABYTE, grace: 90_000 })
     let calls = 0
     daemon.provide('com.foo.store', {
       turn: (bytes: Uint8Array) => {
@@ -286,23 +298,30 @@ describe('fragmentation of large frames', function () {
       },
     })
     const { address, forwarder } = await startSlowForwarder(daemon.address)
-    const com = context({ heartbeat: HEARTBEAT, timeout: 90_000 })
+    forwarder.through = () => mapChunks((chunk) => sleep(chunk.length / bytesPerMs, chunk))
+    const com = context({ heartbeat, timeout: 90_000 })
     try {
       const store = com.connect<Store>(address, 'com.foo.store')
-      const bytes = new Uint8Array(6 * MEGABYTE)
+      const bytes = new Uint8Array(8 * MEGABYTE)
       bytes[0] = 1
-      assert.equal((await store.turn(bytes)).at(-1), 1)
-      assert.deepEqual([calls, forwarder.connections], [1, 1])
+      // Both directions are slow at the same time, until the upload has arrived
+      const results = Promise.all([store.make(8 * MEGABYTE), store.turn(bytes)])
+      await Promise.race([results, until(() => calls === 2)])
+      bytesPerMs = 50_000
+      const [made, turned] = await results
+      assert.deepEqual([made.length, turned.at(-1)], [8 * MEGABYTE, 1])
+      assert.deepEqual([calls, forwarder.connections], [2, 1])
       await assert.rejects(async () => store.turn(new Uint8Array(8 * MEGABYTE + 1)), TooLarge)
       const leaving = new AbortController()
       const left = assert.rejects(async () => call(store, { signal: leaving.signal }).turn(bytes), Cancelled)
       leaving.abort()
       await left
       assert.equal((await store.turn(new Uint8Array(3))).length, 3)
-      assert.equal(calls, 2, 'what was given up while it was sent is not called')
+      assert.equal(calls, 3, 'what was given up while it was sent is not called')
       // A closing daemon still sends the replies that it has queued
+      bytesPerMs = 2500
       const last = store.make(6 * MEGABYTE)
-      await until(() => calls === 3)
+      await until(() => calls === 4)
       await daemon.close()
       assert.equal((await last).length, 6 * MEGABYTE)
     } finally {

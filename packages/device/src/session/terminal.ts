@@ -95,10 +95,8 @@ export class Terminal implements Listener {
         resolve(value)
       }
       const cancel = () => fail(new Cancelled('The signal was aborted'))
-      const silence = setTimeout(
-        () => fail(new Timeout(`Nothing was received for ${limits.timeout} ms`)),
-        limits.timeout,
-      )
+      const timeOut = () => fail(new Timeout(`Nothing was received for ${limits.timeout} ms`))
+      const silence = setTimeout(() => this.#runIfStillQuiet(waiter, timeOut), limits.timeout)
       const look = () => {
         clearTimeout(quiet)
         silence.refresh()

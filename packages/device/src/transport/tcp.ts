@@ -33,9 +33,12 @@ export class Tcp implements Stream {
     const socket = connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 })
     this.#socket = socket
     const cancel = () => socket.destroy(new Cancelled('The signal was aborted', about))
-    const giveUp = () =>
-      socket.destroy(new Unreachable(`${about.hop} did not respond within ${connectTimeout} ms`, about))
-    const timer = setTimeout(giveUp, connectTimeout)
+    const giveUp = () => {
+      if (socket.connecting)
+        socket.destroy(new Unreachable(`${about.hop} did not respond within ${connectTimeout} ms`, about))
+    }
+    // In a busy process, the timer can fire before an established connection has been reported
+    const timer = setTimeout(() => setImmediate(giveUp), connectTimeout)
     signal.addEventListener('abort', cancel)
     if (signal.aborted) cancel()
     try {

@@ -1,6 +1,6 @@
 import { equal } from 'node:assert/strict'
 import { type Device, device } from '../../src/index.ts'
-import { type Box, type BoxOptions, startBox } from '../bed/box.ts'
+import { type Box, type BoxOptions, type CommandContext, startBox } from '../bed/box.ts'
 
 const VERSION = 'Version 1\n a\tb  \nnot a prompt>'
 
@@ -54,7 +54,7 @@ describe('a session works on a device with', () => {
 
   const start = async (options: Partial<BoxOptions>): Promise<Device> => {
     const box = await startBox({ prompt: 'sw1#', ...options })
-    const host = device(`telnet://127.0.0.1:${box.port}`, { connectTimeout: 2000, timeout: 2000 })
+    const host = device(`telnet://127.0.0.1:${box.port}`)
     started.push({ box, host })
     return host
   }
@@ -83,6 +83,15 @@ describe('a session works on a device with', () => {
     const commands: BoxOptions['commands'] = { print: ({ say }) => say(`${letters}\r\none\r\n`) }
     const host = await start({ prompt, echo: false, commands })
     equal(await host('print'), 'one')
+  })
+
+  it('a reply that arrives while this process is blocked for longer than the timeout', async () => {
+    const show = ({ say }: CommandContext) => {
+      say('up\r\n')
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100)
+    }
+    const host = await start({ commands: { show } })
+    equal(await host('show', { timeout: 50 }), 'up')
   })
 
   it('periodic BEL characters as a keepalive', async () => {

@@ -9,6 +9,9 @@ import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
+const LEASE_MS = 600_000
+const heartbeat = { timeout: 60_000 }
+
 describe('devices used through an agent', () => {
   const { path, remove } = testFolder()
   const nameserver = `ipc://${path}/names`
@@ -24,11 +27,13 @@ describe('devices used through an agent', () => {
       nameserver,
       address: `ipc://${path}/agent`,
       devices: Inventory.of([{ url: `telnet://127.0.0.1:${box.port}/cisco-ios`, name: 'sw7' }]),
+      lease: LEASE_MS,
+      heartbeat,
       ...options,
     })
 
   before(async () => {
-    names = await Nameserver.start({ address: nameserver, grace: 10 })
+    names = await Nameserver.start({ address: nameserver, grace: 10, heartbeat })
     box = await startBox({
       prompt: 'sw7#',
       other: 'sw7(config)#',
@@ -46,7 +51,7 @@ describe('devices used through an agent', () => {
         login: async ({ ask, say }) => say(`${(await ask('Password for the licence: ')).length} letters\r\n`),
       },
     })
-    context = new Context({ nameserver })
+    context = new Context({ nameserver, heartbeat })
     agent = await startAgent({
       facts: async (device) => ({ version: (await device('version')).split('\n')[0] }),
     })
@@ -182,19 +187,23 @@ describe('devices used through an agent', () => {
 
   it("receive no commands once two thirds of the agent's lease have passed without a renewal", async () => {
     await agent.close()
-    const lease = 900
-    agent = await startAgent({ lease })
+    agent = await startAgent()
     match(await sw7('version'), /^Version 1\n/)
     await names.close()
-    const before = performance.now()
-    match(await sw7('version'), /^Version 1\n/)
-    await until(() => agent.driving.length === 0)
-    ok(performance.now() - before < lease)
-    const { length } = box.typed
-    const asked = sw7('version')
-    await rejects(sw7('version', { signal: AbortSignal.timeout(300) }), Cancelled)
-    equal(box.typed.length, length)
-    names = await Nameserver.start({ address: nameserver, grace: 10 })
-    match(await asked, /^Version 1\n/)
+    const { now } = Date
+    try {
+      Date.now = () => now() + LEASE_MS / 2
+      match(await sw7('version'), /^Version 1\n/)
+      Date.now = () => now() + (LEASE_MS * 2) / 3
+      deepEqual(agent.driving, [])
+      const { length } = box.typed
+      const asked = sw7('version')
+      await rejects(sw7('version', { signal: AbortSignal.timeout(300) }), Cancelled)
+      equal(box.typed.length, length)
+      names = await Nameserver.start({ address: nameserver, grace: 10, heartbeat })
+      match(await asked, /^Version 1\n/)
+    } finally {
+      Date.now = now
+    }
   })
 })

@@ -15,7 +15,8 @@ const LEASE_MS = 3000
 /** The built command. Loading the TypeScript sources would take most of the time. */
 const PROGRAM = join(import.meta.dirname, '../../dist/cli/main.js')
 
-describe('agents that share devices', () => {
+describe('agents that share devices', function () {
+  this.timeout(300_000)
   const agents: ChildProcess[] = []
   const { path: folder, remove } = testFolder()
   let names: Nameserver

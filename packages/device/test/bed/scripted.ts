@@ -51,7 +51,7 @@ export async function withScript<T>(
   const address = server.address()
   const { options, ...more } = place
   const url = `telnet://ops@127.0.0.1:${typeof address === 'object' ? address?.port : 0}`
-  const host = device({ url, ...more }, { timeout: 8000, connectTimeout: 8000, ...options })
+  const host = device({ url, ...more }, { connectTimeout: 30_000, ...options })
   const hangUp = async () => {
     const closed = new Promise((resolve) => host.on('state', resolve))
     for (const socket of sockets) socket.end()

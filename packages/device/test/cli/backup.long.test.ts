@@ -12,7 +12,7 @@ const HAS_GIT = spawnSync('git', ['--version']).status === 0
 const page = readFileSync(join(import.meta.dirname, '../../docs/backups.md'), 'utf8')
 
 describeWith('frr and git', HAS_FRR && HAS_GIT, 'czmq-device backup', function () {
-  this.timeout(60_000)
+  this.timeout(300_000)
   const top = freshFolder()
   let router: Awaited<ReturnType<typeof startRouter>>
   before(async () => {

@@ -14,7 +14,8 @@ function checkLinear(prepare: (count: number) => () => unknown, count: number): 
   const cost = (work: () => unknown) => {
     const before = process.cpuUsage()
     work()
-    return process.cpuUsage(before).user
+    const { user, system } = process.cpuUsage(before)
+    return user + system
   }
   const [small = 0, large = 0] = [prepare(count / 8), prepare(count)].map(cost)
   ok(large < 24 * small + 300_000, `${small} µs, and ${large} µs for eight times as much`)

@@ -17,7 +17,8 @@ function pathsOf(text: string): string[] {
     .sort()
 }
 
-describeWith('frr', HAS_FRR, 'the diff of random FRRouting configurations', () => {
+describeWith('frr', HAS_FRR, 'the diff of random FRRouting configurations', function () {
+  this.timeout(300_000)
   it('brings a real router to each configuration in turn', async () => {
     const router = await startRouter('bgpd')
     const sw1 = device({

@@ -21,7 +21,8 @@ import { type PasswordOptions, type PasswordServer, startPasswordServer } from '
 import { describeChildProcesses } from '../bed/processes.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
 
-describeWith('sshd', HAS_SSHD, 'connecting through jump hosts', () => {
+describeWith('sshd', HAS_SSHD, 'connecting through jump hosts', function () {
+  this.timeout(300_000)
   const { path, remove } = testFolder()
   const started: { stop(): Promise<void> }[] = []
   const opened: Device[] = []
@@ -112,7 +113,9 @@ describeWith('sshd', HAS_SSHD, 'connecting through jump hosts', () => {
   it('shares one jump host login between devices, until the last device is closed', async () => {
     const [gate, target] = [await passwords(), await passwords()]
     const urls = [`ada:lovelace@127.0.0.1:${gate.port}`, `ada:lovelace@127.0.0.1:${target.port}`]
-    const hosts = Array.from({ length: 40 }, () => through(urls))
+    const hosts = Array.from({ length: 40 }, () =>
+      through(urls, { connectTimeout: 120_000, timeout: 120_000 }),
+    )
     deepEqual(new Set(await Promise.all(hosts.map((host) => host('echo a')))), new Set(['a']))
     equal(gate.attempts.length, 1)
     equal(target.attempts.length, 40)

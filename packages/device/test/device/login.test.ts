@@ -93,7 +93,8 @@ for (const transport of ['openssh', 'ssh2'] as const)
       await once(silent, 'listening')
       const address = silent.address()
       const port = typeof address === 'object' && address !== null ? address.port : 0
-      await rejects(at(`127.0.0.1:${port}`, {}, { connectTimeout: 300 })('id'), { name: 'Timeout' })
+      // ssh must start and connect within this time, or the error is Unreachable
+      await rejects(at(`127.0.0.1:${port}`, {}, { connectTimeout: 2000 })('id'), { name: 'Timeout' })
       silent.close()
       await once(silent, 'close')
     })

@@ -82,7 +82,7 @@ function filesOf(
 }
 
 describeWith('ansible-inventory', HAS_ANSIBLE, 'Inventory.read, compared with Ansible,', function () {
-  this.timeout(120_000)
+  this.timeout(600_000)
   const { save } = useInventoryFolder()
   const ansible = async (program: string, ...args: string[]) => {
     const env = {

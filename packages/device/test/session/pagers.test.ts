@@ -48,7 +48,7 @@ describe('pager handling', () => {
 
   const start = async (options: Partial<BoxOptions>): Promise<{ box: Box; host: Device }> => {
     const box = await startBox({ prompt: 'sw1#', ...options })
-    const host = device(`telnet://127.0.0.1:${box.port}`, { timeout: 400 })
+    const host = device(`telnet://127.0.0.1:${box.port}`)
     started.push({ box, host })
     return { box, host }
   }
@@ -74,7 +74,7 @@ describe('pager handling', () => {
   for (const question of questions)
     it(`does not mistake a question for a pager prompt: ${question}`, async () => {
       const { box, host } = await start({})
-      await rejects(host(`ask ${question}`), { name: 'Timeout' })
+      await rejects(host(`ask ${question}`, { timeout: 400 }), { name: 'Timeout' })
       deepEqual(box.typed, ['', `ask ${question}`])
     })
 })

@@ -55,5 +55,5 @@ describe("secrets in a device's output", () => {
     const redaction = new StreamRedactor(redactor)
     const text = `${'a'.repeat(39)}\r\n \r\n \r`.repeat(20_000)
     equal(redaction.push(text).length > 0, true)
-  }).timeout(5000)
+  })
 })

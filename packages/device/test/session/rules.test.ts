@@ -1,6 +1,9 @@
 import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
-import { type Device, device, type Rule, secret } from '../../src/index.ts'
+import { type Device, type DeviceOptions, device, type Rule, secret } from '../../src/index.ts'
 import { type Box, type BoxOptions, type CommandContext, startBox } from '../bed/box.ts'
+
+/** For logins that are meant to time out. */
+const SHORT_TIMEOUT = { connectTimeout: 500 }
 
 describe('dialogue rules', () => {
   const started: { box: Box; host: Device }[] = []
@@ -14,10 +17,11 @@ describe('dialogue rules', () => {
   const start = async (
     options: Partial<BoxOptions>,
     rules: Record<string, Rule> = {},
+    limits: DeviceOptions = {},
   ): Promise<{ box: Box; host: Device }> => {
     const box = await startBox({ prompt: 'sw1#', ...options })
     const url = `telnet://ada:lovelace@127.0.0.1:${box.port}`
-    const host = device({ url, secrets: { code: secret('123') } }, { connectTimeout: 500 })
+    const host = device({ url, secrets: { code: secret('123') } }, limits)
     for (const [name, rule] of Object.entries(rules)) host.rules.set(name, rule)
     started.push({ box, host })
     return { box, host }
@@ -67,7 +71,11 @@ describe('dialogue rules', () => {
 
   for (const question of ['Enter the token: ', 'Accept the terms (yes/no) ', 'Terminal type? '])
     it(`do not answer a login question that no rule matches: ${question}`, async () => {
-      const { box, host } = await start({ greet: async ({ ask }) => void (await ask(question)) })
+      const { box, host } = await start(
+        { greet: async ({ ask }) => void (await ask(question)) },
+        {},
+        SHORT_TIMEOUT,
+      )
       await rejects(host('log'), { name: 'Timeout', screen: new RegExp(`^${question.slice(0, 8)}`) })
       deepEqual(box.typed, [])
     })
@@ -79,9 +87,9 @@ describe('dialogue rules', () => {
         for (let count = 0; count < times; count++) await ask('')
       }
     const wake: Rule = { in: 'login', when: 'silence', send: '' }
-    const { host } = await start({ greet: silent(1) }, { wake })
+    const { host } = await start({ greet: silent(1) }, { wake }, SHORT_TIMEOUT)
     equal(await host('log'), '')
-    const { host: other } = await start({ greet: silent(2) }, { wake })
+    const { host: other } = await start({ greet: silent(2) }, { wake }, SHORT_TIMEOUT)
     await rejects(other('log'), { name: 'Timeout' })
   })
 

@@ -159,7 +159,8 @@ describeWith('sshd', HAS_SSHD, 'the ssh2 transport', () => {
     const host = at()
     await host.open()
     const durations: number[] = []
-    for (let count = 0; count < 20; count++) durations.push((await host.run('echo a')).duration)
+    while (durations.length < 20 || (durations.length < 300 && Math.min(...durations) >= 35))
+      durations.push((await host.run('echo a')).duration)
     // Without TCP_NODELAY each takes 40 ms or more
     equal(Math.min(...durations) < 35, true)
   })

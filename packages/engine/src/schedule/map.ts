@@ -146,7 +146,7 @@ export class MapRun implements JobSource, ItemListener {
   #takeItems(engineQueue: EngineQueue): ItemBatch | null {
     for (;;) {
       const room = this.#getRoom()
-      const count = Math.min(room, this.#window.batchLength, engineQueue.lifetime.maxBatchLength)
+      const count = room && Math.min(room, this.#window.batchLength, engineQueue.lifetime.maxBatchLength)
       const items = room === 0 ? [] : this.#source.take(count, room)
       const first = this.#window.takenCount
       this.#window.markTaken(items.length)

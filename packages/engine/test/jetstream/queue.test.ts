@@ -122,6 +122,22 @@ describeNats('JetStreamQueue', (nats) => {
     assert(taken <= 60 && isClosed, `${taken} items were taken`)
   })
 
+  it('takes no more items from an async source than its window allows', async () => {
+    await using queue = await nats().open()
+    let taken = 0
+    async function* endless(): AsyncGenerator<number> {
+      for (;;) yield taken++
+    }
+    await withWorker(queue, async () => {
+      let read = 0
+      for await (const _ of queue.map((item: number) => item, endless(), { id: 'ahead', window: 10 })) {
+        await new Promise(setImmediate)
+        assert(taken <= ++read + 10, `${taken} items were taken when ${read} were read`)
+        if (read === 30) break
+      }
+    })
+  })
+
   it('retries a task whose engine died, and fails it once its retries are used up', async () => {
     await using queue = await nats().open()
     const file = newFile()

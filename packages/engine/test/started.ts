@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { describeWith } from '../../../test/helpers/describe-with.ts'
 import { Engines, type StartOptions } from '../src/index.ts'
+import { postponeKills } from './timers.ts'
 
 const canRunPython = (code: string) => spawnSync('python3', ['-c', code]).status === 0
 export const HAS_PYTHON: boolean = canRunPython('')
@@ -22,6 +23,7 @@ export function describeEngines(
       engines = await Engines.start(options)
     })
     after(() => engines?.close())
+    postponeKills()
     body(() => {
       if (engines === undefined) throw new Error('The engines are not started yet')
       return engines

@@ -12,7 +12,7 @@ export interface TaskStopperListener {
 /** The time that a task has to react to its aborted signal. */
 const INTERRUPT_DELAY_MS = 100
 /** The time that an interrupted task has to finish. */
-const KILL_DELAY_MS = 1000
+export const KILL_DELAY_MS = 1000
 /** The longest time by which an import may delay an interrupt. */
 const MAX_IMPORT_MS = 30_000
 

@@ -6,7 +6,7 @@ import type { Subscription } from '@nats-io/transport-node'
 /** The time after which a pull request expires. */
 const REQUEST_EXPIRY_MS = 10_000
 /** How long to wait for the server to confirm that a request is drained. */
-const DRAIN_TIMEOUT_MS = 2000
+export const DRAIN_TIMEOUT_MS = 2000
 
 export class PullRequests {
   readonly #openRequests = new Set<ConsumerMessages>()

@@ -8,10 +8,12 @@ import { promisify } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
+import { KILL_DELAY_MS } from '../../src/host/task-stopper.ts'
 import { type AnyFunction, type Engine, Engines, module, python, type StartOptions } from '../../src/index.ts'
 import { useMachines } from '../hosts/machines.ts'
 import { collect, range } from '../items.ts'
 import { HAS_PYTHON } from '../started.ts'
+import { rescheduleTimers } from '../timers.ts'
 
 type UntypedFunction = (...args: unknown[]) => unknown
 declare const factor: number
@@ -160,6 +162,7 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
         await new Promise((report) => {
           running = rejects(engine.with({ report }).execute(endless), /closed before the task finished/)
         })
+        using _kills = rescheduleTimers(KILL_DELAY_MS)
         await engines.close()
         deepEqual([readFileSync(path, 'utf8'), lines], ['row', ['bye']])
         await running
@@ -276,16 +279,16 @@ describeWith('python3', HAS_PYTHON, 'the lifecycle of engines', () => {
     )
     for (const name of ['slow', 'inner'])
       writeFileSync(join(folder(), `${name}.py`), 'import time\ntime.sleep(2)\ndef f(_): return 1')
-    const outcomes = async (language: 'node' | 'python', task: UntypedFunction) => {
+    const outcomes = async (language: 'node' | 'python', task: UntypedFunction, timeout: number) => {
       const engines = await local({ language, cwd: folder() })
-      return (await collect(engines.map(task, [1, 2], { timeout: 500 }).settled())).map(
+      return (await collect(engines.map(task, [1, 2], { timeout }).settled())).map(
         ({ status }) => status === 'fulfilled',
       )
     }
     const found = await Promise.all([
-      outcomes('node', module<{ f: UntypedFunction }>('./slow.mjs').f),
-      outcomes('python', module<{ f: UntypedFunction }>('slow').f),
-      outcomes('python', python('lambda n: __import__("inner").f(n)')),
+      outcomes('node', module<{ f: UntypedFunction }>('./slow.mjs').f, 1400),
+      outcomes('python', module<{ f: UntypedFunction }>('slow').f, 1900),
+      outcomes('python', python('lambda n: __import__("inner").f(n)'), 500),
     ])
     deepEqual(found, [
       [true, true],

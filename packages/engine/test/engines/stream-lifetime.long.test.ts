@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { Engines } from '../../src/index.ts'
 import { waitForExit } from '../exit.ts'
 import { collect } from '../items.ts'
+import { postponeKills } from '../timers.ts'
 
 function* pids(): Generator<number> {
   for (let row = 0; row < 200; row++) yield process.pid
@@ -13,6 +14,8 @@ async function readNextPid(stream: AsyncIterator<number>): Promise<number> {
 }
 
 describe('an engine that reaches maxTasks or maxMemory with open streams', () => {
+  postponeKills()
+
   it('sends new work to a new process, and stops the old process after its last stream', async () => {
     await using engines = await Engines.start({ count: 1, maxTasks: 2 })
     const [one, two, three] = [engines.stream(pids), engines.stream(pids), engines.stream(pids)]

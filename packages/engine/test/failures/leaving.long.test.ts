@@ -19,6 +19,7 @@ interface StartedProgram {
   /** The pids of the engines and their subprocesses. */
   pids: number[]
   lines: AsyncIterator<string>
+  exited: Promise<unknown[]>
 }
 
 describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () => {
@@ -31,7 +32,7 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
       env: { ...process.env, TMPDIR: folder() },
     })
     const lines = createInterface(program.stdout)[Symbol.asyncIterator]()
-    return { program, lines, pids: JSON.parse((await lines.next()).value) }
+    return { program, lines, exited: once(program, 'exit'), pids: JSON.parse((await lines.next()).value) }
   }
 
   it('leaves no processes or files behind when it is killed', async () => {
@@ -46,26 +47,26 @@ describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () =>
     ['throw', 1],
   ] as const)
     it(`leaves no processes or files behind when it ends by ${how}`, async () => {
-      const { program, pids } = await startProgram(how, LANGUAGES.slice(-1))
-      deepEqual(await once(program, 'exit'), [code, null])
+      const { exited, pids } = await startProgram(how, LANGUAGES.slice(-1))
+      deepEqual(await exited, [code, null])
       await assertNothingLeft(pids, folder())
     })
 
   it('exits by itself when its engines are idle', async () => {
-    const { program, pids } = await startProgram('forget')
-    deepEqual(await once(program, 'exit'), [0, null])
+    const { exited, pids } = await startProgram('forget')
+    deepEqual(await exited, [0, null])
     await assertNothingLeft(pids, folder())
   })
 
   it('keeps its tasks running if it handles Ctrl-C', async () => {
-    const { program, pids, lines } = await startProgram('interrupt')
+    const { program, exited, pids, lines } = await startProgram('interrupt')
     process.kill(-(program.pid ?? 0), 'SIGINT')
     equal((await lines.next()).value, 'interrupted')
     deepEqual(
       JSON.parse((await lines.next()).value),
       LANGUAGES.map(() => 1000),
     )
-    deepEqual(await once(program, 'exit'), [0, null])
+    deepEqual(await exited, [0, null])
     await assertNothingLeft(pids, folder())
   })
 })
@@ -84,5 +85,5 @@ async function assertNothingLeft(pids: readonly number[], folder: string): Promi
     ...filterRunning(pids),
     ...readdirSync(folder).filter((name) => name.startsWith('czmq-engine')),
   ]
-  await until(() => left().length === 0, { timeout: 20_000 }).catch(() => deepEqual(left(), []))
+  await until(() => left().length === 0).catch(() => deepEqual(left(), []))
 }

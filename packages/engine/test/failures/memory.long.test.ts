@@ -1,4 +1,5 @@
 import { equal, ok } from 'node:assert/strict'
+import { collectGarbage } from '../../../../test/helpers/gc.ts'
 import { Engines, python } from '../../src/index.ts'
 import { describeBoth } from './tasks.ts'
 
@@ -19,6 +20,13 @@ class PeakMemory {
     this.sample()
     return Math.round(this.bytes / MB)
   }
+}
+
+/** Returns the megabytes in reachable arrays. The second collection waits until the first has freed its arrays. */
+function measureArrays(): number {
+  collectGarbage()
+  collectGarbage()
+  return Math.round(process.memoryUsage().arrayBuffers / MB)
 }
 
 describeBoth('large arrays', (language) => {
@@ -58,7 +66,8 @@ describeBoth('large arrays', (language) => {
     function* arrays(): Generator<Float64Array> {
       for (; taken < 24; taken++) yield new Float64Array((16 * MB) / 8).fill(taken)
     }
-    const peak = new PeakMemory()
+    const before = measureArrays()
+    let most = 0
     let read = 0
     for await (const array of engines.map(same, arrays())) {
       equal(array[5], read++)
@@ -66,9 +75,9 @@ describeBoth('large arrays', (language) => {
         await Promise.all([...engines].map((engine) => engine.idle()))
         ok(taken <= 12, `${taken} were taken`)
       }
+      if (read === 5 || read === 24) most = Math.max(most, measureArrays() - before)
     }
     equal(read, 24)
-    const most = peak.end()
     ok(most < 300, `${most} MB`)
   })
 })

@@ -1,6 +1,8 @@
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { once } from 'node:events'
+import { until } from '../../../../test/helpers/until.ts'
 import { EngineDied, Engines } from '../../src/index.ts'
+import { LONG_TIMEOUT_MS, postponeKills, rescheduleTimers } from '../timers.ts'
 import { describeBoth } from './tasks.ts'
 
 /** An infinite source of numbers that records how many were taken, and whether it was closed. */
@@ -29,6 +31,7 @@ describeBoth('engines.map()', (language, tasks) => {
     await engines.map(tasks.echo, [1, 2, 3, 4]).toArray()
   })
   after(() => engines.close())
+  postponeKills()
 
   for (const kind of ['now', 'later'] as const)
     it(`stops consuming an infinite source while results are not read (${kind})`, async () => {
@@ -123,9 +126,15 @@ describeBoth('engines.map()', (language, tasks) => {
   })
 
   it('continues after an item times out', async () => {
+    using timeouts = rescheduleTimers(LONG_TIMEOUT_MS)
     const results: unknown[] = []
-    for await (const result of engines.map(tasks.rest, [1, 1e6, 2], { timeout: 200 }).settled())
+    const mapped = engines.slice(0, 1).map(tasks.rest, [1, 1e6, 2], { timeout: LONG_TIMEOUT_MS })
+    for await (const result of mapped.settled()) {
       results.push(result.status === 'fulfilled' ? result.value : (result.reason as Error).name)
+      if (result.index > 0) continue
+      await until(() => timeouts.pending === 1)
+      timeouts.fire()
+    }
     deepEqual(results, [1, 'TimeoutError', 2])
   })
 
@@ -149,8 +158,8 @@ describeBoth('engines.map()', (language, tasks) => {
 
   it("does not time out tasks because the program's event loop is blocked", async () => {
     const pids = [...engines].map(({ info }) => info.pid)
-    const results = engines.map(tasks.rest, [10, 20, 30, 40], { timeout: 500 }).toArray()
-    const call = engines.with({ timeout: 300 }).run(tasks.rest, 5)
+    const results = engines.map(tasks.rest, [10, 20, 30, 40], { timeout: 1800 }).toArray()
+    const call = engines.with({ timeout: 900 }).run(tasks.rest, 5)
     block(1000)
     await new Promise(setImmediate)
     block(2000)
@@ -164,17 +173,16 @@ describeBoth('engines.map()', (language, tasks) => {
 })
 
 describeBoth('engines with concurrency', (language, tasks) => {
+  postponeKills()
+
   it('run asynchronous tasks concurrently, and fail all running tasks if the process dies', async () => {
     await using engines = await Engines.start({ language, count: 1, concurrency: 4 })
-    await engines.run(tasks.rest, 1)
-    const start = performance.now()
-    await engines
-      .map(
-        tasks.rest,
-        Array.from({ length: 8 }, () => 500),
-      )
-      .toArray()
-    ok(performance.now() - start < 3000, 'they ran one after the other')
+    // The last item finishes only if all four run at once
+    for await (const value of engines.map(tasks.rest, [1e6, 1e6, 1e6, 1], { ahead: 0, ordered: false })) {
+      equal(value, 1)
+      break
+    }
+    await waitUntilIdle(engines)
     const running = Array.from({ length: 10 }, () => engines.run(tasks.rest, 300))
     await engines.run(tasks.die, true).catch(() => {})
     const lost = (await Promise.allSettled(running)).filter(({ status }) => status === 'rejected')
@@ -192,9 +200,12 @@ describeBoth('engines with concurrency', (language, tasks) => {
   })
 })
 
-/** Resolves when all engines are idle. */
+/** Resolves when all engines are idle, and an async source has not given them more work. */
 async function waitUntilIdle(engines: Engines): Promise<void> {
-  await Promise.all([...engines].map((engine) => engine.idle()))
+  do {
+    await Promise.all([...engines].map((engine) => engine.idle()))
+    await new Promise(setImmediate)
+  } while ([...engines].some(({ busy }) => busy))
 }
 
 function block(milliseconds: number): void {

@@ -1,5 +1,7 @@
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
+import { KILL_DELAY_MS } from '../../src/host/task-stopper.ts'
 import { type Engine, EngineDied, Engines, python, TaskError } from '../../src/index.ts'
+import { LONG_TIMEOUT_MS, postponeKills, rescheduleTimers } from '../timers.ts'
 import { describeBoth, describeWithPython } from './tasks.ts'
 
 /** Asserts that the engine still has the same process and variables. */
@@ -29,10 +31,12 @@ describeBoth('cancelling tasks', (language, tasks) => {
     pid = engine.info.pid
   })
   after(() => engines.close())
+  const kills = postponeKills()
 
   it('interrupts an infinite loop on timeout, and keeps the variables', async () => {
     await rejects(engine.with({ timeout: 50 }).run(tasks.loop), isTimeout)
     await assertSameProcess(engine, pid)
+    equal(kills().pending, 0)
   })
 
   it('abandons a promise that never settles on timeout, and keeps the variables', async () => {
@@ -63,23 +67,18 @@ describeBoth('cancelling tasks', (language, tasks) => {
 
   it('does not affect the tasks before and after the cancelled task', async () => {
     const controller = new AbortController()
-    const before = engine.run(tasks.rest, 300)
+    const before = engine.with({ report: () => controller.abort() }).run(tasks.reportAndRest, 300)
     const unwanted = engine.with({ signal: controller.signal }).run(tasks.echo, 2)
     const behind = engine.run(tasks.rest, 5)
-    await engine.idle({ signal: AbortSignal.timeout(20) }).catch(() => {})
-    controller.abort()
     await rejects(unwanted, { name: 'AbortError' })
     deepEqual([await before, await behind], [300, 5])
     await assertSameProcess(engine, pid)
   })
 
   it('interrupt() stops only the running task', async () => {
-    const loop = engine.run(tasks.loop)
+    const loop = engine.with({ report: () => void engine.interrupt() }).run(tasks.reportAndLoop)
     const behind = engine.run(tasks.echo, 7)
-    const interrupted = rejects(loop, (error) => error instanceof TaskError)
-    await waitForTaskStart(engine)
-    await engine.interrupt()
-    await interrupted
+    await rejects(loop, TaskError)
     equal(await behind, 7)
     await assertSameProcess(engine, pid)
   })
@@ -90,8 +89,12 @@ describeBoth('cancelling tasks', (language, tasks) => {
   })
 
   it('does not count time spent queued towards the timeout', async () => {
-    const limited = engine.with({ timeout: 200 })
-    const results = [1, 2, 3, 4].map(() => limited.run(tasks.rest, 80))
+    using timeouts = rescheduleTimers(LONG_TIMEOUT_MS)
+    const limited = engine.with({ timeout: LONG_TIMEOUT_MS })
+    await limited.run(tasks.rest, 1)
+    // While the first task runs, every timeout that has started expires
+    const first = engine.with({ report: timeouts.fire }).run(tasks.reportAndRest, 80)
+    const results = [first, ...[1, 2, 3].map(() => limited.run(tasks.rest, 80))]
     deepEqual(await Promise.all(results), [80, 80, 80, 80])
   })
 
@@ -109,7 +112,8 @@ describeBoth('cancelling tasks', (language, tasks) => {
       patient.run(tasks.compute, 10).then(String, String),
     ])
     for (const [limited, other] of results) {
-      match((await limited) ?? '', /^TimeoutError/)
+      // If this process stalls, it reads the result before it applies the timeout
+      match((await limited) ?? '', /^TimeoutError|^1\d\d$/)
       equal(await other, '10')
     }
   })
@@ -141,10 +145,16 @@ describeBoth('cancelling tasks', (language, tasks) => {
   })
 })
 
-/** Gives the engine time to start its task, because no message reports the start. */
-async function waitForTaskStart(engine: Engine): Promise<void> {
-  await engine.idle({ signal: AbortSignal.timeout(100) }).catch(() => {})
-}
+/** Reports that it has started, and holds the GIL. It survives an interrupt that comes before the C code. */
+const holdGil = python<() => void>(`
+  def hold():
+      from czmq_engine import task
+      while True:
+          try:
+              task().report('begun')
+              sum(range(10**11))
+          except KeyboardInterrupt:
+              pass`)
 
 describeWithPython('cancelling Python tasks that are blocked in C code', () => {
   let engines: Engines
@@ -157,37 +167,37 @@ describeWithPython('cancelling Python tasks that are blocked in C code', () => {
     const engine = engines.at(0) as Engine
     await engine.set({ kept: 1 })
     const { pid } = engine.info
+    using _kills = rescheduleTimers(KILL_DELAY_MS)
     const sleep = python<() => void>("lambda: __import__('time').sleep(1000)")
     await rejects(engines.with({ timeout: 50 }).run(sleep), isTimeout)
     await assertSameProcess(engine, pid)
   })
 
   it('kills an engine that holds the GIL, and sets EngineDied as the cause of the TimeoutError', async () => {
-    const count = python<() => number>('lambda: sum(range(10**11))')
+    using timeouts = rescheduleTimers(LONG_TIMEOUT_MS)
     const start = performance.now()
-    await rejects(engines.with({ timeout: 50 }).run(count), (error: Error) => {
-      equal(error.name, 'TimeoutError')
-      ok(error.cause instanceof EngineDied)
-      equal(error.cause.signal, 'SIGKILL')
-      return true
-    })
-    ok(performance.now() - start >= 1100)
+    await rejects(
+      engines.with({ timeout: LONG_TIMEOUT_MS, report: timeouts.fire }).run(holdGil),
+      (error: Error) => {
+        equal(error.name, 'TimeoutError')
+        ok(error.cause instanceof EngineDied)
+        equal(error.cause.signal, 'SIGKILL')
+        return true
+      },
+    )
+    // Two timers of 100 and 1000 ms, each of which can fire up to 1 ms early
+    ok(performance.now() - start >= 1098)
     equal(await engines.run(python<() => number>('lambda: 5')), 5)
   })
 
   it('rejects with the abort reason even if the engine had to be killed', async () => {
     class Impatience extends Error {}
-    const hold = python<() => void>(`
-      def hold():
-          from czmq_engine import task
-          task().report('begun')
-          sum(range(10**11))`)
     const reasonFor = async (reason: unknown): Promise<unknown> => {
       const controller = new AbortController()
       const options = { signal: controller.signal, report: () => controller.abort(reason) }
       return engines
         .with(options)
-        .run(hold)
+        .run(holdGil)
         .catch((error: unknown) => error)
     }
     const error = await reasonFor(Object.freeze(new Impatience('enough')))

@@ -14,6 +14,10 @@ export interface Tasks {
   note(entry: [file: string, number: number]): number
   /** Never returns. */
   loop(): void
+  /** Sends a report, and never returns. */
+  reportAndLoop(): void
+  /** Sends a report, and then behaves like `rest`. */
+  reportAndRest(milliseconds: number): number
   /** Returns a promise that is never settled. */
   wait(): void
   /** Kills its engine if the number is 13, and otherwise doubles the number. */
@@ -44,6 +48,14 @@ const node: Tasks = {
   loop: () => {
     for (;;);
   },
+  reportAndLoop: () => {
+    task().report(null)
+    for (;;);
+  },
+  reportAndRest: ((milliseconds: number) => {
+    task().report(null)
+    return new Promise((resolve) => setTimeout(resolve, milliseconds, milliseconds))
+  }) as unknown as Tasks['rest'],
   wait: () => new Promise(() => {}) as unknown as undefined,
   dieOf13: (number) => {
     if (number === 13) process.kill(process.pid, 'SIGKILL')
@@ -93,6 +105,19 @@ const pythonTasks: Tasks = {
     def loop():
         while True:
             pass`),
+  reportAndLoop: python(`
+    def report_and_loop():
+        from czmq_engine import task
+        task().report(None)
+        while True:
+            pass`),
+  reportAndRest: python(`
+    async def report_and_rest(milliseconds):
+        import asyncio
+        from czmq_engine import task
+        task().report(None)
+        await asyncio.sleep(milliseconds / 1000)
+        return milliseconds`),
   wait: python(`
     async def wait():
         import asyncio

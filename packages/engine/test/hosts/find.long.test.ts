@@ -2,6 +2,7 @@ import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { Context } from '@czmq/remote'
 import { until } from '../../../../test/helpers/until.ts'
 import { EngineDied, type Engines } from '../../src/index.ts'
+import { LONG_TIMEOUT_MS, rescheduleTimers } from '../timers.ts'
 import { useMachines } from './machines.ts'
 
 /** Takes long enough for all engines to get some of the work. */
@@ -40,7 +41,7 @@ describe('Engines.find', () => {
 
   it('adds the engines of a new host during a map, and removes those of a host that shuts down', async () => {
     const names = await nameserver()
-    const first = await host({ nameserver: names.address })
+    const first = await host({ nameserver: names.address, grace: 30_000 })
     const engines = await find({ nameserver: names.address })
     const before = getPids(engines)
     let wanted = true
@@ -106,7 +107,9 @@ describe('Engines.find', () => {
 
   it('explains why it found no engines', async () => {
     const names = await nameserver()
-    const soon = { nameserver: names.address, connectTimeout: 1000 }
+    // The search ends after a second, but its connections have more time
+    using _deadlines = rescheduleTimers(LONG_TIMEOUT_MS, 1000)
+    const soon = { nameserver: names.address, connectTimeout: LONG_TIMEOUT_MS }
     await rejects(find(soon), /no hosts are registered.*czmq-engine --nameserver/s)
     await host({ nameserver: names.address, tags: ['cpu'] })
     const com = also(new Context({ nameserver: names.address }))

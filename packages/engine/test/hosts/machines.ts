@@ -98,6 +98,6 @@ export function useMachines(): Machines {
     command: (...args) => program(COMMAND, ...args),
     program,
     also,
-    find: async (options) => also(await Engines.find({ connectTimeout: 20_000, ...options })),
+    find: async (options) => also(await Engines.find({ connectTimeout: 50_000, ...options })),
   }
 }

@@ -4,8 +4,10 @@ import { HttpGateway } from '@czmq/remote/http'
 import { hasBrowser, launchBrowser, openPage } from '../../../../test/helpers/browser.ts'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { checkAccessible, waitForText } from '../../../../test/helpers/tab.ts'
+import { KILL_DELAY_MS } from '../../src/host/task-stopper.ts'
 import { type Engines, task } from '../../src/index.ts'
 import { collect, range } from '../items.ts'
+import { rescheduleTimers } from '../timers.ts'
 import { useMachines } from './machines.ts'
 
 function download(item: number): number {
@@ -53,7 +55,10 @@ describe('the metrics of a host', () => {
     }
     await rejects(collect(engines.stream(rows)))
     const wait = () => new Promise(() => {})
-    await rejects(engines.with({ timeout: 10 }).run(wait), { name: 'TimeoutError' })
+    {
+      using _kills = rescheduleTimers(KILL_DELAY_MS)
+      await rejects(engines.with({ timeout: 10 }).run(wait), { name: 'TimeoutError' })
+    }
     const crash = () => process.kill(process.pid, 'SIGKILL')
     await rejects(engines.run(crash), { name: 'EngineDied' })
     const cancel = await startComputing(engines)

@@ -41,7 +41,9 @@ describeNats('JetStreamQueue edge cases', (nats) => {
     await using queue = await JetStreamQueue.open(options)
     await queue.submit(twice, [], { id: 'none' })
     const client = await connect({ servers: nats().address })
-    await client.request(`czmq.${options.name}.task.other.0`, 'not a task').finally(() => client.close())
+    await client
+      .request(`czmq.${options.name}.task.other.0`, 'not a task', { timeout: 60_000 })
+      .finally(() => client.close())
     const table = Table.from([{ n: 1, name: 'a' }])
     deepEqual(
       await openAndServe(queue)
@@ -56,7 +58,7 @@ describeNats('JetStreamQueue edge cases', (nats) => {
     await using queue = openAndServe(await JetStreamQueue.open(options))
     await queue.map(twice, [1, 2], { id: 'a' }).toArray()
     const client = await connect({ servers: nats().address })
-    const { streams } = await jetstreamManager(client)
+    const { streams } = await jetstreamManager(client, { timeout: 60_000 })
     const expire = (subject: string) =>
       streams.purge(`czmq-${options.name}-results`, { filter: `czmq.${options.name}.${subject}` })
     try {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { JetStreamQueue, type QueueOptions } from '../../src/jetstream.ts'
 
 /** A real local NATS server. Its stored data survives a restart. */
@@ -21,6 +22,8 @@ export class Nats {
 
   static async make(...flags: readonly string[]): Promise<Nats> {
     const nats = new Nats(flags)
+    // Another process could take an ephemeral port during a restart
+    nats.#port = await freePort('tcp')
     await nats.start()
     return nats
   }
@@ -30,7 +33,7 @@ export class Nats {
   }
 
   /**
-   * Starts the server on a free port, or on its previous port. It writes a ports file once it is listening.
+   * Starts the server, always on the same port. It writes a ports file once it is listening.
    */
   async start(): Promise<void> {
     const ports = mkdtempSync(join(this.#folder, 'ports-'))
@@ -41,11 +44,7 @@ export class Nats {
     while (this.#process.exitCode === null && Date.now() < end) {
       const [file] = readdirSync(ports)
       const text = file === undefined ? '' : readFileSync(join(ports, file), 'utf8')
-      const [, port] = /"nats:\/\/[^"]*:(\d+)"/.exec(text) ?? []
-      if (port !== undefined) {
-        this.#port = Number(port)
-        return
-      }
+      if (text.includes('nats://')) return
       await delay(20)
     }
     throw new Error('nats-server does not start')
@@ -53,7 +52,13 @@ export class Nats {
 
   /** The options for a queue that no other test uses. */
   createQueueOptions(options: Partial<QueueOptions> = {}): QueueOptions {
-    return { servers: this.address, name: `test-${++this.#queues}`, reconnectTimeWait: 100, ...options }
+    return {
+      servers: this.address,
+      name: `test-${++this.#queues}`,
+      reconnectTimeWait: 100,
+      timeout: 60_000,
+      ...options,
+    }
   }
 
   open(options: Partial<QueueOptions> = {}): Promise<JetStreamQueue> {

@@ -82,7 +82,7 @@ describeNats('JetStreamQueue with a NATS server', (nats) => {
     const options = nats().createQueueOptions()
     const { name } = options
     const connection = await connect({ servers: nats().address })
-    const { streams, consumers } = await jetstreamManager(connection)
+    const { streams, consumers } = await jetstreamManager(connection, { timeout: 60_000 })
     await streams.add({
       name: `czmq-${name}-tasks`,
       subjects: [`czmq.${name}.task.>`],

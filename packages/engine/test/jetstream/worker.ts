@@ -5,5 +5,5 @@ import { JetStreamQueue } from '../../src/jetstream.ts'
 
 const [, , servers = '', name = '', concurrency = '1'] = process.argv
 const engines = await Engines.start({ count: 1, concurrency: Number(concurrency) })
-const queue = await JetStreamQueue.open({ servers, name })
+const queue = await JetStreamQueue.open({ servers, name, timeout: 60_000 })
 await queue.serve(engines)

@@ -2,17 +2,21 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { portOf } from '../../../../test/helpers/port.ts'
 import { Engines } from '../../src/index.ts'
+import { DRAIN_TIMEOUT_MS } from '../../src/jetstream/requests.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { collect, range } from '../items.ts'
+import { rescheduleTimers } from '../timers.ts'
 import { describeNats } from './nats.ts'
 import { Program } from './program.ts'
 
 /** Longer than a test may take. */
 const ackWait = 600_000
 
-describeNats('workers of a queue', (nats) => {
+describeNats('workers of a queue', function (nats) {
+  this.timeout(180_000)
   it('requeue the tasks that were in transit when they stopped', async () => {
     const options = nats().createQueueOptions({ ackWait })
+    using _drains = rescheduleTimers(DRAIN_TIMEOUT_MS)
     const stop = new AbortController()
     // The worker is stopped after the server has sent a task, and before that arrives
     const forwarder = new Forwarder(nats().address)

@@ -1,6 +1,7 @@
 // Prints the pids of its engines, and then exits in a given way, possibly while they are busy. Usage: node
 // leaving.ts HOW LANGUAGE…
 
+import { once } from 'node:events'
 import { Engines } from '../../src/index.ts'
 import { TASKS, type Tasks } from '../failures/tasks.ts'
 
@@ -13,11 +14,15 @@ const onEach = <T>(choose: (tasks: Tasks) => (...args: number[]) => T, ...args: 
 
 const helpers = await onEach(({ startHelper }) => startHelper)
 const pids = started.flatMap(({ engines }) => [...engines].map(({ info }) => info.pid))
-if (how === 'interrupt') process.on('SIGINT', () => console.log('interrupted'))
+const interrupted = how === 'interrupt' && once(process, 'SIGINT').then(() => console.log('interrupted'))
 console.log(JSON.stringify([...pids, ...helpers]))
 
 if (how === 'interrupt') {
-  console.log(JSON.stringify(await onEach(({ rest }) => rest, 1000)))
+  // A signal listener does not keep the program alive
+  const keepAlive = setInterval(() => {}, 1000)
+  const [results] = await Promise.all([onEach(({ rest }) => rest, 1000), interrupted])
+  clearInterval(keepAlive)
+  console.log(JSON.stringify(results))
   for (const { engines } of started) await engines.close()
 } else if (how !== 'forget') {
   onEach(({ loop }) => loop).catch(() => {})

@@ -65,7 +65,11 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
       kind: 'python',
       code: 'def f():\n  from time import perf_counter as now\n  end = now() + 0.0002\n  while now() < end: pass',
     })
-    const tasks = Array.from({ length: 2000 }, () => engine.send(KIND.RUN, [short, []]))
+    // Some targets never finish, so that the engine cannot run far ahead of this process
+    const loop = engine.define({ kind: 'python', code: 'def f():\n  while True: pass' })
+    const tasks = Array.from({ length: 2000 }, (_, index) =>
+      engine.send(KIND.RUN, [index % 200 === 199 ? loop : short, []]),
+    )
     const endless = engine.send(KIND.CALL, ['execute', 'while True: pass', null])
     let hits = 0
     for (const [index, task] of tasks.entries()) {

@@ -1,6 +1,11 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { type Engine, Engines, python, type SshOptions } from '../../src/index.ts'
 import { describeWithPython } from '../failures/tasks.ts'
+import { LONG_TIMEOUT_MS, rescheduleTimers } from '../timers.ts'
 
 /** Returns options that run a shell script instead of ssh. */
 function createShellOptions(script: string): SshOptions {
@@ -55,10 +60,16 @@ describe('Engines.ssh reports', () => {
   })
 
   it('a host that does not respond in time', async () => {
-    const { ssh } = createShellOptions('echo Hello; exec sleep 100')
-    await rejects(Engines.ssh(['n1'], { ssh: { ...ssh, timeout: 300 } }), {
-      message: 'n1 did not respond over ssh within 300 ms: Hello',
+    using timeouts = rescheduleTimers(LONG_TIMEOUT_MS)
+    const printed = join(temporaryFolder(), 'printed')
+    const { ssh } = createShellOptions(`echo Hello; : > '${printed}'; exec sleep 100`)
+    const refused = rejects(Engines.ssh(['n1'], { ssh: { ...ssh, timeout: LONG_TIMEOUT_MS } }), {
+      message: `n1 did not respond over ssh within ${LONG_TIMEOUT_MS} ms: Hello`,
     })
+    await until(() => existsSync(printed))
+    equal(timeouts.pending, 1)
+    timeouts.fire()
+    await refused
   })
 
   it('a host with an incompatible version', async () => {

@@ -1,0 +1,53 @@
+// Takes chosen timers of this process off the clock, so that a stalled engine cannot miss their deadlines.
+
+import { KILL_DELAY_MS } from '../src/host/task-stopper.ts'
+
+/** A timeout that does not expire during a test, and that no other timer uses. */
+export const LONG_TIMEOUT_MS = 600_002
+
+export interface RescheduledTimers extends Disposable {
+  /** The number of timers that have neither fired nor been cleared. */
+  readonly pending: number
+  /** Fires the pending timers now. */
+  fire(): void
+}
+
+/** Until it is disposed of, makes each timer of `delay` milliseconds wait for `actualDelay` instead. */
+export function rescheduleTimers(delay: number, actualDelay = 30_000): RescheduledTimers {
+  const { setTimeout, clearTimeout } = globalThis
+  const pending = new Map<unknown, () => void>()
+  const set = (callback: (...args: unknown[]) => void, milliseconds?: number, ...args: unknown[]) => {
+    if (milliseconds !== delay) return setTimeout(callback, milliseconds, ...args)
+    const fire = () => {
+      clear(timer)
+      callback(...args)
+    }
+    const timer = setTimeout(fire, actualDelay)
+    pending.set(timer, fire)
+    return timer
+  }
+  const clear = (timer: NodeJS.Timeout) => {
+    pending.delete(timer)
+    clearTimeout(timer)
+  }
+  Object.assign(globalThis, { setTimeout: set, clearTimeout: clear })
+  return {
+    get pending() {
+      return pending.size
+    },
+    fire() {
+      for (const fire of [...pending.values()]) fire()
+    },
+    [Symbol.dispose]: () => void Object.assign(globalThis, { setTimeout, clearTimeout }),
+  }
+}
+
+/** In each test of the current suite, gives an interrupted task 30 seconds before its engine is killed. */
+export function postponeKills(): () => RescheduledTimers {
+  let kills: RescheduledTimers
+  beforeEach(() => {
+    kills = rescheduleTimers(KILL_DELAY_MS)
+  })
+  afterEach(() => kills[Symbol.dispose]())
+  return () => kills
+}

@@ -9,6 +9,11 @@ import type { Session } from './client-sessions.ts'
 const LAST_REPLIES_MS = 250
 /** The time that a client has to confirm that it makes no more calls. */
 const CONFIRMATION_TIMEOUT_MS = 1000
+/**
+ * The last part of that time, which has its own timer. If this thread is blocked past the first timer, the
+ * second one leaves time to read what has arrived meanwhile.
+ */
+const LAST_READ_MS = 250
 
 /** The parts of the daemon that a {@link Shutdown} uses. */
 interface ShutdownOptions {
@@ -37,7 +42,11 @@ async function waitForConfirmation({ link }: Session): Promise<void> {
   const reply = link.waitUntilRead()
   let parts: number
   do parts = link.fragments.receivedCount
-  while ((await timesOut(reply, CONFIRMATION_TIMEOUT_MS)) && link.fragments.receivedCount > parts)
+  while (
+    (await timesOut(reply, CONFIRMATION_TIMEOUT_MS - LAST_READ_MS)) &&
+    (await timesOut(reply, LAST_READ_MS)) &&
+    link.fragments.receivedCount > parts
+  )
 }
 
 /**

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { oneway, ping } from '../../src/index.ts'
+import { blockEventLoop } from '../helpers/block.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
 describe('a draining daemon on a slow connection', () => {
@@ -28,5 +29,30 @@ describe('a draining daemon on a slow connection', () => {
     await began.promise
     await service.close()
     assert.deepEqual(stored, [2_000_000])
+  })
+
+  it('waits for a one-way call in transit even if its event loop is blocked for more than a second', async () => {
+    const service = await daemon({ grace: 60_000 })
+    const stored: string[] = []
+    const store = (text: string): void => void stored.push(text)
+    service.provide('test.shop', { store })
+    const unblocked = deferred()
+    // Hold the call until the daemon has announced its shutdown, and has then been blocked
+    const hold = async (chunk: Buffer): Promise<Buffer> => {
+      if (chunk.includes('in transit')) await unblocked.promise
+      if (chunk.includes('"draining":true')) {
+        blockEventLoop(1100)
+        // This timer fires after those that expired meanwhile
+        setTimeout(unblocked.resolve, 1)
+      }
+      return chunk
+    }
+    const forwarder = also(new Forwarder(service.address))
+    forwarder.through = () => mapChunks(hold)
+    const shop = context().connect<{ store: typeof store }>(await forwarder.start(), 'test.shop')
+    await ping(shop)
+    oneway(shop).store('in transit')
+    await service.close()
+    assert.deepEqual(stored, ['in transit'])
   })
 })

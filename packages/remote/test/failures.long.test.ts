@@ -51,7 +51,9 @@ interface Worker {
 }
 
 const SERVICE = join(import.meta.dirname, 'helpers/service.ts')
-const HEARTBEAT = { interval: 200, timeout: 2000 }
+const HEARTBEAT = { interval: 200, timeout: 60_000 }
+/** Only for tests of the heartbeat timeout, because a stalled process exceeds it too. */
+const SHORT_HEARTBEAT = { interval: 200, timeout: 2000 }
 
 describe('service failures', function () {
   this.timeout(180_000)
@@ -91,7 +93,10 @@ describe('service failures', function () {
 
   it('the heartbeat detects a service that is suspended, but does not treat a busy service as dead', async () => {
     const peer = program()
-    const worker = client().connect<Worker>(await peer.readLine(), 'com.foo.worker')
+    const worker = client({ heartbeat: SHORT_HEARTBEAT }).connect<Worker>(
+      await peer.readLine(),
+      'com.foo.worker',
+    )
     assert.equal(await worker.busy(2500), 'done')
     const flying = call(worker, { timeout: 60_000 }).never()
     await ping(worker)
@@ -115,14 +120,15 @@ describe('service failures', function () {
     assert.equal(await peers[0]?.waitForExit(), 0)
     assert.deepEqual(new Set(await Promise.all(last)), new Set([one, two]))
     assert.deepEqual([await worker.pid(), await worker.pid()], [peers[1]?.process.pid, peers[1]?.process.pid])
-    assert.equal((await com.lookup('com.foo.worker')).length, 1)
+    // The service waits only briefly for the nameserver's reply before it exits
+    await until(async () => (await com.lookup('com.foo.worker')).length === 1, { timeout: 30_000 })
   })
 
   it('when a service is killed, idempotent calls fail over to another instance', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const peers = [program(await freeAddress(), names.address), program(await freeAddress(), names.address)]
     for (const each of peers) await each.readLine()
-    const com = client({ nameserver: names.address, connectTimeout: 5000 })
+    const com = client({ nameserver: names.address })
     const worker = call(await com.locate<Worker>('com.foo.worker', { balance: 'roundRobin' }), {
       timeout: 60_000,
     })
@@ -156,7 +162,7 @@ describe('when one of several services is down', function () {
       await daemon.registered
     }
     const admin = context({ nameserver: names.address })
-    await admin.nameserver().register('tcp://127.0.0.1:1', ['com.foo.cart'], '/crashed')
+    await admin.nameserver().register(await freeAddress(), ['com.foo.cart'], '/crashed')
     // With three clients, each service is tried first once
     for (const _ of [1, 2, 3]) {
       const com = context({ nameserver: names.address, balance: 'roundRobin' })
@@ -189,7 +195,7 @@ describe('when one of several services is down', function () {
     await daemon.registered
     // As with the defaults, the call times out no later than the connection attempt
     const com = context({ nameserver: names.address, timeout: 60_000, connectTimeout: 60_000 })
-    await com.nameserver().register('tcp://127.0.0.1:1', ['com.foo.desk'], '/com/foo/gone')
+    await com.nameserver().register(await freeAddress(), ['com.foo.desk'], '/com/foo/gone')
     const desk = await com.locate<{ who(): string }>('com.foo.desk', { balance: 'roundRobin' })
     assert.deepEqual(await Promise.all([1, 2, 3, 4].map(async () => desk.who())), Array(4).fill('the other'))
   })
@@ -301,7 +307,7 @@ describe('when a connection breaks', function () {
     calls = 0
     left = []
     gate = deferred()
-    daemon = await start({ heartbeat: HEARTBEAT, linger: 20_000 })
+    daemon = await start({ heartbeat: HEARTBEAT, linger: 60_000 })
     const provided = {
       count: () => ++calls,
       gated: async () => {
@@ -337,7 +343,7 @@ describe('when a connection breaks', function () {
     }
     daemon.provide('com.foo.worker', provided, { methods: { tell: { oneway: true } } })
     forwarder = also(new Forwarder(daemon.address))
-    const com = context({ heartbeat: HEARTBEAT, patience: 15_000, timeout: 60_000 })
+    const com = context({ heartbeat: HEARTBEAT, patience: 60_000, timeout: 60_000 })
     through = await forwarder.start()
     worker = com.connect(through, 'com.foo.worker')
   })
@@ -445,7 +451,7 @@ describe('when a connection breaks', function () {
       }
     }
     daemon.provide('com.foo.lender', Lender, { instance: 'percall' })
-    const com = context({ heartbeat: HEARTBEAT, patience: 15_000, timeout: 60_000 })
+    const com = context({ heartbeat: HEARTBEAT, patience: 60_000, timeout: 60_000 })
     interface Both extends Lender {
       numbers(count: number): AsyncGenerator<number>
       forever(): Promise<void>
@@ -488,7 +494,7 @@ describe('resources of a lost client', function () {
   const { daemon: start, also } = useFixtures()
 
   const ends = (signal: NodeJS.Signals) => async () => {
-    const daemon = await start({ heartbeat: HEARTBEAT, linger: 200 })
+    const daemon = await start({ heartbeat: signal === 'SIGSTOP' ? SHORT_HEARTBEAT : HEARTBEAT, linger: 200 })
     const events: string[] = []
     daemon.provide('com.foo.tracker', {
       track: () => current().track({ close: () => events.push('released') }),
@@ -525,7 +531,7 @@ describe('when a daemon shuts down', function () {
   const folder = freshFolder()
 
   it('new calls are refused, and running calls finish', async () => {
-    const daemon = await start({ grace: 5000 })
+    const daemon = await start({ grace: 60_000 })
     const gate = deferred()
     daemon.provide('com.foo.gate', { wait: () => gate.promise.then(() => 'finished') })
     const proxy = context().connect<{ wait(): Promise<string> }>(daemon.address, 'com.foo.gate')
@@ -539,7 +545,7 @@ describe('when a daemon shuts down', function () {
   })
 
   it('running one-way calls and streams are allowed to finish', async () => {
-    const daemon = await start({ grace: 20_000 })
+    const daemon = await start({ grace: 60_000 })
     const gate = deferred()
     let finished = 0
     daemon.provide('com.foo.gate', {
@@ -643,7 +649,7 @@ describe('when a daemon shuts down', function () {
     const gate = deferred()
     const daemons: Daemon[] = []
     for (const service of ['/one', '/two']) {
-      const daemon = await start({ nameserver: names.address, service })
+      const daemon = await start({ nameserver: names.address, service, grace: 60_000 })
       daemon.provide('com.foo.who', { who: () => service, wait: () => gate.promise })
       await daemon.registered
       daemons.push(daemon)

@@ -10,7 +10,7 @@ import type { Faults } from './fault-worker.ts'
 const [, , address = ''] = process.argv
 const heartbeat = { interval: 200, timeout: 2000 }
 const clientOf = (patience: number): Context =>
-  new Context({ heartbeat, patience, timeout: 60_000, linger: 60_000 })
+  new Context({ heartbeat, patience, timeout: 60_000, connectTimeout: 60_000, linger: 60_000 })
 const clients = new Map([
   ['patient', clientOf(60_000)],
   ['impatient', clientOf(100)],

@@ -107,7 +107,7 @@ const faults: Faults = {
 if (process.argv[1] === import.meta.filename) {
   daemon = await Daemon.start({
     address,
-    heartbeat: { interval: 200, timeout: 2000 },
+    heartbeat: { interval: 200, timeout: 60_000 },
     insecure: true,
     linger: 60_000,
     service: '/com/foo/faults',

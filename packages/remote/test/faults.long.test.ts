@@ -27,7 +27,7 @@ import {
 import type { Faults } from './fault-worker.ts'
 import { freeAddress } from './helpers/address.ts'
 import { blockEventLoop } from './helpers/block.ts'
-import { deferred, useFixtures } from './helpers/fixtures.ts'
+import { deferred, LONG_TIMEOUTS, useFixtures } from './helpers/fixtures.ts'
 import { estimateGrowth, type Memory, measureMemory } from './helpers/memory.ts'
 import { Network } from './helpers/network.ts'
 import { Program, startTypeScript } from './helpers/programs.ts'
@@ -35,7 +35,9 @@ import { Program, startTypeScript } from './helpers/programs.ts'
 /** Whether to run the larger versions of the tests, as `npm run test:remote-faults` does. */
 const IS_LONG_RUN = process.env.REMOTE_FAULTS === 'long'
 const WORKER = join(import.meta.dirname, 'fault-worker.ts')
-const HEARTBEAT = { interval: 200, timeout: 2000 }
+const HEARTBEAT = { interval: 200, timeout: 60_000 }
+/** Only for tests of the heartbeat timeout, because a stalled process exceeds it too. */
+const SHORT_HEARTBEAT = { interval: 200, timeout: 2000 }
 /** The outcome of a one-way call, which may not have been executed yet. */
 const ONEWAY_SENT = 'told'
 const RUNNER = join(import.meta.dirname, '../../../scripts/test/program.mjs')
@@ -139,7 +141,8 @@ describe('@czmq/remote under faults', function () {
       const path = join(import.meta.dirname, file)
       return also(new Program(ip, [...on, process.execPath, RUNNER, path, ...args]))
     }
-    const serving = run('a', 'fault-worker.ts', [`tcp://${network.address}:*`, journal])
+    const options = JSON.stringify({ heartbeat: SHORT_HEARTBEAT })
+    const serving = run('a', 'fault-worker.ts', [`tcp://${network.address}:*`, journal, options])
     const asking = run('b', 'fault-client.ts', [await serving.readLine()])
     assert.equal(await asking.readLine(), 'ready')
     for (const each of ['patient slowly one 1', 'impatient slowly two 1']) asking.writeLine(each)
@@ -275,7 +278,7 @@ describe('@czmq/remote under faults', function () {
       worker(address, { nameserver, certificate: join(folder, 'service') })
     const first = peer(await freeAddress())
     const before = await first.readLine()
-    const com = client({ nameserver, connectTimeout: 5000, patience: 100, cache: 0 })
+    const com = client({ nameserver, patience: 100, cache: 0 })
     const faults = await com.locate<Faults>('com.foo.faults')
     assert.equal(await faults.mark('before'), first.process.pid)
     const flying = faults.slowly('lost', 60_000)
@@ -290,8 +293,11 @@ describe('@czmq/remote under faults', function () {
   })
 
   it('does not mistake a client with a blocked event loop for dead', async () => {
-    const peer = worker()
-    const faults = client({ patience: 0 }).connect<Faults>(await peer.readLine(), 'com.foo.faults')
+    const peer = worker(undefined, { heartbeat: SHORT_HEARTBEAT })
+    const faults = client({ heartbeat: SHORT_HEARTBEAT, patience: 0 }).connect<Faults>(
+      await peer.readLine(),
+      'com.foo.faults',
+    )
     const flying = faults.slowly('once', 2000)
     await ping(faults)
     blockEventLoop(2500)
@@ -309,7 +315,7 @@ describe('@czmq/remote under faults', function () {
     const through = await forwarder.start()
     const observer = client().connect<Faults>(address, 'com.foo.faults')
     const visit = async (isLost: boolean): Promise<void> => {
-      const com = new Context({ heartbeat: HEARTBEAT, nameserver, timeout: 60_000, patience: 0 })
+      const com = new Context({ ...LONG_TIMEOUTS, heartbeat: HEARTBEAT, nameserver, patience: 0 })
       const faults = isLost
         ? com.connect<Faults>(through, 'com.foo.faults')
         : await com.locate<Faults>('com.foo.faults')
@@ -390,7 +396,7 @@ describe('misbehaving peers in separate processes', function () {
   before(async () => {
     const options = JSON.stringify({ maxUnread: 4e6 })
     address = await begin('fault-worker.ts', 'tcp://127.0.0.1:*', '/dev/null', options).readLine()
-    com = new Context({ heartbeat: HEARTBEAT, patience: 60_000, timeout: 60_000 })
+    com = new Context({ ...LONG_TIMEOUTS, heartbeat: HEARTBEAT, patience: 60_000 })
     faults = com.connect<Faults>(address, 'com.foo.faults')
     other = begin('fault-client.ts', address)
     assert.equal(await other.readLine(), 'ready')

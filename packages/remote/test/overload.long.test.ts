@@ -25,7 +25,7 @@ interface Busy {
 const PROGRAM = `const { parentPort, workerData: { gate, transport } } = require('node:worker_threads')
   const options = transport === 'libzmq' ? { context: require('czmq').context } : {}
   const { current, Daemon } = require('@czmq/remote')
-  Daemon.start({ address: 'tcp://127.0.0.1:*', ...options }).then((daemon) => {
+  Daemon.start({ address: 'tcp://127.0.0.1:*', heartbeat: { timeout: 60000 }, ...options }).then((daemon) => {
     let saved = 0
     const starts = []
     daemon.provide('test.busy', {
@@ -84,7 +84,7 @@ for (const { name, options } of TRANSPORTS)
       const { busy, gate } = await start()
       const calls = Promise.allSettled(Array.from({ length: 600 }, () => call(busy, { timeout: 300 }).work()))
       oneway(busy).open()
-      assert.notEqual(Atomics.wait(gate, 0, 0, 20_000), 'timed-out')
+      assert.notEqual(Atomics.wait(gate, 0, 0, 60_000), 'timed-out')
       await calls
       assert.ok((await busy.saved()) < 600)
     })
@@ -127,6 +127,6 @@ for (const { name, options } of TRANSPORTS)
       ;(await ask('first')).close()
       const second = await ask('second')
       await release()
-      assert.match(String(await second.receive({ timeout: 20_000 })), /second/)
+      assert.match(String(await second.receive({ timeout: 60_000 })), /second/)
     })
   })

@@ -42,7 +42,7 @@ describe('call retries', () => {
 
   /** Creates a proxy that is connected to the old daemon, and that will reconnect to the new one. */
   async function start(com: Context = context({ patience: 60_000 })) {
-    const [old, next] = [await daemon(), await daemon()]
+    const [old, next] = [await daemon({ grace: 60_000 }), await daemon()]
     old.provide('test.retry', serviceNamed('old'))
     next.provide('test.retry', serviceNamed('new'))
     const forwarder = also(new Forwarder())

@@ -4,6 +4,7 @@ import { liveHandles } from 'czmq'
 import { Forwarder, mapChunks } from '../../../test/helpers/forwarder.ts'
 import { ServiceNotFound } from '../src/index.ts'
 import { TestBed } from '../src/testing.ts'
+import { LONG_TIMEOUTS } from './helpers/fixtures.ts'
 
 interface Who {
   who(): string
@@ -15,7 +16,7 @@ describe('the test bed', () => {
   it('runs a daemon, a nameserver and a client in one process, and leaks no handles', async () => {
     const before = liveHandles()
     {
-      await using bed = await TestBed.start()
+      await using bed = await TestBed.start({ context: LONG_TIMEOUTS })
       bed.daemon.provide('com.foo.who', who('one'))
       assert.equal(await bed.connect<Who>('com.foo.who').who(), 'one')
       assert.equal(await (await bed.locate<Who>('com.foo.who')).who(), 'one')
@@ -34,17 +35,18 @@ describe('the test bed', () => {
   })
 
   it('expires leases when advance() moves the clock past them', async () => {
-    await using bed = await TestBed.start({ daemon: { lease: 10_000 } })
+    // The daemon renews its lease on the real clock, which must not happen during the test
+    await using bed = await TestBed.start({ daemon: { lease: 1_000_000 }, context: LONG_TIMEOUTS })
     bed.daemon.provide('com.foo.who', who('one'))
     await bed.locate('com.foo.who')
-    await bed.advance(9_999)
+    await bed.advance(999_999)
     await bed.locate('com.foo.who')
     await bed.advance(2)
     await assert.rejects(bed.locate('com.foo.who'), ServiceNotFound)
   })
 
   it('suggests the closest name for a misspelt interface', async () => {
-    await using bed = await TestBed.start()
+    await using bed = await TestBed.start({ context: LONG_TIMEOUTS })
     bed.daemon.provide('com.foo.stock', who('one'))
     await bed.locate('com.foo.stock')
     await assert.rejects(bed.locate('com.foo.stok'), {
@@ -53,7 +55,7 @@ describe('the test bed', () => {
   })
 
   it('starts additional daemons, and routes a sticky key to the same daemon until that daemon closes', async () => {
-    await using bed = await TestBed.start()
+    await using bed = await TestBed.start({ context: LONG_TIMEOUTS })
     const daemons = [bed.daemon, await bed.start(), await bed.start()]
     for (const [index, each] of daemons.entries()) each.provide('com.foo.who', who(String(index)))
     const places = new Map<string, string>()
@@ -75,7 +77,7 @@ describe('the test bed', () => {
     const forwarder = new Forwarder()
     forwarder.through = () => mapChunks((chunk) => sleep(30, chunk))
     try {
-      await using bed = await TestBed.start({ context: { balance: 'latency' } })
+      await using bed = await TestBed.start({ context: { ...LONG_TIMEOUTS, balance: 'latency' } })
       bed.daemon.provide('com.foo.who', who('near'))
       const options = { address: 'tcp://127.0.0.1:*', advertise: await forwarder.start() }
       const far = await bed.start(options)

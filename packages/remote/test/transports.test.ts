@@ -245,7 +245,7 @@ describe('a client', () => {
       open: () => expose({ note: (value: unknown) => void notes.push(value) }),
     })
     forwarder.backends = [service.address]
-    const book = await context()
+    const book = await context({ patience: 60_000 })
       .connect<{ open(): Who }>(await forwarder.start(), 'test.notes')
       .open()
     forwarder.backends = []

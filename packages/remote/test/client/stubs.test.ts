@@ -24,11 +24,11 @@ describe('callbacks', () => {
     const left = (): number => current().remaining
     const installer = await serve(async (ask) => {
       void late.promise.then(() => ask('')).then((each) => lefts.push(each))
-      return [await ask(''), await call(ask, { timeout: 2000 })('')]
+      return [await ask(''), await call(ask, { timeout: 30_000 })('')]
     })
     const [plain, brief] = (await installer.given(left)) as number[]
     assert(Number(plain) > 5000, `${plain} ms of 60 000`)
-    assert(Number(brief) <= 2000, `${brief} ms of 2000`)
+    assert(Number(brief) > 5000 && Number(brief) <= 30_000, `${brief} ms of 30 000`)
     const [endless] = (await call(installer, { timeout: Number.POSITIVE_INFINITY }).given(left)) as number[]
     assert.equal(endless, Number.POSITIVE_INFINITY)
     late.resolve()
@@ -40,7 +40,7 @@ describe('callbacks', () => {
     const heard: string[] = []
     const news = await serve(async (tell) => {
       oneway(tell)('one way')
-      oneway(call(tell, { timeout: 1000 }))('with both')
+      oneway(call(tell, { timeout: 60_000 }))('with both')
       assert(isProxy(tell) && isProxy(call(tell, {})))
       assert((await ping(tell)) >= 0)
       assert.throws(() => uriOf(tell), TypeError)

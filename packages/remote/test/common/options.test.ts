@@ -15,7 +15,7 @@ import {
   provides,
   TokenAuthenticator,
 } from '../../src/index.ts'
-import { useFixtures } from '../helpers/fixtures.ts'
+import { LONG_TIMEOUTS, useFixtures } from '../helpers/fixtures.ts'
 
 /** A number as a string, as it is read from an environment variable. */
 const NUMERIC_STRING = '5000' as unknown as number
@@ -128,7 +128,7 @@ describe('options that are null', () => {
       new Context({ nameserver: names.address, ...none('timeout', 'certificate', 'heartbeat') }),
     )
     const found = await com.locate<{ add(a: number): number }>('com.foo', {
-      lookupDelay: 5000,
+      lookupDelay: 50_000,
       ...none('service'),
     })
     assert.equal(await call(found, none('timeout', 'retries', 'wants')).add(1), 2)
@@ -145,7 +145,7 @@ describe('options that are null', () => {
     const authentication = { validate: () => null }
     const daemon = also(await Daemon.start({ address: ADDRESS, authentication }))
     daemon.provide('com.foo.secret', Secret, { methods: { one: {} }, authentication: null as never })
-    const secret = also(new Context()).connect<Secret>(daemon.address, 'com.foo.secret')
+    const secret = also(new Context(LONG_TIMEOUTS)).connect<Secret>(daemon.address, 'com.foo.secret')
     await assert.rejects(secret.one(), { name: 'AccessDenied' })
   })
 })

@@ -9,7 +9,11 @@ interface Tracker {
 }
 
 const [, , address = ''] = process.argv
-const com = new Context({ heartbeat: { interval: 200, timeout: 2000 } })
+const com = new Context({
+  timeout: 60_000,
+  connectTimeout: 60_000,
+  heartbeat: { interval: 200, timeout: 60_000 },
+})
 const tracker = com.connect<Tracker>(address, 'com.foo.tracker')
 await tracker.track()
 for await (const _ of tracker.endless()) break

@@ -3,7 +3,12 @@ import { closeSync, openSync } from 'node:fs'
 import { Context } from '../../src/index.ts'
 
 const [, , nameserver = ''] = process.argv
-const com = new Context({ nameserver })
+const com = new Context({
+  nameserver,
+  timeout: 60_000,
+  connectTimeout: 60_000,
+  heartbeat: { timeout: 60_000 },
+})
 const who = await com.locate<{ who(): number }>('com.foo.who', { balance: 'roundRobin' })
 const calledServices = new Set([await who.who(), await who.who(), await who.who()])
 const files: number[] = []

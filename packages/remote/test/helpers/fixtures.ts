@@ -3,8 +3,10 @@ import { liveHandles } from 'czmq'
 import { Context, type ContextOptions, Daemon, type DaemonOptions } from '../../src/index.ts'
 import { freeAddress } from './address.ts'
 
-/** Generous timeouts, because the machine may be under load. */
-const LONG_TIMEOUTS = { timeout: 90_000, connectTimeout: 30_000 }
+/** With the default heartbeat timeout, a process that stalls for a few seconds loses its connections. */
+const heartbeat = { timeout: 60_000 }
+/** Generous timeouts for a context, because the machine may be under load. */
+export const LONG_TIMEOUTS: ContextOptions = { timeout: 90_000, connectTimeout: 30_000, heartbeat }
 
 /**
  * Returns factories whose objects are closed after each test of the calling suite. Also checks that no socket
@@ -28,7 +30,12 @@ export function useFixtures(): {
   return {
     daemon: async (options = {}) =>
       also(
-        await Daemon.start({ grace: 1000, ...options, address: options.address ?? (await freeAddress()) }),
+        await Daemon.start({
+          grace: 1000,
+          heartbeat,
+          ...options,
+          address: options.address ?? (await freeAddress()),
+        }),
       ),
     context: (options = {}) => also(new Context({ ...LONG_TIMEOUTS, ...options })),
     also,

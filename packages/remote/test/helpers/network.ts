@@ -5,7 +5,7 @@ const ip = (...args: string[]): void => void execFileSync('ip', args, { stdio: '
 
 /** Waits until the link is up, which takes the kernel a moment. Until then, a beacon finds no network. */
 function waitUntilRunning(host: string): void {
-  const end = Date.now() + 10_000
+  const end = Date.now() + 60_000
   const state = (): string => execFileSync('ip', ['-n', host, 'link', 'show', 'cable'], { encoding: 'utf8' })
   while (!state().includes('state UP'))
     if (Date.now() > end) throw new Error(`the cable of ${host} is not up`)

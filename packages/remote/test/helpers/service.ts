@@ -79,7 +79,8 @@ const [, , address = 'tcp://127.0.0.1:*', nameserver, most] = process.argv
 const daemon = await Daemon.start({
   address,
   service: `/com/foo/worker/${process.pid}`,
-  heartbeat: { interval: 200, timeout: 2000 },
+  heartbeat: { interval: 200, timeout: 60_000 },
+  grace: 60_000,
   ...(nameserver !== undefined && { nameserver }),
   ...(most !== undefined && { maxInFlight: Number(most) }),
 })

@@ -60,7 +60,7 @@ describe('the arguments of a call', () => {
   let gateway: HttpGateway
   let proxy: object
   before(async () => {
-    bed = await TestBed.start()
+    bed = await TestBed.start({ context: { timeout: 50_000 } })
     bed.daemon.provide('com.foo.x', service, { methods })
     await bed.daemon.registered
     proxy = bed.connect('com.foo.x')

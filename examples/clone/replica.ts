@@ -131,12 +131,13 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
     // Skip changes that the snapshot already included
     if (!change || change.sequence <= this.sequence) return true
     this.sequence = change.sequence
-    this.#unconfirmed.delete(String(change.id))
     this.#apply(change)
     return true
   }
 
   #apply(change: Change): void {
+    // A snapshot confirms a change, too
+    this.#unconfirmed.delete(String(change.id))
     if (change.value === '') this.values.delete(change.key)
     else this.values.set(change.key, change)
     this.emit('change', change)

@@ -13,7 +13,7 @@ client.connect(address)
 
 try {
   await client.send('hello')
-  const [answer] = await client.receive({ timeout: 10_000 })
+  const [answer] = await client.receive({ timeout: 30_000 })
   console.log(`${name}: ${answer}`)
 } catch (error) {
   if (!client.closed) throw error

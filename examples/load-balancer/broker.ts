@@ -63,8 +63,10 @@ function onWorkerMessage(): boolean {
   if (!message || !sender) return false
   if (idle.push(sender) === 1 && !isStopping) zloop.reader(loop, frontend, onRequest)
   // "READY" is one frame, and a reply also has the client's routing id
-  if (zmsg.size(message) === 1) zmsg.destroy(message)
-  else {
+  if (zmsg.size(message) === 1) {
+    zmsg.destroy(message)
+    console.log('a worker is ready')
+  } else {
     zmsg.send(message, frontend)
     pending--
     answered++

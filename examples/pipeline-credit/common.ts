@@ -6,12 +6,15 @@ import { CertificateStore, curveClient, curveServer, type Socket } from 'czmq'
 export const VENTILATOR_ADDRESS = 'tcp://127.0.0.1:5564'
 export const SINK_ADDRESS = 'tcp://127.0.0.1:5565'
 
+/** How long a link may be silent. On a slow network, set the environment variable of this name. */
+export const LINK_TIMEOUT_MS: number = Number(process.env.LINK_TIMEOUT_MS ?? 3000)
+
 /** Both sides use heartbeats and a short handshake, so that a link that has gone silent is replaced. */
-export const LINK_OPTIONS = {
+export const LINK_OPTIONS: Record<'heartbeatInterval' | 'heartbeatTimeout' | 'handshakeInterval', number> = {
   heartbeatInterval: 1000,
-  heartbeatTimeout: 3000,
-  handshakeInterval: 5000,
-} as const
+  heartbeatTimeout: LINK_TIMEOUT_MS,
+  handshakeInterval: LINK_TIMEOUT_MS + 2000,
+}
 
 /**
  * Makes a socket a CURVE server for the clients in the folder. The store tolerates a directory that does not

@@ -6,12 +6,12 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Dealer, Push } from 'czmq'
-import { LINK_OPTIONS, SINK_ADDRESS, secureClient, VENTILATOR_ADDRESS } from './common.ts'
+import { LINK_OPTIONS, LINK_TIMEOUT_MS, SINK_ADDRESS, secureClient, VENTILATOR_ADDRESS } from './common.ts'
 
 /** The maximum number of unacknowledged tasks. More than one hides network latency. */
 const CREDIT = 3
 /** How long a stopping worker waits for the ventilator, and then for the sink. */
-const STOP_TIMEOUT_MS = 5000
+const STOP_TIMEOUT_MS = LINK_TIMEOUT_MS + 2000
 
 const [folder = 'job', name = 'ada', work = '20', ventilatorAt = VENTILATOR_ADDRESS, sinkAt = SINK_ADDRESS] =
   process.argv.slice(2)

@@ -7,7 +7,7 @@ import { END, encodePart, type Part } from './messages.ts'
 /** The worker's program, as TypeScript or JavaScript to match this file. */
 const WORKER_PROGRAM = join(import.meta.dirname, `worker${extname(import.meta.filename)}`)
 /** How long a worker may take to exit before it is killed. */
-const EXIT_TIMEOUT_MS = 2000
+const EXIT_TIMEOUT_MS = 10_000
 /**
  * The limit of unanswered messages per worker: enough to keep it busy, but few enough to share the work
  * fairly.

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Pull } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
@@ -12,14 +11,14 @@ describe('czmq push with undelivered messages', () => {
   afterEach(killRunningCommands)
 
   it('reports a timeout if the peer is too slow', async () => {
-    const file = join(folder(), 'large')
-    writeFileSync(file, Buffer.alloc(150_000))
     using receiver = new Pull({ receiveHighWaterMark: 1, linger: 0 })
     const address = await receiver.bind('tcp://127.0.0.1:*')
-    const { code, stderr } = await runCommand('push', address, '-f', file, '-n', '200', '-t', '500ms')
-    assert.equal(
+    const push = czmq('push', address, '-v', '-t', '500ms')
+    await push.prints(/handshake/, 'stderr')
+    const { code, stderr } = await push.input(`${'x'.repeat(150_000)}\n`.repeat(200)).ended()
+    assert.match(
       stderr,
-      'czmq: timed out: a peer is connected, but too slow; up to 200 messages may be lost\n',
+      /\nczmq: timed out: a peer is connected, but too slow; up to 200 messages may be lost\n$/,
     )
     assert.equal(code, 1)
   })
@@ -41,11 +40,13 @@ describe('czmq push with undelivered messages', () => {
     using receiver = new Pull({ linger: 0 })
     const address = await receiver.bind('tcp://127.0.0.1:*')
     const absent = `ipc://${join(folder(), 'absent')}`
-    const push = czmq('push', address, absent, '-t', '700ms').input(lines(10))
-    const { code, stderr } = await push.ended()
-    assert.match(stderr, /^czmq: timed out: .*; up to 10 messages may be lost\n$/)
+    const push = czmq('push', address, absent, '-v', '-t', '700ms')
+    await push.prints(/handshake/, 'stderr')
+    const { code, stderr } = await push.input(lines(10)).ended()
+    assert.match(stderr, /\nczmq: timed out: .*; up to 10 messages may be lost\n$/)
     assert.equal(code, 1)
-    assert.equal((await receiver.receiveMany(100)).length, 5)
+    for (let index = 0; index < 5; index++) await receiver.receive()
+    assert.equal(receiver.tryReceive(), null)
   })
 
   it('exits silently with --linger 0', async () => {

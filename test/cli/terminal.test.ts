@@ -78,7 +78,10 @@ describeWith('tmux', hasTmux, 'the command in a terminal', () => {
 
   it('sends typed lines, and exits on Ctrl-D', async () => {
     using socket = new Pull()
+    const connected = new Promise((resolve) => socket.events.once('handshake', resolve))
     terminal.type(`czmq push ${await socket.bind('tcp://127.0.0.1:*')}; echo "ended $?"`)
+    // While the shell still reads the terminal, Enter is not turned into a newline
+    await connected
     terminal.type('first line')
     assert.deepEqual(await socket.receive(), [Buffer.from('first line')])
     terminal.type('second line')
@@ -94,6 +97,8 @@ describeWith('tmux', hasTmux, 'the command in a terminal', () => {
     await socket.send('a message')
     await terminal.shows(/^1 messages, 0\.0 MB, \d+ messages\/s$/m)
     terminal.press('C-c')
+    // Typing before the prompt would move the cursor off the line that has to be cleared
+    await terminal.shows(/\$$/)
     terminal.type('echo "ended $?"')
     await terminal.shows(/^ended 130$/m)
     assert.doesNotMatch(terminal.screen(), /messages\/s/)

@@ -55,7 +55,8 @@ const commands = listPages()
   .flatMap(blocksOf)
   .filter(({ note }) => note.startsWith('runs: '))
 
-describe('the check of the guide', () => {
+describe('the check of the guide', function () {
+  this.timeout(300_000)
   let compiled: Compiled
   let reports: Map<string, Report>
 

@@ -9,10 +9,10 @@ describe('the broker example', () => {
     const clientsAt = await broker.line(/clients at (.*)/)
     const workersAt = await broker.line(/workers at (.*)/)
     const ada = start('broker/worker', workersAt, 'Ada', 0)
-    const early = start('broker/client', clientsAt, 60_000)
-    early.say('early')
-    early.finish()
-    await early.endsWith(0)
+    const patient = start('broker/client', clientsAt, 60_000)
+    patient.say('early')
+    await patient.printed(1)
+    // A busy machine can make this client time out on any request
     const client = start('broker/client', clientsAt, 4000)
 
     // Requests are dealt round-robin, so one of the next two goes to the stuck worker, which is then killed
@@ -26,13 +26,25 @@ describe('the broker example', () => {
     const lost = await taken
     await bob.kill()
     await client.line(new RegExp(`^${lost}: no answer within 4000 ms$`))
-    client.say('last')
-    await client.line(/^last: answered by Ada$/)
+    await client.printed(asked)
+    do client.say(++asked)
+    while ((await client.printed(asked)).at(-1) !== `${asked}: answered by Ada`)
     client.finish()
     await client.endsWith(1)
     const numbers = client.lines.map((each) => each.split(':')[0])
-    assert.deepEqual(numbers, [...Array.from({ length: asked }, (_, index) => `${index + 1}`), 'last'])
-    assert.equal(client.lines.filter((each) => each.includes('no answer')).length, 1)
+    assert.deepEqual(
+      numbers,
+      Array.from({ length: asked }, (_, index) => `${index + 1}`),
+    )
+    // No further request is lost
+    patient.say('late')
+    patient.say('last')
+    patient.finish()
+    await patient.endsWith(0)
+    assert.deepEqual(
+      patient.lines,
+      ['early', 'late', 'last'].map((each) => `${each}: answered by Ada`),
+    )
     await ada.end('SIGINT')
     await broker.end()
   })

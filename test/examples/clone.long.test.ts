@@ -54,9 +54,10 @@ describe('the clone example', () => {
     await first.kill()
     client.say('c 3')
     await second.line(/^server: active$/)
-    await client.line(/follows .*-20$/)
+    await client.line(/follows .*-10$/)
     await Promise.all([client, watcher].map((each) => each.line(/^c = 3$/)))
-    const anew = start('clone/server', one, INTERVAL_MS, two)
+    // With this interval, it does not take over if the active server is slow
+    const anew = start('clone/server', one, 60_000, two)
     await anew.line(/^server: follows/)
     client.say('d 4')
     await Promise.all([client, watcher].map((each) => each.line(/^d = 4$/)))

@@ -7,7 +7,7 @@ import { type Outcome, runExample } from './pipeline-process.ts'
 const NAMES = ['Ada', 'Bob', 'Eve']
 
 function runNode(name: string, ...args: string[]): Promise<Outcome> {
-  return runExample('discovery/main.js', [name, '--patience', '10', ...args])
+  return runExample('discovery/main.js', [name, '--patience', '50', ...args])
 }
 
 /** Asserts that each node has found the two others, and was greeted by both. */

@@ -94,13 +94,16 @@ describe('the file transfer example', () => {
     await client.line(/connecting again/)
     const server = start('file-transfer/server', folder, second)
     await client.endsWith(0)
-    assert.equal(client.lines[0], `client: ${size} of ${content.length} bytes already downloaded`)
+    assert.equal(
+      await client.line(/.* already downloaded$/),
+      `client: ${size} of ${content.length} bytes already downloaded`,
+    )
     const starts = client.lines.map((each) => Number(/client: (\d+) of/.exec(each)?.[1] ?? 0))
     assert.ok(Math.max(...starts) > size, 'it did not begin anew')
     assert.ok(readFileSync(target).equals(content))
     assert.equal(existsSync(`${target}.part`), false)
 
-    const other = start('file-transfer/client', '../big', join(folder, 'x'), second)
+    const other = start('file-transfer/client', '../big', join(folder, 'x'), second, 60_000)
     await other.endsWith(1)
     assert.deepEqual(other.lines, ['client: server error: there is no such file'])
     await server.end()

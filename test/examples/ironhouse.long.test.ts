@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { readdirSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { temporaryFolder } from '../helpers/folder.ts'
 import { runExample } from './pipeline-process.ts'
 
 describe('the ironhouse example', () => {
@@ -24,10 +24,11 @@ describe('the ironhouse example', () => {
   })
 
   it('removes its temporary key directory', async () => {
-    const before = new Set(readdirSync(tmpdir()))
-    const { code } = await runExample('ironhouse/main.js')
+    // Other runs of the example may use the shared temporary directory at the same time
+    const folder = temporaryFolder()
+    const { code } = await runExample('ironhouse/main.js', [], { env: { TMPDIR: folder } })
     assert.equal(code, 0)
-    const left = readdirSync(tmpdir()).filter((each) => each.startsWith('ironhouse-') && !before.has(each))
+    const left = readdirSync(folder).filter((each) => each.startsWith('ironhouse-'))
     assert.deepEqual(left, [])
   })
 })

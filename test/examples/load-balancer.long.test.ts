@@ -21,6 +21,8 @@ describe('the load-balancer example', () => {
   it('passes each request to an idle worker, and forwards outstanding replies before stopping', async () => {
     const broker = start('load-balancer/broker', 'tcp://127.0.0.1:*', 2, 1000)
     const endpoint = await broker.line(/clients at (.*)/)
+    // Both workers have reported that they are ready
+    await broker.printed(3)
     const clients = ['a', 'b'].map((request) => {
       const client = start('broker/client', endpoint, 60_000)
       client.say(request)

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { watch } from 'node:fs/promises'
 import { join } from 'node:path'
+import { until } from '../helpers/until.ts'
 import { createIpcAddresses, endPrograms, newFolder, start } from './program.ts'
 
 /** Returns the line numbers of each source in order, and the numbers that are reported as missing. */
@@ -36,6 +37,8 @@ describe('the logger example', () => {
     const logger = start('logger/logger', file, address)
     const sources = ['a', 'b'].map((name) => start('logger/source', name, 100, 40, address))
     await Promise.all(sources.map((each) => each.endsWith(0)))
+    // The last lines may still be in transit when their source exits
+    await until(() => readFileSync(file, 'utf8').split('\n').length > 200 * 40, { interval: 50 })
     await logger.end()
     const expected = Array.from({ length: 40 }, (_, index) => index + 1)
     const log = readLog(file)
@@ -84,6 +87,7 @@ describe('the logger example', () => {
       const logger = start('logger/logger', file, address)
       const source = start('logger/source', 'a', 1, 3, address)
       await source.endsWith(0)
+      await until(() => readFileSync(file, 'utf8').includes('a.1 3 '))
       await logger.end()
       const text = readFileSync(file, 'utf8')
       assert.ok(text.startsWith(`${name === 'begun' ? begun.whole : ''}a.1 1 something`), text)

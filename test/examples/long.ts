@@ -6,7 +6,9 @@ import { closeSync, createReadStream, openSync, readFileSync, statSync, writeSyn
 import { watch } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
+import { Forwarder } from '../helpers/forwarder.ts'
 import { skipWithout } from '../helpers/skip.ts'
+import { until } from '../helpers/until.ts'
 import { createIpcAddresses, endPrograms, newFolder, type Program, start } from './program.ts'
 
 const MIB = 1024 * 1024
@@ -39,7 +41,9 @@ function peakOf({ child }: Program): number {
 
 describe('the examples at large scale', function () {
   this.timeout(300_000)
+  const link = new Forwarder()
   afterEach(endPrograms)
+  after(() => link.close())
 
   it('write the lines of 3000 sources in order', async function () {
     // Node raises its descriptor limit to the hard limit
@@ -50,6 +54,8 @@ describe('the examples at large scale', function () {
     const logger = start('logger/logger', file, address)
     const sources = ['a', 'b', 'c'].map((name) => start('logger/source', name, 1000, 20, address))
     await Promise.all(sources.map((each) => each.endsWith(0)))
+    // The last lines may still be in transit when their source exits
+    await until(() => readFileSync(file, 'utf8').split('\n').length > 3000 * 20, { interval: 100 })
     await logger.end()
     const last = new Map<string, number>()
     for (const line of readFileSync(file, 'utf8').trimEnd().split('\n')) {
@@ -63,15 +69,17 @@ describe('the examples at large scale', function () {
 
   it('send a 512 MiB file in little memory while the client is killed repeatedly', async () => {
     const folder = newFolder()
-    const [address = ''] = createIpcAddresses(1)
     const size = 512 * MIB
     const digest = writeBlocks(join(folder, 'big'), 512)
     const target = join(folder, 'copy')
-    const server = start('file-transfer/server', folder, address)
-    await server.printed(1)
+    const server = start('file-transfer/server', folder, 'tcp://127.0.0.1:*')
+    const address = await server.line(/at (.*)/)
+    // The data passes through this process, so that a client cannot finish while the test is delayed
+    link.backends = [address]
+    const linkAddress = await link.start()
     let kills = 0
     for (const part of [50, 150, 300]) {
-      const client = start('file-transfer/client', 'big', target, address, 60_000)
+      const client = start('file-transfer/client', 'big', target, linkAddress, 60_000)
       await client.line(/bytes already downloaded/)
       for await (const _ of watch(`${target}.part`, { signal: AbortSignal.timeout(60_000) }))
         if (statSync(`${target}.part`).size >= part * MIB) break
@@ -92,17 +100,27 @@ describe('the examples at large scale', function () {
     const worker = () => start('majordomo/worker', address, 'capitals', 5, 300)
     const workers = [worker(), worker(), worker()]
     const clients = [1, 2, 3].map(() => start('majordomo/client', address, 'capitals', 1500, 100))
-    for (let question = 0; question < 100; question++) for (const each of clients) each.say(`q${question}`)
+    let asked = 0
+    const ask = (): void => {
+      for (const each of clients) each.say(`q${asked}`)
+      asked++
+    }
+    while (asked < 100) ask()
     for (let kill = 0; kill < 6; kill++) {
-      const victim = workers.shift()
+      const victim = workers.shift() ?? assert.fail()
       // Kill it just after it has started a request
-      await victim?.line(/working/, victim.lines.length)
-      await victim?.kill()
+      const seen = victim.lines.length
+      const working = victim.line(/working/, seen)
+      while (victim.lines.length === seen) {
+        ask()
+        await Promise.race([working, Promise.all(clients.map((each) => each.printed(asked)))])
+      }
+      await victim.kill()
       workers.push(worker())
     }
     for (const each of clients) each.finish()
     await Promise.all(clients.map((each) => each.endsWith(0)))
-    const expected = Array.from({ length: 100 }, (_, question) => `q${question}: Q${question}`)
+    const expected = Array.from({ length: asked }, (_, question) => `q${question}: Q${question}`)
     for (const { lines } of clients) assert.deepEqual(lines, expected)
     await Promise.all([...workers, broker].map((each) => each.end()))
   })

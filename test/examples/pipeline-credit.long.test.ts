@@ -10,11 +10,14 @@ describe('the credit-based pipeline example', () => {
   let pipeline: CreditPipeline
 
   beforeEach(async () => {
+    // A link that is replaced loses its tasks
+    process.env.LINK_TIMEOUT_MS = String(NEVER_MS)
     pipeline = new CreditPipeline()
     await pipeline.prepare('ada', 'bob', 'eve')
   })
 
   afterEach(async () => {
+    delete process.env.LINK_TIMEOUT_MS
     await endPrograms()
     pipeline.close()
   })

@@ -163,7 +163,9 @@ describe('the pipeline example, when a process fails,', () => {
   })
 
   it('times out a worker that hangs', async () => {
-    const outcome = await run({ processes: [3], at: 4, signal: 'SIGSTOP' }, ['--patience=3'])
+    const outcome = await run({ processes: [3], at: 4, signal: 'SIGSTOP', untimedStart: true }, [
+      '--patience=3',
+    ])
     assertFinished(outcome, /^Worker 3 \(process \d+\) did not answer for 3 s and was ended\n$/)
   })
 

@@ -34,7 +34,10 @@ describe('the example of a pipeline with a kill signal', () => {
     const missing = (await sink.line(/missing: (.*)/)).split(' ')
     assert.ok(missing.includes(lost))
     const done = ada.lines.map((each) => each.split(' ').at(-1) ?? '')
-    const all = [...done, ...missing].map(Number).sort((a, b) => a - b)
+    assert.equal(Number(await sink.line(/(\d+) results,/)) + missing.length, 20)
+    assert.equal(new Set(done).size, done.length)
+    // On a busy machine, a task may be done after the sink has given up on it
+    const all = [...new Set([...done, ...missing])].map(Number).sort((a, b) => a - b)
     assert.deepEqual(
       all,
       Array.from({ length: 20 }, (_, index) => index + 1),

@@ -34,7 +34,8 @@ export function exampleFile(name: string): string {
  * deadline.
  */
 export async function runPipeline(args: string[], options: RunOptions = {}): Promise<Outcome> {
-  return runExample('pipeline/main.js', args, options)
+  // A later --patience overrides this one
+  return runExample('pipeline/main.js', ['--patience=600', ...args], options)
 }
 
 /** Runs a compiled example to completion. */

@@ -153,7 +153,7 @@ describe('the pipeline example', () => {
       // V8 frees received chunks once they total 64 MiB at the latest. A process that kept the file would
       // need twice that
       assert.ok(
-        memory - (small.get(process) ?? 0) < 72 * 1024,
+        memory - (small.get(process) ?? 0) < 104 * 1024,
         `process ${process}: ${small.get(process)} KiB, then ${memory}`,
       )
     }

@@ -13,6 +13,7 @@ import { syncBuiltinESMExports } from 'node:module'
  * @property {boolean} [tell] whether they announce the fault on stderr first
  * @property {string} [file] the end of the name of the file or folder to damage
  * @property {'vanish' | 'fifo' | 'forbid' | 'break'} [fate] the damage, applied just before it is read
+ * @property {boolean} [untimedStart] whether the workers' timeout starts only with the first file
  * @property {boolean} [memory] whether every process prints its peak memory in KiB at exit
  */
 
@@ -28,6 +29,7 @@ let reads = 0
 
 if (sabotage.processes?.includes(self) && sabotage.at === 0) injectFault()
 if (sabotage.memory) process.once('exit', printMemory)
+if (sabotage.untimedStart && self === 0) holdIntervals()
 fs.openSync = openFile
 fs.readSync = /** @type {typeof fs.readSync} */ (readFile)
 fs.readdirSync = /** @type {typeof fs.readdirSync} */ (readFolder)
@@ -45,6 +47,13 @@ function injectFault() {
   if (sabotage.tell) fs.writeSync(2, `process ${self} begins file ${startedFileCount}\n`)
   if (sabotage.signal === undefined) process.exit(3)
   process.kill(process.pid, sabotage.signal)
+}
+
+function holdIntervals() {
+  const { setInterval } = globalThis
+  /** @type {(tick: () => void, milliseconds: number) => NodeJS.Timeout} */
+  const held = (tick, milliseconds) => setInterval(() => startedFileCount > 0 && tick(), milliseconds)
+  Object.assign(globalThis, { setInterval: held })
 }
 
 function printMemory() {

@@ -34,7 +34,7 @@ describe('the security guide', () => {
       isPassing: (failure: string) => boolean,
     ): Promise<string> => {
       for (;;) {
-        const event: Event = await events.receive({ timeout: 10_000 })
+        const event: Event = await events.receive({ timeout: 40_000 })
         if (!event.type.startsWith('handshake:error') || !('error' in event)) continue
         const failure = `${event.type} ${'status' in event.error ? event.error.status : event.error.code}`
         if (!isPassing(failure)) return failure

@@ -57,7 +57,8 @@ function loadAsJest(file: string): Record<string, unknown> {
   return module.exports
 }
 
-describe('CommonJS programs', () => {
+describe('CommonJS programs', function () {
+  this.timeout(180_000)
   for (const name of ENTRIES)
     it(`get the same exports from ${name} as ES modules do`, () => {
       assert.deepEqual(compareExports(name), [true, true, []])
@@ -125,7 +126,7 @@ export const all = [${ENTRIES.map((_, index) => `all${index}`).join(', ')}]
 
   for (const [name, [type, options]] of Object.entries(settings))
     it(`are found with ${name}`, function () {
-      this.timeout(120_000)
+      this.timeout(300_000)
       const all: ts.CompilerOptions = {
         ...options,
         ...{

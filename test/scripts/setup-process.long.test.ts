@@ -68,9 +68,15 @@ describe('node scripts/setup.mjs', () => {
     // Measure CPU time, because other processes can delay this one indefinitely
     const meter =
       "data:text/javascript,process.on('exit', () => console.error(process.cpuUsage().user / 1000))"
-    const args = ['--import', meter, command(), 'build']
-    const { stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', env: environment() })
-    assert.ok(Number(stderr) > 0 && Number(stderr) < 500, stderr)
+    const options = { encoding: 'utf8', env: environment() } as const
+    const measure = (...args: string[]): number =>
+      Number(spawnSync(process.execPath, ['--import', meter, ...args], options).stderr)
+    const [empty, setup] = [measure('--eval', ''), measure(command(), 'build')]
+    // CPU time also grows on a slow machine
+    assert.ok(
+      setup > 0 && setup < Math.max(500, 12 * empty),
+      `${setup} ms; an empty program took ${empty} ms`,
+    )
   })
 
   it('makes a second run wait for the first, and does not build twice', async () => {

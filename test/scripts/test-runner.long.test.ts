@@ -8,7 +8,8 @@ import { compiledPath } from '../helpers/compiled.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 
 /** Runs `npm test` on a temporary test file, without the static checks. */
-describe('node scripts/test.mjs', () => {
+describe('node scripts/test.mjs', function () {
+  this.timeout(180_000)
   let folder: string
 
   beforeEach(() => {

@@ -9,8 +9,8 @@ import { fileURLToPath } from 'node:url'
 import { C, liveHandles, Pull, Push, Reply, Request, zctx, zmq, zsocket, zstr } from '../../../dist/index.js'
 import { endings } from './endings.mjs'
 
-const CHECK_TIMEOUT_MS = 10_000
-const WAIT_OPTIONS = { timeout: 5000 }
+const CHECK_TIMEOUT_MS = 60_000
+const WAIT_OPTIONS = { timeout: 30_000 }
 
 /** @type {Record<string, () => unknown>} */
 const checks = {

@@ -36,15 +36,12 @@ writeOutputDirectly()
 process.on('uncaughtException', fail)
 // This listener runs before the package closes the sockets
 process.prependListener('exit', signalEnd)
+// The parent expects the sockets to be closed when it sees this flag
+afterExitCleanup(() => setFlag(flags, FLAG.ended))
 run().then(() => process.exit(0), fail)
 
 async function run(): Promise<void> {
-  try {
-    if (endpoint) pipe = context ? connectForkPipe(endpoint, context) : connectActorPipe(endpoint)
-  } finally {
-    // The parent expects the sockets to be closed when it sees this flag
-    afterExitCleanup(() => setFlag(flags, FLAG.ended))
-  }
+  if (endpoint) pipe = context ? connectForkPipe(endpoint, context) : connectActorPipe(endpoint)
   const call = await loadTask(task)
   const [ownContext, ownPipe] = [pipe?.owner, pipe].map((each) => (api === 'pointers' ? each?.pointer : each))
   const parameters = {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
 import { decodeKey, encodeKey, isKey, NO_KEY } from '../../src/certificates/curve-keys.ts'
 import { zmq } from '../../src/index.ts'
+import { fc } from '../helpers/fast-check.ts'
 
 const bytes = fc.uint8Array({ minLength: 32, maxLength: 32 })
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
-import fc from 'fast-check'
 import { selectFormat } from '../../src/cli/formats.ts'
 import { createRateLimiter } from '../../src/cli/pace.ts'
 import {
@@ -14,6 +13,7 @@ import {
   parseTime,
 } from '../../src/cli/parsing.ts'
 import { linesOf } from '../../src/common/text.ts'
+import { fc } from '../helpers/fast-check.ts'
 
 const frame = fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes))
 const message = fc.array(frame, { minLength: 1, maxLength: 4 })

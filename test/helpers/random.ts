@@ -1,3 +1,6 @@
+/** The default seed of tests with random input, so that a failure is reproducible. Set `SEED` to try others. */
+export const SEED: number = Number(process.env.SEED ?? 20_260_101)
+
 /** A seeded pseudo-random generator (mulberry32): the same seed gives the same numbers. */
 export class Random {
   #state: number

@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict'
-import { randomInt } from 'node:crypto'
 import { runChild } from '../helpers/child.ts'
+import { SEED } from '../helpers/random.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
 
 /** Milliseconds of random calls per backend. Set `SEQUENCES=60000` for a longer run. */
 const DURATION_MS = Number(process.env.SEQUENCES ?? 1500)
-/** Set `SEED=123` to reproduce a failure. */
-const SEED = Number(process.env.SEED ?? randomInt(2 ** 32))
 
 describe('random sequences of calls on sockets of all classes', function () {
   this.timeout(DURATION_MS * 2 + 180_000)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
 import { type Zarmour, zarmour, zchunk, zmq } from '../../src/index.ts'
+import { fc } from '../helpers/fast-check.ts'
 
 const BASE64 = ['', 'Zg==', 'Zm8=', 'Zm9v', 'Zm9vYg==', 'Zm9vYmE=', 'Zm9vYmFy']
 /** The encodings of '', 'f', 'fo', … 'foobar' from RFC 4648. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import fc from 'fast-check'
 import { type Zcert, zcert } from '../../src/index.ts'
+import { fc } from '../helpers/fast-check.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { isWindows } from '../helpers/system.ts'
 import { itWithC } from '../helpers/tools.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { createHash } from 'node:crypto'
-import fc from 'fast-check'
 import { C, type Zchunk, zchunk, zframe } from '../../src/index.ts'
+import { fc } from '../helpers/fast-check.ts'
 
 /** Runs with chunks that are destroyed afterwards. */
 function withChunks(chunks: Zchunk[], use: (...chunks: Zchunk[]) => void): void {

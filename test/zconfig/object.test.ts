@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
 import { type Zconfig, zconfig } from '../../src/index.ts'
+import { fc } from '../helpers/fast-check.ts'
 
 function objectOf(root: Zconfig): zconfig.ConfigValue {
   try {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
 import { type ScheduledCall, TimerHeap } from '../../src/zloop/timer-heap.ts'
+import { fc } from '../helpers/fast-check.ts'
 
 function createCall(id: number, isTicket: boolean): ScheduledCall {
   return { id, isTicket, delay: 0, left: 1, order: 0, call: () => 0 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
 import { C } from '../../src/raw/index.ts'
 import { cast, type Pointer } from '../../src/raw/types.ts'
 import * as zframe from '../../src/zframe/index.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
+import { fc } from '../helpers/fast-check.ts'
 import { messageOf, textsOf } from './texts.ts'
 
 function createMessage(sizes: number[]): zmsg.Zmsg {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
 import * as zframe from '../../src/zframe/index.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
+import { fc } from '../helpers/fast-check.ts'
 import { closePair, openPair, type Pair } from './pair.ts'
 
 /** The system under test. After every operation, its message must match an array of buffers. */

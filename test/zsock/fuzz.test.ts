@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
 import { Handle as HandleClass } from '../../src/handles/handle.ts'
 import type { Zsock } from '../../src/handles/socket-kinds.ts'
 import { type CzmqError, type Handle, zsock } from '../../src/index.ts'
+import { fc } from '../helpers/fast-check.ts'
 import { setTimeouts } from './sockets.ts'
 
 const bytes = fc.uint8Array({ maxLength: 40 }).map((each) => Buffer.from(each))

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { runChild } from '../helpers/child.ts'
+import { SEED } from '../helpers/random.ts'
 
 describe('zctx, zsocket and the options of zsock', () => {
   it('throw descriptive errors instead of crashing on hostile arguments', async () => {
@@ -8,11 +9,10 @@ describe('zctx, zsocket and the options of zsock', () => {
   })
 
   it('do not crash when random options are set between bind, connect and send', async () => {
-    const seed = Date.now() % 2 ** 31
-    const outcome = await runChild('test/zsocket/children/option-fuzz.ts', { args: [String(seed), '60'] })
+    const outcome = await runChild('test/zsocket/children/option-fuzz.ts', { args: [String(SEED), '60'] })
     const expected = { code: 0, signal: null, stdout: 'survived\n', stderr: '' }
     // Random options can give two sockets different security mechanisms
     const stderr = outcome.stderr.replace(/^.*(?:\[CZMQ_(?:REJECTED|HEARTBEAT)\]|--trace-warnings).*\n/gm, '')
-    assert.deepEqual({ ...outcome, stderr }, expected, `seed ${seed}: ${JSON.stringify(outcome)}`)
+    assert.deepEqual({ ...outcome, stderr }, expected, `seed ${SEED}: ${JSON.stringify(outcome)}`)
   })
 })

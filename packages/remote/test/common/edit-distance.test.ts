@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import { fc } from '../../../../test/helpers/fast-check.ts'
 import { distanceTo } from '../../src/common/edit-distance.ts'
 
 /** The reference implementation, which computes the whole table. */

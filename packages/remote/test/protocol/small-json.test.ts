@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import { fc } from '../../../../test/helpers/fast-check.ts'
 import { readSmallJson, stringifyJson } from '../../src/protocol/small-json.ts'
 
 const read = (json: string): unknown => readSmallJson(Buffer.from(json))

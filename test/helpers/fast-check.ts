@@ -1,0 +1,6 @@
+import fc from 'fast-check'
+import { SEED } from './random.ts'
+
+fc.configureGlobal({ seed: SEED })
+
+export { fc }

@@ -11,7 +11,7 @@ import { spawnSync } from 'node:child_process'
 import { runChecks } from './test/checks.mjs'
 import { runMocha } from './test/mocha.mjs'
 import { formatSummary, printLine, showFailures, showSkips } from './test/output.mjs'
-import { omitExtraCertificates } from './test/processes.mjs'
+import { omitExtraCertificates, reduceGoGarbageCollection } from './test/processes.mjs'
 
 process.exitCode = await main(process.argv.slice(2))
 
@@ -21,6 +21,7 @@ async function main(args) {
   if (first !== '--no-build' && !setUp(first === '--mocha-only' ? 'build' : 'test'))
     return reportSetupFailure()
   omitExtraCertificates()
+  reduceGoGarbageCollection()
   if (first === '--mocha-only' || first === '--no-build') return printResult(await runMocha(args.slice(1)))
   const extent = first === '--long' ? 'long' : 'quick'
   const options = ['--forbid-only', ...args.filter((arg) => arg !== '--long')]

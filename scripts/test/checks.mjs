@@ -20,6 +20,9 @@ const BUILD_INFO_FILE = 'build/types.tsbuildinfo'
  * use TypeScript 6.
  */
 const TSC = 'node_modules/typescript-7/bin/tsc'
+/** Parallel checkers repeat much of each other's work, and the tests need the other cores. */
+const TSC_OPTIONS = ['--singleThreaded', '--incremental', '--tsBuildInfoFile']
+const RUN_TYPESCRIPT = 'scripts/test/program.mjs'
 const PAGE_BUILD_INFO_FILE = 'build/page.tsbuildinfo'
 
 /** @type {Check[]} */
@@ -27,24 +30,24 @@ const QUICK_CHECKS = [
   {
     name: 'type check',
     // An incremental check skips unchanged files
-    command: [TSC, '--noEmit', '--incremental', '--tsBuildInfoFile', BUILD_INFO_FILE],
+    command: [TSC, '--noEmit', ...TSC_OPTIONS, BUILD_INFO_FILE],
   },
   {
     // The dashboard runs in browsers, so it needs different global types
     name: 'type check of the page',
-    command: [TSC, '-p', 'packages/remote/page', '--incremental', '--tsBuildInfoFile', PAGE_BUILD_INFO_FILE],
+    command: [TSC, '-p', 'packages/remote/page', ...TSC_OPTIONS, PAGE_BUILD_INFO_FILE],
   },
   {
     name: 'format and lint',
     command: ['node_modules/@biomejs/biome/bin/biome', 'ci', '--colors=off', '--error-on-warnings', '.'],
   },
-  { name: 'layers', command: ['--import', 'tsx', 'scripts/layers/main.ts'] },
+  { name: 'layers', command: [RUN_TYPESCRIPT, 'scripts/layers/main.ts'] },
   {
     name: 'generated code',
-    command: ['--import', 'tsx', 'scripts/generate/raw/main.ts', '--check'],
+    command: [RUN_TYPESCRIPT, 'scripts/generate/raw/main.ts', '--check'],
     needs: ['headers', 'compiler'],
   },
-  { name: 'generated options', command: ['--import', 'tsx', 'scripts/generate/options/main.ts', '--check'] },
+  { name: 'generated options', command: [RUN_TYPESCRIPT, 'scripts/generate/options/main.ts', '--check'] },
 ]
 /**
  * The checks of `npm run test:long`. ESLint's promise rules need full type information, and take as long as

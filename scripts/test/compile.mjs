@@ -28,6 +28,7 @@ export async function compile(options) {
     platform: 'node',
     plugins: [
       { name: 'places', setup: (steps) => steps.onLoad({ filter: /\.[cm]?[jt]s$/ }, defineImportMeta) },
+      { name: 'typescript', setup: requireTypeScript },
     ],
     sourcemap: 'inline',
     // Omit the sources from the source map. Node would parse them at each start, and can read them from disk
@@ -40,7 +41,8 @@ export async function compile(options) {
   const outputs = Object.entries(metafile.outputs).flatMap(([path, { entryPoint }]) =>
     entryPoint === undefined ? [] : [/** @type {const} */ ([join(ROOT, entryPoint), join(ROOT, path)])],
   )
-  return { inputs: Object.keys(metafile.inputs).map((input) => join(ROOT, input)), outputs: new Map(outputs) }
+  const files = Object.keys(metafile.inputs).filter((input) => input !== 'required:typescript')
+  return { inputs: files.map((input) => join(ROOT, input)), outputs: new Map(outputs) }
 }
 
 /**
@@ -61,6 +63,19 @@ function defineImportMeta({ path }) {
     ? text.replace(/^(?:#!.*\n)?/, `$&const ${constants}; `)
     : text
   return { contents, loader: path.endsWith('ts') ? 'ts' : 'js' }
+}
+
+/**
+ * Loads TypeScript with `require`. For an `import`, Node would parse its 9 MB three times: to detect the
+ * module format, to find the exports, and to run it.
+ *
+ * @param {import('esbuild').PluginBuild} steps
+ */
+function requireTypeScript(steps) {
+  const contents = `import { createRequire } from 'node:module'
+    export default createRequire(${JSON.stringify(import.meta.url)})('typescript')`
+  steps.onResolve({ filter: /^typescript$/ }, ({ path }) => ({ path, namespace: 'required' }))
+  steps.onLoad({ filter: /^/, namespace: 'required' }, () => ({ contents }))
 }
 
 /** @param {string} name */

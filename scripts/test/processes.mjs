@@ -12,6 +12,11 @@ export function omitExtraCertificates() {
   delete process.env.NODE_EXTRA_CA_CERTS
 }
 
+/** Lets future child processes that are written in Go, mainly esbuild and tsc, trade memory for CPU time. */
+export function reduceGoGarbageCollection() {
+  process.env.GOGC ??= '400'
+}
+
 /**
  * Lowers a child's priority. Threads and processes that the child starts afterwards inherit it.
  *

@@ -137,7 +137,10 @@ describe('terminal output:', () => {
   })
 
   it('escapeControls does not change the value of JSON text', () => {
-    const property = fc.property(fc.string({ unit: 'binary' }), (text) => {
+    // Prefer the first blocks, which have the control characters
+    const codePoint = fc.oneof(fc.nat(0xff), fc.nat(0x206f), fc.nat(0xffff), fc.nat(0x10ffff))
+    const unit = codePoint.map((each) => String.fromCodePoint(each))
+    const property = fc.property(fc.string({ unit }), (text) => {
       const shown = escapeControls(JSON.stringify(text))
       assert.equal(JSON.parse(shown), text)
       assert.doesNotMatch(shown, /[\p{Cc}\p{Bidi_Control}]/u)

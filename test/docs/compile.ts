@@ -1,16 +1,17 @@
+import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import ts from 'typescript'
 import type { Program } from './blocks.ts'
 import type { Example } from './examples-of-reference.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
+const TSC = join(ROOT, 'node_modules/typescript-7/bin/tsc')
 
 /** Options as in a user's tsconfig. Unused declarations are allowed, because the next page may use them. */
-const options: ts.CompilerOptions = {
-  target: ts.ScriptTarget.ES2022,
-  lib: ['lib.es2023.d.ts', 'lib.esnext.disposable.d.ts'],
-  module: ts.ModuleKind.NodeNext,
+const compilerOptions = {
+  target: 'es2022',
+  lib: ['es2023', 'esnext.disposable'],
+  module: 'nodenext',
   types: ['node'],
   strict: true,
   noUncheckedIndexedAccess: true,
@@ -28,8 +29,11 @@ export interface Compiled {
   problems: string[]
 }
 
-/** TypeScript's error codes for an undeclared name. */
-const UNKNOWN_NAMES = [2304, 2552, 18004]
+/**
+ * Matches an error about a variable that an example leaves to its reader, and captures the file name. An
+ * unknown class name is a real error.
+ */
+const PLACEHOLDER_ERROR = /^(.+)\.mts\(\d+,\d+\): error TS(?:2304|2552|18004): .*'[a-z]\w*'/
 
 /**
  * Type-checks programs, and compiles them to JavaScript that imports the built package. Examples are checked
@@ -39,38 +43,21 @@ export function compilePrograms(programs: Program[], examples: Example[] = []): 
   mkdirSync(join(ROOT, 'build'), { recursive: true })
   const folder = mkdtempSync(join(ROOT, 'build', 'guide-'))
   const files = new Map(programs.map((each) => [each, join(folder, `${each.name}.mjs`)]))
-  const sources = [...files].map(([{ language, text }, file]) => {
-    const source = language === 'ts' ? file.replace(/mjs$/, 'mts') : file
-    writeFileSync(source, `${text}export {}\n`)
-    return source
-  })
-  for (const { name, text } of examples) {
-    const source = join(folder, `${name}.mts`)
-    writeFileSync(source, `${text}export {}\n`)
-    sources.push(source)
-  }
-  const checked = ts.createProgram(
-    sources.filter((each) => each.endsWith('.mts')),
-    options,
-    { ...ts.createCompilerHost(options), jsDocParsingMode: ts.JSDocParsingMode.ParseForTypeErrors },
+  for (const [{ language, text }, file] of files)
+    writeFileSync(language === 'ts' ? file.replace(/mjs$/, 'mts') : file, `${text}export {}\n`)
+  for (const { name, text } of examples) writeFileSync(join(folder, `${name}.mts`), `${text}export {}\n`)
+  const exampleNames = new Set(examples.map(({ name }) => name))
+  const problems = runCompiler(folder).filter(
+    (each) => !exampleNames.has(PLACEHOLDER_ERROR.exec(each)?.[1] ?? ''),
   )
-  checked.emit()
-  const ofExamples = new Set(examples.map(({ name }) => join(folder, `${name}.mts`)))
-  const problems = ts
-    .getPreEmitDiagnostics(checked)
-    .filter((each) => !(ofExamples.has(each.file?.fileName ?? '') && isAboutPlaceholder(each)))
-  return { folder, files, problems: problems.map(formatDiagnostic) }
+  return { folder, files, problems }
 }
 
-/**
- * Returns whether an error is about a variable that an example leaves to its reader. An unknown class name is
- * a real error.
- */
-function isAboutPlaceholder({ code, messageText }: ts.Diagnostic): boolean {
-  return UNKNOWN_NAMES.includes(code) && /'[a-z]\w*'/.test(ts.flattenDiagnosticMessageText(messageText, ' '))
-}
-
-function formatDiagnostic({ file, start, messageText }: ts.Diagnostic): string {
-  const line = file && start !== undefined ? file.getLineAndCharacterOfPosition(start).line + 1 : 0
-  return `${file?.fileName ?? ''}:${line} ${ts.flattenDiagnosticMessageText(messageText, ' ')}`
+/** Compiles the TypeScript files of a folder, and returns the lines of the error output. */
+function runCompiler(cwd: string): string[] {
+  writeFileSync(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
+  const args = [TSC, '--singleThreaded', '--pretty', 'false']
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' })
+  if (status !== 0 && stdout === '') throw new Error(`tsc failed: ${stderr}`)
+  return stdout.split('\n').filter((line) => line !== '')
 }

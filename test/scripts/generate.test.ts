@@ -296,9 +296,13 @@ describeWithC('the generated files', () => {
 
   it('match the committed files', async () => {
     const script = join(ROOT, 'scripts/generate/raw/main.ts')
-    const { stderr } = await promisify(execFile)(process.execPath, ['--import', 'tsx', script, '--check'], {
-      cwd: ROOT,
-    })
+    const { stderr } = await promisify(execFile)(
+      process.execPath,
+      ['scripts/test/program.mjs', script, '--check'],
+      {
+        cwd: ROOT,
+      },
+    )
     assert.equal(stderr, '')
   })
 })

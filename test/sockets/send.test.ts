@@ -79,24 +79,27 @@ describe('send', () => {
     })
   }
 
-  for (const transport of transports) {
-    it(`never reuses the memory of a frame received over ${transport}`, async () => {
-      const [pull, push] = [open(new Pull()), open(new Push())]
-      await join(pull, push, transport)
-      const kept: Buffer[] = []
-      for (const index of upTo(40)) {
-        await push.send(Buffer.alloc(65_536 * (1 + (index % 3)), index))
-        const [frame = Buffer.alloc(0)] = await pull.receive()
+  it(`never reuses the memory of a frame received over ${transports.join(', ')}`, async () => {
+    const pairs = transports.map((transport) => ({
+      transport,
+      pull: open(new Pull()),
+      push: open(new Push()),
+    }))
+    for (const { transport, pull, push } of pairs) await join(pull, push, transport)
+    const createFrame = (index: number) => Buffer.alloc(65_536 * (1 + (index % 3)), index)
+    const kept: [transport: string, index: number, frame: Buffer | undefined][] = []
+    for (const index of upTo(40)) {
+      for (const { transport, pull, push } of pairs) {
+        await push.send(createFrame(index))
+        const [frame] = await pull.receive()
         // Half of the frames become unreachable, so their memory may be reused
-        if (index % 2 === 0) kept.push(frame)
-        else globalThis.gc?.()
+        if (index % 2 === 0) kept.push([transport, index, frame])
       }
-      kept.forEach((each, place) => {
-        const index = place * 2
-        assert.ok(each.equals(Buffer.alloc(65_536 * (1 + (index % 3)), index)), `frame ${index}`)
-      })
-    })
-  }
+      if (index % 2 === 1) globalThis.gc?.()
+    }
+    for (const [transport, index, frame] of kept)
+      assert.ok(frame?.equals(createFrame(index)), `frame ${index} over ${transport}`)
+  })
 
   it('converts every supported value to a frame', async () => {
     const [pull, push] = [open(new Pull()), open(new Push())]

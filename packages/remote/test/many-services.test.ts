@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { freshFolder } from '../../../test/helpers/folder.ts'
 import { type Daemon, Nameserver, type Remote } from '../src/index.ts'
 import { useFixtures } from './helpers/fixtures.ts'
-import { Program } from './helpers/programs.ts'
+import { Program, RUNNER } from './helpers/programs.ts'
 
 interface Who {
   who(): number
@@ -58,7 +58,7 @@ describe('many services with the same interface', () => {
   })
 
   it('are still called over the existing connections when the client runs out of file descriptors', async () => {
-    const limited = ['-c', 'ulimit -n 256; exec "$0" --import tsx "$@"', process.execPath]
+    const limited = ['-c', 'ulimit -n 256; exec "$0" "$@"', process.execPath, RUNNER]
     const client = also(
       new Program('sh', [...limited, join(import.meta.dirname, 'helpers/few-files.ts'), names.address]),
     )

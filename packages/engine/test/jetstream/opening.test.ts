@@ -8,6 +8,7 @@ import { jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
+import { TYPESCRIPT_FLAGS } from '../hosts/machines.ts'
 import { describeNats, Nats } from './nats.ts'
 
 const run = promisify(execFile)
@@ -137,7 +138,7 @@ describeNats('JetStreamQueue with a NATS server', (nats) => {
 
   it('runs the durable.ts example', async () => {
     const example = join(import.meta.dirname, '../../examples/durable.ts')
-    const args = ['--import', 'tsx', example, nats().address]
+    const args = [...TYPESCRIPT_FLAGS, example, nats().address]
     const { stdout } = await run(process.execPath, args, { timeout: 60_000 })
     equal(stdout, '1\n4\n9\n')
   })

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 
-const RUNNER = join(import.meta.dirname, '../../../../scripts/test/program.mjs')
+export const RUNNER: string = join(import.meta.dirname, '../../../../scripts/test/program.mjs')
 const READ_TIMEOUT_MS = 90_000
 
 /** A child process whose output is read line by line. */

@@ -49,7 +49,7 @@ describeWith('sshd', HAS_SSHD, 'checking a host key against known_hosts', () => 
     server = await startSshd()
     const keyOf = (name: string) => readFileSync(`${name}.pub`, 'utf8').split(' ').slice(0, 2).join(' ')
     const make = (type: string) => {
-      execFileSync('ssh-keygen', ['-q', '-t', type, '-N', '', '-f', join(path, type)])
+      execFileSync('ssh-keygen', ['-q', '-t', type, '-b', '2048', '-N', '', '-f', join(path, type)])
       return keyOf(join(path, type))
     }
     const name = formatKnownHostName('127.0.0.1', server.port)
@@ -96,6 +96,8 @@ async function verdictOfSsh(file: string, { port }: Sshd): Promise<Verdict> {
   const options = [
     ...['BatchMode=yes', 'StrictHostKeyChecking=yes', `UserKnownHostsFile=${file}`],
     ...['GlobalKnownHostsFile=/dev/null', 'PreferredAuthentications=none', 'IdentityFile=none'],
+    // The default post-quantum key exchange is much slower
+    'KexAlgorithms=curve25519-sha256',
   ]
   const all = ['-F', 'none', ...options.flatMap((each) => ['-o', each]), '-p', String(port), '127.0.0.1']
   const said = await new Promise<string>((resolve) => {

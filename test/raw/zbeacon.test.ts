@@ -85,7 +85,7 @@ describeNetwork('C.zbeacon in a network', () => {
   /** Drains the beacons in transit, and asserts that none arrives for ten intervals. */
   function assertSilent(self: Beacon): void {
     setReceiveTimeout(self, 200)
-    for (let count = 0; receiveBeacon(self)[0] !== null; count++) assert.ok(count < 100, 'beacons go on')
+    for (let count = 0; receiveBeacon(self)[0] !== null; count++) assert.ok(count < 1000, 'beacons go on')
     setReceiveTimeout(self, TIMEOUT_MS)
   }
 

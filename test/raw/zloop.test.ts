@@ -32,10 +32,10 @@ describe("C's zloop, as in CZMQ's self-test", () => {
 
   it('calls timers, tickets and readers', () => {
     const calls: string[] = []
-    const cancelled = C.zloop_timer(loop, 1000, 1, () => calls.push('cancelled'), null)
+    const cancelled = C.zloop_timer(loop, 600_000, 1, () => calls.push('cancelled'), null)
     C.zloop_timer(loop, 5, 1, (itself: Loop) => C.zloop_timer_end(itself, cancelled), null)
     C.zloop_timer(loop, 20, 1, () => C.zstr_send(output, 'PING'), null)
-    C.zloop_set_ticket_delay(loop, 10_000)
+    C.zloop_set_ticket_delay(loop, 600_000)
     const tickets = [1, 2, 3].map(() => C.zloop_ticket(loop, () => calls.push('ticket'), null))
     const read = (_: Loop, reader: Sock) => {
       calls.push(String(C.zstr_recv(reader)))

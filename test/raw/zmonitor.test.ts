@@ -5,6 +5,8 @@ type Monitor = Pointer<'zmonitor_t'>
 
 /** The frames of the next event. */
 function receiveEvent(monitor: Monitor): string[] {
+  // zmonitor_recv itself waits only 500 ms
+  assert.equal(C.zsocket_poll(C.zmonitor_socket(monitor), 30_000), true)
   const message: Ref<Pointer<'zmsg_t'>> = [C.zmonitor_recv(monitor)]
   assert.ok(message[0], 'no event')
   const frames = Array.from({ length: C.zmsg_size(message[0]) }, () =>
@@ -37,7 +39,6 @@ describe('C.zmonitor of CZMQ 3', () => {
     assert.deepEqual([listening, endpoint, description], [String(zmq.EVENT_LISTENING), address, 'listening'])
     assert.ok(Number(descriptor) > 0)
     C.zsocket_connect(source, address)
-    assert.equal(C.zsocket_poll(C.zmonitor_socket(sourceMonitor), 5000), true)
     assert.equal(skipToEvent(sourceMonitor, zmq.EVENT_CONNECT_DELAYED)[2], address)
     assert.equal(skipToEvent(sourceMonitor, zmq.EVENT_CONNECTED)[2], address)
     assert.equal(receiveEvent(sinkMonitor)[0], String(zmq.EVENT_ACCEPTED))
@@ -63,7 +64,7 @@ describe('C.zmonitor, the actor', () => {
       C.zmq_setsockopt(
         C.zsock_resolve(monitor) ?? monitor,
         zmq.RCVTIMEO,
-        new Uint8Array(Int32Array.of(5000).buffer),
+        new Uint8Array(Int32Array.of(30_000).buffer),
         4,
       )
       return monitor

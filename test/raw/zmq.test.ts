@@ -20,7 +20,7 @@ describe('C.zmq', () => {
     const fresh = C.zmq_socket(context, type)
     assert.ok(fresh)
     C.zmq_setsockopt(fresh, zmq.LINGER, Buffer.alloc(4), 4)
-    C.zmq_setsockopt(fresh, zmq.RCVTIMEO, Buffer.from(Int32Array.of(5000).buffer), 4)
+    C.zmq_setsockopt(fresh, zmq.RCVTIMEO, Buffer.from(Int32Array.of(30_000).buffer), 4)
     opened.push(fresh)
     return fresh
   }
@@ -88,7 +88,7 @@ describe('C.zmq', () => {
     const items = [one, other].map((each) => ({ socket: each, fd: 0, events: zmq.POLLIN, revents: 0 }))
     assert.equal(C.zmq_poll(items, 2, 0), 0)
     C.zmq_send(one, Buffer.from('x'), 1, 0)
-    assert.equal(C.zmq_poll(items, 2, 5000), 1)
+    assert.equal(C.zmq_poll(items, 2, 30_000), 1)
     assert.deepEqual(
       items.map((each) => each.revents),
       [0, zmq.POLLIN],

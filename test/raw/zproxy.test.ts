@@ -28,7 +28,7 @@ describe('C.zproxy of CZMQ 3', () => {
     assert.ok(proxy[0])
     faucet = C.zsocket_new(context, zmq.PUSH)
     sink = C.zsocket_new(context, zmq.PULL)
-    setReceiveTimeout(sink, 5000)
+    setReceiveTimeout(sink, 30_000)
     assert.equal(C.zsocket_connect(faucet, 'inproc://frontend'), 0)
     assert.equal(C.zsocket_connect(sink, 'inproc://backend'), 0)
   })
@@ -43,7 +43,7 @@ describe('C.zproxy of CZMQ 3', () => {
 
   it('captures messages', () => {
     const capture = C.zsocket_new(context, zmq.PULL)
-    setReceiveTimeout(capture, 5000)
+    setReceiveTimeout(capture, 30_000)
     assert.equal(C.zsocket_bind(capture, 'inproc://capture'), 0)
     C.zproxy_capture(self(), 'inproc://capture')
     C.zstr_sendx(faucet, 'Hello', 'World', null)
@@ -56,7 +56,7 @@ describe('C.zproxy of CZMQ 3', () => {
     C.zstr_sendx(faucet, 'Hello', 'World', null)
     setReceiveTimeout(sink, 100)
     assert.equal(C.zstr_recv(sink), null)
-    setReceiveTimeout(sink, 5000)
+    setReceiveTimeout(sink, 30_000)
     C.zproxy_resume(self())
     assert.deepEqual(receiveTwo(sink), ['Hello', 'World'])
   })

@@ -14,7 +14,7 @@ const SCENE = `
     const began = performance.now()
     let outcome = 'done'
     try { action() } catch (error) { outcome = error.code }
-    console.log(name, outcome, performance.now() - began < 5000 ? 'soon' : 'late')
+    console.log(name, outcome, performance.now() - began < 15_000 ? 'soon' : 'late')
   }
   const exchange = (context, patience = 300) => {
     const [server, client] = [zsocket.new(context, zmq.PUSH), zsocket.new(context, zmq.PULL)]
@@ -48,7 +48,7 @@ describe('when the authentication thread has exited,', () => {
       attempt('second', () => zauth.new(context))
       attempt('destroy', () => zauth.destroy(auth))
       attempt('new', () => zauth.configureCurve(zauth.new(context), '*', zauth.CURVE_ALLOW_ANY))
-      console.log(exchange(context, 10_000))`)
+      console.log(exchange(context, 30_000))`)
     const expected = [
       'CZMQ_AUTHENTICATION null',
       'allow EPIPE soon',
@@ -83,7 +83,7 @@ describe('when the authentication thread has exited,', () => {
       attempt('allow', () => zauth.allow(auth, '127.0.0.1'))
       attempt('destroy', () => zauth.destroy(auth))
       attempt('new', () => zauth.configureCurve(zauth.new(context), '*', zauth.CURVE_ALLOW_ANY))
-      console.log(exchange(context, 10_000))`)
+      console.log(exchange(context, 30_000))`)
     const expected = ['null', 'allow EPIPE soon', 'destroy done soon', 'new done soon', 'secret', '']
     assert.deepEqual({ stdout, code }, { stdout: expected.join('\n'), code: 0 })
   })

@@ -62,7 +62,7 @@ describeNetwork('a process with beacons', function () {
         await setTimeout(1)
       }
       while (zbeacon.recvNowait(beacon));
-      zsocket.setRcvtimeo(zbeacon.socket(beacon), 5000)
+      zsocket.setRcvtimeo(zbeacon.socket(beacon), 30_000)
       console.log(signals >= 50, String(zbeacon.recv(beacon)?.data))`)
     assert.deepEqual({ stdout, code }, { stdout: 'true here\n', code: 0 })
   })
@@ -80,7 +80,7 @@ describeNetwork('a process with beacons', function () {
       zbeacon.destroy(zbeacon.new(9999))
       const before = threads()
       for (let count = 0; count < 20; count++) drop()
-      await collectUntil(() => liveHandles() === 0)
+      await collectUntil(() => liveHandles() === 0 && threads() <= before)
       console.log(liveHandles(), threads() <= before)`,
       { execArgv: ['--expose-gc'] },
     )

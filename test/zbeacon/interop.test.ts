@@ -15,7 +15,7 @@ describeNetwork('zbeacon', () => {
     peer = null
     beacon = zbeacon.new(PORT)
     zbeacon.setInterval(beacon, 50)
-    zsocket.setRcvtimeo(zbeacon.socket(beacon), 5000)
+    zsocket.setRcvtimeo(zbeacon.socket(beacon), 30_000)
   })
   afterEach(async () => {
     zbeacon.destroy(beacon)
@@ -54,7 +54,7 @@ describeNetwork('zbeacon', () => {
       zbeacon.subscribe(beacon, 'from')
       const missing = new Set(network().hosts.map(({ address }) => address))
       const poller = zpoller.new(zbeacon.socket(beacon))
-      while (missing.size > 0 && zpoller.wait(poller, 5000)) {
+      while (missing.size > 0 && zpoller.wait(poller, 30_000)) {
         const { address, data } = zbeacon.recv(beacon) ?? assert.fail()
         assert.equal(String(data), `from ${address}`)
         missing.delete(address)

@@ -86,7 +86,7 @@ describeNetwork('zbeacon lifecycle:', () => {
     inScene(({ context, beacon }) => {
       const host = network().hosts[0] ?? assert.fail()
       const listener = zbeacon.new(context, 9999)
-      zsocket.setRcvtimeo(zbeacon.socket(listener), 5000)
+      zsocket.setRcvtimeo(zbeacon.socket(listener), 30_000)
       zbeacon.setInterval(beacon, 20)
       zbeacon.publish(beacon, 'mine')
       zbeacon.subscribe(listener)
@@ -97,7 +97,7 @@ describeNetwork('zbeacon lifecycle:', () => {
       zbeacon.publish(beacon, 'still here')
       assert.throws(() => zbeacon.new(9999), { code: 'ENODEV' })
       plugIn(host)
-      zsocket.setRcvtimeo(zbeacon.socket(listener), 5000)
+      zsocket.setRcvtimeo(zbeacon.socket(listener), 30_000)
       assert.equal(String(zbeacon.recv(listener)?.data), 'still here')
     }))
 })

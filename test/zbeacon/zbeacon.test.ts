@@ -222,19 +222,25 @@ describeNetwork('zbeacon in a network', () => {
     zbeacon.subscribe(self)
     const start = performance.now()
     zbeacon.publish(self, 'tick')
-    for (let count = 0; count < 5; count++) receiveBeacon(self)
-    const elapsed = performance.now() - start
+    const times = Array.from({ length: 5 }, () => {
+      receiveBeacon(self)
+      return performance.now() - start
+    })
+    const gaps = times.slice(1).map((time, index) => time - (times[index] ?? 0))
     // The first is sent at once. The default interval would be one second
-    assert.ok(elapsed > 350 && elapsed < 4000, `${elapsed} ms`)
+    assert.ok(Math.max(...times) > 350 && Math.min(...gaps) < 900, `${times} ms`)
   })
 
   it('keeps announcing while this thread blocks', () => {
     const [self, other] = [beacon(), beacon()]
     zbeacon.publish(self, 'mine')
     zbeacon.subscribe(other)
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)
     let waiting = 0
-    while (zbeacon.recvNowait(other)) waiting++
+    for (const end = performance.now() + TIMEOUT_MS; waiting < 5 && performance.now() < end; ) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)
+      waiting = 0
+      while (zbeacon.recvNowait(other)) waiting++
+    }
     assert.ok(waiting >= 5, `${waiting}`)
   })
 

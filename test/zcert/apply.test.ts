@@ -16,7 +16,7 @@ int main (int argc, char **argv)
     zsock_t *push = zsock_new (ZMQ_PUSH);
     zcert_apply (cert, push);
     zsock_set_curve_serverkey (push, argv [2]);
-    zsock_set_linger (push, 5000);
+    zsock_set_linger (push, 30000);
     zsock_connect (push, "%s", argv [3]);
     zstr_send (push, "hello");
     zsock_destroy (&push);
@@ -63,7 +63,7 @@ describe('zcert.apply', () => {
     const pull = zsocket.new(context, zmq.PULL)
     zcert.apply(cert, pull)
     zsocket.setCurveServer(pull, true)
-    zsocket.setRcvtimeo(pull, 10_000)
+    zsocket.setRcvtimeo(pull, 30_000)
     const port = zsocket.bind(pull, 'tcp://127.0.0.1:*')
     const args = [path, zcert.publicTxt(cert), `tcp://127.0.0.1:${port}`]
     execFileSync(`${source}.out`, args, { stdio: 'inherit' })

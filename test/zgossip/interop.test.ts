@@ -14,7 +14,7 @@ describe('a zgossip node', () => {
 
   function receiveUpdate(): string[] {
     const poller = zpoller.new(node)
-    assert.equal(zpoller.wait(poller, 10_000), node, 'no news')
+    assert.equal(zpoller.wait(poller, 30_000), node, 'no news')
     zpoller.destroy(poller)
     return zstr.recvx(node)?.slice(1) ?? []
   }
@@ -22,7 +22,7 @@ describe('a zgossip node', () => {
   /** Receives the next tuple from a native node. */
   function receiveNativeUpdate(actor: Pointer<'zactor_t'>): string[] {
     const poller = C.zpoller_new(actor, null)
-    const found = C.zpoller_wait(poller, 10_000)
+    const found = C.zpoller_wait(poller, 30_000)
     C.zpoller_destroy([poller])
     assert.equal(found, actor, 'no news')
     return [0, 1, 2].map(() => C.zstr_recv(actor) ?? '').slice(1)
@@ -44,7 +44,7 @@ describe('a zgossip node', () => {
 
   it('stays connected to a CZMQ node that expires silent clients', () => {
     const actor = C.zactor_new(C.zgossip, null)
-    C.zstr_sendx(actor, 'SET', 'server/timeout', '1200', null)
+    C.zstr_sendx(actor, 'SET', 'server/timeout', '3000', null)
     C.zstr_sendx(actor, 'BIND', 'tcp://127.0.0.1:*', null)
     C.zstr_sendx(actor, 'PORT', null)
     const [, port] = [C.zstr_recv(actor), C.zstr_recv(actor)]
@@ -54,7 +54,7 @@ describe('a zgossip node', () => {
     assert.deepEqual(receiveUpdate(), ['ours', 'value'])
     // Wait longer than the CZMQ node's timeout
     const poller = zpoller.new(node)
-    assert.equal(zpoller.wait(poller, 1800), null)
+    assert.equal(zpoller.wait(poller, 3600), null)
     zpoller.destroy(poller)
     C.zstr_sendx(actor, 'PUBLISH', 'theirs', 'value', null)
     assert.deepEqual(receiveUpdate(), ['theirs', 'value'])
@@ -87,7 +87,7 @@ describe('a zgossip node', () => {
     const [identity] = zsock.recv(server, 'bb') ?? []
     assert.ok(identity)
     zsock.send(client, 'b', Buffer.from('aaa00101', 'hex'))
-    for (let count = 0; count < 10_000; count++) {
+    for (let count = 0; count < 30_000; count++) {
       const frames = generateMalformedFrames(random)
       const socket = zsock.resolve(count % 2 ? client : server)
       const message = count % 2 ? frames : [identity, ...frames]

@@ -37,7 +37,7 @@ describe('zloop', () => {
     const cancelled = zloop.timer(loop, 1000, 1, () => calls.push('cancelled'))
     zloop.timer(loop, 5, 1, () => zloop.timerEnd(loop, cancelled))
     zloop.timer(loop, 20, 1, () => zstr.send(output, 'PING'))
-    zloop.setTicketDelay(loop, 10_000)
+    zloop.setTicketDelay(loop, 600_000)
     const tickets = [1, 2, 3].map(() => zloop.ticket(loop, () => calls.push('ticket')))
     zloop.reader(loop, input, (_, socket) => {
       calls.push(String(zstr.recv(socket)))
@@ -114,11 +114,12 @@ describe('zloop', () => {
 
   it('repeats a timer with a count of 0 until timerEnd, and runs readers in between', () => {
     let calls = 0
-    zloop.reader(loop, input, (_, socket) => void zstr.recv(socket))
+    zloop.reader(loop, input, (itself, socket) => {
+      if (zstr.recv(socket) === '99') zloop.timer(itself, 20, 1, () => -1)
+    })
     zloop.timer(loop, 0, 0, (itself, id) => {
       zstr.send(output, String(calls))
       if (++calls === 100) zloop.timerEnd(itself, id)
-      if (calls === 100) zloop.timer(itself, 20, 1, () => -1)
     })
     assert.equal(zloop.start(loop), -1)
     assert.equal(calls, 100)
@@ -174,10 +175,11 @@ describe('zloop', () => {
   it('supports several readers on one socket, and removes them together', () => {
     const calls: string[] = []
     for (const name of ['one', 'two'])
-      zloop.reader(loop, input, (_, socket) => void calls.push(`${name} ${zstr.recvNowait(socket)}`))
+      zloop.reader(loop, input, (_, socket) => {
+        if (calls.push(`${name} ${zstr.recvNowait(socket)}`) === 2) zloop.timer(loop, 20, 1, () => -1)
+      })
     zstr.send(output, 'a')
     zstr.send(output, 'b')
-    zloop.timer(loop, 20, 1, () => -1)
     zloop.start(loop)
     assert.deepEqual(calls, ['one a', 'two b'])
     zloop.readerEnd(loop, input)
@@ -240,13 +242,14 @@ describe('zloop', () => {
   it('calls a ticket once, when its delay has passed since the last reset', () => {
     const calls: number[] = []
     zloop.setTicketDelay(loop, 40)
-    const first = zloop.ticket(loop, (_, id) => calls.push(id))
-    const second = zloop.ticket(loop, (_, id) => calls.push(id))
-    const third = zloop.ticket(loop, (_, id) => calls.push(id))
-    zloop.timer(loop, 20, 1, () => {
+    // Unlike a timer, an earlier ticket is due before the others however late the loop starts
+    zloop.ticket(loop, () => {
       zloop.ticketReset(loop, first)
       zloop.ticketDelete(loop, third)
     })
+    const first = zloop.ticket(loop, (_, id) => calls.push(id))
+    const second = zloop.ticket(loop, (_, id) => calls.push(id))
+    const third = zloop.ticket(loop, (_, id) => calls.push(id))
     assert.equal(zloop.start(loop), 0)
     assert.deepEqual(calls, [second, first])
     assert.throws(() => zloop.ticketReset(loop, first), { code: 'ERR_CZMQ_DESTROYED' })

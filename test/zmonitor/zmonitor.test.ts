@@ -18,7 +18,7 @@ function receiveUntil(monitor: Zmonitor, wanted: string): zmonitor.ZmonitorEvent
   const poller = zpoller.new(monitor)
   try {
     for (;;) {
-      assert.equal(zpoller.wait(poller, 5000), monitor, `no ${wanted}`)
+      assert.equal(zpoller.wait(poller, 30_000), monitor, `no ${wanted}`)
       const event = zmonitor.recv(monitor)
       if (event?.event === wanted) return event
     }

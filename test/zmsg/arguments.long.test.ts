@@ -5,13 +5,14 @@ import { runCode } from '../helpers/child.ts'
 for (const name of ['zframe', 'zmsg']) {
   describe(`${name} with any arguments`, function () {
     // Several hundred thousand calls throw, which takes over a minute on a busy machine
-    this.timeout(240_000)
+    this.timeout(600_000)
 
     it('does not abort, throw without a code, or leak', async () => {
       const outcome = await runCode(
         `import * as namespace from '$src/${name}/index.ts'
          import { attack } from '$test/zmsg/attack.ts'
          console.log(JSON.stringify(attack(namespace)))`,
+        { deadline: this.timeout() },
       )
       assert.equal(outcome.signal, null, outcome.stderr)
       assert.equal(outcome.code, 0, outcome.stderr)

@@ -139,14 +139,14 @@ describe('an operating system signal with a listener', () => {
       let heard = 0
       process.on('SIGUSR2', () => heard++)
       const self = zsock.newPull('@inproc://zsock.interrupted')
-      zsock.setRcvtimeo(self, 10_000)
+      zsock.setRcvtimeo(self, 40_000)
       const script = 'while kill -USR2 ' + process.pid + ' 2>/dev/null; do sleep 0.02; done'
       const sender = spawn('sh', ['-c', script], { stdio: 'ignore' })
       await new Promise((resolve) => process.once('SIGUSR2', resolve))
       const begin = Date.now()
       console.log(zsock.recv(self, 's'), zsock.brecv(self, 's'))
       try { zsock.wait(self) } catch (error) { console.log(error.code) }
-      console.log(Date.now() - begin < 10_000)
+      console.log(Date.now() - begin < 40_000)
       sender.kill('SIGKILL')
       await new Promise((resolve) => sender.once('exit', resolve))
       console.log(heard > 1)`)

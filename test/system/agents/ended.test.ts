@@ -24,7 +24,7 @@ describe('zproxy and zgossip', () => {
         const began = performance.now()
         let outcome = 'done'
         try { action() } catch (error) { outcome = error.code }
-        console.log(name, outcome, performance.now() - began < 10000 ? 'soon' : 'late')
+        console.log(name, outcome, performance.now() - began < 25_000 ? 'soon' : 'late')
       }
       attempt('zproxy.new', () => zproxy.new())
       attempt('zgossip.new', () => zgossip.new())

@@ -8,6 +8,8 @@ import { SECRET, type Target } from './victims/report.ts'
 const CONCURRENT_ATTACKERS = 96
 const IDLE_CONNECTIONS = 100
 
+/** Milliseconds to wait for a reply that must arrive. */
+const REPLY_TIMEOUT_MS = 60_000
 /** A connection counts as leaked this many milliseconds after its client has closed it. */
 const LEAK_TIMEOUT_MS = 30_000
 /**
@@ -72,6 +74,14 @@ export class Campaign {
       })
     })
     await this.#deliver(deliveries)
+  }
+
+  /** Delivers an unmodified dialogue of an insider, and waits for each reply even if the server is slow. */
+  async sendValidDialogue(target: Target): Promise<void> {
+    const peer = new Peer(target.address)
+    peer.patience = REPLY_TIMEOUT_MS
+    await dialogue(target, this.#random.fork(), INSIDER_KEYS).run(peer)
+    await peer.end()
   }
 
   /** Connects, sends half a greeting or nothing, and waits to be disconnected. */

@@ -152,7 +152,7 @@ describe('an authenticating server', () => {
       replays[0]?.write(recorded)
       const initiate = recorded.indexOf('\x08INITIATE', 0, 'latin1') - 2
       replays[1]?.write(recorded.subarray(0, initiate))
-      await replays[1]?.has(64 + 170, 5000)
+      await replays[1]?.has(64 + 170, 30_000)
       replays[1]?.write(recorded.subarray(initiate))
       for (const each of replays) await each.end()
       assert.deepEqual(authenticator.counters, before)
@@ -234,7 +234,7 @@ describe('an authenticating server', () => {
     const replay = async () => {
       const peer = new Peer(address)
       peer.write(recorded.subarray(0, initiate))
-      await peer.has(64 + 10, 5000)
+      await peer.has(64 + 10, 30_000)
       peer.write(recorded.subarray(initiate))
       return peer
     }

@@ -11,7 +11,8 @@ import * as zmtp from './zmtp.ts'
 const SEED = 20_260
 const COUNT = 400
 
-describe(`draft sockets under hostile input (seed ${SEED}):`, () => {
+describe(`draft sockets under hostile input (seed ${SEED}):`, function () {
+  this.timeout(180_000)
   before(function () {
     if (!capability.draft) skipWithout(this, 'draft sockets in libzmq')
   })
@@ -23,8 +24,8 @@ describe(`draft sockets under hostile input (seed ${SEED}):`, () => {
       const env = { SINGLE: JSON.stringify({ seed: SEED, count: COUNT, kinds: [kind] }) }
       const { stdout, ...end } = await runCode("import '$test/system/attacks/victims/single.ts'", { env })
       assert.deepEqual(end, { code: 0, signal: null, stderr: '' })
-      const { insiders: _, ...report } = JSON.parse(stdout)
-      assert.deepEqual(report, { done: COUNT, leaks: [], breaches: [], answers: true })
+      const insiders = ['CURVE', 'PLAIN']
+      assert.deepEqual(JSON.parse(stdout), { done: COUNT, leaks: [], breaches: [], insiders, answers: true })
     })
 
   it('a Datagram accepts any bytes from any sender', async () => {

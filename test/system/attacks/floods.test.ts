@@ -59,7 +59,7 @@ describe('a legitimate client is served', () => {
     for (const [index, peer] of peers.entries()) peer.write(zmtp.greeting('CURVE').subarray(0, index % 64))
     await until(() => descriptors() >= before + CLIENT_COUNT)
     await asks(address)
-    await Promise.all(peers.map((each) => each.gone(20_000)))
+    await Promise.all(peers.map((each) => each.gone(40_000)))
     await until(() => descriptors() <= before)
     await asks(address)
     server.close()
@@ -73,7 +73,7 @@ describe('a legitimate client is served', () => {
     for (const peer of peers)
       peer.write(Buffer.concat([zmtp.greeting('CURVE'), zmtp.command('HELLO', noise)]))
     await asks(address)
-    await Promise.all(peers.map((each) => each.gone(20_000)))
+    await Promise.all(peers.map((each) => each.gone(40_000)))
     await asks(address)
     assert.equal(authenticator.counters.accepted, 2)
     server.close()
@@ -93,8 +93,6 @@ describe('a legitimate client is served', () => {
     await until(() => authenticator.counters.limited > 0)
     for (const peer of peers) peer.destroy()
     using client = new Request({ context, linger: 0, plainUsername: 'user', plainPassword: 'password' })
-    // A temporarily refused client retries after its handshake has timed out
-    client.handshakeInterval = 500
     client.connect(address)
     await client.send('question')
     assert.equal(String(await server.receive({ timeout: 30_000 })), 'question')
@@ -113,7 +111,7 @@ describe('a legitimate client is served', () => {
       )
       return peer
     })
-    await Promise.all(peers.map((each) => each.gone(10_000)))
+    await Promise.all(peers.map((each) => each.gone(40_000)))
     assert.equal(server.tryReceive(), null)
     assert.ok(process.memoryUsage.rss() - before < 64 * 1024 * 1024)
     using client = new Request({ context, linger: 0 })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { zmq } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
 import { freshFolder } from '../../helpers/folder.ts'
+import { until } from '../../helpers/until.ts'
 import { Campaign, INSIDER_KEYS } from './campaign.ts'
 import { HonestClients } from './honest.ts'
 import { Victim } from './victim.ts'
@@ -29,7 +30,7 @@ const WARM_UP_ATTACKS = 2000
  */
 const MAX_GROWTH_BYTES = 48 * 1024 * 1024
 /** Milliseconds to wait for closed connections to be released. */
-const SETTLE_TIMEOUT_MS = 15_000
+const SETTLE_TIMEOUT_MS = 60_000
 /** The remaining connections count as leaked if none is released for this many milliseconds. */
 const QUIET_PERIOD_MS = 3000
 
@@ -58,6 +59,7 @@ describe(`under hostile input (seed ${SEED}),`, function () {
       const count = Math.ceil(ATTACK_COUNT * share)
       victim = await Victim.start(program, folder(), honest.publicKey, zmq.z85Encode(INSIDER_KEYS.publicKey))
       const { descriptors } = await victim.health()
+      await assertAcceptsInsiders(victim)
       campaign = new Campaign(victim.targets, SEED)
       await victim.watch(campaign.attack(WARM_UP_ATTACKS * share))
       const before = await waitUntilSettled(victim, descriptors)
@@ -75,14 +77,15 @@ describe(`under hostile input (seed ${SEED}),`, function () {
         after.rss - before.rss < MAX_GROWTH_BYTES,
         `${after.rss} bytes, ${before.rss} after warming up`,
       )
-      // The insiders were accepted, which proves that the inputs were well-formed enough to be parsed
-      assert.ok((after.insiders.PLAIN ?? 0) > 0 && (after.insiders.CURVE ?? 0) > 0)
       assert.deepEqual(await victim.end(), { code: 0, signal: null, printed: '' })
     })
 
   it('a Pair accepts no attacker, and other Pair sockets keep working', async () => {
     const env = { SINGLE: JSON.stringify({ seed: SEED, count: SINGLE_SOCKET_ATTACKS, kinds: ['Pair'] }) }
-    const outcome = await runCode("import '$test/system/attacks/victims/single.ts'", { env })
+    const outcome = await runCode("import '$test/system/attacks/victims/single.ts'", {
+      env,
+      deadline: this.timeout(),
+    })
     const { stdout, ...end } = outcome
     assert.deepEqual(end, { code: 0, signal: null, stderr: '' })
     const { done, ...seen } = JSON.parse(stdout)
@@ -95,6 +98,23 @@ describe(`under hostile input (seed ${SEED}),`, function () {
     })
   })
 })
+
+/**
+ * Proves that the dialogues from which the inputs are derived are well-formed. It can take several, because a
+ * dialogue may consist of commands only, and the victim limits the duration of a handshake.
+ */
+async function assertAcceptsInsiders(victim: Victim): Promise<void> {
+  const campaign = new Campaign(victim.targets, SEED)
+  for (const mechanism of ['PLAIN', 'CURVE']) {
+    const target = victim.targets.find((each) => each.type === 'Pull' && each.mechanism === mechanism)
+    assert.ok(target)
+    const isAccepted = async () => {
+      await campaign.sendValidDialogue(target)
+      return mechanism in (await victim.health()).insiders
+    }
+    await until(isAccepted, { description: `a message from an insider over ${mechanism}` })
+  }
+}
 
 async function waitUntilSettled(victim: Victim, descriptors: number): Promise<Health> {
   const start = performance.now()

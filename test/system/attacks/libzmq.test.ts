@@ -77,7 +77,7 @@ describe('libzmq', () => {
     const peer = new Peer(address)
     peers.push(peer)
     peer.write(READY(type))
-    await peer.has(64 + 20, 5000)
+    await peer.has(64 + 20, 30_000)
     return peer
   }
 
@@ -236,7 +236,7 @@ describe('libzmq', () => {
     const peer = await peerTo(`tcp://127.0.0.1:${port}`, 'REQ')
     peer.write(zmtp.frame('no envelope'))
     const poller = zpoller.new(server)
-    assert.equal(zpoller.wait(poller, 5000), server)
+    assert.equal(zpoller.wait(poller, 30_000), server)
     // A blocking receive would wait here until the next request
     assert.equal(zmsg.recvNowait(server), null)
     zpoller.destroy(poller)
@@ -276,7 +276,7 @@ describe('libzmq', () => {
     first.close()
     server.close()
     await reading
-    await Promise.all(peers.map(async (each) => each.gone(10_000)))
+    await Promise.all(peers.map(async (each) => each.gone(30_000)))
     await until(() => readdirSync('/proc/self/fd').length < before)
   })
 
@@ -288,7 +288,7 @@ describe('libzmq', () => {
     await server.receive({ timeout: 30_000 })
     const before = peer.received.length
     peer.write(zmtp.command('PING'))
-    assert.ok(await peer.has(before + 23, 5000))
+    assert.ok(await peer.has(before + 23, 30_000))
     assert.equal(peer.received.subarray(before + 2, before + 7).toString('latin1'), '\x04PONG')
     assert.equal(peer.received.length, before + 2 + 5 + 16)
   })

@@ -14,6 +14,8 @@ export class Peer {
   #written = 0
   /** The maximum number of bytes to write. The rest is dropped, and the connection is closed. */
   limit: number = Number.POSITIVE_INFINITY
+  /** Milliseconds to wait for a reply. It is short, because a server does not reply to most invalid input. */
+  patience = 250
   /** Modifies the bytes to write. `at` is the number of bytes written before. */
   spoil: (bytes: Buffer, at: number) => Buffer = (bytes) => bytes
 
@@ -55,7 +57,7 @@ export class Peer {
   }
 
   /** Waits at most `patience` milliseconds for `size` bytes. Returns whether they have arrived. */
-  async has(size: number, patience = 250): Promise<boolean> {
+  async has(size: number, patience: number = this.patience): Promise<boolean> {
     const end = performance.now() + patience
     while (this.#received.length < size && !this.#isClosed && performance.now() < end)
       await new Promise<void>((resolve) => {

@@ -86,7 +86,7 @@ describe('authentication', () => {
         const context = new Context()
         const handler = zsocket.new(context.handle, zmq.REP)
         zsocket.bind(handler, 'inproc://zeromq.zap.01')
-        const server = new Pull({ context, linger: 0, plainServer: true, handshakeInterval: 1000 })
+        const server = new Pull({ context, linger: 0, plainServer: true })
         const credentials = { plainUsername: 'user', plainPassword: 'x', reconnectInterval: -1 }
         const client = new Push({ context, linger: 0, ...credentials })
         const { events } = server

@@ -61,10 +61,12 @@ async function assertEndsAsNodeDoes(situation: string, place: string): Promise<v
   for (const [index, outcome] of outcomes.entries()) assertEnds(outcome, endings[index] as Ending)
 }
 
-function countDelivered(): number {
-  let count = 0
-  while (zstr.recv(peer) === 'last words') count++
-  return count
+/** Waits long for the expected messages, and briefly for any others. */
+function countDelivered(expected: number): number {
+  for (let count = 0; ; count++) {
+    C.zsock_set_rcvtimeo(peer.pointer, count < expected ? 30_000 : 500)
+    if (zstr.recv(peer) !== 'last words') return count
+  }
 }
 
 describe('a process', function () {
@@ -73,7 +75,6 @@ describe('a process', function () {
     const context = zctx.new()
     peer = zsocket.new(context, PULL)
     peerAddress = `tcp://127.0.0.1:${zsocket.bind(peer, 'tcp://127.0.0.1:*')}`
-    C.zsock_set_rcvtimeo(peer.pointer, 500)
   })
 
   afterEach(() => peer.owner?.destroy())
@@ -116,7 +117,7 @@ describe('a process', function () {
       it(`delivers ${situation} from ${place} before exiting, unless a signal kills the process`, async () => {
         const graceful = endings.filter((each) => !each.signal || each.listener)
         await Promise.all(graceful.map((each) => runEnding(situation, place, each)))
-        assert.equal(countDelivered(), graceful.length)
+        assert.equal(countDelivered(graceful.length), graceful.length)
       })
     }
   }

@@ -12,7 +12,7 @@ const PROGRAM = 'test/system/faults/children/fault-network.ts'
  * The program's heartbeat interval plus its timeout, in milliseconds. A silent peer is disconnected after
  * this time.
  */
-const DETECTION_TIME_MS = 100 + 300
+const DETECTION_TIME_MS = 100 + 1500
 
 interface Situation {
   readonly server: Host

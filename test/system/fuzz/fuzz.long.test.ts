@@ -9,7 +9,7 @@ import { classes, namespaces, operations } from './surface.ts'
 import type { Task } from './task.ts'
 
 /** Milliseconds after which a run counts as hung, even on a busy machine. */
-const DEADLINE_MS = 120_000
+const DEADLINE_MS = 400_000
 const SEED = 20_260
 /** The share of operations that must accept a call. The others need draft sockets, or very specific arguments. */
 const MIN_ACCEPTED_PERCENT = 60

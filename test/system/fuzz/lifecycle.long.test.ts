@@ -4,7 +4,7 @@ import { COSTLY_OPERATIONS } from './exceptions.ts'
 import { calls, situations } from './lifecycle.ts'
 import { isKnown, selectOperations } from './plan.ts'
 
-const DEADLINE_MS = 120_000
+const DEADLINE_MS = 400_000
 function notStarted(): never {
   throw new Error('nothing is called')
 }

@@ -16,7 +16,7 @@ import { classes, type Operation } from './surface.ts'
  */
 const MAX_COSTLY_OBJECTS = 6
 /** The time in which pending calls must settle after everything is closed. */
-const SETTLE_MS = 5000
+const SETTLE_MS = 30_000
 const costly = new Map<string, object[]>()
 const COSTLY_KINDS = Object.entries({ ...handles, ...objects }).flatMap(([name, each]) =>
   each.costly ? [name] : [],

@@ -15,7 +15,7 @@ static int s_client (char **args)
     if (!cert || !server)
         return 2;
     zsock_t *sock = zsock_new (ZMQ_REQ);
-    zsock_set_rcvtimeo (sock, 15000);
+    zsock_set_rcvtimeo (sock, 60000);
     zsock_set_linger (sock, 0);
     zcert_apply (cert, sock);
     zsock_set_curve_serverkey (sock, zcert_public_txt (server));

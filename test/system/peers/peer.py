@@ -18,8 +18,8 @@ def say(*words):
 def socket(kind):
     made = context.socket(kind)
     made.linger = 0
-    made.rcvtimeo = 15000
-    made.sndtimeo = 15000
+    made.rcvtimeo = 60000
+    made.sndtimeo = 60000
     return made
 
 
@@ -74,7 +74,7 @@ def monitor(mechanism, address, *args):
     events = made.get_monitor_socket()
     made.connect(address)
     names = {getattr(zmq, name): name for name in dir(zmq) if name.startswith("EVENT_")}
-    while events.poll(15000):
+    while events.poll(60000):
         name = names[recv_monitor_message(events)["event"]]
         say(name)
         if "HANDSHAKE" in name:

@@ -16,7 +16,7 @@ import { BASELINE, broadcastScenarios, threads } from './scenarios.mjs'
 
 const PROGRAM = join(import.meta.dirname, 'process.mjs')
 /** Extra milliseconds for starting and ending a scenario, after which it counts as hung. */
-const GRACE_MS = 60_000
+const GRACE_MS = 150_000
 
 /**
  * @param {readonly string[]} names

@@ -9,7 +9,8 @@ async function terminateOne(listener: Beacon): Promise<string> {
   const worker = new Worker(new URL(import.meta.url))
   await listener.receive({ timeout: 30_000 })
   await worker.terminate()
-  for (let count = 0; count < 50; count++) {
+  // Fifty announcements are queued for each second that the worker takes to end
+  for (let count = 0; count < 1000; count++) {
     const heard = await listener.receive({ timeout: 300 }).catch(() => null)
     if (!heard) return 'silent'
   }

@@ -4,6 +4,7 @@
  */
 import * as czmq from '../../../../src/index.ts'
 import { Random } from '../../../helpers/random.ts'
+import { until } from '../../../helpers/until.ts'
 import { Campaign, INSIDER_KEYS } from '../campaign.ts'
 import { breaches, checkSender, INSIDER, insiders, PASSWORDS, recordBreach, type Target } from './report.ts'
 
@@ -60,16 +61,26 @@ async function read(socket: czmq.Socket, type: string, mechanism: Mechanism): Pr
 }
 
 /**
- * Returns whether more inputs are needed. For a PAIR, both kinds of insiders must have connected, which few
- * manage on a busy machine.
+ * Proves that the dialogues from which the inputs are derived are well-formed. It can take several, because a
+ * dialogue may consist of commands only.
  */
-function shouldContinue(): boolean {
-  const isUnderstood = !kinds.includes('Pair') || Object.keys(insiders).length === 2
-  return begun < count || (!isUnderstood && begun < 20 * count)
+async function waitForInsider(type: string, mechanism: Mechanism): Promise<void> {
+  const random = new Random(seed)
+  const isAccepted = async () => {
+    using socket = open(type, mechanism)
+    // Only the messages of a PAIR are checked for their sender
+    if (type !== 'Pair') socket.events.on('handshake', () => Object.assign(insiders, { [mechanism]: 1 }))
+    const target = { type, mechanism, address: await socket.bind('tcp://127.0.0.1:*'), serverKey }
+    void read(socket, type, mechanism)
+    await new Campaign([target], random.next()).sendValidDialogue(target)
+    await new Promise(setImmediate)
+    return mechanism in insiders
+  }
+  await until(isAccepted, { description: `${type} accepts an insider over ${mechanism}` })
 }
 
 async function attack(): Promise<void> {
-  while (shouldContinue()) {
+  while (begun < count) {
     const random = new Random(seed + begun++)
     const type = random.pick(...kinds)
     const mechanism = random.pick('NULL', 'PLAIN', 'CURVE')
@@ -103,6 +114,7 @@ async function talk(): Promise<number> {
   return answers
 }
 
+for (const mechanism of ['PLAIN', 'CURVE'] as const) await waitForInsider(kinds[0], mechanism)
 let ended = false
 const talking = talk()
 await Promise.all(Array.from({ length: CONCURRENT_ATTACKS }, attack))

@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline'
 import { Dealer, Router, type Socket } from '../../../../src/index.ts'
 
 const [, , role = '', ...addresses] = process.argv
-const beats = { heartbeatInterval: 100, heartbeatTimeout: 300, receiveHighWaterMark: 0 }
+const beats = { heartbeatInterval: 100, heartbeatTimeout: 1500, receiveHighWaterMark: 0 }
 const reconnects = { linger: 0, reconnectInterval: 20, connectTimeout: 500 }
 
 function printLine(text: string): void {

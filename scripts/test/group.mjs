@@ -3,7 +3,6 @@
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { isBuilt } from '../compile/build.mjs'
 import { thisMachine } from '../setup/machine.mjs'
 import { compile, ROOT } from './compile.mjs'
@@ -14,7 +13,7 @@ import { describeThreads, lowerPriority } from './processes.mjs'
 import { followReport } from './report.mjs'
 
 /** @typedef {import('./judge.mjs').Result} Result */
-/** @typedef {{ hooks: string, files: string[], loader: string[] }} Tests */
+/** @typedef {{ hooks: string[], files: string[], nodeOptions: string[] }} Tests */
 
 /**
  * @typedef {object} Settings
@@ -25,7 +24,7 @@ import { followReport } from './report.mjs'
 
 /** The folder for compiled tests. It is inside the repository, so that they find its packages. */
 const COMPILED_TESTS_FOLDER = join(ROOT, 'build/tests')
-const LOADER = pathToFileURL(join(import.meta.dirname, 'loader.mjs')).href
+const SETUP = join(import.meta.dirname, 'mocha-setup.mjs')
 const HOOKS = join(ROOT, 'test/helpers/hooks.ts')
 const CHECK_INTERVAL_MS = 2000
 /**
@@ -106,11 +105,11 @@ async function runProcess({ files, nice }, settings) {
  */
 async function compileTests(files, folder) {
   const paths = files.map((file) => resolve(file))
-  if (process.env.NODE_V8_COVERAGE) return { hooks: HOOKS, files: paths, loader: ['--import=tsx'] }
+  if (process.env.NODE_V8_COVERAGE) return { hooks: [HOOKS], files: paths, nodeOptions: ['--import=tsx'] }
   const entryPoints = [HOOKS, ...paths]
   const { outputs } = await compile({ entryPoints, outbase: ROOT, outdir: folder, splitting: true })
   const [hooks = '', ...compiled] = entryPoints.map((entry) => outputs.get(entry) ?? '')
-  return { hooks, files: compiled, loader: [`--import=${LOADER}`, '--enable-source-maps'] }
+  return { hooks: [SETUP, hooks], files: compiled, nodeOptions: ['--enable-source-maps'] }
 }
 
 /**
@@ -122,15 +121,15 @@ async function compileTests(files, folder) {
  * @param {string[]} options
  * @returns {string[]}
  */
-function buildCommandLine({ hooks, files, loader }, options) {
+function buildCommandLine({ hooks, files, nodeOptions }, options) {
   const hasTimeout = options.some((option) => /^(--timeouts?|-t)(=|$)/.test(option))
   return [
-    ...loader,
+    ...nodeOptions,
     '--expose-gc',
     'node_modules/mocha/bin/mocha.js',
     '--no-config',
     ...(hasTimeout ? [] : [`--timeout=${readMochaConfig().timeout}`]),
-    `--require=${hooks}`,
+    ...hooks.map((file) => `--require=${file}`),
     ...['--reporter', 'scripts/test/reporter.cjs'],
     ...options,
     ...files,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type { Page } from 'puppeteer-core'
+import { limitToTimeout } from './timeout.ts'
 
 const AXE = createRequire(import.meta.url).resolve('axe-core/axe.min.js')
 
@@ -19,10 +20,11 @@ export async function waitForText(
   page: Page,
   selector: string,
   pattern: RegExp,
-  timeout: number = 20_000,
+  timeout: number = 90_000,
 ): Promise<void> {
+  const options = { polling: 50, timeout: limitToTimeout(timeout) }
   await page
-    .waitForFunction(`${textsIn(selector)}.some((text) => ${pattern}.test(text))`, { polling: 50, timeout })
+    .waitForFunction(`${textsIn(selector)}.some((text) => ${pattern}.test(text))`, options)
     .catch(async () => assert.fail(`${selector} has no ${pattern}: ${await textsOf(page, 'main')}`))
 }
 

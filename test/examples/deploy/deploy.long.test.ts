@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Network } from '../../../packages/remote/test/helpers/network.ts'
 import { describeWith } from '../../helpers/describe-with.ts'
 import { skipWithout } from '../../helpers/skip.ts'
+import { until } from '../../helpers/until.ts'
 import { Deployment } from './deployment.ts'
 import { copyExample, hasTool, ROOT, readText, runTool, write } from './files.ts'
 import { ADDRESSES, type Sandbox, type Unit } from './sandbox.ts'
@@ -27,6 +28,12 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     deployment
       .runAsAdmin('curl', '--silent', '--write-out', '%{http_code}', ...options, GATEWAY + path)
       .succeeded()
+  /** For responses that depend on the gateway's probes, which give up on a stalled process after 2 s. */
+  const waitForResponse = (pattern: RegExp, path: string, ...options: string[]): Promise<void> =>
+    until(async () => pattern.test(await get(path, ...options)), {
+      description: `${pattern} in ${path}`,
+      interval: 500,
+    })
 
   before(async function () {
     network = Network.make() ?? skipWithout(this, 'root, for network namespaces')
@@ -62,10 +69,8 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     }
     load.endInput()
     const { length } = await load.succeeded()
-    assert.match(
-      await get('/metrics', '--oauth2-bearer', key),
-      /^czmq_remote_calls_total\{.*method="order"\} [1-9]/m,
-    )
+    const calls = /^czmq_remote_calls_total\{.*method="order"\} [1-9]/m
+    await waitForResponse(calls, '/metrics', '--oauth2-bearer', key)
     for (const unit of deployment.unitsOf('stock')) await deployment.stop(unit)
     const counts = deployment.started.map(({ sandbox }) => countOrders(sandbox))
     assert.equal(
@@ -75,7 +80,7 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
   })
 
   it('start a gateway that requires its API key and does not expose the engines', async () => {
-    assert.match(await get('/health'), /200$/)
+    await waitForResponse(/200$/, '/health')
     assert.match(await get('/services'), /401$/)
     assert.match(await get('/call/org.czmq.engines/$meta', '--oauth2-bearer', key), /40[34]$/)
   })

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
 import { chownSync } from 'node:fs'
 import { join } from 'node:path'
+import { until } from '../../helpers/until.ts'
 import { readText, write } from './files.ts'
 import { ADDRESSES, Sandbox, type Site, type Unit } from './sandbox.ts'
+
+/** The default of 5 s is too short on a busy machine. The services themselves keep the example's settings. */
+const COMMAND_TIMEOUTS = { CZMQ_REMOTE_TIMEOUT: '60s', CZMQ_REMOTE_CONNECT_TIMEOUT: '60s' }
 
 /** The running processes of a deployment. */
 export class Deployment {
@@ -30,7 +34,22 @@ export class Deployment {
     const started = units.map((unit) => ({ unit, sandbox: new Sandbox(this.#site, unit, unit.command) }))
     this.started.push(...started)
     for (const { sandbox } of started) await sandbox.until(() => / (?:is|are) at /.test(sandbox.stdout))
-    for (const unit of units) if (unit.healthCheck) await this.run(unit, unit.healthCheck).succeeded()
+    for (const unit of units) if (unit.healthCheck) await this.#waitUntilHealthy(unit, unit.healthCheck)
+  }
+
+  /** Repeats a health check until it passes, as the platforms do. Rejects with its last failure. */
+  async #waitUntilHealthy(unit: Unit, command: string[]): Promise<void> {
+    let failure: unknown
+    const isHealthy = async (): Promise<boolean> => {
+      try {
+        await this.run(unit, command).succeeded()
+        return true
+      } catch (error) {
+        failure = error
+        return false
+      }
+    }
+    await until(isHealthy, { interval: 500 }).catch(() => Promise.reject(failure))
   }
 
   sandboxOf(unit: Unit): Sandbox {
@@ -44,7 +63,8 @@ export class Deployment {
 
   /** Runs another command with the user, variables and mounts of a unit. */
   run(unit: Unit, command: string[]): Sandbox {
-    const sandbox = new Sandbox(this.#site, unit, command)
+    const environment = { ...COMMAND_TIMEOUTS, ...unit.environment }
+    const sandbox = new Sandbox(this.#site, { ...unit, environment }, command)
     this.#others.push(sandbox)
     return sandbox
   }

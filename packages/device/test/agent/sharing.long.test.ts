@@ -33,7 +33,8 @@ describe('agents that share devices', function () {
     )
     const lines = boxes.map(({ port }, index) => `box${index},telnet://127.0.0.1:${port}\n`)
     writeFileSync(`${folder}/boxes.csv`, `name,url\n${lines.join('')}`)
-    context = new Context({ nameserver: names.address, heartbeat: { interval: 200, timeout: 1500 } })
+    const heartbeat = { interval: 200, timeout: 1500 }
+    context = new Context({ nameserver: names.address, heartbeat, timeout: 60_000 })
     all = devices(context)
     for (const each of [0, 1, 2]) agents.push(start(each))
   })
@@ -80,9 +81,9 @@ describe('agents that share devices', function () {
 
   const conflicts = (): string => boxes.flatMap((each) => each.conflicts).join()
 
+  /** Waits until each device has answered. An agent that stalls loses its lease, and with it a command. */
   const areUsable = async (): Promise<void> => {
-    const texts = await Promise.all(boxes.map((_, index) => all.get(`box${index}`)('version')))
-    for (const text of texts) ok(text.startsWith('Version 1'))
+    await Promise.all(boxes.map((_, index) => until(() => runCommand(all, `box${index}`))))
   }
 
   it('never control one device from two agents at once, even if an agent fails', async () => {
@@ -115,6 +116,7 @@ describe('agents that share devices', function () {
 
   it('respect existing leases after the nameserver has lost its records', async () => {
     const [, second, third] = agents
+    await areDrivenBy([second, third])
     const stopped = performance.now()
     second?.kill('SIGSTOP')
     const { address } = names
@@ -142,16 +144,21 @@ function pidOf(agent = ''): string {
   return agent.slice(agent.lastIndexOf('/') + 1)
 }
 
+/** Runs a command and checks its output. Resolves to `false` if the agent or its lease was lost. */
+async function runCommand(all: Devices, name: string): Promise<boolean> {
+  try {
+    ok((await all.get(name)('version')).startsWith('Version 1'))
+    return true
+  } catch (error) {
+    if (error instanceof ConnectionLost) return false
+    throw error
+  }
+}
+
 /** Runs commands in a loop, and resolves to the number that succeeded. */
 async function runCommandsInLoop(all: Devices, name: string, signal: AbortSignal): Promise<number> {
   let count = 0
-  while (!signal.aborted)
-    try {
-      await all.get(name)('version')
-      count++
-    } catch (error) {
-      if (!(error instanceof ConnectionLost)) throw error
-    }
+  while (!signal.aborted) if (await runCommand(all, name)) count++
   return count
 }
 

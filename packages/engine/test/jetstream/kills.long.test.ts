@@ -1,7 +1,8 @@
 import assert, { deepEqual, rejects } from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { Engines, module } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { describeNats } from './nats.ts'
@@ -75,6 +76,8 @@ describeNats('a JetStreamQueue whose processes are killed', function (nats) {
     await using _two = new Program('worker.ts', nats().address, options.name)
     await using _three = new Program('worker.ts', nats().address, options.name)
     await refused
+    // A worker that stalls for longer than `ackWait` runs the task after the failure was reported
+    await until(() => existsSync(file) && (runs(file).get(7) ?? 0) >= 2)
     deepEqual(runs(file), new Map([[7, 2]]))
   })
 })

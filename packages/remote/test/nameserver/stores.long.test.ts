@@ -35,6 +35,19 @@ const services = (store: Store): string[] =>
     .map((each) => each.service)
     .sort()
 
+/** Stores a record that expires soon. Doubles the lease if it ends before the record is stored. */
+async function putShortLived(store: Store, service: string, lease: number): Promise<void> {
+  let isStored = false
+  const stop = store.watch((change) => {
+    isStored ||= change.type === 'registered' && change.record.service === service
+  })
+  for (let time = lease; !isStored; time *= 2)
+    await store.put(record(service, { expires: Date.now() + time, lease: time })).catch((error: unknown) => {
+      if (!(error instanceof StoreError && error.message.includes('lease not found'))) throw error
+    })
+  stop()
+}
+
 /** Defines the tests that every store must pass. */
 function defineStoreTests(open: () => Promise<Store>): void {
   let store: Store
@@ -89,10 +102,8 @@ function defineStoreTests(open: () => Promise<Store>): void {
   it('removes expired records, and notifies watchers', async () => {
     const gone: string[] = []
     store.watch(({ type, record: { service } }) => type === 'gone' && gone.push(service))
-    await store.put(record('late', { expires: Date.now() + 60_000 }))
-    // A record that expires before it reaches the disk is never visible, so retry with longer leases
-    for (let lease = 30; !store.get('soon'); lease *= 2)
-      await store.put(record('soon', { expires: Date.now() + lease, lease }))
+    await store.put(record('late', { expires: Date.now() + 600_000 }))
+    await putShortLived(store, 'soon', 30)
     await until(() => !store.get('soon') && gone.includes('soon'))
     assert.deepEqual(
       store.list().map((each) => each.service),
@@ -277,7 +288,7 @@ describe('JournalStore', function () {
         `${folder()}/disk/names`,
         'fill',
       ],
-      { encoding: 'utf8', timeout: 60_000 },
+      { encoding: 'utf8', timeout: 150_000 },
     )
     assert.equal(child.stderr, '')
     assert.match(child.stdout, /^full: ENOSPC\nnothing lost: true\nroom again: true\nthe same again: true\n$/)
@@ -305,9 +316,9 @@ describeEtcd('EtcdStore', function (etcd) {
     await one.put(record('a'))
     await one.put(record('a', { metadata: ['x'] }))
     await one.delete('a')
-    await one.put(record('b', { expires: Date.now() + 1000, lease: 1000 }))
+    await putShortLived(one, 'b', 1000)
     await one.close()
-    await until(() => seen.length === 5)
+    await until(() => seen.length >= 5)
     assert.deepEqual(seen, ['registered a', 'changed a', 'gone a', 'registered b', 'gone b'])
     const later = await etcd().open()
     assert.equal(later.get('a'), undefined)
@@ -359,11 +370,14 @@ describeEtcd('EtcdStore', function (etcd) {
   })
 
   it('can be shared by two nameservers', async () => {
+    const heartbeat = { timeout: 60_000 }
+    const options = { address: 'tcp://127.0.0.1:*', grace: 100, heartbeat }
     const servers = [
-      await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100, store: await etcd().fresh() }),
-      await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100, store: await etcd().open() }),
+      await Nameserver.start({ ...options, store: await etcd().fresh() }),
+      await Nameserver.start({ ...options, store: await etcd().open() }),
     ]
-    const com = new Context({ nameserver: servers.map((each) => each.address) })
+    const nameserver = servers.map((each) => each.address)
+    const com = new Context({ nameserver, heartbeat, timeout: 60_000, connectTimeout: 60_000 })
     const [one, two] = servers.map((each) => com.connect<NameserverApi>(each.address, NAMESERVER))
     assert(one && two)
     const register = (who: typeof one, boot: string) =>

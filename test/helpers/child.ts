@@ -37,7 +37,7 @@ export interface RunOptions {
   interrupt?: NodeJS.Signals
   /** On Windows: whether the child gets its own console, in which it may press Ctrl-C. */
   hasOwnConsole?: boolean
-  /** Keeps the warning about a slow exit in `stderr`. By default, it is removed if the child ran long enough. */
+  /** Keeps the warning about a slow exit in `stderr`. Set it to assert that the warning is present or absent. */
   keepsExitWarning?: boolean
   /** Called when the child has been started. */
   onStart?: (child: ChildProcess) => void
@@ -103,13 +103,13 @@ async function run(
     child.once('error', reject)
     child.once('close', (code, signal) => {
       clearTimeout(timer)
-      if (!keepsExitWarning && signal === null && performance.now() - start >= SLOW_EXIT.delay)
-        outcome.stderr = outcome.stderr.replace(SLOW_EXIT.warning, '')
+      const stderr = normaliseNewlines(outcome.stderr)
+      const mayHaveWarned = signal === null && performance.now() - start >= SLOW_EXIT.delay
       resolve({
         code,
         signal,
         stdout: normaliseNewlines(outcome.stdout),
-        stderr: normaliseNewlines(outcome.stderr),
+        stderr: mayHaveWarned && !keepsExitWarning ? stderr.replace(SLOW_EXIT.warning, '') : stderr,
       })
     })
   })

@@ -114,16 +114,31 @@ function cases(endings: (place: string) => Ending[]): { place: string; ending: E
   return PLACES.flatMap((place) => endings(place).map((ending) => ({ place, ending })))
 }
 
-async function assertAllEnd(
-  backend: string,
-  name: string,
-  endings: (place: string) => Ending[],
-): Promise<void> {
+async function assertCanBeForced(backend: string, name: string): Promise<void> {
   await Promise.all(
-    cases(endings).map(async ({ place, ending }) =>
+    cases(interruptionsOf).map(async ({ place, ending }) =>
       assertEnds(await run(backend, name, ending, place), ending, `${name}, ${place}`),
     ),
   )
+}
+
+/**
+ * Asserts that exit takes less than half a second, after which czmq would warn. A busy machine can delay any
+ * single run, so the fastest of several counts. Each of them must end correctly.
+ */
+async function assertEndsPromptly(
+  backend: string,
+  name: string,
+  ending: Ending,
+  place: string,
+): Promise<void> {
+  for (const _ of upTo(5)) {
+    const outcome = await run(backend, name, ending, place, { keepsExitWarning: true })
+    const stderr = outcome.stderr.replace(/^czmq: waiting for queued messages .*\n/m, '')
+    assertEnds({ ...outcome, stderr }, ending, `${name}, ${place}`)
+    if (stderr === outcome.stderr) return
+  }
+  assert.fail(`${name}, ${place}, ${ending.name}: exit was slow in every run`)
 }
 
 /** Repeats an asynchronous step until the signal is aborted. */
@@ -147,7 +162,10 @@ for (const backend of EVENT_LOOPS) {
     afterEach(closeAll)
 
     for (const name of Object.keys(idleSituations)) {
-      it(`is not delayed by ${name}`, () => assertAllEnd(backend, name, endingsOf))
+      it(`is not delayed by ${name}`, () =>
+        Promise.all(
+          cases(endingsOf).map(({ place, ending }) => assertEndsPromptly(backend, name, ending, place)),
+        ))
     }
 
     for (const name of Object.keys(lingeringSituations)) {
@@ -173,7 +191,7 @@ for (const backend of EVENT_LOOPS) {
           peer.receive({ signal: controller.signal, timeout: -1 }),
         )
         try {
-          await assertAllEnd(backend, name, interruptionsOf)
+          await assertCanBeForced(backend, name)
         } finally {
           controller.abort()
           await Promise.all([flood, sink])

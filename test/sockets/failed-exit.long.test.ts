@@ -10,7 +10,7 @@ import { freePort } from '../helpers/port.ts'
 import { itConcurrently } from '../helpers/together.ts'
 
 const DISCARD_WARNING = /^czmq: queued messages were discarded, because no peer took them[^\n]*\n$/
-/** Counted from the warning that exit waits. A failed exit waits only 5 s for an absent peer. */
+/** Longer than the 5 s for which a failed exit waits for an absent peer. It starts at the first warning. */
 const LATE_PEER_DELAY_MS = 6000
 const hasSignals = process.platform !== 'win32'
 
@@ -27,16 +27,22 @@ const PRELUDE = `
     return setInterval(() => {}, 1000)
   }`
 
+/** Runs a program whose exit has a time limit, so that it must never warn that it waits. */
 function run(
   code: string,
   onOutput?: (child: ChildProcess) => void,
   env: NodeJS.ProcessEnv = {},
 ): Promise<Outcome> {
-  return runCode(`${PRELUDE}\n${code}`, { env, deadline: 220_000, onOutput: (_, child) => onOutput?.(child) })
+  return runCode(`${PRELUDE}\n${code}`, {
+    env,
+    deadline: 220_000,
+    keepsExitWarning: true,
+    onOutput: (_, child) => onOutput?.(child),
+  })
 }
 
 /**
- * Runs a program whose peer appears only after that limit. Resolves to the outcome and the received message.
+ * Runs a program whose peer appears only after those 5 s. Resolves to the outcome and the received message.
  */
 async function withLatePeer(code: (address: string) => string): Promise<Outcome & { received: string }> {
   const address = `tcp://127.0.0.1:${await freePort('tcp')}`
@@ -100,7 +106,7 @@ describe('process exit after a failure or a signal', function () {
     'discards messages after --test-force-exit': async () => {
       const { code, stderr } = await runCode(
         `${PRELUDE}\nimport { test } from 'node:test'\ntest(() => void queue())`,
-        { execArgv: ['--test-force-exit'], deadline: 220_000 },
+        { execArgv: ['--test-force-exit'], deadline: 220_000, keepsExitWarning: true },
       )
       assert.equal(code, 0)
       assert.match(stderr, DISCARD_WARNING)

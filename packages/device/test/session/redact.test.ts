@@ -1,4 +1,4 @@
-import { equal } from 'node:assert/strict'
+import { equal, ok } from 'node:assert/strict'
 import { Redactor, StreamRedactor } from '../../src/session/redact.ts'
 
 /** The secret, the received text, and the shown text. */
@@ -54,6 +54,9 @@ describe("secrets in a device's output", () => {
     redactor.add('a'.repeat(40), 'password')
     const redaction = new StreamRedactor(redactor)
     const text = `${'a'.repeat(39)}\r\n \r\n \r`.repeat(20_000)
-    equal(redaction.push(text).length > 0, true)
+    const start = process.cpuUsage()
+    ok(redaction.push(text).length > 0)
+    const { user, system } = process.cpuUsage(start)
+    ok(user + system < 5_000_000, `${(user + system) / 1000} ms of CPU time`)
   })
 })

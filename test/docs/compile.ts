@@ -57,7 +57,7 @@ export function compilePrograms(programs: Program[], examples: Example[] = []): 
 function runCompiler(cwd: string): string[] {
   writeFileSync(join(cwd, 'tsconfig.json'), JSON.stringify({ compilerOptions }))
   const args = [TSC, '--singleThreaded', '--pretty', 'false']
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' })
-  if (status !== 0 && stdout === '') throw new Error(`tsc failed: ${stderr}`)
+  const { status, signal, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' })
+  if (signal !== null || (status !== 0 && stdout === '')) throw new Error(`tsc failed: ${signal ?? stderr}`)
   return stdout.split('\n').filter((line) => line !== '')
 }

@@ -136,7 +136,7 @@ export class Replica extends EventEmitter<{ change: [Change]; server: [string]; 
   }
 
   #apply(change: Change): void {
-    // A snapshot confirms a change, too
+    // Both an update and a snapshot can confirm a local change
     this.#unconfirmed.delete(String(change.id))
     if (change.value === '') this.values.delete(change.key)
     else this.values.set(change.key, change)

@@ -6,7 +6,7 @@ import { CertificateStore, curveClient, curveServer, type Socket } from 'czmq'
 export const VENTILATOR_ADDRESS = 'tcp://127.0.0.1:5564'
 export const SINK_ADDRESS = 'tcp://127.0.0.1:5565'
 
-/** How long a link may be silent. On a slow network, set the environment variable of this name. */
+/** How long a link may be silent before it is replaced. */
 export const LINK_TIMEOUT_MS: number = Number(process.env.LINK_TIMEOUT_MS ?? 3000)
 
 /** Both sides use heartbeats and a short handshake, so that a link that has gone silent is replaced. */

@@ -150,8 +150,8 @@ describe('the pipeline example', () => {
     const small = await peakMemory(1)
     const large = await peakMemory(128 * 1024 * 1024)
     for (const [process, memory] of large) {
-      // V8 frees received chunks once they total 64 MiB at the latest. A process that kept the file would
-      // need twice that
+      // V8 starts to collect received chunks once they total 64 MiB, and more arrive until it has finished.
+      // A process that kept the file would grow by 128 MiB
       assert.ok(
         memory - (small.get(process) ?? 0) < 104 * 1024,
         `process ${process}: ${small.get(process)} KiB, then ${memory}`,

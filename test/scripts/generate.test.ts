@@ -296,13 +296,8 @@ describeWithC('the generated files', () => {
 
   it('match the committed files', async () => {
     const script = join(ROOT, 'scripts/generate/raw/main.ts')
-    const { stderr } = await promisify(execFile)(
-      process.execPath,
-      ['scripts/test/program.mjs', script, '--check'],
-      {
-        cwd: ROOT,
-      },
-    )
+    const args = ['scripts/test/program.mjs', script, '--check']
+    const { stderr } = await promisify(execFile)(process.execPath, args, { cwd: ROOT })
     assert.equal(stderr, '')
   })
 })

@@ -242,7 +242,7 @@ describe('zloop', () => {
   it('calls a ticket once, when its delay has passed since the last reset', () => {
     const calls: number[] = []
     zloop.setTicketDelay(loop, 40)
-    // Unlike a timer, an earlier ticket is due before the others however late the loop starts
+    // Unlike a timer, the first ticket is due before the others even if the loop starts late
     zloop.ticket(loop, () => {
       zloop.ticketReset(loop, first)
       zloop.ticketDelete(loop, third)

@@ -95,7 +95,7 @@ describe('discovery', () => {
     const com = client(`lan#${root.publicKey}`, { wait: 2500 })
     await assert.rejects(com.list(), ServiceNotAvailable)
     const back = await start({ certificate: root })
-    // A search is short, so it can end in vain on a busy machine
+    // A search is short, so it may find nothing on a busy machine
     await until(() => com.list().then(Array.isArray, () => false))
     assert.deepEqual(com.nameservers, [`${back.address}#${root.publicKey}`])
   })

@@ -96,6 +96,28 @@ describeEtcd('names in etcd', function (etcd) {
     await own.close()
   })
 
+  it("are rejected with etcd's own reason if their lease ends before they are written", async () => {
+    const store = await etcd().fresh()
+    const { fetch } = globalThis
+    globalThis.fetch = async (url, options) => {
+      const response = await fetch(url, options)
+      if (String(url).endsWith('/lease/grant')) {
+        const { ID } = (await response.clone().json()) as { ID: string }
+        await etcd().ask('lease/revoke', { ID })
+      }
+      return response
+    }
+    try {
+      await assert.rejects(store.put(record('a')), {
+        name: 'StoreError',
+        message: /^etcd rejected the request: .*lease not found/,
+      })
+    } finally {
+      globalThis.fetch = fetch
+      await store.close()
+    }
+  })
+
   it("cannot be stored without etcd's JSON API, and the error names the required setting", async () => {
     const own = await Etcd.make()
     await own.kill()

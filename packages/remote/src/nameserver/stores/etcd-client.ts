@@ -133,12 +133,14 @@ async function request(endpoint: string, path: string, options: RequestInit): Pr
  * Creates the error for a response. It is a {@link StoreError} if every member would respond the same way.
  */
 function createResponseError(endpoint: string, status: number, text: string): Error {
-  if (status === HTTP_NOT_FOUND) {
+  const refusal = parseRefusal(text)
+  // etcd itself also responds with 404, for example if a lease has expired
+  if (status === HTTP_NOT_FOUND && refusal === undefined) {
     const advice = 'set enable-grpc-gateway: true in the file that etcd gets with --config-file'
     const message = `${endpoint} does not offer etcd's JSON API (404): ${advice}, and use etcd 3.4 or later`
     return Object.assign(new Error(message), { code: 'EPROTO' })
   }
-  if (isQuotaExceeded(text))
+  if (refusal?.code === GRPC_RESOURCE_EXHAUSTED && refusal.message.includes('space exceeded'))
     return new StoreError(
       'etcd has reached its quota: compact and defragment it or raise --quota-backend-bytes, then call etcdctl alarm disarm',
       'ENOSPC',
@@ -148,12 +150,13 @@ function createResponseError(endpoint: string, status: number, text: string): Er
   return new StoreError(`etcd rejected the request: ${text}`, 'EPROTO')
 }
 
-function isQuotaExceeded(text: string): boolean {
+/** Parses an error of the etcd server. Returns undefined for other text, such as the 404 page of a proxy. */
+function parseRefusal(text: string): { code: number; message: string } | undefined {
   try {
-    const { code, message } = JSON.parse(text) as { code?: number; message?: string }
-    return code === GRPC_RESOURCE_EXHAUSTED && message?.includes('space exceeded') === true
+    const refusal = JSON.parse(text) as { code: number; message: string }
+    return refusal.message.startsWith('etcdserver:') ? refusal : undefined
   } catch {
-    return false
+    return undefined
   }
 }
 

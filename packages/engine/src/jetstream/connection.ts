@@ -43,14 +43,16 @@ export class Connection {
     if (creds !== undefined)
       connectOptions.authenticator = transport.credsAuthenticator(await readFile(creds))
     const nats = await awaitFirstConnection(transport.connect(connectOptions), connectOptions)
+    const server = nats.getServer()
+    const timeout = Math.max(options.timeout ?? 0, DEFAULTS.timeout)
     try {
-      return new Connection(nats, jetstream.jetstream(nats), await jetstream.jetstreamManager(nats))
+      // Only this first request gets the long timeout. Later requests are retried instead
+      await jetstream.jetstreamManager(nats, { timeout })
+      const manager = await jetstream.jetstreamManager(nats, { checkAPI: false })
+      return new Connection(nats, jetstream.jetstream(nats), manager)
     } catch (cause) {
       await nats.close()
-      throw new Error(
-        `The NATS server ${nats.getServer()} has no JetStream for this account. Start it with -js, or enable it in its configuration`,
-        { cause },
-      )
+      throw new Error(`The NATS server ${server} ${describeFailure(cause as Error, timeout)}`, { cause })
     }
   }
 
@@ -128,6 +130,15 @@ function isTemporary(error: unknown): boolean {
     status === 503 ||
     (cause instanceof Error && TEMPORARY_ERRORS.has(cause.name))
   )
+}
+
+/** Describes why the first JetStream request failed. */
+function describeFailure({ name, message }: Error, timeout: number): string {
+  if (name === 'JetStreamNotEnabled')
+    return 'has no JetStream for this account. Start it with -js, or enable it in its configuration'
+  if (name === 'TimeoutError')
+    return `did not respond to a JetStream request within ${timeout} ms. Try again, or raise the option timeout`
+  return `could not handle a JetStream request: ${message}`
 }
 
 async function loadPackages() {

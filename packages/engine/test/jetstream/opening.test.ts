@@ -9,6 +9,7 @@ import { connect } from '@nats-io/transport-node'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { TYPESCRIPT_FLAGS } from '../hosts/machines.ts'
+import { LONG_TIMEOUT_MS, rescheduleTimers } from '../timers.ts'
 import { describeNats, Nats } from './nats.ts'
 
 const run = promisify(execFile)
@@ -70,11 +71,30 @@ describe('JetStreamQueue.open', () => {
 })
 
 describeNats('JetStreamQueue with a NATS server', (nats) => {
-  it('rejects a server without JetStream', async () => {
+  it('tells a server without JetStream from one that does not respond, or that reports an error', async () => {
     const plain = await Nats.make()
+    const responder = await connect({ servers: plain.address, timeout: 60_000 })
     try {
       await rejects(plain.open(), /has no JetStream for this account\. Start it with -js/)
+
+      using timeouts = rescheduleTimers(LONG_TIMEOUT_MS)
+      const requests = responder.subscribe('$JS.API.INFO')[Symbol.asyncIterator]()
+      await responder.flush()
+      const unanswered = plain.open({ timeout: LONG_TIMEOUT_MS })
+      await requests.next()
+      timeouts.fire()
+      await rejects(
+        unanswered,
+        new RegExp(`did not respond to a JetStream request within ${LONG_TIMEOUT_MS} ms`),
+      )
+
+      const refused = plain.open()
+      const error = { code: 503, err_code: 10_008, description: 'JetStream system temporarily unavailable' }
+      const { value: request } = await requests.next()
+      request.respond(JSON.stringify({ error }))
+      await rejects(refused, /could not handle a JetStream request: JetStream system temporarily unavailable/)
     } finally {
+      await responder.close()
       await plain.close()
     }
   })

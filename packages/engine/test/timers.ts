@@ -12,12 +12,17 @@ export interface RescheduledTimers extends Disposable {
   fire(): void
 }
 
-/** Until it is disposed of, makes each timer of `delay` milliseconds wait for `actualDelay` instead. */
-export function rescheduleTimers(delay: number, actualDelay = 30_000): RescheduledTimers {
+/**
+ * Until it is disposed of, makes each timer of `delay` milliseconds wait for `actualDelay` instead.
+ *
+ * @param delay the exact delay, or the lowest and the highest
+ */
+export function rescheduleTimers(delay: number | [number, number], actualDelay = 30_000): RescheduledTimers {
+  const [min, max] = typeof delay === 'number' ? [delay, delay] : delay
   const { setTimeout, clearTimeout } = globalThis
   const pending = new Map<unknown, () => void>()
-  const set = (callback: (...args: unknown[]) => void, milliseconds?: number, ...args: unknown[]) => {
-    if (milliseconds !== delay) return setTimeout(callback, milliseconds, ...args)
+  const set = (callback: (...args: unknown[]) => void, milliseconds = 0, ...args: unknown[]) => {
+    if (!(milliseconds >= min && milliseconds <= max)) return setTimeout(callback, milliseconds, ...args)
     const fire = () => {
       clear(timer)
       callback(...args)

@@ -1,5 +1,6 @@
 import { deepEqual, equal, fail, match, ok, rejects, throws } from 'node:assert/strict'
 import { runInThisContext } from 'node:vm'
+import { KILL_DELAY_MS } from '../../src/host/task-stopper.ts'
 import {
   type AnyFunction,
   type Engine,
@@ -11,6 +12,7 @@ import {
 } from '../../src/index.ts'
 import { collect, range } from '../items.ts'
 import { describeEngines } from '../started.ts'
+import { LONG_TIMEOUT_MS, rescheduleTimers } from '../timers.ts'
 
 type UntypedFunction = (...args: unknown[]) => unknown
 declare const log: unknown[]
@@ -43,7 +45,9 @@ const TASKS = {
       throw new Error('no more')
     },
     stuck: function* () {
+      const running = task()
       yield 1
+      running.report('stuck')
       for (;;);
     },
   },
@@ -65,7 +69,13 @@ const TASKS = {
           finally:
               log.append('closed')`),
     failing: python('async def failing():\n  yield 1\n  raise Exception("no more")'),
-    stuck: python('def stuck():\n  yield 1\n  while True: pass'),
+    stuck: python(`
+      from czmq_engine import task
+      def stuck():
+          report = task().report
+          yield 1
+          report('stuck')
+          while True: pass`),
   },
 } satisfies Record<string, Record<string, AnyFunction>>
 
@@ -169,7 +179,11 @@ for (const language of ['node', 'python'] as const)
     })
 
     it('stream stops on a timeout or an abort, and the engine stays usable', async () => {
-      await rejects(collect(engines().with({ timeout: 100 }).stream(stuck)), { name: 'TimeoutError' })
+      using _kills = rescheduleTimers(KILL_DELAY_MS)
+      // Each request of a stream gets only the time that remains
+      using timeouts = rescheduleTimers([LONG_TIMEOUT_MS - 60_000, LONG_TIMEOUT_MS])
+      const limited = engines().with({ timeout: LONG_TIMEOUT_MS, report: timeouts.fire })
+      await rejects(collect(limited.stream(stuck)), { name: 'TimeoutError' })
       const stop = new AbortController()
       const items = engines().with({ signal: stop.signal }).stream(count, 1e9)
       await items.next()

@@ -34,7 +34,10 @@ describeBoth('cancelling tasks', (language, tasks) => {
   const kills = postponeKills()
 
   it('interrupts an infinite loop on timeout, and keeps the variables', async () => {
-    await rejects(engine.with({ timeout: 50 }).run(tasks.loop), isTimeout)
+    // The timeout expires once the loop runs. A Node.js engine misses a SIGINT while it prepares a task
+    using timeouts = rescheduleTimers(LONG_TIMEOUT_MS)
+    const limited = engine.with({ timeout: LONG_TIMEOUT_MS, report: timeouts.fire })
+    await rejects(limited.run(tasks.reportAndLoop), isTimeout)
     await assertSameProcess(engine, pid)
     equal(kills().pending, 0)
   })

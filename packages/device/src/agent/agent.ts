@@ -193,9 +193,10 @@ export class Agent implements AsyncDisposable {
    * default).
    */
   async close(): Promise<void> {
-    // Start closing the daemon first, so that the other agents see that this one is leaving and take its
-    // devices
-    await Promise.all([this.#daemon.close(), this.#claimedDevices.end()])
+    // Keep listening until all devices are released. Without certificates, a nameserver gives the devices of
+    // an agent that refuses connections to another agent
+    await this.#claimedDevices.end()
+    await this.#daemon.close()
     await this.#context.close()
   }
 

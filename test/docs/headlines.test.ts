@@ -27,9 +27,14 @@ describe('the headline results in the READMEs', () => {
   })
 
   it('match the benchmark against gRPC', () => {
-    const [, remote = 0, , grpc = 0] = numbersOf('remote', 'sequential calls')
-    for (const page of ['README.md', 'packages/remote/README.md'])
-      assertPageContains(page, `are ${(remote / grpc).toFixed(1)} times as fast as`)
+    const [sequential = 0, concurrent = 0] = ['sequential calls', '64 calls in flight'].map((title) => {
+      const [, remote = 0, , grpc = 0] = numbersOf('remote', title)
+      return remote / grpc
+    })
+    for (const page of ['README.md', 'packages/remote/README.md']) {
+      assertPageContains(page, `are ${sequential.toFixed(1)} times as fast as`)
+      assertPageContains(page, `concurrent calls ${Math.round(concurrent)} times`)
+    }
   })
 
   it('match the benchmark against piscina', () => {

@@ -33,23 +33,26 @@ function ipcPathExists(path: string): boolean {
  */
 export async function findResponsiveChannel(channels: readonly Channel[]): Promise<Channel | undefined> {
   const [first, ...others] = channels
-  const known = channels.find((each) => each.isConnected)
-  if (known || others.length === 0 || channels.every((each) => each.isFailing)) return known ?? first
-  const found = new AbortController()
-  let previous: Promise<unknown> = Promise.resolve()
+  const connectedChannel = channels.find((each) => each.isConnected)
+  if (connectedChannel || others.length === 0 || channels.every((each) => each.isFailing))
+    return connectedChannel ?? first
+  const pingAbort = new AbortController()
+  let previousPing: Promise<unknown> = Promise.resolve()
   const pings = channels.map((each, index) => {
     const turn =
-      index === 0 ? previous : Promise.race([whenRejected(previous), pause(HEAD_START_MS, found.signal)])
+      index === 0
+        ? previousPing
+        : Promise.race([whenRejected(previousPing), pause(HEAD_START_MS, pingAbort.signal)])
     const answer = turn.then(async () => {
-      if (!found.signal.aborted) await each.link.ping(PING_TIMEOUT_MS)
+      if (!pingAbort.signal.aborted) await each.link.ping(PING_TIMEOUT_MS)
       return each
     })
-    previous = answer
+    previousPing = answer
     return answer
   })
   return Promise.any(pings)
     .catch(() => first)
-    .finally(() => found.abort())
+    .finally(() => pingAbort.abort())
 }
 
 /** Resolves if the promise rejects, and stays pending otherwise. */

@@ -122,7 +122,7 @@ export class ChannelTable {
    */
   #restore(id: string, channel: Channel): void {
     this.#owner.checkOpen()
-    const known = this.#channels.get(id)
-    if (known !== channel) this.#channels.set(known ? `${id} ${randomUUID()}` : id, channel)
+    const cachedChannel = this.#channels.get(id)
+    if (cachedChannel !== channel) this.#channels.set(cachedChannel ? `${id} ${randomUUID()}` : id, channel)
   }
 }

@@ -234,9 +234,13 @@ export class Context {
       new ServiceRoute(name, await group.instancesFor(name, patience))
     // The route depends on whether the interface has sessions, which only an instance can report. If none
     // responds now, the first call asks again, within its own timeout
-    const later = (): Promise<Route> => route(Number.POSITIVE_INFINITY)
+    const resolveRoute = (): Promise<Route> => route(Number.POSITIVE_INFINITY)
     return route(LOCATE_TIMEOUT_MS).catch(
-      () => new LazyRoute({ uri: group.uri, label: `${name} ${group.label}`, outbox: this.#outbox }, later),
+      () =>
+        new LazyRoute(
+          { uri: group.uri, label: `${name} ${group.label}`, outbox: this.#outbox },
+          resolveRoute,
+        ),
     )
   }
 

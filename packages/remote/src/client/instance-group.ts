@@ -215,11 +215,11 @@ class SessionInstance implements Instances {
    * session certain to be lost.
    */
   async #pickReplacement(): Promise<Channel> {
-    const before = this.#channel
-    const isStillListed = await this.#group.isListed(before)
-    if (isStillListed && !before.isIdle) return before
-    const found = await this.#group.pick(new Set([before]))
-    if (found && this.#channel === before) this.#channel = found
+    const previousChannel = this.#channel
+    const isStillListed = await this.#group.isListed(previousChannel)
+    if (isStillListed && !previousChannel.isIdle) return previousChannel
+    const replacement = await this.#group.pick(new Set([previousChannel]))
+    if (replacement && this.#channel === previousChannel) this.#channel = replacement
     return this.#channel
   }
 }

@@ -56,16 +56,16 @@ export class Introductions {
       throw new AccessDenied(
         `${uri} has no key. A context with a certificate connects only to addresses that end with #<key>`,
       )
-    const made = this.#clientFor(scope).proxy(uri)
-    return typeof wants === 'string' ? call(made, { wants }) : made
+    const proxy = this.#clientFor(scope).proxy(uri)
+    return typeof wants === 'string' ? call(proxy, { wants }) : proxy
   }
 
   #clientFor(scope: NetworkScope): Client {
-    const known = this.#clients.get(scope)
-    if (known) return known
-    const made = this.#createClient(scope)
-    this.#clients.set(scope, made)
-    return made
+    const cachedClient = this.#clients.get(scope)
+    if (cachedClient) return cachedClient
+    const client = this.#createClient(scope)
+    this.#clients.set(scope, client)
+    return client
   }
 
   async close(): Promise<void> {

@@ -49,8 +49,8 @@ export function createLinkCall(
   }
   if (!outer || outer.isOver || outer.isOneway || isCast) return call
   // Without an explicit timeout, a nested call may take as long as the outer caller waits
-  const own = timeout ?? (outer.isAwaited ? Number.POSITIVE_INFINITY : DEFAULT_TIMEOUT_MS)
-  call.timeout = Math.min(own, outer.remaining)
+  const ownTimeout = timeout ?? (outer.isAwaited ? Number.POSITIVE_INFINITY : DEFAULT_TIMEOUT_MS)
+  call.timeout = Math.min(ownTimeout, outer.remaining)
   call.signal = combineSignals(signal, outer.signal)
   return call
 }
@@ -68,8 +68,8 @@ export function asOnewayBatch(
   args: Arguments,
   options: CallOptions,
 ): { once: BatchOptions; batch: Batch } {
-  const once = { ...options, oneway: true, isCast: true, idempotent: false }
-  return { once, batch: { calls: [{ method, args }], stop: false } }
+  const castOptions = { ...options, oneway: true, isCast: true, idempotent: false }
+  return { once: castOptions, batch: { calls: [{ method, args }], stop: false } }
 }
 
 /** A route to a target on one link: an object by reference, or the result of a call. */

@@ -34,8 +34,11 @@ function pickRandom(channels: readonly Channel[]): Channel {
  * that map to that instance.
  */
 function pickByKey(key: string, channels: readonly Channel[]): Channel | null {
-  const weighed = channels.map((channel) => ({ channel, weight: rendezvousWeight(key, channel.endpoint) }))
-  return weighed.reduce((best, each) => (each.weight > best.weight ? each : best)).channel
+  const weightedChannels = channels.map((channel) => ({
+    channel,
+    weight: rendezvousWeight(key, channel.endpoint),
+  }))
+  return weightedChannels.reduce((best, each) => (each.weight > best.weight ? each : best)).channel
 }
 
 /** Returns the hash of a key and an endpoint, which is the same in all clients. */
@@ -59,9 +62,9 @@ function estimateWait(channel: Channel): number {
 export async function measureLatencies(channels: readonly Channel[]): Promise<void> {
   await Promise.allSettled(
     channels.map(async (each) => {
-      const now = await each.link.ping(PING_TIMEOUT_MS)
-      const before = latencies.get(each) ?? now
-      latencies.set(each, before + (now - before) * LATEST_SAMPLE_WEIGHT)
+      const roundTripMs = await each.link.ping(PING_TIMEOUT_MS)
+      const averageMs = latencies.get(each) ?? roundTripMs
+      latencies.set(each, averageMs + (roundTripMs - averageMs) * LATEST_SAMPLE_WEIGHT)
     }),
   )
 }

@@ -55,8 +55,8 @@ export class LocatorTable {
   getFor(addresses: readonly string[]): Locator {
     if (addresses.length === 0) return this.#ownLocator
     const id = addresses.join()
-    const known = this.#otherLocators.get(id)
-    if (known) return known
+    const cachedLocator = this.#otherLocators.get(id)
+    if (cachedLocator) return cachedLocator
     const locator = this.#createLocator(addresses)
     if (this.#otherLocators.size >= MAX_OTHER_LOCATORS) this.#otherLocators.clear()
     this.#otherLocators.set(id, locator)

@@ -29,11 +29,11 @@ export interface FoundInstances {
  * Sorts records by rendezvous hashing. Adding or removing a record does not change the order of the others.
  */
 function sortByWeight(records: readonly NameRecord[], key: string): NameRecord[] {
-  const weighed = records.map((record) => ({
+  const weightedRecords = records.map((record) => ({
     record,
     weight: rendezvousWeight(key, record.address[0] ?? ''),
   }))
-  return weighed.sort((one, other) => other.weight - one.weight).map(({ record }) => record)
+  return weightedRecords.sort((one, other) => other.weight - one.weight).map(({ record }) => record)
 }
 
 /** Finds services by name, using one list of nameservers. */
@@ -59,16 +59,16 @@ export class Locator {
   async find(name: string, options: LocateOptions): Promise<FoundInstances> {
     const end = performance.now() + (options.lookupDelay ?? 0)
     for (;;) {
-      const providing = await this.lookup(name)
-      const found = providing.filter((each) => matchesOptions(each, options))
-      const records = found.length > 0 ? found : await this.#lookupBareService(options)
+      const providers = await this.lookup(name)
+      const matches = providers.filter((each) => matchesOptions(each, options))
+      const records = matches.length > 0 ? matches : await this.#lookupBareService(options)
       if (records.length > 0) {
         const endpoints = new Set(records.flatMap((each) => each.address))
         return { channels: await this.#selectChannels(records, options.balance), endpoints }
       }
-      const remaining = end - performance.now()
-      if (remaining <= 0) throw await this.#createNotFoundError(name, providing.length > 0)
-      await new Promise((resolve) => setTimeout(resolve, Math.min(LOOKUP_RETRY_MS, remaining)))
+      const remainingMs = end - performance.now()
+      if (remainingMs <= 0) throw await this.#createNotFoundError(name, providers.length > 0)
+      await new Promise((resolve) => setTimeout(resolve, Math.min(LOOKUP_RETRY_MS, remainingMs)))
     }
   }
 
@@ -80,15 +80,15 @@ export class Locator {
   async #selectChannels(records: readonly NameRecord[], balance: Balance | undefined): Promise<Channel[]> {
     this.#seed ??= randomUUID()
     const key = typeof balance === 'object' ? balance.sticky : this.#seed
-    const left = records.length > MAX_CALLED_INSTANCES ? sortByWeight(records, key) : [...records]
+    const remainingRecords = records.length > MAX_CALLED_INSTANCES ? sortByWeight(records, key) : [...records]
     // Several services can have the same address
     const channels = new Set<Channel>()
     do {
-      const some = left.splice(0, MAX_CALLED_INSTANCES)
-      for (const each of await Promise.all(some.map((record) => this.#channelOf(record))))
+      const nextRecords = remainingRecords.splice(0, MAX_CALLED_INSTANCES)
+      for (const each of await Promise.all(nextRecords.map((record) => this.#channelOf(record))))
         if (each !== undefined) channels.add(each)
     } while (
-      left.length > 0 &&
+      remainingRecords.length > 0 &&
       [...channels].filter((each) => !each.isFailing).length < MAX_CALLED_INSTANCES / 2
     )
     return [...channels]
@@ -108,8 +108,8 @@ export class Locator {
     if (isProvidedByOthers)
       return new ServiceNotFound(`${name} is provided, but not by a service that matches the options`)
     // Ignore errors, because PyCOM's nameserver and some earlier versions of this package have no `nearest`
-    const near = await this.nameservers.ask((nameserver) => nameserver.nearest(name)).catch(() => null)
-    const hint = near === null || near === name ? '' : `; did you mean ${near}?`
+    const nearestName = await this.nameservers.ask((nameserver) => nameserver.nearest(name)).catch(() => null)
+    const hint = nearestName === null || nearestName === name ? '' : `; did you mean ${nearestName}?`
     return new ServiceNotFound(`No service provides ${name}${hint}`)
   }
 

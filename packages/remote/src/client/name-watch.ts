@@ -111,17 +111,18 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
 
   /** Updates the known record of a service, and yields the difference, if there is one. */
   #updateRecord(now: NameRecord | null, { service }: NameRecord): void {
-    const before = this.#knownRecords.get(service)
+    const previousRecord = this.#knownRecords.get(service)
     if (now) this.#knownRecords.set(service, now)
     else this.#knownRecords.delete(service)
-    if (now && !before) this.#emitChange({ type: 'registered', record: now })
-    else if (now && before && !isSameRecord(now, before)) this.#emitChange({ type: 'changed', record: now })
-    else if (!now && before) this.#emitChange({ type: 'gone', record: before })
+    if (now && !previousRecord) this.#emitChange({ type: 'registered', record: now })
+    else if (now && previousRecord && !isSameRecord(now, previousRecord))
+      this.#emitChange({ type: 'changed', record: now })
+    else if (!now && previousRecord) this.#emitChange({ type: 'gone', record: previousRecord })
   }
 
   #emitChange(change: NameChange): void {
-    const waiting = this.#waitingReaders.shift()
-    if (waiting) waiting({ value: change, done: false })
+    const reader = this.#waitingReaders.shift()
+    if (reader) reader({ value: change, done: false })
     else this.#unread.push(change)
   }
 

@@ -51,8 +51,8 @@ export class Nameservers {
 
   /** The configured addresses in the order in which they are asked. Lost nameservers are last. */
   get addresses(): readonly string[] {
-    const lost = this.#addresses.filter((each) => this.#isLost(each))
-    return [...this.#addresses.filter((each) => !lost.includes(each)), ...lost]
+    const lostAddresses = this.#addresses.filter((each) => this.#isLost(each))
+    return [...this.#addresses.filter((each) => !lostAddresses.includes(each)), ...lostAddresses]
   }
 
   /** The addresses, with `lan` replaced by the discovered address if it is known. */
@@ -68,17 +68,17 @@ export class Nameservers {
     this.#discoveryAbort ??= new AbortController()
     if (this.#isClosed) this.#discoveryAbort.abort()
     const { signal } = this.#discoveryAbort
-    const known =
+    const pendingAddress =
       this.#discoveries.get(address) ??
       outsideCalls(() =>
         discoverNameserver(match[1] === undefined ? [] : [match[1]], { ...discovery, signal }, verify),
       )
-    this.#discoveries.set(address, known)
-    known.then(
+    this.#discoveries.set(address, pendingAddress)
+    pendingAddress.then(
       (place) => this.#discoveredAddresses.set(address, place),
       () => this.#discoveries.delete(address),
     )
-    return known
+    return pendingAddress
   }
 
   /** Forgets the discovered address of a nameserver that has failed, so that it is discovered again. */

@@ -45,14 +45,14 @@ export class Outbox {
     const failures: unknown[] = []
     this.#failures = failures
     let timer: NodeJS.Timeout | undefined
-    const late = new Promise<void>((resolve) => {
+    const expiry = new Promise<void>((resolve) => {
       timer = setLongTimeout(timeout, resolve)
     })
     await Promise.race([
       this.#waitUntilEmpty()
         .then(confirm)
         .then(() => this.#waitUntilEmpty()),
-      late,
+      expiry,
     ])
     clearTimeout(timer)
     this.#isDrained = true

@@ -79,11 +79,11 @@ export function makeProxy(route: Route, options: CallOptions, isStub: boolean = 
     get(_, name) {
       if (typeof name === 'symbol') return getSymbolMember(proxy, route, name)
       if (NON_REMOTE_NAMES.has(name) || name.startsWith('_')) return undefined
-      const known = members.get(name)
-      if (known !== undefined) return known
-      const made = getConversionMember(proxy, route, name) ?? createMember(route, options, name)
-      members.set(name, made)
-      return made
+      const cachedMember = members.get(name)
+      if (cachedMember !== undefined) return cachedMember
+      const member = getConversionMember(proxy, route, name) ?? createMember(route, options, name)
+      members.set(name, member)
+      return member
     },
     set() {
       throw new TypeError('To set an attribute, use assign(proxy, name, value), which can be awaited')
@@ -102,9 +102,9 @@ function getSymbolMember(proxy: object, route: Route, name: symbol): unknown {
 
 /** Creates the stub of a remote function. */
 export function makeFunction(route: Route, options: CallOptions): object {
-  const made = (...args: unknown[]): Promise<unknown> => sendCall(route, '', args, options).result
-  proxyBindings.set(made, { route, options })
-  return made
+  const callable = (...args: unknown[]): Promise<unknown> => sendCall(route, '', args, options).result
+  proxyBindings.set(callable, { route, options })
+  return callable
 }
 
 /**
@@ -129,9 +129,9 @@ function createMember(route: Route, options: CallOptions, name: string): unknown
 
 /** Returns the route and options of a proxy. Throws a TypeError for other values. */
 export function getBinding(proxy: unknown): ProxyBinding {
-  const found = proxyBindings.get(proxy as object)
-  if (!found) throw new TypeError('This is not a remote proxy')
-  return found
+  const binding = proxyBindings.get(proxy as object)
+  if (!binding) throw new TypeError('This is not a remote proxy')
+  return binding
 }
 
 const CALL_OPTIONS: OptionSchema<Omit<CallOptions, 'sentTo'>> = {
@@ -155,12 +155,13 @@ const CALL_OPTIONS: OptionSchema<Omit<CallOptions, 'sentTo'>> = {
  * @throws {@link ConfigurationError} for an option that does not exist.
  */
 export function call<T extends object>(proxy: T, options: CallOptions): T {
-  const given = checkOptions('A call', options, CALL_OPTIONS)
-  const { route, options: before, origin = proxy } = getBinding(proxy)
-  const all = { ...before, ...given }
-  const made = typeof proxy === 'function' ? makeFunction(route, all) : makeProxy(route, all)
-  proxyBindings.set(made, { route, options: all, origin })
-  return made as T
+  const checkedOptions = checkOptions('A call', options, CALL_OPTIONS)
+  const { route, options: proxyOptions, origin = proxy } = getBinding(proxy)
+  const mergedOptions = { ...proxyOptions, ...checkedOptions }
+  const derivedProxy =
+    typeof proxy === 'function' ? makeFunction(route, mergedOptions) : makeProxy(route, mergedOptions)
+  proxyBindings.set(derivedProxy, { route, options: mergedOptions, origin })
+  return derivedProxy as T
 }
 
 /**
@@ -200,10 +201,10 @@ export function invoke(
 ): Promise<unknown> {
   const { oneway = false, ...options } =
     given === NO_OPTIONS ? given : checkKnownOptions('invoke()', given, INVOKE_OPTIONS)
-  const { route, options: before } = getBinding(proxy)
-  const all = { ...before, ...options }
-  if (!oneway) return sendCall(route, method, args, all).result
-  sendCast(route, method, args, all)
+  const { route, options: proxyOptions } = getBinding(proxy)
+  const mergedOptions = { ...proxyOptions, ...options }
+  if (!oneway) return sendCall(route, method, args, mergedOptions).result
+  sendCast(route, method, args, mergedOptions)
   return Promise.resolve()
 }
 
@@ -233,10 +234,10 @@ type ArgumentsOf<T> = Signatures<T>[number] extends readonly [infer Args extends
 export function createOnewayProxy<T extends object>(proxy: T): Oneway<T> {
   const { route, options, origin = proxy } = getBinding(proxy)
   const cast = (method: string, args: unknown[]): void => sendCast(route, method, args, options)
-  const made =
+  const onewayProxy =
     typeof proxy === 'function' ? (...args: unknown[]) => cast('', args) : createRecorder(route, cast)
-  onewayBindings.set(made, { route, options, origin })
-  return made as Oneway<T>
+  onewayBindings.set(onewayProxy, { route, options, origin })
+  return onewayProxy as Oneway<T>
 }
 
 /** Sets an attribute. */
@@ -259,9 +260,9 @@ export function introspect(proxy: object): Promise<Introspection> {
 
 /** Measures the round trip to the peer, in milliseconds. */
 export function ping(proxy: object, options: CallOptions = {}): Promise<number> {
-  const given = checkKnownOptions('ping()', options, CALL_OPTIONS)
-  const { route, options: before } = getBinding(proxy)
-  return route.ping({ ...before, ...given })
+  const checkedOptions = checkKnownOptions('ping()', options, CALL_OPTIONS)
+  const { route, options: proxyOptions } = getBinding(proxy)
+  return route.ping({ ...proxyOptions, ...checkedOptions })
 }
 
 /** Releases a proxy, so that the peer can free its object. */

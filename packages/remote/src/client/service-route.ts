@@ -206,11 +206,11 @@ export class ServiceRoute implements Route {
     const { method, args, options } = request
     const outgoing: OutgoingCall = { interface: this.#interface, method, args, options }
     const make = (): Promise<unknown> => this.#startFirstAttempt(request).result
-    const all = this.#instances.hooks.reduceRight<() => Promise<unknown>>(
+    const callWithHooks = this.#instances.hooks.reduceRight<() => Promise<unknown>>(
       (inner, hook) => async () => hook(outgoing, inner),
       make,
     )
-    return all()
+    return callWithHooks()
   }
 
   /**
@@ -236,8 +236,8 @@ export class ServiceRoute implements Route {
     const isMoved = isInterrupted(error) && !this.#instances.hasFallback
     // A call that was not executed because its daemon shut down or disconnected does not use up a retry
     if (!isMoved || error instanceof ConnectionLost) retries.left--
-    const other = await this.#instances.pick(tried)
-    if (other && !tried.has(other)) return other
+    const otherChannel = await this.#instances.pick(tried)
+    if (otherChannel && !tried.has(otherChannel)) return otherChannel
     if (!isMoved && !(await waitForRetryDelay(error, request))) return null
     tried.clear()
     return this.#instances.pick(tried)
@@ -272,9 +272,9 @@ export class ServiceRoute implements Route {
     // Wait for the channel as two-way calls do, so that all calls are sent in the order in which they were
     // made
     const channel = withTimeout(picked, Number.POSITIVE_INFINITY, undefined)
-    const sent = channel.then((each) => [this.#castOn(each, method, args, options)])
-    void this.#instances.outbox.addCast(sent)
-    return Reply.optional(sent.then(([delivery]) => delivery))
+    const queuedCast = channel.then((each) => [this.#castOn(each, method, args, options)])
+    void this.#instances.outbox.addCast(queuedCast)
+    return Reply.optional(queuedCast.then(([delivery]) => delivery))
   }
 
   #castOn(

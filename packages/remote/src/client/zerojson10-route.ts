@@ -86,12 +86,12 @@ export class ZeroJson10Route implements Route {
     const values = args.filter((each) => each !== attachment)
     if (values.length === 0) return this.#enqueue(method, {}, attachment, options)
     // Other calls may share the request for the names, so this call's signal must not cancel it
-    const asked = this.#fetchArgumentNames({ ...options, signal: undefined })
-    const names = (await withTimeout(asked, timeLeft(options), options.signal))[method] ?? []
+    const namesRequest = this.#fetchArgumentNames({ ...options, signal: undefined })
+    const names = (await withTimeout(namesRequest, timeLeft(options), options.signal))[method] ?? []
     if (values.length > names.length && !names.at(-1)?.rest)
       throw new TypeError(`Method '${method}' takes at most ${names.length} arguments`)
-    const named = nameArguments({ name: method, args: names }, values, {})
-    return this.#enqueue(method, named, attachment, options)
+    const namedArgs = nameArguments({ name: method, args: names }, values, {})
+    return this.#enqueue(method, namedArgs, attachment, options)
   }
 
   #fetchArgumentNames(options: TimedOptions): Promise<Record<string, Argument[]>> {
@@ -115,12 +115,12 @@ export class ZeroJson10Route implements Route {
     attachment: Uint8Array | undefined,
     options: TimedOptions,
   ): Promise<unknown> {
-    const before = this.#queueTail
-    const result = withTimeout(before, timeLeft(options), options.signal).then(() =>
+    const previousTail = this.#queueTail
+    const result = withTimeout(previousTail, timeLeft(options), options.signal).then(() =>
       this.#exchange(method, args, attachment, options),
     )
-    // Also wait for `before`, so that later calls cannot overtake it if this call gives up early
-    this.#queueTail = Promise.allSettled([before, result]).then(() => undefined)
+    // Also wait for `previousTail`, so that later calls cannot overtake it if this call gives up early
+    this.#queueTail = Promise.allSettled([previousTail, result]).then(() => undefined)
     return result
   }
 

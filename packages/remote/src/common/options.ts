@@ -120,8 +120,10 @@ function withoutNulls<Options extends object>(
     const kind = Object.hasOwn(known, name) ? known[name] : true
     return value === null && (kind === undefined || kind === true || !kind.accepts(null))
   }
-  const all = Object.entries(options)
-  return all.some(isAbsent) ? (Object.fromEntries(all.filter((each) => !isAbsent(each))) as Options) : options
+  const entries = Object.entries(options)
+  return entries.some(isAbsent)
+    ? (Object.fromEntries(entries.filter((each) => !isAbsent(each))) as Options)
+    : options
 }
 
 /** Throws for an option of the wrong type. Returns the name of the first unknown option. */
@@ -141,9 +143,9 @@ function checkTypes(
       continue
     if (!kind.accepts(value)) throw createTypeError(`${path}${name}`, kind, value)
     if (!kind.fields || !isObject(value) || Array.isArray(value)) continue
-    const inner = checkTypes(value, kind.fields, `${path}${name}.`)
-    if (inner !== undefined)
-      warnOfOption(describeUnknownOption(`The option '${path}${name}'`, inner, kind.fields))
+    const unknownField = checkTypes(value, kind.fields, `${path}${name}.`)
+    if (unknownField !== undefined)
+      warnOfOption(describeUnknownOption(`The option '${path}${name}'`, unknownField, kind.fields))
   }
   return unknown
 }
@@ -170,6 +172,6 @@ function describeValue(name: string, value: unknown): string {
 }
 
 function describeUnknownOption(subject: string, unknown: string, known: object): string {
-  const near = findNearestName(unknown, Object.keys(known))
-  return `${subject} has no option '${unknown}'${near === undefined ? '' : `; did you mean '${near}'?`}`
+  const nearestName = findNearestName(unknown, Object.keys(known))
+  return `${subject} has no option '${unknown}'${nearestName === undefined ? '' : `; did you mean '${nearestName}'?`}`
 }

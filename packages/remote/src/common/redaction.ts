@@ -94,9 +94,9 @@ export class Secrets {
   occursIn(text: string): boolean {
     if (this.#remainingValues <= 0) return true
     if (findLabelledSecrets(text).length > 0 || text.split(/\s+/).some(looksGenerated)) return true
-    const all = [...this.#texts]
+    const texts = [...this.#texts]
     return listDecodings(text).some((reading) =>
-      all.some((each) => reading === each || (each.length >= MIN_SECRET_LENGTH && reading.includes(each))),
+      texts.some((each) => reading === each || (each.length >= MIN_SECRET_LENGTH && reading.includes(each))),
     )
   }
 
@@ -144,13 +144,13 @@ const AUTH_CREDENTIALS = /\b(?:basic|bearer|digest|negotiate)\s+(\S+)/gi
  * and the credentials in a URL.
  */
 function findLabelledSecrets(text: string): string[] {
-  const named = [...text.matchAll(NAME_VALUE_PAIR)].filter(([, name = '']) => isSecretName(name))
-  const found = [
-    ...named.map((each) => each[2] ?? ''),
+  const secretPairs = [...text.matchAll(NAME_VALUE_PAIR)].filter(([, name = '']) => isSecretName(name))
+  const secrets = [
+    ...secretPairs.map((each) => each[2] ?? ''),
     ...[...text.matchAll(AUTH_CREDENTIALS)].map((each) => each[1] ?? ''),
   ]
-  hideUrlCredentials(text, (user) => found.push(user, user.slice(user.indexOf(':') + 1)))
-  return found
+  hideUrlCredentials(text, (user) => secrets.push(user, user.slice(user.indexOf(':') + 1)))
+  return secrets
 }
 
 /**
@@ -158,8 +158,10 @@ function findLabelledSecrets(text: string): string[] {
  * ignores long words that look like keys.
  */
 export function hasSecret(text: string): boolean {
-  const named = [...text.matchAll(NAME_VALUE_PAIR)].some(([, name = '']) => isSecretName(name))
-  return named || [...text.matchAll(AUTH_CREDENTIALS)].some(([, word = '']) => /\d|[a-z][A-Z]/.test(word))
+  const hasSecretPair = [...text.matchAll(NAME_VALUE_PAIR)].some(([, name = '']) => isSecretName(name))
+  return (
+    hasSecretPair || [...text.matchAll(AUTH_CREDENTIALS)].some(([, word = '']) => /\d|[a-z][A-Z]/.test(word))
+  )
 }
 
 /**
@@ -207,6 +209,6 @@ export function* readOwnFields(value: object, maxFields: number): Generator<[nam
 }
 
 function* readDataField(value: object, name: string): Generator<[name: string, value: unknown]> {
-  const own = Object.getOwnPropertyDescriptor(value, name)
-  if (own && 'value' in own) yield [name, own.value]
+  const descriptor = Object.getOwnPropertyDescriptor(value, name)
+  if (descriptor && 'value' in descriptor) yield [name, descriptor.value]
 }

@@ -50,9 +50,9 @@ export class Tokenizer {
   next(): Token | null {
     this.#isNewLine = /[\n\r]/.test(this.#match(SPACE))
     if (this.#position >= this.#source.length) return null
-    const before = this.#lastToken
+    const previousToken = this.#lastToken
     this.#lastToken = this.#read()
-    this.#trackContext(this.#lastToken.text, before)
+    this.#trackContext(this.#lastToken.text, previousToken)
     return this.#lastToken
   }
 
@@ -113,9 +113,9 @@ export class Tokenizer {
 
   #match(pattern: RegExp): string {
     pattern.lastIndex = this.#position
-    const found = pattern.exec(this.#source)?.[0] ?? ''
-    this.#position += found.length
-    return found
+    const matchedText = pattern.exec(this.#source)?.[0] ?? ''
+    this.#position += matchedText.length
+    return matchedText
   }
 }
 

@@ -13,8 +13,8 @@ export function findNearestName(
   let bestDistance = Math.max(2, Math.floor(name.length / 3)) + 1
   const distance = distanceTo(normalizeName(name))
   for (const each of names) {
-    const found = distance(normalizeName(each))
-    if (found < bestDistance && isAllowed(each)) [best, bestDistance] = [each, found]
+    const nameDistance = distance(normalizeName(each))
+    if (nameDistance < bestDistance && isAllowed(each)) [best, bestDistance] = [each, nameDistance]
   }
   return best
 }

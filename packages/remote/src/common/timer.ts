@@ -15,11 +15,11 @@ export function isUnlimited(time: number): boolean {
  */
 export function setLongTimeout(time: number, action: () => void): NodeJS.Timeout {
   const steps = time > MAX_TIMER_MS ? Math.ceil(time / MAX_TIMER_MS) : 1
-  let left = steps
+  let remainingSteps = steps
   const timer: NodeJS.Timeout = setTimeout(
     () => {
-      left--
-      if (left > 0) timer.refresh()
+      remainingSteps--
+      if (remainingSteps > 0) timer.refresh()
       else action()
     },
     isUnlimited(time) ? MAX_TIMER_MS : Math.max(time, 0) / steps,

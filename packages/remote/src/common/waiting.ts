@@ -27,11 +27,11 @@ export async function withTimeout<Value>(
       ? new Cancelled('The call was cancelled', { cause: signal.reason })
       : new ServiceNotAvailable(`The service could not be reached within ${Math.round(timeout)} ms`)
   let stop: (() => void) | undefined
-  const expired = new Promise<never>((_, reject) => {
+  const expiry = new Promise<never>((_, reject) => {
     stop = onTimeoutOrAbort(timeout, signal, () => reject(createError()))
   })
   try {
-    return await Promise.race([promise, expired])
+    return await Promise.race([promise, expiry])
   } finally {
     stop?.()
   }

@@ -51,8 +51,8 @@ function checkNames(member: Member, args: readonly Argument[], values: NamedArgu
   const names = args.map((each) => each.name)
   const unknown = Object.keys(values).find((each) => !names.includes(each))
   if (unknown !== undefined) {
-    const near = findNearestName(unknown, names)
-    const hint = near === undefined ? '' : `; did you mean '${near}'?`
+    const nearestName = findNearestName(unknown, names)
+    const hint = nearestName === undefined ? '' : `; did you mean '${nearestName}'?`
     throw new BadRequest(`Method '${member.name}' has no argument '${unknown}'${hint}`)
   }
   const missing = args.find(

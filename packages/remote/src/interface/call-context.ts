@@ -179,9 +179,9 @@ export class CallContext {
   takeReplyAnnotations(): Readonly<Record<string, unknown>> | undefined {
     const annotations = this.replyAnnotations
     if (!annotations) return undefined
-    const taken = { ...annotations }
-    for (const name of Object.keys(taken)) Reflect.deleteProperty(annotations, name)
-    return taken
+    const copy = { ...annotations }
+    for (const name of Object.keys(copy)) Reflect.deleteProperty(annotations, name)
+    return copy
   }
 
   /** Named values that are kept until the caller's session ends. */
@@ -196,10 +196,10 @@ export class CallContext {
    */
   endSession(): void {
     const { values, resources, instances } = this.#store
-    const [tracked, used] = [[...resources], [...instances.values()]]
+    const [trackedResources, usedInstances] = [[...resources], [...instances.values()]]
     for (const each of [values, resources, instances]) each.clear()
-    void releaseResources(tracked)
-    for (const each of used) retireInstance(each)
+    void releaseResources(trackedResources)
+    for (const each of usedInstances) retireInstance(each)
   }
 
   /** Aborted when the caller cancels or disconnects, or when the call times out. */
@@ -226,8 +226,8 @@ export class CallContext {
   }
 
   #startDeadlineTimer(): void {
-    const late = (): void => this.abort(new Timeout('The call timed out'))
-    this.#timer = setLongTimeout(this.remaining, late).unref()
+    const onTimeout = (): void => this.abort(new Timeout('The call timed out'))
+    this.#timer = setLongTimeout(this.remaining, onTimeout).unref()
   }
 
   /** The reason of {@link signal}, if the call has timed out. @internal */
@@ -237,8 +237,10 @@ export class CallContext {
 
   /** The number of milliseconds until the deadline; at least 0. */
   get remaining(): number {
-    const due = this.#monotonicDeadline
-    return due === Number.POSITIVE_INFINITY ? due : Math.max(0, Math.ceil(due - performance.now()))
+    const deadline = this.#monotonicDeadline
+    return deadline === Number.POSITIVE_INFINITY
+      ? deadline
+      : Math.max(0, Math.ceil(deadline - performance.now()))
   }
 
   /**
@@ -314,9 +316,9 @@ export class CallContext {
    * them. @internal
    */
   takeAfterwards(): readonly (() => void)[] {
-    const taken = this.#releaseCallbacks
-    if (taken.length > 0) this.#releaseCallbacks = []
-    return taken
+    const callbacks = this.#releaseCallbacks
+    if (callbacks.length > 0) this.#releaseCallbacks = []
+    return callbacks
   }
 
   /** Removes the deadline, because the caller has its reply or wants none. @internal */

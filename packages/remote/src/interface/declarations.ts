@@ -209,10 +209,12 @@ export function ownClassOptions(prototype: object): ClassOptions {
 
 /** Returns a class's own declaration of a member, ignoring inherited ones. */
 export function getOwnDeclaration(prototype: object, name: string): Declaration | undefined {
-  const own: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
-  const metadata: unknown = Object.getOwnPropertyDescriptor(Object(own), METADATA)?.value
-  const known = (membersByClass.get(Object(metadata) as object) ?? membersByClass.get(prototype))?.get(name)
-  if (known) return known
+  const ownConstructor: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value
+  const metadata: unknown = Object.getOwnPropertyDescriptor(Object(ownConstructor), METADATA)?.value
+  const declaration = (membersByClass.get(Object(metadata) as object) ?? membersByClass.get(prototype))?.get(
+    name,
+  )
+  if (declaration) return declaration
   const { value, get, set } = Object.getOwnPropertyDescriptor(prototype, name) ?? {}
   return [value as AnyFunction, get as AnyFunction, set as AnyFunction]
     .map((each) => membersByFunction.get(each))
@@ -231,8 +233,8 @@ export function mergeMethodOptions(declared: readonly MethodOptions[]): MethodOp
 
 /** Merges options, taking for each the first value that is neither `undefined` nor null. */
 export function mergeOptions<Options extends object>(declared: readonly Options[]): Options {
-  const all = declared.flatMap((each) =>
+  const entries = declared.flatMap((each) =>
     Object.entries(each).filter(([, value]) => value !== undefined && value !== null),
   )
-  return Object.fromEntries(all.reverse()) as Options
+  return Object.fromEntries(entries.reverse()) as Options
 }

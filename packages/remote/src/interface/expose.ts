@@ -164,9 +164,9 @@ export function checkInterfaceName(name: unknown): string {
 
 /** Returns the members that the decorators of a class and its base classes expose. */
 export function membersOfClass(prototype: object): Members {
-  const known = membersByPrototype.get(prototype) ?? collectMembers(prototype, {})
-  membersByPrototype.set(prototype, known)
-  return known
+  const members = membersByPrototype.get(prototype) ?? collectMembers(prototype, {})
+  membersByPrototype.set(prototype, members)
+  return members
 }
 
 /**
@@ -187,11 +187,11 @@ export function getNamedMembers(Class: AnyClass, methods: NamedOptions): Members
  * because a plain object exposes all its functions whether they are named or not.
  */
 function checkMethodNames(where: string, object: object, names: readonly string[]): void {
-  const known = names.length === 0 ? [] : listPropertyNames(object)
-  const missing = names.find((each) => !known.includes(where === '' ? each : checkMemberName(each)))
+  const propertyNames = names.length === 0 ? [] : listPropertyNames(object)
+  const missing = names.find((each) => !propertyNames.includes(where === '' ? each : checkMemberName(each)))
   if (missing === undefined) return
-  const near = findNearestName(missing, known)
-  const hint = near === undefined ? '' : `; did you mean '${near}'?`
+  const nearestName = findNearestName(missing, propertyNames)
+  const hint = nearestName === undefined ? '' : `; did you mean '${nearestName}'?`
   const text = `${where || 'The object'} has no method '${missing}', although the option methods lists it${hint}`
   if (where !== '') throw new ConfigurationError(text)
   warnOfOption(text)
@@ -218,8 +218,8 @@ export type ObjectOptions<T extends object = object> = { [Name in keyof T]?: Met
  * @throws {@link ConfigurationError} if the object has no functions, or lacks a name in `methods`.
  */
 export function expose<T extends object>(object: T, methods: ObjectOptions<T> = {}): T {
-  const before = exposedOptions.get(object) ?? {}
-  const options = { ...before, ...inheritOptions(methods as NamedOptions, before) }
+  const previousOptions = exposedOptions.get(object) ?? {}
+  const options = { ...previousOptions, ...inheritOptions(methods as NamedOptions, previousOptions) }
   exposedMembers.set(object, collectObjectMembers(object, options))
   exposedOptions.set(object, options)
   return object
@@ -240,17 +240,17 @@ export function getProvidedMembers(object: object, methods: NamedOptions): Membe
  * use only one interface could reach the members of another.
  */
 export function exposeProvided(object: object, members: Members): void {
-  const before = providedMembers.get(object) ?? members
-  providedMembers.set(object, new Map([...members].filter(([name]) => before.has(name))))
+  const previousMembers = providedMembers.get(object) ?? members
+  providedMembers.set(object, new Map([...members].filter(([name]) => previousMembers.has(name))))
 }
 
 /** Merges each member's options with its earlier options. */
 function inheritOptions(methods: NamedOptions, before: NamedOptions): NamedOptions {
-  const all = Object.entries(methods).map(([name, declared]): [string, MethodOptions] => [
+  const entries = Object.entries(methods).map(([name, declared]): [string, MethodOptions] => [
     name,
     mergeMethodOptions([declared ?? {}, (Object.hasOwn(before, name) && before[name]) || {}]),
   ])
-  return Object.fromEntries(all)
+  return Object.fromEntries(entries)
 }
 
 function collectObjectMembers(object: object, options: NamedOptions): Members {
@@ -260,11 +260,14 @@ function collectObjectMembers(object: object, options: NamedOptions): Members {
   const isNamed = !isPlain && names.some((each) => !Object.hasOwn(object, each))
   const members = new Map(collectMembers(Object.getPrototypeOf(object) as object | null, options))
   for (const [name, value] of Object.entries(object)) {
-    const given = Object.hasOwn(options, name) ? options[name] : undefined
-    const member = given || !isNamed ? createOwnMember(name, value, given) : null
+    const memberOptions = Object.hasOwn(options, name) ? options[name] : undefined
+    const member = memberOptions || !isNamed ? createOwnMember(name, value, memberOptions) : null
     const hasSetter = Object.getOwnPropertyDescriptor(object, name)?.set !== undefined
     if (member)
-      members.set(name, given?.settable && hasSetter ? createAttributeMember(name, given, true) : member)
+      members.set(
+        name,
+        memberOptions?.settable && hasSetter ? createAttributeMember(name, memberOptions, true) : member,
+      )
   }
   if (members.size === 0) throw createNothingExposedError(object)
   return members
@@ -308,8 +311,8 @@ export function membersOf(object: object): Members | null {
  * {@link exposeProvided}.
  */
 export function getExposedMembers(object: object): Members | null {
-  const own = exposedMembers.get(object)
-  if (own) return own
+  const ownMembers = exposedMembers.get(object)
+  if (ownMembers) return ownMembers
   const prototype = Object.getPrototypeOf(object) as object | null
   if (prototype === null || isPlainPrototype(prototype) || Array.isArray(object)) return null
   const members = membersOfClass(prototype)

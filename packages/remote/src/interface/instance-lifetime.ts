@@ -23,12 +23,12 @@ const usageByInstance = new WeakMap<object, Usage>()
  */
 export function retainInstance(instance: object, call: ReleaseNotifier): void {
   if (!(Symbol.dispose in instance || Symbol.asyncDispose in instance)) return
-  const known = usageByInstance.get(instance) ?? { count: 0, isRetired: false }
-  usageByInstance.set(instance, known)
-  known.count++
+  const usage = usageByInstance.get(instance) ?? { count: 0, isRetired: false }
+  usageByInstance.set(instance, usage)
+  usage.count++
   call.afterwards(() => {
-    known.count--
-    if (known.isRetired && known.count === 0) dispose(instance)
+    usage.count--
+    if (usage.isRetired && usage.count === 0) dispose(instance)
   })
 }
 
@@ -41,9 +41,9 @@ export function retireInstance(instance: object): void {
     instance.then(retireInstance, () => undefined)
     return
   }
-  const known = usageByInstance.get(instance)
-  if (known) known.isRetired = true
-  if (!known || known.count === 0) dispose(instance)
+  const usage = usageByInstance.get(instance)
+  if (usage) usage.isRetired = true
+  if (!usage || usage.count === 0) dispose(instance)
 }
 
 /** Disposes of an instance. Errors are ignored, because there is no caller to report them to. */

@@ -101,10 +101,10 @@ export interface Parameter extends Argument {
 export function parametersOf(method: MethodDescription): Parameter[] {
   const { required_arguments: required, optional_arguments: optional, order, rest, schema } = method
   const types = new Map(Object.entries((schema?.arguments.properties ?? {}) as Record<string, JsonSchema>))
-  const needed = Array.isArray(schema?.arguments.required) ? schema.arguments.required : required
+  const requiredNames = Array.isArray(schema?.arguments.required) ? schema.arguments.required : required
   return (order ?? [...required, ...optional]).map((name) => ({
     name,
-    optional: !needed.includes(name),
+    optional: !requiredNames.includes(name),
     ...(name === rest && { rest: true }),
     type: types.get(name) ?? (name === rest ? { type: 'array', items: {} } : {}),
   }))

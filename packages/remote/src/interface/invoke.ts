@@ -13,12 +13,13 @@ export type Arguments = readonly unknown[] | Readonly<Record<string, unknown>>
  * one.
  */
 export function findMember(members: Members, name: string, where: string): Member {
-  const plain = name[0] === '.' || name[0] === '=' ? name.slice(1) : name
-  const member = members.get(plain)
-  const wants = plain === name ? 'method' : 'attribute'
-  if (!member) throw createNotFoundError(members, plain, wants, where)
+  const memberName = name[0] === '.' || name[0] === '=' ? name.slice(1) : name
+  const member = members.get(memberName)
+  const wants = memberName === name ? 'method' : 'attribute'
+  if (!member) throw createNotFoundError(members, memberName, wants, where)
   if (member.kind !== wants) throw createMisuseError(member, where)
-  if (name.startsWith('=') && !member.settable) throw new BadRequest(`Attribute '${plain}' cannot be set`)
+  if (name.startsWith('=') && !member.settable)
+    throw new BadRequest(`Attribute '${memberName}' cannot be set`)
   return member
 }
 
@@ -28,17 +29,17 @@ function createNotFoundError(
   kind: Member['kind'],
   where: string,
 ): MethodNotFound {
-  const near = findNearestName(name, members.keys())
-  const hint = near === undefined || near === name ? '' : `; did you mean '${near}'?`
-  const what = kind === 'method' ? 'Method' : 'Attribute'
-  return new MethodNotFound(`${what} '${name}' not found in ${where}${hint}`)
+  const nearestName = findNearestName(name, members.keys())
+  const hint = nearestName === undefined || nearestName === name ? '' : `; did you mean '${nearestName}'?`
+  const kindLabel = kind === 'method' ? 'Method' : 'Attribute'
+  return new MethodNotFound(`${kindLabel} '${name}' not found in ${where}${hint}`)
 }
 
 /** Returns the error for a method that was awaited without parentheses, or an attribute that was called. */
 function createMisuseError({ name, kind }: Member, where: string): MethodNotFound {
-  const how =
+  const advice =
     kind === 'method' ? `a method: call it, as ${name}()` : 'an attribute: await it without calling it'
-  return new MethodNotFound(`'${name}' of ${where} is ${how}`)
+  return new MethodNotFound(`'${name}' of ${where} is ${advice}`)
 }
 
 /** Calls a method, or reads or sets an attribute. */

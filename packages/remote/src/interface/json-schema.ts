@@ -44,8 +44,8 @@ function formatObjectType({ properties, required }: JsonSchema): string {
 export function isStringSchema(schema: unknown): boolean {
   if (!isObject(schema)) return false
   const { type, enum: values, const: constant } = schema
-  const all = Array.isArray(values) ? values : [constant]
-  return type === 'string' || all.every((each) => typeof each === 'string')
+  const allowedValues = Array.isArray(values) ? values : [constant]
+  return type === 'string' || allowedValues.every((each) => typeof each === 'string')
 }
 
 /** Returns the JSON types that a schema names, with `integer` as `number`. */
@@ -72,13 +72,13 @@ const MAX_REFERENCES = 100
 
 /** Resolves the references in those parts of a schema that {@link typesOf} and {@link itemsOf} read. */
 export function resolveReferences(whole: unknown): unknown {
-  let left = MAX_REFERENCES
+  let remainingReferences = MAX_REFERENCES
   const resolve = (schema: unknown, outer: unknown): unknown => {
     if (!isObject(schema)) return schema
     const root = '$id' in schema ? schema : outer
     const { $ref, anyOf, oneOf, items } = schema
     if (typeof $ref === 'string')
-      return left-- > 0 ? resolve(parsePointer($ref)?.reduce(fieldOf, root), root) : undefined
+      return remainingReferences-- > 0 ? resolve(parsePointer($ref)?.reduce(fieldOf, root), root) : undefined
     const alternatives = [anyOf, oneOf].find(Array.isArray)
     return { ...schema, anyOf: alternatives?.map((each) => resolve(each, root)), items: resolve(items, root) }
   }

@@ -49,20 +49,20 @@ export function collectMembers(prototype: object | null, named: NamedOptions): M
 }
 
 function resolveMember(chain: readonly object[], name: string, given?: MethodOptions): Member | null {
-  const at = chain.findIndex((each) => Object.hasOwn(each, name))
-  const declared = chain.map((each) => getOwnDeclaration(each, name))
-  const exposing = declared.find((each) => each && each.exposed.length > 0)
-  if (!exposing && !given) return null
-  const { value, get, set } = Object.getOwnPropertyDescriptor(chain[at] ?? {}, name) ?? {}
-  const options = [given ?? {}, ...declared.map((each) => each?.options ?? {})]
+  const ownerIndex = chain.findIndex((each) => Object.hasOwn(each, name))
+  const declarations = chain.map((each) => getOwnDeclaration(each, name))
+  const exposingDeclaration = declarations.find((each) => each && each.exposed.length > 0)
+  if (!exposingDeclaration && !given) return null
+  const { value, get, set } = Object.getOwnPropertyDescriptor(chain[ownerIndex] ?? {}, name) ?? {}
+  const options = [given ?? {}, ...declarations.map((each) => each?.options ?? {})]
   if (typeof value === 'function')
-    return createOverridingMethod(name, declared[at]?.body ?? value, options, at)
+    return createOverridingMethod(name, declarations[ownerIndex]?.body ?? value, options, ownerIndex)
   if (!get && !set) return null
-  const all = mergeMethodOptions(options)
+  const mergedOptions = mergeMethodOptions(options)
   return createAttributeMember(
     name,
-    all,
-    set !== undefined && (all.settable ?? exposing?.exposed.includes('set')),
+    mergedOptions,
+    set !== undefined && (mergedOptions.settable ?? exposingDeclaration?.exposed.includes('set')),
   )
 }
 

@@ -28,10 +28,10 @@ export function reviveValues(
   issues: readonly Issue[],
 ): boolean {
   let isChanged = false
-  for (const { path: own = [], expected, errors } of issues) {
-    const keys = [...path, ...own.map((each) => (typeof each === 'object' ? each.key : each))]
-    const inner = Array.isArray(errors) ? (errors.flat() as Issue[]) : []
-    if (convertAt(holder, keys, expected) || reviveValues(holder, keys, inner)) isChanged = true
+  for (const { path: issuePath = [], expected, errors } of issues) {
+    const keys = [...path, ...issuePath.map((each) => (typeof each === 'object' ? each.key : each))]
+    const nestedIssues = Array.isArray(errors) ? (errors.flat() as Issue[]) : []
+    if (convertAt(holder, keys, expected) || reviveValues(holder, keys, nestedIssues)) isChanged = true
   }
   return isChanged
 }

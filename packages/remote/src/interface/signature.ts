@@ -27,11 +27,13 @@ export function readFunctionArguments(method: AnyFunction): Argument[] | null {
   const source = Function.prototype.toString.call(method)
   if (/\{\s*\[native code\]\s*\}\s*$/.test(source)) return null
   const tokens = new Tokenizer(source)
-  let [before, token] = [tokens.next(), tokens.next()]
-  if (before?.text === 'async' && token?.kind === 'name') [before, token] = [token, tokens.next()]
+  let [previousToken, token] = [tokens.next(), tokens.next()]
+  if (previousToken?.text === 'async' && token?.kind === 'name')
+    [previousToken, token] = [token, tokens.next()]
   // One parameter without parentheses
-  if (before?.kind === 'name' && token?.text === '=') return [{ name: before.text, optional: false }]
-  return parseParameters(tokens, [before, token])
+  if (previousToken?.kind === 'name' && token?.text === '=')
+    return [{ name: previousToken.text, optional: false }]
+  return parseParameters(tokens, [previousToken, token])
 }
 
 /**

@@ -45,8 +45,8 @@ function truncateBaggage(text: string): string {
 }
 
 function normalizeTraceparent(text: string): string | undefined {
-  const [, version, ids, flags = '', more] = TRACEPARENT.exec(text) ?? []
-  if (version === '00') return more === undefined ? text : undefined
+  const [, version, ids, flags = '', extraFields] = TRACEPARENT.exec(text) ?? []
+  if (version === '00') return extraFields === undefined ? text : undefined
   return version && `00-${ids}-0${Number.parseInt(flags, 16) & SAMPLED_FLAG}`
 }
 
@@ -54,8 +54,8 @@ function normalizeTraceparent(text: string): string | undefined {
 function truncateState(state: string): string {
   const entries = state.split(',')
   if (state.length <= MAX_STATE_LENGTH && entries.length <= MAX_STATE_ENTRIES) return state
-  const given = entries.map((each) => each.trim()).filter((each) => each !== '')
-  return takeFittingEntries(dropLongEntries(given)).join()
+  const trimmedEntries = entries.map((each) => each.trim()).filter((each) => each !== '')
+  return takeFittingEntries(dropLongEntries(trimmedEntries)).join()
 }
 
 /** Removes long entries, starting from the end, until the others fit. */

@@ -42,8 +42,8 @@ const LIBRARY_OPTIONS: ReadonlyMap<unknown, object> = new Map([
  */
 export function findOptionalArguments({ args, schema }: Member): (boolean | Promise<void>)[] {
   return (args ?? []).map(({ optional }, index) => {
-    const own = schema?.args?.[index]
-    return optional || (own ? acceptsMissing(own) : false)
+    const argumentSchema = schema?.args?.[index]
+    return optional || (argumentSchema ? acceptsMissing(argumentSchema) : false)
   })
 }
 
@@ -54,8 +54,8 @@ export function findOptionalArguments({ args, schema }: Member): (boolean | Prom
 export function describeValues(member: Member): ValueDescription | null {
   const { schema, args } = member
   if (!schema || !args) return null
-  const known = descriptionCache.get(member)
-  if (known) return known
+  const cachedDescription = descriptionCache.get(member)
+  if (cachedDescription) return cachedDescription
   const properties = args.map(({ name, rest }, index): [string, JsonSchema] => {
     if (rest) return [name, createArraySchema(toJsonSchema(restSchemaOf(member, schema), 'input', name))]
     return [name, toJsonSchema(schema.args?.[index], 'input', name) ?? ANY_SCHEMA]

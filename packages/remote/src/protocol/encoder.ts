@@ -84,12 +84,12 @@ export class Encoder {
     let result: Record<string, Json> | null = null
     const keys = Object.keys(source)
     for (const key of keys) {
-      const before = source[key]
-      if (isForbidden(key, before)) throw new TypeError(`A key ${describeForbidden(key)} cannot be sent`)
-      const json = this.encode(before, depth)
+      const fieldValue = source[key]
+      if (isForbidden(key, fieldValue)) throw new TypeError(`A key ${describeForbidden(key)} cannot be sent`)
+      const json = this.encode(fieldValue, depth)
       // An object with integer keys is copied into a sparse object, to save memory. JavaScript enumerates
       // integer keys first, so only the first key has to be checked
-      if (result === null && json !== before)
+      if (result === null && json !== fieldValue)
         result = mayBeIndex(keys[0]) ? Object.assign(createSparseObject(), source) : { ...source }
       if (result) result[key] = json
     }

@@ -203,10 +203,10 @@ function serializeError(
  */
 function selectFieldsToSend(error: Error, code: number): Fields | undefined {
   const isRemote = error instanceof RemoteError
-  const own = sanitizeErrorFields(error, isRemote ? 'remote' : 'thrown')
-  if (isRemote) return own || error.fields !== NO_FIELDS ? { ...error.fields, ...own } : undefined
-  if (own?.code !== code) return own
-  const { code: _, ...others } = own
+  const ownFields = sanitizeErrorFields(error, isRemote ? 'remote' : 'thrown')
+  if (isRemote) return ownFields || error.fields !== NO_FIELDS ? { ...error.fields, ...ownFields } : undefined
+  if (ownFields?.code !== code) return ownFields
+  const { code: _, ...others } = ownFields
   return others
 }
 
@@ -235,19 +235,22 @@ export function errorFromJson(
   const { code, error, type, data, fields: others, stack, cause, retry, inner: isInner } = fields
   const number = typeof code === 'number' ? code : CODES.UNKNOWN
   const Class = classesByCode[number] ?? RemoteError
-  const created = new Class(typeof error === 'string' ? error : 'The peer sent an error without a message', {
-    code: number,
-    type: typeof type === 'string' ? type : undefined,
-    data: data === undefined ? undefined : decode(data),
-    fields: isObject(others) ? (decode(others) as Fields) : undefined,
-    remoteStack: typeof stack === 'string' ? stack : undefined,
-    retry: typeof retry === 'number' && retry >= 0 && retry < 2 ** 31 ? retry : undefined,
-    ...(isObject(cause) && causes > 0 && { cause: errorFromJson(cause, decode, causes - 1) }),
-  })
-  assignFields(created, created.fields, false)
-  receivedErrors.add(created)
-  if (isInner === true) nestedErrors.add(created)
-  return appendRemoteStack(created)
+  const remoteError = new Class(
+    typeof error === 'string' ? error : 'The peer sent an error without a message',
+    {
+      code: number,
+      type: typeof type === 'string' ? type : undefined,
+      data: data === undefined ? undefined : decode(data),
+      fields: isObject(others) ? (decode(others) as Fields) : undefined,
+      remoteStack: typeof stack === 'string' ? stack : undefined,
+      retry: typeof retry === 'number' && retry >= 0 && retry < 2 ** 31 ? retry : undefined,
+      ...(isObject(cause) && causes > 0 && { cause: errorFromJson(cause, decode, causes - 1) }),
+    },
+  )
+  assignFields(remoteError, remoteError.fields, false)
+  receivedErrors.add(remoteError)
+  if (isInner === true) nestedErrors.add(remoteError)
+  return appendRemoteStack(remoteError)
 }
 
 /**
@@ -256,12 +259,12 @@ export function errorFromJson(
  * that instance has no `cause`, the generic error becomes its cause.
  */
 export function decodeCallError(json: { own?: unknown }, decode: (data: unknown) => unknown): Error {
-  const created = errorFromJson(json, decode)
-  const own = json.own === undefined ? undefined : tryDecode(json.own, decode)
-  if (!(own instanceof Error)) return created
-  own.cause ??= created
-  receivedErrors.add(own)
-  return own
+  const remoteError = errorFromJson(json, decode)
+  const originalError = json.own === undefined ? undefined : tryDecode(json.own, decode)
+  if (!(originalError instanceof Error)) return remoteError
+  originalError.cause ??= remoteError
+  receivedErrors.add(originalError)
+  return originalError
 }
 
 /**
@@ -307,10 +310,10 @@ export async function rejectWithCallerStack(error: unknown): Promise<never> {
 /** Copies an error. Use it when one error fails several calls, so that each call can get its own stack. */
 export function copyError<Failure extends RemoteError>(error: Failure): Failure {
   const Class = error.constructor as new (message: string, options: RemoteErrorOptions) => Failure
-  const created = new Class(error.message, error)
+  const copy = new Class(error.message, error)
   // An error of a registered class need not be a RemoteError
-  if (created instanceof RemoteError) assignFields(created, created.fields, false)
-  if (receivedErrors.has(error)) receivedErrors.add(created)
-  if (nestedErrors.has(error)) nestedErrors.add(created)
-  return created
+  if (copy instanceof RemoteError) assignFields(copy, copy.fields, false)
+  if (receivedErrors.has(error)) receivedErrors.add(copy)
+  if (nestedErrors.has(error)) nestedErrors.add(copy)
+  return copy
 }

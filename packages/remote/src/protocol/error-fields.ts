@@ -46,8 +46,10 @@ class FieldCopier {
   #remainingValues = MAX_VALUES
 
   copyFields(source: object, skipped: ReadonlySet<string>, depth: number): Fields | undefined {
-    const inner = isError(source) ? NESTED_ERROR_FIELDS.filter((each) => Object.hasOwn(source, each)) : []
-    const names = new Set([...Object.keys(source), ...inner])
+    const nestedNames = isError(source)
+      ? NESTED_ERROR_FIELDS.filter((each) => Object.hasOwn(source, each))
+      : []
+    const names = new Set([...Object.keys(source), ...nestedNames])
     const fields: Record<string, unknown> = {}
     for (const name of names) {
       if (skipped.has(name)) continue

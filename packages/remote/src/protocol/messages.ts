@@ -79,8 +79,8 @@ const MAX_QUOTED_NAMES = 1000
 
 /** Returns a name as a JSON string. */
 export function quoteName(name: string): string {
-  const known = quotedNames.get(name)
-  if (known !== undefined) return known
+  const cachedName = quotedNames.get(name)
+  if (cachedName !== undefined) return cachedName
   if (quotedNames.size === MAX_QUOTED_NAMES) quotedNames.clear()
   const json = JSON.stringify(`${name}`)
   quotedNames.set(name, json)

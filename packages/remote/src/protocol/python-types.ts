@@ -52,10 +52,10 @@ function unmarkValue(
   const plain: unknown = isMarked ? value.value : value
   let copy: object | undefined
   for (const [key, each] of isContainer(plain) ? Object.entries(plain) : []) {
-    const inner = typeof each === 'object' ? unmarkValue(each, [...path, key], search) : each
-    if (Object.is(inner, each)) continue
+    const unmarkedValue = typeof each === 'object' ? unmarkValue(each, [...path, key], search) : each
+    if (Object.is(unmarkedValue, each)) continue
     copy ??= Array.isArray(plain) ? [...plain] : { ...(plain as object) }
-    Reflect.set(copy, key, inner)
+    Reflect.set(copy, key, unmarkedValue)
   }
   ancestors.delete(value)
   if (isMarked) marks.push(path)

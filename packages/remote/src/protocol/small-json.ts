@@ -77,8 +77,8 @@ function readString(): string | undefined {
 }
 
 function getCachedString(start: number, end: number, slot: number): string {
-  const found = stringCache[slot] as string
-  if (matchesBytes(found, start, end)) return found
+  const cachedString = stringCache[slot] as string
+  if (matchesBytes(cachedString, start, end)) return cachedString
   const text = inputBytes.toString('latin1', start, end)
   if (text.length <= MAX_CACHED_LENGTH) stringCache[slot] = text
   return text

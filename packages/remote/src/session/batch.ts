@@ -72,27 +72,27 @@ function executeBatchCall(
   const { interface: name = header.interface, object = header.object } = (each ?? {}) as Header
   const { on = header.on, method, args } = (each ?? {}) as Header
   const { within, extensions } = header
-  const own = { interface: name, object, on, method, args, within, extensions }
-  const received: ReceivedCall = { header: own, attachments, context, isDecoded: false }
-  const failed = (error: unknown): BatchOutcome => {
+  const callHeader = { interface: name, object, on, method, args, within, extensions }
+  const received: ReceivedCall = { header: callHeader, attachments, context, isDecoded: false }
+  const toFailure = (error: unknown): BatchOutcome => {
     executor.cleanUpFailedCall(received, error)
     // Leave the error's data unencoded for now. It is encoded later, together with the whole reply
     return { failure: errorToJson(error, executor.host.stacks, sendableOrString) }
   }
-  const succeeded = (value: unknown): BatchOutcome => {
+  const toSuccess = (value: unknown): BatchOutcome => {
     keepScope(value, context.scope)
     return { value }
   }
   try {
     context.checkWanted()
     if (executor.host.getTraits(String(name), String(method)).oneway) {
-      executor.cast(own, attachments)
+      executor.cast(callHeader, attachments)
       return { value: undefined }
     }
     const result = executor.execute(received)
-    return isThenable(result) ? Promise.resolve(result).then(succeeded, failed) : succeeded(result)
+    return isThenable(result) ? Promise.resolve(result).then(toSuccess, toFailure) : toSuccess(result)
   } catch (error) {
-    return failed(error)
+    return toFailure(error)
   }
 }
 

@@ -37,10 +37,12 @@ export class CallWriter {
     const encoder = new Encoder(this.#options.table)
     const extensionFields = this.#encodeExtensions(call, encoder)
     const args = stringifyJson(encoder.encode(call.args))
-    const first = id === undefined ? '' : `"id":${id},`
-    const rest = extensionFields === undefined ? '' : `"extensions":${JSON.stringify(extensionFields)},`
-    const last = formatField('within', this.#getEnclosingCallId(call)) + formatField('ack', this.#getAck(id))
-    const text = `{${first}${formatTarget(call.target)},"method":${quoteName(call.method)}${formatField('ttl', ttlOf(call))},${rest}"args":${args}${last}}`
+    const idField = id === undefined ? '' : `"id":${id},`
+    const extensionsField =
+      extensionFields === undefined ? '' : `"extensions":${JSON.stringify(extensionFields)},`
+    const trailingFields =
+      formatField('within', this.#getEnclosingCallId(call)) + formatField('ack', this.#getAck(id))
+    const text = `{${idField}${formatTarget(call.target)},"method":${quoteName(call.method)}${formatField('ttl', ttlOf(call))},${extensionsField}"args":${args}${trailingFields}}`
     return packText(id === undefined ? 'CAST' : 'CALL', text, encoder.frames)
   }
 

@@ -150,8 +150,8 @@ export class ConnectionLoads {
   /** Returns the load of the connection that a return address belongs to. */
   forAddress([first]: readonly Buffer[]): ConnectionLoad {
     const id = first ? toRoutingKey(first) : ''
-    const known = this.#byId.get(id)
-    if (known) return known
+    const existingLoad = this.#byId.get(id)
+    if (existingLoad) return existingLoad
     const load = new ConnectionLoad()
     this.#byId.set(id, load)
     return load

@@ -99,7 +99,7 @@ export function invokeObject(target: object, { method, args, ahead }: Invocation
   const members = membersOf(target)
   if (!members) throw new BadRequest('The object has no remote methods')
   const { name = 'Object' } = (Object.getPrototypeOf(target) as object | null)?.constructor ?? {}
-  const where = name === 'Object' ? 'the object' : name
-  if (method === 'introspect') return describeMembers(where, members)
-  return invokeMember(target, findMember(members, method, where), method, args)
+  const targetLabel = name === 'Object' ? 'the object' : name
+  if (method === 'introspect') return describeMembers(targetLabel, members)
+  return invokeMember(target, findMember(members, method, targetLabel), method, args)
 }

@@ -246,16 +246,16 @@ export class PendingCalls {
   #expire(): void {
     // Timers fire up to a millisecond early
     const now = performance.now() + 1
-    let next = Number.POSITIVE_INFINITY
+    let nextDeadline = Number.POSITIVE_INFINITY
     for (const each of this.#calls.items()) {
       // A one-way call does not time out once it has been sent. Keep checking it, though: if the peer refuses
       // it, it is marked as unsent, and can time out again
       if (each.isCast && each.isSent && each.deadline <= now)
         each.deadline = now + Math.max(1000, each.timeout)
       if (each.deadline <= now) this.#failWithTimeout(each)
-      else next = Math.min(next, each.deadline)
+      else nextDeadline = Math.min(nextDeadline, each.deadline)
     }
-    this.#schedule(next)
+    this.#schedule(nextDeadline)
   }
 
   #listenForAbort(pending: PendingCall, signal: AbortSignal): void {
@@ -381,8 +381,8 @@ function holdStreams(references: SentReferences, resolve: PendingCall['resolve']
  * matches the caller's.
  */
 function withCurrentTtl({ frames, deadline, timeout, isCast }: PendingCall): Frame[] {
-  const left = deadline - performance.now()
-  return !isCast && timeout - left > TTL_TOLERANCE_MS ? withTimeLeft(frames, left) : frames
+  const remainingMs = deadline - performance.now()
+  return !isCast && timeout - remainingMs > TTL_TOLERANCE_MS ? withTimeLeft(frames, remainingMs) : frames
 }
 
 /** Returns the error for a call that was not sent because its connection was closed. */

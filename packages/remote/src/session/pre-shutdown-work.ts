@@ -35,8 +35,8 @@ export class PreShutdownWork {
 
   constructor(options: PreShutdownState) {
     this.#options = options
-    const all = [...options.running().map((each) => each.context), ...options.streams.values()]
-    this.#ids = new Set(all.map((each) => each.correlationId))
+    const activities = [...options.running().map((each) => each.context), ...options.streams.values()]
+    this.#ids = new Set(activities.map((each) => each.correlationId))
   }
 
   /**

@@ -72,13 +72,13 @@ const pipeliningPrototype = new Proxy(Promise.prototype, {
       return Reflect.get(target, name, receiver)
     return (...args: unknown[]) => {
       const reply = receiver as Reply<unknown>
-      const later = (): Promise<unknown> => callMember(reply, name, args)
+      const callOnResult = (): Promise<unknown> => callMember(reply, name, args)
       // If the first call fails, the call on its result rejects, too. So the first call must not also cause
       // an unhandled rejection
       reply.catch(() => undefined)
       const result = pipe(name, args)
-      if (result) retries.set(result, bindToScope<void, Promise<unknown>>(later))
-      return Reply.chain(reply, result ?? later())
+      if (result) retries.set(result, bindToScope<void, Promise<unknown>>(callOnResult))
+      return Reply.chain(reply, result ?? callOnResult())
     }
   },
 })

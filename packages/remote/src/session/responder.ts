@@ -52,10 +52,10 @@ export class Responder {
    * Forgets the replies that the caller has received: those with ids up to `id`, except the ids in `except`.
    */
   acknowledge(id: number, except: readonly unknown[]): void {
-    const waiting = new Set(except)
-    this.#replies.acknowledge(id, waiting)
+    const awaitedIds = new Set(except)
+    this.#replies.acknowledge(id, awaitedIds)
     for (const each of this.#resultObjects.keys())
-      if (each <= id && !waiting.has(each)) this.#resultObjects.delete(each)
+      if (each <= id && !awaitedIds.has(each)) this.#resultObjects.delete(each)
   }
 
   /**
@@ -102,9 +102,9 @@ export class Responder {
       if (typeof value === 'object' && value !== null && hasRemoteMethods(value))
         this.#storeResultObject(id, value)
       const extensions = packReplyExtensions(context, (each) => encoder.encode(each))
-      const more = extensions === undefined ? '' : `,"extensions":${JSON.stringify(extensions)}`
+      const extensionsField = extensions === undefined ? '' : `,"extensions":${JSON.stringify(extensions)}`
       const result = stringifyJson(encoder.encode(value))
-      return packText('OK', `{"id":${id},"code":0,"result":${result}${more}}`, encoder.frames)
+      return packText('OK', `{"id":${id},"code":0,"result":${result}${extensionsField}}`, encoder.frames)
     }
     let frames: Frame[]
     try {

@@ -59,8 +59,8 @@ export class ResponseCache {
    * longer stored, and undefined if nothing is known about the call.
    */
   find(id: number): readonly Frame[] | 'lost' | undefined {
-    const known = this.#replies.get(id)
-    if (known) return known.frames ?? 'lost'
+    const entry = this.#replies.get(id)
+    if (entry) return entry.frames ?? 'lost'
     return id <= this.#evictedUpTo ? 'lost' : undefined
   }
 

@@ -144,14 +144,14 @@ export class RunningCalls {
     const isRunning = this.#running.get(id) !== undefined
     if (header.again === true ? this.#responder.replayReply(id, isRunning) : isRunning) return
     // Never refuse a one-way call as late, even though earlier versions send it with a `ttl`
-    const late = header.oneway === true ? undefined : delay && refuseIfLate(delay, header.ttl)
-    const refusal = late ?? this.#findRefusal(header)
+    const lateRefusal = header.oneway === true ? undefined : delay && refuseIfLate(delay, header.ttl)
+    const refusal = lateRefusal ?? this.#findRefusal(header)
     if (refusal) {
       // Do not report `Moved` as a failure, because the caller simply uses another instance
       if (!(refusal instanceof Moved)) this.#host.onRefused?.(header, refusal, delay?.waited ?? 0)
       if (this.#shouldOmitRefusal()) return
       this.releaseUnread(header)
-      if (late) this.#responder.sendRefusal(id, late)
+      if (lateRefusal) this.#responder.sendRefusal(id, lateRefusal)
       else this.#responder.sendError(id, refusal)
       return
     }
@@ -197,11 +197,11 @@ export class RunningCalls {
   }
 
   #createContext(
-    { id: given, ttl, extensions }: Header,
+    { id: headerId, ttl, extensions }: Header,
     attachments: Buffer[],
     waited: number = 0,
   ): CallContext {
-    const id = isId(given) ? given : undefined
+    const id = isId(headerId) ? headerId : undefined
     const timeLeft = typeof ttl === 'number' ? ttl - waited : undefined
     const [caller, store, { draining }] = [this.#caller, this.#store, this.#host]
     if (extensions === undefined) return new CallContext({ id, caller, store, draining, timeLeft })
@@ -236,8 +236,8 @@ export class RunningCalls {
     try {
       const result = runInCall(context, () => this.#invoker.execute(received))
       if (isThenable(result)) {
-        const failed = (error: unknown): void => this.#invoker.cleanUpFailedCall(received, error)
-        this.#trackRunning(--this.#lastCastId, context, Promise.resolve(result), noop, failed)
+        const onFailure = (error: unknown): void => this.#invoker.cleanUpFailedCall(received, error)
+        this.#trackRunning(--this.#lastCastId, context, Promise.resolve(result), noop, onFailure)
         return
       }
     } catch (error) {
@@ -320,11 +320,11 @@ export class RunningCalls {
     traits: MethodTraits,
   ): void {
     const { context } = received
-    const resolved = (value: unknown): void => {
+    const onResolved = (value: unknown): void => {
       this.#reportTimeout(id, context, traits)
       this.#reply(id, value, context, traits)
     }
-    this.#trackRunning(id, context, result, resolved, (error) => {
+    this.#trackRunning(id, context, result, onResolved, (error) => {
       this.#invoker.cleanUpFailedCall(received, error)
       this.#reportTimeout(id, context, traits)
       if (!traits.oneway) this.#responder.sendError(id, error, !traits.idempotent, context)

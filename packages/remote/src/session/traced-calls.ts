@@ -62,10 +62,10 @@ function sendTraced(
   const sentTo = (address: string): void => {
     event.address = address
   }
-  let sent: Promise<unknown> | undefined
+  let sendResult: Promise<unknown> | undefined
   const result = traceOutgoingCall(event, () => {
-    sent = send({ ...options, trace: event.trace, sentTo })
-    return sent
+    sendResult = send({ ...options, trace: event.trace, sentTo })
+    return sendResult
   })
-  return sent instanceof Reply ? Reply.chain(sent, result) : result
+  return sendResult instanceof Reply ? Reply.chain(sendResult, result) : result
 }

@@ -24,7 +24,7 @@ export function forwardCall(
   const binding = findBinding(target)
   if (!binding) return undefined
   const ahead = options.ahead ?? binding.options.ahead
-  const all = {
+  const forwardOptions = {
     ...binding.options,
     ...options,
     ...forwardAnnotations(),
@@ -33,8 +33,8 @@ export function forwardCall(
   }
   // Do not forward `introspect` as an ordinary call. The route decides how to introspect, because a Pyro
   // object can have its own method of this name
-  if (method === 'introspect') return sendIntrospect(binding.route, all)
-  return sendCall(binding.route, method, args, all).result
+  if (method === 'introspect') return sendIntrospect(binding.route, forwardOptions)
+  return sendCall(binding.route, method, args, forwardOptions).result
 }
 
 /**
@@ -43,8 +43,9 @@ export function forwardCall(
 function forwardAnnotations(): CallOptions {
   const outer = currentOrNone()
   if (!outer) return {}
-  const given = Object.keys(outer.annotations).length > 0 ? { annotations: outer.annotations } : {}
-  return { ...given, annotated: (each) => void Object.assign(outer.reply.annotations, each) }
+  const annotationOptions =
+    Object.keys(outer.annotations).length > 0 ? { annotations: outer.annotations } : {}
+  return { ...annotationOptions, annotated: (each) => void Object.assign(outer.reply.annotations, each) }
 }
 
 /** The route and options of a proxy. */

@@ -179,13 +179,13 @@ export class ReferenceTable implements References {
    * increments its reference count.
    */
   export(value: object): number {
-    const known = this.#ids.get(value)
-    const entry = known === undefined ? undefined : this.#exported.get(known)
-    if (known !== undefined && entry) {
-      this.#replyIds?.push(known)
+    const existingId = this.#ids.get(value)
+    const entry = existingId === undefined ? undefined : this.#exported.get(existingId)
+    if (existingId !== undefined && entry) {
+      this.#replyIds?.push(existingId)
       entry.count++
-      entry.scope = this.#noteSent(known)
-      return known
+      entry.scope = this.#noteSent(existingId)
+      return existingId
     }
     const id = this.#newId()
     this.#ids.set(value, id)
@@ -225,7 +225,7 @@ export class ReferenceTable implements References {
     const context = this.#port.createStreamContext()
     const scope = this.#noteSent(id)
     if (iterator instanceof Upload) this.#sent?.uploads.push(iterator)
-    const all: OutflowEvents = {
+    const events: OutflowEvents = {
       correlationId: context.correlationId,
       run: (body) => scope.runInAsyncScope(() => runInCall(context, body)),
       takeAnnotations: () => context.takeReplyAnnotations(),
@@ -240,7 +240,7 @@ export class ReferenceTable implements References {
         this.#notifyReleased(id)
       },
     }
-    this.outflows.set(id, new Outflow(id, iterator, this.#port, all))
+    this.outflows.set(id, new Outflow(id, iterator, this.#port, events))
     this.#replyIds?.push(id)
     return id
   }
@@ -281,16 +281,16 @@ export class ReferenceTable implements References {
   }
 
   #import(id: number, kind: 'function' | 'object'): object {
-    const known = this.#imported.get(id)
-    const stub = known?.stub.deref()
-    if (known) known.count++
+    const existingEntry = this.#imported.get(id)
+    const stub = existingEntry?.stub.deref()
+    if (existingEntry) existingEntry.count++
     if (stub) return stub
-    const created = this.#port.createStub(id, kind)
-    stubOrigins.set(created, { table: this, id })
-    if (known) known.stub = new WeakRef(created)
-    else this.#imported.set(id, { stub: new WeakRef(created), count: 1 })
-    this.#stubFinalizer.register(created, id, created)
-    return created
+    const newStub = this.#port.createStub(id, kind)
+    stubOrigins.set(newStub, { table: this, id })
+    if (existingEntry) existingEntry.stub = new WeakRef(newStub)
+    else this.#imported.set(id, { stub: new WeakRef(newStub), count: 1 })
+    this.#stubFinalizer.register(newStub, id, newStub)
+    return newStub
   }
 
   #forgetCollected(id: number): void {
@@ -298,10 +298,10 @@ export class ReferenceTable implements References {
   }
 
   #release(id: number): void {
-    const known = this.#imported.get(id)
-    if (!known) return
+    const entry = this.#imported.get(id)
+    if (!entry) return
     this.#imported.delete(id)
-    this.#port.drop(id, known.count)
+    this.#port.drop(id, entry.count)
   }
 
   /** Informs the peer that a stub is no longer used. Returns whether the stub belongs to this table. */
@@ -344,12 +344,12 @@ export class ReferenceTable implements References {
    * because these calls are sent again.
    */
   clear(): void {
-    const kept = new Map<number, number>()
+    const keptCounts = new Map<number, number>()
     for (const { ids } of this.#port.pendingCalls.references)
-      for (const [id, count] of ids) kept.set(id, (kept.get(id) ?? 0) + count)
+      for (const [id, count] of ids) keptCounts.set(id, (keptCounts.get(id) ?? 0) + count)
     this.#imported.clear()
-    this.handleDrop([...this.#exported].map(([id, { count }]) => [id, count - (kept.get(id) ?? 0)]))
-    for (const each of [...this.outflows.values()]) if (!kept.has(each.id)) each.cancel()
+    this.handleDrop([...this.#exported].map(([id, { count }]) => [id, count - (keptCounts.get(id) ?? 0)]))
+    for (const each of [...this.outflows.values()]) if (!keptCounts.has(each.id)) each.cancel()
     for (const each of [...this.inflows.values()]) each.fail()
   }
 

@@ -42,10 +42,10 @@ export class ReleaseSender {
     if (!this.#send(frames) || this.#isConfirming || this.#unconfirmed.length < MAX_UNCONFIRMED_MESSAGES)
       return
     this.#isConfirming = true
-    const done = (): void => {
+    const endConfirmation = (): void => {
       this.#isConfirming = false
     }
-    this.#requestConfirmation().then(done, done)
+    this.#requestConfirmation().then(endConfirmation, endConfirmation)
   }
 
   /**
@@ -56,9 +56,9 @@ export class ReleaseSender {
    * can.
    */
   discardSentBefore(id: number): void {
-    let known = 0
-    while ((this.#unconfirmed[known]?.nextCallId ?? Number.POSITIVE_INFINITY) <= id) known++
-    if (known > 0) this.#unconfirmed.splice(0, known)
+    let confirmedCount = 0
+    while ((this.#unconfirmed[confirmedCount]?.nextCallId ?? Number.POSITIVE_INFINITY) <= id) confirmedCount++
+    if (confirmedCount > 0) this.#unconfirmed.splice(0, confirmedCount)
   }
 
   /** Resends the unconfirmed messages after a reconnection. */

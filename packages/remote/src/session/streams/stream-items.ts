@@ -62,9 +62,9 @@ export class ItemMessage {
   /** Returns the JSON of a value, and adds its attachments to the message. */
   #encodeAndAttach(value: unknown): string {
     const { frames } = this.#encoder
-    const known = frames.length
+    const frameCount = frames.length
     const json = this.#encode(value)
-    if (frames.length > known) for (const each of frames.splice(known)) this.#attachCopy(each)
+    if (frames.length > frameCount) for (const each of frames.splice(frameCount)) this.#attachCopy(each)
     this.#bytes += json.length
     return json
   }
@@ -72,11 +72,11 @@ export class ItemMessage {
   /** Encodes a value. If that fails, it removes the attachments that the value has added. */
   #encode(value: unknown): string {
     const { frames } = this.#encoder
-    const known = frames.length
+    const frameCount = frames.length
     try {
       return JSON.stringify(this.#encoder.encode(value))
     } catch (error) {
-      frames.length = known
+      frames.length = frameCount
       throw error
     }
   }

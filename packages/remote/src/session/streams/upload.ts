@@ -34,8 +34,8 @@ export class Upload implements AnyIterator {
    * its iterator is reused.
    */
   static of(source: object): Upload | null {
-    const earlier = offeredUploads.get(source)
-    const iterator = (earlier ? earlier.#handOver() : null) ?? getStreamIterator(source)
+    const previousUpload = offeredUploads.get(source)
+    const iterator = (previousUpload ? previousUpload.#handOver() : null) ?? getStreamIterator(source)
     return iterator && new Upload(source, iterator)
   }
 

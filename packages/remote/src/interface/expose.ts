@@ -170,7 +170,7 @@ export function membersOfClass(prototype: object): Members {
 }
 
 /**
- * Like {@link membersOfClass}, but adds the methods and getters that `methods` names. This serves classes
+ * Like {@link membersOfClass}, but adds the methods and getters listed in `methods`. Used for classes
  * without decorators.
  *
  * @throws {@link ConfigurationError} for a name that the class does not have.

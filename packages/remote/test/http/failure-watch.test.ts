@@ -58,7 +58,7 @@ describe('a failure listener passed to org.czmq.metrics.read()', () => {
     assert.match(warnings[0] ?? '', /^A reader .* could not be notified .*first\\nline"$/)
   })
 
-  it('that rejects after being replaced by a later read() causes no warning', async () => {
+  it('causes no warning if it rejects after a later read() has replaced it', async () => {
     const { promise, resolve } = deferred()
     await metrics.read(() => promise.then(() => Promise.reject(new Error('late'))))
     await fail()

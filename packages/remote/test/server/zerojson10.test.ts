@@ -227,7 +227,7 @@ describe('the address for ZeroJSON 1.0 peers', () => {
   const { daemon: start, context, also } = useFixtures()
   const folder = freshFolder()
 
-  it('is legacyAdvertise if set, and otherwise legacyAddress, with the advertised host in the case of TCP', async () => {
+  it('is legacyAdvertise, or else legacyAddress with its TCP host replaced by the advertised host', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const old = context().connect<NameserverApi>(names.address, NAMESERVER, { version: '1.0' })
     let count = 0

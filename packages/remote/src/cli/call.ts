@@ -123,11 +123,8 @@ async function parseArguments(
       throw new UsageError(`${each} does not have the form name=value`)
     byName.set(key, [...(byName.get(key) ?? []), text])
   }
-  const entries = [...byName].map(async ([key, several]): Promise<[string, unknown]> => {
-    return [
-      key,
-      await parseNamedArgument(several, streams, parameters.find(({ name }) => name === key)?.type),
-    ]
+  const entries = [...byName].map(async ([key, values]): Promise<[string, unknown]> => {
+    return [key, await parseNamedArgument(values, streams, parameters.find(({ name }) => name === key)?.type)]
   })
   return Object.fromEntries(await Promise.all(entries))
 }
@@ -160,9 +157,10 @@ async function fetchParameters(
   // Named arguments always need the types: if a parameter is an array, a single value must become an array
   // with one item
   if (!(named ? texts.length > 0 : texts.some(isAmbiguous))) return []
-  const about = await introspect(proxy).catch(() => null)
-  const found = about && Object.hasOwn(about.methods, method) ? about.methods[method] : undefined
-  return found ? parametersOf(found) : []
+  const introspection = await introspect(proxy).catch(() => null)
+  const description =
+    introspection && Object.hasOwn(introspection.methods, method) ? introspection.methods[method] : undefined
+  return description ? parametersOf(description) : []
 }
 
 async function parseArgument(text: string, { stdin }: Streams, type: unknown): Promise<unknown> {

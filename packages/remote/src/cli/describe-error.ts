@@ -11,8 +11,8 @@ export function describeError(error: unknown): string {
 }
 
 function describeRemoteError({ name, type, code, message, data }: RemoteError): string {
-  const what = name === 'RemoteError' ? `${type} ${code}` : name
-  return `${what}: ${message}${data === undefined ? '' : ` ${stringifyData(data)}`}`
+  const label = name === 'RemoteError' ? `${type} ${code}` : name
+  return `${label}: ${message}${data === undefined ? '' : ` ${stringifyData(data)}`}`
 }
 
 function stringifyData(data: unknown): string {

@@ -3,9 +3,9 @@ import { formatType } from '../interface/json-schema.ts'
 import { printRows, type Streams } from './streams.ts'
 
 /** Prints one line for each attribute and method of an interface. */
-export async function printInterface(about: Introspection, streams: Streams): Promise<void> {
-  const attributes = about.attributes.map((each) => [each])
-  const methods = Object.entries(about.methods).map(([name, each]) => [
+export async function printInterface(introspection: Introspection, streams: Streams): Promise<void> {
+  const attributes = introspection.attributes.map((each) => [each])
+  const methods = Object.entries(introspection.methods).map(([name, each]) => [
     `${name}(${formatParameters(each)})${each.schema?.result ? `: ${formatType(each.schema.result)}` : ''}`,
     ...(each.docstring === '' ? [] : [each.docstring]),
   ])
@@ -13,9 +13,9 @@ export async function printInterface(about: Introspection, streams: Streams): Pr
 }
 
 function formatParameters(method: MethodDescription): string {
-  const all = parametersOf(method).map(({ name, optional, type }) => {
+  const parameters = parametersOf(method).map(({ name, optional, type }) => {
     const [text, mark] = [formatType(type), optional ? '?' : '']
     return /^unknown(\[\])?$/.test(text) ? `${name}${mark}` : `${name}${mark}: ${text}`
   })
-  return all.join(', ')
+  return parameters.join(', ')
 }

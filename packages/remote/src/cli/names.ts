@@ -128,14 +128,16 @@ export const watch: NamesAction = async ([prefix], flags, context, _, streams) =
   const headings = ['CHANGE', ...HEADINGS]
   // Size the columns for the services that exist now. If a longer name arrives later, only its row is
   // misaligned
-  const existing = isTable ? (await context.list(filter)).map((each) => ['registered', ...toRow(each)]) : []
-  const widest = headings.map((heading, index) =>
-    existing
+  const existingRows = isTable
+    ? (await context.list(filter)).map((each) => ['registered', ...toRow(each)])
+    : []
+  const widestCells = headings.map((heading, index) =>
+    existingRows
       .map((row) => row[index] ?? '')
       .reduce((one, other) => (other.length > one.length ? other : one), heading),
   )
   const formatRow = (row: readonly string[]): string =>
-    isTable ? (alignColumns([row, widest])[0] ?? '') : row.map(printable).join('\t')
+    isTable ? (alignColumns([row, widestCells])[0] ?? '') : row.map(printable).join('\t')
   if (isTable) await printLine(streams, formatRow(headings))
   for await (const { type, record } of context.nameserver().watch(filter))
     await printLine(

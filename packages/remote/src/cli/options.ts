@@ -43,8 +43,10 @@ export function addSettingOptions(command: Command, names: readonly SettingName[
 
 function formatHelp(name: SettingName, command: string): string {
   const { kind, description, byDefault }: Setting = SETTINGS[name]
-  const standard = COMMAND_DEFAULTS[command]?.[name] ?? byDefault
-  const notes = [kind === 'list' && 'can be repeated', standard && `default: ${standard}`].filter(Boolean)
+  const defaultValue = COMMAND_DEFAULTS[command]?.[name] ?? byDefault
+  const notes = [kind === 'list' && 'can be repeated', defaultValue && `default: ${defaultValue}`].filter(
+    Boolean,
+  )
   return notes.length === 0 ? description : `${description} (${notes.join('; ')})`
 }
 
@@ -57,8 +59,8 @@ export function parseDurationOption(text: string): number {
 }
 
 /** Collects the values of an option that can be repeated. */
-export function collectValues(text: string, before: string[] | undefined): string[] {
-  return [...(before ?? []), text]
+export function collectValues(text: string, previousValues: string[] | undefined): string[] {
+  return [...(previousValues ?? []), text]
 }
 
 function parseNumberOption(text: string): number {

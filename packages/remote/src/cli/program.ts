@@ -62,7 +62,7 @@ const PYRO_SETTINGS: SettingName[] = [
 
 /** Builds the parser for all commands. */
 export function createProgram(streams: Streams): Command {
-  const all = new Command('czmq-remote')
+  const program = new Command('czmq-remote')
     .description('Services, a nameserver and remote objects in the shell')
     .version(readVersion(), '-V, --version', 'print the version')
     // Accept -V only before the subcommand. Otherwise an option value that begins with -V, such as a token,
@@ -76,8 +76,8 @@ export function createProgram(streams: Streams): Command {
     ...createServerCommands(streams),
     ...createClientCommands(streams),
   ])
-    all.addCommand(each.copyInheritedSettings(all))
-  return configureCommand(all, streams)
+    program.addCommand(each.copyInheritedSettings(program))
+  return configureCommand(program, streams)
 }
 
 const HELP_FOOTER = `
@@ -104,7 +104,7 @@ function configureCommand(command: Command, streams: Streams): Command {
     writeOut: (text) => streams.stdout.write(text),
     writeErr: (text) => streams.stderr.write(text),
   })
-  for (const inner of command.commands) configureCommand(inner, streams)
+  for (const subcommand of command.commands) configureCommand(subcommand, streams)
   return command
 }
 
@@ -121,14 +121,14 @@ function createCommand(
   action: Action,
 ): Command {
   const [name = '', ...args] = usage.split(' ')
-  const made = new Command(name).description(description).addHelpText('after', `\nExample:\n  ${example}`)
-  for (const each of args) made.argument(each)
-  addSettingOptions(made, settings)
-  return made.action(async () => {
-    const flags: Flags = made.opts()
+  const command = new Command(name).description(description).addHelpText('after', `\nExample:\n  ${example}`)
+  for (const each of args) command.argument(each)
+  addSettingOptions(command, settings)
+  return command.action(async () => {
+    const flags: Flags = command.opts()
     const { withCertificate } = await loadKeys()
     await action(
-      made.args,
+      command.args,
       await withCertificate(resolveSettings(flags, streams.env).settings),
       flags,
       streams,
@@ -148,8 +148,8 @@ function createNsCommand(streams: Streams): Command {
     'announce',
   ]
   const example = 'czmq-remote ns --store names.journal'
-  return createCommand(streams, 'ns', 'Run a nameserver.', example, settings, async (_, all) =>
-    (await loadServing()).runNameserver(all, streams),
+  return createCommand(streams, 'ns', 'Run a nameserver.', example, settings, async (_, resolvedSettings) =>
+    (await loadServing()).runNameserver(resolvedSettings, streams),
   )
 }
 
@@ -157,7 +157,7 @@ function createNscCommand(streams: Streams): Command {
   const nsc = new Command('nsc').description('List, register, change and remove services at a nameserver.')
   const add = (usage: string, description: string, action: NscAction): Command => {
     const example = `czmq-remote nsc ${usage.replace(/[<>[\]]|\.\.\./g, '')}`
-    const made = createCommand(
+    const command = createCommand(
       streams,
       usage,
       description,
@@ -168,11 +168,11 @@ function createNscCommand(streams: Streams): Command {
         await names.wrapAction(names[action])(args, settings, flags, streams)
       },
     )
-    nsc.addCommand(made)
-    return made
+    nsc.addCommand(command)
+    return command
   }
-  const addFilters = (made: Command): Command =>
-    made
+  const addFilters = (command: Command): Command =>
+    command
       .option('--regex <expression>', 'only services whose names match')
       .option('--interface <name>', 'only services that provide this interface')
   const json = '-j, --json'
@@ -225,7 +225,8 @@ function createServerCommands(streams: Streams): Command[] {
       'Provide the exports of modules: classes with @provides, or interfaces = { name: object }.',
       'czmq-remote run ./stock.js --service /com/foo/stock/1',
       settings,
-      async (modules, all, flags) => (await loadServing()).runModules(modules, all, flags, streams),
+      async (modules, resolvedSettings, flags) =>
+        (await loadServing()).runModules(modules, resolvedSettings, flags, streams),
     ).option('-v, --verbose', 'log each call on stderr, as JSON'),
     createCommand(
       streams,
@@ -233,7 +234,7 @@ function createServerCommands(streams: Streams): Command[] {
       'Run a service for experiments: org.czmq.echo and org.pycom.demo.',
       'czmq-remote echo -n tcp://127.0.0.1:2012',
       settings,
-      async (_, all, flags) => (await loadServing()).runEcho(all, flags, streams),
+      async (_, resolvedSettings, flags) => (await loadServing()).runEcho(resolvedSettings, flags, streams),
     )
       .option('-v, --verbose', 'log each call on stderr, as JSON')
       .option('--shutdown', 'allow callers to shut it down'),
@@ -243,7 +244,7 @@ function createServerCommands(streams: Streams): Command[] {
       'Run the HTTP gateway, with a dashboard of the services.',
       'czmq-remote http --http-port 8080',
       [...CLIENT_SETTINGS, ...HTTP_SETTINGS],
-      async (_, all) => (await loadServing()).runHttpGateway(all, streams),
+      async (_, resolvedSettings) => (await loadServing()).runHttpGateway(resolvedSettings, streams),
     ),
     createCommand(
       streams,
@@ -251,7 +252,7 @@ function createServerCommands(streams: Streams): Command[] {
       'Run the gateway through which Python programs call services with Pyro5.',
       'czmq-remote pyro --pyro-port 9090',
       [...CLIENT_SETTINGS, ...PYRO_SETTINGS],
-      async (_, all) => (await loadServing()).runPyroGateway(all, streams),
+      async (_, resolvedSettings) => (await loadServing()).runPyroGateway(resolvedSettings, streams),
     ),
   ]
 }
@@ -287,9 +288,9 @@ function createClientCommands(streams: Streams): Command[] {
 }
 
 function createConfigCommand(streams: Streams): Command {
-  const made = new Command('config').description('Print the settings in effect, and where they come from.')
-  addSettingOptions(made, Object.keys(SETTINGS) as SettingName[])
-  return made
+  const command = new Command('config').description('Print the settings in effect, and where they come from.')
+  addSettingOptions(command, Object.keys(SETTINGS) as SettingName[])
+  return command
     .option('--names', 'print the names of all settings, and their environment variables')
     .action(async (flags: Flags) => {
       if (flags.names) await printRows(streams, ['SETTING', 'VARIABLE', 'MEANING'], listSettings())

@@ -28,9 +28,14 @@ const NOT_REGISTERED_NOTE =
 /** Converts settings to the options of a daemon. */
 function toDaemonOptions(settings: Settings, address: string): Omit<DaemonOptions, 'rules' | 'otherwise'> {
   const places = pick(settings, 'nameserver', 'advertise', 'legacyAddress', 'legacyAdvertise')
-  const named = { ...places, ...pick(settings, 'service', 'metadata', 'lease', 'grace') }
-  const secured = pick(settings, 'certificate', 'clients', 'insecure', 'metrics')
-  return { address: settings.address ?? address, ...named, ...secured, ...parseStacks(settings) }
+  const serviceOptions = { ...places, ...pick(settings, 'service', 'metadata', 'lease', 'grace') }
+  const securityOptions = pick(settings, 'certificate', 'clients', 'insecure', 'metrics')
+  return {
+    address: settings.address ?? address,
+    ...serviceOptions,
+    ...securityOptions,
+    ...parseStacks(settings),
+  }
 }
 
 function parseStacks({ stacks }: Settings): Pick<DaemonOptions, 'stacks'> {
@@ -67,14 +72,14 @@ async function serve(
 /** Starts a daemon. If `policy` or `authenticator` is set, also creates a client that validates tokens. */
 async function startDaemon(
   settings: Settings,
-  extra: Partial<DaemonOptions>,
+  extraOptions: Partial<DaemonOptions>,
 ): Promise<{ daemon: Daemon; service: Service }> {
   const rules = settings.rules as Rule<'call'>[] | undefined
   const { authentication, context } = createAuthentication(settings)
-  const options = { ...extra, ...toDaemonOptions(settings, DEFAULT_ADDRESS) }
+  const options = { ...extraOptions, ...toDaemonOptions(settings, DEFAULT_ADDRESS) }
   try {
-    const all = { ...options, ...(rules && { rules }), ...(authentication && { authentication }) }
-    const daemon = await Daemon.start(all)
+    const daemonOptions = { ...options, ...(rules && { rules }), ...(authentication && { authentication }) }
+    const daemon = await Daemon.start(daemonOptions)
     const close = async (): Promise<void> => {
       await daemon.close()
       await context?.close()
@@ -140,11 +145,11 @@ export async function runEcho(
   const note = (text: string): void => void printLine(streams, printable(text)).catch(() => undefined)
   daemon.provide(new Echo({ note, ...(shutdown && { shutdown: () => ended.abort() }) }))
   daemon.provide(Demo)
-  const until = {
+  const serveStreams = {
     ...redirectNotes(streams, verbose),
     signal: AbortSignal.any([streams.signal, ended.signal]),
   }
-  await serve(until, service, `echo is at ${daemon.addresses.join(', ')}`, daemon.registered)
+  await serve(serveStreams, service, `echo is at ${daemon.addresses.join(', ')}`, daemon.registered)
 }
 
 /** `run`: provides the exports of modules as one service. */
@@ -154,15 +159,15 @@ export async function runModules(
   { verbose }: { verbose?: boolean },
   streams: Streams,
 ): Promise<void> {
-  const loaded = await Promise.all(modules.map(loadModule))
-  const extra = Object.assign(
+  const loadedModules = await Promise.all(modules.map(loadModule))
+  const extraOptions = Object.assign(
     {},
-    ...loaded.map((each) => each.exports.daemonOptions),
+    ...loadedModules.map((each) => each.exports.daemonOptions),
   ) as Partial<DaemonOptions>
-  const { daemon, service } = await startDaemon(settings, extra)
+  const { daemon, service } = await startDaemon(settings, extraOptions)
   if (verbose) logCalls(daemon, streams)
   try {
-    for (const { name, exports } of loaded) provideAll(daemon, name, exports)
+    for (const { name, exports } of loadedModules) provideAll(daemon, name, exports)
   } catch (error) {
     await service.close()
     throw error
@@ -181,8 +186,8 @@ async function loadModule(name: string): Promise<LoadedModule> {
   const path = resolve(name)
   const isPath = /^[./]/.test(name) || existsSync(path)
   try {
-    const found = isPath ? path : createRequire(join(process.cwd(), 'index.js')).resolve(name)
-    return { name, exports: (await import(pathToFileURL(found).href)) as Record<string, unknown> }
+    const file = isPath ? path : createRequire(join(process.cwd(), 'index.js')).resolve(name)
+    return { name, exports: (await import(pathToFileURL(file).href)) as Record<string, unknown> }
   } catch (error) {
     const { code } = error as { code?: unknown }
     const isMissing = code === 'ERR_MODULE_NOT_FOUND' || code === 'MODULE_NOT_FOUND'
@@ -195,7 +200,7 @@ async function loadModule(name: string): Promise<LoadedModule> {
  * object named `interfaces`, also provides each of its entries.
  */
 function provideAll(daemon: Daemon, module: string, exports: Readonly<Record<string, unknown>>): void {
-  const before = daemon.interfaces.length
+  const initialCount = daemon.interfaces.length
   const providers = [...new Set(Object.values(exports))].filter(isProvider)
   for (const each of providers) if (hasOwnName(each)) daemon.provide(each)
   // A subclass without its own `@provides` name uses the name of its base class. Skip it if that name is
@@ -204,7 +209,7 @@ function provideAll(daemon: Daemon, module: string, exports: Readonly<Record<str
     if (!daemon.interfaces.includes(classOptionsOf(prototypeOf(each)).name ?? '')) daemon.provide(each)
   for (const [name, each] of Object.entries((exports.interfaces ?? {}) as Record<string, object>))
     daemon.provide(name, each)
-  if (daemon.interfaces.length === before)
+  if (daemon.interfaces.length === initialCount)
     throw new CommandError(
       `${module} provides nothing: export classes with @provides (of this copy of @czmq/remote), or interfaces = { 'com.foo.name': object }`,
     )
@@ -222,8 +227,9 @@ function hasOwnName(provider: object): boolean {
 
 /** Returns the `prototype` property of a class, or the prototype of an object. */
 function prototypeOf(provider: object): object {
-  const found: unknown = typeof provider === 'function' ? provider.prototype : Object.getPrototypeOf(provider)
-  return Object(found) as object
+  const prototype: unknown =
+    typeof provider === 'function' ? provider.prototype : Object.getPrototypeOf(provider)
+  return Object(prototype) as object
 }
 
 /**

@@ -213,10 +213,10 @@ function readEnvironmentSettings(env: Readonly<Record<string, string | undefined
     // Treat an empty CZMQ_REMOTE_NAMESERVER as unset, as the commands of the other packages do
     .filter(([name, value]) => name !== environmentName('nameserver') || value !== '')
     .map(([name, value]): [string, unknown] => {
-      const known = byName.get(name)
-      if (known === undefined)
+      const settingName = byName.get(name)
+      if (settingName === undefined)
         throw new UsageError(`${name} is not a setting${suggestName(name, byName.keys())}`)
-      return [known, parseVariable(known, value ?? '')]
+      return [settingName, parseVariable(settingName, value ?? '')]
     })
   return checkSettings(entries, environmentName)
 }
@@ -250,9 +250,9 @@ function tryParseJson(text: string): unknown {
 }
 
 function readFlagSettings(flags: Readonly<Record<string, unknown>>): Settings {
-  const known = SETTING_NAMES.filter((name) => flags[name] !== undefined)
+  const names = SETTING_NAMES.filter((name) => flags[name] !== undefined)
   return checkSettings(
-    known.map((name) => [
+    names.map((name) => [
       name,
       SETTINGS[name].kind === 'objects' ? tryParseJson(String(flags[name])) : flags[name],
     ]),
@@ -280,9 +280,10 @@ function checkSettings(
 
 function checkValue(kind: Kind, value: unknown, title: string): unknown {
   const isText = typeof value === 'string'
-  const read = isText && kind === 'list' ? [value] : isText && kind === 'time' ? parseTime(value) : value
-  if (isOfKind(kind, read)) return read
-  const wanted = {
+  const parsedValue =
+    isText && kind === 'list' ? [value] : isText && kind === 'time' ? parseTime(value) : value
+  if (isOfKind(kind, parsedValue)) return parsedValue
+  const descriptions = {
     text: 'text',
     list: 'a list of strings',
     number: 'a number, 0 or more',
@@ -290,7 +291,7 @@ function checkValue(kind: Kind, value: unknown, title: string): unknown {
     switch: 'true or false',
     objects: 'a list of objects',
   }
-  throw new UsageError(`${title} must be ${wanted[kind]}`)
+  throw new UsageError(`${title} must be ${descriptions[kind]}`)
 }
 
 function isOfKind(kind: Kind, value: unknown): boolean {
@@ -306,8 +307,8 @@ function isOfKind(kind: Kind, value: unknown): boolean {
 }
 
 function suggestName(name: string, names: Iterable<string>): string {
-  const near = findNearestName(name, names)
-  return near === undefined ? '' : `; did you mean ${near}?`
+  const nearestName = findNearestName(name, names)
+  return nearestName === undefined ? '' : `; did you mean ${nearestName}?`
 }
 
 /** Returns the named settings, omitting those that are not set. */

@@ -14,9 +14,9 @@ export class GatewayKey {
     this.#digest = sha256(key)
   }
 
-  /** Compares `given` with the key in constant time. */
-  matches(given: unknown): boolean {
-    return typeof given === 'string' && timingSafeEqual(sha256(given), this.#digest)
+  /** Compares `candidate` with the key in constant time. */
+  matches(candidate: unknown): boolean {
+    return typeof candidate === 'string' && timingSafeEqual(sha256(candidate), this.#digest)
   }
 }
 

@@ -15,8 +15,8 @@ export class ExpiringCache<Value> {
   }
 
   get(name: string): Value | undefined {
-    const known = this.#values.get(name)
-    return known && known.until > performance.now() ? known.value : undefined
+    const entry = this.#values.get(name)
+    return entry && entry.until > performance.now() ? entry.value : undefined
   }
 
   set(name: string, value: Value): void {

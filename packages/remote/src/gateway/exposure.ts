@@ -25,8 +25,8 @@ export class Exposure {
    * sole interface.
    */
   hasInstance({ interfaces }: NameRecord): boolean {
-    const own = interfaces.filter((each) => each !== METRICS)
-    return (own.length > 0 ? own : interfaces).some((each) => this.has(each))
+    const ownInterfaces = interfaces.filter((each) => each !== METRICS)
+    return (ownInterfaces.length > 0 ? ownInterfaces : interfaces).some((each) => this.has(each))
   }
 
   /**

@@ -59,14 +59,16 @@ export class InterfaceLocator {
 
   /** Lists all exposed interfaces. */
   async list(): Promise<ListedInterface[]> {
-    const listed = new Map<string, string[]>()
+    const servicesByInterface = new Map<string, string[]>()
     for (const { service, interfaces } of await this.#context.list())
       for (const each of interfaces.filter((name) => this.isExposed(name))) {
-        const services = listed.get(each)
+        const services = servicesByInterface.get(each)
         if (services) services.push(service)
-        else listed.set(each, [service])
+        else servicesByInterface.set(each, [service])
       }
-    return [...listed].map(([name, services]) => ({ interface: name, services })).sort(compareByInterface)
+    return [...servicesByInterface]
+      .map(([name, services]) => ({ interface: name, services }))
+      .sort(compareByInterface)
   }
 
   /**
@@ -77,8 +79,9 @@ export class InterfaceLocator {
   async find(name: string, { service, token }: CallTarget = {}): Promise<LocatedInterface> {
     if (!isInterfaceName(name) || !this.isExposed(name))
       throw new ServiceNotFound('The gateway exposes no such interface')
-    const known = token === undefined ? undefined : this.#located.get(cacheKeyOf(name, { service, token }))
-    if (known) return known
+    const cachedInterface =
+      token === undefined ? undefined : this.#located.get(cacheKeyOf(name, { service, token }))
+    if (cachedInterface) return cachedInterface
     try {
       return await this.#findCached(name, { service })
     } catch (error) {
@@ -89,10 +92,10 @@ export class InterfaceLocator {
 
   async #findCached(name: string, target: CallTarget): Promise<LocatedInterface> {
     const id = cacheKeyOf(name, target)
-    const missing = this.#missing.get(id)
-    if (missing) throw missing
-    const known = this.#located.get(id)
-    if (known) return known
+    const cachedError = this.#missing.get(id)
+    if (cachedError) throw cachedError
+    const cachedInterface = this.#located.get(id)
+    if (cachedInterface) return cachedInterface
     const lookup =
       this.#pendingLookups.get(id) ??
       this.#locate(name, target).finally(() => this.#pendingLookups.delete(id))

@@ -7,8 +7,8 @@
  */
 export function negotiateType(accept: string | undefined, types: readonly [string, ...string[]]): string {
   const ranges = (accept ?? '').toLowerCase().split(',').map(parseRange)
-  const rated = types.map((type) => ({ type, ...rateType(type, ranges) }))
-  const [best] = rated.sort((one, other) => other.quality - one.quality || other.precision - one.precision)
+  const ratings = types.map((type) => ({ type, ...rateType(type, ranges) }))
+  const [best] = ratings.sort((one, other) => other.quality - one.quality || other.precision - one.precision)
   return best?.type ?? types[0]
 }
 
@@ -28,9 +28,9 @@ function parseRange(text: string): MediaRange {
  * as `text/*`, which takes precedence over the range for all types.
  */
 function rateType(type: string, ranges: readonly MediaRange[]): { quality: number; precision: number } {
-  const precise = ['*/*', type.replace(/\/.*/, '/*'), type]
-  for (let precision = precise.length - 1; precision >= 0; precision--) {
-    const range = ranges.find((each) => each.type === precise[precision])
+  const rangesByPrecision = ['*/*', type.replace(/\/.*/, '/*'), type]
+  for (let precision = rangesByPrecision.length - 1; precision >= 0; precision--) {
+    const range = ranges.find((each) => each.type === rangesByPrecision[precision])
     if (range) return { quality: range.quality, precision: range.quality > 0 ? precision : 0 }
   }
   return { quality: 0, precision: 0 }

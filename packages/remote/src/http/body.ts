@@ -92,9 +92,10 @@ class BodyTimer {
 
   /** Restarts the timer. `size` is the number of bytes received so far. */
   extend(size: number): void {
-    const left = this.#startedAt + this.#timeoutMs + (size / MIN_BYTES_PER_SECOND) * 1000 - performance.now()
+    const remainingMs =
+      this.#startedAt + this.#timeoutMs + (size / MIN_BYTES_PER_SECOND) * 1000 - performance.now()
     clearTimeout(this.#timer)
-    this.#timer = setLongTimeout(Math.max(0, Math.min(this.#timeoutMs, left)), this.#onTimeout)
+    this.#timer = setLongTimeout(Math.max(0, Math.min(this.#timeoutMs, remainingMs)), this.#onTimeout)
   }
 
   end(): void {

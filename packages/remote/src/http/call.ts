@@ -39,17 +39,19 @@ export async function handleCall(
     return
   }
   try {
-    const { proxy, about } = await services.find(name, target)
-    if (request.method !== 'POST') checkIdempotent(about, method)
-    const known = Object.hasOwn(about.methods, method) ? about.methods[method] : undefined
-    const { args, ignored } = toArguments(input, method, known)
+    const { proxy, about: introspection } = await services.find(name, target)
+    if (request.method !== 'POST') checkIdempotent(introspection, method)
+    const description = Object.hasOwn(introspection.methods, method)
+      ? introspection.methods[method]
+      : undefined
+    const { args, ignored } = toArguments(input, method, description)
     if (ignored.length > 0) response.setHeader('x-czmq-ignored', formatIgnored(ignored))
     if (/\boneway\b/.test(String(request.headers['x-czmq-options']))) {
       void invoke(proxy, method, args, { ...options, oneway: true })
       response.writeHead(202).end()
       return
     }
-    const member = about.attributes.includes(method) ? `.${method}` : method
+    const member = introspection.attributes.includes(method) ? `.${method}` : method
     await sendResult(request, response, await invoke(proxy, member, args, { ...options, signal }))
   } catch (error) {
     services.evictIfUnreachable(name, target, error)
@@ -62,8 +64,8 @@ export async function handleCall(
  * and the names are truncated to keep the header small.
  */
 function formatIgnored(names: readonly string[]): string {
-  const shown = names.slice(0, 10).map((each) => encodeURIComponent([...each].slice(0, 32).join('')))
-  return shown.join(', ')
+  const shownNames = names.slice(0, 10).map((each) => encodeURIComponent([...each].slice(0, 32).join('')))
+  return shownNames.join(', ')
 }
 
 /**
@@ -96,8 +98,8 @@ export function isMemberName(name: string): boolean {
 function checkIdempotent({ name, methods, attributes }: Introspection, method: string): void {
   if (attributes.includes(method) || method === 'introspect') return
   if (!Object.hasOwn(methods, method)) {
-    const near = findNearestName(method, Object.keys(methods))
-    const hint = near === undefined ? '' : `; did you mean '${near}'?`
+    const nearestName = findNearestName(method, Object.keys(methods))
+    const hint = nearestName === undefined ? '' : `; did you mean '${nearestName}'?`
     throw new MethodNotFound(`Method '${method}' not found in interface ${name}${hint}`)
   }
   if (methods[method]?.idempotent === true) return
@@ -109,8 +111,11 @@ function readCallOptions(
   headers: IncomingHttpHeaders,
   timeout: number | undefined,
 ): CallOptions & { correlationId: string } {
-  const { 'x-correlation-id': given, 'x-czmq-token': token } = headers
-  const correlationId = typeof given === 'string' && /^[\x21-\x7e]{1,128}$/.test(given) ? given : randomUUID()
+  const { 'x-correlation-id': correlationHeader, 'x-czmq-token': token } = headers
+  const correlationId =
+    typeof correlationHeader === 'string' && /^[\x21-\x7e]{1,128}$/.test(correlationHeader)
+      ? correlationHeader
+      : randomUUID()
   return {
     correlationId,
     trace: readTraceContext(headers as Record<string, unknown>),

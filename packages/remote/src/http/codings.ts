@@ -36,10 +36,12 @@ const MAX_CODINGS = 3
 export function parseCodings(header: string = ''): string[] {
   const names = header.split(',').map((each) => each.trim().toLowerCase())
   const codings = names.filter((each) => each !== '' && each !== 'identity')
-  const unknown = codings.find((each) => !Object.hasOwn(DECODERS, each))
-  if (unknown === undefined && codings.length <= MAX_CODINGS) return codings.reverse()
+  const unknownCoding = codings.find((each) => !Object.hasOwn(DECODERS, each))
+  if (unknownCoding === undefined && codings.length <= MAX_CODINGS) return codings.reverse()
   const text =
-    unknown === undefined ? `more than ${MAX_CODINGS} codings` : `the coding '${unknown.slice(0, 80)}'`
+    unknownCoding === undefined
+      ? `more than ${MAX_CODINGS} codings`
+      : `the coding '${unknownCoding.slice(0, 80)}'`
   throw new HttpFailure(415, `A body with ${text} is not supported: use ${SUPPORTED_CODINGS}, or none`, {
     'accept-encoding': SUPPORTED_CODINGS,
   })

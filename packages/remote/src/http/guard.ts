@@ -82,8 +82,8 @@ export class Guard {
   checkKey({ headers }: IncomingMessage): void {
     if (!this.#key) return
     const bearer = /^Bearer +(.+)$/i.exec(headers.authorization ?? '')?.[1]
-    const given = headers['x-czmq-key'] ?? bearer
-    if (this.#key.matches(given)) return
+    const clientKey = headers['x-czmq-key'] ?? bearer
+    if (this.#key.matches(clientKey)) return
     throw new HttpFailure(401, 'The key is missing or wrong', { 'www-authenticate': 'Bearer' })
   }
 

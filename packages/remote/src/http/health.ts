@@ -30,11 +30,11 @@ export class HealthCheck {
 
   #probeNameservers(): Promise<boolean> {
     return new Promise((resolve) => {
-      const asked = this.#context.tellAll(async (nameserver) => {
+      const probes = this.#context.tellAll(async (nameserver) => {
         await call(nameserver, { timeout: PROBE_TIMEOUT_MS, retries: 0 }).stat()
         resolve(true)
       })
-      void asked.then(() => resolve(false))
+      void probes.then(() => resolve(false))
     })
   }
 }

@@ -43,18 +43,18 @@ export class Scraper {
       (each) => exposure.hasInstance(each) || (hasAll && each.interfaces.includes(METRICS)),
     )
     const handshakes = new HandshakeQueue()
-    const all = await Promise.all(
+    const serviceMetrics = await Promise.all(
       records.map(async (record) => {
         const probe = (): Promise<ProbeResult> => new Prober(this.#context, record).probe()
         const { up, methods } = await (this.#scrapedIds.has(idOf(record))
           ? probe()
           : handshakes.run(record, probe))
-        const shown = hasAll ? (methods ?? []) : exposure.filterMetrics(record, methods ?? [])
-        return { service: record.service, methods: shown, ...(up !== null && { up }) }
+        const shownMethods = hasAll ? (methods ?? []) : exposure.filterMetrics(record, methods ?? [])
+        return { service: record.service, methods: shownMethods, ...(up !== null && { up }) }
       }),
     )
     this.#scrapedIds = new Set(records.map(idOf))
-    return all
+    return serviceMetrics
   }
 }
 

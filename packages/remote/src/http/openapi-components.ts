@@ -49,8 +49,12 @@ export const COMMON_PARAMETERS: readonly object[] = ['service', 'token'].map((na
 
 /** Returns the `responses` of an operation. Without a schema, the result may also be bytes or a stream. */
 export function describeResponses(schema: JsonSchema | null): object {
-  const others = { 'application/octet-stream': {}, 'application/x-ndjson': {}, 'text/event-stream': {} }
-  const content = schema ? { 'application/json': { schema } } : { 'application/json': {}, ...others }
+  const otherMediaTypes = {
+    'application/octet-stream': {},
+    'application/x-ndjson': {},
+    'text/event-stream': {},
+  }
+  const content = schema ? { 'application/json': { schema } } : { 'application/json': {}, ...otherMediaTypes }
   return { 200: { description: 'The result.', content }, default: { $ref: '#/components/responses/Failure' } }
 }
 
@@ -81,16 +85,18 @@ export class SchemaComponents {
     return this.#rewrite(schema, { root: schema, name, components: new Map() }) as JsonSchema
   }
 
-  #rewrite(schema: unknown, outer: Resource): unknown {
-    if (Array.isArray(schema)) return schema.map((each) => this.#rewrite(each, outer))
+  #rewrite(schema: unknown, outerResource: Resource): unknown {
+    if (Array.isArray(schema)) return schema.map((each) => this.#rewrite(each, outerResource))
     if (typeof schema !== 'object' || schema === null) return schema
-    if (!('$id' in schema)) return this.#rewriteKeywords(schema, outer)
-    return { $ref: this.#addComponent([], { root: schema, name: outer.name, components: new Map() }) }
+    if (!('$id' in schema)) return this.#rewriteKeywords(schema, outerResource)
+    return { $ref: this.#addComponent([], { root: schema, name: outerResource.name, components: new Map() }) }
   }
 
   #rewriteKeywords(schema: object, resource: Resource): unknown {
-    const kept = Object.entries(schema).filter(([each]) => each !== '$id' && !DEFINITION_KEYWORDS.has(each))
-    return mapFields(Object.fromEntries(kept), (keyword, value) => {
+    const entries = Object.entries(schema).filter(
+      ([each]) => each !== '$id' && !DEFINITION_KEYWORDS.has(each),
+    )
+    return mapFields(Object.fromEntries(entries), (keyword, value) => {
       const keys = keyword === '$ref' && typeof value === 'string' ? parsePointer(value) : undefined
       if (keys) return this.#addComponent(keys, resource)
       if (MAP_KEYWORDS.has(keyword)) return mapFields(value, (_, each) => this.#rewrite(each, resource))
@@ -102,8 +108,8 @@ export class SchemaComponents {
   #addComponent(keys: readonly string[], resource: Resource): string {
     const part = keys.reduce(fieldOf, resource.root)
     if (part === undefined) throw new Error(`A schema refers to #/${keys.join('/')}, which it does not have`)
-    const known = resource.components.get(part)
-    if (known !== undefined) return known
+    const existingReference = resource.components.get(part)
+    if (existingReference !== undefined) return existingReference
     let name = [resource.name, ...keys.slice(-1)].join('.').replace(/[^\w.-]/g, '_')
     while (Object.hasOwn(this.all, name)) name += '_'
     const reference = `#/components/schemas/${name}`

@@ -30,18 +30,18 @@ export async function buildOpenApi(
   const paths: Paths = {}
   const tags: object[] = []
   const unavailable: Record<string, string> = {}
-  for (const [name, about] of await describeAll(services, token)) {
+  for (const [name, introspection] of await describeAll(services, token)) {
     try {
-      if (about instanceof Error) throw about
-      Object.assign(paths, describePaths(name, about, schemas))
-      tags.push({ name, description: String(about.docstring ?? '') })
+      if (introspection instanceof Error) throw introspection
+      Object.assign(paths, describePaths(name, introspection, schemas))
+      tags.push({ name, description: String(introspection.docstring ?? '') })
     } catch (error) {
       unavailable[name] = messageOf(error)
     }
   }
-  const missing = Object.keys(unavailable).join(', ')
+  const missingNames = Object.keys(unavailable).join(', ')
   const description =
-    missing === '' ? {} : { description: `These interfaces could not be described: ${missing}` }
+    missingNames === '' ? {} : { description: `These interfaces could not be described: ${missingNames}` }
   return {
     openapi: '3.1.0',
     info: { title: 'Services of a czmq gateway', version: '1', ...description },
@@ -58,15 +58,15 @@ async function describeAll(
   services: InterfaceLocator,
   token: string | undefined,
 ): Promise<(readonly [name: string, about: Introspection | Error])[]> {
-  const listed = await services.list()
-  const late = setTimeout(PROBE_TIMEOUT_MS, new Error('It did not reply in time'), { ref: false })
+  const interfaces = await services.list()
+  const timeout = setTimeout(PROBE_TIMEOUT_MS, new Error('It did not reply in time'), { ref: false })
   return Promise.all(
-    listed.map(async ({ interface: name }) => {
-      const found = services.find(name, { token }).then(
+    interfaces.map(async ({ interface: name }) => {
+      const lookup = services.find(name, { token }).then(
         ({ about }) => about,
         (error: unknown) => new Error(messageOf(error)),
       )
-      return [name, await Promise.race([found, late])] as const
+      return [name, await Promise.race([lookup, timeout])] as const
     }),
   )
 }
@@ -77,16 +77,23 @@ function describePaths(
   schemas: SchemaComponents,
 ): Paths {
   const pathOf = (member: string): string => `/call/${encodeURIComponent(name)}/${encodeURIComponent(member)}`
-  const common = (member: string): object => ({ tags: [name], summary: member })
+  const describeMember = (member: string): object => ({ tags: [name], summary: member })
   const paths: Paths = {}
   for (const each of attributes.filter(isMemberName)) {
-    const get = { ...common(each), operationId: `${name}.${each}`, responses: describeResponses(null) }
+    const get = {
+      ...describeMember(each),
+      operationId: `${name}.${each}`,
+      responses: describeResponses(null),
+    }
     paths[pathOf(each)] = { parameters: COMMON_PARAMETERS, get }
   }
   for (const [each, method] of Object.entries(methods).filter(([member]) => isMemberName(member))) {
-    const about = { ...common(each), description: String(method.docstring ?? '') }
+    const sharedFields = { ...describeMember(each), description: String(method.docstring ?? '') }
     const operations = describeOperations(`${name}.${each}`, method, schemas)
-    const entries = Object.entries(operations).map(([verb, operation]) => [verb, { ...about, ...operation }])
+    const entries = Object.entries(operations).map(([verb, operation]) => [
+      verb,
+      { ...sharedFields, ...operation },
+    ])
     paths[pathOf(each)] = { parameters: COMMON_PARAMETERS, ...Object.fromEntries(entries) }
   }
   return paths
@@ -98,19 +105,19 @@ function describeOperations(
   schemas: SchemaComponents,
 ): Record<string, object> {
   const { schema, raw } = method
-  const all = parametersOf(method).map((each) => ({
+  const parameters = parametersOf(method).map((each) => ({
     ...each,
     type: schemas.embed(`${id}.${each.name}`, each.type),
   }))
-  const args = raw ? [] : all
+  const args = raw ? [] : parameters
   const required = args.filter((each) => !each.optional).map((each) => each.name)
   const properties = Object.fromEntries(args.map(({ name, type }) => [name, type]))
-  const named = { ...schema?.arguments, type: 'object', properties, required }
+  const argumentsSchema = { ...schema?.arguments, type: 'object', properties, required }
   const responses = describeResponses(schema?.result ? schemas.embed(`${id}.result`, schema.result) : null)
   const upload = findUploadParameter(method, args)
   const content = {
     // A method without declared parameters may still take positional arguments
-    'application/json': { schema: (schema && !raw) || args.length > 0 ? named : ANY_ARGUMENTS },
+    'application/json': { schema: (schema && !raw) || args.length > 0 ? argumentsSchema : ANY_ARGUMENTS },
     ...(upload && { 'application/octet-stream': {} }),
   }
   const queryArgs = upload ? args.filter(({ name }) => name !== upload) : []

@@ -68,13 +68,13 @@ export class Prober {
 
   /** Probes the instance. Never rejects. */
   async probe(): Promise<ProbeResult> {
-    const before = performance.eventLoopUtilization()
-    const probed = await this.#probeOnce()
+    const startUtilization = performance.eventLoopUtilization()
+    const result = await this.#probeOnce()
     // If this thread was busy, for example with many reconnections, the reply may have arrived in time but
     // not been read. So probe once more before reporting the instance as down
     const isDoubtful =
-      probed.up === false && performance.eventLoopUtilization(before).active > PROBE_TIMEOUT_MS / 2
-    return isDoubtful ? this.#probeOnce() : probed
+      result.up === false && performance.eventLoopUtilization(startUtilization).active > PROBE_TIMEOUT_MS / 2
+    return isDoubtful ? this.#probeOnce() : result
   }
 
   async #probeOnce(): Promise<ProbeResult> {

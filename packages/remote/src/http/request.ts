@@ -56,12 +56,14 @@ export function toArguments(
     return { args: checkArguments(convertFields(parseFields(query, 'query'), parameters)), ignored: [] }
   const { used, ignored } = splitQuery(query, parameters)
   const signature = { name, args: parameters }
-  const named = convertFields(used, parameters)
-  const own = body instanceof URLSearchParams ? convertFields(body, parameters) : body
-  const args = Buffer.isBuffer(own) ? toUploadArguments(own, method, named) : own
+  const queryArguments = convertFields(used, parameters)
+  const convertedBody = body instanceof URLSearchParams ? convertFields(body, parameters) : body
+  const args = Buffer.isBuffer(convertedBody)
+    ? toUploadArguments(convertedBody, method, queryArguments)
+    : convertedBody
   if (used.size === 0) return { args: checkArguments(args), ignored }
   const inBody = Array.isArray(args) ? nameArguments(signature, args, {}) : (args as NamedArguments)
-  return { args: checkArguments(mergeArguments(name, inBody, named)), ignored }
+  return { args: checkArguments(mergeArguments(name, inBody, queryArguments)), ignored }
 }
 
 /**
@@ -72,13 +74,13 @@ function splitQuery(
   query: string,
   parameters: readonly Parameter[],
 ): { used: URLSearchParams; ignored: string[] } {
-  const used: string[] = []
+  const usedFields: string[] = []
   const ignored = new Set<string>()
   for (const field of query.split('&'))
     for (const key of new URLSearchParams(field).keys())
-      if (parameters.some(({ name }) => name === key)) used.push(field)
+      if (parameters.some(({ name }) => name === key)) usedFields.push(field)
       else ignored.add(key)
-  return { used: parseFields(used.join('&'), 'query'), ignored: [...ignored] }
+  return { used: parseFields(usedFields.join('&'), 'query'), ignored: [...ignored] }
 }
 
 /**
@@ -115,17 +117,17 @@ function checkArguments(args: Arguments): Arguments {
  * Converts query or form fields to named arguments. A field that is valid JSON is parsed, unless its
  * parameter is declared as a string. All other fields stay strings.
  */
-function convertFields(given: URLSearchParams, parameters: readonly Parameter[]): NamedArguments {
+function convertFields(fields: URLSearchParams, parameters: readonly Parameter[]): NamedArguments {
   const types = new Map(parameters.map(({ name, type }) => [name, type]))
   const texts = new Map<string, string[]>()
-  for (const [name, text] of given) {
-    const several = texts.get(name)
-    if (several) several.push(text)
+  for (const [name, text] of fields) {
+    const values = texts.get(name)
+    if (values) values.push(text)
     else texts.set(name, [text])
   }
-  const named: Record<string, unknown> = Object.create(null) as Record<string, unknown>
-  for (const [name, several] of texts) named[name] = parseTextValues(several, types.get(name))
-  return named
+  const namedArguments: Record<string, unknown> = Object.create(null) as Record<string, unknown>
+  for (const [name, values] of texts) namedArguments[name] = parseTextValues(values, types.get(name))
+  return namedArguments
 }
 
 function parseJsonBody(text: string): Arguments {

@@ -84,9 +84,9 @@ export class Routes {
     guard.checkKey(request)
     if (isPage || !(SAFE_METHODS.includes(method) || method === 'POST'))
       throw new HttpFailure(405, `${method} is not supported here: use ${allow}`, { allow })
-    const [first, view = '', ...more] = target.path
+    const [first, view = '', ...extraSegments] = target.path
     // The dashboard bypasses the request limit, because it is needed most under overload
-    if (first === 'dashboard' && more.length === 0) {
+    if (first === 'dashboard' && extraSegments.length === 0) {
       const reply = await this.#options.dashboard.reply(view, parseFields(target.query, 'query'))
       sendBody(response, JSON_TYPE, JSON.stringify(reply))
       return
@@ -102,8 +102,8 @@ export class Routes {
     signal: AbortSignal,
   ): Promise<void> {
     const { services, requests, timeout } = this.#options
-    const [first, name, method, ...more] = target.path
-    if (first === 'call' && name !== undefined && method !== undefined && more.length === 0) {
+    const [first, name, method, ...extraSegments] = target.path
+    if (first === 'call' && name !== undefined && method !== undefined && extraSegments.length === 0) {
       if (method !== '$meta' && !isMemberName(method)) throw new HttpFailure(404, 'There is no such method')
       const input = await this.#readArguments(request, response, target.query)
       requests.admit(response)

@@ -35,8 +35,8 @@ const BYTE_ORDER_MARKS: readonly (readonly [encoding: string, mark: readonly num
  * @throws {@link HttpFailure} 415 for an unknown charset, 400 for bytes that are invalid in the charset.
  */
 export function decodeBodyText(body: Buffer, charset: string = 'utf-8'): string {
-  const marked = BYTE_ORDER_MARKS.find(([, mark]) => mark.every((each, index) => body[index] === each))
-  return decodeText(body, createDecoder(marked?.[0] ?? charset), 'body')
+  const byteOrderMark = BYTE_ORDER_MARKS.find(([, mark]) => mark.every((each, index) => body[index] === each))
+  return decodeText(body, createDecoder(byteOrderMark?.[0] ?? charset), 'body')
 }
 
 /**
@@ -51,13 +51,13 @@ export function parseFields(
   charset: string = 'utf-8',
 ): URLSearchParams {
   const decoder = createDecoder(charset)
-  const plain = (part: string): string =>
+  const decodePart = (part: string): string =>
     /^[\w.-]*$/.test(part) ? part : decodeText(decodePercentBytes(part.replaceAll('+', ' ')), decoder, what)
   const fields = text.split('&').filter((each) => each !== '')
   return new URLSearchParams(
     fields.map((each): [string, string] => {
       const [name = '', ...value] = each.split('=')
-      return [plain(name), plain(value.join('='))]
+      return [decodePart(name), decodePart(value.join('='))]
     }),
   )
 }
@@ -65,8 +65,8 @@ export function parseFields(
 /** Decodes percent-encoding to bytes. A `%` without two hex digits is kept literally. */
 function decodePercentBytes(text: string): Buffer {
   const bytes = Buffer.from(text, 'utf8').toString('latin1')
-  const one = (_: string, hex: string): string => String.fromCharCode(Number.parseInt(hex, 16))
-  return Buffer.from(bytes.replace(/%([\da-f]{2})/gi, one), 'latin1')
+  const decodeByte = (_: string, hex: string): string => String.fromCharCode(Number.parseInt(hex, 16))
+  return Buffer.from(bytes.replace(/%([\da-f]{2})/gi, decodeByte), 'latin1')
 }
 
 function createDecoder(charset: string): TextDecoder {
@@ -77,10 +77,10 @@ function createDecoder(charset: string): TextDecoder {
   }
 }
 
-function decodeText(bytes: Uint8Array, decoder: TextDecoder, what: string): string {
+function decodeText(bytes: Uint8Array, decoder: TextDecoder, subject: string): string {
   try {
     return decoder.decode(bytes)
   } catch {
-    throw new HttpFailure(400, `The ${what} is not valid ${decoder.encoding.toUpperCase()}`)
+    throw new HttpFailure(400, `The ${subject} is not valid ${decoder.encoding.toUpperCase()}`)
   }
 }

@@ -70,14 +70,14 @@ export class Callbacks {
   }
 
   async export(value: object, { socket }: Connection): Promise<Dict> {
-    const { host: given, advertise, maxMessageSize } = this.#options
+    const { host: configuredHost, advertise, maxMessageSize } = this.#options
     if (this.#isClosed) throw createClosedError()
-    if (given === undefined && advertise === undefined && isRemote(socket))
+    if (configuredHost === undefined && advertise === undefined && isRemote(socket))
       throw new ConfigurationError(
         'The Pyro daemon is on another machine, and cannot reach callbacks at 127.0.0.1. Set callbacks.host',
       )
-    const host = stripBrackets(given ?? '127.0.0.1')
-    const own = isWildcard(host) ? (socket.localAddress ?? '127.0.0.1') : host
+    const host = stripBrackets(configuredHost ?? '127.0.0.1')
+    const localHost = isWildcard(host) ? (socket.localAddress ?? '127.0.0.1') : host
     const limits = { maxConnections: MAX_CONNECTIONS, memory: 2 * maxMessageSize }
     this.#listener ??= Listener.start({
       ...this.#options,
@@ -92,7 +92,7 @@ export class Callbacks {
       this.#listener = undefined
       throw error
     })
-    return this.#references.export(value, resolveAdvertised(advertise, { host: own, port }))
+    return this.#references.export(value, resolveAdvertised(advertise, { host: localHost, port }))
   }
 
   #admit({ object, location, isRemote }: Greeting): Access {

@@ -42,19 +42,21 @@ function findPrintedMessage(type: string, trace: readonly string[]): string | un
  * `OSError`, whose arguments lack the file name, and for an exception without arguments, such as `HTTPError`.
  */
 function buildMessage(type: string, args: readonly unknown[], trace: readonly string[]): string {
-  const printed = findPrintedMessage(type, trace)
-  if (args.length === 0) return printed ?? type
-  return printed && /^\[(?:Errno|WinError) -?\d+\] /.test(printed) ? printed : args.map(stringify).join(', ')
+  const printedMessage = findPrintedMessage(type, trace)
+  if (args.length === 0) return printedMessage ?? type
+  return printedMessage && /^\[(?:Errno|WinError) -?\d+\] /.test(printedMessage)
+    ? printedMessage
+    : args.map(stringify).join(', ')
 }
 
 /** Converts a Python exception to the input of `errorFromJson`. */
 export function exceptionToJson(exception: unknown): ErrorJson {
   const { __class__: name = 'Exception', args, attributes } = isRecord(exception) ? exception : {}
   const data: unknown[] = Array.isArray(args) ? args : [exception]
-  const named =
+  const entries =
     attributes instanceof Map ? [...attributes] : Object.entries(isRecord(attributes) ? attributes : {})
   const { _pyroTraceback: lines, ...fields } = Object.fromEntries<unknown>(
-    named.filter(([key, each]) => typeof key === 'string' && !isForbidden(key, each)),
+    entries.filter(([key, each]) => typeof key === 'string' && !isForbidden(key, each)),
   )
   const type = stringify(name).replace(/^builtins\./, '')
   const trace = Array.isArray(lines) ? lines.map(stringify) : []
@@ -100,8 +102,8 @@ const BUILT_IN_ERROR =
   /^(?:Type|Value|Key|Index|Lookup|Attribute|NotImplemented|ZeroDivision|OS|Permission|FileNotFound|Timeout)Error$/
 
 function pythonClassOf(error: unknown, type: string): string {
-  const known = PYTHON_CLASSES.find(([each]) => error instanceof each)
-  if (known) return known[1]
+  const mapping = PYTHON_CLASSES.find(([each]) => error instanceof each)
+  if (mapping) return mapping[1]
   if (error instanceof RemoteError && error.constructor !== RemoteError) return 'Pyro5.errors.DaemonError'
   if (BUILT_IN_ERROR.test(type)) return `builtins.${type}`
   return type === 'RangeError' ? 'builtins.ValueError' : 'builtins.RuntimeError'

@@ -24,11 +24,11 @@ const createUnknownObjectError = (name: string): Error =>
 
 export function admit(greeting: Greeting, { sessions, services, key }: Gateway): Access {
   const { object, handshake, location } = greeting
-  const { key: given = null, token = null } = isRecord(handshake) ? handshake : {}
-  const hasKey = !key || key.matches(given)
+  const { key: clientKey = null, token = null } = isRecord(handshake) ? handshake : {}
+  const hasKey = !key || key.matches(clientKey)
   const reference = sessions.references.get(object)
   if (reference) return reference.owner.attach(greeting, () => createReferenceTarget(reference.value))
-  if (object === NAMESERVER && (hasKey || given === null)) {
+  if (object === NAMESERVER && (hasKey || clientKey === null)) {
     const options = { context: sessions.context, exposure: services.exposure, location, isAnonymous: !hasKey }
     return { isAnonymous: !hasKey, open: async () => createNameserverTarget(options) }
   }
@@ -54,11 +54,11 @@ async function openInterfaceTarget(
       ? createUnknownObjectError(name)
       : error
   })
-  const about = await introspect(proxy).catch(async (error: unknown) => {
+  const introspection = await introspect(proxy).catch(async (error: unknown) => {
     if (!(error instanceof AccessDenied)) throw error
     // The service's rules may deny introspection to the caller, so try again with the gateway's own identity.
     // Calls still use the caller's token
     return (await services.find(name).catch(() => Promise.reject(error))).about
   })
-  return createProxyTarget(proxy, about, `interface ${name}`)
+  return createProxyTarget(proxy, introspection, `interface ${name}`)
 }

@@ -68,8 +68,8 @@ export function pack(header: Header, data: string | Uint8Array): Buffer {
 }
 
 function packAnnotations(annotations: Readonly<Record<string, unknown>>): Buffer {
-  const parts = Object.entries(annotations).flatMap(([name, given]) => {
-    const value = typeof given === 'string' ? Buffer.from(given) : given
+  const parts = Object.entries(annotations).flatMap(([name, rawValue]) => {
+    const value = typeof rawValue === 'string' ? Buffer.from(rawValue) : rawValue
     if (!/^[ -~]{4}$/.test(name) || !isBytes(value)) return []
     const head = Buffer.alloc(8, name)
     head.writeUInt32BE(value.length, 4)
@@ -134,9 +134,9 @@ export class MessageReader {
   }
 
   /** Appends a chunk, and takes ownership of it. */
-  push(given: Buffer): void {
-    const chunk = this.#bytesToDiscard === 0 ? given : given.subarray(this.#bytesToDiscard)
-    this.#bytesToDiscard -= given.length - chunk.length
+  push(data: Buffer): void {
+    const chunk = this.#bytesToDiscard === 0 ? data : data.subarray(this.#bytesToDiscard)
+    this.#bytesToDiscard -= data.length - chunk.length
     const { bufferedBytes } = this
     if (bufferedBytes > 0 && this.#end + chunk.length <= this.#buffer.length) {
       this.#end += chunk.copy(this.#buffer, this.#end)

@@ -18,8 +18,8 @@ const declareMethod = (name: string, oneway: boolean): Member =>
  * whether they can be set.
  */
 function buildMembers(methods: readonly Member[], attributes: readonly string[]): Members {
-  const all = [...methods, ...attributes.map((each) => createAttributeMember(each, {}, true))]
-  return new Map(all.map((each) => [each.name, each]))
+  const members = [...methods, ...attributes.map((each) => createAttributeMember(each, {}, true))]
+  return new Map(members.map((each) => [each.name, each]))
 }
 
 export const FUNCTION_MEMBERS: Members = buildMembers([declareMethod(CALL_METHOD, false)], [])
@@ -32,11 +32,11 @@ export function membersFromMetadata(metadata: unknown): Members {
 }
 
 export function membersFromIntrospection({ methods, attributes }: Introspection): Members {
-  const all = Object.entries(methods).map(([name, each]) => ({
+  const members = Object.entries(methods).map(([name, each]) => ({
     ...declareMethod(name, each.oneway),
     args: parametersOf(each),
   }))
-  return buildMembers(all, attributes)
+  return buildMembers(members, attributes)
 }
 
 export function toMetadata(members: Members | undefined): {

@@ -32,8 +32,8 @@ const IPV4_MAPPED_PREFIX = /^::ffff:(?=\d+\.)/
 /** @throws {@link ConfigurationError} */
 export function parseUri(text: string): Uri {
   const isText = typeof text === 'string' && text.length <= MAX_URI_LENGTH
-  const [, given, object, place] = (isText && /^(PYRO(?:NAME|META)?):([^\s@]+)(?:@(.+))?$/i.exec(text)) || []
-  const protocol = given?.toUpperCase()
+  const [, scheme, object, place] = (isText && /^(PYRO(?:NAME|META)?):([^\s@]+)(?:@(.+))?$/i.exec(text)) || []
+  const protocol = scheme?.toUpperCase()
   if (object !== undefined && (protocol === 'PYRONAME' || protocol === 'PYROMETA'))
     return { protocol, object, location: place === undefined ? null : parseLocation(place, NAMESERVER_PORT) }
   if (object !== undefined && place !== undefined)
@@ -45,7 +45,8 @@ export function parseUri(text: string): Uri {
 
 /** Parses `host:port` or `[::1]:port`. */
 export function parseTcpLocation(text: string, defaultPort?: number): TcpLocation | null {
-  const [, six, host = six, digits] = /^(?:\[([\w:.%]+)\]|([^\s:/@[\]]+))(?::(\d+))?$/.exec(text) ?? []
+  const [, ipv6Host, host = ipv6Host, digits] =
+    /^(?:\[([\w:.%]+)\]|([^\s:/@[\]]+))(?::(\d+))?$/.exec(text) ?? []
   const port = Number(digits ?? defaultPort)
   return host !== undefined && port >= 1 && port <= 65_535 ? { host, port } : null
 }

@@ -27,12 +27,12 @@ export function sumCounts(methods: readonly MethodMetrics[]): Counts {
 }
 
 /** Returns the increase of the counters between two readings. */
-export function subtractCounts(now: Counts, before: Counts): Counts {
+export function subtractCounts(laterCounts: Counts, earlierCounts: Counts): Counts {
   return {
-    calls: now.calls - before.calls,
-    failed: now.failed - before.failed,
-    inFlight: now.inFlight,
-    buckets: now.buckets.map((count, index) => count - (before.buckets[index] ?? 0)),
+    calls: laterCounts.calls - earlierCounts.calls,
+    failed: laterCounts.failed - earlierCounts.failed,
+    inFlight: laterCounts.inFlight,
+    buckets: laterCounts.buckets.map((count, index) => count - (earlierCounts.buckets[index] ?? 0)),
   }
 }
 
@@ -42,13 +42,15 @@ export function subtractCounts(now: Counts, before: Counts): Counts {
  */
 export function estimateP95({ buckets }: Counts): number | null {
   const rank = 0.95 * buckets.reduce((sum, count) => sum + count, 0)
-  let below = 0
+  let callsBelow = 0
   for (const [index, count] of buckets.entries()) {
-    if (count > 0 && below + count >= rank) {
-      const lower = LATENCY_BUCKETS[index - 1] ?? 0
-      return lower + (((LATENCY_BUCKETS[index] ?? lower) - lower) * (rank - below)) / count
+    if (count > 0 && callsBelow + count >= rank) {
+      const lowerBound = LATENCY_BUCKETS[index - 1] ?? 0
+      return (
+        lowerBound + (((LATENCY_BUCKETS[index] ?? lowerBound) - lowerBound) * (rank - callsBelow)) / count
+      )
     }
-    below += count
+    callsBelow += count
   }
   return null
 }

@@ -79,9 +79,9 @@ export function buildOverview(
     .filter((each) => !query.get('filter') || matches(searchTextOf(each, exposure)))
     .map((instance) => ({ instance, rank: rankOf(instance) }))
     .sort((one, other) => one.rank - other.rank)
-  const listed: RankedInstance[] =
+  const entries: RankedInstance[] =
     query.get('group') === 'interface' ? groupByInterface(ranked, exposure) : ranked
-  const slice = paginate(listed, query, ({ instance, group }) => {
+  const slice = paginate(entries, query, ({ instance, group }) => {
     instance.requestPollWithin(LISTED_POLL_MS)
     return { ...buildInstanceRow(instance, exposure, SMALL_CHART_POINTS), ...(group && { group }) }
   })

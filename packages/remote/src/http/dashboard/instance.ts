@@ -129,18 +129,20 @@ export class Instance {
     this.#prober ??= new Prober(context, this.#record, () => {
       if (this.state !== 'failing') this.pollDueAt = 0
     })
-    const probed = await this.#prober.probe()
+    const result = await this.#prober.probe()
     if (epoch !== this.#epoch) return
     this.polledAt = begin
-    this.#lastProbe = probed
-    this.#outage.record(probed.up, date)
-    if (probed.methods) this.#recordMetrics(probed.methods)
+    this.#lastProbe = result
+    this.#outage.record(result.up, date)
+    if (result.methods) this.#recordMetrics(result.methods)
     else for (const each of this.#allSeries()) each.interrupt(performance.now())
   }
 
-  #recordMetrics(all: readonly MethodMetrics[]): void {
+  #recordMetrics(metrics: readonly MethodMetrics[]): void {
     const now = performance.now()
-    this.methods = this.#exposure.filterMetrics(this.#record, all).filter((each) => !this.#isOwnCall(each))
+    this.methods = this.#exposure
+      .filterMetrics(this.#record, metrics)
+      .filter((each) => !this.#isOwnCall(each))
     this.#topError.add(now, this.methods)
     this.series.add(now, sumCounts(this.methods))
     const series = new Map(

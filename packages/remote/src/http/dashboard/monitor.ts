@@ -131,10 +131,10 @@ export class Monitor {
       lost: (endpoint) => this.#lostEndpoints.add(endpoint),
     })
     const stopped = new AbortController()
-    const first = new Promise<void>((resolve) => void this.#watchRecords(stopped.signal, resolve))
+    const firstRecord = new Promise<void>((resolve) => void this.#watchRecords(stopped.signal, resolve))
     // A watch delivers the existing records together, so all have been read one event loop iteration after
     // the first
-    const ready = Promise.race([first.then(() => setImmediate()), this.#waitForEmptyList(first)])
+    const ready = Promise.race([firstRecord.then(() => setImmediate()), this.#waitForEmptyList(firstRecord)])
     // Respond to the first viewer before opening the connections
     void ready.then(() => setImmediate()).then(() => stopped.signal.aborted || this.#tick(client))
     const run = {
@@ -144,7 +144,7 @@ export class Monitor {
       hasRecords: false,
       timer: setInterval(() => this.#tick(client), TICK_MS),
     }
-    void first.then(() => (run.hasRecords = true))
+    void firstRecord.then(() => (run.hasRecords = true))
     return run
   }
 
@@ -152,10 +152,10 @@ export class Monitor {
    * Waits for the nameserver's health check, and for the first record or a timeout. Until then, an empty list
    * of instances may just be incomplete.
    */
-  async #waitForEmptyList(first: Promise<void>): Promise<void> {
+  async #waitForEmptyList(firstRecord: Promise<void>): Promise<void> {
     await Promise.all([
       this.#checkNameserver(),
-      Promise.race([first, sleep(FIRST_RECORDS_TIMEOUT_MS, 0, { ref: false })]),
+      Promise.race([firstRecord, sleep(FIRST_RECORDS_TIMEOUT_MS, 0, { ref: false })]),
     ])
     await setImmediate()
   }
@@ -164,11 +164,11 @@ export class Monitor {
     this.hasNameserver = await this.#health.check()
   }
 
-  async #watchRecords(signal: AbortSignal, received: () => void): Promise<void> {
+  async #watchRecords(signal: AbortSignal, onRecord: () => void): Promise<void> {
     for await (const change of this.#context.watch(undefined, { signal })) {
       if (signal.aborted) return
       this.#apply(change)
-      received()
+      onRecord()
     }
   }
 
@@ -178,10 +178,10 @@ export class Monitor {
     else if (!this.#exposure.hasInstance(record)) this.#delete(service)
     else {
       if (!this.#byName.has(service)) this.#sorted = null
-      const known = this.#byName.get(service) ?? this.#previousInstances.get(service)
-      known?.update(record)
+      const instance = this.#byName.get(service) ?? this.#previousInstances.get(service)
+      instance?.update(record)
       this.#previousInstances.delete(service)
-      this.#byName.set(service, known ?? new Instance(record, this.#exposure))
+      this.#byName.set(service, instance ?? new Instance(record, this.#exposure))
     }
   }
 
@@ -215,18 +215,18 @@ export class Monitor {
    */
   #takeLost(instances: readonly Instance[]): Instance[] {
     if (this.#lostEndpoints.size === 0) return []
-    const lost = instances.filter(
+    const lostInstances = instances.filter(
       ({ record, polledAt }) =>
         Number.isFinite(polledAt) && record.address.some((each) => this.#lostEndpoints.has(each)),
     )
     this.#lostEndpoints.clear()
-    return lost
+    return lostInstances
   }
 
   #pruneUnregistered(now: number): void {
-    const gone = this.instances.filter(({ unregisteredAt }) => unregisteredAt !== null)
-    gone.sort((one, other) => (other.unregisteredAt ?? 0) - (one.unregisteredAt ?? 0))
-    for (const [index, { unregisteredAt, record }] of gone.entries())
+    const unregisteredInstances = this.instances.filter(({ unregisteredAt }) => unregisteredAt !== null)
+    unregisteredInstances.sort((one, other) => (other.unregisteredAt ?? 0) - (one.unregisteredAt ?? 0))
+    for (const [index, { unregisteredAt, record }] of unregisteredInstances.entries())
       if (index >= MAX_UNREGISTERED_INSTANCES || (unregisteredAt ?? 0) < now - HISTORY_MS)
         this.#delete(record.service)
   }

@@ -32,16 +32,16 @@ export class NameserverRows {
   async poll(): Promise<void> {
     if (this.#isPolling) return
     this.#isPolling = true
-    const [addresses, polledAt, known] = [this.#context.nameservers, Date.now(), this.#byAddress]
+    const [addresses, polledAt, byAddress] = [this.#context.nameservers, Date.now(), this.#byAddress]
     const results = await this.#context.tellAll((each) =>
       call(each, { timeout: PROBE_TIMEOUT_MS, retries: 0 }).stat(),
     )
     this.#isPolling = false
     for (const [index, result] of results.entries()) {
       const address = addresses[index] ?? ''
-      const outage = known.get(address)?.outage ?? new Outage()
+      const outage = byAddress.get(address)?.outage ?? new Outage()
       outage.record(result.status === 'fulfilled', polledAt)
-      known.set(address, { status: toStatus(result), outage })
+      byAddress.set(address, { status: toStatus(result), outage })
     }
   }
 

@@ -46,8 +46,8 @@ function isTable(value: unknown): value is Table {
   return typeof title === 'string' && title !== '' && Array.isArray(rows) && rows.every(isObject)
 }
 
-function toTable({ title, rows: given, units }: Table): OfferedTable {
-  const rows = given.map(toRow)
+function toTable({ title, rows: rawRows, units }: Table): OfferedTable {
+  const rows = rawRows.map(toRow)
   const names = new Set(rows.flatMap(({ cells }) => [...cells.keys()]))
   if (names.size > MAX_COLUMNS) throw new Error(`${truncate(title)} has more than ${MAX_COLUMNS} columns`)
   const columns = [...names].map((name): Column => {
@@ -58,9 +58,9 @@ function toTable({ title, rows: given, units }: Table): OfferedTable {
   return { title: truncate(title), columns, rows, problems }
 }
 
-function toRow({ problem: given, ...fields }: Readonly<Record<string, unknown>>): OfferedRow {
+function toRow({ problem: rawProblem, ...fields }: Readonly<Record<string, unknown>>): OfferedRow {
   const cells = new Map(Object.entries(fields).map(([name, value]) => [truncate(name), toCell(value)]))
-  const problem = given ? formatValue(given) : null
+  const problem = rawProblem ? formatValue(rawProblem) : null
   return { cells, problem, text: [problem, ...cells.values()].join(' ').toLowerCase() }
 }
 
@@ -70,10 +70,12 @@ function toCell(value: unknown): Cell {
   if (!isObject(value) || Object.prototype.toString.call(value) !== '[object Object]')
     return formatValue(value)
   const fields = Object.entries(value)
-  const shown = fields
+  const shownFields = fields
     .slice(0, MAX_FIELDS)
     .map(([name, each]): [string, string] => [truncate(name), formatValue(each)])
-  return fields.length > MAX_FIELDS ? [...shown, ['…', `${fields.length - MAX_FIELDS} more`]] : shown
+  return fields.length > MAX_FIELDS
+    ? [...shownFields, ['…', `${fields.length - MAX_FIELDS} more`]]
+    : shownFields
 }
 
 function formatValue(value: unknown): string {
@@ -90,6 +92,6 @@ function formatValue(value: unknown): string {
  * URL.
  */
 export function truncate(text: string): string {
-  const cut = text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text
-  return cut.replace(/\p{Surrogate}/gu, '\ufffd')
+  const truncatedText = text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text
+  return truncatedText.replace(/\p{Surrogate}/gu, '\ufffd')
 }

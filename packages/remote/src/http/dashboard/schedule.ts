@@ -25,16 +25,19 @@ export type PollTimes = Pick<Instance, 'polledAt' | 'pollDueAt'>
  * have waited longest.
  */
 export function selectBatch<Each extends PollTimes>(instances: readonly Each[], now: number): Each[] {
-  const soon = now + TICK_MS / 2
-  const fresh = instances
+  const cutoffTime = now + TICK_MS / 2
+  const newInstances = instances
     .filter(({ polledAt }) => polledAt === Number.NEGATIVE_INFINITY)
     .slice(0, MAX_NEW_POLLS)
-  const waiting = instances
-    .filter(({ polledAt }) => Number.isFinite(polledAt) && polledAt + MIN_POLL_INTERVAL_MS <= soon)
+  const candidates = instances
+    .filter(({ polledAt }) => Number.isFinite(polledAt) && polledAt + MIN_POLL_INTERVAL_MS <= cutoffTime)
     .sort((one, other) => one.polledAt - other.polledAt)
-  const early = waiting
-    .filter(({ pollDueAt }) => pollDueAt <= soon)
+  const dueInstances = candidates
+    .filter(({ pollDueAt }) => pollDueAt <= cutoffTime)
     .sort((one, other) => one.pollDueAt - other.pollDueAt)
     .slice(0, MAX_EARLY_POLLS)
-  return [...fresh, ...[...new Set([...early, ...waiting.slice(0, BATCH_SIZE)])].slice(0, BATCH_SIZE)]
+  return [
+    ...newInstances,
+    ...[...new Set([...dueInstances, ...candidates.slice(0, BATCH_SIZE)])].slice(0, BATCH_SIZE),
+  ]
 }

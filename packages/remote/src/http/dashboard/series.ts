@@ -36,33 +36,37 @@ export class Series {
   add(time: number, counts: Counts): Figures {
     if (this.#lastCounts && counts.calls < this.#lastCounts.calls) this.restart(time)
     while ((this.#window[1]?.time ?? time) <= time - WINDOW_MS) this.#window.shift()
-    const before = this.#window[0]
-    const start = before?.counts ?? this.#lastCounts
+    const oldestSample = this.#window[0]
+    const start = oldestSample?.counts ?? this.#lastCounts
     this.#lastCounts = counts
     this.#window.push({ time, counts })
 
-    const recent = start && subtractCounts(counts, start)
-    if (recent && recent.calls > 0) this.#lastActiveWindow = { time, counts: recent }
+    const recentCounts = start && subtractCounts(counts, start)
+    if (recentCounts && recentCounts.calls > 0) this.#lastActiveWindow = { time, counts: recentCounts }
     else if (this.#lastActiveWindow && this.#lastActiveWindow.time < time - HISTORY_MS)
       this.#lastActiveWindow = undefined
-    const seconds = before ? (time - before.time) / 1000 : 0
+    const seconds = oldestSample ? (time - oldestSample.time) / 1000 : 0
     const period = this.#lastActiveWindow?.counts ?? counts
     const figures: Figures = {
-      rate: recent && seconds > 0 ? recent.calls / seconds : null,
+      rate: recentCounts && seconds > 0 ? recentCounts.calls / seconds : null,
       inFlight: counts.inFlight,
       errors: period.calls > 0 ? period.failed / period.calls : null,
       p95: estimateP95(period),
       calls: period.calls,
       failed: period.failed,
-      period: this.#lastActiveWindow ? (before && period === recent ? 'recent' : 'earlier') : 'start',
+      period: this.#lastActiveWindow
+        ? oldestSample && period === recentCounts
+          ? 'recent'
+          : 'earlier'
+        : 'start',
     }
     this.#figures = figures
-    if (!recent || figures.rate === null) return figures
+    if (!recentCounts || figures.rate === null) return figures
     const p95 = figures.period === 'recent' ? figures.p95 : null
     this.#record([
       time,
       round(figures.rate),
-      round(recent.failed / seconds),
+      round(recentCounts.failed / seconds),
       counts.inFlight,
       p95 && round(p95),
     ])

@@ -17,8 +17,8 @@ export function paginate<Item, Row>(
   query: URLSearchParams,
   rowOf: (item: Item) => Row,
 ): Slice<Row> {
-  const wanted = Math.max(0, Math.min(Number(query.get('offset')) || 0, items.length - 1))
-  const offset = wanted - (wanted % PAGE_SIZE)
+  const requestedOffset = Math.max(0, Math.min(Number(query.get('offset')) || 0, items.length - 1))
+  const offset = requestedOffset - (requestedOffset % PAGE_SIZE)
   return {
     rows: items.slice(offset, offset + PAGE_SIZE).map(rowOf),
     offset,

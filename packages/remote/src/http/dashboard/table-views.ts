@@ -31,10 +31,10 @@ export function buildTableView(
     )
     .sort((one, other) => compareNames(one.instance, other.instance))
   if (parts.length === 0) return null
-  const named = new Map<string, Column>(
+  const columnsByName = new Map<string, Column>(
     parts.flatMap(({ table }) => table.columns.map((each) => [each.name, each])),
   )
-  const columns = [...named.values()]
+  const columns = [...columnsByName.values()]
   const matches = createFilter(query)
   const rows = parts
     .flatMap(({ instance, table, reason }) =>
@@ -47,6 +47,8 @@ export function buildTableView(
     cells: columns.map(({ name }) => cells.get(name) ?? null),
     problem,
   }))
-  const missing = parts.flatMap(({ instance, reason }) => (reason === null ? [] : [{ instance, reason }]))
-  return { title, columns, missing, ...slice }
+  const missingParts = parts.flatMap(({ instance, reason }) =>
+    reason === null ? [] : [{ instance, reason }],
+  )
+  return { title, columns, missing: missingParts, ...slice }
 }

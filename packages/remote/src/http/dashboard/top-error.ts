@@ -16,12 +16,12 @@ export class TopErrorTracker {
   add(time: number, methods: readonly MethodMetrics[]): void {
     const totals = sumErrorsByLabel(methods)
     while ((this.#window[1]?.time ?? time) <= time - WINDOW_MS) this.#window.shift()
-    const before = this.#window[0]?.totals
+    const earlierTotals = this.#window[0]?.totals
     this.#window.push({ time, totals })
-    let most = 0
+    let maxIncrease = 0
     for (const [label, total] of totals) {
-      const added = total - (before?.get(label) ?? 0)
-      if (added > most) [this.label, most] = [label, added]
+      const increase = total - (earlierTotals?.get(label) ?? 0)
+      if (increase > maxIncrease) [this.label, maxIncrease] = [label, increase]
     }
   }
 

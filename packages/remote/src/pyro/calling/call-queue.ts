@@ -97,10 +97,10 @@ export class CallQueue {
       try {
         const { task } = entry
         this.#checkSession(task)
-        const known =
+        const connection =
           this.#connection?.isOpen || task === RELEASE_TASK ? this.#connection : await this.#connect()
-        if (known && this.#isClosed && !task.isOneway?.(known.members)) throw createClosedError()
-        this.#settle(entry, await (known && task.run(known)))
+        if (connection && this.#isClosed && !task.isOneway?.(connection.members)) throw createClosedError()
+        this.#settle(entry, await (connection && task.run(connection)))
       } catch (error) {
         this.#fail(entry, error)
       }

@@ -62,9 +62,9 @@ export class Connection {
     this.endpoint = toEndpoint(location)
     this.#object = object
     this.#options = options
-    const lost = (cause?: unknown): void => this.#handleLoss(cause)
+    const onLoss = (cause?: unknown): void => this.#handleLoss(cause)
     socket.on('data', (chunk: Buffer) => this.#receive(chunk))
-    socket.on('error', lost).on('end', lost)
+    socket.on('error', onLoss).on('end', onLoss)
   }
 
   get isOpen(): boolean {

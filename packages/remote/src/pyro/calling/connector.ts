@@ -49,8 +49,8 @@ export async function connectTo(uri: Uri, origin: Origin, attempt: Attempt): Pro
   if (uri.protocol === 'PYRO') return open(uri, origin, attempt)
   const location = uri.location ?? attempt.nameserver
   const names = await open({ object: NAMESERVER, location }, { isRemote: origin.isRemote }, attempt)
-  const from = { ...origin, isRemote: origin.isRemote || isRemote(names.socket) }
-  return open(await lookUp(uri, names).finally(() => names.close()), from, attempt)
+  const targetOrigin = { ...origin, isRemote: origin.isRemote || isRemote(names.socket) }
+  return open(await lookUp(uri, names).finally(() => names.close()), targetOrigin, attempt)
 }
 
 async function lookUp({ protocol, object }: Uri, names: Connection): Promise<DirectUri> {
@@ -63,13 +63,13 @@ async function lookUp({ protocol, object }: Uri, names: Connection): Promise<Dir
     if (cause instanceof ConnectionLost) throw createUnavailableError('the Pyro nameserver', cause)
     if (!(cause instanceof RemoteError) || cause.type !== NAMING_ERROR) throw cause
   }
-  const all =
+  const uris =
     result instanceof Map ? [...result.values()] : isRecord(result) ? Object.values(result) : [result]
-  const text: unknown = all[randomInt(Math.max(1, all.length))]
+  const text: unknown = uris[randomInt(Math.max(1, uris.length))]
   if (text === undefined)
     throw new ServiceNotFound(`The Pyro nameserver has nothing for ${protocol}:${object}`)
-  const found = typeof text === 'string' ? parseUri(text) : null
-  if (found?.protocol === 'PYRO') return found
+  const uri = typeof text === 'string' ? parseUri(text) : null
+  if (uri?.protocol === 'PYRO') return uri
   throw createMalformedError(`the nameserver has no PYRO: URI for ${protocol}:${object}`)
 }
 
@@ -89,8 +89,8 @@ async function open({ object, location }: DirectUri, origin: Origin, attempt: At
       ? handshake
       : { data: origin.handshake, check: undefined }
     const place = { endpoint: uri, key: undefined }
-    const given: unknown = isTrusted && typeof data === 'function' ? data(place) : data
-    const answer = await connection.sendHandshake(new Converter(serializer.name).convert(given), uri)
+    const handshakeData: unknown = isTrusted && typeof data === 'function' ? data(place) : data
+    const answer = await connection.sendHandshake(new Converter(serializer.name).convert(handshakeData), uri)
     check?.(answer, place)
     connection.importer = createImporter({
       isRemote: origin.isRemote || isRemote(socket),

@@ -53,13 +53,13 @@ const READ_BUFFER = Buffer.allocUnsafeSlow(256 * 1024)
 /** Opens a socket. */
 export async function dial(location: Location, options: DialOptions): Promise<Socket> {
   const { tls, isNamedRemotely, signal } = options
-  const checked = isNamedRemotely
+  const lookupOptions = isNamedRemotely
     ? { lookup: await createCheckedLookup(location), autoSelectFamily: true }
     : {}
   signal.throwIfAborted()
   const callback = (size: number): boolean => socket.emit('data', Buffer.from(READ_BUFFER.subarray(0, size)))
-  const all = { ...location, ...checked, onread: { buffer: READ_BUFFER, callback } }
-  const socket: Socket = tls ? connectTls({ ...tls, ...all }) : connect(all)
+  const socketOptions = { ...location, ...lookupOptions, onread: { buffer: READ_BUFFER, callback } }
+  const socket: Socket = tls ? connectTls({ ...tls, ...socketOptions }) : connect(socketOptions)
   signal.addEventListener('abort', () => socket.destroy(signal.reason as Error), { once: true })
   await once(socket, tls ? 'secureConnect' : 'connect')
   return socket.setNoDelay().setKeepAlive(true, 30_000)

@@ -56,8 +56,8 @@ export class ProxyFactory {
    */
   stubFor(state: ProxyState, origin: Origin): object {
     const { uri, methods, attributes } = state
-    const known = this.#findExported(state) ?? this.#stubs.get(uri)?.deref()
-    if (known) return known
+    const existingObject = this.#findExported(state) ?? this.#stubs.get(uri)?.deref()
+    if (existingObject) return existingObject
     const route = this.#createImportedRoute(state, origin)
     const isFunction = methods.length === 1 && methods[0] === CALL_METHOD && attributes.length === 0
     const stub = isFunction ? makeFunction(route, this.#callOptions) : makeProxy(route, this.#callOptions)

@@ -126,16 +126,16 @@ export class PyroRoute implements Route {
     return this.queue.add({ run, isOneway, timeout, signal })
   }
 
-  #prepare(name: string, given: Arguments, options: CallOptions): PreparedCall {
+  #prepare(name: string, callArguments: Arguments, options: CallOptions): PreparedCall {
     const references: [object, Dict][] = []
     const converter = new Converter(this.#options.serializer.name, (value) => {
       const proxy = asPyroProxy(value) ?? new Map()
       if (proxy.size === 0) references.push([value, proxy])
       return proxy
     })
-    const [method, args, kwargs] = toPyroCall(name, given, converter)
-    const outer = currentOrNone()
-    const { correlationId = outer?.correlationId, trace = outer?.trace } = options
+    const [method, args, kwargs] = toPyroCall(name, callArguments, converter)
+    const outerCall = currentOrNone()
+    const { correlationId = outerCall?.correlationId, trace = outerCall?.trace } = options
     const annotations = withTrace(options.annotations, trace)
     return { name, method, args, kwargs, annotations, correlationId, references }
   }
@@ -173,9 +173,9 @@ export class PyroRoute implements Route {
       const refusals = calls.map(({ name }) => this.#checkMember(name, connection))
       const refusal = refusals.find((each) => each !== null)
       if (stop && refusal) return [refusal]
-      const known = calls.filter((_, index) => refusals[index] === null)
-      for (const each of known) await this.#export(each, connection)
-      const args = known.map((each) => new Tuple([each.method, each.args, each.kwargs ?? null]))
+      const acceptedCalls = calls.filter((_, index) => refusals[index] === null)
+      for (const each of acceptedCalls) await this.#export(each, connection)
+      const args = acceptedCalls.map((each) => new Tuple([each.method, each.args, each.kwargs ?? null]))
       const request = { ...calls[0], method: '<batch>', args, kwargs: null, flags: FLAG.BATCH }
       if (options.oneway) {
         for (const part of stop ? [args] : args.map((each) => [each]))
@@ -255,17 +255,23 @@ export class PyroRoute implements Route {
 
 function toPyroCall(
   name: string,
-  given: Arguments,
+  callArguments: Arguments,
   converter: Converter,
 ): [method: string, args: PythonValue[], kwargs: PythonValue] {
   const convert = (value: unknown): PythonValue => converter.convert(value)
   if (name[0] === '.') return ['__getattr__', [name.slice(1)], null]
   if (name[0] === '=')
-    return ['__setattr__', [name.slice(1), convert(Array.isArray(given) ? given[0] : given)], null]
-  const all: unknown[] = Array.isArray(given) ? [...given] : [new Keywords(given as Record<string, unknown>)]
-  const last = all.at(-1)
-  if (!(last instanceof Keywords)) return [name, all.map(convert), NO_KEYWORDS]
+    return [
+      '__setattr__',
+      [name.slice(1), convert(Array.isArray(callArguments) ? callArguments[0] : callArguments)],
+      null,
+    ]
+  const values: unknown[] = Array.isArray(callArguments)
+    ? [...callArguments]
+    : [new Keywords(callArguments as Record<string, unknown>)]
+  const last = values.at(-1)
+  if (!(last instanceof Keywords)) return [name, values.map(convert), NO_KEYWORDS]
   if (Object.hasOwn(last.value, '__class__')) throw new TypeError('A keyword cannot be named __class__')
   const keywords = Object.entries(last.value).map(([key, each]) => [key, convert(each)] as const)
-  return [name, all.slice(0, -1).map(convert), new Map(keywords)]
+  return [name, values.slice(0, -1).map(convert), new Map(keywords)]
 }

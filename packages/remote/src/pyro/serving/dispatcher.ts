@@ -90,9 +90,9 @@ export class Dispatcher {
     }
     const oneway = (message.flags & FLAG.ONEWAY) !== 0
     const signal = oneway ? undefined : this.#endController.signal
-    const annotated = (given: Header['annotations']): void => {
-      const current = reply.read ?? reply
-      current.annotations = given
+    const annotated = (annotations: Header['annotations']): void => {
+      const currentReply = reply.read ?? reply
+      currentReply.annotations = annotations
     }
     const options = {
       timeout,

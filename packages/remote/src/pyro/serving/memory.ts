@@ -25,14 +25,14 @@ export class MemoryBudget {
    */
   reserve(owner: object, bytes: number): Busy | undefined {
     if (bytes <= SMALL_MESSAGE_BYTES) return undefined
-    const own = this.#shares.get(owner) ?? 0
-    if (bytes <= own) return undefined
-    if (this.#usedBytes > own && this.#usedBytes - own + bytes > this.#maxBytes)
+    const ownerBytes = this.#shares.get(owner) ?? 0
+    if (bytes <= ownerBytes) return undefined
+    if (this.#usedBytes > ownerBytes && this.#usedBytes - ownerBytes + bytes > this.#maxBytes)
       return new Busy(
         `There is no memory for this call: large calls are limited to ${this.#maxBytes} bytes in total. Try again later`,
       )
     this.#shares.set(owner, bytes)
-    this.#usedBytes += bytes - own
+    this.#usedBytes += bytes - ownerBytes
     return undefined
   }
 

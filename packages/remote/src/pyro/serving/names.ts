@@ -64,20 +64,22 @@ function rejectWrite(): never {
 
 async function loadNames(
   { context, exposure, isAnonymous }: NamesOptions,
-  only?: string,
+  onlyName?: string,
 ): Promise<Map<string, Tags>> {
   if (isAnonymous) throw new AccessDenied("Names are listed only with the key: _pyroHandshake = {'key': …}")
-  const found = new Map<string, Tags>([[NAMESERVER, []]])
-  if (only === NAMESERVER) return found
-  for (const { interfaces, metadata } of await context.list(only === undefined ? {} : { interface: only }))
+  const tagsByName = new Map<string, Tags>([[NAMESERVER, []]])
+  if (onlyName === NAMESERVER) return tagsByName
+  for (const { interfaces, metadata } of await context.list(
+    onlyName === undefined ? {} : { interface: onlyName },
+  ))
     for (const name of interfaces.filter((each) => exposure.has(each))) {
-      const tags = found.get(name) ?? []
-      found.set(name, tags)
+      const tags = tagsByName.get(name) ?? []
+      tagsByName.set(name, tags)
       // Give the metrics interface no tags. A `PYROMETA:` URI picks any interface with matching tags, so it
       // could otherwise pick the metrics instead of the service's own interface
       if (name !== METRICS) tags.push(metadata)
     }
-  return found
+  return tagsByName
 }
 
 /**
@@ -104,12 +106,16 @@ async function listNames(
   filter: () => Filter | Promise<Filter>,
   withTags: unknown,
 ): Promise<unknown> {
-  const [all, matches, found] = [await loadNames(options), await filter(), new Map<string, unknown>()]
-  for (const [name, tags] of all) {
+  const [tagsByName, matches, listing] = [
+    await loadNames(options),
+    await filter(),
+    new Map<string, unknown>(),
+  ]
+  for (const [name, tags] of tagsByName) {
     const uri = formatUri(name, options.location)
-    if (matches(name, tags)) found.set(name, withTags ? new Tuple([uri, new Set(tags.flat())]) : uri)
+    if (matches(name, tags)) listing.set(name, withTags ? new Tuple([uri, new Set(tags.flat())]) : uri)
   }
-  return found
+  return listing
 }
 
 /** Creates a filter for names. A regex must match at the start of the name, as with Python's `re.match`. */
@@ -125,9 +131,13 @@ async function createNameFilter(prefix: unknown, regex: unknown): Promise<Filter
   }
 }
 
-function createTagFilter(all: unknown, any: unknown): Filter {
-  const [needed, wanted] = [[...new Set(toStringList(all ?? []))], new Set(toStringList(any ?? []))]
-  if (needed.length > 0 && wanted.size > 0) throw new RangeError('Use meta_all or meta_any, not both')
-  if (needed.length === 0) return (_, tags) => tags.flat().some((each) => wanted.has(each))
-  return (_, tags) => tags.some((ofOne) => needed.every((each) => ofOne.includes(each)))
+function createTagFilter(allTags: unknown, anyTags: unknown): Filter {
+  const [requiredTags, alternativeTags] = [
+    [...new Set(toStringList(allTags ?? []))],
+    new Set(toStringList(anyTags ?? [])),
+  ]
+  if (requiredTags.length > 0 && alternativeTags.size > 0)
+    throw new RangeError('Use meta_all or meta_any, not both')
+  if (requiredTags.length === 0) return (_, tags) => tags.flat().some((each) => alternativeTags.has(each))
+  return (_, tags) => tags.some((serviceTags) => requiredTags.every((each) => serviceTags.includes(each)))
 }

@@ -37,16 +37,16 @@ export class References<Owner> {
 
   /** Registers a value, and returns a Python proxy for it at `location`. */
   export(value: object, location: Location): Dict {
-    const known = asPyroProxy(value)
-    if (known) return known
+    const proxy = asPyroProxy(value)
+    if (proxy) return proxy
     const id = this.#ids.get(value) ?? randomId('obj_')
     this.#ids.delete(value)
     this.#ids.set(value, id)
     this.#index.set(id, { value, owner: this.#owner })
-    for (const [oldest, itsId] of this.#ids) {
+    for (const [oldest, oldestId] of this.#ids) {
       if (this.#ids.size <= MAX_REFERENCES) break
       this.#ids.delete(oldest)
-      this.#index.delete(itsId)
+      this.#index.delete(oldestId)
       this.#onEvict?.(oldest)
     }
     return serialiseProxy(formatUri(id, location), typeof value === 'function' ? FUNCTION_MEMBERS : undefined)

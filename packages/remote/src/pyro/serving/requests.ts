@@ -30,8 +30,8 @@ export function toTargetCall({ name, members }: Target, { method, args, kwargs }
     return { member, method, args: mergeArguments(member, args, kwargs ?? {}) }
   }
   if (typeof args[0] !== 'string') throw createMalformedError('an attribute has no name')
-  const marked = `${method === '__getattr__' ? '.' : '='}${args[0]}`
-  return { member: findMember(members, marked, name), method: marked, args: args.slice(1) }
+  const memberName = `${method === '__getattr__' ? '.' : '='}${args[0]}`
+  return { member: findMember(members, memberName, name), method: memberName, args: args.slice(1) }
 }
 
 /**

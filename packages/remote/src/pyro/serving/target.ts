@@ -39,38 +39,40 @@ export function createLocalTarget(name: string, object: object, members: Members
   return {
     name,
     members,
-    call: (made) => (made.member.oneway ? void call(made).catch(() => undefined) : call(made)),
+    call: (targetCall) =>
+      targetCall.member.oneway ? void call(targetCall).catch(() => undefined) : call(targetCall),
   }
 }
 
 /** Creates the target for a proxy of an interface or of a remote object. */
-export function createProxyTarget(proxy: object, about: Introspection, name: string): Target {
-  const { route, options: own } = findBinding(proxy) as ProxyBinding
+export function createProxyTarget(proxy: object, introspection: Introspection, name: string): Target {
+  const { route, options: proxyOptions } = findBinding(proxy) as ProxyBinding
   const batch = (calls: readonly TargetCall[], options: BatchOptions): Promise<unknown> => {
     const send = (): Promise<unknown> =>
       sendBatch(
         route,
         { calls: calls.map(({ method, args }) => ({ method, args })), stop: true },
-        { ...own, ...options },
+        { ...proxyOptions, ...options },
       )
     return options.oneway ? retryWhileBusy(send) : send()
   }
-  const call: Target['call'] = (made, options) => {
-    const { member, method, args } = made
+  const call: Target['call'] = (targetCall, options) => {
+    const { member, method, args } = targetCall
     // Use `Object.assign`, because in Node 20 an object from two spreads is slow to create and to read
-    const send = (): Promise<unknown> => sendCall(route, method, args, Object.assign({}, own, options)).result
+    const send = (): Promise<unknown> =>
+      sendCall(route, method, args, Object.assign({}, proxyOptions, options)).result
     if (!member.oneway && !options.oneway) return send()
     // Send the one-way call in a form that the daemon acknowledges on receipt: as a normal call if the method
     // is declared one-way, otherwise as a one-way batch. Awaiting the acknowledgement gives backpressure, and
     // ensures that no call is lost when the session ends
     const isDeclared = member.oneway && route.uri !== undefined
-    return isDeclared ? retryWhileBusy(send) : batch([made], { ...options, oneway: true })
+    return isDeclared ? retryWhileBusy(send) : batch([targetCall], { ...options, oneway: true })
   }
   return {
     name,
-    members: membersFromIntrospection(about),
+    members: membersFromIntrospection(introspection),
     call,
-    batch: (...all) => batch(...all).then(unwrapResults),
+    batch: (...args) => batch(...args).then(unwrapResults),
   }
 }
 
@@ -98,13 +100,13 @@ async function retryWhileBusy(send: () => Promise<unknown>): Promise<unknown> {
  * `call`.
  */
 export async function createReferenceTarget(value: object): Promise<Target> {
-  const bound = findBinding(value)
+  const binding = findBinding(value)
   if (typeof value !== 'function') {
-    if (!bound) return createLocalTarget('the object', value, membersOf(value) ?? new Map())
+    if (!binding) return createLocalTarget('the object', value, membersOf(value) ?? new Map())
     return createProxyTarget(value, await introspect(value).catch(explainMissingIntrospection), 'the object')
   }
   const name = 'the function'
-  if (!bound)
+  if (!binding)
     return createLocalTarget(
       name,
       { [CALL_METHOD]: value },
@@ -115,7 +117,7 @@ export async function createReferenceTarget(value: object): Promise<Target> {
     members: FUNCTION_MEMBERS,
     call({ args }, options) {
       if (!Array.isArray(args)) throw new BadRequest('A function by reference takes no keyword arguments')
-      return sendCall(bound.route, '', args, { ...bound.options, ...options }).result
+      return sendCall(binding.route, '', args, { ...binding.options, ...options }).result
     },
   }
 }

@@ -42,8 +42,8 @@ export function decodeUtf8(bytes: Buffer, start: number, end: number): string {
 
 /** Returns the items of a list or set of strings. */
 export function toStringList(value: unknown): string[] {
-  const all: unknown[] = Array.isArray(value) || value instanceof Set ? [...value] : [null]
-  if (all.every((each) => typeof each === 'string')) return all
+  const items: unknown[] = Array.isArray(value) || value instanceof Set ? [...value] : [null]
+  if (items.every((each) => typeof each === 'string')) return items
   throw createMalformedError('expected a list of strings')
 }
 
@@ -130,13 +130,13 @@ export class ValueBuilder {
     const counts = new Map<string, number>()
     for (const key of keys) {
       if (typeof key !== 'bigint') continue
-      const low = String(BigInt.asUintN(64, key))
-      const count = (counts.get(low) ?? 0) + 1
+      const lowBits = String(BigInt.asUintN(64, key))
+      const count = (counts.get(lowBits) ?? 0) + 1
       if (count > MAX_HASH_COLLISIONS)
         throw new BadRequest(
           `More than ${MAX_HASH_COLLISIONS} keys are integers with the same lowest 64 bits`,
         )
-      counts.set(low, count)
+      counts.set(lowBits, count)
     }
   }
 

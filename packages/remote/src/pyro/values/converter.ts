@@ -96,8 +96,8 @@ export class Converter {
 
   #convertDict(entries: Iterable<readonly [unknown, unknown]>, depth: number): PythonValue {
     const dict = new Map<PythonValue, PythonValue>()
-    for (const [given, each] of entries) {
-      const key = this.#toHashable(this.convert(given, depth))
+    for (const [rawKey, each] of entries) {
+      const key = this.#toHashable(this.convert(rawKey, depth))
       if (typeof key !== 'string' && this.serializer !== 'serpent')
         throw this.#createUnsupportedError('keys that are not strings')
       dict.set(key, this.convert(each, depth))

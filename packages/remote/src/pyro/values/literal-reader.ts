@@ -174,14 +174,14 @@ class LiteralReader {
   #readString(quote: "'" | '"'): string {
     const text = this.#text
     const start = this.#offset + 1
-    const plain = UNESCAPED_RUN[quote]
-    plain.lastIndex = start
-    plain.test(text)
-    let end = plain.lastIndex
+    const unescapedRun = UNESCAPED_RUN[quote]
+    unescapedRun.lastIndex = start
+    unescapedRun.test(text)
+    let end = unescapedRun.lastIndex
     while (end < text.length && text[end] !== quote) end += text[end] === '\\' ? 2 : 1
     if (end >= text.length) this.#fail('the end of the string')
     this.#offset = end + 1
-    return end === plain.lastIndex ? text.slice(start, end) : decodeEscapes(text.slice(start, end))
+    return end === unescapedRun.lastIndex ? text.slice(start, end) : decodeEscapes(text.slice(start, end))
   }
 }
 

@@ -76,8 +76,8 @@ class Reader {
     if (type < 0xcc) return type === 0xca ? data.readFloatBE(this.#skip(4)) : data.readDoubleBE(this.#skip(8))
     const size = 1 << (type & 3)
     if (size < 8) return type < 0xd0 ? this.#readUnsigned(size) : data.readIntBE(this.#skip(size), size)
-    const large = type < 0xd0 ? data.readBigUInt64BE(this.#skip(8)) : data.readBigInt64BE(this.#skip(8))
-    return Number.isSafeInteger(Number(large)) ? Number(large) : large
+    const integer = type < 0xd0 ? data.readBigUInt64BE(this.#skip(8)) : data.readBigInt64BE(this.#skip(8))
+    return Number.isSafeInteger(Number(integer)) ? Number(integer) : integer
   }
 
   #readList(length: number, depth: number): unknown[] {
@@ -127,20 +127,20 @@ class Writer {
   }
 
   /**
-   * Writes a type byte, reserves `more` bytes after it, and returns their offset. This may replace `#data`
-   * with a larger buffer, so read `#data` only afterwards.
+   * Writes a type byte, reserves `extraBytes` bytes after it, and returns their offset. This may replace
+   * `#data` with a larger buffer, so read `#data` only afterwards.
    */
-  #writeType(type: number, more: number): number {
-    if (this.#size + more >= this.#data.length)
-      this.#data = Buffer.concat([this.#data], 2 * this.#size + more + 64)
+  #writeType(type: number, extraBytes: number): number {
+    if (this.#size + extraBytes >= this.#data.length)
+      this.#data = Buffer.concat([this.#data], 2 * this.#size + extraBytes + 64)
     this.#data[this.#size] = type
-    this.#size += 1 + more
-    return this.#size - more
+    this.#size += 1 + extraBytes
+    return this.#size - extraBytes
   }
 
   /** Like `#writeType`, but also writes a 32-bit length. */
-  #writeTypeAndLength(type: number, length: number, more: number): number {
-    const at = this.#writeType(type, 4 + more)
+  #writeTypeAndLength(type: number, length: number, extraBytes: number): number {
+    const at = this.#writeType(type, 4 + extraBytes)
     return this.#data.writeUInt32BE(length, at)
   }
 

@@ -163,9 +163,9 @@ class ClockStore implements Store {
   }
 
   async put(record: NameRecord, old?: NameRecord | null): Promise<boolean> {
-    const kept = await this.#records.put({ ...record, expires: Date.now() + REAL_LEASE_MS }, old)
-    if (kept) this.#expiries.set(record.service, this.#now + record.lease)
-    return kept
+    const isStored = await this.#records.put({ ...record, expires: Date.now() + REAL_LEASE_MS }, old)
+    if (isStored) this.#expiries.set(record.service, this.#now + record.lease)
+    return isStored
   }
 
   delete(service: string, old?: NameRecord): Promise<boolean> {

@@ -13,8 +13,8 @@ const PROBE_TIMEOUT_MS = 1000
  *   addresses that are local to this machine are not probed.
  */
 export async function hasExited(addresses: readonly string[], scope: NetworkScope): Promise<boolean> {
-  const found = await Promise.all(addresses.map((each) => isRefused(each, scope).catch(() => false)))
-  return found.length > 0 && found.every((each) => each)
+  const refusals = await Promise.all(addresses.map((each) => isRefused(each, scope).catch(() => false)))
+  return refusals.length > 0 && refusals.every((each) => each)
 }
 
 async function isRefused(address: string, scope: NetworkScope): Promise<boolean> {
@@ -24,20 +24,20 @@ async function isRefused(address: string, scope: NetworkScope): Promise<boolean>
   const codes = await Promise.all((await resolveEndpoint(address, scope)).map(tryConnect))
   // Ignore addresses that this machine cannot use, such as a host name's IPv6 address on a machine without
   // IPv6
-  const usable = codes.filter((each) => each !== 'EADDRNOTAVAIL' && each !== 'EAFNOSUPPORT')
-  return usable.length > 0 && usable.every((each) => each === 'ECONNREFUSED')
+  const relevantCodes = codes.filter((each) => each !== 'EADDRNOTAVAIL' && each !== 'EAFNOSUPPORT')
+  return relevantCodes.length > 0 && relevantCodes.every((each) => each === 'ECONNREFUSED')
 }
 
 /**
  * Tries to connect, and returns the error code. Returns undefined on success, or if the result is unknown.
  */
 function tryConnect(endpoint: string): Promise<string | undefined> {
-  return new Promise((found) => {
-    const socket = probe(endpoint, (reason) => found(reason?.code))
-    if (!socket) found(undefined)
+  return new Promise((resolve) => {
+    const socket = probe(endpoint, (reason) => resolve(reason?.code))
+    if (!socket) resolve(undefined)
     socket?.setTimeout(PROBE_TIMEOUT_MS, () => {
       socket.destroy()
-      found(undefined)
+      resolve(undefined)
     })
   })
 }

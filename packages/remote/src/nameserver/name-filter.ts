@@ -99,9 +99,9 @@ export interface TagQuery {
 /** @throws {@link BadRequest} if neither `all` nor `any` is given. */
 export function createTagFilter({ all, any }: TagQuery): (record: NameRecord) => boolean {
   if (!all && !any) throw new BadRequest('yplookup needs all or any')
-  const every = all && checkNames('all', all)
-  const some = any && checkNames('any', any)
+  const requiredTags = all && checkNames('all', all)
+  const alternativeTags = any && checkNames('any', any)
   return ({ metadata }) =>
-    (every?.every((tag) => metadata.includes(tag)) ?? true) &&
-    (some?.some((tag) => metadata.includes(tag)) ?? true)
+    (requiredTags?.every((tag) => metadata.includes(tag)) ?? true) &&
+    (alternativeTags?.some((tag) => metadata.includes(tag)) ?? true)
 }

@@ -14,11 +14,11 @@ export class NameIndex {
 
   /** Replaces the words of a service. An empty list removes the service. */
   set(service: string, words: readonly string[]): void {
-    const before = this.#words.get(service) ?? []
-    const now = new Set(words)
-    for (const each of before) if (!now.has(each)) this.#remove(service, each)
-    for (const each of now) this.#add(service, each)
-    if (now.size > 0) this.#words.set(service, words)
+    const oldWords = this.#words.get(service) ?? []
+    const newWords = new Set(words)
+    for (const each of oldWords) if (!newWords.has(each)) this.#remove(service, each)
+    for (const each of newWords) this.#add(service, each)
+    if (newWords.size > 0) this.#words.set(service, words)
     else this.#words.delete(service)
   }
 

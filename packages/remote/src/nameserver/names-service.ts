@@ -97,16 +97,16 @@ export class NamesService implements AsyncNameserverApi {
     options: Registering = {},
   ): Promise<object> {
     const addresses = checkAddresses(typeof address === 'string' ? [address] : address)
-    const wanted = checkNames('interfaces', interfaces)
+    const interfaceNames = checkNames('interfaces', interfaces)
     checkName('service', service)
     const callerIdentity = this.#identifyCaller()
-    this.#checkAllowed('register', [service, ...wanted], callerIdentity)
+    this.#checkAllowed('register', [service, ...interfaceNames], callerIdentity)
     const lease = leaseOf(options)
     const draft: RecordDraft = {
       service,
       address: addresses,
       ...(options?.legacyAddress && { legacyAddress: checkName('legacyAddress', options.legacyAddress) }),
-      interfaces: wanted,
+      interfaces: interfaceNames,
       metadata: checkNames('metadata', options?.metadata ?? []),
       ...(options?.data && { data: checkData(options.data) }),
       key: this.#hasKeys ? callerIdentity.key : (options?.key ?? null),
@@ -115,12 +115,12 @@ export class NamesService implements AsyncNameserverApi {
       lease,
     }
     const isExclusive = options?.exclusive === true
-    const abandoned = await this.#findAbandoned(draft)
+    const abandonedRecord = await this.#findAbandoned(draft)
     await this.#registry.put(service, (old) => {
       const isFree =
         !old ||
         this.#mayReplace(old, draft, isExclusive) ||
-        (abandoned && !compareVersions(old.version, abandoned.version))
+        (abandonedRecord && !compareVersions(old.version, abandonedRecord.version))
       if (!isFree)
         throw createNameTakenError(
           service,
@@ -134,8 +134,8 @@ export class NamesService implements AsyncNameserverApi {
   }
 
   #checkAllowed(action: NameAction, names: readonly string[], callerIdentity: RuleSubject): void {
-    const refused = names.find((each) => !this.#rules.allows(action, each, callerIdentity))
-    if (refused !== undefined) throw new AccessDenied(`The caller may not ${action} ${refused}`)
+    const refusedName = names.find((each) => !this.#rules.allows(action, each, callerIdentity))
+    if (refusedName !== undefined) throw new AccessDenied(`The caller may not ${action} ${refusedName}`)
   }
 
   /**
@@ -157,8 +157,10 @@ export class NamesService implements AsyncNameserverApi {
     records: readonly NameRecord[],
     matches: RecordPredicate,
   ): NameRecord[] {
-    const found = records.filter(matches)
-    return this.#rules.hasRules ? this.#applyRules(callerIdentity, found).filter(matches) : found
+    const matchingRecords = records.filter(matches)
+    return this.#rules.hasRules
+      ? this.#applyRules(callerIdentity, matchingRecords).filter(matches)
+      : matchingRecords
   }
 
   #applyRules(callerIdentity: RuleSubject, records: readonly NameRecord[]): NameRecord[] {
@@ -172,12 +174,12 @@ export class NamesService implements AsyncNameserverApi {
 
   @method({ args: ['interface', 'service?'], idempotent: true })
   async locate(interfaceName: string, service?: string | null): Promise<PycomRecord> {
-    const found = (await this.lookup(checkName('interface', interfaceName))).filter(
+    const records = (await this.lookup(checkName('interface', interfaceName))).filter(
       (each) => (service ?? each.service) === each.service,
     )
-    const one = found[Math.floor(Math.random() * found.length)]
-    if (!one) throw new ServiceNotFound('Service not found')
-    return toPycomRecord(one)
+    const record = records[Math.floor(Math.random() * records.length)]
+    if (!record) throw new ServiceNotFound('Service not found')
+    return toPycomRecord(record)
   }
 
   @method({ args: ['interface?', 'service?'], idempotent: true })
@@ -311,38 +313,44 @@ export class NamesService implements AsyncNameserverApi {
 
   @method({ args: ['filter?'] })
   async watch(filter?: NameFilter): Promise<AsyncIterableIterator<NameChange>> {
-    const select = this.#createSelector(filter, await compileFilter(filter))
-    const first = select.records().map((record) => ({ type: 'registered' as const, record }))
+    const selector = this.#createSelector(filter, await compileFilter(filter))
+    const initialChanges = selector.records().map((record) => ({ type: 'registered' as const, record }))
     const { changes } = this.#registry
     return new ChangeLogReader(
       changes,
       changes.end,
       (items) => {
         if (!items) throw new BadRequest('The watcher has fallen too far behind')
-        return select.changes(items)
+        return selector.changes(items)
       },
-      first,
+      initialChanges,
     )
   }
 
   @method({ args: ['filter?', 'after?'] })
   async follow(filter?: NameFilter | null, after?: string): Promise<AsyncIterableIterator<NameNews>> {
     const { changes, id } = this.#registry
-    const select = this.#createSelector(filter, await compileFilter(filter))
-    const at = (position: number): string => `${id}/${position}`
-    const all = (): NameNews => ({ type: 'all', records: select.records(), at: at(changes.end) })
-    const from = after?.startsWith(`${id}/`) ? Number(after.slice(id.length + 1)) : Number.NaN
-    const isKept = changes.itemsAfter(from) !== null
+    const selector = this.#createSelector(filter, await compileFilter(filter))
+    const formatPosition = (position: number): string => `${id}/${position}`
+    const createSnapshot = (): NameNews => ({
+      type: 'all',
+      records: selector.records(),
+      at: formatPosition(changes.end),
+    })
+    const startPosition = after?.startsWith(`${id}/`) ? Number(after.slice(id.length + 1)) : Number.NaN
+    const isKept = changes.itemsAfter(startPosition) !== null
     return new ChangeLogReader<NameChange, NameNews>(
       changes,
-      isKept ? from : changes.end,
+      isKept ? startPosition : changes.end,
       (items, end) => {
-        if (!items) return [all()]
+        if (!items) return [createSnapshot()]
         return items.flatMap((each, index) =>
-          select.changes([each]).map((change) => ({ ...change, at: at(end - items.length + index + 1) })),
+          selector
+            .changes([each])
+            .map((change) => ({ ...change, at: formatPosition(end - items.length + index + 1) })),
         )
       },
-      isKept ? [] : [all()],
+      isKept ? [] : [createSnapshot()],
     )
   }
 
@@ -361,7 +369,10 @@ export class NamesService implements AsyncNameserverApi {
       records: () => this.#filterVisible(callerIdentity, this.#findCandidates(filter), matches),
       changes: (items) =>
         items.flatMap(({ type, record }) =>
-          this.#filterVisible(callerIdentity, [record], matches).map((shown) => ({ type, record: shown })),
+          this.#filterVisible(callerIdentity, [record], matches).map((visibleRecord) => ({
+            type,
+            record: visibleRecord,
+          })),
         ),
     }
   }
@@ -377,16 +388,17 @@ export class NamesService implements AsyncNameserverApi {
  * it.
  */
 function createNameTakenError(service: string, options: Registering, old: NameRecord | null): Error {
-  const where = old === null ? '' : `, ${old.address.join(' and ')}`
-  const text = `The service ${service} is registered at another address${where}. Stop the program there, or give this one another name with the option service`
+  const addressText = old === null ? '' : `, ${old.address.join(' and ')}`
+  const text = `The service ${service} is registered at another address${addressText}. Stop the program there, or give this one another name with the option service`
   return options?.safe === true ? new NameTaken(text) : new AccessDenied(text)
 }
 
 /** Validates the addresses of a service, because clients could not connect to a malformed one. */
 function checkAddresses(addresses: unknown): string[] {
   const list = checkNames('address', addresses)
-  const wrong = list.find((each) => !/^(tcp|ipc|inproc):\/\/./.test(each))
-  if (wrong !== undefined) throw new BadRequest(`'${wrong}' is not an address such as tcp://10.0.0.2:2013`)
+  const invalidAddress = list.find((each) => !/^(tcp|ipc|inproc):\/\/./.test(each))
+  if (invalidAddress !== undefined)
+    throw new BadRequest(`'${invalidAddress}' is not an address such as tcp://10.0.0.2:2013`)
   return list
 }
 

@@ -104,8 +104,15 @@ export class Nameserver {
     let peer: Peers | undefined
     try {
       const options = checkOptions('A nameserver', given, OPTIONS)
-      const { store: _, rules: __, otherwise: ___, announce: ____, peers: named = [], ...others } = options
-      const peers = resolveKeys(named)
+      const {
+        store: _,
+        rules: __,
+        otherwise: ___,
+        announce: ____,
+        peers: peerAddresses = [],
+        ...others
+      } = options
+      const peers = resolveKeys(peerAddresses)
       checkAddressSyntax('peers', peers)
       const rules = new Rules(options, ACTIONS)
       checkDeniedKeys(options.rules, options.certificate)
@@ -167,13 +174,13 @@ async function startAnnouncing(
   addresses: readonly string[],
   options: NameserverOptions,
 ): Promise<Beacon | null> {
-  const { announce: how, advertise = addresses, certificate } = options
-  if (how === undefined || how === false) return null
+  const { announce: announceOption, advertise = addresses, certificate } = options
+  if (announceOption === undefined || announceOption === false) return null
   const address = [advertise].flat().find((each) => each.startsWith('tcp://'))
   if (address === undefined) throw new ConfigurationError('Only a TCP address can be announced')
   return announce(
     resolveWildcardPort(addresses, address),
     await loadPublicKey(certificate),
-    how === true ? {} : how,
+    announceOption === true ? {} : announceOption,
   )
 }

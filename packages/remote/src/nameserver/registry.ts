@@ -111,8 +111,8 @@ export class Registry {
     return this.#runExclusive(service, async () => {
       for (let attempt = 0; attempt < MAX_WRITE_ATTEMPTS; attempt++) {
         const old = this.get(service)
-        const wanted = draft(old)
-        const record = { ...wanted, version: this.#nextVersion(old, wanted) }
+        const recordDraft = draft(old)
+        const record = { ...recordDraft, version: this.#nextVersion(old, recordDraft) }
         if (!(await this.#store.put(record, old ?? null))) continue
         this.#tombstones.delete(service)
         this.updates.append(service)
@@ -160,8 +160,8 @@ export class Registry {
     const service = 'gone' in entry ? entry.gone : entry.record.service
     const version = 'gone' in entry ? entry.version : entry.record.version
     return this.#runExclusive(service, async () => {
-      const known = this.get(service)?.version ?? this.#tombstoneOf(service)?.version
-      if (entry.left <= 0 || (known && compareVersions(version, known) <= 0)) return false
+      const knownVersion = this.get(service)?.version ?? this.#tombstoneOf(service)?.version
+      if (entry.left <= 0 || (knownVersion && compareVersions(version, knownVersion) <= 0)) return false
       this.#clock.observe(version.epoch)
       const expires = Date.now() + entry.left
       if ('gone' in entry) {
@@ -202,8 +202,8 @@ export class Registry {
 
   /** Runs `body` after all earlier operations on the same name have finished. */
   #runExclusive<Result>(service: string, body: () => Promise<Result>): Promise<Result> {
-    const before = this.#pendingWrites.get(service) ?? Promise.resolve()
-    const turn = before.then(body, body)
+    const previousWrite = this.#pendingWrites.get(service) ?? Promise.resolve()
+    const turn = previousWrite.then(body, body)
     this.#pendingWrites.set(service, turn)
     const done = (): void => {
       if (this.#pendingWrites.get(service) === turn) this.#pendingWrites.delete(service)

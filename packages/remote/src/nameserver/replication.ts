@@ -84,10 +84,10 @@ export class Peers {
    * @throws {@link ConfigurationError} if this nameserver has a certificate, and a peer's address has no key.
    */
   constructor(registry: Registry, { peers, certificate, context, heartbeat }: PeersOptions) {
-    const open = peers.find((each) => splitKey(each).key === undefined)
-    if (certificate !== undefined && open !== undefined)
+    const peerWithoutKey = peers.find((each) => splitKey(each).key === undefined)
+    if (certificate !== undefined && peerWithoutKey !== undefined)
       throw new ConfigurationError(
-        `The peer ${open} has no key. With CURVE it needs one: write ${open}#<key>`,
+        `The peer ${peerWithoutKey} has no key. With CURVE it needs one: write ${peerWithoutKey}#<key>`,
       )
     this.#context = new Context({
       connectTimeout: CONNECT_TIMEOUT_MS,
@@ -101,10 +101,10 @@ export class Peers {
   }
 
   async #waitForInitialSync(): Promise<void> {
-    const late = new Promise<void>((resolve) => {
+    const timeout = new Promise<void>((resolve) => {
       this.#timer = setTimeout(resolve, INITIAL_SYNC_TIMEOUT_MS).unref()
     })
-    await Promise.race([Promise.all(this.#peers.map((each) => each.initialSync)), late])
+    await Promise.race([Promise.all(this.#peers.map((each) => each.initialSync)), timeout])
     clearTimeout(this.#timer)
   }
 

@@ -48,13 +48,14 @@ export class Admission {
    * @throws {@link Busy} if too many messages are held.
    */
   holdIfPending(address: readonly Buffer[], load: () => ConnectionLoad, message: IncomingMessage): boolean {
-    const waiting = this.#heldByAddress.size > 0 ? this.#heldByAddress.get(toAddressKey(address)) : undefined
-    if (waiting === undefined) return false
-    const held = load()
-    if (held.running >= this.#maxHeld)
+    const heldMessages =
+      this.#heldByAddress.size > 0 ? this.#heldByAddress.get(toAddressKey(address)) : undefined
+    if (heldMessages === undefined) return false
+    const connectionLoad = load()
+    if (connectionLoad.running >= this.#maxHeld)
       throw new Busy(`More than ${this.#maxHeld} messages wait for the handshake`)
-    held.running++
-    waiting.push({ message, arrivedAt: performance.now() })
+    connectionLoad.running++
+    heldMessages.push({ message, arrivedAt: performance.now() })
     return true
   }
 

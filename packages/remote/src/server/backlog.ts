@@ -85,13 +85,13 @@ export class Backlog {
     if (hasCalls) this.cancellations.recordCancels(messages)
     else this.#catchUp(2 * messages.length)
     const mustWait = hasCalls ? this.#isBehind || looksAhead : this.#queues.length > 0
-    const handled = mustWait
+    const handledCount = mustWait
       ? 0
       : this.#handleWithoutQueuing(messages, hasCalls ? CALL_PACING : NON_CALL_PACING)
     this.#hasMore ||= looksAhead
     if (looksAhead) this.#fallBehind(now)
     if (!this.#isBehind || !hasCalls) this.cancellations.clear()
-    for (let index = handled; index < messages.length; index++) {
+    for (let index = handledCount; index < messages.length; index++) {
       const message = copyMessage(messages[index] as IncomingMessage)
       if (isCall(message)) this.#queuedCalls++
       this.#queues.push({ message, arrivedAt: now - waited, size: estimateSize(message.frames) })

@@ -52,8 +52,8 @@ export class CertificateUsers {
 
   /** The hook that identifies the caller of every call. */
   readonly hook: Hook = ({ context }, next) => {
-    const identified = this.#identify(context)
-    return identified ? identified.then(next) : next()
+    const identification = this.#identify(context)
+    return identification ? identification.then(next) : next()
   }
 
   /** Wraps a handshake, so that it runs after the client's user has been identified. */
@@ -67,7 +67,7 @@ export class CertificateUsers {
   #identify(context: CallContext): Promise<void> | undefined {
     const { key } = context.caller
     const user = key === null ? null : this.#find(key)
-    if (user instanceof Promise) return user.then((found) => context.identify(found))
+    if (user instanceof Promise) return user.then((resolvedUser) => context.identify(resolvedUser))
     context.identify(user)
     return undefined
   }
@@ -120,8 +120,8 @@ function indexUsers(clients: Exclude<CurveClients, string | CertificateStore>): 
 
 /** Reads the user from a certificate's metadata. The field `name` follows CZMQ's own examples. */
 function readUser(metadata: Iterable<readonly [string, string]> = []): User | null {
-  const known = new Map(metadata)
-  const [name, roles] = [known.get('name'), known.get('roles')]
+  const fields = new Map(metadata)
+  const [name, roles] = [fields.get('name'), fields.get('roles')]
   if (name === undefined && roles === undefined) return null
   return { name: name ?? '', roles: (roles ?? '').split(/[\s,]+/).filter((each) => each !== '') }
 }

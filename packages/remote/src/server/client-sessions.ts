@@ -140,8 +140,8 @@ export class SessionTable {
    * first handshake is still running.
    */
   add(session: Session): void {
-    const earlier = this.#byId.get(session.id)
-    if (earlier) this.end(earlier)
+    const earlierSession = this.#byId.get(session.id)
+    if (earlierSession) this.end(earlierSession)
     this.#byId.set(session.id, session)
     if (session.address) this.#byAddress.set(toAddressKey(session.address), session)
   }

@@ -51,12 +51,12 @@ export class ConnectionQueues {
 
   shift(): QueuedMessage | undefined {
     const turn = this.#roundRobin.shift()
-    const waiting = turn?.queue.shift()
-    if (!turn || !waiting) return undefined
+    const message = turn?.queue.shift()
+    if (!turn || !message) return undefined
     if (turn.queue.length > 0) this.#roundRobin.push(turn)
     else this.#byId.delete(turn.id)
     this.length--
-    this.bytes -= waiting.size
-    return waiting
+    this.bytes -= message.size
+    return message
   }
 }

@@ -105,11 +105,11 @@ export class Daemon {
     }
     provider.provide(undefined, new DaemonService(this), {})
     this.#metrics = options.metrics === true ? this.#enableMetrics() : null
-    const refused = this.#metrics?.countRefused
+    const countRefused = this.#metrics?.countRefused
     this.#router = new MessageRouter({
       socket,
       provider,
-      refused,
+      refused: countRefused,
       boot,
       service,
       introductions,
@@ -132,9 +132,9 @@ export class Daemon {
    *   with the errors of `bind` in `czmq`.
    */
   static async start(given: DaemonOptions): Promise<Daemon> {
-    const checked = checkOptions('A daemon', given, DAEMON_OPTIONS)
-    const nameservers = resolveKeys(checked.nameserver ?? [])
-    const options = { ...checked, clients: toClientList(checked.clients) }
+    const checkedOptions = checkOptions('A daemon', given, DAEMON_OPTIONS)
+    const nameservers = resolveKeys(checkedOptions.nameserver ?? [])
+    const options = { ...checkedOptions, clients: toClientList(checkedOptions.clients) }
     if (options.nameserver !== undefined) options.nameserver = nameservers
     const addresses = checkAddresses(options)
     const { certificate } = options

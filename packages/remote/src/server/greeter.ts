@@ -67,22 +67,22 @@ export class Greeter {
     const { header } = packet
     if (header.version !== PROTOCOL_VERSION)
       throw new BadRequest(`HELLO requires version ${PROTOCOL_VERSION}`)
-    const known = this.#sessions.findByAddress(address, key)
-    const resumed = known ?? this.#sessions.resume(header.session_id, key, address)
+    const sessionAtAddress = this.#sessions.findByAddress(address, key)
+    const resumedSession = sessionAtAddress ?? this.#sessions.resume(header.session_id, key, address)
     const { boot, service, maxInFlight } = this.#options
-    if (!resumed && this.#sessions.loads.forAddress(address).sessions >= maxInFlight) {
+    if (!resumedSession && this.#sessions.loads.forAddress(address).sessions >= maxInFlight) {
       const { code, message } = new Busy(`More than ${maxInFlight} clients share this connection`)
       this.#traffic.sendIfRoom(address, pack('FAIL', { code, error: message, refused: true }))
       return
     }
-    const session = resumed ?? this.#createSession(header.session_id, address, key)
+    const session = resumedSession ?? this.#createSession(header.session_id, address, key)
     const { draining } = this.#shutdown
     const welcome = {
       code: 0,
       session_id: session.id,
       boot,
       service,
-      resumed: resumed !== undefined,
+      resumed: resumedSession !== undefined,
       meta: this.#options.provider.meta(),
       smallParts: true,
       draining: draining.hasBegun ? true : undefined,
@@ -91,7 +91,7 @@ export class Greeter {
     session.pings.interval = parseRequestedInterval(header.heartbeat)
     this.#options.socket.slowHeartbeat(address, session.pings.interval)
     session.link.readPeerFeatures(header)
-    if (!resumed && this.#admission) {
+    if (!resumedSession && this.#admission) {
       void this.#admission.admit(session, address, packet, welcome, (frames, isAccepted) => {
         if (isAccepted) this.#sessions.add(session)
         this.#traffic.sendIfRoom(address, frames)
@@ -100,9 +100,9 @@ export class Greeter {
       })
       return
     }
-    if (!resumed) this.#sessions.add(session)
+    if (!resumedSession) this.#sessions.add(session)
     if (!this.#traffic.sendIfRoom(address, pack('OK', welcome))) this.#sessions.markDisconnected(session)
-    if (resumed) session.link.resume()
+    if (resumedSession) session.link.resume()
     if (draining.hasBegun) this.#shutdown.notifyClient(session)
   }
 

@@ -99,30 +99,30 @@ function provideClass(name: unknown, target: AnyClass, options: ProvideOptions):
   const prototype = (target.prototype ?? {}) as object
   const members = getNamedMembers(target, (options.methods ?? {}) as NamedOptions)
   if (members.size === 0) throw createNothingExposedError(target)
-  const declared = resolveOptions(prototype, options)
+  const declaredOptions = resolveOptions(prototype, options)
   return {
-    ...createDescription(name, declared),
+    ...createDescription(name, declaredOptions),
     target,
     members,
-    mode: declared.instance ?? 'single',
-    createInstance: createInstanceFactory(target, declared, options.methods && members),
+    mode: declaredOptions.instance ?? 'single',
+    createInstance: createInstanceFactory(target, declaredOptions, options.methods && members),
     ownsInstances: true,
   }
 }
 
 /**
- * Returns a factory for instances of a class. `named` holds the members from the option `methods`. An
+ * Returns a factory for instances of a class. `namedMembers` comes from the option `methods`. An
  * instance exposes these members when it is sent by reference.
  */
 function createInstanceFactory(
   target: AnyClass,
   { create }: BehaviorOptions,
-  named: Members | undefined,
+  namedMembers: Members | undefined,
 ): () => object | Promise<object> {
-  if (!create && !named) return () => new target()
+  if (!create && !namedMembers) return () => new target()
   const finish = (instance: object): object => {
     checkCreatedInstance(instance, target)
-    if (named) exposeProvided(instance, named)
+    if (namedMembers) exposeProvided(instance, namedMembers)
     return instance
   }
   return () => {
@@ -137,13 +137,15 @@ function createInstanceFactory(
  */
 function checkCreatedInstance(instance: object, { name, prototype }: AnyClass): void {
   const chain = getPrototypeChain(prototype as object)
-  const shared = chain.findIndex((each) => Object.prototype.isPrototypeOf.call(each, instance))
-  if (shared < 1 || ownClassOptions(chain[0] as object).create) return
-  const own = chain.slice(0, shared).flatMap((each) => Object.getOwnPropertyNames(each))
-  const lost = own.find((each) => each !== 'constructor' && each in (chain[shared] ?? {}))
-  if (lost !== undefined)
+  const sharedIndex = chain.findIndex((each) => Object.prototype.isPrototypeOf.call(each, instance))
+  if (sharedIndex < 1 || ownClassOptions(chain[0] as object).create) return
+  const ownNames = chain.slice(0, sharedIndex).flatMap((each) => Object.getOwnPropertyNames(each))
+  const ignoredOverride = ownNames.find(
+    (each) => each !== 'constructor' && each in (chain[sharedIndex] ?? {}),
+  )
+  if (ignoredOverride !== undefined)
     throw new ConfigurationError(
-      `${name} overrides '${lost}', but its inherited option create did not return a ${name}. Instantiate the class that create receives: (Class) => new Class()`,
+      `${name} overrides '${ignoredOverride}', but its inherited option create did not return a ${name}. Instantiate the class that create receives: (Class) => new Class()`,
     )
 }
 
@@ -200,10 +202,10 @@ type DeclaredOptions = ClassOptions & Pick<ProvideOptions, 'doc'>
  * take precedence.
  */
 function resolveOptions(prototype: object | null, options: ProvideOptions): DeclaredOptions {
-  const declared = mergeOptions<DeclaredOptions>([options, classOptionsOf(prototype)])
-  checkChoice('authentication', declared.authentication, ['required', 'never'])
-  checkChoice('instance', declared.instance, ['single', 'session', 'percall'])
-  return declared
+  const declaredOptions = mergeOptions<DeclaredOptions>([options, classOptionsOf(prototype)])
+  checkChoice('authentication', declaredOptions.authentication, ['required', 'never'])
+  checkChoice('instance', declaredOptions.instance, ['single', 'session', 'percall'])
+  return declaredOptions
 }
 
 /** Throws for an unknown value, which would otherwise be treated as if the option were not set. */
@@ -216,7 +218,7 @@ function checkChoice(name: string, value: unknown, choices: readonly string[]): 
 
 type InterfaceDescription = Pick<ProvidedInterface, 'name' | 'doc' | 'version' | 'data' | 'authentication'>
 
-function createDescription(name: unknown, declared: DeclaredOptions): InterfaceDescription {
-  const { doc = '', version = null, data = {}, authentication } = declared
-  return { name: checkInterfaceName(name ?? declared.name), doc, version, data, authentication }
+function createDescription(name: unknown, declaredOptions: DeclaredOptions): InterfaceDescription {
+  const { doc = '', version = null, data = {}, authentication } = declaredOptions
+  return { name: checkInterfaceName(name ?? declaredOptions.name), doc, version, data, authentication }
 }

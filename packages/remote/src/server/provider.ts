@@ -90,14 +90,14 @@ export class Provider {
 
   /** Withdraws an interface; running calls still finish. `sessions` holds the instances of each client. */
   withdraw(name: string, sessions: Iterable<InstanceMap>): void {
-    const own = this.#interfaces.get(name)?.ownsInstances === true
+    const ownsInstances = this.#interfaces.get(name)?.ownsInstances === true
     this.#interfaces.delete(name)
     this.#meta = null
     this.#withdrawn.add(name)
     for (const instances of [this.#sharedInstances, ...sessions]) {
       const instance = instances.get(name)
       instances.delete(name)
-      if (instance && own) retireInstance(instance)
+      if (instance && ownsInstances) retireInstance(instance)
     }
   }
 
@@ -121,8 +121,8 @@ export class Provider {
 
   /** Returns the error that ZeroJSON 1.0 prescribes for an unknown interface. */
   createUnsupportedError(name: string): BadRequest {
-    const near = findNearestName(name, this.#interfaces.keys())
-    const hint = near === undefined || near === name ? '' : `; did you mean ${near}?`
+    const nearestName = findNearestName(name, this.#interfaces.keys())
+    const hint = nearestName === undefined || nearestName === name ? '' : `; did you mean ${nearestName}?`
     return new BadRequest(`Unsupported interface: ${name}${hint}`)
   }
 
@@ -176,9 +176,9 @@ export class Provider {
    */
   meta(): Record<string, InterfaceMeta> {
     if (this.#meta) return this.#meta
-    const all = this.names.map((name): [string, InterfaceMeta] => [name, this.metaFor(name)])
+    const entries = this.names.map((name): [string, InterfaceMeta] => [name, this.metaFor(name)])
     this.#meta = Object.fromEntries(
-      all.filter(([, { idempotent, session }]) => idempotent.length > 0 || session),
+      entries.filter(([, { idempotent, session }]) => idempotent.length > 0 || session),
     )
     return this.#meta
   }
@@ -186,8 +186,8 @@ export class Provider {
   /** Returns the metadata of one interface. */
   metaFor(name: string): InterfaceMeta {
     const { members = [], mode } = this.#interfaces.get(name) ?? {}
-    const safe = [...members].filter(([, each]) => each.kind === 'method' && each.idempotent)
-    return { idempotent: safe.map(([each]) => each), session: mode === 'session' }
+    const idempotentMethods = [...members].filter(([, each]) => each.kind === 'method' && each.idempotent)
+    return { idempotent: idempotentMethods.map(([each]) => each), session: mode === 'session' }
   }
 }
 
@@ -197,8 +197,8 @@ function getOrCreateInstance(
   instances: InstanceMap,
   context: CallContext,
 ): object {
-  const known = instances.get(name)
-  if (known) return known
+  const existingInstance = instances.get(name)
+  if (existingInstance) return existingInstance
   // Run the factory in a copy of the first call's context. It can then read the caller from `current()`, but
   // cancelling that call does not abort the creation of an instance that other calls may need
   const created = runInCall(context.derived(), createInstance)

@@ -109,8 +109,14 @@ export class Registration {
   constructor(daemon: RegisteredDaemon, options: RegistrationOptions) {
     this.#daemon = daemon
     this.#options = options
-    const { certificate, context, nameserver = [], discovery, lease: wanted = DEFAULT_LEASE_MS } = options
-    const lease = Math.min(wanted, MAX_LEASE_MS)
+    const {
+      certificate,
+      context,
+      nameserver = [],
+      discovery,
+      lease: requestedLease = DEFAULT_LEASE_MS,
+    } = options
+    const lease = Math.min(requestedLease, MAX_LEASE_MS)
     this.#leaseMs = lease
     const interval = Math.max(DEFAULT_HEARTBEAT.interval, Math.min(MAX_HEARTBEAT_INTERVAL_MS, lease / 3))
     this.#context = new Context({
@@ -132,10 +138,10 @@ export class Registration {
    * closed before it has reached one.
    */
   get registered(): Promise<void> {
-    const known = this.#waitUntilRegistered()
+    const registration = this.#waitUntilRegistered()
     // The program need not handle the rejection, because a warning reports it
-    known.catch(() => undefined)
-    return known
+    registration.catch(() => undefined)
+    return registration
   }
 
   async #waitUntilRegistered(): Promise<void> {
@@ -206,27 +212,27 @@ export class Registration {
   async #register(): Promise<void> {
     const { service, boot, addresses, legacyAddress, interfaces } = this.#daemon
     const { advertise = addresses, metadata = [], data } = this.#options
-    const wanted = typeof advertise === 'string' ? [advertise] : advertise
-    const list = wanted.map((each) => resolveWildcardPort(addresses, each))
-    const legacy =
+    const advertisedAddresses = typeof advertise === 'string' ? [advertise] : advertise
+    const resolvedAddresses = advertisedAddresses.map((each) => resolveWildcardPort(addresses, each))
+    const legacyFields =
       legacyAddress === null ? {} : { legacyAddress: getLegacyAddress(legacyAddress, this.#options) }
     const key = await loadPublicKey(this.#options.certificate)
-    const about = {
+    const registerOptions = {
       boot,
       metadata: [...metadata],
       key,
       lease: this.#leaseMs,
       ...(data && { data }),
-      ...legacy,
+      ...legacyFields,
     }
     // If the connection to a nameserver is lost, let the daemon's shutdown cancel the call instead of waiting
     // for it
     const results = await this.#context.tellAll((each, isLost) =>
       call(each, { idempotent: true, signal: isLost ? this.#shutdownController.signal : undefined }).register(
-        list,
+        resolvedAddresses,
         [...interfaces],
         service,
-        about,
+        registerOptions,
       ),
     )
     const problems = results.flatMap((each) => (each.status === 'rejected' ? [each.reason as unknown] : []))
@@ -245,10 +251,10 @@ export class Registration {
     clearTimeout(this.#retryTimer)
     await withTimeout(this.#lastAttempt, SHUTDOWN_TIMEOUT_MS, undefined).catch(() => undefined)
     const { service, boot } = this.#daemon
-    const about = (each: Remote<NameserverApi>): PromiseLike<boolean> =>
+    const unregister = (each: Remote<NameserverApi>): PromiseLike<boolean> =>
       call(each, { timeout: SHUTDOWN_TIMEOUT_MS, retries: 0 }).unregister(service, boot)
     // `withTimeout` is needed, because a call's own timeout does not cover the discovery of its nameserver
-    await withTimeout(this.#context.tellAll(about, true), SHUTDOWN_TIMEOUT_MS, undefined).catch(
+    await withTimeout(this.#context.tellAll(unregister, true), SHUTDOWN_TIMEOUT_MS, undefined).catch(
       () => undefined,
     )
     await this.#context.close()

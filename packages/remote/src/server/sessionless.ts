@@ -52,8 +52,12 @@ export class SessionlessTraffic {
   /** Replies that a message is refused. */
   refuse(address: Buffer[], body: Buffer[], error: unknown): void {
     const { id } = headerOrEmpty(body[1])
-    const known = error instanceof RemoteError ? error : new BadRequest('The message is malformed')
-    const header: Header = { ...(typeof id === 'number' && { id }), code: known.code, error: known.message }
+    const remoteError = error instanceof RemoteError ? error : new BadRequest('The message is malformed')
+    const header: Header = {
+      ...(typeof id === 'number' && { id }),
+      code: remoteError.code,
+      error: remoteError.message,
+    }
     this.sendIfRoom(address, pack('FAIL', header))
   }
 

@@ -26,11 +26,11 @@ interface ShutdownOptions {
 /** Resolves to true if `time` milliseconds pass before the promise settles. */
 async function timesOut(promise: Promise<unknown>, time: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined
-  const late = new Promise<boolean>((resolve) => {
+  const timeout = new Promise<boolean>((resolve) => {
     timer = setLongTimeout(time, () => resolve(true))
   })
-  const settled = (): boolean => false
-  return Promise.race([promise.then(settled, settled), late]).finally(() => clearTimeout(timer))
+  const onSettled = (): boolean => false
+  return Promise.race([promise.then(onSettled, onSettled), timeout]).finally(() => clearTimeout(timer))
 }
 
 /**

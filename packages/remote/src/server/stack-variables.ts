@@ -56,12 +56,12 @@ class ExceptionWatcher {
     this.#discardTimer = setInterval(() => this.#discardConsoleEntries(), DISCARD_CONSOLE_INTERVAL_MS).unref()
     // Find this library's directory. If a program has bundled the library, its functions cannot be
     // distinguished from the program's, and only Node's scripts count as internal
-    const own =
+    const libraryPrefix =
       /^(.*\/)(?:server\/stack-variables\.ts|(?<=\/dist\/)bundle\/[\w-]+\.js)$/.exec(
         String(import.meta.url),
       )?.[1] ?? 'node:'
     session.on('Debugger.scriptParsed', ({ params: { scriptId, url } }) => {
-      if (url.startsWith('node:') || url.startsWith(own)) this.#internalScripts.add(scriptId)
+      if (url.startsWith('node:') || url.startsWith(libraryPrefix)) this.#internalScripts.add(scriptId)
     })
     session.on('Debugger.paused', ({ params }) => this.#handlePause(params))
     session.connect()
@@ -88,11 +88,11 @@ class ExceptionWatcher {
   #getObjectId(value: (...values: unknown[]) => void): string {
     const name = `czmq-remote-${Math.random()}`
     Reflect.set(globalThis, name, value)
-    const found = this.#post<{ result: { objectId?: string } }>('Runtime.evaluate', {
+    const response = this.#post<{ result: { objectId?: string } }>('Runtime.evaluate', {
       expression: `globalThis[${JSON.stringify(name)}]`,
     })
     Reflect.deleteProperty(globalThis, name)
-    return found?.result.objectId ?? ''
+    return response?.result.objectId ?? ''
   }
 
   /** Returns the objects for the inspector's ids. */
@@ -123,14 +123,14 @@ class ExceptionWatcher {
   }
 
   /** Returns the stack frames that belong to the service. */
-  #readServiceFrames(all: readonly Debugger.CallFrame[]): StackFrame[] {
-    const first = all.findIndex((each) => !this.#internalScripts.has(each.location.scriptId))
+  #readServiceFrames(callFrames: readonly Debugger.CallFrame[]): StackFrame[] {
+    const first = callFrames.findIndex((each) => !this.#internalScripts.has(each.location.scriptId))
     if (first === -1) return []
-    const end = all.findIndex(
+    const end = callFrames.findIndex(
       (each, index) => index > first && this.#internalScripts.has(each.location.scriptId),
     )
-    const ours = all.slice(first, end === -1 ? undefined : end).slice(0, MAX_FRAMES)
-    return ours.map((each) => this.#readFrame(each))
+    const serviceFrames = callFrames.slice(first, end === -1 ? undefined : end).slice(0, MAX_FRAMES)
+    return serviceFrames.map((each) => this.#readFrame(each))
   }
 
   #readFrame({ functionName, this: self, scopeChain }: Debugger.CallFrame): StackFrame {
@@ -152,11 +152,11 @@ class ExceptionWatcher {
 
   #readPrivateFields(objectId: string | undefined): Readonly<Record<string, unknown>> {
     if (objectId === undefined) return {}
-    const found = this.#post<{ privateProperties?: PrivateField[] }>('Runtime.getProperties', {
+    const response = this.#post<{ privateProperties?: PrivateField[] }>('Runtime.getProperties', {
       objectId,
       ownProperties: true,
     })
-    const fields = found?.privateProperties ?? []
+    const fields = response?.privateProperties ?? []
     const objects = this.#resolveObjects(fields.map(({ value }) => value?.objectId))
     return Object.fromEntries(fields.map(({ name, value }, at) => [name, value?.value ?? objects[at]]))
   }
@@ -219,8 +219,8 @@ function formatFields(value: object, secrets: Secrets, depth: number): string {
     if (isList) return text
     return `${secrets.occursIn(name) ? HIDDEN : name}: ${text}`
   })
-  const all = [...texts, ...(fields.length > MAX_FIELDS ? ['…'] : [])].join(', ')
-  return isList ? `[${all}]` : `{${all}}`
+  const fieldList = [...texts, ...(fields.length > MAX_FIELDS ? ['…'] : [])].join(', ')
+  return isList ? `[${fieldList}]` : `{${fieldList}}`
 }
 
 function quoteString(text: string): string {

@@ -79,8 +79,8 @@ class TokenCache {
 
   userOf(token: string): Promise<User> {
     const id = hashToken(token)
-    const known = this.#validations.get(id)
-    if (known && known.expiresAt > performance.now()) return known.user
+    const validation = this.#validations.get(id)
+    if (validation && validation.expiresAt > performance.now()) return validation.user
     const user = this.#validateToken(token)
     this.#validations.delete(id)
     this.#validations.set(id, { user, expiresAt: performance.now() + this.#cacheMs })

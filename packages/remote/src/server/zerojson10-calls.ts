@@ -116,16 +116,16 @@ function createNotFoundError(method: string, name: string): MethodNotFound {
 function readArguments({ args: json, attachment }: Request10, member: Member | undefined): Arguments {
   const args = checkPlainJson(json)
   if (member?.raw) return (args ?? null) as Arguments
-  const incoming = member?.attachments[0]
+  const attachmentName = member?.attachments[0]
   const normalized =
     typeof args === 'object' && args !== null
       ? (args as Arguments)
       : args === undefined || args === null
         ? {}
         : [args]
-  if (attachment === undefined || !incoming) return normalized
+  if (attachment === undefined || !attachmentName) return normalized
   if (Array.isArray(normalized)) throw new BadRequest('Arguments must have names when there is an attachment')
-  return { ...normalized, [incoming]: attachment }
+  return { ...normalized, [attachmentName]: attachment }
 }
 
 /** Splits a result into its JSON part and its attachment. */
@@ -135,9 +135,9 @@ function splitResult(
 ): { result: unknown; attachment?: Uint8Array } {
   if (value instanceof Sealed) return splitResult(value.open(), member)
   if (isBytes(value)) return { result: null, attachment: value }
-  const outgoing = member?.attachments[1]
-  if (!outgoing || typeof value !== 'object' || value === null) return { result: requireJson(value) }
-  const { [outgoing]: attachment, ...result } = value as Record<string, unknown>
+  const attachmentName = member?.attachments[1]
+  if (!attachmentName || typeof value !== 'object' || value === null) return { result: requireJson(value) }
+  const { [attachmentName]: attachment, ...result } = value as Record<string, unknown>
   return isBytes(attachment) ? { result: requireJson(result), attachment } : { result: requireJson(value) }
 }
 

@@ -63,11 +63,11 @@ export class TokenAuthenticator implements AuthenticatorApi {
    */
   @method({ args: ['user', 'credentials'], results: ['token'] })
   async authenticate(user: string, credentials: unknown): Promise<{ token: string }> {
-    const found = typeof user === 'string' ? await this.#verify(user, credentials) : null
-    if (!found) throw new AccessDenied('The user or the credentials are wrong')
+    const verifiedUser = typeof user === 'string' ? await this.#verify(user, credentials) : null
+    if (!verifiedUser) throw new AccessDenied('The user or the credentials are wrong')
     this.#evictTokens()
     const token = randomBytes(32).toString('base64url')
-    this.#tokens.set(hashToken(token), { user: found, until: Date.now() + this.#lifetimeMs })
+    this.#tokens.set(hashToken(token), { user: verifiedUser, until: Date.now() + this.#lifetimeMs })
     return { token }
   }
 
@@ -78,10 +78,10 @@ export class TokenAuthenticator implements AuthenticatorApi {
    */
   @method({ args: ['token'], results: ['name', 'roles'], idempotent: true })
   validate(token: string): User {
-    const known = this.#tokens.get(hashToken(String(token)))
-    if (!known || known.until <= Date.now())
+    const entry = this.#tokens.get(hashToken(String(token)))
+    if (!entry || entry.until <= Date.now())
       throw new AccessDenied('The token is invalid, expired or revoked. Authenticate again to get a new one')
-    const { name, roles } = known.user
+    const { name, roles } = entry.user
     return { name, roles: [...roles] }
   }
 

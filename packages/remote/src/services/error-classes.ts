@@ -32,18 +32,18 @@ export function countError(counts: ErrorClassCount[], error: unknown): void {
   const find = (name: string, code: string) => counts.find((each) => each.name === name && each.code === code)
   let [name, code] = labelsOf(error)
   if (counts.length >= MAX_ERROR_CLASSES && !find(name, code)) [name, code] = [OTHER_LABEL, '']
-  const known = find(name, code)
-  if (known) known.count++
+  const entry = find(name, code)
+  if (entry) entry.count++
   else counts.push({ name, code, count: 1 })
 }
 
 function labelsOf(error: unknown): [name: string, code: string] {
   try {
     if (typeof error !== 'object' || error === null) return [OTHER_LABEL, '']
-    const { name, constructor: made, cause } = error as Error
+    const { name, constructor: errorClass, cause } = error as Error
     // Most subclasses of Error leave `name` as 'Error', so use the constructor's name for them
-    const own = name === 'Error' && made !== Object ? made?.name || name : name
-    return [toLabel(own) || OTHER_LABEL, codeOf(error) || codeOf(cause)]
+    const className = name === 'Error' && errorClass !== Object ? errorClass?.name || name : name
+    return [toLabel(className) || OTHER_LABEL, codeOf(error) || codeOf(cause)]
   } catch {
     // A getter of the error has thrown
     return [OTHER_LABEL, '']

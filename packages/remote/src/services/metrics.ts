@@ -95,8 +95,8 @@ export class Metrics {
   work(interfaceName: string, wanted: string): WorkMetrics {
     const idOf = (name: string): string => `work ${interfaceName} ${name}`
     const name = this.#work.has(idOf(wanted)) || this.#work.size < MAX_WORK_NAMES ? wanted : '(other)'
-    const known = this.#work.get(idOf(name))
-    if (known) return known
+    const existingWork = this.#work.get(idOf(name))
+    if (existingWork) return existingWork
     const entry: MethodMetrics = { ...createMetrics([interfaceName, name]), isWork: true }
     const work: WorkMetrics = {
       addInFlight: (change) => {
@@ -164,15 +164,18 @@ export class Metrics {
    * Returns the entry for a method. Unknown methods share one entry, because callers can send arbitrary
    * names.
    */
-  #entryFor({ interface: name, method: called }: Pick<Invocation, 'interface' | 'method'>): MethodMetrics {
-    const known = name !== null && this.#isKnown(name, called)
-    const labels = known ? [name, called] : [name === null ? '(object)' : '(unknown)', '']
+  #entryFor({
+    interface: name,
+    method: methodName,
+  }: Pick<Invocation, 'interface' | 'method'>): MethodMetrics {
+    const isKnown = name !== null && this.#isKnown(name, methodName)
+    const labels = isKnown ? [name, methodName] : [name === null ? '(object)' : '(unknown)', '']
     const id = labels.join(' ')
-    const found = this.#methods.get(id)
-    if (found) return found
-    const made = createMetrics(labels)
-    this.#methods.set(id, made)
-    return made
+    const existingEntry = this.#methods.get(id)
+    if (existingEntry) return existingEntry
+    const entry = createMetrics(labels)
+    this.#methods.set(id, entry)
+    return entry
   }
 }
 
@@ -185,8 +188,8 @@ function endCall(entry: MethodMetrics, begin: number): number {
 function addDurations(entry: MethodMetrics, seconds: number, count: number): void {
   entry.calls += count
   entry.seconds += seconds * count
-  const found = LATENCY_BUCKETS.findIndex((limit) => seconds <= limit)
-  const index = found === -1 ? LATENCY_BUCKETS.length : found
+  const bucketIndex = LATENCY_BUCKETS.findIndex((limit) => seconds <= limit)
+  const index = bucketIndex === -1 ? LATENCY_BUCKETS.length : bucketIndex
   entry.buckets[index] = (entry.buckets[index] ?? 0) + count
 }
 
@@ -194,9 +197,9 @@ function stringOrEmpty(value: unknown): string {
   return typeof value === 'string' ? value : ''
 }
 
-function createMetrics([name = '', called = '']: readonly string[]): MethodMetrics {
+function createMetrics([name = '', methodName = '']: readonly string[]): MethodMetrics {
   const buckets = new Array<number>(LATENCY_BUCKETS.length + 1).fill(0)
-  return { interface: name, method: called, calls: 0, errors: {}, inFlight: 0, seconds: 0, buckets }
+  return { interface: name, method: methodName, calls: 0, errors: {}, inFlight: 0, seconds: 0, buckets }
 }
 
 /**

@@ -12,19 +12,21 @@ export interface ServiceMetrics {
 
 /** Formats metrics for Prometheus. */
 export function prometheusText(services: readonly ServiceMetrics[]): string {
-  const all = services.flatMap(({ service, methods }) =>
+  const series = services.flatMap(({ service, methods }) =>
     methods.map((each) => ({ each, labels: { service, interface: each.interface, method: each.method } })),
   )
-  const ups = services.flatMap(({ service, up }) =>
+  const upSamples = services.flatMap(({ service, up }) =>
     up === undefined ? [] : [formatSample('czmq_remote_up', { service }, Number(up))],
   )
   return [
-    ...(ups.length > 0 ? formatHeader('czmq_remote_up', 'gauge', 'Whether the service has replied.') : []),
-    ...ups,
+    ...(upSamples.length > 0
+      ? formatHeader('czmq_remote_up', 'gauge', 'Whether the service has replied.')
+      : []),
+    ...upSamples,
     ...formatHeader('czmq_remote_calls_total', 'counter', 'Calls that have ended.'),
-    ...all.map(({ each, labels }) => formatSample('czmq_remote_calls_total', labels, each.calls)),
+    ...series.map(({ each, labels }) => formatSample('czmq_remote_calls_total', labels, each.calls)),
     ...formatHeader('czmq_remote_errors_total', 'counter', 'Calls that have failed, by code.'),
-    ...all.flatMap(({ each, labels }) =>
+    ...series.flatMap(({ each, labels }) =>
       Object.entries(each.errors).map(([code, count]) =>
         formatSample('czmq_remote_errors_total', { ...labels, code }, count),
       ),
@@ -34,15 +36,15 @@ export function prometheusText(services: readonly ServiceMetrics[]): string {
       'counter',
       'Calls that have failed, by the class and code of the error.',
     ),
-    ...all.flatMap(({ each, labels }) =>
+    ...series.flatMap(({ each, labels }) =>
       (each.errorClasses ?? []).map(({ name, code, count }) =>
         formatSample('czmq_remote_errors_by_class_total', { ...labels, class: name, code }, count),
       ),
     ),
     ...formatHeader('czmq_remote_calls_in_flight', 'gauge', 'Calls in progress.'),
-    ...all.map(({ each, labels }) => formatSample('czmq_remote_calls_in_flight', labels, each.inFlight)),
+    ...series.map(({ each, labels }) => formatSample('czmq_remote_calls_in_flight', labels, each.inFlight)),
     ...formatHeader('czmq_remote_call_seconds', 'histogram', 'Time until calls return.'),
-    ...all.flatMap(({ each, labels }) => formatHistogram(labels, each)),
+    ...series.flatMap(({ each, labels }) => formatHistogram(labels, each)),
     '',
   ].join('\n')
 }

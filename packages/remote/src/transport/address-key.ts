@@ -40,8 +40,8 @@ function describeKeyProblem(text: string): string {
     return 'is missing. Write the public key after the #, or the path of the public certificate'
   if (PATH_PATTERN.test(text))
     return `is not 40 characters of Z85, and there is no certificate file '${text}'`
-  const found = text.length === 40 ? 'it has invalid characters' : `it has ${text.length}`
-  return `is not 40 characters of Z85: ${found}. Shells and configuration files can change $, % and # in a key. Put the address in single quotes, or write the path of the public certificate after the #`
+  const problem = text.length === 40 ? 'it has invalid characters' : `it has ${text.length}`
+  return `is not 40 characters of Z85: ${problem}. Shells and configuration files can change $, % and # in a key. Put the address in single quotes, or write the path of the public certificate after the #`
 }
 
 function readKeyFile(endpoint: string, path: string): string {

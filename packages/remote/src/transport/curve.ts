@@ -68,10 +68,10 @@ export function checkUnsecured(
     throw new ConfigurationError(
       'The option clients needs a certificate. Without one, the daemon would accept every client',
     )
-  const unsecured = addresses.find((each) => !isLocal(each))
-  if (unsecured !== undefined && insecure !== true)
+  const unsecuredAddress = addresses.find((each) => !isLocal(each))
+  if (unsecuredAddress !== undefined && insecure !== true)
     throw new ConfigurationError(
-      `${unsecured} can be reached from other machines: give the daemon a certificate, or set insecure: true`,
+      `${unsecuredAddress} can be reached from other machines: give the daemon a certificate, or set insecure: true`,
     )
 }
 
@@ -116,10 +116,10 @@ export function checkNameservers(addresses: readonly string[], certificate: Iden
     'nameserver',
     addresses.filter((each) => each !== '' && splitKey(each).endpoint !== 'lan'),
   )
-  const unsecured = addresses.find((each) => !isLocal(each) && splitKey(each).key === undefined)
-  if (certificate !== undefined && unsecured !== undefined)
+  const unsecuredAddress = addresses.find((each) => !isLocal(each) && splitKey(each).key === undefined)
+  if (certificate !== undefined && unsecuredAddress !== undefined)
     throw new ConfigurationError(
-      `The nameserver ${unsecured} has no key. It needs one when you use a certificate: write ${unsecured}#<key>`,
+      `The nameserver ${unsecuredAddress} has no key. It needs one when you use a certificate: write ${unsecuredAddress}#<key>`,
     )
 }
 
@@ -133,10 +133,10 @@ export function checkCertificateForNameservers(
   nameservers: readonly string[],
   certificate: Identity | undefined,
 ): void {
-  const keyed = nameservers.find((each) => splitKey(each).key !== undefined)
-  if (certificate === undefined && keyed !== undefined)
+  const addressWithKey = nameservers.find((each) => splitKey(each).key !== undefined)
+  if (certificate === undefined && addressWithKey !== undefined)
     throw new ConfigurationError(
-      `The nameserver ${splitKey(keyed).endpoint} has a certificate, so clients expect one from each service, too. Give the daemon a certificate`,
+      `The nameserver ${splitKey(addressWithKey).endpoint} has a certificate, so clients expect one from each service, too. Give the daemon a certificate`,
     )
 }
 

@@ -107,13 +107,13 @@ class NameserverSearch {
   }
 
   async run(timeout: number, signal: AbortSignal): Promise<string> {
-    const end = performance.now() + timeout
+    const deadline = performance.now() + timeout
     while (this.#found === null) {
-      const left = end - performance.now()
-      if (left <= 0 || signal.aborted) throw this.#createNotFoundError(timeout)
+      const remainingMs = deadline - performance.now()
+      if (remainingMs <= 0 || signal.aborted) throw this.#createNotFoundError(timeout)
       // Use a short timeout, so that a completed verification is noticed between announcements
       const received = await this.#beacon
-        .receive({ timeout: Math.ceil(Math.min(left, RECEIVE_TIMEOUT_MS)) })
+        .receive({ timeout: Math.ceil(Math.min(remainingMs, RECEIVE_TIMEOUT_MS)) })
         .catch(() => null)
       if (received) this.#handleAnnouncement(String(received.data), received.address)
     }
@@ -121,11 +121,11 @@ class NameserverSearch {
   }
 
   #createNotFoundError(timeout: number): ServiceNotAvailable {
-    const others =
+    const hint =
       this.#otherNameservers.size > 0
         ? `; others announce themselves: ${[...this.#otherNameservers].join(', ')}`
         : ''
-    return new ServiceNotAvailable(`No nameserver was found within ${timeout} ms${others}`, {
+    return new ServiceNotAvailable(`No nameserver was found within ${timeout} ms${hint}`, {
       cause: this.#lastError,
     })
   }
@@ -152,11 +152,11 @@ class NameserverSearch {
    * wanted.
    */
   #parseAnnouncement(announcement: string, sender: string): string | null {
-    const [keyFingerprint = '', announced = '', ...more] = announcement
+    const [keyFingerprint = '', announced = '', ...extraFields] = announcement
       .slice(ANNOUNCEMENT_PREFIX.length)
       .split(' ')
     const address = getReachableAddress(announced, sender)
-    if (more.length > 0 || address === null) return null
+    if (extraFields.length > 0 || address === null) return null
     const key = this.#keys.get(keyFingerprint)
     if (key !== undefined) return `${address}#${key}`
     if (keyFingerprint === NO_KEY_FINGERPRINT && this.#keys.size === 0) return address
@@ -175,6 +175,8 @@ function getReachableAddress(announced: string, sender: string): string | null {
 
 function isOwnAddress(address: string): boolean {
   if (address.startsWith('127.')) return true
-  const [plain] = address.split('%')
-  return Object.values(networkInterfaces()).some((each) => each?.some((entry) => entry.address === plain))
+  const [addressWithoutZone] = address.split('%')
+  return Object.values(networkInterfaces()).some((each) =>
+    each?.some((entry) => entry.address === addressWithoutZone),
+  )
 }

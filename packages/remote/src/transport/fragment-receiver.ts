@@ -42,14 +42,14 @@ export class FragmentReceiver {
     if (this.#completeFrames.length > MAX_ATTACHMENTS)
       throw new TooLarge(`More than ${MAX_ATTACHMENTS} attachments in one message`)
     if (at === 0 && !this.#current) this.#current = this.#allocate(size)
-    const whole = this.#current
-    if (!whole || at !== this.#filledBytes || size !== whole.length || at + part.length > size)
+    const frame = this.#current
+    if (!frame || at !== this.#filledBytes || size !== frame.length || at + part.length > size)
       throw new BadRequest('The parts of an attachment have inconsistent offsets or sizes')
     // Copy each part as it arrives, so that the frame is in memory only once
-    part.copy(whole, this.#filledBytes)
+    part.copy(frame, this.#filledBytes)
     this.#filledBytes += part.length
-    if (this.#filledBytes < whole.length) return
-    this.#completeFrames.push(whole)
+    if (this.#filledBytes < frame.length) return
+    this.#completeFrames.push(frame)
     this.#current = null
     this.#filledBytes = 0
   }
@@ -77,16 +77,16 @@ export class FragmentReceiver {
     if (command === 'PART') return packet
     for (const each of rest) checkAttachmentSize(each, this.#maxAttachmentBytes)
     if (header.parts === undefined) return packet
-    const [whole, problem] = [this.#completeFrames, this.#error]
+    const [completeFrames, problem] = [this.#completeFrames, this.#error]
     this.clear()
     if (problem) throw problem
     const { parts } = header
     const isValidIndex = (each: unknown): boolean =>
       Number.isInteger(each) && Number(each) >= -1 && Number(each) < rest.length
-    if (!Array.isArray(parts) || parts.length !== whole.length || !parts.every(isValidIndex))
+    if (!Array.isArray(parts) || parts.length !== completeFrames.length || !parts.every(isValidIndex))
       throw new BadRequest('A part of the message is missing')
     const frames = [null, ...rest]
-    for (const [index, each] of whole.entries()) frames[(parts[index] as number) + 1] = each
+    for (const [index, each] of completeFrames.entries()) frames[(parts[index] as number) + 1] = each
     const [json, ...attachments] = frames as [Buffer | null, ...Buffer[]]
     for (const each of attachments) checkAttachmentSize(each, this.#maxAttachmentBytes)
     if (json) checkJsonSize(json, this.#maxJsonBytes)

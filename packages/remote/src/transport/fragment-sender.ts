@@ -179,10 +179,11 @@ export class FragmentSender {
     this.lineSpeed.reset()
     // There is nothing to discard unless a split message is still unconfirmed
     if (this.#lastSplit.length === 0) return false
-    const lost = [this.#message, ...this.#waiting.splice(0)]
+    const lostMessages = [this.#message, ...this.#waiting.splice(0)]
     this.#remainingParts = null
     this.#clearOrdering()
-    for (const each of lost) if (orderKeyOf(each)?.startsWith('call')) this.#onUnsent(Number(readId(each)))
+    for (const each of lostMessages)
+      if (orderKeyOf(each)?.startsWith('call')) this.#onUnsent(Number(readId(each)))
     this.#notifyIdle()
     return false
   }

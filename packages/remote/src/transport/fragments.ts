@@ -24,24 +24,24 @@ export function* splitMessage(
   // Each part of a reply carries the id of the call, so that the caller can restart that call's timeout
   const answers = frames[1] === 'OK' ? { answers: Number(readId(frames)) } : {}
   /** The indexes of the split attachments; -1 stands for the header. */
-  const large: number[] = []
+  const largeIndexes: number[] = []
   for (const [index, frame] of frames.entries()) {
     if (frame.length <= maxBytes) continue
     const bytes = typeof frame === 'string' ? Buffer.from(frame) : frame
     for (let at = 0; at < bytes.length; ) {
-      const header = { first: large.length === 0 && at === 0, at, size: bytes.length, ...answers }
+      const header = { first: largeIndexes.length === 0 && at === 0, at, size: bytes.length, ...answers }
       const part = bytes.subarray(at, at + line.partBytes)
       at += part.length
       yield pack('PART', header, [part])
     }
-    large.push(index - FIRST_ATTACHMENT_INDEX)
+    largeIndexes.push(index - FIRST_ATTACHMENT_INDEX)
     rest[index] = ''
   }
   const json = String(frames[HEADER_INDEX])
   // If the header itself was sent in parts, send a short one in its place. It keeps the id, which the peer
   // needs to refuse or skip the message
-  const short = large[0] === -1 ? `{"id":${readId(frames)}}` : json
-  rest[HEADER_INDEX] = `${short.slice(0, -1)},"parts":${JSON.stringify(large)}}`
+  const shortJson = largeIndexes[0] === -1 ? `{"id":${readId(frames)}}` : json
+  rest[HEADER_INDEX] = `${shortJson.slice(0, -1)},"parts":${JSON.stringify(largeIndexes)}}`
   yield rest
 }
 

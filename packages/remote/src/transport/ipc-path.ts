@@ -36,8 +36,8 @@ export async function withFreePaths<Bound>(
   const locks: Server[] = []
   try {
     for (const path of paths) {
-      const held = await lockPath(path)
-      if (held) locks.push(held)
+      const lock = await lockPath(path)
+      if (lock) locks.push(lock)
       await removeStaleSocket(path)
     }
     return await bind()
@@ -72,8 +72,8 @@ async function lockPath(path: string): Promise<Server | null> {
 
 async function removeStaleSocket(path: string): Promise<void> {
   const address = `ipc://${path}`
-  const refusal = (code: string, why: string): CzmqError =>
-    new CzmqError(code as ErrorCode, `Cannot listen at ${address}: ${why} (${code})`, {
+  const refusal = (code: string, reason: string): CzmqError =>
+    new CzmqError(code as ErrorCode, `Cannot listen at ${address}: ${reason} (${code})`, {
       syscall: 'bind',
       address,
     })

@@ -65,13 +65,14 @@ export class LineSpeed {
     const part = this.#inFlight.shift()
     if (!part) return
     this.#confirmedBytes += part.size
-    const time = performance.now() - part.at
+    const roundTripMs = performance.now() - part.at
     this.#maxInFlight =
-      time > SLOW_PART_MS
+      roundTripMs > SLOW_PART_MS
         ? Math.max(MIN_PARTS_IN_FLIGHT, this.#maxInFlight - 1)
         : Math.min(MAX_PARTS_IN_FLIGHT, this.#maxInFlight + 1)
-    const fitting = (this.#confirmedBytes - part.confirmed) * Math.min(MAX_GROWTH_FACTOR, MAX_FRAME_MS / time)
-    this.#frameBytes = Math.min(LARGE_FRAME_BYTES, Math.max(this.#frameBytes, Math.floor(fitting)))
+    const fittingBytes =
+      (this.#confirmedBytes - part.confirmed) * Math.min(MAX_GROWTH_FACTOR, MAX_FRAME_MS / roundTripMs)
+    this.#frameBytes = Math.min(LARGE_FRAME_BYTES, Math.max(this.#frameBytes, Math.floor(fittingBytes)))
   }
 
   /**

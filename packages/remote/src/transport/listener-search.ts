@@ -30,8 +30,8 @@ export class ListenerSearch {
   async find(): Promise<string | null> {
     const { signal } = this.#stopController
     for (let failures = 1; !signal.aborted; failures++) {
-      const found = await Promise.race([this.#runRound(), pause(ROUND_MS, signal)])
-      if (found) return found
+      const target = await Promise.race([this.#runRound(), pause(ROUND_MS, signal)])
+      if (target) return target
       await pause(getRetryDelay(failures), signal)
     }
     return null
@@ -41,11 +41,11 @@ export class ListenerSearch {
     try {
       const targets = await resolveEndpoint(this.#endpoint, 'process')
       if (this.#stopController.signal.aborted) return null
-      const found = await Promise.any(targets.map((each) => this.#probe(each)))
+      const target = await Promise.any(targets.map((each) => this.#probe(each)))
       this.reason = undefined
       // Keep the host name if libzmq would pick the same address, which is the first IPv4 one. libzmq then
       // looks the name up again when it reconnects
-      return found === targets[0] && !isIpv6(found) ? this.#endpoint : found
+      return target === targets[0] && !isIpv6(target) ? this.#endpoint : target
     } catch (error) {
       this.reason = (error instanceof AggregateError ? error.errors[0] : error) as Error
       return null
@@ -53,10 +53,10 @@ export class ListenerSearch {
   }
 
   #probe(target: string): Promise<string> {
-    return new Promise((found, failed) => {
-      const socket = probe(target, (reason) => (reason ? failed(reason) : found(target)))
+    return new Promise((resolve, reject) => {
+      const socket = probe(target, (reason) => (reason ? reject(reason) : resolve(target)))
       if (socket) this.#probes.add(socket.once('close', () => this.#probes.delete(socket)))
-      else found(target)
+      else resolve(target)
     })
   }
 

@@ -65,12 +65,15 @@ export function isResolved(endpoint: string, reach: NetworkScope): boolean {
 export async function resolveEndpoint(endpoint: string, reach: NetworkScope): Promise<string[]> {
   if (isResolved(endpoint, reach)) return [endpoint]
   const [, ipv6Host, name = ipv6Host, port] = TCP_ENDPOINT.exec(endpoint) ?? []
-  const found = name === undefined ? [] : await lookup(name, { all: true })
-  if (name === undefined || (reach === 'anywhere' && found.some(({ address }) => isLoopback(address))))
+  const lookupResults = name === undefined ? [] : await lookup(name, { all: true })
+  if (
+    name === undefined ||
+    (reach === 'anywhere' && lookupResults.some(({ address }) => isLoopback(address)))
+  )
     throw new AccessDenied(
       `Refused to connect to ${endpoint}: it leads to this machine, but a peer on another machine sent it`,
     )
-  const hosts = found
+  const hosts = lookupResults
     .sort((one, other) => one.family - other.family)
     .map(({ address, family }) => (family === 6 ? `[${address}]` : address))
   return [...new Set(hosts)].map((host) => `tcp://${host}:${port}`)

@@ -75,11 +75,11 @@ export function createClientSocket(
 /** Binds a daemon's socket. The options alone determine the transport. */
 export async function bindServerSocket(options: ServerSocketOptions): Promise<ServerSocket> {
   const { addresses, certificate, legacyAddress } = options
-  const all = listAllAddresses(options)
-  if (certificate === undefined) checkUnsecured(all, options)
+  const allAddresses = listAllAddresses(options)
+  if (certificate === undefined) checkUnsecured(allAddresses, options)
   const isPlain = certificate === undefined && legacyAddress === undefined
   const endpoints = isPlain && allowsDirect(options) ? localEndpoints(addresses) : null
-  return withFreePaths(all, () =>
+  return withFreePaths(allAddresses, () =>
     endpoints ? bindDirectly(endpoints, options) : LibzmqServerSocket.listen(options),
   )
 }

@@ -102,13 +102,13 @@ export class EtcdClient {
     wanted: EtcdWatchRequest,
     signal: AbortSignal,
   ): AsyncGenerator<EtcdWatchResponse> {
-    const late = new AbortController()
-    const timer = setTimeout(() => late.abort(), this.#timeoutMs)
+    const timeoutController = new AbortController()
+    const timer = setTimeout(() => timeoutController.abort(), this.#timeoutMs)
     try {
       const { body } = await request(endpoint, 'watch', {
         body: JSON.stringify({ create_request: wanted }),
         headers: WATCH_HEADERS,
-        signal: AbortSignal.any([signal, late.signal]),
+        signal: AbortSignal.any([signal, timeoutController.signal]),
       })
       for await (const line of readLines(body)) {
         // The timeout applies only to the first message

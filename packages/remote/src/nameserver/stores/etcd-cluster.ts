@@ -71,11 +71,11 @@ export class EtcdCluster {
    */
   async #checkHistory<Result extends EtcdResponse>(ask: () => Promise<Result>): Promise<Result> {
     const history = this.#history
-    const before = Math.max(history.newest, this.copy.revision)
+    const minRevision = Math.max(history.newest, this.copy.revision)
     const answer = await ask()
     const { cluster_id, revision } = answer.header
     history.cluster ??= cluster_id
-    if (history.cluster === cluster_id && Number(revision) >= before) {
+    if (history.cluster === cluster_id && Number(revision) >= minRevision) {
       history.newest = Math.max(history.newest, Number(revision))
       return answer
     }
@@ -126,14 +126,17 @@ export class EtcdCluster {
 
   /** Applies the changes from one member, until its watch ends or stalls. */
   async #watch(endpoint: string): Promise<void> {
-    const watching = new AbortController()
-    this.#watchController = watching
+    const watchController = new AbortController()
+    this.#watchController = watchController
     this.#laggingRevision = null
-    const checkTimer = setInterval(() => void this.#checkWatch(endpoint, watching), CHECK_INTERVAL_MS).unref()
+    const checkTimer = setInterval(
+      () => void this.#checkWatch(endpoint, watchController),
+      CHECK_INTERVAL_MS,
+    ).unref()
     try {
-      const wanted = { ...this.#range, start_revision: String(this.copy.revision + 1) }
-      for await (const news of this.#client.watch(endpoint, wanted, watching.signal)) {
-        if (watching.signal.aborted) return
+      const request = { ...this.#range, start_revision: String(this.copy.revision + 1) }
+      for await (const news of this.#client.watch(endpoint, request, watchController.signal)) {
+        if (watchController.signal.aborted) return
         if (news.compact_revision !== undefined || news.canceled === true) return
         for (const { type, kv } of news.events ?? []) {
           const revision = Number(kv.mod_revision)
@@ -145,20 +148,20 @@ export class EtcdCluster {
       // The watch has failed. `#watchMembers` continues with the next member
     } finally {
       clearInterval(checkTimer)
-      watching.abort()
+      watchController.abort()
     }
   }
 
   /** Aborts the watch if the member does not respond, or has changes that the watch has not delivered. */
-  async #checkWatch(endpoint: string, watching: AbortController): Promise<void> {
+  async #checkWatch(endpoint: string, watchController: AbortController): Promise<void> {
     try {
       const isCurrent = await this.#isCurrent(endpoint)
-      if (watching.signal.aborted) return
+      if (watchController.signal.aborted) return
       const isStalled = !isCurrent && this.#laggingRevision === this.copy.revision
       this.#laggingRevision = isCurrent ? null : this.copy.revision
-      if (isStalled || !this.copy.confirm()) watching.abort()
+      if (isStalled || !this.copy.confirm()) watchController.abort()
     } catch {
-      watching.abort()
+      watchController.abort()
     }
   }
 
@@ -172,12 +175,12 @@ export class EtcdCluster {
       this.#checkHistory(() => this.#client.postTo<RangeResponse>(endpoint, 'kv/range', body))
     const { header } = await ask({ key: this.#range.key })
     if (Number(header.revision) <= copy.revision) return true
-    const last = { limit: '1', keys_only: true, sort_order: 'DESCEND', sort_target: 'MOD' }
-    const now = await ask({ ...this.#range, ...last })
-    const changed = Number(now.kvs?.[0]?.mod_revision ?? 0)
-    if (changed > copy.revision || Number(now.count ?? 0) !== copy.size) return false
+    const newestKeyQuery = { limit: '1', keys_only: true, sort_order: 'DESCEND', sort_target: 'MOD' }
+    const response = await ask({ ...this.#range, ...newestKeyQuery })
+    const modRevision = Number(response.kvs?.[0]?.mod_revision ?? 0)
+    if (modRevision > copy.revision || Number(response.count ?? 0) !== copy.size) return false
     // Advance the revision, so that a later watch need not scan the changes to unrelated keys
-    copy.revision = Math.max(copy.revision, Number(now.header.revision))
+    copy.revision = Math.max(copy.revision, Number(response.header.revision))
     return true
   }
 

@@ -65,18 +65,18 @@ export class EtcdCopy {
    * Does nothing if the copy already has a later revision.
    */
   applyPair(service: string, pair: EtcdPair | undefined, revision: number): void {
-    const known = this.#keys.get(service)
-    if (revision < this.revision || revision < (known?.revision ?? 0)) return
+    const state = this.#keys.get(service)
+    if (revision < this.revision || revision < (state?.revision ?? 0)) return
     if (!pair) {
       this.#keys.delete(service)
       this.records.delete(service)
       return
     }
-    const changed = Number(pair.mod_revision)
-    if (known?.revision === changed && this.records.get(service)) return
+    const modRevision = Number(pair.mod_revision)
+    if (state?.revision === modRevision && this.records.get(service)) return
     const record = parseRecord(pair.value)
     const isRecord = record?.service === service
-    this.#keys.set(service, { revision: changed, lease: pair.lease, since: Date.now(), isRecord })
+    this.#keys.set(service, { revision: modRevision, lease: pair.lease, since: Date.now(), isRecord })
     if (isRecord) this.records.put(withLocalExpiry(record))
     else this.records.delete(service)
   }

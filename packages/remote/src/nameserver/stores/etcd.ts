@@ -119,8 +119,12 @@ export class EtcdStore implements Store {
     const { result } = await this.#cluster.post<{ result?: { TTL?: string } }>('lease/keepalive', {
       ID: lease,
     })
-    const [left, wanted] = [Number(result?.TTL ?? 0), toSeconds(record.lease)]
-    if (left < wanted || left > Math.max(wanted, MAX_ROUNDED_LEASE_SECONDS)) return false
+    const [remainingSeconds, leaseSeconds] = [Number(result?.TTL ?? 0), toSeconds(record.lease)]
+    if (
+      remainingSeconds < leaseSeconds ||
+      remainingSeconds > Math.max(leaseSeconds, MAX_ROUNDED_LEASE_SECONDS)
+    )
+      return false
     // The copy may have changed during the await. Check that the key still has this lease before reading the
     // key's revision
     if (this.#findReusableLease(record) !== lease || !this.#copy.records.hasVersion(service, old))
@@ -136,12 +140,14 @@ export class EtcdStore implements Store {
    * new, has changed, or is due to be rewritten.
    */
   #findReusableLease(record: NameRecord): string | undefined {
-    const known = this.#copy.stateOf(record.service)
-    const now = this.get(record.service)
-    if (!known || !now || Date.now() - known.since > REWRITE_INTERVAL_MS) return undefined
+    const state = this.#copy.stateOf(record.service)
+    const storedRecord = this.get(record.service)
+    if (!state || !storedRecord || Date.now() - state.since > REWRITE_INTERVAL_MS) return undefined
     const isSameRecord =
-      hasSameContent(now, record) && now.lease === record.lease && now.tagged === record.tagged
-    return isSameRecord ? known.lease : undefined
+      hasSameContent(storedRecord, record) &&
+      storedRecord.lease === record.lease &&
+      storedRecord.tagged === record.tagged
+    return isSameRecord ? state.lease : undefined
   }
 
   async delete(service: string, old?: NameRecord): Promise<boolean> {
@@ -185,9 +191,9 @@ export class EtcdStore implements Store {
    */
   #transact(service: string, revision: number, success: readonly TxnOperation[]): Promise<TxnResponse> {
     const key = this.#keyOf(service)
-    const compared = { target: 'MOD', key, result: 'EQUAL', mod_revision: String(revision) }
+    const comparison = { target: 'MOD', key, result: 'EQUAL', mod_revision: String(revision) }
     return this.#cluster.postChecked<TxnResponse>('kv/txn', {
-      compare: [compared],
+      compare: [comparison],
       success,
       failure: [{ request_range: { key } }],
     })

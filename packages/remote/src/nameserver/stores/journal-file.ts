@@ -86,10 +86,10 @@ export class JournalFile {
   /** Reads all lines. Removes an incomplete last line, and skips corrupt lines. */
   async #load(read: (value: unknown) => void): Promise<void> {
     const { buffer, bytesRead } = await this.#handle.read(Buffer.alloc(HEADER.length), 0, HEADER.length, 0)
-    const begun = buffer.toString('latin1', 0, bytesRead)
-    if (!HEADER.startsWith(begun))
+    const fileStart = buffer.toString('latin1', 0, bytesRead)
+    if (!HEADER.startsWith(fileStart))
       throw new StoreError(`${this.path} is not the journal of a nameserver`, 'EBADMSG')
-    if (begun.length < HEADER.length) {
+    if (fileStart.length < HEADER.length) {
       await this.#writeHeader()
       return
     }
@@ -183,11 +183,11 @@ export class JournalFile {
       await rm(path, { force: true })
       throw StoreError.of(`The journal ${this.path} cannot be compacted`, error)
     }
-    const old = this.#handle
+    const oldHandle = this.#handle
     this.#handle = handle
     this.#size = content.length
     this.lines = lines.length
-    await old.close()
+    await oldHandle.close()
     await syncFolder(this.path)
   }
 
@@ -215,9 +215,9 @@ export class JournalFile {
 }
 
 async function writeAll(handle: FileHandle, bytes: Buffer, position: number): Promise<void> {
-  for (let done = 0; done < bytes.length; ) {
-    const { bytesWritten } = await handle.write(bytes, done, bytes.length - done, position + done)
-    done += bytesWritten
+  for (let offset = 0; offset < bytes.length; ) {
+    const { bytesWritten } = await handle.write(bytes, offset, bytes.length - offset, position + offset)
+    offset += bytesWritten
   }
 }
 

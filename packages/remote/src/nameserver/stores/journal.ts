@@ -84,11 +84,11 @@ export class JournalStore implements Store {
    */
   static async open(path: string, given: JournalOptions = {}): Promise<JournalStore> {
     const options = checkKnownOptions('A journal', given, OPTIONS)
-    const real = await realPath(path)
-    const lock = FileLock.acquire(`${real}.lock`)
+    const resolvedPath = await realPath(path)
+    const lock = FileLock.acquire(`${resolvedPath}.lock`)
     const records = new Records()
     try {
-      const file = await JournalFile.open(real, options.sync ?? 'always', (line) =>
+      const file = await JournalFile.open(resolvedPath, options.sync ?? 'always', (line) =>
         applyLine(records, line as Line),
       )
       return new JournalStore(FROM_FACTORY, file, records, lock, options.slack ?? DEFAULT_SLACK_LINES)
@@ -133,9 +133,9 @@ export class JournalStore implements Store {
   }
 
   async #write(service: string, line: Line, mayWrite: () => boolean): Promise<boolean> {
-    const before = this.#pendingWrites.get(service)
+    const previousWrite = this.#pendingWrites.get(service)
     const turn = (async () => {
-      await before?.catch(() => undefined)
+      await previousWrite?.catch(() => undefined)
       if (this.#isClosed) throw new StoreError('The store is closed', 'EBADF')
       if (!mayWrite()) return false
       await this.#file.append(formatLine(line), () => applyLine(this.#records, line))

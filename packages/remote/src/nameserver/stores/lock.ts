@@ -85,8 +85,8 @@ function isAlive(holder: string): boolean {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ESRCH') return false
   }
-  const now = identifyProcess(Number(pid)).split(' ')[1]
-  return since === '-' || now === '-' || since === now
+  const startTime = identifyProcess(Number(pid)).split(' ')[1]
+  return since === '-' || startTime === '-' || since === startTime
 }
 
 /** Creates the lock file atomically. Returns false if it already exists. */

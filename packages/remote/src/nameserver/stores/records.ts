@@ -78,12 +78,12 @@ export class Records {
   #expire(): void {
     const now = Date.now()
     this.#nextExpiry = Number.POSITIVE_INFINITY
-    let first = Number.POSITIVE_INFINITY
+    let earliestExpiry = Number.POSITIVE_INFINITY
     for (const { service, expires } of [...this.#records.values()]) {
       if (expires <= now) this.delete(service)
-      else first = Math.min(first, expires)
+      else earliestExpiry = Math.min(earliestExpiry, expires)
     }
-    if (first < this.#nextExpiry) this.#schedule(first)
+    if (earliestExpiry < this.#nextExpiry) this.#schedule(earliestExpiry)
   }
 
   close(): void {

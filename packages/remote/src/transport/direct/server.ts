@@ -133,14 +133,17 @@ export class DirectServerSocket extends ServerSocket {
       successor: null,
     }
     if (this.needsPeerAddresses) this.peerAddresses.set(id, connection.peerAddress)
-    const earlier = this.#routes.get(toRoutingKey(id))
-    if (!earlier) {
+    const earlierRoute = this.#routes.get(toRoutingKey(id))
+    if (!earlierRoute) {
       this.#routes.set(toRoutingKey(id), route)
       return route
     }
-    this.#refuseSuccessor(earlier)
+    this.#refuseSuccessor(earlierRoute)
     route.held = []
-    earlier.successor = { route, timer: setTimeout(() => this.#refuseIfAlive(earlier), IDENTITY_WAIT_MS) }
+    earlierRoute.successor = {
+      route,
+      timer: setTimeout(() => this.#refuseIfAlive(earlierRoute), IDENTITY_WAIT_MS),
+    }
     return route
   }
 
@@ -152,8 +155,8 @@ export class DirectServerSocket extends ServerSocket {
     this.#refuseSuccessor(route)
   }
 
-  #refuseSuccessor(earlier: PeerRoute): void {
-    const route = takeSuccessor(earlier)
+  #refuseSuccessor(earlierRoute: PeerRoute): void {
+    const route = takeSuccessor(earlierRoute)
     route?.connection.close()
     if (route) this.#remove(route.connection, route)
   }

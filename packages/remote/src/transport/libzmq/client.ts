@@ -56,8 +56,8 @@ export class LibzmqClientSocket implements ClientSocket {
   }
 
   begin(): void {
-    const { target, isRetry, reason: last } = this.#attempt
-    if (isRetry && wasUnreachable(last))
+    const { target, isRetry, reason: lastReason } = this.#attempt
+    if (isRetry && wasUnreachable(lastReason))
       this.#probe = probe(target, (reason) => (reason ? this.#end(reason) : this.#connectProbed()))
     if (!this.#probe) this.#connect(withSourceAddress(target))
   }

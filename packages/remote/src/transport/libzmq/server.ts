@@ -173,14 +173,15 @@ function unmapIpv4(address: string): string {
 
 function createRouter(options: ServerSocketOptions, context: Context | undefined): Router {
   const { certificate, heartbeat, spin } = options
-  const all = listAllAddresses(options)
+  const addresses = listAllAddresses(options)
   return new Router({
     context,
-    ...(all.some(isIpv6) && { ipv6: true }),
+    ...(addresses.some(isIpv6) && { ipv6: true }),
     linger: LINGER_MS,
     mandatory: true,
     spin,
-    metadataFrames: certificate !== undefined || getCommonScope(all) === null ? METADATA_PROPERTIES : [],
+    metadataFrames:
+      certificate !== undefined || getCommonScope(addresses) === null ? METADATA_PROPERTIES : [],
     // With `handover`, a new connection replaces an old one that has the same identity. Without it, a peer
     // that reconnects is ignored until its old connection has been read to the end. With CURVE it must be
     // off, so that no peer can take over another's identity

@@ -189,10 +189,12 @@ export class Agent implements AsyncDisposable {
   }
 
   /**
-   * Hands the devices over to other agents at once. Running commands get `grace` ms to finish (5 s by
-   * default).
+   * Hands the devices over to other agents, each as soon as it is idle. Running commands get `grace` ms to
+   * finish (5 s by default).
    */
   async close(): Promise<void> {
+    // The other agents see that this one is leaving, and claim each device when it is released
+    this.#daemon.unprovide(DEVICE_INTERFACE)
     // Keep listening until all devices are released. Without certificates, a nameserver gives the devices of
     // an agent that refuses connections to another agent
     await this.#claimedDevices.end()

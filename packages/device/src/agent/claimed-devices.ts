@@ -195,17 +195,10 @@ export class ClaimedDevices {
     })
   }
 
-  /** Removes the inventory's hash from this agent's record, so that the other agents share all devices. */
-  async #leaveAssignment(): Promise<void> {
-    if (this.#ownRecord === undefined) return
-    const { service, metadata, data: { inventory: _, ...data } = {} } = this.#ownRecord
-    await this.#claims.callNameservers((each) => each.set_metadata(service, [...metadata], data))
-  }
-
   /** Releases all devices, each as soon as its command has finished. */
   async end(): Promise<void> {
     this.#isEnding = true
-    await Promise.all([this.#leaveAssignment(), this.#reconciler.request()])
+    await this.#reconciler.request()
     await Promise.all(this.#handovers)
     await this.#reconciler.request()
     for (const each of this.#timers) clearInterval(each)

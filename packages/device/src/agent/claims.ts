@@ -74,7 +74,7 @@ export class Claims {
     this.#dueForRenewal.delete(device)
     const { address, ...options } = { ...about, ...(data && { data }) }
     const claim = { ...options, lease: this.#lease, safe: true, exclusive: true }
-    const answers = await this.callNameservers((each) =>
+    const answers = await this.#callNameservers((each) =>
       each.register(address, [], DEVICE_PREFIX + device, claim),
     )
     const refusals = answers.flatMap((each) => (each.status === 'rejected' ? [each.reason as unknown] : []))
@@ -93,11 +93,10 @@ export class Claims {
   /** Releases a device, so that another agent can claim it at once. */
   async release(device: string, boot: string): Promise<void> {
     this.#renewedAt.delete(device)
-    await this.callNameservers((each) => each.unregister(DEVICE_PREFIX + device, boot))
+    await this.#callNameservers((each) => each.unregister(DEVICE_PREFIX + device, boot))
   }
 
-  /** Sends a request to every known nameserver. */
-  callNameservers<Result>(
+  #callNameservers<Result>(
     request: (nameserver: ReturnType<Claims['getNameserver']>) => PromiseLike<Result>,
   ): Promise<PromiseSettledResult<Awaited<Result>>[]> {
     // Skip nameservers that discovery has not found yet: they have no address

@@ -28,7 +28,7 @@ import {
   type TagQuery,
 } from './name-filter.ts'
 import { compareVersions } from './record-versions.ts'
-import type { RecordDraft, Registry } from './registry.ts'
+import type { LoggedChange, RecordDraft, Registry } from './registry.ts'
 
 /** A record in PyCOM's format. */
 interface PycomRecord {
@@ -339,7 +339,7 @@ export class NamesService implements AsyncNameserverApi {
     })
     const startPosition = after?.startsWith(`${id}/`) ? Number(after.slice(id.length + 1)) : Number.NaN
     const isKept = changes.itemsAfter(startPosition) !== null
-    return new ChangeLogReader<NameChange, NameNews>(
+    return new ChangeLogReader<LoggedChange, NameNews>(
       changes,
       isKept ? startPosition : changes.end,
       (items, end) => {
@@ -362,18 +362,19 @@ export class NamesService implements AsyncNameserverApi {
     matches: RecordPredicate,
   ): {
     records: () => NameRecord[]
-    changes: (items: readonly NameChange[]) => NameChange[]
+    changes: (items: readonly LoggedChange[]) => NameChange[]
   } {
     const callerIdentity = this.#identifyCaller()
     return {
       records: () => this.#filterVisible(callerIdentity, this.#findCandidates(filter), matches),
       changes: (items) =>
-        items.flatMap(({ type, record }) =>
-          this.#filterVisible(callerIdentity, [record], matches).map((visibleRecord) => ({
-            type,
-            record: visibleRecord,
-          })),
-        ),
+        items.flatMap(({ type, record, previous }): NameChange[] => {
+          const [selected] = this.#filterVisible(callerIdentity, [record], matches)
+          if (selected) return [{ type, record: selected }]
+          // For this watcher, a service that no longer matches is gone
+          const [deselected] = previous ? this.#filterVisible(callerIdentity, [previous], matches) : []
+          return deselected ? [{ type: 'gone', record: deselected }] : []
+        }),
     }
   }
 

@@ -14,6 +14,11 @@ export type ReplicationEntry =
   | { record: NameRecord; left: number }
   | { gone: string; version: NameVersion; left: number }
 
+/** A change, with the record that it replaced. */
+export interface LoggedChange extends NameChange {
+  previous: NameRecord | undefined
+}
+
 /** A record before the registry assigns its version. */
 export type RecordDraft = Omit<NameRecord, 'version'>
 
@@ -40,13 +45,15 @@ const MAX_WRITE_ATTEMPTS = 20
 export class Registry {
   /** Distinguishes this nameserver from all others, including earlier runs at the same address. */
   readonly id: string = randomUUID()
-  readonly changes: ChangeLog<NameChange> = new ChangeLog(CHANGE_LOG_SIZE)
+  readonly changes: ChangeLog<LoggedChange> = new ChangeLog(CHANGE_LOG_SIZE)
   /** The names of updated records, for replication. */
   readonly updates: ChangeLog<string> = new ChangeLog(UPDATE_LOG_SIZE)
   readonly #store: Store
   readonly #clock = new EpochClock()
   readonly #tombstones = new Map<string, Tombstone>()
   readonly #pendingWrites = new Map<string, Promise<unknown>>()
+  /** The last record of each service that the store has reported. */
+  readonly #lastRecords = new Map<string, NameRecord>()
   readonly #byInterface = new NameIndex()
   readonly #byTag = new NameIndex()
   readonly #unwatch: () => void
@@ -58,12 +65,16 @@ export class Registry {
       this.#index({ type: 'registered', record })
     }
     this.#unwatch = store.watch((change) => {
+      const previous = this.#lastRecords.get(change.record.service)
       this.#index(change)
-      this.changes.append(change)
+      this.changes.append({ ...change, previous })
     })
   }
 
-  #index({ type, record: { service, interfaces, metadata } }: NameChange): void {
+  #index({ type, record }: NameChange): void {
+    const { service, interfaces, metadata } = record
+    if (type === 'gone') this.#lastRecords.delete(service)
+    else this.#lastRecords.set(service, record)
     this.#byInterface.set(service, type === 'gone' ? [] : interfaces)
     this.#byTag.set(service, type === 'gone' ? [] : metadata)
   }

@@ -70,7 +70,10 @@ export interface Registering {
 
 /** A change at a nameserver. */
 export interface NameChange {
-  /** The kind of change. A renewal that only extends the lease is not reported. */
+  /**
+   * The kind of change. A renewal that only extends the lease is not reported. A service is also `gone` if it
+   * no longer matches the filter.
+   */
   type: 'registered' | 'changed' | 'gone'
   /** The new record; for `gone`, the last one. */
   record: NameRecord

@@ -49,6 +49,21 @@ describe('a withdrawn interface', () => {
     return daemon
   }
 
+  it('is reported as gone to those who watch that interface', async () => {
+    const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
+    const daemon = await named(names, '/one')
+    const changes = context({ nameserver: names.address }).watch({ interface: 'com.foo.who' })
+    const readChange = async (): Promise<unknown[]> => {
+      const { type, record } = (await changes.next()).value
+      return [type, record.service, record.interfaces]
+    }
+    assert.deepEqual(await readChange(), ['registered', '/one', ['com.foo.who']])
+    daemon.unprovide('com.foo.who')
+    assert.deepEqual(await readChange(), ['gone', '/one', ['com.foo.who']])
+    daemon.provide('com.foo.who', { who: () => 'again' })
+    assert.deepEqual(await readChange(), ['registered', '/one', ['com.foo.who']])
+  })
+
   it('is removed from the nameserver, and callers fail over to another provider or get an error if none is left', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const [one, two] = [await named(names, '/one'), await named(names, '/two')]

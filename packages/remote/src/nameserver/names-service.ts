@@ -370,10 +370,10 @@ export class NamesService implements AsyncNameserverApi {
       changes: (items) =>
         items.flatMap(({ type, record, previous }): NameChange[] => {
           const [selected] = this.#filterVisible(callerIdentity, [record], matches)
-          if (selected) return [{ type, record: selected }]
-          // For this watcher, a service that no longer matches is gone
-          const [deselected] = previous ? this.#filterVisible(callerIdentity, [previous], matches) : []
-          return deselected ? [{ type: 'gone', record: deselected }] : []
+          const [selectedBefore] = this.#filterVisible(callerIdentity, previous ? [previous] : [], matches)
+          // For this watcher, a service is registered when it starts to match, and gone when it stops
+          if (!selected) return selectedBefore ? [{ type: 'gone', record: selectedBefore }] : []
+          return [{ type: type === 'changed' && !selectedBefore ? 'registered' : type, record: selected }]
         }),
     }
   }

@@ -52,7 +52,8 @@ describe('a withdrawn interface', () => {
   it('is reported as gone to those who watch that interface', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const daemon = await named(names, '/one')
-    const changes = context({ nameserver: names.address }).watch({ interface: 'com.foo.who' })
+    const nameserver = context({ nameserver: names.address }).nameserver()
+    const changes = (await nameserver.watch({ interface: 'com.foo.who' }))[Symbol.asyncIterator]()
     const readChange = async (): Promise<unknown[]> => {
       const { type, record } = (await changes.next()).value
       return [type, record.service, record.interfaces]

@@ -27,9 +27,12 @@ export class Peers {
   #isRefused = false
   #hasGivenUp = false
   #wake: () => void = () => undefined
+  #settle: () => void = () => undefined
 
   /** Resolves once the socket is closed and has nothing left to send. */
   readonly ended: Promise<void>
+  /** Resolves once the only peer has accepted or refused the socket. Null if there may be several peers. */
+  readonly settled: Promise<void> | null
 
   /**
    * Starts tracking. If the socket has only one peer and that peer rejects it, the socket is closed, because
@@ -38,6 +41,10 @@ export class Peers {
   constructor(socket: Socket, { hasSinglePeer, verbose }: PeersOptions) {
     const { events } = socket
     this.ended = new Promise((resolve) => events.on('end', () => resolve()))
+    const settled = new Promise<void>((resolve) => {
+      this.#settle = resolve
+    })
+    this.settled = hasSinglePeer ? settled : null
     events.on('handshake', () => this.#onHandshake())
     events.on('disconnect', () => this.#disconnectCount++)
     events.on('connect', ({ address }) => this.#outgoing.add(address))
@@ -95,12 +102,15 @@ export class Peers {
 
   #onHandshake(): void {
     this.#handshakeCount++
+    this.#settle()
     this.#wake()
   }
 
   #recordRefusal(message: string, address: string | null): void {
     this.#refusalMessage ??= message
-    if (address !== null && this.#outgoing.has(address)) this.#isRefused = true
+    if (address === null || !this.#outgoing.has(address)) return
+    this.#isRefused = true
+    this.#settle()
   }
 
   #giveUp(socket: Socket): void {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { liveHandles } from 'czmq'
+import { until } from '../../../../test/helpers/until.ts'
 import { Context, type ContextOptions, Daemon, type DaemonOptions } from '../../src/index.ts'
 import { freeAddress } from './address.ts'
 
@@ -21,7 +22,8 @@ export function useFixtures(): {
   afterEach(async () => {
     for (const each of closables.reverse()) await each.close()
     closables = []
-    assert.equal(liveHandles(), 0, 'sockets that were not closed')
+    // A socket's observer closes only after it has emitted `end`
+    await until(() => liveHandles() === 0, { description: 'all sockets to be closed' })
   })
   const also = <T extends { close(): unknown }>(closable: T): T => {
     closables.push(closable)

@@ -21,7 +21,7 @@ const BUILD_INFO_FILE = 'build/types.tsbuildinfo'
  */
 const TSC = 'node_modules/typescript-7/bin/tsc'
 /** Parallel checkers repeat much of each other's work, and the tests need the other cores. */
-const TSC_OPTIONS = ['--singleThreaded', '--incremental', '--tsBuildInfoFile']
+const TSC_OPTIONS = ['--singleThreaded', '--incremental']
 const RUN_TYPESCRIPT = 'scripts/test/program.mjs'
 const PAGE_BUILD_INFO_FILE = 'build/page.tsbuildinfo'
 
@@ -30,12 +30,12 @@ const QUICK_CHECKS = [
   {
     name: 'type check',
     // An incremental check skips unchanged files
-    command: [TSC, '--noEmit', ...TSC_OPTIONS, BUILD_INFO_FILE],
+    command: [TSC, '--noEmit', ...TSC_OPTIONS, '--tsBuildInfoFile', BUILD_INFO_FILE],
   },
   {
     // The dashboard runs in browsers, so it needs different global types
     name: 'type check of the page',
-    command: [TSC, '-p', 'packages/remote/page', ...TSC_OPTIONS, PAGE_BUILD_INFO_FILE],
+    command: [TSC, '-p', 'packages/remote/page', ...TSC_OPTIONS, '--tsBuildInfoFile', PAGE_BUILD_INFO_FILE],
   },
   {
     name: 'format and lint',

@@ -57,8 +57,8 @@ describe('the clone example', () => {
     await client.line(/follows .*-10$/)
     await Promise.all([client, watcher].map((each) => each.line(/^c = 3$/)))
     // With this interval, it does not take over if the active server is slow
-    const anew = start('clone/server', one, 60_000, two)
-    await anew.line(/^server: follows/)
+    const restarted = start('clone/server', one, 60_000, two)
+    await restarted.line(/^server: follows/)
     client.say('d 4')
     await Promise.all([client, watcher].map((each) => each.line(/^d = 4$/)))
     assert.deepEqual(
@@ -70,7 +70,7 @@ describe('the clone example', () => {
     await client.endsWith(0)
     await watcher.end()
     await second.end()
-    await anew.end()
+    await restarted.end()
   })
 
   it('uses the Clustered Hashmap Protocol on the wire', async () => {

@@ -30,7 +30,7 @@ import { blockEventLoop } from './helpers/block.ts'
 import { deferred, LONG_TIMEOUTS, useFixtures } from './helpers/fixtures.ts'
 import { estimateGrowth, type Memory, measureMemory } from './helpers/memory.ts'
 import { Network } from './helpers/network.ts'
-import { Program, startTypeScript } from './helpers/programs.ts'
+import { Program, RUNNER, startTypeScript } from './helpers/programs.ts'
 
 /** Whether to run the larger versions of the tests, as `npm run test:remote-faults` does. */
 const IS_LONG_RUN = process.env.REMOTE_FAULTS === 'long'
@@ -40,7 +40,6 @@ const HEARTBEAT = { interval: 200, timeout: 60_000 }
 const SHORT_HEARTBEAT = { interval: 200, timeout: 2000 }
 /** The outcome of a one-way call, which may not have been executed yet. */
 const ONEWAY_SENT = 'told'
-const RUNNER = join(import.meta.dirname, '../../../scripts/test/program.mjs')
 
 const readPeakMemory = (pid: number | undefined): number =>
   1024 * Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1])

@@ -1,5 +1,4 @@
-import { isDeepStrictEqual } from 'node:util'
-import { createDuplicateArgumentError, nameArguments } from '../interface/binding.ts'
+import { nameArguments } from '../interface/binding.ts'
 import { type MethodDescription, type Parameter, parametersOf } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { parseTextValues } from '../interface/text-value.ts'
@@ -22,6 +21,9 @@ export interface RawArguments {
 
 type NamedArguments = Readonly<Record<string, unknown>>
 
+/** The names that mark a first parameter as the one for an upload, even if the query has such a field. */
+const UPLOAD_NAME = /^(bytes|data|body|buffer|contents?|blob|payload)$/
+
 /**
  * Parses a body into arguments.
  *
@@ -42,9 +44,10 @@ export function parseBody(body: Buffer, header: string = 'application/json'): Bo
 
 /**
  * Converts a request into the arguments of a call. If there is a body, a query field is used only if the
- * method has a parameter of that name. Other fields, such as cache busters, are returned in `ignored`.
+ * method has a parameter of that name, and the body has no value for it. Other fields, such as cache
+ * busters, are returned in `ignored`.
  *
- * @throws {@link HttpFailure} 400; {@link BadRequest} for an argument that is given twice.
+ * @throws {@link HttpFailure} 400.
  */
 export function toArguments(
   { body, query }: RawArguments,
@@ -54,16 +57,15 @@ export function toArguments(
   const parameters = method && !method.raw ? parametersOf(method) : []
   if (body === null)
     return { args: checkArguments(convertFields(parseFields(query, 'query'), parameters)), ignored: [] }
-  const { used, ignored } = splitQuery(query, parameters)
-  const signature = { name, args: parameters }
-  const queryArguments = convertFields(used, parameters)
-  const convertedBody = body instanceof URLSearchParams ? convertFields(body, parameters) : body
-  const args = Buffer.isBuffer(convertedBody)
-    ? toUploadArguments(convertedBody, method, queryArguments)
-    : convertedBody
+  const converted = body instanceof URLSearchParams ? convertFields(body, parameters) : body
+  const args = Buffer.isBuffer(converted) ? toUploadArguments(converted, method, query) : converted
+  const missing = Array.isArray(args)
+    ? parameters.slice(args.length)
+    : parameters.filter((each) => !Object.hasOwn(args, each.name))
+  const { used, ignored } = splitQuery(query, missing)
   if (used.size === 0) return { args: checkArguments(args), ignored }
-  const inBody = Array.isArray(args) ? nameArguments(signature, args, {}) : (args as NamedArguments)
-  return { args: checkArguments(mergeArguments(name, inBody, queryArguments)), ignored }
+  const inBody = Array.isArray(args) ? nameArguments({ name, args: parameters }, args, {}) : args
+  return { args: checkArguments({ ...inBody, ...convertFields(used, parameters) }), ignored }
 }
 
 /**
@@ -87,22 +89,17 @@ function splitQuery(
  * Builds the arguments for an upload. The bytes go to the method's incoming attachment if it declares one,
  * and otherwise to the first parameter that has no value in the query.
  */
-function toUploadArguments(
-  bytes: Buffer,
-  method: MethodDescription | undefined,
-  named: NamedArguments,
-): Arguments {
+function toUploadArguments(bytes: Buffer, method: MethodDescription | undefined, query: string): Arguments {
   const names = method ? parametersOf(method).map((each) => each.name) : []
-  const incoming = names.find((each) => each === method?.attachments?.incoming)
-  const name = incoming ?? names.find((each) => !Object.hasOwn(named, each))
+  const fields = new URLSearchParams(query)
+  const name =
+    names.find((each) => each === method?.attachments?.incoming) ??
+    names.find((each, index) => !fields.has(each) || (index === 0 && isUploadName(each, names)))
   return name === undefined || name === names[0] ? [bytes] : { [name]: bytes }
 }
 
-function mergeArguments(method: string, body: NamedArguments, query: NamedArguments): NamedArguments {
-  for (const [name, value] of Object.entries(query))
-    if (Object.hasOwn(body, name) && !isDeepStrictEqual(body[name], value))
-      throw createDuplicateArgumentError(method, name)
-  return { ...body, ...query }
+function isUploadName(name: string, names: readonly string[]): boolean {
+  return UPLOAD_NAME.test(name) && names.filter((each) => UPLOAD_NAME.test(each)).length === 1
 }
 
 function checkArguments(args: Arguments): Arguments {

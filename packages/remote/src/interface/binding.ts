@@ -81,13 +81,9 @@ export function nameArguments(
       throw new BadRequest(
         `Argument ${index + 1} of '${method}' has no known name, so it cannot be mixed with keywords`,
       )
-    if (Object.hasOwn(named, name)) throw createDuplicateArgumentError(method, name)
+    if (Object.hasOwn(named, name))
+      throw new BadRequest(`Method '${method}' got the argument '${name}' twice`)
     return [name, index === restAt ? positional.slice(index) : value]
   })
   return { ...Object.fromEntries(entries), ...named }
-}
-
-/** Returns the error for an argument that is given twice. */
-export function createDuplicateArgumentError(method: string, name: string): BadRequest {
-  return new BadRequest(`Method '${method}' got the argument '${name}' twice`)
 }

@@ -131,8 +131,26 @@ describe('the arguments of a call', () => {
       new URLSearchParams('query=a'),
     ])
       assert.deepEqual(await post('search?page=3', body), ['a', 10, 3])
-    for (const body of [['a'], { query: 'a' }])
-      assert.match(JSON.stringify(await post('search?query=b', body)), /got the argument 'query' twice/)
+  })
+
+  it('come from the body if the query repeats them, and x-czmq-ignored lists the repeated fields', async () => {
+    const cases: [path: string, body: object, result: unknown, ignored: string][] = [
+      ['search?query=b&page=2', ['a'], ['a', 10, 2], 'query'],
+      ['search?query=%ff', { query: 'a' }, ['a', 10, 1], 'query'],
+      ['search?query=b', new URLSearchParams('query=a'), ['a', 10, 1], 'query'],
+      ['tag?first=42', { first: '42' }, ['42', []], 'first'],
+      ['tag?first=42&others=7', ['42', 1, 2], ['42', [1, 2]], 'first, others'],
+      ['store?bytes=5', new Uint8Array(5), '5 bytes as unnamed', 'bytes'],
+      ['attach?bytes=5&name=a', new Uint8Array(5), '5 bytes as a', 'bytes'],
+    ]
+    for (const [path, body, result, ignored] of cases) {
+      const response = await send(path, body)
+      assert.deepEqual(
+        [await response.json(), response.headers.get('x-czmq-ignored')],
+        [result, ignored],
+        path,
+      )
+    }
   })
 
   it('do not include unknown query fields of a request with a body; the x-czmq-ignored header lists those fields', async () => {

@@ -67,7 +67,12 @@ function getConversionMember(
  * The names that a proxy never treats as remote members. Other code looks for them on arbitrary values: a
  * proxy with `then`, for example, would be mistaken for a promise.
  */
-const NON_REMOTE_NAMES = new Set(['then', 'toJSON', 'constructor', ...LIFECYCLE_HOOKS])
+const NON_REMOTE_NAMES = new Set(['then', 'toJSON', 'constructor'])
+
+function isHiddenName(name: string): boolean {
+  // NestJS needs `Reflect.getMetadata`. In a program without it, its hooks are ordinary names
+  return NON_REMOTE_NAMES.has(name) || (LIFECYCLE_HOOKS.has(name) && 'getMetadata' in Reflect)
+}
 
 /**
  * Creates a proxy that makes its calls through a route. `isStub` is true if the proxy stands for an object
@@ -78,7 +83,7 @@ export function makeProxy(route: Route, options: CallOptions, isStub: boolean = 
   const proxy: object = new Proxy(createProxyTarget(route), {
     get(_, name) {
       if (typeof name === 'symbol') return getSymbolMember(proxy, route, name)
-      if (NON_REMOTE_NAMES.has(name) || name.startsWith('_')) return undefined
+      if (isHiddenName(name) || name.startsWith('_')) return undefined
       const cachedMember = members.get(name)
       if (cachedMember !== undefined) return cachedMember
       const member = getConversionMember(proxy, route, name) ?? createMember(route, options, name)
@@ -274,9 +279,7 @@ export function release(proxy: object): void {
 /** Creates an object that passes every method call to `visit`. */
 export function createRecorder(route: Route, visit: (method: string, args: unknown[]) => unknown): object {
   const member = (name: string | symbol): unknown =>
-    typeof name === 'symbol' || NON_REMOTE_NAMES.has(name)
-      ? undefined
-      : (...args: unknown[]) => visit(name, args)
+    typeof name === 'symbol' || isHiddenName(name) ? undefined : (...args: unknown[]) => visit(name, args)
   const proxy: object = new Proxy(createProxyTarget(route), {
     get: (_, name) => getConversionMember(proxy, route, name) ?? member(name),
   })

@@ -172,15 +172,7 @@ type RemoteMethod<T, All = Signatures<T>> = false extends {
     }>
   : T
 
-type HiddenName =
-  | `_${string}`
-  | 'then'
-  | 'constructor'
-  | 'introspect'
-  | 'toJSON'
-  // The lifecycle hooks of NestJS
-  | `on${'ModuleInit' | 'ModuleDestroy' | 'ApplicationBootstrap' | 'ApplicationShutdown'}`
-  | 'beforeApplicationShutdown'
+type HiddenName = `_${string}` | 'then' | 'constructor' | 'introspect' | 'toJSON'
 
 /** The member names of a proxy. Symbols, private members and names that begin with `_` are excluded. */
 type RemoteNames<T> = {

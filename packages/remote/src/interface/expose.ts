@@ -37,8 +37,8 @@ const exposedOptions = new WeakMap<object, NamedOptions>()
 const RESERVED_NAMES = new Set(['then', 'constructor', 'introspect', '__proto__', 'prototype', 'toJSON'])
 
 /**
- * The lifecycle hooks of NestJS. NestJS calls them on every injected object that has them, so proxies must
- * hide these names.
+ * The lifecycle hooks of NestJS. NestJS calls them on every injected object that has them, so proxies hide
+ * these names in a program that may use NestJS.
  */
 export const LIFECYCLE_HOOKS: ReadonlySet<string> = new Set([
   'onModuleInit',
@@ -65,7 +65,7 @@ function checkMemberName(name: string | symbol): string {
     throw new ConfigurationError(`The member ${String(name)} cannot be exposed`)
   if (LIFECYCLE_HOOKS.has(name))
     warnOfOption(
-      `The exposed method '${name}' has the name of a lifecycle hook of NestJS, so proxies do not have it. Call it with invoke(proxy, '${name}')`,
+      `The exposed method '${name}' has the name of a lifecycle hook of NestJS, so proxies do not have it in programs that load reflect-metadata. There, call it with invoke(proxy, '${name}')`,
     )
   return name
 }

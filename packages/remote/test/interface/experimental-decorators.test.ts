@@ -95,10 +95,21 @@ describe('with experimentalDecorators', () => {
     assert.match(String((await warned)[0]), /invoke\(proxy, 'onModuleInit'\)/)
   })
 
-  it('a proxy has none of the lifecycle hooks of NestJS', () => {
+  it('a proxy has the lifecycle hooks of NestJS only in a program without reflect-metadata', () => {
     const proxy = context().connect('tcp://127.0.0.1:1', 'com.foo.stock')
     const hooks = ['onModuleInit', 'onApplicationBootstrap', 'onModuleDestroy', 'beforeApplicationShutdown']
-    for (const each of [proxy, oneway(proxy)])
-      for (const hook of [...hooks, 'onApplicationShutdown']) assert.equal(Reflect.get(each, hook), undefined)
+    const types = (): Set<string> =>
+      new Set(
+        [proxy, oneway(proxy)].flatMap((each) =>
+          [...hooks, 'onApplicationShutdown'].map((hook) => typeof Reflect.get(each, hook)),
+        ),
+      )
+    assert.deepEqual(types(), new Set(['function']))
+    Reflect.set(Reflect, 'getMetadata', () => undefined)
+    try {
+      assert.deepEqual(types(), new Set(['undefined']))
+    } finally {
+      Reflect.deleteProperty(Reflect, 'getMetadata')
+    }
   })
 })

@@ -39,7 +39,7 @@ interface TimedOptions extends CallOptions {
 }
 
 function withDeadline(options: CallOptions): TimedOptions {
-  const { timeout = 5000, trace = currentOrNone()?.trace } = options
+  const { timeout = 5000, trace = currentOrNone()?.traceFields } = options
   return { ...options, trace, timeout, deadline: performance.now() + timeout }
 }
 

@@ -8,7 +8,7 @@ import { setLongTimeout } from '../common/timer.ts'
 import type { DrainState } from './draining.ts'
 import { retireInstance } from './instance-lifetime.ts'
 import { type Resource, releaseResources, type SessionState } from './session-store.ts'
-import type { TraceContext } from './trace-context.ts'
+import { type TraceContext, type TraceFields, toTrace } from './trace-context.ts'
 
 /** The identity of a caller. */
 export interface Caller {
@@ -68,6 +68,7 @@ export class CallContext {
    * continue if the caller disconnects. @internal
    */
   declare isOneway?: true
+  readonly #traceFields: TraceFields | undefined
   readonly #id: number | undefined
   readonly #store: SessionState
   readonly #draining: DrainState | undefined
@@ -97,17 +98,28 @@ export class CallContext {
     draining?: DrainState | undefined
     correlationId?: string | undefined
     annotations?: Readonly<Record<string, unknown>> | undefined
-    trace?: TraceContext | undefined
+    trace?: TraceFields | undefined
   }) {
     this.caller = options.caller
     this.#monotonicDeadline =
       options.timeLeft === undefined ? Number.POSITIVE_INFINITY : performance.now() + options.timeLeft
     this.#correlationId = options.correlationId
     this.annotations = options.annotations ?? NO_ANNOTATIONS
-    this.trace = options.trace
+    this.trace = toTrace(options.trace)
+    this.#traceFields = options.trace
     this.#id = options.id
     this.#store = options.store
     this.#draining = options.draining
+  }
+
+  /** The W3C Baggage that the caller sent, with or without a {@link trace}: `tenant=acme,plan=free`. */
+  get baggage(): string | undefined {
+    return this.#traceFields?.baggage
+  }
+
+  /** The trace or baggage that calls made from this call inherit. @internal */
+  get traceFields(): TraceFields | undefined {
+    return this.#traceFields
   }
 
   /**
@@ -285,7 +297,7 @@ export class CallContext {
       draining: this.#draining,
       correlationId: this.correlationId,
       annotations: this.annotations,
-      trace: this.trace,
+      trace: this.#traceFields,
     })
     context.identify(this.#user)
     context.#streamErrorListeners = this.#streamErrorListeners

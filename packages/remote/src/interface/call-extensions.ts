@@ -1,6 +1,6 @@
 import type { Header } from '../protocol/messages.ts'
 import { currentOrNone } from './call-context.ts'
-import type { TraceContext } from './trace-context.ts'
+import type { TraceFields } from './trace-context.ts'
 
 /** Data that is sent with a call, besides its arguments. */
 export interface Along {
@@ -17,8 +17,11 @@ export interface Along {
   wants?: string | undefined
   /** An id shared by related calls. By default, it is inherited from the current incoming call. */
   correlationId?: string | undefined
-  /** The trace that the call belongs to. By default, it is inherited from the current incoming call. */
-  trace?: TraceContext | undefined
+  /**
+   * The trace that the call belongs to, or only baggage. By default, it is inherited from the current
+   * incoming call.
+   */
+  trace?: TraceFields | undefined
 }
 
 /** The name of the extension that carries the token. */
@@ -38,7 +41,7 @@ export function packExtensions(
 ): Header | undefined {
   const { annotations, wants, ahead } = along
   const outer = currentOrNone()
-  const trace = along.trace ?? outer?.trace
+  const trace = along.trace ?? outer?.traceFields
   const correlationId = along.correlationId ?? outer?.correlationId
   if ((correlationId ?? trace ?? annotations ?? token ?? wants ?? ahead) === undefined) return undefined
   const encoded = annotations && encode(annotations)

@@ -25,16 +25,21 @@ const MAX_BAGGAGE_BYTES = 8192
 const MAX_BAGGAGE_ENTRIES = 180
 
 /**
- * Reads the trace from a call's extensions or a request's headers. Returns undefined if there is no valid
- * one.
+ * Reads the trace from a call's extensions or a request's headers. Baggage is independent of the trace, so
+ * it is returned even without a valid `traceparent`. Returns undefined if there is neither.
  */
-export function readTraceContext({ traceparent, tracestate, baggage }: Header): TraceContext | undefined {
+export function readTraceContext({ traceparent, tracestate, baggage }: Header): TraceFields | undefined {
   const parent = typeof traceparent === 'string' ? normalizeTraceparent(traceparent) : undefined
-  if (parent === undefined) return undefined
+  const entries = typeof baggage === 'string' ? truncateBaggage(baggage) : ''
+  if (parent === undefined) return entries ? { baggage: entries } : undefined
   const state =
     typeof tracestate === 'string' && tracestate.length <= MAX_HEADER_LENGTH ? truncateState(tracestate) : ''
-  const entries = typeof baggage === 'string' ? truncateBaggage(baggage) : ''
   return { traceparent: parent, ...(state && { tracestate: state }), ...(entries && { baggage: entries }) }
+}
+
+/** Returns the fields as a trace, or undefined if they are only baggage. */
+export function toTrace(fields: TraceFields | undefined): TraceContext | undefined {
+  return fields && 'traceparent' in fields ? fields : undefined
 }
 
 /** Keeps the first entries that fit. Entries that are invalid in an HTTP header are left out. */
@@ -86,3 +91,6 @@ export interface TraceContext {
   /** The application's own values, in the format of W3C Baggage: `tenant=acme,plan=free`. */
   readonly baggage?: string
 }
+
+/** A trace, or baggage without a trace. */
+export type TraceFields = TraceContext | { readonly baggage: string }

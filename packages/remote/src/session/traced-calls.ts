@@ -3,6 +3,7 @@
 import { currentOrNone } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
+import { toTrace } from '../interface/trace-context.ts'
 import { type CallEvent, hasCallSubscribers, traceOutgoingCall } from '../interface/tracing.ts'
 import type { Batch } from './outgoing-call.ts'
 import { Reply } from './reply.ts'
@@ -58,13 +59,16 @@ function sendTraced(
 ): Promise<unknown> {
   const callee = hasCallSubscribers() ? route.callee : null
   if (!callee) return send(options)
-  const event: CallEvent = { ...callee, ...details, trace: options.trace ?? currentOrNone()?.trace }
+  const fields = options.trace ?? currentOrNone()?.traceFields
+  const event: CallEvent = { ...callee, ...details, trace: toTrace(fields) }
+  // Baggage without a trace is not part of the event, and joins the trace that a subscriber starts
+  const baggage = event.trace ? undefined : fields
   const sentTo = (address: string): void => {
     event.address = address
   }
   let sendResult: Promise<unknown> | undefined
   const result = traceOutgoingCall(event, () => {
-    sendResult = send({ ...options, trace: event.trace, sentTo })
+    sendResult = send({ ...options, trace: baggage ? { ...baggage, ...event.trace } : event.trace, sentTo })
     return sendResult
   })
   return sendResult instanceof Reply ? Reply.chain(sendResult, result) : result

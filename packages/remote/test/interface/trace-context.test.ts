@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
-import { readTraceContext } from '../../src/interface/trace-context.ts'
+import { readTraceContext, toTrace } from '../../src/interface/trace-context.ts'
 
 const IDS = '0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331'
 const traceparent = `00-${IDS}-01`
 const stateOf = (tracestate: unknown): string | undefined =>
-  readTraceContext({ traceparent, tracestate })?.tracestate
+  toTrace(readTraceContext({ traceparent, tracestate }))?.tracestate
 
 /** Creates `count` entries of `length` characters, each with a unique key. */
 const entries = (count: number, length: number, name: string = 'k'): string[] =>
@@ -63,6 +63,13 @@ describe('W3C Trace Context', () => {
     assert.equal(baggageOf(entries(3, 4000).join()), entries(2, 4000).join())
     assert.equal(baggageOf(entries(200, 6).join()), entries(180, 6).join())
     for (const none of ['', 7, entries(1, 8193).join()]) assert.equal(baggageOf(none), undefined)
+  })
+
+  it('forwards baggage, but no tracestate, without a valid traceparent', () => {
+    for (const parent of [undefined, 'invalid'])
+      assert.deepEqual(readTraceContext({ traceparent: parent, tracestate: 'a=1', baggage: 'b=2' }), {
+        baggage: 'b=2',
+      })
   })
 
   it('keeps only the first 32 tracestate entries', () => {

@@ -3,10 +3,39 @@
 import assert from 'node:assert/strict'
 import { tracingChannel } from 'node:diagnostics_channel'
 import { until } from '../../../../test/helpers/until.ts'
-import { batch, type CallEvent, current, expose, oneway } from '../../src/index.ts'
+import { batch, type CallEvent, call, current, expose, oneway } from '../../src/index.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 
 const trace = { traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01', baggage: 'a=1' }
+
+describe('baggage without a trace', () => {
+  const { daemon: start, context } = useFixtures()
+
+  async function readThroughRelay(): Promise<unknown> {
+    const daemon = await start()
+    const connect = (name: string) => context().connect<{ read(): unknown }>(daemon.address, name)
+    daemon.provide('com.foo.last', { read: () => [current().baggage, current().trace ?? null] })
+    daemon.provide('com.foo.relay', { read: () => connect('com.foo.last').read() })
+    return call(connect('com.foo.relay'), { trace: { baggage: 'tenant=north' } }).read()
+  }
+
+  it('is forwarded by nested calls, and does not appear as a trace', async () =>
+    assert.deepEqual(await readThroughRelay(), ['tenant=north', null]))
+
+  it('joins a trace that a subscriber starts', async () => {
+    const { traceparent } = trace
+    const { start: started } = tracingChannel<unknown, CallEvent>('czmq:remote:call')
+    const begin = (event: unknown): void => {
+      ;(event as CallEvent).trace ??= { traceparent }
+    }
+    started.subscribe(begin)
+    try {
+      assert.deepEqual(await readThroughRelay(), ['tenant=north', { traceparent, baggage: 'tenant=north' }])
+    } finally {
+      started.unsubscribe(begin)
+    }
+  })
+})
 
 describe('a subscriber of czmq:remote:call', () => {
   const { daemon: start, context } = useFixtures()

@@ -135,7 +135,7 @@ export class PyroRoute implements Route {
     })
     const [method, args, kwargs] = toPyroCall(name, callArguments, converter)
     const outerCall = currentOrNone()
-    const { correlationId = outerCall?.correlationId, trace = outerCall?.trace } = options
+    const { correlationId = outerCall?.correlationId, trace = outerCall?.traceFields } = options
     const annotations = withTrace(options.annotations, trace)
     return { name, method, args, kwargs, annotations, correlationId, references }
   }

@@ -200,7 +200,7 @@ export class Conversation {
     terminal.screen.clear()
     // Without its editor, zsh notices the interrupt only at the end of a line
     const isZsh = this.#dialect === 'zsh'
-    terminal.type(isZsh ? `${INTERRUPT}\r` : INTERRUPT)
+    terminal.type(isZsh ? `${INTERRUPT}\r` : INTERRUPT, limits)
     const found = { value: null, quiet: isZsh ? CHANGED_PROMPT_SILENCE_MS : 0 }
     const find = (line: string) => (this.#shell.read(line) === null ? null : found)
     await dialogue.until({ line: () => terminal.screen.pendingText, find }, rules, limits)
@@ -229,7 +229,7 @@ export class Conversation {
     const end = await exchange.run(rules, limits)
     const { echo } = exchange
     if (echo.hasLetters && !this.prompts.isShell) this.#echoing = echo.start === null ? 'optional' : 'always'
-    if (end === 'retyped') this.#options.terminal.type(ERASE_LINE)
+    if (end === 'retyped') this.#options.terminal.type(ERASE_LINE, { isCleanup: true })
     if (typeof end === 'string') return end
     if ('shell' in end) this.prompts.recordShell(end.shell)
     else this.#recordPrompt(end.prompt, this.#stripCountdown(exchange.above))

@@ -87,11 +87,11 @@ export class Dialogue {
         const found = await this.#options.terminal.until(() => this.#inspect(condition, rules), limits)
         if ('value' in found) return found.value
         silences = 0
-        await this.#applyRule(found.rule, found.line, rules)
+        await this.#applyRule(found.rule, found.line, rules, limits)
       } catch (error) {
         const rule = this.#findRuleForError(error, rules)
         if (rule === null || (error instanceof Timeout && ++silences > (rule.times ?? 1))) throw error
-        await this.#applyRule(rule, condition.line() ?? '', rules)
+        await this.#applyRule(rule, condition.line() ?? '', rules, limits)
         if (error instanceof SessionEnded) throw new SessionEnded(null, true)
       }
   }
@@ -119,27 +119,27 @@ export class Dialogue {
     return error instanceof SessionEnded ? findRuleForEvent(this.state, 'end', rules) : null
   }
 
-  async #applyRule(rule: Rule, line: string, rules: Rules): Promise<void> {
-    await this.#runAction(rule, line)
+  async #applyRule(rule: Rule, line: string, rules: Rules, limits: Limits): Promise<void> {
+    await this.#runAction(rule, line, limits)
     const { to } = rule
     if (to === undefined) return
     if (this.modes.has(to)) return this.expectPrompt()
     this.enter(to)
     const next = findRuleForEvent(to, `entered ${to}`, rules)
-    if (next !== null) await this.#runAction(next, line)
+    if (next !== null) await this.#runAction(next, line, limits)
   }
 
-  async #runAction(rule: Rule, line: string): Promise<void> {
+  async #runAction(rule: Rule, line: string, limits: Limits): Promise<void> {
     const { send, fail } = rule
     if (fail !== undefined && fail !== 'CommandFailed')
       throw new ERROR_CLASSES[fail](`The device said: ${line.trim()}`)
     this.hasFailed ||= fail !== undefined
     if (fail !== undefined && send === undefined) throw new UnansweredQuestion(line)
     if (rule.wait !== undefined) this.#firedRules.add(rule)
-    await this.#send(rule, line)
+    await this.#send(rule, line, limits)
   }
 
-  async #send(rule: Rule, line: string): Promise<void> {
+  async #send(rule: Rule, line: string, limits: Limits): Promise<void> {
     const { terminal } = this.#options
     const { screen } = terminal
     const sending = typeof rule.send === 'function' ? rule.send(line) : rule.send
@@ -148,7 +148,7 @@ export class Dialogue {
     if (isKey(rule.send) && line === screen.pendingText) screen.removePager(pagerLength(rule, line))
     else screen.markAnswered()
     if (!isKey(rule.send)) this.questions.push(line)
-    if (sending !== undefined) terminal.type(await this.#resolveInput(sending))
+    if (sending !== undefined) terminal.type(await this.#resolveInput(sending), limits)
   }
 
   async #resolveInput(sending: string | { key: string } | { secret: string } | Secret): Promise<string> {

@@ -57,7 +57,7 @@ export class Exchange {
   run(rules: Rules, limits: Limits): Promise<ReplyEnd> {
     const { terminal, dialogue, isLong } = this.#parts
     terminal.screen.clear(this.echo.watch)
-    terminal.type(`${this.#typed}\r`, { isLong })
+    terminal.type(`${this.#typed}\r`, limits, { isLong })
     const condition = {
       line: () => this.#lastLine(),
       find: (line: string) => this.#findEnd(line),

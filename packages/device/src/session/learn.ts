@@ -53,7 +53,7 @@ export async function learnPrompt(
     const found = await dialogue.until({ line, find }, rules, limits)
     if (found !== 'asleep') return found
     screen.clear()
-    terminal.type('\r')
+    terminal.type('\r', limits)
     return sample()
   }
 
@@ -61,7 +61,7 @@ export async function learnPrompt(
   dialogue.expectPrompt()
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     screen.clear()
-    terminal.type('\r')
+    terminal.type('\r', limits)
     const second = await sample()
     const prompt = derivePrompt(first, second)
     if (prompt !== null) return prompt

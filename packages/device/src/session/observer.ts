@@ -98,7 +98,7 @@ export class Observer {
     const text = this.#decoder.write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength))
     if (isOutputExpected !== this.#isOutputExpected) this.#flush()
     this.#isOutputExpected = isOutputExpected
-    this.#publish(this.#markRedaction.push(this.#redaction.push(text)))
+    this.#publish(this.#redaction.push(text))
   }
 
   typed(text: string): void {
@@ -120,14 +120,28 @@ export class Observer {
   }
 
   #flush(): void {
-    this.#publish(this.#markRedaction.push(this.#redaction.flush()) + this.#markRedaction.flush())
+    const text = this.#redaction.flush()
+    this.#record(this.#markRedaction.push(text) + this.#markRedaction.flush())
+    this.#show(text)
   }
 
   #publish(text: string): void {
+    this.#record(this.#markRedaction.push(text))
+    this.#show(text)
+  }
+
+  #record(text: string): void {
+    if (text !== '') this.#recorder?.received(text, this.#isOutputExpected)
+  }
+
+  /**
+   * Passes text to the listeners. A possible beginning of the mark is held back only where our prompt would
+   * have it, because ordinary output often ends with the mark's first digit.
+   */
+  #show(text: string): void {
     if (text === '') return
-    this.#recorder?.received(text, this.#isOutputExpected)
-    const all = this.#rest + text
-    const prompt = all.search(PARTIAL_SHELL_PROMPT)
+    const all = this.#marks.hide(this.#rest + text)
+    const prompt = all.slice(0, this.#marks.findPartialSecret(all)).search(PARTIAL_SHELL_PROMPT)
     const end = Math.min(findUnfinishedEscape(all), prompt < 0 ? all.length : prompt)
     this.#rest = all.slice(end)
     const shown = stripEscapes(all.slice(0, end)).replace(SHELL_PROMPT, '$ ')

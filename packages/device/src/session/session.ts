@@ -123,6 +123,11 @@ export class Session {
     return { mode, prompt: text, isShell }
   }
 
+  /** How often text has been typed. If a failed step has not changed this number, it has sent nothing. */
+  get typedCount(): number {
+    return this.#terminal.typedCount
+  }
+
   /** Whether the last prompt shows that a trial commit awaits confirmation. */
   get hasCountdown(): boolean {
     return this.#conversation.hasCountdown

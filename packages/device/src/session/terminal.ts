@@ -3,6 +3,9 @@ import { Cancelled, type DeviceError, OutputTooLarge, Timeout } from '../target/
 import { Screen } from './screen.ts'
 import type { Listener, Transport, WriteOptions } from './transport.ts'
 
+/** The longest silence in ms that a cleanup step waits for after its call was cancelled. */
+const CLEANUP_TIMEOUT_MS = 3000
+
 /** A match on the screen, which is accepted if nothing else is received for `quiet` ms. */
 export interface ScreenMatch<T> {
   readonly value: T
@@ -15,6 +18,11 @@ export interface Limits {
   readonly signal?: AbortSignal | undefined
   /** The maximum output in characters. */
   readonly maxOutput?: number | undefined
+  /**
+   * Whether this step makes the device safe after a failure, as discarding a candidate does. Such a step is
+   * typed even after a cancel, which only shortens its timeout.
+   */
+  readonly isCleanup?: boolean | undefined
 }
 
 /** Thrown when the session has ended. `failure` is null if the peer ended it normally. */
@@ -38,6 +46,8 @@ interface Waiter {
 /** Connects a transport to a screen, and waits for text to appear on it. */
 export class Terminal implements Listener {
   readonly screen: Screen = new Screen()
+  /** How often text has been passed to the transport. */
+  typedCount = 0
   readonly #transport: Transport
   readonly #decoder = new StringDecoder('utf8')
   #chunkCount = 0
@@ -56,8 +66,16 @@ export class Terminal implements Listener {
     return this.#ended === null
   }
 
-  type(text: string, options?: WriteOptions): void {
-    if (this.isOpen) this.#transport.write(text, options)
+  /**
+   * Types text. This is the only way to the transport, so nothing reaches the device after a cancel.
+   *
+   * @throws Cancelled if the signal is aborted, unless the text is part of a cleanup
+   */
+  type(text: string, limits: Pick<Limits, 'signal' | 'isCleanup'>, options?: WriteOptions): void {
+    if (limits.signal?.aborted && !limits.isCleanup) throw new Cancelled('The signal was aborted')
+    if (!this.isOpen) return
+    this.#transport.write(text, options)
+    this.typedCount++
   }
 
   data(bytes: Uint8Array): void {
@@ -94,9 +112,16 @@ export class Terminal implements Listener {
         finish()
         resolve(value)
       }
-      const cancel = () => fail(new Cancelled('The signal was aborted'))
-      const timeOut = () => fail(new Timeout(`Nothing was received for ${limits.timeout} ms`))
-      const silence = setTimeout(() => this.#runIfStillQuiet(waiter, timeOut), limits.timeout)
+      const startTimeout = (ms: number) => {
+        const timeOut = () => fail(new Timeout(`Nothing was received for ${ms} ms`))
+        return setTimeout(() => this.#runIfStillQuiet(waiter, timeOut), ms)
+      }
+      let silence = startTimeout(limits.timeout)
+      const cancel = () => {
+        if (!limits.isCleanup) return fail(new Cancelled('The signal was aborted'))
+        clearTimeout(silence)
+        silence = startTimeout(Math.min(limits.timeout, CLEANUP_TIMEOUT_MS))
+      }
       const look = () => {
         clearTimeout(quiet)
         silence.refresh()
@@ -111,9 +136,9 @@ export class Terminal implements Listener {
       this.#waiter = waiter
       this.#transport.keepAlive(true)
       if (this.#ended !== null) return fail(new SessionEnded(this.#ended.failure))
-      if (limits.signal?.aborted) return cancel()
-      limits.signal?.addEventListener('abort', cancel)
-      look()
+      if (limits.signal?.aborted) cancel()
+      else limits.signal?.addEventListener('abort', cancel)
+      if (this.#waiter === waiter) look()
     })
   }
 

@@ -83,7 +83,7 @@ export class TypedHop implements Transport {
     const echo = new Echo(command)
     const failure = () => errorFromClientOutput(textAfterEcho(terminal, echo), hop, about)
     terminal.screen.clear(echo.watch)
-    terminal.type(`${command}\r`)
+    terminal.type(`${command}\r`, limits)
     let answered = 0
     try {
       for (;;) {
@@ -94,7 +94,7 @@ export class TypedHop implements Transport {
         const answer = await this.#answerTo(line, text.slice(answered))
         answered = text.length
         terminal.screen.markAnswered()
-        terminal.type(`${answer}\r`)
+        terminal.type(`${answer}\r`, limits)
       }
     } catch (error) {
       throw error instanceof SessionEnded ? failure() : toHopError(error, about)

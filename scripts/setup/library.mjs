@@ -1,7 +1,7 @@
 // Checks whether the dynamic loader would find libczmq, without loading any native code.
 
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { findProgram, isInSystemFolder, run, SetupError, splitPathList } from './machine.mjs'
 
 /** @typedef {import('./machine.mjs').Machine} Machine */
@@ -99,7 +99,34 @@ function isLoadableOnMac(machine, name) {
  * @returns {boolean}
  */
 export function isInMacPrefix(machine, path) {
-  if (isInSystemFolder(machine, MAC_PREFIXES, path)) return true
+  return findMacPrefix(machine, path) !== null
+}
+
+/**
+ * Returns the variables with which `cc` finds CZMQ. Apple's compiler searches neither Homebrew's folders on
+ * arm64, nor those of MacPorts.
+ *
+ * @param {Machine} machine
+ * @returns {Record<string, string>}
+ */
+export function compilerVariables(machine) {
+  const prefix = machine.platform === 'darwin' ? findMacPrefix(machine, 'include/czmq.h') : null
+  if (prefix === null) return {}
+  const append = (/** @type {string} */ name, /** @type {string} */ folder) =>
+    [...splitPathList(machine.env[name]), join(prefix, folder)].join(delimiter)
+  // Unlike CPATH, this variable names system folders, whose headers cause no warnings
+  return { C_INCLUDE_PATH: append('C_INCLUDE_PATH', 'include'), LIBRARY_PATH: append('LIBRARY_PATH', 'lib') }
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string} path below the prefix
+ * @returns {string | null}
+ */
+function findMacPrefix(machine, path) {
+  const hasFile = (/** @type {string} */ prefix) => existsSync(join(prefix, path))
+  const usual = MAC_PREFIXES.map((prefix) => join(machine.root, prefix)).find(hasFile)
+  if (usual) return usual
   const brew = run(machine, 'brew', ['--prefix'])
-  return brew.ok && existsSync(join(brew.output.trim(), path))
+  return brew.ok && hasFile(brew.output.trim()) ? brew.output.trim() : null
 }

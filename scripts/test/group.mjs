@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import { isBuilt } from '../compile/build.mjs'
+import { compilerVariables } from '../setup/library.mjs'
 import { thisMachine } from '../setup/machine.mjs'
 import { compile, ROOT } from './compile.mjs'
 import { readMochaConfig } from './files.mjs'
@@ -146,7 +147,12 @@ function buildCommandLine({ hooks, files, nodeOptions }, options) {
 function spawnMocha(command, reportFile, readReport, { progress, nice }) {
   return new Promise((resolve, reject) => {
     isDistCurrent ??= isBuilt(thisMachine(), 'czmq')
-    const env = { ...process.env, CZMQ_TEST_REPORT: reportFile, CZMQ_TEST_BUILT: String(isDistCurrent) }
+    const env = {
+      ...process.env,
+      ...compilerVariables(thisMachine()),
+      CZMQ_TEST_REPORT: reportFile,
+      CZMQ_TEST_BUILT: String(isDistCurrent),
+    }
     const target = progress ? 'pipe' : 'inherit'
     const child = spawn(process.execPath, command, { stdio: ['inherit', target, target], env })
     lowerPriority(child, nice)

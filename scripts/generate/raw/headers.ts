@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
+import { compilerVariables } from '../../setup/library.mjs'
+import { thisMachine } from '../../setup/machine.mjs'
 
 /** One C function as the headers declare it. */
 export interface Prototype {
@@ -89,7 +91,12 @@ function removeDuplicates(prototypes: Prototype[]): Prototype[] {
 function runPreprocessor(folder: string, args: string[]): string {
   const source = join(folder, 'all.c')
   writeFileSync(source, '#include <czmq.h>\n')
-  return execFileSync('cc', ['-E', ...args, `-I${folder}`, source], { encoding: 'utf8', maxBuffer: 64 << 20 })
+  const env = { ...process.env, ...compilerVariables(thisMachine()) }
+  return execFileSync('cc', ['-E', ...args, `-I${folder}`, source], {
+    env,
+    encoding: 'utf8',
+    maxBuffer: 64 << 20,
+  })
 }
 
 /**

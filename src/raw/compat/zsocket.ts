@@ -102,12 +102,16 @@ function bind(socket: Pointer, endpoint: string): number {
   return Number.parseInt(endpoint.slice(endpoint.lastIndexOf(':') + 1), 10) || 0
 }
 
-/** Binds the first free port from 49152 upwards. Any error except `EADDRINUSE` ends the search. */
+/**
+ * Binds the first free port from 49152 upwards. Windows reports `EACCES` for a port that is reserved, or that
+ * another socket holds on all interfaces.
+ */
 function bindDynamic(socket: Pointer, prefix: string): number {
   for (let port = DYNAMIC_PORTS.first; port <= DYNAMIC_PORTS.last; port++) {
     if (native.zmq_bind(socket, prefix + port) === 0) return port
     restoreBindErrno(socket, prefix + port)
-    if (errnoName(native.zmq_errno()) !== 'EADDRINUSE') return -1
+    const code = errnoName(native.zmq_errno())
+    if (code !== 'EADDRINUSE' && code !== 'EACCES') return -1
   }
   return -1
 }

@@ -1,0 +1,20 @@
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import { temporaryFolder } from './folder.ts'
+import { skipUnlessLinux } from './linux.ts'
+import { skipWithout } from './skip.ts'
+import { hasCompiler } from './tools.ts'
+
+/**
+ * Compiles C functions that replace those of the C library, and returns the environment for a child process
+ * that uses them. Skips the current test without Linux or a compiler.
+ */
+export function preload(context: Mocha.Context, source: string): NodeJS.ProcessEnv {
+  skipUnlessLinux(context)
+  if (!hasCompiler()) skipWithout(context, 'a C compiler')
+  const library = join(temporaryFolder(), 'preloaded.so')
+  // Without a dependency on glibc, it also loads in a Node that uses musl
+  const options = ['-shared', '-fPIC', '-nostdlib', '-fno-builtin', '-fno-stack-protector']
+  execFileSync('cc', [...options, '-o', library, '-xc', '-'], { input: source })
+  return { LD_PRELOAD: library }
+}

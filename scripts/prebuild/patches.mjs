@@ -2,7 +2,7 @@
 // it for users.
 
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, dirname, join, sep } from 'node:path'
 import { run, SetupError } from '../setup/machine.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
@@ -20,13 +20,15 @@ const PATCH_FOLDER = 'packages/native/patches'
  * @returns {Patch[]} in the order in which they are applied
  */
 export function readPatches({ project }) {
-  const namesIn = (/** @type {string} */ folder) => readdirSync(join(project, folder)).sort()
-  return namesIn(PATCH_FOLDER).flatMap((source) =>
-    namesIn(`${PATCH_FOLDER}/${source}`)
-      .filter((name) => name.endsWith('.patch'))
-      .map((name) => `${PATCH_FOLDER}/${source}/${name}`)
-      .map((path) => ({ source, path, text: readFileSync(join(project, path), 'utf8') })),
-  )
+  return readdirSync(join(project, PATCH_FOLDER), { recursive: true, encoding: 'utf8' })
+    .filter((name) => name.endsWith('.patch'))
+    .map((name) => `${PATCH_FOLDER}/${name.replace(sep, '/')}`)
+    .sort()
+    .map((path) => ({
+      source: basename(dirname(path)),
+      path,
+      text: readFileSync(join(project, path), 'utf8'),
+    }))
 }
 
 /**

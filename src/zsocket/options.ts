@@ -1086,8 +1086,8 @@ export function setReconnectIvlMax(socket: Zsocket, reconnectIvlMax: number): vo
 
 /**
  * Returns the conditions under which the socket stops reconnecting. The value is a sum of
- * `zmq.RECONNECT_STOP_…` flags: 1 if the connection is refused, 2 if the handshake fails. The default, 0,
- * always reconnects.
+ * `zmq.RECONNECT_STOP_…` flags: 1 if the connection is refused, 2 if the handshake fails, 4 after a
+ * disconnect. The default, 0, always reconnects.
  *
  * C: `zsocket_reconnect_stop`
  * @throws {@link CzmqError} `ENOTSUP` if the loaded libzmq does not support this option.
@@ -1098,8 +1098,8 @@ export function reconnectStop(socket: Zsocket): number {
 
 /**
  * Sets the conditions under which the socket stops reconnecting. The value is a sum of
- * `zmq.RECONNECT_STOP_…` flags: 1 if the connection is refused, 2 if the handshake fails. The default, 0,
- * always reconnects.
+ * `zmq.RECONNECT_STOP_…` flags: 1 if the connection is refused, 2 if the handshake fails, 4 after a
+ * disconnect. The default, 0, always reconnects.
  *
  * C: `zsocket_set_reconnect_stop`
  * @throws RangeError `ERR_OUT_OF_RANGE` unless the value is from 0 to 7.

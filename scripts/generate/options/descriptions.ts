@@ -22,7 +22,7 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
   reconnect_stop: {
     text: [
       'the conditions under which the socket stops reconnecting',
-      'The value is a sum of `zmq.RECONNECT_STOP_…` flags: 1 if the connection is refused, 2 if the handshake fails. The default, 0, always reconnects.',
+      'The value is a sum of `zmq.RECONNECT_STOP_…` flags: 1 if the connection is refused, 2 if the handshake fails, 4 after a disconnect. The default, 0, always reconnects.',
     ],
     sample: ['ROUTER', 1],
   },

@@ -57,8 +57,8 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    */
   reconnectMaxInterval: number
   /**
-   * When to stop reconnecting, as a bit mask: 1 connection refused, 2 handshake failed, 4 after disconnect; 0
-   * (the default) never stops. Draft.
+   * When to stop reconnecting, as a bit mask: 1 connection refused, 2 handshake failed, 4 after disconnect (a
+   * system's libzmq 4.3.4 ignores 4); 0 (the default) never stops. Draft.
    *
    * C: `ZMQ_RECONNECT_STOP`
    */

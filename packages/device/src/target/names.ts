@@ -4,32 +4,41 @@ const reportedNames = new Set<string>()
 const MAX_REPORTED = 1000
 
 /**
- * Checks the keys of an object of fields or options. A misspelling of a known key throws. Any other unknown
- * key causes a warning, once per process.
+ * Checks the keys of an object of fields or options. An unknown key causes a warning, once per process.
  *
  * @param what the kind of name, such as `option of configure()`
- * @throws TypeError for a name that differs from a known one only in letter case, `_` or `-`
  */
 export function checkNames(what: string, given: object, known: readonly string[]): void {
   if (typeof given === 'string')
     throw new TypeError(`Each ${what} needs a name. Pass an object instead of a string`)
-  for (const name of findUnknownNames(what, given, known)) {
-    const message = `${JSON.stringify(name)} is not a known ${what}, and is ignored. Valid names: ${known.join(', ')}`
-    if (reportedNames.has(message) || reportedNames.size >= MAX_REPORTED) continue
-    reportedNames.add(message)
-    process.emitWarning(message, { code: 'CZMQ_DEVICE_UNKNOWN_NAME' })
+  for (const name of Object.keys(given).filter((each) => !known.includes(each))) {
+    const meant = known.find((each) => foldName(each) === foldName(name))
+    const advice = meant === undefined ? `Valid names: ${known.join(', ')}` : `Write ${meant}`
+    warnOnce(`${JSON.stringify(name)} is not a known ${what}, and is ignored. ${advice}`)
   }
 }
 
-/** Throws for a misspelt name like `checkNames`, and returns the other unknown names. */
-export function findUnknownNames(what: string, given: object, known: readonly string[]): string[] {
-  const unknown = Object.keys(given).filter((name) => !known.includes(name))
-  for (const name of unknown) {
-    const meant = known.find((each) => foldName(each) === foldName(name))
-    if (meant !== undefined)
-      throw new TypeError(`${JSON.stringify(name)} is not a known ${what}. Write ${meant}`)
-  }
-  return unknown
+/** Returns a copy of `given` in which a misspelling of `meant` has the right name, and warns about it. */
+export function correctName<T extends object>(what: string, given: T, meant: keyof T & string): T {
+  const name = findMisspelling(given, meant)
+  if (name === undefined) return given
+  warnOnce(`${JSON.stringify(name)} is not a known ${what}, and is taken for ${meant}. Write ${meant}`)
+  const corrected = { ...given, [meant]: Reflect.get(given, name) }
+  Reflect.deleteProperty(corrected, name)
+  return corrected
+}
+
+/** Returns a key with a value that differs from `meant` only in letter case, `_` or `-`. */
+export function findMisspelling(given: object, meant: string): string | undefined {
+  return Object.keys(given).find(
+    (name) => name !== meant && foldName(name) === foldName(meant) && Reflect.get(given, name),
+  )
+}
+
+function warnOnce(message: string): void {
+  if (reportedNames.has(message) || reportedNames.size >= MAX_REPORTED) return
+  reportedNames.add(message)
+  process.emitWarning(message, { code: 'CZMQ_DEVICE_UNKNOWN_NAME' })
 }
 
 function foldName(name: string): string {

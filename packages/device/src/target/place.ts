@@ -1,6 +1,6 @@
 import { isEncoding } from './encoding.ts'
 import { InvalidUrl } from './errors.ts'
-import { checkNames, findUnknownNames } from './names.ts'
+import { checkNames, correctName, findMisspelling } from './names.ts'
 import { isWindows } from './platform.ts'
 import { type Secret, secret } from './secret.ts'
 import { type Address, parseUrl } from './url.ts'
@@ -64,6 +64,7 @@ export interface Place {
   onward?: 'tunnel' | 'shell'
 }
 
+const FIELD = 'field of a target'
 const PLACE_FIELDS = Object.keys({
   ...{ url: 0, name: 0, driver: 0, platform: 0, encoding: 0, password: 0, secrets: 0, hostKey: 0, legacy: 0 },
   ...{ transport: 0, identity: 0, knownHosts: 0, sshConfig: 0, jump: 0, onward: 0 },
@@ -122,10 +123,10 @@ function flattenTargets(targets: Target | readonly Target[]): Place[] {
 
 /** @throws InvalidUrl or UnsupportedProtocol */
 export function parseDestination(target: Target): Destination {
-  const place: Place = typeof target === 'string' ? { url: target } : target
+  const place: Place = typeof target === 'string' ? { url: target } : correctHostKeyFields(target)
   const { url, driver, password, secrets, jump, ...options } = place
   if (typeof url !== 'string') throw missingUrlError(place)
-  checkNames('field of a target', place, PLACE_FIELDS)
+  checkNames(FIELD, place, PLACE_FIELDS)
   if (/^SHA256:[\w+/]{43}=?$|^new$|^known$/.test(options.hostKey ?? 'new') === false)
     throw new InvalidUrl(
       `hostKey is ${JSON.stringify(options.hostKey)}, not 'new', 'known' or a fingerprint like 'SHA256:…'`,
@@ -154,11 +155,24 @@ export function parseDestination(target: Target): Destination {
 }
 
 /**
+ * Corrects the fields that restrict host keys, because ignoring a misspelt one would weaken the check. A
+ * misspelt field never replaces a stricter one.
+ */
+function correctHostKeyFields(place: Place): Place {
+  const strictness = (policy: unknown = 'new'): number => (policy === 'new' ? 0 : policy === 'known' ? 1 : 2)
+  const name = findMisspelling(place, 'hostKey')
+  const isStricter = name !== undefined && strictness(Reflect.get(place, name)) > strictness(place.hostKey)
+  const corrected = isStricter ? correctName(FIELD, place, 'hostKey') : place
+  return place.knownHosts === undefined ? correctName(FIELD, corrected, 'knownHosts') : corrected
+}
+
+/**
  * Creates the error for a target without a URL. It shows the correct form, filled in from any netmiko fields,
  * and never shows a password.
  */
-function missingUrlError(place: object): InvalidUrl {
-  findUnknownNames('field of a target', place, ['url'])
+function missingUrlError(place: object): Error {
+  const name = findMisspelling(place, 'url')
+  if (name !== undefined) return new TypeError(`${JSON.stringify(name)} is not a known ${FIELD}. Write url`)
   const find = (...names: string[]) =>
     names
       .map((name): unknown => Reflect.get(place, name))

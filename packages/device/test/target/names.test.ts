@@ -1,5 +1,6 @@
 import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
 import { device, Inventory } from '../../src/index.ts'
+import { parseDestination } from '../../src/target/place.ts'
 import { fixedScript, withScript } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
@@ -8,17 +9,12 @@ describe('option validation', () => {
   const host = device(url)
   const inventory = Inventory.of([url])
   const calls: Record<string, [call: (given: never) => unknown, written: string, meant: string]> = {
-    'a target': [(given) => device({ url, ...(given as object) }), 'hostkey', 'hostKey'],
-    'a target without a url': [(given) => device(given), 'URL', 'url'],
-    'a jump host': [
-      (given) => device({ url, jump: { url, ...(given as object) } }),
-      'known_hosts',
-      'knownHosts',
-    ],
+    'a target': [(given) => device({ url, ...(given as object) }), 'Platform', 'platform'],
+    'a jump host': [(given) => device({ url, jump: { url: 'r1', ...(given as object) } }), 'Name', 'name'],
     'a target of an inventory': [
       (given) => Inventory.of([{ url, ...(given as object) }]),
-      'host-key',
-      'hostKey',
+      'Driver',
+      'driver',
     ],
     'a device': [(given) => device(url, given), 'connect_timeout', 'connectTimeout'],
     'a command': [(given) => host('a', given), 'timeOut', 'timeout'],
@@ -33,11 +29,46 @@ describe('option validation', () => {
     poll: [(given) => inventory.poll('a', given), 'Every', 'every'],
   }
   for (const [title, [call, written, meant]] of Object.entries(calls))
-    it(`throws a TypeError for a misspelt option name: ${title}`, () =>
-      rejects(async () => call({ [written]: 1 } as never), {
-        name: 'TypeError',
-        message: new RegExp(`^"${written}" .* Write ${meant}$`),
-      }))
+    it(`warns about a misspelt option name, and ignores the option: ${title}`, async () => {
+      const outcomeWith = async (given: object): Promise<unknown> => {
+        try {
+          await call(given as never)
+          return null
+        } catch (error) {
+          return String(error)
+        }
+      }
+      const expected = await outcomeWith({})
+      const warnings = await captureWarnings(async () => equal(await outcomeWith({ [written]: 1 }), expected))
+      equal(warnings.length, 1)
+      match(warnings.join(), new RegExp(`^"${written}" .* is ignored. Write ${meant}$`))
+    })
+
+  it('throws a TypeError for a misspelt url', () =>
+    throws(() => device({ URL: url } as never), { name: 'TypeError', message: /^"URL" .* Write url$/ }))
+
+  it('uses a misspelt hostKey or knownHosts, unless that would weaken the check', async () => {
+    const fingerprint = `SHA256:${'a'.repeat(43)}`
+    const cases: [given: object, hostKey: string | undefined, knownHosts?: string][] = [
+      [{ hostkey: fingerprint }, fingerprint],
+      [{ 'host-key': 'known', hostKey: 'new' }, 'known'],
+      [{ host_key: 'known', hostKey: fingerprint }, fingerprint],
+      [{ HostKey: 'new' }, undefined],
+      [{ HOSTKEY: '' }, undefined],
+      [{ known_hosts: 'pinned' }, undefined, 'pinned'],
+      [{ KnownHosts: 'other', knownHosts: 'pinned' }, undefined, 'pinned'],
+    ]
+    for (const [given, hostKey, knownHosts] of cases) {
+      const warnings = await captureWarnings(async () => {
+        const destination = parseDestination({ url: 'r1', ...given })
+        deepEqual([destination.hostKey, destination.knownHosts], [hostKey, knownHosts])
+      })
+      equal(warnings.length, 1)
+    }
+    await captureWarnings(async () =>
+      throws(() => device({ url, hostKEY: 'md5:1' } as never), { name: 'InvalidUrl' }),
+    )
+  })
 
   it('rejects a string in place of the options object', () =>
     rejects(host.backup('hide' as never), /Pass an object/))

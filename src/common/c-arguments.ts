@@ -1,12 +1,19 @@
 // Code that is ported from C may pass arguments that the JavaScript function does not take, such as the size
 // in `zframe.new(data, size)`. These checks accept such an extra argument if it would not change the result.
-// Otherwise they throw a TypeError that shows the correct call.
+// Otherwise they show the correct call: in a TypeError if the result is certainly wrong, and else in a warning,
+// because the function may be a callback whose caller passes further arguments.
 // Functions that run for every message test `extra.length` before they call a check, so that V8 need not
 // create the array.
 
 import { types } from 'node:util'
 import { sizeOf } from './arguments.ts'
 import { invalidValue } from './errors.ts'
+
+/** Matches a conversion of `printf`, and captures its letter. `93% full` and `a%20b` have none. */
+const CONVERSION = /%(?![2-7][\da-f])[-+#0]*(?:\d+|\*)?(?:\.(?:\d+|\*))?(?:hh|ll|[hlzjtL])?([diouxXeEfgGcsp])/
+
+/** The calls for which a warning has been emitted. */
+const reportedForms = new Set<string>()
 
 /**
  * Checks a `size` that follows `data`.
@@ -17,36 +24,65 @@ import { invalidValue } from './errors.ts'
 export function checkSize(form: string, data: unknown, extra: readonly unknown[]): void {
   const size = extra[0]
   if (isAbsent(size) || isWholeSize(data, size) || isIteration(data, extra, checkSize)) return
-  const replacement =
-    data === null ? 'Buffer.alloc(size) in place of null' : 'data.subarray(0, size) for a part'
-  throw invalidValue('size', `is not the size of the data. Use ${form}, with ${replacement}`)
+  if (data === null)
+    throw invalidValue(
+      'size',
+      `is not the size of the data. Use ${form}, with Buffer.alloc(size) in place of null`,
+    )
+  warnOfIgnored('size', `${form}, with data.subarray(0, size) for a part`)
 }
 
 /**
  * Rejects values that follow a `printf` format, because the string is never formatted. If the string has no
- * `%`, the values are accepted, because C would ignore them too.
+ * conversion, the values are accepted, because C would ignore them too.
  */
 export function checkFormat(form: string, format: unknown, extra: readonly unknown[]): void {
   if (extra[0] === undefined || typeof format !== 'string' || !format.includes('%')) return
-  if (!isIteration(format, extra, checkFormat))
-    throw invalidValue('format', `is never formatted. Use ${form}, with a template literal for the values`)
+  if (isIteration(format, extra, checkFormat)) return
+  const advice = `${form}, with a template literal for the values`
+  if (fitsConversion(format, extra[0])) throw invalidValue('format', `is never formatted. Use ${advice}`)
+  if (/%\S/.test(format)) warnOfIgnored('values', advice)
+}
+
+function fitsConversion(format: string, value: unknown): boolean {
+  const letter = CONVERSION.exec(format.replaceAll('%%', ''))?.[1]
+  if (letter === undefined) return false
+  return letter === 's' ? typeof value === 'string' : typeof value === 'number' || typeof value === 'bigint'
 }
 
 /**
- * Rejects the output parameters through which C returns results. A number is accepted, because `Array.from`
- * passes an index to its callback.
+ * Rejects the output parameters through which C returns results: arrays and buffers. A number is accepted,
+ * because `Array.from` passes an index to its callback.
  */
 export function checkOutputs(form: string, last: unknown, extra: readonly unknown[]): void {
-  if (isAbsent(extra[0]) || typeof extra[0] === 'number' || isIteration(last, extra, checkOutputs)) return
-  throw invalidValue('output', `is not supported, because the function returns its result. Use ${form}`)
+  const [next] = extra
+  if (isAbsent(next) || typeof next === 'number' || isIteration(last, extra, checkOutputs)) return
+  if (
+    Array.isArray(next) ||
+    ArrayBuffer.isView(next) ||
+    (ArrayBuffer.isView(last) && typeof next === 'string')
+  )
+    throw invalidValue('output', `is not supported, because the function returns its result. Use ${form}`)
+  warnOfIgnored('output', form)
 }
 
 /**
- * Rejects an argument of the C function that the JavaScript function does not support, unless it is `null` or
- * `undefined`.
+ * Warns about an argument of the C function that the JavaScript function does not support, unless it is
+ * `null` or `undefined`.
  */
 export function checkAbsent(name: string, value: unknown, form: string): void {
-  if (!isAbsent(value)) throw invalidValue(name, `is not supported. Use ${form}`)
+  if (!isAbsent(value)) warnOfIgnored(name, form)
+}
+
+function warnOfIgnored(name: string, advice: string): void {
+  if (reportedForms.has(advice)) return
+  reportedForms.add(advice)
+  const warning = Object.assign(new Error(`The additional argument (${name}) is ignored. Use ${advice}`), {
+    name: 'CzmqWarning',
+    code: 'CZMQ_IGNORED_ARGUMENT',
+  })
+  // `emitWarning` waits for the next tick, which a program with blocking calls may never reach
+  if (!process.emit('warning', warning)) process.emitWarning(warning)
 }
 
 type Check = (...args: never[]) => unknown

@@ -17,14 +17,24 @@ const _ = {}
 const SIZED_ARGS = [_, data, 4]
 const FORMAT_ARGS = [_, 'inproc://%s', 'name']
 
-/** Calls with the arguments of C, each of which would give a wrong result if the additional arguments were ignored. */
-const REJECTED_CALLS: Record<string, unknown[]> = {
+/** Calls with the arguments of C whose additional arguments are ignored, with a warning. */
+const WARNED_CALLS: Record<string, unknown[]> = {
   ...each(
     'zarmour.encode zbeacon.publish zbeacon.subscribe zframe.reset zmsg.addmem zmsg.pushmem',
     SIZED_ARGS,
   ),
   ...each('zchunk.append zchunk.extend zchunk.set', SIZED_ARGS),
-  ...each('zframe.new zchunk.new', [data, 4]),
+  ...each('zframe.new zchunk.new', [_, 4]),
+  'zcertstore.setLoader': [_, _, null, 'state'],
+  'zconfig.execute': [_, _, 'arg'],
+  'zmonitor.new': [_, _, zmq.EVENT_ALL],
+  'zmq.setsockopt': [_, ...SIZED_ARGS],
+  'zproxy.new': [_, _, _],
+  'zsocket.sendmem': [...SIZED_ARGS, 0],
+}
+
+/** Calls with the arguments of C, each of which would give a wrong result if the additional arguments were ignored. */
+const REJECTED_CALLS: Record<string, unknown[]> = {
   ...each('zsock.bind zsock.unbind zsock.connect zsock.disconnect', FORMAT_ARGS),
   ...each('zsocket.bind zsocket.unbind zsocket.connect zsocket.disconnect', FORMAT_ARGS),
   ...each('zconfig.setComment zconfig.setValue', FORMAT_ARGS),
@@ -35,17 +45,11 @@ const REJECTED_CALLS: Record<string, unknown[]> = {
   ...each('zauth.configureCurve zauth.configurePlain zcert.setMeta', [_, ...FORMAT_ARGS]),
   ...each('zsock.recv zsock.brecv', [_, 's', [null]]),
   ...each('zmq.version zsys.version', [[0], [0], [0]]),
-  'zcertstore.setLoader': [_, _, null, 'state'],
-  'zconfig.execute': [_, _, 'arg'],
-  'zmonitor.new': [_, _, zmq.EVENT_ALL],
   'zmq.curveKeypair': [data, data],
   'zmq.curvePublic': [data, 'secret'],
   'zmq.getsockopt': [_, zmq.LINGER, data, [4]],
-  'zmq.setsockopt': [_, ...SIZED_ARGS],
   'zmq.z85Decode': [data, 'HelloWorld'],
   'zmq.z85Encode': [data, data, 8],
-  'zproxy.new': [_, _, _],
-  'zsocket.sendmem': [...SIZED_ARGS, 0],
   'zstr.recvx': [_, [null], null],
 }
 
@@ -80,13 +84,28 @@ function call(callable: unknown, ...args: unknown[]): unknown {
 
 describe('extra C-style arguments to namespace functions', () => {
   const functions = functionsOfNamespaces()
+  const { emit } = process
+  let warnings: string[]
+  beforeEach(() => {
+    warnings = []
+    process.emit = ((event: string, ...args: unknown[]) =>
+      event === 'warning'
+        ? warnings.push(String(args[0])) > 0
+        : Reflect.apply(emit, process, [event, ...args])) as typeof emit
+  })
+  afterEach(() => {
+    process.emit = emit
+  })
 
   it('are never silently ignored', () => {
     const shorter = [...functions].filter(([name, { length }]) => length < parametersInC(name))
     assert.ok(shorter.length > 50)
     const ignoring = shorter
       .map(([name]) => name)
-      .filter((name) => !(name in REJECTED_CALLS || FUNCTIONS_USING_ALL_ARGS.includes(name)))
+      .filter(
+        (name) =>
+          !(name in REJECTED_CALLS || name in WARNED_CALLS || FUNCTIONS_USING_ALL_ARGS.includes(name)),
+      )
     assert.deepEqual(ignoring, [])
   })
 
@@ -136,8 +155,43 @@ describe('extra C-style arguments to namespace functions', () => {
     assert.equal(zmsg.size(message), 2)
     using socket = czmq.zsock.new(zmq.PULL)
     Array.from([socket], czmq.zmonitor.new).forEach(czmq.zmonitor.destroy)
-    assert.throws(() => Array.from([data], (each) => call(zframe.new, each, 4)), /not the size of the data/)
+    assert.deepEqual(warnings, [])
     assert.deepEqual(settings(), before)
+  })
+
+  // Each warning is emitted once per process, so the tests that expect none come first
+  it('cause one warning that shows the correct call, if the function can ignore them', () => {
+    for (const [name, args] of Object.entries(WARNED_CALLS)) {
+      for (const _ of [1, 2])
+        try {
+          ;(call(functions.get(name), ...args) as Partial<Disposable>)[Symbol.dispose]?.()
+        } catch (error) {
+          // The placeholder is refused
+          assert.equal(Reflect.get(Object(error), 'code'), 'ERR_INVALID_ARG_TYPE', name)
+        }
+      assert.equal(warnings.length, 1, name)
+      assert.match(warnings.pop() ?? '', new RegExp(`is ignored\\. Use ${name}\\(`))
+    }
+  })
+
+  it('do not keep a function from being the callback of a mapper or an emitter', () => {
+    const frames = [data, data].map((each, index) => call(zframe.new, each, index) as czmq.Zframe)
+    assert.deepEqual(frames.map(zframe.size), [8, 8])
+    frames.forEach(zframe.destroy)
+    using message = zmsg.new()
+    const calls = [
+      ['93% full', { disk: 1 }],
+      ['5% done', 1],
+      ['a%20document', 1],
+      ['%s', {}],
+      ['100%%s', 'a'],
+    ]
+    for (const args of calls) call(zmsg.addstr, message, ...args)
+    assert.deepEqual(
+      zmsg.frames(message).map(zframe.strdup),
+      calls.map(([text]) => text),
+    )
+    assert.deepEqual(call(zmq.z85Decode, zmq.z85Encode(data), { event: 1 }), data)
   })
 
   describe('are honoured:', () => {

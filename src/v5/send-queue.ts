@@ -224,6 +224,7 @@ function toFrames(message: unknown): Frame | Frame[] {
 /** As in version 5, every value that is not bytes becomes a string, including `null`. */
 function toFrame(value: unknown): Frame {
   if (typeof value === 'string' || types.isUint8Array(value)) return value
+  if (value === null) warnOfNull()
   if (types.isAnyArrayBuffer(value)) return new Uint8Array(value)
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
   try {
@@ -231,6 +232,15 @@ function toFrame(value: unknown): Frame {
   } catch {
     throw invalidType('message', 'bytes, or a value that can be converted to a string', value)
   }
+}
+
+let hasWarnedOfNull = false
+
+/** In the API of version 6, `null` is an empty frame, so the text "null" is rarely what a program wants. */
+function warnOfNull(): void {
+  if (hasWarnedOfNull) return
+  hasWarnedOfNull = true
+  process.emitWarning(`A frame that is null is sent as the text "null". For an empty frame, send ''`)
 }
 
 /** Copies a frame, because the caller may reuse its memory while the frame is queued. */

@@ -1,3 +1,5 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { escapeControls } from 'czmq/text'
 import { EngineService, type ServiceOptions } from '../host/service.ts'
 import {
   type ConnectionFlags,
@@ -17,14 +19,59 @@ export interface HostFlags
 
 const NO_NAMESERVER_WARNING = `no nameserver is configured, so Engines.find cannot find this host. Set --nameserver or ${NAMESERVER_VARIABLE}`
 const TERMINATION_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+/** How long a host waits for a nameserver that only the environment names, before it reports its address. */
+const REGISTRATION_WAIT_MS = 5000
 
 /** Runs a host until the process receives a termination signal. */
-export async function serve({ tag, verbose, address = [], ...options }: HostFlags): Promise<void> {
+export async function serve(flags: HostFlags): Promise<void> {
   const signalled = waitForSignal()
+  const nameserver = resolveNameservers(flags)
+  const { host, note } =
+    nameserver && !flags.nameserver
+      ? await startWithVariable(flags, nameserver)
+      : { host: await startHost(flags, nameserver), note: nameserver ? null : NO_NAMESERVER_WARNING }
+  try {
+    const outcome = await Promise.race([
+      flags.nameserver ? host.registered.then(() => null) : note,
+      signalled,
+    ])
+    process.stdout.write(`engines are at ${host.addresses.join(', ')}\n`)
+    if (outcome) process.stderr.write(`czmq-engine: ${escapeControls(outcome)}\n`)
+    await signalled
+  } finally {
+    await host.close()
+  }
+}
+
+/**
+ * Starts a host with the nameservers of the environment. The variable may be meant for another command, so it
+ * never keeps the host from starting.
+ */
+async function startWithVariable(
+  flags: HostFlags,
+  nameserver: string[],
+): Promise<{ host: EngineService; note: string | Promise<string> }> {
+  const source = `the nameserver in ${NAMESERVER_VARIABLE}`
+  const describeFailure = (error: unknown): string =>
+    `this host is not registered with ${source}: ${(error as Error).message}`
+  try {
+    const host = await startHost(flags, nameserver)
+    const registered = host.registered.then(() => `this host is registered with ${source}`, describeFailure)
+    const late = delay(REGISTRATION_WAIT_MS, `${source} has not responded yet`, { ref: false })
+    return { host, note: Promise.race([registered, late]) }
+  } catch (error) {
+    return { host: await startHost(flags, undefined), note: describeFailure(error) }
+  }
+}
+
+async function startHost(
+  { tag, verbose, address = [], ...options }: HostFlags,
+  nameserver: string[] | undefined,
+): Promise<EngineService> {
   const log = verbose ? (line: string) => void process.stderr.write(`${line}\n`) : undefined
-  const [nameserver, certificate] = [resolveNameservers(options), await resolveCertificate(options)]
+  const certificate = await resolveCertificate(options)
   const { advertise, clients, insecure, service, count, linger, grace } = options
-  const host = await EngineService.start({
+  return EngineService.start({
     address,
     ...(nameserver && { nameserver }),
     ...(advertise && { advertise }),
@@ -33,15 +80,6 @@ export async function serve({ tag, verbose, address = [], ...options }: HostFlag
     ...(grace !== undefined && { grace }),
     ...{ certificate, clients, insecure, count, tags: tag, log },
   })
-  try {
-    // Without a nameserver, there is no registration to wait for
-    await Promise.race([nameserver ? host.registered : undefined, signalled])
-    process.stdout.write(`engines are at ${host.addresses.join(', ')}\n`)
-    if (!nameserver) process.stderr.write(`czmq-engine: ${NO_NAMESERVER_WARNING}\n`)
-    await signalled
-  } finally {
-    await host.close()
-  }
 }
 
 /** Resolves on the first termination signal. A second signal kills the process. */

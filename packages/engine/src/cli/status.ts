@@ -1,9 +1,11 @@
 import { Context, type Remote } from '@czmq/remote'
+import type { Identity } from 'czmq'
 import { alignColumns, escapeControls } from 'czmq/text'
 import { ENGINES_INTERFACE, type EnginesApi, type HostStatus } from '../host/service-api.ts'
 import {
   type ConnectionFlags,
   DEFAULT_NAMESERVER,
+  NAMESERVER_VARIABLE,
   resolveCertificate,
   resolveNameservers,
 } from './connection.ts'
@@ -13,22 +15,51 @@ export interface ClientFlags extends ConnectionFlags {
   at?: string
 }
 
+interface Hosts {
+  readonly context: Context
+  readonly services: readonly string[]
+}
+
+/**
+ * Looks up the hosts. The environment's nameserver may be meant for another command, so if it yields no
+ * hosts, the default nameserver is asked, too.
+ */
+async function findHosts(flags: ConnectionFlags, certificate: Identity | undefined): Promise<Hosts> {
+  const nameserver = resolveNameservers(flags)
+  const chosen = lookUpHosts(nameserver ?? [DEFAULT_NAMESERVER], certificate)
+  if (flags.nameserver || !nameserver) return chosen
+  const first = await chosen.catch(() => null)
+  if (first?.services.length) return first
+  const fallback = await lookUpHosts([DEFAULT_NAMESERVER], certificate).catch(() => null)
+  const isUsed = Boolean(fallback?.services.length)
+  await (isUsed ? first : fallback)?.context.close()
+  const instead = isUsed ? `. Using ${DEFAULT_NAMESERVER} instead` : ''
+  process.stderr.write(`czmq-engine: no host was found with ${NAMESERVER_VARIABLE}${instead}\n`)
+  return isUsed && fallback ? fallback : chosen
+}
+
+async function lookUpHosts(nameserver: string[], certificate: Identity | undefined): Promise<Hosts> {
+  const context = new Context({ certificate, nameserver })
+  try {
+    return { context, services: (await context.lookup(ENGINES_INTERFACE)).map(({ service }) => service) }
+  } catch (error) {
+    await context.close()
+    throw error
+  }
+}
+
 /** Runs an action on each host. If it fails on some hosts, throws one error that lists them all. */
 async function forEachHost(
   { at, ...flags }: ClientFlags,
   action: (host: Remote<EnginesApi>) => Promise<void>,
 ): Promise<void> {
-  const [nameserver = DEFAULT_NAMESERVER, certificate] = [
-    resolveNameservers(flags),
-    await resolveCertificate(flags),
-  ]
-  const context = new Context({ certificate, ...(at === undefined && { nameserver }) })
+  const certificate = await resolveCertificate(flags)
+  const { context, services } =
+    at === undefined
+      ? await findHosts(flags, certificate)
+      : { context: new Context({ certificate }), services: [] }
   try {
-    if (at !== undefined) {
-      await action(context.connect<EnginesApi>(at, ENGINES_INTERFACE))
-      return
-    }
-    const services = (await context.lookup(ENGINES_INTERFACE)).map(({ service }) => service)
+    if (at !== undefined) await action(context.connect<EnginesApi>(at, ENGINES_INTERFACE))
     const results = await Promise.allSettled(
       services.map(async (service) =>
         action(await context.locate<EnginesApi>(ENGINES_INTERFACE, { service })),

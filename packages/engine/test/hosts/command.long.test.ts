@@ -2,6 +2,7 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { Certificate } from 'czmq'
+import { freePort } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { COMMAND, useMachines } from './machines.ts'
 
@@ -72,6 +73,28 @@ describe('the czmq-engine command', () => {
     try {
       await command('--address', `ipc://${folder()}/host`, '--service', '/lab/2').ready()
       match((await run('status', '--certificate', certificate, '--allow-exposed')).out, /^\/lab\/2: /)
+    } finally {
+      delete process.env.CZMQ_REMOTE_NAMESERVER
+    }
+  })
+
+  it('starts, and names the variable, if the nameserver of the environment is unusable', async () => {
+    const absent = `tcp://127.0.0.1:${await freePort('tcp')}`
+    const cases: [value: string, note: RegExp][] = [
+      [
+        `${absent}#${Certificate.generate().publicKey}`,
+        /not registered .*CZMQ_REMOTE_NAMESERVER.*certificate/,
+      ],
+      ['nonsense://', /not registered .*CZMQ_REMOTE_NAMESERVER/],
+      [absent, /CZMQ_REMOTE_NAMESERVER has not responded/],
+    ]
+    try {
+      for (const [index, [value, note]] of cases.entries()) {
+        process.env.CZMQ_REMOTE_NAMESERVER = value
+        const host = await command('--address', `ipc://${folder()}/private${index}`).ready()
+        await until(() => host.err !== '')
+        match(host.err, note)
+      }
     } finally {
       delete process.env.CZMQ_REMOTE_NAMESERVER
     }

@@ -79,7 +79,7 @@ s_get_local_name (int descriptor, struct sockaddr *address, socklen_t *size)
 static linger_policy_t
 s_infer_policy (uint64_t peer, uint64_t own)
 {
-    linger_policy_t policy = { 0, true, false };
+    linger_policy_t policy = { 0, true, false, false };
     int64_t since = 0;
     pthread_mutex_lock (&s_mutex);
     for (size_t age = 1; age <= s_closed_count && age <= MAX_CLOSED_ENDPOINTS; age++) {

@@ -33,7 +33,8 @@ delivery_configure (const functions_t *zmq)
 #include <unistd.h>
 
 //  A connection is closed if its peer is inactive for IDLE_TIMEOUT_MS, or during process exit for
-//  EXIT_IDLE_TIMEOUT_MS.
+//  EXIT_IDLE_TIMEOUT_MS. A linger that the program has chosen takes precedence while bytes are unsent. An
+//  infinite one arrives here as INT32_MAX (src/raw/threads/attachments.ts).
 enum { EXIT_IDLE_TIMEOUT_MS = 10000, IDLE_TIMEOUT_MS = 600000, SIGNAL_RESET_DELAY_MS = 500, WARNING_DELAY_MS = 2000 };
 //  The idle thread stays alive briefly, so that a series of closes does not start one thread each.
 enum { THREAD_IDLE_MS = 20, MAX_PAUSE_MS = 100, MAX_READS = 64 };
@@ -65,7 +66,7 @@ linger_policy_t
 delivery_create_policy (int linger, int type, bool is_inferred)
 {
     bool only_sends = type == ZMQ_PUSH || type == ZMQ_PUB || type == ZMQ_XPUB || type == ZMQ_RADIO || type == ZMQ_SCATTER;
-    return (linger_policy_t) { linger < 0? INT64_MAX: addon_now () + linger, is_inferred, !only_sends };
+    return (linger_policy_t) { linger < 0? INT64_MAX: addon_now () + linger, is_inferred, linger >= 0, !only_sends };
 }
 
 //  Discards input, and records progress. Returns false if the connection has failed or the peer has closed
@@ -114,7 +115,7 @@ s_has_timed_out (const connection_t *self, int64_t now, bool is_exiting, bool is
 {
     if (is_limited)
         return now - self->progress_at > EXIT_IDLE_TIMEOUT_MS;
-    if (self->unsent > 0 && !self->policy.is_inferred)
+    if (self->unsent > 0 && (self->policy.is_chosen || !(is_exiting || self->policy.is_inferred)))
         return false;
     int64_t active_at = self->input_at > self->progress_at? self->input_at: self->progress_at;
     return now - active_at > (is_exiting? EXIT_IDLE_TIMEOUT_MS: IDLE_TIMEOUT_MS);

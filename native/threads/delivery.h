@@ -10,6 +10,7 @@
 typedef struct {
     int64_t deadline;                   //  When the linger time ends
     bool is_inferred;
+    bool is_chosen;                     //  Whether the program has chosen the linger time
     bool has_replies;                   //  Whether the socket's type lets the peer send messages
 } linger_policy_t;
 

@@ -120,9 +120,7 @@ export class Program {
     const timer = setTimeout(() => this.child.kill('SIGKILL'), DEADLINE_MS)
     const ending = await this.ended
     clearTimeout(timer)
-    // This warning appears after half a second, which is easily reached on a busy machine
-    const stderr = this.stderr.replace(/^czmq: waiting for queued messages .*\n/m, '')
-    assert.deepEqual([...ending, stderr], [code, null, ''], `${this.name}: ${this.lines.join('\n')}`)
+    assert.deepEqual([...ending, this.stderr], [code, null, ''], `${this.name}: ${this.lines.join('\n')}`)
   }
 }
 

@@ -8,9 +8,6 @@ const TIMEOUT_FACTOR = process.platform === 'win32' ? 5 : 1
 
 const SOURCE_PATH_PATTERN = /\$((?:src|test)\/[\w./-]+\.ts)/g
 
-/** czmq prints this warning if exit takes half a second, which can happen to any program on a busy machine. */
-const SLOW_EXIT = { warning: /^czmq: waiting for queued messages .*\n/m, delay: 500 }
-
 /** The exit status and output of a child process. */
 export interface Outcome {
   code: number | null
@@ -37,8 +34,6 @@ export interface RunOptions {
   interrupt?: NodeJS.Signals
   /** On Windows: whether the child gets its own console, in which it may press Ctrl-C. */
   hasOwnConsole?: boolean
-  /** Keeps the warning about a slow exit in `stderr`. Set it to assert that the warning is present or absent. */
-  keepsExitWarning?: boolean
   /** Called when the child has been started. */
   onStart?: (child: ChildProcess) => void
   /** Called on each write to stdout, with all output so far. */
@@ -71,9 +66,8 @@ export function program(code: string): string {
 
 async function run(
   args: string[],
-  { env, cwd, deadline = 120_000, interrupt, hasOwnConsole, keepsExitWarning, onStart, onOutput }: RunOptions,
+  { env, cwd, deadline = 120_000, interrupt, hasOwnConsole, onStart, onOutput }: RunOptions,
 ): Promise<Outcome> {
-  const start = performance.now()
   const child = spawn(process.execPath, args, {
     env: { ...process.env, ...env },
     ...(cwd !== undefined && { cwd }),
@@ -103,13 +97,11 @@ async function run(
     child.once('error', reject)
     child.once('close', (code, signal) => {
       clearTimeout(timer)
-      const stderr = normaliseNewlines(outcome.stderr)
-      const mayHaveWarned = signal === null && performance.now() - start >= SLOW_EXIT.delay
       resolve({
         code,
         signal,
         stdout: normaliseNewlines(outcome.stdout),
-        stderr: mayHaveWarned && !keepsExitWarning ? stderr.replace(SLOW_EXIT.warning, '') : stderr,
+        stderr: normaliseNewlines(outcome.stderr),
       })
     })
   })

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { Certificate, Context, curveClient, curveServer, Pull, Router } from '../../src/index.ts'
 import { type Outcome, type RunOptions, runCode } from '../helpers/child.ts'
+import { isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { itConcurrently } from '../helpers/together.ts'
@@ -12,6 +13,7 @@ import { WITH_AND_WITHOUT_ADDON } from './ends.ts'
 
 const ANY_ENDPOINT = 'tcp://127.0.0.1:*'
 const MESSAGE_COUNT = 600
+const BACKLOG_COUNT = 5000
 const [service, ada] = [Certificate.generate(), Certificate.generate()]
 
 function run(code: string, options: RunOptions = {}): Promise<Outcome> {
@@ -43,6 +45,13 @@ const sendWithZsock = (address: string): string => `
   zsock.setLinger(socket, -1)
   zsock.connect(socket, '${address}')
   for (let count = 0; count < ${MESSAGE_COUNT}; count++) zstr.send(socket, 'x'.repeat(200))
+  console.log('sent')`
+
+/** Sends more than the receiver's system accepts, but less than the buffers of both sides hold. */
+const sendBacklog = (address: string, options: string): string => `
+  const socket = new Push(${options})
+  socket.connect('${address}')
+  for (let count = 0; count < ${BACKLOG_COUNT}; count++) await socket.send(Buffer.alloc(100))
   console.log('sent')`
 
 /** The receiver is behind when the sender exits. Its first reply would reset a connection that is closed. */
@@ -99,6 +108,24 @@ describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win3
         })
         assert.equal(code, 0)
         assert.match(stderr, /waiting for a peer to read the last messages.*\n.*messages may be lost/)
+      },
+      'gives up on an inactive peer by default, which can still read the messages': async () => {
+        using sink = new Pull({ receiveHighWaterMark: 10, receiveTimeout: 30_000 })
+        const { code, stderr } = await run(sendBacklog(await sink.bind(ANY_ENDPOINT), '{}'))
+        assert.equal(code, 0)
+        assert.match(stderr, /messages may be lost/)
+        for (let count = 0; count < BACKLOG_COUNT; count++) await sink.receive()
+      },
+      'waits for an inactive peer as long as the program has chosen': async () => {
+        using sink = new Pull({ receiveHighWaterMark: 10, receiveTimeout: 30_000 })
+        const address = await sink.bind(ANY_ENDPOINT)
+        const lingers = isPatched ? [200_000, -1] : [200_000]
+        const patient = lingers.map((linger) => start(sendBacklog(address, `{ linger: ${linger} }`)))
+        await Promise.all(patient.map(({ hasOutput }) => hasOutput))
+        // A later sender with the default linger shows that the limit has passed
+        await run(sendBacklog(address, '{}'))
+        for (let count = 0; count < BACKLOG_COUNT * (lingers.length + 1); count++) await sink.receive()
+        for (const { outcome } of patient) assert.doesNotMatch((await outcome).stderr, /may be lost/)
       },
       'ends with a finite linger': async () => {
         const { code, stderr } = await runWithStalledReceiver('{ linger: 300 }', '')
@@ -182,7 +209,6 @@ describeIf('the addon', hasAddon)('a job that its server rejects', function () {
       using sink = new Pull({ context })
       curveServer(sink, { certificate: service, allow: [] })
       const { code, stderr } = await run(curveJob(address), {
-        keepsExitWarning: true,
         onStart: (child) => child.stderr?.once('data', () => sink.bindSync(address)),
       })
       assert.equal(code, 0)

@@ -133,7 +133,7 @@ async function assertEndsPromptly(
   place: string,
 ): Promise<void> {
   for (const _ of upTo(5)) {
-    const outcome = await run(backend, name, ending, place, { keepsExitWarning: true })
+    const outcome = await run(backend, name, ending, place)
     const stderr = outcome.stderr.replace(/^czmq: waiting for queued messages .*\n/m, '')
     assertEnds({ ...outcome, stderr }, ending, `${name}, ${place}`)
     if (stderr === outcome.stderr) return

@@ -36,7 +36,6 @@ function run(
   return runCode(`${PRELUDE}\n${code}`, {
     env,
     deadline: 220_000,
-    keepsExitWarning: true,
     onOutput: (_, child) => onOutput?.(child),
   })
 }
@@ -106,7 +105,7 @@ describe('process exit after a failure or a signal', function () {
     'discards messages after --test-force-exit': async () => {
       const { code, stderr } = await runCode(
         `${PRELUDE}\nimport { test } from 'node:test'\ntest(() => void queue())`,
-        { execArgv: ['--test-force-exit'], deadline: 220_000, keepsExitWarning: true },
+        { execArgv: ['--test-force-exit'], deadline: 220_000 },
       )
       assert.equal(code, 0)
       assert.match(stderr, DISCARD_WARNING)

@@ -6,6 +6,7 @@ import { isCtrlCPending, isSignalled } from '../io/signals.ts'
 import { addon } from '../library/addon.ts'
 import { hasRoomForContext, hasSpareDescriptors } from '../system/headroom.ts'
 import { bindThreads, runDetached } from '../system/native-threads.ts'
+import { markLingerAsChosen } from '../threads/attachments.ts'
 import { startTerminating } from '../threads/context-end.ts'
 import { limitLingerBeforeClose, waitAtExit } from '../threads/exit-wait.ts'
 import {
@@ -167,6 +168,7 @@ export function closeSocket(context: Context, socket: Pointer): void {
   limitLingerBeforeClose(socket)
   if (context.linger !== null) {
     native.zmq_setsockopt(socket, ZMQ_LINGER, new Uint8Array(Int32Array.of(context.linger).buffer), 4)
+    if (context.linger < 0) markLingerAsChosen(socket)
   }
   closeKept(socket)
   context.sockets.delete(socket)

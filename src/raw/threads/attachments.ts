@@ -1,6 +1,6 @@
 import { platform } from '../../common/platform.ts'
 import { DISH, LINGER, PULL, STREAM, SUB } from '../generated/constants.ts'
-import { readInteger } from '../io/socket-option-access.ts'
+import { readInteger, writeInteger } from '../io/socket-option-access.ts'
 import { processCommands, typeOf } from '../io/socket-state.ts'
 import { addon } from '../library/addon.ts'
 import { library } from '../library/library.ts'
@@ -29,6 +29,9 @@ export interface Attachment {
  * and DISH send no messages, and the peer of a STREAM may never close the connection.
  */
 const TYPES_WITHOUT_DELIVERY: readonly number[] = [PULL, SUB, DISH, STREAM]
+
+/** The longest finite linger, about 25 days. */
+const MAX_LINGER_MS = 2 ** 31 - 1
 
 const attachments = new Map<Pointer, Attachment>()
 let cachedMustInferLinger: boolean | undefined
@@ -73,6 +76,16 @@ function mustInferLinger(): boolean {
   cachedMustInferLinger ??=
     !platform.isWindows && addon() !== null && !library().has('zmq_set_linger_handler')
   return cachedMustInferLinger
+}
+
+/**
+ * Call this before closing a socket whose linger the program has chosen. A patched libzmq passes the addon
+ * only a number, and -1 is also the default, with which exit gives up on an inactive peer. So a chosen -1 is
+ * replaced by the longest finite linger.
+ */
+export function markLingerAsChosen(socket: Pointer): void {
+  if (!attachments.has(socket) || !library().has('zmq_set_linger_handler')) return
+  if (readInteger(socket, LINGER) === -1) writeInteger(socket, LINGER, MAX_LINGER_MS)
 }
 
 /**

@@ -9,6 +9,7 @@ import { readInteger, writeInteger } from '../io/socket-option-access.ts'
 import { addon, unconfiguredAddon } from '../library/addon.ts'
 import { koffi } from '../library/koffi.ts'
 import type { Pointer } from '../types.ts'
+import { markLingerAsChosen } from './attachments.ts'
 import { startTerminating } from './context-end.ts'
 import { isAbnormalExit, isNode, noteExit, takeFatalError } from './exit-cause.ts'
 
@@ -27,6 +28,7 @@ const ABNORMAL_EXIT_TIMEOUT_MS = 5000
 const GRACE_PERIOD_MS = 1000
 /** The delay in milliseconds before a warning is printed and signals are allowed to kill the process. */
 const WARNING_DELAY_MS = 500
+const WAIT_STEP_MS = 20
 const WAITING_MESSAGE =
   "czmq: waiting for queued messages to be delivered. Check that the peer is running and accepts this connection. To discard the messages, set a finite linger, or the context's blocky to false. If C code has opened a socket, close it.\n"
 const DISCARDED_MESSAGE =
@@ -60,8 +62,9 @@ export function noteLinger(socket: Pointer): void {
  * This socket must then have the limit as its own linger.
  */
 export function limitLingerBeforeClose(socket: Pointer): void {
-  if (infiniteLingerSockets.delete(socket) || maxLingerMs === 0 || !isAbnormalExit()) return
-  if (readInteger(socket, LINGER) === -1) writeInteger(socket, LINGER, ABNORMAL_EXIT_TIMEOUT_MS)
+  if (infiniteLingerSockets.delete(socket)) markLingerAsChosen(socket)
+  else if (maxLingerMs > 0 && isAbnormalExit() && readInteger(socket, LINGER) === -1)
+    writeInteger(socket, LINGER, ABNORMAL_EXIT_TIMEOUT_MS)
 }
 
 /** Starts the exit sequence. The `exit` listener calls it before anything is closed. */
@@ -138,7 +141,8 @@ export function waitAtExit(context: Pointer, linger: number | null): void {
 
 function waitUntil(hasEnded: (milliseconds: number) => boolean, linger: number | null): void {
   const deadline = computeDeadline(linger)
-  if (hasEnded(WARNING_DELAY_MS)) return
+  // A stall of the machine lengthens only one step, so it does not cause the warning
+  for (let waited = 0; waited < WARNING_DELAY_MS; waited += WAIT_STEP_MS) if (hasEnded(WAIT_STEP_MS)) return
   printFatalError()
   restoreDefaultSignals()
   if (linger === null && deadline === Number.POSITIVE_INFINITY && !hasWarned) {

@@ -8,7 +8,7 @@ import { setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import { runJoinable } from '../system/native-threads.ts'
 import { cast, type Pointer } from '../types.ts'
-import { forgetAttachment, prepareClose } from './attachments.ts'
+import { forgetAttachment, markLingerAsChosen, prepareClose } from './attachments.ts'
 import { closeRegisteredSocket } from './thread-end.ts'
 
 /**
@@ -70,7 +70,10 @@ export function openZsock(type: number): Pointer<'zsock_t'> {
 
 /** Destroys a socket from {@link openZsock}. */
 export function closeZsock(socket: Pointer<'zsock_t'>): void {
-  prepareClose(native.zsock_resolve(socket) ?? socket, 'wait')
+  const resolved = native.zsock_resolve(socket) ?? socket
+  // The default linger of a zsock is 0
+  markLingerAsChosen(resolved)
+  prepareClose(resolved, 'wait')
   if (!workerAddon()?.closeSocket(socket)) native.zsock_destroy([socket])
 }
 

@@ -8,42 +8,37 @@ describe('the broker example', () => {
     const broker = start('broker/broker', 'tcp://127.0.0.1:*', 'tcp://127.0.0.1:*')
     const clientsAt = await broker.line(/clients at (.*)/)
     const workersAt = await broker.line(/workers at (.*)/)
-    const ada = start('broker/worker', workersAt, 'Ada', 0)
-    const patient = start('broker/client', clientsAt, 60_000)
-    patient.say('early')
-    await patient.printed(1)
-    // A busy machine can make this client time out on any request
-    const client = start('broker/client', clientsAt, 4000)
-
-    // Requests are dealt round-robin, so one of the next two goes to the stuck worker, which is then killed
     const bob = start('broker/worker', workersAt, 'Bob', 600_000)
-    let asked = 0
-    const taken = bob.line(/working on (.*)/)
-    while (bob.lines.length === 0) {
-      client.say(++asked)
-      await Promise.race([taken, client.printed(asked)])
-    }
-    const lost = await taken
+    const impatient = start('broker/client', clientsAt, 2000)
+    impatient.say('lost')
+    await bob.line(/working on lost/)
     await bob.kill()
-    await client.line(new RegExp(`^${lost}: no answer within 4000 ms$`))
-    await client.printed(asked)
-    do client.say(++asked)
-    while ((await client.printed(asked)).at(-1) !== `${asked}: answered by Ada`)
-    client.finish()
-    await client.endsWith(1)
-    const numbers = client.lines.map((each) => each.split(':')[0])
-    assert.deepEqual(
-      numbers,
-      Array.from({ length: asked }, (_, index) => `${index + 1}`),
-    )
-    // No further request is lost
-    patient.say('late')
-    patient.say('last')
+    assert.deepEqual(await impatient.printed(1), ['lost: no answer within 2000 ms'])
+
+    // No other request is lost. This client's timeout does not expire, even on a busy machine
+    const ada = start('broker/worker', workersAt, 'Ada', 0)
+    const patient = start('broker/client', clientsAt, 30_000)
+    const requests = ['1', '2', '3', '4', '5', '6']
+    for (const each of requests) patient.say(each)
     patient.finish()
     await patient.endsWith(0)
     assert.deepEqual(
       patient.lines,
-      ['early', 'late', 'last'].map((each) => `${each}: answered by Ada`),
+      requests.map((each) => `${each}: answered by Ada`),
+    )
+
+    // A client can send again after its timeout
+    impatient.say('again')
+    await ada.line(/working on again/)
+    impatient.finish()
+    await impatient.endsWith(1)
+    assert.deepEqual(
+      impatient.lines.map((each) => each.split(':')[0]),
+      ['lost', 'again'],
+    )
+    assert.deepEqual(
+      ada.lines,
+      [...requests, 'again'].map((each) => `Ada: working on ${each}`),
     )
     await ada.end('SIGINT')
     await broker.end()

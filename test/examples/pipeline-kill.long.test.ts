@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { Pull, Push } from '../../src/index.ts'
 import { createIpcAddresses, endPrograms, start } from './program.ts'
 
 describe('the example of a pipeline with a kill signal', () => {
@@ -21,27 +22,29 @@ describe('the example of a pipeline with a kill signal', () => {
   })
 
   it('lists the tasks that were lost with a worker, and stops the other workers', async () => {
-    const [tasks = '', results = '', control = ''] = createIpcAddresses(3)
+    const [tasks = '', held = '', results = '', control = ''] = createIpcAddresses(4)
+    // The test holds the results back, so that the sink's timeout cannot expire while Ada still works
+    using collected = new Pull({ receiveTimeout: 60_000 })
+    using forwarded = new Push({ linger: 0 })
+    await collected.bind(held)
+    forwarded.connect(results)
     const sink = start('pipeline-kill/sink', 4000, results, control)
-    const stuck = start('pipeline-kill/worker', 'Bob', 600_000, tasks, results, control)
-    const ada = start('pipeline-kill/worker', 'Ada', 0, tasks, results, control)
-    const ventilator = start('pipeline-kill/ventilator', 20, 2, tasks, results, control)
+    const stuck = start('pipeline-kill/worker', 'Bob', 600_000, tasks, held, control)
+    const ada = start('pipeline-kill/worker', 'Ada', 0, tasks, held, control)
+    const ventilator = start('pipeline-kill/ventilator', 20, 2, tasks, held, control)
     const lost = await stuck.line(/working on (.*)/)
+    await ventilator.line(/are distributed/)
     await stuck.kill()
-    await ventilator.endsWith(0)
-    await sink.endsWith(1)
-    await ada.endsWith(0)
-    const missing = (await sink.line(/missing: (.*)/)).split(' ')
-    assert.ok(missing.includes(lost))
-    const done = ada.lines.map((each) => each.split(' ').at(-1) ?? '')
-    assert.equal(Number(await sink.line(/(\d+) results,/)) + missing.length, 20)
-    assert.equal(new Set(done).size, done.length)
-    // On a busy machine, a task may be done after the sink has given up on it
-    const all = [...new Set([...done, ...missing])].map(Number).sort((a, b) => a - b)
+    // The number of tasks, and the results of every second task
+    const messages: Buffer[][] = []
+    while (messages.length < 11) messages.push(await collected.receive())
+    await forwarded.sendMany(messages)
+    await Promise.all([ventilator.endsWith(0), sink.endsWith(1), ada.endsWith(0)])
+    const everySecond = (first: number) => Array.from({ length: 10 }, (_, index) => first + 2 * index)
+    assert.equal(sink.lines.at(-1), `sink: 10 results, missing: ${everySecond(Number(lost)).join(' ')}`)
     assert.deepEqual(
-      all,
-      Array.from({ length: 20 }, (_, index) => index + 1),
-      'each is done or named',
+      ada.lines,
+      everySecond(3 - Number(lost)).map((task) => `Ada: working on ${task}`),
     )
   })
 })

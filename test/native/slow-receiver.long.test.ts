@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { Dealer, liveHandles, Pull, Push } from '../../src/index.ts'
 import { countPausedDescriptors } from '../helpers/epoll.ts'
 import { describePatched } from '../helpers/patched.ts'
@@ -35,7 +34,7 @@ async function countDisconnects(receiver: Pull, sender: Push, address: string): 
   sender.events.on('disconnect', () => disconnects++)
   receiver.connect(await sender.bind(address))
   await sender.sendMany(TASKS)
-  await sleep(TIMEOUT_MS * 1.5)
+  await outlastHeartbeatTimeout()
   assert.deepEqual(await receiveTasks(receiver, TASKS.length), TASKS)
   await sender.send('end')
   assert.deepEqual(await receiveTasks(receiver, 1), ['end'])
@@ -52,6 +51,12 @@ async function connectPeer(socket: Dealer, address = 'tcp://127.0.0.1:*') {
   peer.write(HANDSHAKE)
   await connected
   return peer
+}
+
+/** Resolves when libzmq has dropped a silent peer that has a longer timeout than the tested sockets. */
+async function outlastHeartbeatTimeout(): Promise<void> {
+  const witness = open(new Dealer({ heartbeatInterval: 100, heartbeatTimeout: TIMEOUT_MS * 1.5 }))
+  await once(await connectPeer(witness), 'close')
 }
 
 describePatched('a slow receiver with a native package', () => {
@@ -81,7 +86,8 @@ describePatched('a slow receiver with a native package', () => {
     const text = 'x'.repeat(20)
     for (const byte of zmtp.frame(text)) {
       peer.write(Buffer.of(byte))
-      await sleep(TIMEOUT_MS / 15)
+      // The next PING: 22 of them take longer than the timeout
+      await once(peer, 'data')
     }
     assert.deepEqual(await receiveTasks(receiver, 1), [text])
     peer.destroy()

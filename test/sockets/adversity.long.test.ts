@@ -301,7 +301,7 @@ describe('asynchronous sockets under adverse conditions', function () {
           'use no CPU time while they wait',
           'idle',
           100,
-          (time) => assert.ok(Number(time) < 20, String(time)),
+          (time) => assert.ok(Number(time) < 60, String(time)),
         ],
         [
           'are closed when dropped, but not while a call waits',

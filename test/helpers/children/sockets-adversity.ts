@@ -63,7 +63,7 @@ const programs: Record<string, () => Promise<unknown>> = {
     await once(process, 'never')
   },
 
-  /** Measures the CPU time of waiting sockets in the quietest 100 ms, because V8 may still be compiling. */
+  /** Measures the CPU time of waiting sockets in the quieter of two half seconds, because V8 may still be compiling. */
   idle: async () => {
     const pulls: Pull[] = []
     for (const _ of upTo(COUNT)) {
@@ -75,9 +75,9 @@ const programs: Record<string, () => Promise<unknown>> = {
       pulls.push(pull)
     }
     const times: number[] = []
-    for (const _ of upTo(4)) {
+    for (const _ of upTo(2)) {
       const before = process.cpuUsage()
-      await new Promise((resolve) => setTimeout(resolve, 100))
+      await new Promise((resolve) => setTimeout(resolve, 500))
       const { user, system } = process.cpuUsage(before)
       times.push((user + system) / 1000)
     }

@@ -119,6 +119,7 @@ describeBoth('cancelling tasks', (language, tasks) => {
       match((await limited) ?? '', /^TimeoutError|^1\d\d$/)
       equal(await other, '10')
     }
+    match((await Promise.all(results.flat())).join(), /TimeoutError/)
   })
 
   it('lets many tasks share a signal without a listener warning', async () => {

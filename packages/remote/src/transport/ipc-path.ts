@@ -4,12 +4,10 @@
  * listens.
  */
 
-import { createHash } from 'node:crypto'
-import { lstat, realpath, unlink } from 'node:fs/promises'
-import { createServer, type Server } from 'node:net'
-import { basename, dirname, join } from 'node:path'
+import { lstat, unlink } from 'node:fs/promises'
 import { setTimeout } from 'node:timers/promises'
 import { CzmqError, type ErrorCode } from 'czmq'
+import { lockPaths } from './ipc-lock.ts'
 import { getIpcPath, probe } from './probe.ts'
 
 const RETRY_DELAY_MS = 20
@@ -18,12 +16,10 @@ const RETRY_DELAY_MS = 20
  * shortly after its socket was closed.
  */
 const MAX_PATH_CHECKS = 10
-/** How many times the lock of a path is requested. */
-const MAX_LOCK_ATTEMPTS = 250
 
 /**
- * Removes stale socket files at the addresses, and calls `bind`. On Linux, a lock keeps other daemons from
- * doing so at the same time.
+ * Removes stale socket files at the addresses, and calls `bind`. A lock keeps other daemons from doing so
+ * at the same time.
  *
  * @throws {@link CzmqError} (rejects with) `EADDRINUSE` if a process listens at a path, or the path is
  *   another kind of file; `EACCES`.
@@ -32,42 +28,14 @@ export async function withFreePaths<Bound>(
   addresses: readonly string[],
   bind: () => Promise<Bound>,
 ): Promise<Bound> {
-  const paths = [...new Set(addresses.flatMap((each) => getIpcPath(each) ?? []))].sort()
-  const locks: Server[] = []
+  const paths = [...new Set(addresses.flatMap((each) => getIpcPath(each) ?? []))]
+  const unlock = await lockPaths(paths)
   try {
-    for (const path of paths) {
-      const lock = await lockPath(path)
-      if (lock) locks.push(lock)
-      await removeStaleSocket(path)
-    }
+    for (const path of paths) await removeStaleSocket(path)
     return await bind()
   } finally {
-    for (const each of locks) each.close()
+    unlock()
   }
-}
-
-/**
- * Locks a path by listening on a name derived from it, in Linux's abstract socket namespace. The system frees
- * that name even if the process is killed. Resolves to null if the lock cannot be taken; the caller then
- * continues without it.
- */
-async function lockPath(path: string): Promise<Server | null> {
-  const folder = process.platform === 'linux' ? await realpath(dirname(path)).catch(() => null) : null
-  if (folder === null) return null
-  const digest = createHash('sha256')
-    .update(join(folder, basename(path)))
-    .digest('hex')
-  for (let left = MAX_LOCK_ATTEMPTS; left > 0; left--) {
-    const server = createServer((peer) => peer.destroy())
-    const error = await new Promise<NodeJS.ErrnoException | null>((resolve) => {
-      server
-        .once('error', resolve)
-        .listen({ path: `\0czmq-remote:${digest}`, exclusive: true }, () => resolve(null))
-    })
-    if (error?.code !== 'EADDRINUSE') return error ? null : server
-    await setTimeout(RETRY_DELAY_MS)
-  }
-  return null
 }
 
 async function removeStaleSocket(path: string): Promise<void> {

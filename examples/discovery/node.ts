@@ -15,7 +15,7 @@ export class Node {
 
   constructor(options: Options) {
     this.#options = options
-    this.#beacon = new Beacon({ port: options.port, interface: options.interface })
+    this.#beacon = new Beacon({ port: options.port, interface: options.interface, group: options.group })
     using uuid = zuuid.new()
     this.#id = zuuid.data(uuid)
   }

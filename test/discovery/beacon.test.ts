@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import os, { networkInterfaces } from 'node:os'
+import os from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { Beacon, type BeaconOptions, type CzmqError, zsys } from '../../src/index.ts'
+import { runCode } from '../helpers/child.ts'
+import { isLinux } from '../helpers/linux.ts'
+import { LOOPBACK } from '../helpers/loopback.ts'
 import { freePort } from '../helpers/port.ts'
 
-const LOOPBACK = Object.entries(networkInterfaces()).find(([, all]) => all?.[0]?.internal)?.[0] ?? 'lo'
+/** The loopback interface of macOS carries no broadcasts. */
+const GROUP = process.platform === 'darwin' ? '239.255.7.9' : undefined
 const LOCAL_ADDRESS = '127.0.0.1'
 const waitOptions = { timeout: 30_000 }
 let port: number
@@ -24,7 +28,7 @@ describe('Beacon', () => {
   })
 
   function beacon(options: Partial<BeaconOptions> = {}): Beacon {
-    const fresh = new Beacon({ port, interface: LOOPBACK, ...options })
+    const fresh = new Beacon({ port, interface: LOOPBACK, group: GROUP, ...options })
     made.push(fresh)
     return fresh
   }
@@ -260,6 +264,19 @@ describe('Beacon', () => {
     assert.deepEqual(await self.receive(waitOptions), { address: LOCAL_ADDRESS, data: Buffer.from('here') })
   })
 
+  it('warns once on macOS if it broadcasts on the loopback interface', async () => {
+    const { stderr } = await runCode(`
+      import { Beacon } from '$src/index.ts'
+      const place = { port: ${port}, interface: '127.0.0.1' }
+      Object.defineProperty(process, 'platform', { value: 'darwin' })
+      process.removeAllListeners('warning').on('warning', ({ message }) => console.error(message))
+      new Beacon({ ...place, group: '239.255.7.7' }).close()
+      await new Promise(setImmediate)
+      console.error('without a group:')
+      for (const each of [new Beacon(place), new Beacon(place)]) each.close()`)
+    assert.match(stderr, /^without a group:\nOn macOS, .* carries no broadcasts.* Set group .*\n$/)
+  })
+
   it('survives hostile datagrams', async () => {
     const self = beacon()
     self.subscribe()
@@ -268,7 +285,8 @@ describe('Beacon', () => {
       new Promise<void>((resolve, reject) =>
         attacker.send(data, port, LOCAL_ADDRESS, (error) => (error ? reject(error) : resolve())),
       )
-    for (const size of [0, 256, 1000, 65_507]) await send(Buffer.alloc(size, 1))
+    // macOS sends at most 9216 bytes
+    for (const size of [0, 256, 1000, isLinux ? 65_507 : 8192]) await send(Buffer.alloc(size, 1))
     await send(Buffer.alloc(255, 2))
     assert.deepEqual((await self.receive(waitOptions)).data, Buffer.alloc(255, 2), 'others are no beacons')
     for (let count = 0; count < 3000; count++) await send(Buffer.from(`flood ${count}`))

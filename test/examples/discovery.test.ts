@@ -5,6 +5,7 @@ import { describeNetwork, enter, makeNetwork, type Network } from '../zbeacon/ne
 import { type Outcome, runExample } from './pipeline-process.ts'
 
 const NAMES = ['Ada', 'Bob', 'Eve']
+const ON_THIS_MACHINE = ['--interface', '127.0.0.1', '--group', '239.255.7.7']
 
 function runNode(name: string, ...args: string[]): Promise<Outcome> {
   return runExample('discovery/main.js', [name, '--patience', '50', ...args])
@@ -27,13 +28,13 @@ describe('the discovery example', () => {
   it('lets three processes on one machine find each other and talk', async () => {
     const port = String(await freePort('udp'))
     const outcomes = await Promise.all(
-      NAMES.map((name) => runNode(name, '--peers', '2', '--interface', 'lo', '--port', port)),
+      NAMES.map((name) => runNode(name, '--peers', '2', ...ON_THIS_MACHINE, '--port', port)),
     )
     assertMet(outcomes, /: found a node at tcp:\/\/127\.0\.0\.1:\d+$/)
   })
 
   it('reports a timeout if peers are missing', async () => {
-    const args = ['--interface', 'lo', '--port', String(await freePort('udp')), '--patience', '1']
+    const args = [...ON_THIS_MACHINE, '--port', String(await freePort('udp')), '--patience', '1']
     const outcome = await runExample('discovery/main.js', ['Ada', ...args])
     assert.deepEqual(outcome, {
       code: 1,

@@ -3,7 +3,7 @@ import { CzmqError } from '../../common/errors.ts'
 import { clearInterval, setInterval } from '../../common/timers.ts'
 import { asCzmqError, Listener, Sender } from './datagrams.ts'
 import { Inbox } from './inbox.ts'
-import { findLinks, type Link } from './links.ts'
+import { findLinks, type Link, warnOfLoopbackBroadcast } from './links.ts'
 
 /**
  * `Beacon` uses Node's UDP sockets instead of the `zbeacon` actor, for these reasons:
@@ -58,6 +58,7 @@ export class BeaconCore {
     })
     const links = findLinks(place.interface, place.group)
     if (links.length === 0) throw noInterfaceError(place)
+    warnOfLoopbackBroadcast(links)
     this.#listener = new Listener(
       place.port,
       place.group,

@@ -37,6 +37,20 @@ export function findLinks(wanted: string, group: string | null): Link[] {
   return wanted === ALL_INTERFACES ? links : links.slice(0, 1)
 }
 
+let hasWarnedOfLoopback = false
+
+/** Warns once if a link broadcasts on the loopback interface of macOS, which carries only multicast. */
+export function warnOfLoopbackBroadcast(links: readonly Link[]): void {
+  if (process.platform !== 'darwin' || hasWarnedOfLoopback) return
+  const link = links.find(({ target }) => target.startsWith('127.'))
+  if (!link) return
+  hasWarnedOfLoopback = true
+  process.emitWarning(
+    `On macOS, the interface ${link.name} carries no broadcasts, so its beacons never arrive. Set group to a multicast address, such as '239.255.7.7'.`,
+    'CzmqWarning',
+  )
+}
+
 function listInterfaces(): ReturnType<typeof networkInterfaces> {
   try {
     return networkInterfaces()

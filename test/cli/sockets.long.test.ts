@@ -15,6 +15,7 @@ import {
   Subscriber,
 } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { itOnLinux } from '../helpers/linux.ts'
 import { freePort } from '../helpers/port.ts'
 import { czmq, killRunningCommands, runCommand } from './command.ts'
 
@@ -374,7 +375,7 @@ describe('the czmq command', () => {
     assert.equal(String(copy), 'work')
   })
 
-  it('beacon publishes and receives announcements', async () => {
+  itOnLinux('beacon publishes and receives announcements', async () => {
     const port = String(await freePort('udp'))
     const heard = czmq(
       'beacon',

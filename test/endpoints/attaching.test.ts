@@ -6,6 +6,8 @@ import { setImmediate } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { Dealer, Pull, Push, zctx, zmonitor, zmq, zsock, zsocket } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { isLinux } from '../helpers/linux.ts'
+import { LOOPBACK } from '../helpers/loopback.ts'
 
 /** Binding and connecting, as far as the three socket APIs behave alike. */
 
@@ -114,7 +116,7 @@ describe('a socket with endpoints', () => {
 
     it(`unbinds by the address that was passed to bind: ${name}`, async () => {
       const socket = open()
-      for (const written of ['127.0.0.1', '*', '0.0.0.0', 'lo', '[0:0::1]']) {
+      for (const written of ['127.0.0.1', '*', '0.0.0.0', LOOPBACK, '[0:0::1]']) {
         const first = await socket.bind('tcp://127.0.0.1:*')
         await socket.unbind(first)
         const address = `tcp://${written}:${portOf(first)}`
@@ -146,7 +148,7 @@ describe('a socket with endpoints', () => {
       const port = portOf(await first.bind('tcp://127.0.0.1:*'))
       closeNow(first)
       const addresses = [`tcp://127.0.0.1:${port}`, `ipc://${join(folder(), 'socket')}`, 'inproc://attaching']
-      if (process.platform === 'linux') addresses.push(`ipc://@czmq-attaching-${process.pid}`)
+      if (isLinux) addresses.push(`ipc://@czmq-attaching-${process.pid}`)
       for (const address of addresses) {
         for (let round = 0; round < 30; round++) {
           const socket = open()

@@ -7,6 +7,7 @@ import { watch } from 'node:fs/promises'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { Forwarder } from '../helpers/forwarder.ts'
+import { itOnLinux } from '../helpers/linux.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
 import { createIpcAddresses, endPrograms, newFolder, type Program, start } from './program.ts'
@@ -67,7 +68,7 @@ describe('the examples at large scale', function () {
     assert.ok([...last.values()].every((each) => each === 20))
   })
 
-  it('send a 512 MiB file in little memory while the client is killed repeatedly', async () => {
+  itOnLinux('send a 512 MiB file in little memory while the client is killed repeatedly', async () => {
     const folder = newFolder()
     const size = 512 * MIB
     const digest = writeBlocks(join(folder, 'big'), 512)

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { closeSync, ftruncateSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { itOnLinux } from '../helpers/linux.ts'
 import { computeTotals, type Files, makeFolder, manyFiles, removeFolders } from './folders.ts'
 import { type Outcome, readCell, readWorkerRows, runPipeline } from './pipeline-process.ts'
 
@@ -79,14 +80,14 @@ describe('the pipeline example', () => {
     assert.ok(Math.abs(messages - 1000) < 1 / seconds + seconds, `${messages} messages in ${seconds} s`)
   })
 
-  it('computes the same digest as sha256sum', async () => {
+  itOnLinux('computes the same digest as sha256sum', async () => {
     const folder = makeFolder(ODD_FILES)
     const command = "find . -type f -printf '%P\\0' | LC_ALL=C sort -z | xargs -0 sha256sum -z | sha256sum"
     const [digest] = execFileSync('bash', ['-c', command], { cwd: folder, encoding: 'utf8' }).split(' ')
     assert.equal(readCell(await runPipeline([folder]), 'digest'), digest)
   })
 
-  it('hashes files whose names are not UTF-8', async () => {
+  itOnLinux('hashes files whose names are not UTF-8', async () => {
     const folder = makeFolder()
     const name = Buffer.from([0x66, 0xff, 0xfe])
     writeFileSync(Buffer.concat([Buffer.from(`${folder}/`), name]), 'x\n')

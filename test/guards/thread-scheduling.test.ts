@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { Context, Push } from '../../src/index.ts'
 import { probePacketPriority } from '../../src/raw/system/privileges.ts'
 import { runCode } from '../helpers/child.ts'
+import { skipUnlessLinux } from '../helpers/linux.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
-const isLinux = process.platform === 'linux'
 const isRoot = process.getuid?.() === 0
 
 /** Runs code in an unprivileged process, and returns its output or the code of its error. */
@@ -30,7 +30,7 @@ async function runUnprivileged(code: string): Promise<string> {
 
 describe('the thread scheduling options of a Context', () => {
   before(function () {
-    if (!isLinux) skipWithout(this, 'Linux')
+    skipUnlessLinux(this)
   })
 
   for (const [options, expected] of [
@@ -90,7 +90,7 @@ describe('the thread scheduling options of a Context', () => {
 
 describe('probePacketPriority', () => {
   it('returns EPERM for a priority that needs privileges, and otherwise 0', async function () {
-    if (!isLinux) skipWithout(this, 'Linux')
+    skipUnlessLinux(this)
     assert.equal(probePacketPriority(6), 0)
     assert.equal(
       await runUnprivileged('console.log(probePacketPriority(7), probePacketPriority(6))'),

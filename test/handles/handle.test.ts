@@ -22,6 +22,7 @@ import {
 import { addonOrigin } from '../../src/raw/library/addon.ts'
 import type { Pointer } from '../../src/raw/types.ts'
 import { program, runCode } from '../helpers/child.ts'
+import { itOnLinux } from '../helpers/linux.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
 /** A fake address. No test here passes a pointer to C. */
@@ -422,7 +423,7 @@ describe('CZMQ_DEBUG=handles', () => {
     assert.doesNotMatch(stderr, /still open at exit/)
   })
 
-  it('tolerates a failure to write the report', () => {
+  itOnLinux('tolerates a failure to write the report', () => {
     const full = openSync('/dev/full', 'w')
     const source = program(`import * as zframe from '$src/zframe/index.ts'
       globalThis.kept = zframe.from('open')`)

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
+import { isLinux } from './linux.ts'
+
+/** Whether a missing program fails its tests. `.ci/install` installs the programs, but only on Linux. */
+export const areProgramsRequired: boolean = process.env.CI === 'true' && isLinux
 
 /**
  * `describe` for tests that need a program. Without the program they are skipped, and `body` is not called.
- * With CI=true they fail instead, because `.ci/install` has installed it.
+ * With CI=true on Linux, they fail instead.
  */
 export function describeWith(
   program: string,
@@ -14,9 +18,11 @@ export function describeWith(
     describe(title, body)
     return
   }
-  const isNeeded = process.env.CI === 'true'
   const suite = describe(title, () => {
-    it(`there is no ${program}`, isNeeded ? () => assert.fail(`there is no ${program}`) : undefined)
+    it(
+      `there is no ${program}`,
+      areProgramsRequired ? () => assert.fail(`there is no ${program}`) : undefined,
+    )
   })
   Object.assign(suite, { need: program })
 }

@@ -1,7 +1,7 @@
 // For tests that need Linux: its /proc, /dev/full, unshare, LD_PRELOAD, or the interface `lo`. They are skipped
-// on other systems, also with CI=true.
+// on other systems, also with CI=true. test/scripts/linux-only.test.ts finds tests that should use this file.
 
-import { describeIf, itIf, skipWithout } from './skip.ts'
+import { describeIf, itIf, skipWithout, type TestBody } from './skip.ts'
 
 const NEED = 'Linux'
 
@@ -9,10 +9,14 @@ const NEED = 'Linux'
 export const isLinux: boolean = process.platform === 'linux'
 
 /** `describe` for tests that need Linux. Elsewhere, `body` still runs, but its hooks and tests do not. */
-export const describeOnLinux: Mocha.PendingSuiteFunction = describeIf(NEED, isLinux)
+export function describeOnLinux(title: string, body: (this: Mocha.Suite) => void): void {
+  describeIf(NEED, isLinux)(title, body)
+}
 
 /** `it` for a test that needs Linux. */
-export const itOnLinux: ReturnType<typeof itIf> = itIf(NEED, isLinux)
+export function itOnLinux(title: string, body: TestBody): Mocha.Test {
+  return itIf(NEED, isLinux)(title, body)
+}
 
 /** Skips the current test, or in a `before` hook its suite, unless this is Linux. */
 export function skipUnlessLinux(context: Mocha.Context): void {

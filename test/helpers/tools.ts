@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { library } from '../../src/index.ts'
 import { describeWith } from './describe-with.ts'
-import { itIf } from './skip.ts'
+import { itIf, type TestBody } from './skip.ts'
 
 const results = new Map<string, boolean>()
 
@@ -32,7 +32,7 @@ export const EVENT_LOOPS: readonly ('addon' | 'poll')[] = hasAddon ? ['addon', '
 const HEADERS = "a C compiler and CZMQ's headers"
 
 /** `it` for a test that compiles a program with CZMQ. */
-export function itWithC(title: string, body: Mocha.AsyncFunc | Mocha.Func): Mocha.Test {
+export function itWithC(title: string, body: TestBody): Mocha.Test {
   return itIf(HEADERS, hasCzmqHeaders())(title, body)
 }
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { program } from '../helpers/child.ts'
 import { describeWith } from '../helpers/describe-with.ts'
+import { isLinux } from '../helpers/linux.ts'
 import { isPatched } from '../helpers/patched.ts'
 
 /** With four local ports, the system soon gives the socket the port that it connects to. */
@@ -28,7 +29,7 @@ function inOwnNetwork(...command: string[]) {
   })
 }
 
-if (isPatched && process.platform === 'linux') {
+if (isPatched && isLinux) {
   describeWith(
     'network namespace',
     inOwnNetwork('true').status === 0,

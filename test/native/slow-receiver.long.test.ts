@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { Dealer, liveHandles, Pull, Push } from '../../src/index.ts'
 import { countPausedDescriptors } from '../helpers/epoll.ts'
+import { skipUnlessLinux } from '../helpers/linux.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { portOf } from '../helpers/port.ts'
-import { skipWithout } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
 import { keysOf } from '../security/authentication.ts'
 import { closeAll, open, upTo } from '../sockets/ends.ts'
@@ -105,7 +105,7 @@ describePatched('a slow receiver with a native package', () => {
   for (const address of ['tcp://127.0.0.1:*', 'ipc://*']) {
     it(`receives the messages left in the kernel buffer after the sender at ${address} has closed`, async function () {
       // Other systems discard the buffer after a reset
-      if (process.platform !== 'linux') skipWithout(this, 'Linux')
+      skipUnlessLinux(this)
       const receiver = open(new Dealer({ ...SMALL_QUEUE, heartbeatInterval: 300, heartbeatTimeout: 30_000 }))
       // A lingering socket of this library would keep the connection open until the receiver has read everything
       const peer = await connectPeer(receiver, address)

@@ -113,7 +113,7 @@ async def main():
     async with websockets.connect(sys.argv[1], subprotocols=["ZWS2.0"]) as peer:
         await peer.send(b"\\0")
         await asyncio.wait_for(await peer.ping(), 20)
-        await peer.send([b"", b"\\0hel", b"lo"])
+        await peer.send([b"", b"\\0he", b"llo"])
     print(peer.close_code)
 asyncio.run(main())`
       const { stdout } = await promisify(execFile)(PYTHON, [

@@ -5,6 +5,7 @@ import { unboundSymbols } from '../../scripts/generate/raw/unbound.ts'
 import { C } from '../../src/raw/checked.ts'
 import { classes } from '../../src/raw/generated/index.ts'
 import { dataSymbols } from '../../src/raw/library/data-symbols.ts'
+import { itOnLinux } from '../helpers/linux.ts'
 import { describeWithC } from '../helpers/tools.ts'
 import { pyczmqFunctions } from './pyczmq-functions.ts'
 
@@ -31,13 +32,13 @@ function exportsOf(library: string, kinds: string): string[] {
 const isCallable = (name: string) => name in C && typeof C[name as keyof typeof C] === 'function'
 
 describeWithC('the raw C bindings', () => {
-  it('cover all exports of libczmq, except those listed with a reason', () => {
+  itOnLinux('cover all exports of libczmq, except those listed with a reason', () => {
     const exported = exportsOf('libczmq', 'TW')
     assert.ok(exported.length > 700, `${exported.length}`)
     assert.deepEqual(exported.filter((each) => !isCallable(each)).sort(), Object.keys(unboundSymbols).sort())
   })
 
-  it('cover all zmq_ functions that libzmq exports', () => {
+  itOnLinux('cover all zmq_ functions that libzmq exports', () => {
     const exported = exportsOf('libzmq', 'TW').filter((each) => each.startsWith('zmq_'))
     assert.ok(exported.length > 60, `${exported.length}`)
     assert.deepEqual(
@@ -46,12 +47,12 @@ describeWithC('the raw C bindings', () => {
     )
   })
 
-  it('include all variables that libczmq exports', () => {
+  itOnLinux('include all variables that libczmq exports', () => {
     assert.deepEqual(exportsOf('libczmq', 'BD').sort(), [...dataSymbols].sort())
     for (const name of dataSymbols) assert.equal(C[name], 0)
   })
 
-  it('list only exported functions without a binding in unboundSymbols', () => {
+  itOnLinux('list only exported functions without a binding in unboundSymbols', () => {
     const exported = new Set(exportsOf('libczmq', 'TW'))
     for (const [name, reason] of Object.entries(unboundSymbols)) {
       assert.ok(exported.has(name), `${name} is not exported any more`)

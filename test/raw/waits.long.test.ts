@@ -3,11 +3,12 @@ import { execFile, spawnSync } from 'node:child_process'
 import { promisify } from 'node:util'
 import { type Outcome, program, runChild, runCode } from '../helpers/child.ts'
 import { describeWith } from '../helpers/describe-with.ts'
+import { isLinux } from '../helpers/linux.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { EVENT_LOOPS, hasAddon } from '../helpers/tools.ts'
 
 const describePosix = describeIf('signals', process.platform !== 'win32')
-const describeOnLinux = describeIf('Linux and the addon', process.platform === 'linux' && hasAddon)
+const describeWithLinuxAddon = describeIf('Linux and the addon', isLinux && hasAddon)
 
 function assertPrinted({ stdout, stderr, code }: Outcome, expected: unknown): void {
   assert.deepEqual({ stderr, code }, { stderr: '', code: 0 })
@@ -127,7 +128,7 @@ describe('container callbacks that a worker triggers', () => {
   })
 })
 
-describeOnLinux('a wait in a terminal', () => {
+describeWithLinuxAddon('a wait in a terminal', () => {
   describeWith('script', spawnSync('script', ['--version']).status === 0, 'that is resized', () => {
     it('ends only if the program has a listener for SIGWINCH', async () => {
       const CODE = program(`

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { compilerVariables } from '../../scripts/setup/library.mjs'
 import type { Machine } from '../../scripts/setup/machine.mjs'
 import { setUp } from '../../scripts/setup/main.mjs'
 import { satisfiesRange } from '../../scripts/setup/node-version.mjs'
@@ -351,6 +352,17 @@ describe('setup', () => {
       sandbox.program('brew', `echo ${join(sandbox.machine.project, 'homebrew')}`)
       assert.equal(setUp('start', sandbox.machine), 0)
       assert.equal(sandbox.calls().includes('brew install czmq'), false)
+    })
+
+    it("adds Homebrew's folders to those that the compiler searches", () => {
+      const { machine } = sandbox
+      assert.deepEqual(compilerVariables(machine), {})
+      sandbox.writeSystem('opt/homebrew/include/czmq.h')
+      assert.deepEqual(compilerVariables({ ...machine, env: { ...machine.env, LIBRARY_PATH: '/mine' } }), {
+        C_INCLUDE_PATH: join(machine.root, 'opt/homebrew/include'),
+        LIBRARY_PATH: `/mine:${join(machine.root, 'opt/homebrew/lib')}`,
+      })
+      assert.deepEqual(compilerVariables({ ...machine, platform: 'linux' }), {})
     })
 
     it("prints brew's output and the install command if brew fails", () => {

@@ -18,6 +18,7 @@ import {
 import { isMusl } from '../../src/raw/library/musl.ts'
 import { runCode } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
+import { isLinux } from '../helpers/linux.ts'
 import { until } from '../helpers/until.ts'
 import { keysOf } from './authentication.ts'
 
@@ -266,7 +267,7 @@ describe('an authenticator', () => {
     client(server.lastEndpoint ?? '')
     await until(() => authenticator.counters.accepted === 1)
     if (isMusl) assert.deepEqual(addresses, [''])
-    else if (process.platform === 'linux')
+    else if (isLinux)
       assert.deepEqual(addresses, [`localhost:${process.getuid?.()}:${process.getgid?.()}:${process.pid}`])
     for (const each of ['0.0.0.0/0', '::/0']) authenticator.allow(each)
     client(server.lastEndpoint ?? '')

@@ -14,6 +14,7 @@ import { format, inspect } from 'node:util'
 import { Certificate, curveKeyPair, Pull, Push, zcert, zmq } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { itOnLinux } from '../helpers/linux.ts'
 import { isWindows } from '../helpers/system.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { loadInC, saveInC } from '../zcert/peer.ts'
@@ -268,7 +269,7 @@ describe('Certificate', () => {
       })
     }
 
-    it('leaves no file when the disk is full', async () => {
+    itOnLinux('leaves no file when the disk is full', async () => {
       mkdirSync(path('disk'))
       const { stdout, stderr } = await runCode(
         `import { spawnSync } from 'node:child_process'
@@ -289,7 +290,7 @@ describe('Certificate', () => {
       ['there was no secret file', ''],
       ['there was a secret file', 'old'],
     ] as const) {
-      it(`rolls back if the public file cannot be replaced and ${what}`, async () => {
+      itOnLinux(`rolls back if the public file cannot be replaced and ${what}`, async () => {
         const { stdout, stderr } = await runCode(
           `import { spawnSync } from 'node:child_process'
           import { writeFileSync } from 'node:fs'

@@ -18,6 +18,7 @@ import {
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
+import { skipUnlessLinux } from '../helpers/linux.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { until } from '../helpers/until.ts'
 
@@ -335,7 +336,9 @@ describe('curveServer() and curveClient()', () => {
         )
     })
 
-    itWithC('a libzmq that was built without CURVE', async () => {
+    itWithC('a libzmq that was built without CURVE', async function () {
+      // Apple's linker has no --no-as-needed
+      skipUnlessLinux(this)
       const source = join(folder, 'without.c')
       const library = join(folder, 'without.so')
       writeFileSync(source, 'int zmq_has(const char *name) { return 0; }\n')

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { Dealer, Pair, Publisher, Pull, Push, Router, Subscriber } from '../../src/index.ts'
 import { runChild } from '../helpers/child.ts'
 import { compiledPath } from '../helpers/compiled.ts'
+import { isLinux } from '../helpers/linux.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
 import { closeAll, codeOf, freeAddress, join, nextIteration, open, transports, upTo } from './ends.ts'
@@ -345,6 +346,6 @@ function receiveOrNull(socket: Subscriber): Promise<Buffer[] | null> {
 /** Returns the descriptor limit of this process, minus a reserve for its own use. */
 async function roomForConnections(): Promise<number> {
   const { readFile } = await import('node:fs/promises')
-  const limits = await readFile('/proc/self/limits', 'utf8').catch(() => '')
+  const limits = isLinux ? await readFile('/proc/self/limits', 'utf8') : ''
   return Number(/Max open files\s+(\d+)/.exec(limits)?.[1] ?? 0) - 1000
 }

@@ -14,6 +14,7 @@ import {
   zsocket,
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { LOOPBACK } from '../helpers/loopback.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import { closeAll, codeOf, open, upTo } from './ends.ts'
 
@@ -196,7 +197,7 @@ describe('Datagram', () => {
 
   it('can be bound to an interface and a multicast group', async () => {
     const [left, right] = [open(new Datagram()), open(new Datagram())]
-    const endpoint = await left.bind('udp://lo:*')
+    const endpoint = await left.bind(`udp://${LOOPBACK}:*`)
     await right.bind('udp://127.0.0.1;239.255.7.7:*')
     const address = `127.0.0.1:${endpoint.split(':').at(-1)}`
     await sendUntilReceived(left, 'over lo', () => right.send([address, 'over lo']))

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { connect as dial } from 'node:net'
 import {
+  C,
   CzmqError,
   capability,
   Proxy as Forwarder,
@@ -247,6 +248,8 @@ describe('draft sockets:', () => {
     const socket = zsocket.new(context, zmq.DISH)
     assert.throws(() => zsocket.bind(socket, 'inproc://draft'), { code: 'ENOTSUP' })
     assert.throws(() => zsocket.connect(socket, 'inproc://draft'), { code: 'ENOTSUP' })
+    // Homebrew's libzmq has drafts, but its libczmq does not
+    if (!('zsock_new_dish' in C)) return
     using plain = zsock.newDish()
     assert.throws(() => zsock.bind(plain, 'inproc://draft'), { code: 'ENOTSUP' })
   })

@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { Pull } from '../../src/index.ts'
 import { type Outcome, program, runCode } from '../helpers/child.ts'
 import { describeWith } from '../helpers/describe-with.ts'
+import { isLinux } from '../helpers/linux.ts'
 import { freePort } from '../helpers/port.ts'
 import { itConcurrently } from '../helpers/together.ts'
 
@@ -160,7 +161,7 @@ describe('process exit after a failure or a signal', function () {
 
 const AS_INIT = ['--user', '--map-root-user', '--pid', '--kill-child']
 
-if (process.platform === 'linux') {
+if (isLinux) {
   const canUnshare = spawnSync('unshare', [...AS_INIT, 'true']).status === 0
   describeWith('PID namespace', canUnshare, 'a process with PID 1', () => {
     for (const exitCode of [0, 1]) {

@@ -1,6 +1,7 @@
 import { C, zmq } from '../../src/index.ts'
 import { capability } from '../../src/info/capability.ts'
 import * as classes from '../../src/sockets/classes/index.ts'
+import { LOOPBACK } from '../helpers/loopback.ts'
 
 const {
   Dealer,
@@ -189,7 +190,7 @@ export const samples: Record<string, Sample> = {
   socksProxy: text(['127.0.0.1:1080']),
   socksUsername: text(['user']),
   socksPassword: text(['password']),
-  interface: text(['lo']),
+  interface: text([LOOPBACK]),
   loopbackFastPath: flag(false),
   rate: number(100, [5], 0),
   recoveryInterval: number(10_000, [5], -1),

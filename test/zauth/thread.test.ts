@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
+import { describeOnLinux, itOnLinux } from '../helpers/linux.ts'
 
 /**
  * A prelude with a CURVE server that accepts no client, and a client that knows its key. `started` resolves
@@ -65,7 +66,7 @@ describe('when the authentication thread has exited,', () => {
     )
   })
 
-  it('clients are rejected and commands fail immediately, even while this thread blocks', async () => {
+  itOnLinux('clients are rejected and commands fail immediately, even while this thread blocks', async () => {
     const { stdout, code } = await runCode(`
       ${SCENE}
       import { readdirSync } from 'node:fs'
@@ -88,7 +89,7 @@ describe('when the authentication thread has exited,', () => {
     assert.deepEqual({ stdout, code }, { stdout: expected.join('\n'), code: 0 })
   })
 
-  it('zauth.new fails at once if the thread was not ready yet', async () => {
+  itOnLinux('zauth.new fails at once if the thread was not ready yet', async () => {
     const { stdout, code } = await runCode(`
       ${SCENE}
       import workerThreads from 'node:worker_threads'
@@ -198,7 +199,7 @@ describe('zauth.new without file descriptors for its thread', () => {
   })
 })
 
-describe('when /proc/self/task omits the authentication thread,', () => {
+describeOnLinux('when /proc/self/task omits the authentication thread,', () => {
   it('zauth does not assume that the thread has exited', async () => {
     const { stdout, stderr, code } = await runCode(`
       import fs from 'node:fs'

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import koffi from 'koffi'
 import { C, zmq } from '../../src/index.ts'
+import { describeOnLinux, isLinux } from '../helpers/linux.ts'
 import { describeIf } from '../helpers/skip.ts'
 
 /** Isolated test networks, made of network namespaces on a bridge. */
@@ -30,7 +31,7 @@ function nameOf(host: number): string {
 
 /** Returns why this machine cannot create networks, or null if it can. */
 function findSkipReason(): string | null {
-  if (process.platform !== 'linux') return 'network namespaces exist on Linux only'
+  if (!isLinux) return 'network namespaces exist on Linux only'
   if (process.getuid?.() !== 0) return 'making network namespaces needs root'
   try {
     const network = makeNetwork(1)
@@ -144,5 +145,6 @@ export const canMakeNetworks: boolean = reason === null
 
 /** `describe` for tests that need networks; they are skipped if none can be created. */
 export function describeNetwork(title: string, body: (this: Mocha.Suite) => void): void {
-  describeIf(`network namespaces (${reason})`, canMakeNetworks)(title, body)
+  if (isLinux) describeIf(`network namespaces (${reason})`, canMakeNetworks)(title, body)
+  else describeOnLinux(title, body)
 }

@@ -16,6 +16,7 @@ import {
   zsys,
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { LOOPBACK } from '../helpers/loopback.ts'
 import { describeNetwork, INTERFACE, useNetwork } from './network.ts'
 
 const PORT = 9999
@@ -34,7 +35,7 @@ describe('zbeacon', () => {
     const before = zsys.interface()
     const context = zctx.new()
     try {
-      for (const name of ['none such', 'lo', '%s%n', 'x'.repeat(10_000)]) {
+      for (const name of ['none such', LOOPBACK, '%s%n', 'x'.repeat(10_000)]) {
         zsys.setInterface(name)
         assert.throws(() => zbeacon.new(PORT), { code: 'ENODEV', syscall: 'zbeacon_new' })
         assert.throws(() => zbeacon.new(context, PORT), { code: 'ENODEV' })

@@ -16,6 +16,7 @@ import { inspect } from 'node:util'
 import { C, type Zcert, zcert } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { itOnLinux, skipUnlessLinux } from '../helpers/linux.ts'
 import { isWindows } from '../helpers/system.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { loadInC, saveInC } from './peer.ts'
@@ -227,7 +228,8 @@ describe('the files of a zcert', () => {
     zcert.destroy(zcert.load(path, { secret: undefined } as object))
   })
 
-  itWithC('have owner-only permissions from the moment of creation', async () => {
+  itWithC('have owner-only permissions from the moment of creation', async function () {
+    skipUnlessLinux(this)
     const shim = join(folder(), 'shim.so')
     writeFileSync(`${shim}.c`, SHIM)
     execFileSync('cc', ['-shared', '-fPIC', '-o', shim, `${shim}.c`, '-ldl'])
@@ -246,7 +248,7 @@ describe('the files of a zcert', () => {
     if (!isWindows) assert.equal(mode(`${path}_secret`), 0o600)
   })
 
-  it('are not created when the disk is full', async () => {
+  itOnLinux('are not created when the disk is full', async () => {
     const disk = join(folder(), 'disk')
     mkdirSync(disk)
     const { stdout, stderr } = await runCode(

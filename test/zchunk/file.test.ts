@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Zchunk, zchunk } from '../../src/index.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
+import { isLinux, itOnLinux } from '../helpers/linux.ts'
 
 describe('zchunk file functions', () => {
   let folder: string
@@ -59,7 +60,7 @@ describe('zchunk file functions', () => {
     assert.equal(content(zchunk.slurp(file, 200_000)).length, 200_000)
   })
 
-  it('read from files whose size is not known', () => {
+  itOnLinux('read from files whose size is not known', () => {
     assert.match(content(zchunk.slurp('/proc/self/status')), /^Name:/)
   })
 
@@ -79,7 +80,7 @@ describe('zchunk file functions', () => {
     }
     const chunk = zchunk.new('a')
     assert.throws(() => zchunk.write(chunk, folder), { code: 'EISDIR', syscall: 'zchunk_write' })
-    assert.throws(() => zchunk.write(chunk, '/dev/full'), { code: 'ENOSPC' })
+    if (isLinux) assert.throws(() => zchunk.write(chunk, '/dev/full'), { code: 'ENOSPC' })
     assert.throws(() => zchunk.write(chunk, 'a\0b'), { code: 'ERR_INVALID_ARG_VALUE' })
     zchunk.destroy(chunk)
   })

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
-import { skipWithout } from '../helpers/skip.ts'
+import { skipUnlessLinux } from '../helpers/linux.ts'
 
 describe('zchunk functions, when memory is short,', () => {
   it('throw ENOMEM, and leave the chunk unchanged unless they reallocate it', async function () {
-    if (process.platform !== 'linux') skipWithout(this, 'Linux')
+    skipUnlessLinux(this)
     const { stdout, stderr, code } = await runCode(`
       import { execFileSync } from 'node:child_process'
       import { readFileSync } from 'node:fs'

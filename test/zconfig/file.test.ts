@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { C, type Zconfig, zconfig } from '../../src/index.ts'
 import { runChild } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
+import { isLinux } from '../helpers/linux.ts'
 
 describe('configuration files', () => {
   let folder: string
@@ -115,7 +116,7 @@ describe('configuration files', () => {
       assert.throws(() => zconfig.load(path), { name: 'CzmqError', code, syscall: 'zconfig_load' }, path)
     assert.throws(() => zconfig.load('a\0b'), { code: 'ERR_INVALID_ARG_VALUE' })
     assert.throws(() => zconfig.save(root, folder), { code: 'EISDIR', syscall: 'zconfig_save' })
-    assert.throws(() => zconfig.save(root, '/dev/full'), { code: 'ENOSPC' })
+    if (isLinux) assert.throws(() => zconfig.save(root, '/dev/full'), { code: 'ENOSPC' })
   })
 
   it('are parsed as in C for fuzzed input, without an abort', async () => {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
-import { skipWithout } from '../helpers/skip.ts'
+import { skipUnlessLinux } from '../helpers/linux.ts'
 
 describe('A frame that exceeds the available memory', () => {
   it('causes ENOMEM in every function that copies it', async function () {
-    if (process.platform !== 'linux') skipWithout(this, 'Linux')
+    skipUnlessLinux(this)
     const outcome = await runCode(
       `import { execFileSync } from 'node:child_process'
        import { readFileSync } from 'node:fs'

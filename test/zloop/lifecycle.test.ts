@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { type Zctx, type Zloop, type Zsocket, zctx, zloop, zmq, zsocket, zstr } from '../../src/index.ts'
 import { type Outcome, runChild, runCode } from '../helpers/child.ts'
-import { skipWithout } from '../helpers/skip.ts'
+import { skipUnlessLinux } from '../helpers/linux.ts'
 
 interface Scene {
   context: Zctx
@@ -188,7 +188,7 @@ describe('zloop.start', () => {
   })
 
   it('throws instead of aborting if the loop has more sockets than the descriptor limit', async function () {
-    if (process.platform !== 'linux') skipWithout(this, 'Linux')
+    skipUnlessLinux(this)
     const { stdout, stderr } = await runCode(`
       import { execFileSync } from 'node:child_process'
       import { zctx, zloop, zmq, zsocket } from '$src/index.ts'

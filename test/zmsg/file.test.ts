@@ -7,6 +7,7 @@ import { C } from '../../src/raw/index.ts'
 import { cast } from '../../src/raw/types.ts'
 import * as zmsg from '../../src/zmsg/index.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
+import { itOnLinux } from '../helpers/linux.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import { isWindows } from '../helpers/system.ts'
 import { messageOf, textsOf } from './texts.ts'
@@ -87,8 +88,7 @@ describe('zmsg.save and zmsg.load', () => {
       assert.throws(() => zmsg.load('x'.repeat(10_000)), { code: 'ENAMETOOLONG' })
   })
 
-  it('throw ENOSPC when the disk is full', function () {
-    if (!existsSync('/dev/full')) skipWithout(this, '/dev/full')
+  itOnLinux('throw ENOSPC when the disk is full', () => {
     using message = messageOf('a')
     assert.throws(() => zmsg.save(message, '/dev/full'), { code: 'ENOSPC' })
   })

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
-import { skipWithout } from '../helpers/skip.ts'
+import { skipUnlessLinux } from '../helpers/linux.ts'
 
 describe('Receiving a picture when memory runs out', () => {
   it('throws ENOMEM with the received frames attached, and leaks no handle', async function () {
-    if (process.platform !== 'linux') skipWithout(this, 'Linux')
+    skipUnlessLinux(this)
     const outcome = await runCode(
       `import { execFileSync } from 'node:child_process'
        import { readFileSync } from 'node:fs'

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { areProgramsRequired } from '../../../test/helpers/describe-with.ts'
 import { temporaryFolder } from '../../../test/helpers/folder.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
 import { HAS_NUMPY, HAS_PYTHON, hasPackage } from './started.ts'
@@ -50,13 +51,12 @@ describe('the README of @czmq/engine', function () {
   for (const [name, output] of Object.entries(EXPECTED_OUTPUT))
     it(`has an example ${name} that runs`, async function () {
       // In CI, a missing dependency is an error
-      if (canRun[name] === false && process.env.CI !== 'true')
-        skipWithout(this, 'the programs of the example')
+      if (canRun[name] === false && !areProgramsRequired) skipWithout(this, 'the programs of the example')
       equal(await run(`${name}.ts`), output)
     })
 
   it('has an example that sums a CSV file in parts, even with line breaks in fields', async function () {
-    if (!canRun.tables && process.env.CI !== 'true') skipWithout(this, 'pandas')
+    if (!canRun.tables && !areProgramsRequired) skipWithout(this, 'pandas')
     const file = join(temporaryFolder(), 'orders.csv')
     const rows = `"${'a line\r\n'.repeat(20)}",left,1.5\r\nnone,right,2\r\n`
     writeFileSync(file, `\uFEFFnote,side,kg\r\n${rows.repeat(50_000)}last,right,7`)

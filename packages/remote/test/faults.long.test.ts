@@ -6,6 +6,7 @@ import { Certificate, Router } from 'czmq'
 import { temporaryFolder } from '../../../test/helpers/folder.ts'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { collectGarbage } from '../../../test/helpers/gc.ts'
+import { itOnLinux } from '../../../test/helpers/linux.ts'
 import { Random } from '../../../test/helpers/random.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
 import { until } from '../../../test/helpers/until.ts'
@@ -68,7 +69,7 @@ describe('@czmq/remote under faults', function () {
   const client = (options: ContextOptions = {}): Context => context({ heartbeat: HEARTBEAT, ...options })
   const done = (): string[] => readFileSync(journal, 'utf8').split('\n').slice(0, -1)
 
-  it('settles all 10,000 calls in flight when their service is killed', async () => {
+  itOnLinux('settles all 10,000 calls in flight when their service is killed', async () => {
     const peer = worker()
     const address = await peer.readLine()
     const faults = client({ patience: 100 }).connect<Faults>(address, 'com.foo.faults')
@@ -164,7 +165,7 @@ describe('@czmq/remote under faults', function () {
     assert.deepEqual(done().sort(), ['four', 'one', 'three', 'two'])
   })
 
-  it('keeps only one copy of a large attachment in memory on each side', async () => {
+  itOnLinux('keeps only one copy of a large attachment in memory on each side', async () => {
     const size = IS_LONG_RUN ? 2 ** 30 : 3 * 2 ** 26
     const peer = worker(`ipc://${folder}/endpoint`)
     const com = client({ timeout: 300_000 })
@@ -405,25 +406,28 @@ describe('misbehaving peers in separate processes', function () {
     for (const each of programs) await each.close()
   })
 
-  it('clients that send garbage and never read cause no crash, memory growth or delay for others', async () => {
-    const before = await faults.peak()
-    const client = begin('helpers/garbage.ts', address)
-    const [said] = await Promise.all([
-      client.readLine(),
-      (async () => {
-        for (let each = 0; each < 500; each++) assert.equal(await faults.size(new Uint8Array(each)), each)
-      })(),
-    ])
-    assert.equal(said, 'done')
-    // Most of the 4500 calls without a session are deferred or dropped. Their replies would take 330 MB
-    await until(async () => {
-      const { malformed, running } = await faults.statistics()
-      return malformed + running >= 3000
-    })
-    const grown = (await faults.peak()) - before
-    assert(grown < 220e6, `its memory has grown by ${grown} bytes`)
-    await client.close()
-  })
+  itOnLinux(
+    'clients that send garbage and never read cause no crash, memory growth or delay for others',
+    async () => {
+      const before = await faults.peak()
+      const client = begin('helpers/garbage.ts', address)
+      const [said] = await Promise.all([
+        client.readLine(),
+        (async () => {
+          for (let each = 0; each < 500; each++) assert.equal(await faults.size(new Uint8Array(each)), each)
+        })(),
+      ])
+      assert.equal(said, 'done')
+      // Most of the 4500 calls without a session are deferred or dropped. Their replies would take 330 MB
+      await until(async () => {
+        const { malformed, running } = await faults.statistics()
+        return malformed + running >= 3000
+      })
+      const grown = (await faults.peak()) - before
+      assert(grown < 220e6, `its memory has grown by ${grown} bytes`)
+      await client.close()
+    },
+  )
 
   it('a client that stops reading a stream pauses its producer, and blocks no other client', async () => {
     other.writeLine('patient leave left 0')

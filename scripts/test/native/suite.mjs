@@ -14,21 +14,5 @@ const SKIPPED_TESTS = {
   'if the addon is required but missing': 'the native package always has the addon',
 }
 
-/** Tests that need /proc, /dev/full or Linux's loader. */
-const LINUX_ONLY_TESTS = [
-  'even while this thread blocks',
-  'unreferenced beacons are garbage-collected',
-  'leaves neither threads nor descriptors behind',
-  'owner-only permissions from the moment of creation',
-  'from files whose size is not known',
-  'report why a file cannot be used',
-  'report why they cannot be used',
-  'Worker threads may load the library first',
-]
-const skippedTitles = [
-  ...Object.keys(SKIPPED_TESTS),
-  ...(process.platform === 'linux' ? [] : LINUX_ONLY_TESTS),
-]
-
 /** The mocha options that skip these tests. */
-export const skipOptions = ['--invert', `--grep=${skippedTitles.join('|')}`]
+export const skipOptions = ['--invert', `--grep=${Object.keys(SKIPPED_TESTS).join('|')}`]

@@ -3,6 +3,7 @@ import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { Network } from '../../../packages/remote/test/helpers/network.ts'
 import { describeWith } from '../../helpers/describe-with.ts'
+import { skipUnlessLinux } from '../../helpers/linux.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 import { until } from '../../helpers/until.ts'
 import { Deployment } from './deployment.ts'
@@ -116,7 +117,7 @@ describe('examples/deploy', function () {
   this.timeout(300_000)
 
   before(function () {
-    if (process.platform !== 'linux') skipWithout(this, 'Linux')
+    skipUnlessLinux(this)
     folder = copyExample()
     key = (JSON.parse(readText(folder, 'keys/secret/gateway.json')) as { httpKey: string }).httpKey
   })

@@ -86,7 +86,9 @@ describe('the raw C API', () => {
     assert.ok('zframe_new' in C)
     assert.ok('zctx_new' in C)
     assert.ok('fopen' in C)
-    assert.equal('zframe_routing_id' in C, C.zmq_has('draft') === 1)
+    // Homebrew's libzmq has drafts, but its libczmq does not
+    assert.equal('zmq_join' in C, C.zmq_has('draft') === 1)
+    assert.equal('zframe_routing_id' in C, 'zsock_new_server' in C)
     assert.ok(!('zframe_nonsense' in C))
     assert.ok(!('toString' in C))
   })

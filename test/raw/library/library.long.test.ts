@@ -6,6 +6,7 @@ import { C } from '../../../src/raw/checked.ts'
 import { library } from '../../../src/raw/library/library.ts'
 import { type Outcome, type RunOptions, runCode } from '../../helpers/child.ts'
 import { temporaryFolder } from '../../helpers/folder.ts'
+import { describeOnLinux } from '../../helpers/linux.ts'
 import { itWithC } from '../../helpers/tools.ts'
 
 const FAILING_PROGRAM = `import { C } from '$src/raw/index.ts'
@@ -55,7 +56,7 @@ async function print(code: string, options: RunOptions = {}): Promise<string> {
   return stdout
 }
 
-describe('libczmq', () => {
+describeOnLinux('libczmq', () => {
   before(() => {
     folder = temporaryFolder()
   })

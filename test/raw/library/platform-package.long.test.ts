@@ -6,6 +6,7 @@ import { nodeIncludeOptions, thisMachine } from '../../../scripts/setup/machine.
 import { libraryFile } from '../../../src/raw/library/library-file.ts'
 import { type RunOptions, runCode } from '../../helpers/child.ts'
 import { temporaryFolder } from '../../helpers/folder.ts'
+import { skipUnlessLinux } from '../../helpers/linux.ts'
 import { describeWithC } from '../../helpers/tools.ts'
 
 const PROJECT = join(import.meta.dirname, '../../..')
@@ -68,6 +69,9 @@ async function failure(path: string): Promise<string> {
 }
 
 describeWithC('the platform-specific native package', () => {
+  before(function () {
+    skipUnlessLinux(this)
+  })
   let file = ''
 
   before(() => {
@@ -102,7 +106,8 @@ describeWithC('the platform-specific native package', () => {
 })
 
 describeWithC('the error for a library that cannot be loaded', () => {
-  before(() => {
+  before(function () {
+    skipUnlessLinux(this)
     folder = temporaryFolder()
   })
 

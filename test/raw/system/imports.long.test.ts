@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { temporaryFolder } from '../../helpers/folder.ts'
+import { isLinux } from '../../helpers/linux.ts'
 import { describeIf } from '../../helpers/skip.ts'
 import { hasCompiler } from '../../helpers/tools.ts'
 
@@ -22,7 +23,7 @@ const PROGRAM = `
       printf ("%d %d", call (), close (-1));
   }`
 
-const isSupported = process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch) && hasCompiler()
+const isSupported = isLinux && ['x64', 'arm64'].includes(process.arch) && hasCompiler()
 
 describeIf('a C compiler on Linux', isSupported)('replacing an import of a library', () => {
   let folder = ''

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { readdirSync } from 'node:fs'
 import {
   Authenticator,
   Certificate,
@@ -9,6 +8,7 @@ import {
   Reply,
   Request,
 } from '../../../src/index.ts'
+import { descriptorCount } from '../../helpers/system.ts'
 import { until } from '../../helpers/until.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
@@ -50,17 +50,15 @@ describe('a legitimate client is served', () => {
     assert.equal(String(answer), 'question')
   }
 
-  const descriptors = () => readdirSync('/proc/self/fd').length
-
   it('while hundreds of peers stall mid-greeting until they time out', async () => {
     const { server, address } = await serve({ handshakeInterval: 2000 })
-    const before = descriptors()
+    const before = descriptorCount()
     peers = Array.from({ length: CLIENT_COUNT }, () => new Peer(address))
     for (const [index, peer] of peers.entries()) peer.write(zmtp.greeting('CURVE').subarray(0, index % 64))
-    await until(() => descriptors() >= before + CLIENT_COUNT)
+    await until(() => descriptorCount() >= before + CLIENT_COUNT)
     await asks(address)
     await Promise.all(peers.map((each) => each.gone(40_000)))
-    await until(() => descriptors() <= before)
+    await until(() => descriptorCount() <= before)
     await asks(address)
     server.close()
   })

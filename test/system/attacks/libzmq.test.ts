@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { readdirSync } from 'node:fs'
 import {
   Context,
   library,
@@ -14,7 +13,9 @@ import {
   zsocket,
 } from '../../../src/index.ts'
 import { runCode } from '../../helpers/child.ts'
+import { itOnLinux } from '../../helpers/linux.ts'
 import { skipWithout } from '../../helpers/skip.ts'
+import { descriptorCount } from '../../helpers/system.ts'
 import { until } from '../../helpers/until.ts'
 import { Peer } from './peer.ts'
 import * as zmtp from './zmtp.ts'
@@ -116,18 +117,24 @@ describe('libzmq', () => {
     assert.match(stderr, /^Assertion failed: !_more \(.*fq.cpp:112\)\n$/)
   })
 
-  it('4.3.4 aborts on a PING if the queue was full and the peer has reset the connection', async function () {
-    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
-    const outcome = await afterFlood({ pings: 50, full: true, reads: true, options: SMALL_QUEUE })
-    assert.deepEqual(outcome, IS_PATCHED ? ALIVE_OUTCOME : ABORT_OUTCOME)
-  })
+  itOnLinux(
+    '4.3.4 aborts on a PING if the queue was full and the peer has reset the connection',
+    async function () {
+      if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+      const outcome = await afterFlood({ pings: 50, full: true, reads: true, options: SMALL_QUEUE })
+      assert.deepEqual(outcome, IS_PATCHED ? ALIVE_OUTCOME : ABORT_OUTCOME)
+    },
+  )
 
-  it('4.3.4 aborts on its own heartbeat if the queue is full and the peer has reset the connection', async function () {
-    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
-    const options = { ...SMALL_QUEUE, heartbeatInterval: 500, heartbeatTimeout: 30_000 }
-    const outcome = await afterFlood({ pings: 0, full: true, reads: IS_PATCHED, options })
-    assert.deepEqual(outcome, IS_PATCHED ? ALIVE_OUTCOME : ABORT_OUTCOME)
-  })
+  itOnLinux(
+    '4.3.4 aborts on its own heartbeat if the queue is full and the peer has reset the connection',
+    async function () {
+      if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+      const options = { ...SMALL_QUEUE, heartbeatInterval: 500, heartbeatTimeout: 30_000 }
+      const outcome = await afterFlood({ pings: 0, full: true, reads: IS_PATCHED, options })
+      assert.deepEqual(outcome, IS_PATCHED ? ALIVE_OUTCOME : ABORT_OUTCOME)
+    },
+  )
 
   it('in the native packages does not hang if a bound socket and its peer close at the same time', async function () {
     // An unpatched libzmq hangs in about one round in fifty
@@ -150,14 +157,14 @@ describe('libzmq', () => {
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
   })
 
-  it('survives a connection reset if no PINGs or heartbeats are used', async () => {
+  itOnLinux('survives a connection reset if no PINGs or heartbeats are used', async () => {
     assert.deepEqual(
       await afterFlood({ pings: 0, full: true, reads: true, options: SMALL_QUEUE }),
       ALIVE_OUTCOME,
     )
   })
 
-  it('survives a connection reset if there is no high-water mark', async () => {
+  itOnLinux('survives a connection reset if there is no high-water mark', async () => {
     const options = { receiveHighWaterMark: 0, heartbeatInterval: 500 }
     assert.deepEqual(await afterFlood({ pings: 50, full: false, reads: true, options }), ALIVE_OUTCOME)
   })
@@ -261,7 +268,7 @@ describe('libzmq', () => {
       await first.send('still served')
       await until(() => read >= round)
     }
-    const before = readdirSync('/proc/self/fd').length
+    const before = descriptorCount()
     for (const each of peers) void each.end().catch(() => {})
     const kept = await Promise.all(
       peers.map(async (each) =>
@@ -277,7 +284,7 @@ describe('libzmq', () => {
     server.close()
     await reading
     await Promise.all(peers.map(async (each) => each.gone(30_000)))
-    await until(() => readdirSync('/proc/self/fd').length < before)
+    await until(() => descriptorCount() < before)
   })
 
   it('4.3.4 leaks earlier message bytes in its reply to a PING without a TTL', async function () {

@@ -1,9 +1,10 @@
+import { describeOnLinux } from '../../helpers/linux.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 import { faults } from './all.ts'
 import { UnsupportedFault } from './fault.ts'
 import { endPeers } from './peer.ts'
 
-describe('the guarantees hold when', function () {
+describeOnLinux('the guarantees hold when', function () {
   this.timeout(180_000)
   afterEach(endPeers)
 

@@ -1,4 +1,5 @@
 import { zmq } from '../../../src/index.ts'
+import { LOOPBACK } from '../../helpers/loopback.ts'
 import type { Random } from '../../helpers/random.ts'
 import { hostileNames } from './hostile.ts'
 import { handles, KEY, objects, STATES, type State } from './objects.ts'
@@ -62,7 +63,7 @@ const TEXTS = plain(
   'global',
   'CURVE',
   '127.0.0.1',
-  'lo',
+  LOOPBACK,
   'root/a',
   KEY,
   '%s',

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { compiledPath } from '../../helpers/compiled.ts'
+import { LOOPBACK } from '../../helpers/loopback.ts'
 import { canMakeNetworks, type Host, INTERFACE, makeNetwork } from '../../zbeacon/network.ts'
 import type { Finding, Tally, Task } from './task.ts'
 
@@ -62,7 +63,7 @@ function runToEnd(args: string[], { cwd, host, deadline }: RunOptions): Promise<
   const [command, ...prefix] = host
     ? (['ip', 'netns', 'exec', host.name, process.execPath] as const)
     : ([process.execPath] as const)
-  const env = { ...process.env, ZSYS_INTERFACE: host ? INTERFACE : 'lo' }
+  const env = { ...process.env, ZSYS_INTERFACE: host ? INTERFACE : LOOPBACK }
   return new Promise((resolve, reject) => {
     const child = spawn(command, [...prefix, ...args], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] })
     let stdout = ''

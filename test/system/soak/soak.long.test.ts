@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '../../helpers/folder.ts'
+import { describeOnLinux } from '../../helpers/linux.ts'
 import { Random } from '../../helpers/random.ts'
 import { trendOf } from './judge.mjs'
 import { judgeResult, type Result } from './run.mjs'
@@ -79,7 +80,7 @@ describe('the trend analysis of soak runs', () => {
   })
 })
 
-describe('the memory baseline for worker threads', function () {
+describeOnLinux('the memory baseline for worker threads', function () {
   this.timeout(180_000)
   /** Returns a fake run of one minute in which each round leaks `kept` bytes of malloc memory. */
   function run(name: string, kept: number, rounds: number): Result {
@@ -110,7 +111,7 @@ describe('the memory baseline for worker threads', function () {
   })
 })
 
-describe('a short soak', function () {
+describeOnLinux('a short soak', function () {
   this.timeout(180_000)
   let folder: string
   before(() => {

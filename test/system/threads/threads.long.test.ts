@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { addonOrigin } from '../../../src/raw/library/addon.ts'
 import { runChild } from '../../helpers/child.ts'
+import { skipUnlessLinux } from '../../helpers/linux.ts'
 import { skipWithout } from '../../helpers/skip.ts'
+import { isWindows } from '../../helpers/system.ts'
 
 async function run(program: string): Promise<unknown> {
   const { code, signal, stdout, stderr } = await runChild('test/system/threads/children/threads.ts', {
@@ -25,7 +27,8 @@ describe('Worker threads', function () {
     assert.deepEqual(await run('sending'), ['EAGAIN', true, 120])
   })
 
-  it('may load the library first, and the library stays loaded after they exit', async () => {
+  it('may load the library first, and the library stays loaded after they exit', async function () {
+    if (!isWindows) skipUnlessLinux(this)
     assert.deepEqual(await run('firstInWorker'), [false, 'round trip', true, 'round trip'])
   })
 

@@ -6,6 +6,7 @@
 import fc from 'fast-check'
 import { CzmqError, zctx, zsocket } from '../../../src/index.ts'
 import * as options from '../../../src/zsocket/options.ts'
+import { LOOPBACK } from '../../helpers/loopback.ts'
 
 type Step = [name: string, value: unknown]
 
@@ -20,7 +21,7 @@ const value = fc.oneof(
   fc.bigInt(),
   fc.boolean(),
   fc.string({ maxLength: 300, unit: 'binary' }),
-  fc.constantFrom('127.0.0.1', 'X-key:value', 'lo', 'global', '%s%n', 'a', '0'.repeat(40)),
+  fc.constantFrom('127.0.0.1', 'X-key:value', LOOPBACK, 'global', '%s%n', 'a', '0'.repeat(40)),
   fc.uint8Array({ maxLength: 300 }),
   fc.anything(),
 )

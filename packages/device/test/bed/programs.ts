@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { areProgramsRequired, describeWith } from '../../../../test/helpers/describe-with.ts'
+import { isLinux } from '../../../../test/helpers/linux.ts'
 import { itIf } from '../../../../test/helpers/skip.ts'
 
 /**
@@ -13,7 +14,7 @@ export const SSH_LOGIN: readonly string[] = ['ssh', 'script']
  * Returns whether a program is in PATH. `script` must be the util-linux version, so it counts only on Linux.
  */
 export function hasProgram(name: string): boolean {
-  if (name === 'script' && process.platform !== 'linux') return false
+  if (name === 'script' && !isLinux) return false
   return (process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, name)))
 }
 
@@ -31,6 +32,6 @@ export function describeNeeding(
 export function itNeeding(programs: readonly string[], title: string, test: Mocha.AsyncFunc): void {
   const missing = programs.filter((name) => !hasProgram(name))
   const need = missing.join(' or ')
-  if (missing.length > 0 && process.env.CI === 'true') it(title, () => assert.fail(`there is no ${need}`))
+  if (missing.length > 0 && areProgramsRequired) it(title, () => assert.fail(`there is no ${need}`))
   else itIf(need, missing.length === 0)(title, test)
 }

@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
@@ -162,7 +163,7 @@ describeWith('sshd', HAS_SSHD, 'connecting through jump hosts', function () {
     deepEqual([gate.attempts, target.attempts], [['opensesame', 'wrong'], ['lovelace']])
   })
 
-  it('never exposes a password in processes or errors', async () => {
+  itOnLinux('never exposes a password in processes or errors', async () => {
     process.env.DEVICE_TEST_PASSWORD = 'open-sesame'
     const [gate, target] = [
       await passwords({ password: 'open-sesame' }),

@@ -5,6 +5,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { type Device, type DeviceOptions, device, type Place, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
@@ -123,7 +124,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
       })
     })
 
-    it('never exposes a password in errors, the device object or processes', async () => {
+    itOnLinux('never exposes a password in errors, the device object or processes', async () => {
       process.env.DEVICE_TEST_PASSWORD = 'love-lace'
       process.env.DEVICE_TEST_URL = 'ssh://ada:love-lace@host'
       const { port } = await passwords({ password: 'love-lace' })

@@ -1,7 +1,8 @@
 import { deepEqual, doesNotMatch, equal, match, rejects, throws } from 'node:assert/strict'
-import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { isLinux } from '../../../../test/helpers/linux.ts'
 import { type Device, device, type Place, secret } from '../../src/index.ts'
 import { type BoxOptions, type CommandContext, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
@@ -177,7 +178,7 @@ describe('a transcript of a device', () => {
     const host = createDevice(`telnet://127.0.0.1:${port}`)
     throws(() => host.record(join(path, 'missing', 'file')), { name: 'TranscriptFailed', message: /ENOENT/ })
     await host('version')
-    if (!existsSync('/dev/full')) return
+    if (!isLinux) return
     host.record('/dev/null')
     throws(() => host.record(path), { name: 'TranscriptFailed' })
     await host('version')

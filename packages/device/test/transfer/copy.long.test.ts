@@ -13,6 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { type Device, device, type Place, type TransferProgress } from '../../src/index.ts'
 import { type FileServer, HAS_FILE_SERVER, startFileServer } from '../bed/file-server.ts'
 import { testFolder } from '../bed/folder.ts'
@@ -122,7 +123,7 @@ for (const protocol of ['sftp', 'scp'] as const)
         equal(readFileSync(copy, 'utf8'), 'old')
       })
 
-      it('reports a full disk and a missing folder', async () => {
+      itOnLinux('reports a full disk and a missing folder', async () => {
         await rejects(at().upload(image, '/dev/full', known), {
           name: 'TransferFailed',
           message: /full|No space/,

@@ -1,7 +1,7 @@
-import { readdirSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import { getHeapCodeStatistics } from 'node:v8'
 import { collectGarbage } from '../../../../test/helpers/gc.ts'
+import { descriptorCount } from '../../../../test/helpers/system.ts'
 
 /**
  * The resources that a process holds after garbage collection, excluding the machine code that V8 compiles
@@ -32,7 +32,7 @@ function measure(): Memory {
   collectGarbage()
   const { heapUsed, external } = process.memoryUsage()
   const { code_and_metadata_size: code, bytecode_and_metadata_size: bytecode } = getHeapCodeStatistics()
-  return { heap: heapUsed - code - bytecode, external, descriptors: readdirSync('/proc/self/fd').length }
+  return { heap: heapUsed - code - bytecode, external, descriptors: descriptorCount() }
 }
 
 /**

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
+import { areProgramsRequired } from '../../../../test/helpers/describe-with.ts'
 
 const ip = (...args: string[]): void => void execFileSync('ip', args, { stdio: 'pipe' })
 
@@ -28,7 +29,7 @@ export class Network {
     } catch (error) {
       made.close()
       // Root in CI can create namespaces, so a skipped test would hide a failure
-      if (process.env.CI === 'true' && process.getuid?.() === 0) throw error
+      if (areProgramsRequired && process.getuid?.() === 0) throw error
       return null
     }
   }

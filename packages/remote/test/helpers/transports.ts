@@ -1,9 +1,10 @@
 import { library, context as shared } from 'czmq'
+import { isLinux } from '../../../../test/helpers/linux.ts'
 import type { ContextOptions } from '../../src/index.ts'
 
 /** Whether this process has direct sockets. */
 export const hasDirectSockets: boolean =
-  process.platform === 'linux' && process.env.CZMQ_EVENT_LOOP !== 'poll' && library.addon !== null
+  isLinux && process.env.CZMQ_EVENT_LOOP !== 'poll' && library.addon !== null
 
 /** The available transports, each with the options that select it for a context or a daemon. */
 export const TRANSPORTS: readonly { name: 'direct' | 'libzmq'; options: Pick<ContextOptions, 'context'> }[] =

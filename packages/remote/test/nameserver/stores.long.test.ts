@@ -11,6 +11,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import {
@@ -268,7 +269,7 @@ describe('JournalStore', function () {
     assert(existsSync(`${path()}.lock`))
   })
 
-  it('reports a full disk without losing data, and resumes when space is free', async function () {
+  itOnLinux('reports a full disk without losing data, and resumes when space is free', async function () {
     const script = `mkdir ${folder()}/disk && mount -t tmpfs -o size=64k tmpfs ${folder()}/disk && exec "$@"`
     const isRoot = spawnSync('unshare', ['-m', 'sh', '-c', script, 'sh', 'true']).status === 0
     if (!isRoot) skipWithout(this, 'root')

@@ -4,13 +4,11 @@ import { closeSync, openSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { isLinux } from '../../../../test/helpers/linux.ts'
 import { itIf } from '../../../../test/helpers/skip.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 
-const itWithFifos = itIf(
-  'Node.js on Linux',
-  process.platform === 'linux' && !process.versions.bun && !process.versions.deno,
-)
+const itWithFifos = itIf('Node.js on Linux', isLinux && !process.versions.bun && !process.versions.deno)
 
 /** Runs a function while all threads of Node's pool wait for a writer of a FIFO. */
 async function withBlockedPool(fifo: string, body: () => Promise<void>): Promise<void> {

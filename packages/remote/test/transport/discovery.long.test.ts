@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { Beacon, Certificate } from 'czmq'
+import { describeOnLinux } from '../../../../test/helpers/linux.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
@@ -17,7 +18,7 @@ import { useFixtures } from '../helpers/fixtures.ts'
 import { Network } from '../helpers/network.ts'
 import { Program } from '../helpers/programs.ts'
 
-describe('discovery', () => {
+describeOnLinux('discovery', () => {
   const { daemon, context, also } = useFixtures()
   const [root, mallory] = [Certificate.generate(), Certificate.generate()]
   let place: { port: number; interface: string }
@@ -126,7 +127,7 @@ describe('discovery', () => {
   })
 })
 
-describe('nameservers in a partitioned network', function () {
+describeOnLinux('nameservers in a partitioned network', function () {
   this.timeout(180_000)
   let network: Network | null = null
   const programs: Program[] = []

@@ -5,9 +5,10 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { isLinux, skipUnlessLinux } from '../../../../test/helpers/linux.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
 
-const canIsolate = spawnSync('unshare', ['-rmn', 'ip', 'link', 'set', 'lo', 'up']).status === 0
+const canIsolate = isLinux && spawnSync('unshare', ['-rmn', 'ip', 'link', 'set', 'lo', 'up']).status === 0
 const SETUP = `ip link set lo up && echo 40000 40015 > /proc/sys/net/ipv4/ip_local_port_range && mount --bind "$0" /etc/hosts && exec "$@"`
 
 const START = `const { Context, Daemon, call } = require('@czmq/remote')
@@ -18,9 +19,12 @@ const START = `const { Context, Daemon, call } = require('@czmq/remote')
   const end = (text) => process.stdout.write(text, () => process.exit())`
 
 for (const { name } of TRANSPORTS)
-  describeWith('unshare or ip', canIsolate, `a client in its own network namespace (${name})`, function () {
+  describeWith('namespaces', canIsolate, `a client in its own network namespace (${name})`, function () {
     this.timeout(180_000)
     const folder = freshFolder()
+    before(function () {
+      skipUnlessLinux(this)
+    })
 
     async function run(hosts: string, body: string): Promise<string> {
       const file = join(folder(), 'hosts')

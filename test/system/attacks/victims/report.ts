@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs'
+import { descriptorCount } from '../../../helpers/system.ts'
 
 /** A socket that may be attacked. */
 export interface Target {
@@ -61,6 +61,6 @@ export function sendReport(news: VictimReport): void {
 
 export function measure(observed: number): Health {
   for (let round = 0; round < 3; round++) globalThis.gc?.()
-  const descriptors = readdirSync('/proc/self/fd').length
+  const descriptors = descriptorCount()
   return { rss: process.memoryUsage.rss(), descriptors, breaches, insiders, observed }
 }

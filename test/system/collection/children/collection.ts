@@ -2,8 +2,9 @@
  * The argument names a scenario. Prints one line of JSON with its result, and with the growth in handles,
  * descriptors, threads and bytes since the first round.
  */
-import { readdirSync } from 'node:fs'
+
 import { C, liveHandles } from '../../../../src/index.ts'
+import { descriptorCount, threadIds } from '../../../helpers/system.ts'
 import { scenarios } from './collection-scenarios.ts'
 
 /** The resources that the process holds. */
@@ -22,8 +23,8 @@ if (!round) throw new Error('no such scenario')
 function measureResources(): ResourceUsage {
   return {
     handles: liveHandles(),
-    descriptors: readdirSync('/proc/self/fd').length,
-    threads: readdirSync('/proc/self/task').length,
+    descriptors: descriptorCount(),
+    threads: threadIds().length,
     rss: process.memoryUsage.rss(),
   }
 }

@@ -1,0 +1,61 @@
+// Finds the places in a test file that need Linux, but would also run on other systems.
+
+import ts from 'typescript'
+
+/** What only Linux has. Only strings are searched, so comments may name these. */
+const LINUX_ONLY = /(?<![\w.])\/proc\b|\/dev\/full|\bunshare\b|\bprlimit\b|LD_PRELOAD|['"]lo['"]/
+const LINUX_BLOCK = /^(itOnLinux|describeOnLinux|describeNetwork)$/
+/** A statement after which the rest of a block runs only on Linux. */
+const LINUX_STATEMENT = /^(skipUnlessLinux\(|if \(!isLinux\b[^\n]*\) return\b|before\(.*\bskipUnlessLinux\()/s
+const LINUX_CONDITION = /(?<!!)\bisLinux\b/
+
+/** Returns the numbers of the lines whose use of Linux is not guarded by test/helpers/linux.ts. */
+export function findUnguardedLines(text: string): number[] {
+  if (!LINUX_ONLY.test(text)) return []
+  const file = ts.createSourceFile('test.ts', text, ts.ScriptTarget.Latest, true)
+  const tokens = listTokens(file)
+  return tokens
+    .filter((token) => !ts.isRegularExpressionLiteral(token) && LINUX_ONLY.test(token.getText()))
+    .filter((token) => !isGuarded(token, tokens, new Set()))
+    .map((token) => file.getLineAndCharacterOfPosition(token.getStart()).line + 1)
+}
+
+function listTokens(node: ts.Node, tokens: ts.Node[] = []): ts.Node[] {
+  if (ts.isToken(node)) tokens.push(node)
+  node.forEachChild((child) => void listTokens(child, tokens))
+  return tokens
+}
+
+function isGuarded(node: ts.Node, tokens: ts.Node[], visited: Set<ts.Node>): boolean {
+  const { parent } = node
+  if (ts.isSourceFile(node)) return false
+  if (guards(parent, node)) return true
+  const name = findHarmlessName(node)
+  if (name && !visited.has(node)) {
+    const uses = tokens.filter((each) => each !== name && ts.isIdentifier(each) && each.text === name.text)
+    const inside = new Set([...visited, node])
+    if (uses.length > 0 && uses.every((use) => isGuarded(use, tokens, inside))) return true
+  }
+  return isGuarded(parent, tokens, visited)
+}
+
+function guards(parent: ts.Node, child: ts.Node): boolean {
+  if (ts.isCallExpression(parent)) return LINUX_BLOCK.test(parent.expression.getText())
+  if (ts.isIfStatement(parent))
+    return child === parent.thenStatement && LINUX_CONDITION.test(parent.expression.getText())
+  if (ts.isConditionalExpression(parent))
+    return child === parent.whenTrue && LINUX_CONDITION.test(parent.condition.getText())
+  if (ts.isBinaryExpression(parent) && parent.operatorToken.kind === ts.SyntaxKind.AmpersandAmpersandToken)
+    return child === parent.right && LINUX_CONDITION.test(parent.left.getText())
+  if (!ts.isBlock(parent)) return false
+  return parent.statements.some((each) => each.pos < child.pos && LINUX_STATEMENT.test(each.getText()))
+}
+
+/** Returns the name of a function or string. Its declaration does nothing, so only its uses need a guard. */
+function findHarmlessName(node: ts.Node): ts.Identifier | undefined {
+  if (ts.isFunctionDeclaration(node)) return node.name
+  if (!ts.isVariableDeclaration(node) || !ts.isIdentifier(node.name) || !node.initializer) return undefined
+  const kinds = [ts.isArrowFunction, ts.isStringLiteral, ts.isTemplateLiteral]
+  const { initializer } = node
+  return kinds.some((isKind) => isKind(initializer)) ? node.name : undefined
+}

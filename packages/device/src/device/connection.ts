@@ -48,6 +48,7 @@ export class Connection {
   readonly observer: Observer
   readonly replyFactory: ReplyFactory
   #session: Session | null = null
+  #hasWarnedOfStatus = false
 
   constructor(route: Route, options: Required<DeviceOptions>) {
     const to = route.target
@@ -232,11 +233,21 @@ export class Connection {
         command,
         output.status === 0,
       )
+      if (output.lacksStatus) this.#warnOfMissingStatus()
       if (this.mode !== 'config') this.trial.release()
       return { command, output, duration: performance.now() - start }
     } catch (error) {
       throw await this.#handleCommandFailure(session, error)
     }
+  }
+
+  #warnOfMissingStatus(): void {
+    if (this.#hasWarnedOfStatus) return
+    this.#hasWarnedOfStatus = true
+    this.warn(
+      'CZMQ_DEVICE_NO_STATUS',
+      'The shell has not reported an exit status, so a failed command may count as ok. Check the text of replies whose status is null',
+    )
   }
 
   /** @throws InvalidTemplate if any of the commands would be truncated in the current mode */

@@ -39,10 +39,11 @@ export function createSession(
     ...context,
     transport: guardTransport(observedTransport, guard),
     behaviour,
-    isReplay: replay !== null,
+    recording: replay,
+    isLoggedIn: address.protocol === 'ssh' || isLocalShell,
     // A local shell is known to be a shell only during the login. Later, a command may have started another
     // program in it
-    isShell: () => replay?.isShell ?? (isLocalShell && session.mode === null),
+    isShell: () => (replay === null ? isLocalShell && session.mode === null : replay.nextSetup !== null),
     onState: (state) => observer.state(state),
   })
   return { session, replay }

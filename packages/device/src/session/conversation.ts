@@ -6,15 +6,13 @@ import { EXIT_COMMAND, Exchange, type ExchangeParts, type ReplyEnd } from './exc
 import { learnPrompt } from './learn.ts'
 import { buildProbe, DELIVERIES, type Delivery, measureLongestLine, SHORT_LINE_BYTES } from './long-lines.ts'
 import type { Rules } from './machine.ts'
-import { extractOutput, findLeadLines } from './output.ts'
+import { endLine, extractOutput, findLeadLines, splitEnding } from './output.ts'
 import { CHANGED_PROMPT_SILENCE_MS, Prompts } from './prompts.ts'
-import {
-  createShellPrompt,
-  type Dialect,
-  detectDialectFromPrompt,
-  detectDialectFromReply,
-} from './shell-prompt.ts'
+import type { Input } from './script.ts'
+import { createShellPrompt, type ShellState } from './shell-prompt.ts'
+import { type Dialect, detectDialectFromPrompt, detectDialectFromReply } from './shell-setup.ts'
 import { type Limits, SessionEnded, type Terminal } from './terminal.ts'
+import type { Recording } from './transport.ts'
 
 const [INTERRUPT, ERASE_LINE] = ['\x03', '\x15']
 /** The maximum number of lines in a prompt. */
@@ -27,6 +25,8 @@ const SENTINEL_STATUS = 77
 
 export interface LineResult {
   readonly text: string
+  /** The line break that has been removed from the end of `text`, if there was one. */
+  readonly ending: string
   /** The exit status if a shell ran the line, or "+" if the shell is waiting for more input. */
   readonly status: number | '+' | null
   /** Whether a rule marked the command as failed, or the device redisplayed it for correction. */
@@ -35,6 +35,8 @@ export interface LineResult {
   readonly lacksCharacters?: boolean
   /** The questions that were answered. They are part of `text`. */
   readonly questions?: readonly string[]
+  /** Whether a pager was answered. */
+  readonly hasPaged?: boolean
   /** Whether the command stopped at a question without an answer, so that nothing else can be sent. */
   readonly isStuck?: boolean
 }
@@ -46,6 +48,8 @@ export interface ConversationOptions {
   settle: number
   /** Returns whether the peer is known to be a shell, regardless of its prompt. */
   isShell?: (() => boolean) | undefined
+  /** The transcript that is being replayed, if any. */
+  recording?: Recording | null | undefined
 }
 
 /**
@@ -60,6 +64,8 @@ export class Conversation {
    * The delivery method for long lines in the current shell, and the length up to which it has been tested.
    */
   longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
+  /** Whether the peer is taken for a shell, but has refused our prompt. */
+  lacksStatus = false
   readonly #options: ConversationOptions
   readonly #shell = createShellPrompt()
   #behaviour: Behaviour
@@ -89,40 +95,46 @@ export class Conversation {
 
   /** Sends a line, and waits for the next prompt. */
   async exchange(
-    line: string,
+    input: Input,
     rules: Rules,
     limits: Limits & { newPrompt?: boolean | undefined },
   ): Promise<LineResult> {
     const { dialogue } = this.#options
-    const isNew = limits.newPrompt === true || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
-    const isLong = this.prompts.isShell && measureLongestLine(line) > SHORT_LINE_BYTES
+    const { line, wrapped, changesPrompt } = input
+    const isNew =
+      limits.newPrompt || changesPrompt || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
+    const isLong =
+      this.prompts.isShell && wrapped === undefined && measureLongestLine(line) > SHORT_LINE_BYTES
     if (isLong && this.longLines?.delivery === 'read') {
-      const answer = await this.exchange(this.#shell.readCommand(this.#dialect), rules, limits)
+      const answer = await this.exchange({ line: this.#shell.readCommand(this.#dialect) }, rules, limits)
       // Without the continuation prompt, `read` is not running. The line editor would receive the long line
       // and truncate it
       if (answer.status !== '+') return { ...answer, status: answer.status || 1, hasFailed: true }
     }
-    const exchange = this.#createExchange(line, isNew ? 'soon' : null, isLong)
+    const exchange = this.#createExchange(line, isNew ? 'soon' : null, { isLong, wrapped })
     try {
       const end = await this.#run(exchange, rules, limits)
-      const text = this.#extractOutput(line, exchange, end)
+      let text = this.#extractOutput(line, exchange, end)
       const hasFailed = dialogue.hasFailed || end === 'retyped'
-      const { questions } = dialogue
+      const { questions, hasPaged } = dialogue
       // `exit` may return to an outer shell of a different kind, so long lines must be probed again
       if (EXIT_COMMAND.test(line)) this.longLines = null
       if (end === 'new') await this.detectPrompt(rules, limits, this.prompts.isShell ? 'shell' : 'other')
+      else if (isShellEnd(end) && end.shell.prompt === 'changed')
+        text = await this.#repairPrompt(text, rules, limits)
       // A rule may have changed the state
       dialogue.enter(this.mode)
       const { lacksCharacters } = exchange.echo
       return {
-        text,
+        ...splitEnding(text),
         status: isShellEnd(end) ? end.shell.status : null,
         hasFailed,
         questions,
+        hasPaged,
         lacksCharacters,
       }
     } catch (error) {
-      return this.#resultWithoutPrompt(line, exchange, error)
+      return this.#resultWithoutPrompt(input, exchange, error)
     }
   }
 
@@ -132,11 +144,11 @@ export class Conversation {
     const deliveries = this.longLines?.delivery === 'read' ? (['read'] as const) : DELIVERIES[this.#dialect]
     for (const delivery of deliveries) {
       this.longLines = { delivery, bytes }
-      if ((await this.exchange(buildProbe(bytes), rules, limits)).status === 0) return
+      if ((await this.exchange({ line: buildProbe(bytes) }, rules, limits)).status === 0) return
       if (delivery === 'read') continue
       // The shell runs the fragments of a truncated probe as separate commands, each followed by a prompt.
       // Skip them all by waiting for the prompt with the sentinel status
-      await this.exchange(` (exit ${SENTINEL_STATUS})`, rules, limits)
+      await this.exchange({ line: ` (exit ${SENTINEL_STATUS})` }, rules, limits)
       const isLast = () => this.#shell.read(terminal.screen.pendingText)?.status === SENTINEL_STATUS
       await terminal.until(() => (isLast() ? { value: null, quiet: 0 } : null), limits)
     }
@@ -144,13 +156,15 @@ export class Conversation {
   }
 
   /** Builds the result of a command that was not followed by a prompt, or rethrows the error. */
-  #resultWithoutPrompt(line: string, exchange: Exchange, error: unknown): LineResult {
-    const text = () => this.#extractOutput(line, exchange, null)
+  #resultWithoutPrompt({ line, mayEnd }: Input, exchange: Exchange, error: unknown): LineResult {
+    const output = () => splitEnding(this.#extractOutput(line, exchange, null))
     if (error instanceof UnansweredQuestion)
-      return { text: text(), status: null, hasFailed: true, isStuck: true }
+      return { ...output(), status: null, hasFailed: true, isStuck: true }
     if (!(error instanceof SessionEnded)) throw error
+    const { exitStatus } = this.#options.terminal
+    if (mayEnd && exitStatus !== null) return { ...output(), status: exitStatus }
     if (error.isExpected || (error.failure === null && EXIT_COMMAND.test(line)))
-      return { text: text(), status: null }
+      return { ...output(), status: null }
     throw error.failure ?? new ConnectionLost('The device ended the session while a command was running')
   }
 
@@ -170,8 +184,9 @@ export class Conversation {
     this.#echoing = 'unknown'
     const dialect = detectDialectFromPrompt(terminal.screen.head)
     const isKnown = dialect !== null || isShell?.() === true
-    if (this.prompts.mayBeShell && (isKnown || this.prompts.isLikeShell(before)))
-      await this.#setPrompt(dialect ?? 'posix', rules, limits)
+    const isLikely = this.prompts.mayBeShell && (isKnown || this.prompts.isLikeShell(before))
+    if (isLikely) await this.#setPrompt(dialect ?? 'posix', rules, limits)
+    this.lacksStatus = isLikely && !this.prompts.isShell && (modes.hasShell || before === 'shell')
     dialogue.enter(this.mode)
   }
 
@@ -184,7 +199,8 @@ export class Conversation {
     let end: ReplyEnd = 'new'
     for (let next: Dialect = first; !tried.has(next); ) {
       tried.add(next)
-      end = await this.#run(this.#createExchange(this.#shell.command(next), 'late'), rules, limits)
+      const command = this.#shell.command(next, this.#options.recording?.nextSetup)
+      end = await this.#run(this.#createExchange(command, 'late'), rules, { ...limits, maxOutput: undefined })
       this.#dialect = next
       if (isShellEnd(end)) return
       next = detectDialectFromReply(this.#options.terminal.screen.last(20).join('\n')) ?? 'posix'
@@ -192,6 +208,14 @@ export class Conversation {
     if (end !== 'new') return
     const { terminal, dialogue, settle } = this.#options
     this.prompts.record(await learnPrompt({ ...this.#behaviour, terminal, dialogue, settle }, rules, limits))
+  }
+
+  /** Sets our prompt again. Returns the output without the text that had been put before the prompt. */
+  async #repairPrompt(text: string, rules: Rules, limits: Limits): Promise<string> {
+    const exchange = this.#createExchange('', null)
+    const added = this.#extractOutput('', exchange, await this.#run(exchange, rules, limits))
+    await this.#setPrompt(this.#dialect, rules, limits)
+    return text.endsWith(added) ? text.slice(0, text.length - added.length) : text
   }
 
   /** Interrupts a shell that is waiting for the rest of an incomplete command. */
@@ -206,7 +230,11 @@ export class Conversation {
     await dialogue.until({ line: () => terminal.screen.pendingText, find }, rules, limits)
   }
 
-  #createExchange(line: string, newPrompt: ExchangeParts['newPrompt'], isLong = false): Exchange {
+  #createExchange(
+    line: string,
+    newPrompt: ExchangeParts['newPrompt'],
+    { isLong = false, wrapped }: Partial<ExchangeParts> = {},
+  ): Exchange {
     const { terminal, dialogue } = this.#options
     const { prompts } = this
     const inShell = this.#dialect === 'fish' ? 'first line' : 'optional'
@@ -222,6 +250,7 @@ export class Conversation {
       echoing,
       newPrompt,
       isLong,
+      wrapped,
     })
   }
 
@@ -231,9 +260,16 @@ export class Conversation {
     if (echo.hasLetters && !this.prompts.isShell) this.#echoing = echo.start === null ? 'optional' : 'always'
     if (end === 'retyped') this.#options.terminal.type(ERASE_LINE, { isCleanup: true })
     if (typeof end === 'string') return end
-    if ('shell' in end) this.prompts.recordShell(end.shell)
+    if ('shell' in end) this.#recordShell(end.shell)
     else this.#recordPrompt(end.prompt, this.#stripCountdown(exchange.above))
     return end
+  }
+
+  #recordShell(state: ShellState): void {
+    this.prompts.recordShell(state)
+    this.lacksStatus = false
+    // `exit` may have returned to a shell of another dialect
+    if (state.kind !== null) this.#dialect = state.kind === 'zsh' ? 'zsh' : 'posix'
   }
 
   /**
@@ -261,11 +297,16 @@ export class Conversation {
     return at < 0 ? lines : lines.toSpliced(Math.max(0, lines.length - MAX_PROMPT_LINES) + at, 1)
   }
 
-  /** @param end how the reply ended, or null if no prompt followed */
+  /**
+   * Returns the output, including its final line break.
+   *
+   * @param end how the reply ended, or null if no prompt followed
+   */
   #extractOutput(command: string, exchange: Exchange, end: ReplyEnd | null): string {
     const lines = this.#stripCountdown(exchange.lines(end))
     const logs = this.prompts.isShell ? [] : this.#behaviour.logs
-    if (end === null) return extractOutput(lines, { command, logs })
+    if (end === null)
+      return this.prompts.isShell ? lines.join('\n') : endLine(extractOutput(lines, { command, logs }))
     const { isAnswered } = this.#options.dialogue
     // Answers are sent with a return. If the program read only one key, the shell received that return and
     // printed an extra prompt, so cut at the first prompt
@@ -273,13 +314,12 @@ export class Conversation {
     const [last = ''] = lines.splice(first)
     // Output without a trailing newline shares its last line with the prompt
     if (isShellEnd(end))
-      return extractOutput(this.#dialect === 'fish' ? lines : [...lines, this.#shell.textBefore(last)], {
-        command,
-        logs,
-      })
+      return (this.#dialect === 'fish' ? lines : [...lines, this.#shell.textBefore(last)]).join('\n')
     if (typeof end === 'object' && end.before !== undefined)
-      return extractOutput([...lines, end.before], { command, logs })
-    return extractOutput(lines, { command, logs, prompt: this.prompts.last ?? undefined, isAnswered })
+      return endLine(extractOutput([...lines, end.before], { command, logs }))
+    return endLine(
+      extractOutput(lines, { command, logs, prompt: this.prompts.last ?? undefined, isAnswered }),
+    )
   }
 }
 

@@ -27,12 +27,16 @@ export interface WaitCondition<T> {
   find(line: string): ScreenMatch<T> | null
   /** Returns the minimum silence in ms before the last line is acted on. */
   minSilence?(): number
+  /** Returns whether a rule must not fire, because the line is the prompt after the command. */
+  excludes?(rule: Rule, line: string): boolean
 }
 
 /** Answers the device's questions according to rules, until an awaited condition is met. */
 export class Dialogue {
   /** Whether a rule has marked the command as failed. */
   hasFailed = false
+  /** Whether a pager was answered with a key. */
+  hasPaged = false
   /** The questions that were answered with a line. */
   questions: string[] = []
   /** The screen line numbers of the questions that are excluded from the output. */
@@ -51,6 +55,7 @@ export class Dialogue {
   /** Resets the state for a new command. */
   begin(): void {
     this.hasFailed = false
+    this.hasPaged = false
     this.questions = []
     this.hidden = []
   }
@@ -103,7 +108,8 @@ export class Dialogue {
     const line = condition.line()
     if (line === null) return null
     const least = condition.minSilence?.() ?? 0
-    const rule = line.trim() === '' ? null : findRuleForLine(this.state, line, rules)
+    const matched = line.trim() === '' ? null : findRuleForLine(this.state, line, rules)
+    const rule = matched !== null && condition.excludes?.(matched, line) ? null : matched
     // Do not answer the same pager prompt twice. More of its text may arrive after the key was sent, and
     // match again
     if (rule !== null && !(isKey(rule.send) && this.#options.terminal.screen.hasPager)) {
@@ -147,7 +153,8 @@ export class Dialogue {
     // A pager's line is removed from the output, but a program's question stays
     if (isKey(rule.send) && line === screen.pendingText) screen.removePager(pagerLength(rule, line))
     else screen.markAnswered()
-    if (!isKey(rule.send)) this.questions.push(line)
+    if (isKey(rule.send)) this.hasPaged = true
+    else this.questions.push(line)
     if (sending !== undefined) terminal.type(await this.#resolveInput(sending), limits)
   }
 
@@ -160,6 +167,7 @@ export class Dialogue {
   }
 }
 
-function isKey(send: Rule['send']): boolean {
+/** Returns whether a rule answers with a single key, as for a pager. */
+export function isKey(send: Rule['send']): boolean {
   return typeof send === 'object' && 'key' in send
 }

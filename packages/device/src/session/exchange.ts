@@ -1,10 +1,11 @@
-import type { Dialogue } from './dialogue.ts'
+import { type Dialogue, isKey } from './dialogue.ts'
 import { Echo, type EchoMode } from './echo.ts'
 import { UNLIKELY_PROMPT_SILENCE_MS } from './learn.ts'
 import { findLastLine, type LastLine } from './logs.ts'
-import type { Rules } from './machine.ts'
+import type { Rule, Rules } from './machine.ts'
 import { endsLikePrompt } from './prompt.ts'
 import { AMBIGUOUS_SILENCE_MS, CHANGED_PROMPT_SILENCE_MS, type PromptMatch, type Prompts } from './prompts.ts'
+import type { Watcher } from './screen.ts'
 import type { ShellPrompt, ShellState } from './shell-prompt.ts'
 import type { Limits, ScreenMatch, Terminal } from './terminal.ts'
 
@@ -35,6 +36,8 @@ export interface ExchangeParts {
   readonly newPrompt: 'soon' | 'late' | null
   /** Whether the line is typed in pieces. */
   readonly isLong: boolean
+  /** The text to type instead of the line, if it is a wrapped statement; see `shell-setup.ts`. */
+  readonly wrapped?: string | undefined
 }
 
 /**
@@ -46,6 +49,10 @@ export class Exchange {
   readonly #typed: string
   readonly #parts: ExchangeParts
   #last: LastLine = { text: '', index: 0 }
+  /** The index of the line after the mark that a wrapped statement prints first. */
+  #wrappedStart: number | null = null
+  /** Our prompt, if a shell that keeps its own has printed it as a line. */
+  #printedPrompt: LastLine | null = null
 
   constructor(typed: string, parts: ExchangeParts) {
     this.#typed = typed
@@ -55,21 +62,35 @@ export class Exchange {
 
   /** Types the line, and waits for the end of its reply. */
   run(rules: Rules, limits: Limits): Promise<ReplyEnd> {
-    const { terminal, dialogue, isLong } = this.#parts
-    terminal.screen.clear(this.echo.watch)
-    terminal.type(`${this.#typed}\r`, limits, { isLong })
+    const { terminal, dialogue, isLong, wrapped, prompts } = this.#parts
+    const mayPrintMarks =
+      prompts.isShell || this.#parts.newPrompt === 'late' || EXIT_COMMAND.test(this.#typed)
+    terminal.screen.clear(mayPrintMarks ? this.#watchMarks : this.echo.watch)
+    terminal.type(`${wrapped ?? this.#typed}\r`, limits, { isLong })
     const condition = {
       line: () => this.#lastLine(),
       find: (line: string) => this.#findEnd(line),
       minSilence: () => this.#minSilence(),
+      excludes: (rule: Rule, line: string) =>
+        this.#parts.shell.read(line) !== null ||
+        (isKey(rule.send) && !prompts.isShell && prompts.last?.pattern.test(line) === true),
     }
     return dialogue.until(condition, rules, limits)
+  }
+
+  readonly #watchMarks: Watcher = (shown, written, index) => {
+    const { shell, wrapped } = this.#parts
+    if (wrapped === undefined) this.echo.watch(shown, written, index)
+    else if (this.#wrappedStart === null && shell.isBeginning(written ?? shown))
+      this.#wrappedStart = index + 1
+    if (shell.read(written ?? shown)?.prompt === 'foreign')
+      this.#printedPrompt = { text: written ?? shown, index }
   }
 
   /** Returns the lines after the echo, up to and including the line of the prompt. */
   lines(end: ReplyEnd | null): string[] {
     const { terminal, dialogue } = this.#parts
-    const start = this.echo.start ?? 0
+    const start = this.#wrappedStart ?? this.echo.start ?? 0
     const all = terminal.screen.lines.slice(start, end === null ? undefined : this.#last.index + 1)
     const omitted = new Set([...this.echo.furtherLines, ...dialogue.hidden])
     if (omitted.size === 0) return all
@@ -88,7 +109,9 @@ export class Exchange {
   #lastLine(): string | null {
     const { terminal, shell, logs, echoing, prompts } = this.#parts
     const { screen } = terminal
-    this.#last = findLastLine(screen, prompts.isShell ? [] : logs)
+    this.#last = this.#printedPrompt ?? findLastLine(screen, prompts.isShell ? [] : logs)
+    if (this.#printedPrompt !== null || this.#wrappedStart !== null) return this.#last.text
+    if (this.#parts.wrapped !== undefined) return null
     if (this.echo.start !== null) return this.#last.index >= this.echo.start ? this.#last.text : null
     if (echoing === 'first line') return null
     if (shell.read(screen.pendingText) !== null) return this.#last.text
@@ -129,6 +152,8 @@ export class Exchange {
    */
   #silenceAfterShellPrompt(): number {
     const { terminal, dialogue, echoing } = this.#parts
+    // The shell's own prompt is still to come, unless it is empty
+    if (this.#printedPrompt !== null && terminal.screen.pendingText === '') return AMBIGUOUS_SILENCE_MS
     const isFish = echoing === 'first line'
     if (isFish && terminal.screen.last(10).some((line) => line.startsWith('fish: ')))
       return AMBIGUOUS_SILENCE_MS

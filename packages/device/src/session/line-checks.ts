@@ -30,6 +30,8 @@ export async function checkLines(
     if (bytes <= TERMINAL_LINE_BYTES || (hasModes && conversation.mode !== 'other')) return
     throw new LineTooLong(bytes, `but a terminal may cut it after ${TERMINAL_LINE_BYTES}`)
   }
+  // All statements are wrapped, which divides their lines
+  if (conversation.prompts.shell?.prompt === 'foreign') return
   if (bytes > (conversation.longLines?.bytes ?? 0))
     await conversation.probeLongLines(bytes, rules, { ...limits, maxOutput: undefined })
   if (conversation.longLines === null) throw new LineTooLong(bytes, 'and this shell would cut it')

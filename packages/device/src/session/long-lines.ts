@@ -2,7 +2,7 @@
 // then runs the truncated command. Ctrl-D inside a line flushes the text so far to the shell, which keeps
 // reading until the return.
 
-import type { Dialect } from './shell-prompt.ts'
+import type { Dialect } from './shell-setup.ts'
 
 /**
  * The line length that every terminal and line editor accepts. The limit on macOS, the BSDs and busybox is

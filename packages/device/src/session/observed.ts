@@ -14,10 +14,10 @@ export function observeTransport(
   let isClosedLocally = false
   let hasEnded = false
   let isOutputExpected = true
-  const end = (failure: DeviceError | null): DeviceError | null => {
+  const end = (failure: DeviceError | null, status?: number): DeviceError | null => {
     if (hasEnded) return failure
     hasEnded = true
-    const problem = catchFailure(() => observer.ended(!isClosedLocally))
+    const problem = catchFailure(() => observer.ended(!isClosedLocally, status))
     observer.state('closed')
     return failure ?? problem
   }
@@ -29,8 +29,8 @@ export function observeTransport(
       listener.end(end(failure))
       void transport.close()
     },
-    end(failure) {
-      if (!hasEnded) listener.end(end(failure))
+    end(failure, status) {
+      if (!hasEnded) listener.end(end(failure, status), isClosedLocally ? undefined : status)
     },
   })
   return {

@@ -110,10 +110,10 @@ export class Observer {
   }
 
   /** @param isByDevice whether the device ended the session */
-  ended(isByDevice: boolean): void {
+  ended(isByDevice: boolean, status?: number): void {
     try {
       this.#flush()
-      if (isByDevice) this.#recorder?.ended()
+      if (isByDevice) this.#recorder?.ended(status)
     } finally {
       this.#recorder?.release()
     }

@@ -27,6 +27,16 @@ export function extractOutput(lines: readonly string[], options: OutputOptions):
   return removeLogs(output, command, logs).join('\n').replace(/\n$/, '')
 }
 
+/** Adds the line break that a device's output is taken to end with. */
+export function endLine(text: string): string {
+  return text === '' ? text : `${text}\n`
+}
+
+/** Separates a text from its final line break. */
+export function splitEnding(all: string): { text: string; ending: string } {
+  return all.endsWith('\n') ? { text: all.slice(0, -1), ending: '\n' } : { text: all, ending: '' }
+}
+
 /**
  * Removes repeated prompts from the end. A device repeats its prompt after a log message, and after a surplus
  * return.

@@ -32,13 +32,14 @@ export class Prompts {
    * The driver's mode for the last prompt: `exec` if the driver has no modes, and `other` if none matches.
    */
   mode = 'other'
-  /** Whether the peer is a shell that shows our prompt, the one that `shell-prompt.ts` sets. */
-  isShell = false
+  /** The last state of a shell that shows our prompt (see `shell-prompt.ts`), or null for any other peer. */
+  shell: ShellState | null = null
   last: Prompt | null = null
   /** The line above the prompt, such as `[edit system]`, or an empty string if the device prints none. */
   contextLine = ''
   #modes: Modes
-  #sign = '$'
+  /** The symbol of the first shell's prompt. */
+  #firstSign: string | null = null
   readonly #settle: number
   /** The non-shell prompts seen so far, to which `exit` may return. */
   readonly #nonShellPrompts = new Map<string, Prompt>()
@@ -49,15 +50,24 @@ export class Prompts {
     this.#settle = settle
   }
 
+  get isShell(): boolean {
+    return this.shell !== null
+  }
+
+  /** Whether the shell is root's, although the session began as another user. */
+  get hasBecomeRoot(): boolean {
+    return this.shell?.sign === '#' && this.#firstSign === '$'
+  }
+
   /** The prompt with the line above it. For a shell, it is `#` for root and `$` for other users. */
   get text(): string {
-    return this.isShell ? this.#sign : `${this.contextLine}\n${this.last?.text ?? ''}`.trim()
+    return this.shell?.sign ?? `${this.contextLine}\n${this.last?.text ?? ''}`.trim()
   }
 
   /** Switches to another driver's modes. */
   use(modes: Modes): void {
     this.#modes = modes
-    if (this.isShell) this.#enter(modes.identify(this.#sign, null)?.mode ?? null)
+    if (this.shell !== null) this.#enter(modes.identify(this.shell.sign, null)?.mode ?? null)
     else if (this.last !== null) this.record({ ...this.last }, this.contextLine)
   }
 
@@ -68,16 +78,18 @@ export class Prompts {
     const found = this.#modes.identify(prompt.text, this.last?.name ?? null, contextLine)
     this.last = { ...prompt, name: found?.name ?? prompt.name }
     this.contextLine = contextLine
-    this.isShell = false
+    this.shell = null
     this.#nonShellPrompts.set(prompt.text, this.last)
     this.#enter(found?.mode ?? null)
   }
 
   /** Records our shell prompt, which shows whether the user is root. */
-  recordShell({ sign }: ShellState): void {
-    this.isShell = true
-    this.#sign = sign
-    this.#enter(this.#modes.identify(sign, null)?.mode ?? null)
+  recordShell(state: ShellState): void {
+    // The continuation prompt has no other information
+    if (state.status === '+' && this.isShell) return
+    this.shell = state
+    this.#firstSign ??= state.sign
+    this.#enter(this.#modes.identify(state.sign, null)?.mode ?? null)
   }
 
   /** `false` if the driver knows that the last prompt belongs to a mode without a shell. */

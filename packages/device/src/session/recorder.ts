@@ -35,8 +35,8 @@ export class Recorder {
     this.#append(this.#writer.received(text, isOutputExpected))
   }
 
-  ended(): void {
-    this.#append(this.#writer.ended())
+  ended(status?: number): void {
+    this.#append(this.#writer.ended(status))
   }
 
   #updateTime(): void {

@@ -9,11 +9,13 @@ import { checkAnswers, checkLines } from './line-checks.ts'
 import { LineTooLong, SHORT_LINE_BYTES } from './long-lines.ts'
 import { findRuleForEvent, type Rule } from './machine.ts'
 import type { Transition } from './modes.ts'
-import { SECRET_QUESTION } from './password-question.ts'
+import { PASSWORD_QUESTION, SECRET_QUESTION, SU_RULE } from './password-question.ts'
 import type { Redactor } from './redact.ts'
 import { failsCheck, isRefusal } from './refusal.ts'
+import { type Input, Script } from './script.ts'
+import { ShellResults } from './shell-results.ts'
 import { type Limits, Terminal } from './terminal.ts'
-import type { Transport } from './transport.ts'
+import type { Recording, Transport } from './transport.ts'
 
 /**
  * The number of trailing characters that `screen` covers. `REDACTION_MARGIN` more characters are searched for
@@ -25,6 +27,11 @@ const REDACTION_MARGIN = 1024
 const TEARDOWN_TIMEOUT_MS = 1000
 /** The maximum number of times that a step is repeated to leave nested levels of a mode. */
 const MAX_NESTED_LEVELS = 16
+/**
+ * The silence after which a question for the password is answered if ssh has already logged in. Some devices
+ * do ask again, but a startup file may also print such a label before its value.
+ */
+const SECOND_LOGIN_SILENCE_MS = 2000
 
 export interface SessionOptions {
   transport: Transport
@@ -37,8 +44,10 @@ export interface SessionOptions {
   settle: number
   /** Returns whether the peer is known to be a shell, regardless of its prompt. */
   isShell?: (() => boolean) | undefined
-  /** Whether the transport replays a transcript, in which lines are never truncated. */
-  isReplay?: boolean | undefined
+  /** The transcript that the transport replays, if any. */
+  recording?: Recording | null | undefined
+  /** Whether the login is over when the transport has opened, as it usually is with ssh. */
+  isLoggedIn?: boolean | undefined
   /** Called with each new state. */
   onState?: ((state: string) => void) | undefined
 }
@@ -64,7 +73,12 @@ export interface Output {
   readonly lacksCharacters?: boolean
   /** The questions that were answered. They are part of `text`. */
   readonly questions?: readonly string[]
+  /** Whether a shell has run the command, but its status is unknown. */
+  readonly lacksStatus?: boolean
 }
+
+/** The output of one line of a command. `ending` is the line break that has been removed from `text`. */
+type LineOutput = Output & { readonly ending: string }
 
 /** A device's current position in its command line. */
 export interface Position {
@@ -90,6 +104,7 @@ export class Session {
   readonly #terminal: Terminal
   readonly #dialogue: Dialogue
   readonly #conversation: Conversation
+  readonly #shellResults: ShellResults
   /**
    * Aborts the transport while it is still opening. `transport.close()` alone ends only the processes and
    * connections that exist so far, and `open` would go on to start further ones.
@@ -103,6 +118,7 @@ export class Session {
     const { behaviour, keyring, onState } = options
     this.#dialogue = new Dialogue({ terminal: this.#terminal, keyring, modes: behaviour.modes, onState })
     this.#conversation = new Conversation({ ...options, terminal: this.#terminal, dialogue: this.#dialogue })
+    this.#shellResults = new ShellResults(this.#conversation, this.#terminal)
   }
 
   get state(): string {
@@ -156,10 +172,31 @@ export class Session {
     await transport.open(this.#terminal, signal === undefined ? opening : anySignal(signal, opening))
     this.#opening = null
     this.#dialogue.enter('login')
-    await this.#conversation.detectPrompt([deviceRules, ...behaviour.rules], {
-      timeout: connectTimeout,
-      signal,
-    })
+    await this.#conversation.detectPrompt(
+      [deviceRules, ...behaviour.rules.map((list) => list.map((rule) => this.#delayPassword(rule)))],
+      {
+        timeout: connectTimeout,
+        signal,
+      },
+    )
+  }
+
+  #delayPassword(rule: Rule): Rule {
+    const { isLoggedIn, connectTimeout } = this.#options
+    if (!isLoggedIn || rule.when !== PASSWORD_QUESTION) return rule
+    const dialogue = this.#dialogue
+    return {
+      ...rule,
+      // After a question for the user, there is no doubt
+      get wait() {
+        return dialogue.isAnswered ? 0 : Math.min(SECOND_LOGIN_SILENCE_MS, connectTimeout / 2)
+      },
+    }
+  }
+
+  /** Returns whether a line can be sent. A replay accepts only the lines of its transcript. */
+  accepts(line: string): boolean {
+    return this.#options.recording?.has(line) ?? true
   }
 
   /** Switches to another driver's behaviour. */
@@ -198,12 +235,13 @@ export class Session {
 
   /** Runs a command of one or more lines, and stops at the first one that fails. */
   async run(command: string, deviceRules: readonly Rule[], request: Request): Promise<Output> {
-    const texts: string[] = []
-    let output: Output = { text: '', status: null, isComplete: true, isRefused: false }
-    const lines = command.split(/\r?\n/)
+    let [text, ending] = ['', '']
+    let output: LineOutput = { text, ending, status: null, isComplete: true, isRefused: false }
+    const script = new Script(command, this.#conversation.prompts)
+    const { lines } = script
     if (this.#conversation.prompts.isShell) checkAnswers(request.answers)
     const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)
-    for (const [index, line] of lines.entries()) {
+    for (let index = 0; index < lines.length; index = script.index) {
       // Check the line lengths before the first line, and again if an earlier line may have started another
       // program. The check may send a probe command, so skip it inside an open quote or block
       if (output.isComplete && index <= lastLong && (index === 0 || this.#conversation.longLines === null))
@@ -212,19 +250,22 @@ export class Session {
             throw error instanceof LineTooLong ? Object.assign(error, { linesSent: index }) : error
           },
         )
-      output = await this.#runLine(line, deviceRules, request)
-      if (output.text !== '') texts.push(output.text)
-      if (output.isRefused || (output.status ?? 0) !== 0) break
+      const input = script.take(!output.isComplete)
+      output = await this.#runLine(input, deviceRules, request)
+      if (output.text !== '' || output.ending !== '')
+        [text, ending] = [text + ending + output.text, output.ending]
+      if (output.isRefused || (output.status ?? 0) !== 0 || (input.mayEnd && !this.#terminal.isOpen)) break
     }
     if (!output.isComplete)
       await this.#conversation.interrupt([deviceRules, ...this.#options.behaviour.rules], request)
-    return { ...output, text: texts.join('\n') }
+    return { ...output, text }
   }
 
   /** @throws LineTooLong if a line of the command would be truncated */
   async checkLength(command: string, deviceRules: readonly Rule[], limits: Limits): Promise<void> {
-    const { behaviour, isReplay } = this.#options
-    if (isReplay) return
+    const { behaviour, recording } = this.#options
+    // In a replay, lines are never truncated
+    if (recording) return
     const hasModes = behaviour.modes.names.length > 0
     await checkLines(this.#conversation, command, {
       hasModes,
@@ -294,7 +335,7 @@ export class Session {
     for (const line of commands) if (this.mode !== null) await this.#exchange(line, [], limits)
   }
 
-  async #runLine(line: string, deviceRules: readonly Rule[], request: Request): Promise<Output> {
+  async #runLine(line: Input | string, deviceRules: readonly Rule[], request: Request): Promise<LineOutput> {
     const before = this.#conversation.mode
     const output = await this.#exchange(line, deviceRules, request)
     if (this.#terminal.isOpen && this.#conversation.mode !== before)
@@ -309,19 +350,46 @@ export class Session {
     if (typeof rule?.send === 'string') await this.#exchange(rule.send, deviceRules, limits)
   }
 
-  async #exchange(line: string, deviceRules: readonly Rule[], request: Request): Promise<Output> {
-    const { behaviour, keyring } = this.#options
+  async #exchange(
+    given: Input | string,
+    deviceRules: readonly Rule[],
+    request: Request,
+  ): Promise<LineOutput> {
+    const { behaviour, keyring, recording } = this.#options
+    const { prompts } = this.#conversation
+    const input =
+      typeof given === 'string' ? new Script(given.replace(/\r?\n/g, '\r'), prompts).take() : given
+    const { line } = input
     keyring.begin()
     const answers = (request.answers ?? []).map(([when, answer]): Rule => ({ when, send: () => answer }))
     const secret = behaviour.modes.findSecretName(line)
     const step: Rule[] = secret === null ? [] : [{ when: SECRET_QUESTION, send: { secret } }]
-    const rules = [answers, deviceRules, step, ...behaviour.rules]
-    const answer = await this.#conversation.exchange(line, rules, request)
-    const { text, status, hasFailed = false, questions = [], lacksCharacters = false, isStuck } = answer
+    // A transcript stops at a question only if it has the answer
+    const isSuAllowed = input.asksForSu || recording
+    const inherited = isSuAllowed
+      ? behaviour.rules
+      : behaviour.rules.map((list) => list.filter((rule) => rule !== SU_RULE))
+    const rules = [answers, deviceRules, step, ...inherited]
+    const wasShell = prompts.isShell
+    const answer = await (wasShell ? this.#shellResults : this.#conversation).exchange(input, rules, request)
+    const {
+      text,
+      ending,
+      status,
+      hasFailed = false,
+      questions = [],
+      lacksCharacters = false,
+      isStuck,
+    } = answer
+    const lacksStatus =
+      status === null &&
+      (this.#conversation.lacksStatus || (wasShell && input.mayEnd === true && !this.#terminal.isOpen))
     if (isStuck) await this.abandon()
     const isFailure = () => isRefusal(text, behaviour.refusals) || failsCheck(line, text, behaviour.checks)
     return {
       text,
+      ending,
+      lacksStatus,
       status: status === '+' ? null : status,
       isComplete: status !== '+',
       isRefused: hasFailed || (status === null && isFailure()),

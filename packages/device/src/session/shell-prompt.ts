@@ -1,7 +1,5 @@
 import { randomUUID } from 'node:crypto'
-
-/** Shells that need different commands to set a prompt. */
-export type Dialect = 'posix' | 'zsh' | 'fish' | 'csh'
+import { buildSetup, type Dialect, PROMPT_LENGTH, SHELL_KINDS, type ShellKind } from './shell-setup.ts'
 
 /**
  * Patterns for typical shell prompts, in this order: the usual symbols and those of prompt themes; a path
@@ -21,39 +19,35 @@ export function isLikeShell(prompt: string): boolean {
   return TYPICAL_PROMPTS.some((each) => each.test(prompt))
 }
 
-/**
- * Recognises zsh and fish by the line of spaces that they print before each prompt, to mark output without a
- * trailing newline.
- */
-export function detectDialectFromPrompt(received: string): Dialect | null {
-  if (/ {20}\r ?\r/.test(received)) return 'zsh'
-  return / {20}\r\S \r/.test(received) ? 'fish' : null
-}
-
-/** Identifies a shell from its reply to the prompt command for POSIX shells. */
-export function detectDialectFromReply(reply: string): Dialect | null {
-  if (/^fish: /m.test(reply)) return 'fish'
-  if (/^Illegal variable name\.$/m.test(reply)) return 'csh'
-  return /_[\da-f]{8}:\$\?:\d+> $/.test(reply) ? 'zsh' : null
-}
-
 /** The information in our shell prompt. */
 export interface ShellState {
   /** The exit status, or "+" if the command is incomplete. */
   readonly status: number | '+'
   /** The conventional prompt symbol: "#" for root, otherwise "$". */
   readonly sign: '#' | '$'
+  /** The kind of shell, or null if it cannot run wrapped statements. */
+  readonly kind: ShellKind | null
+  /**
+   * - `changed`: text has been added to our prompt, or a new shell has inherited it without the setup.
+   * - `foreign`: the prompt or its hook is read-only. A function has printed our prompt as a line.
+   */
+  readonly prompt: 'intact' | 'changed' | 'foreign'
 }
 
 /**
- * The prompt that this package sets in a shell ("our prompt"), in the form `_MARK:STATUS:UID> `. STATUS is
- * the last exit status. MARK is random, so that output cannot match the prompt by chance.
+ * The prompt that this package sets in a shell ("our prompt"), in the form `_MARK:STATUS:UID:KIND:LENGTH> `.
+ * MARK is random, so that output cannot match the prompt by chance. STATUS is the last exit status, and LENGTH
+ * the length of `PS1`. KIND and LENGTH are absent in fish, in csh, and in transcripts that have no wrapping.
  */
 export interface ShellPrompt {
   /**
-   * Returns the command that sets the prompt. Quotes in the command keep its echo from matching the prompt.
+   * Returns the command that sets the prompt.
+   *
+   * @param recorded the command that a replayed transcript has in its place
    */
-  command(dialect: Dialect): string
+  command(dialect: Dialect, recorded?: string | null): string
+  /** Returns whether a line ends with the mark that precedes the output of a wrapped statement. */
+  isBeginning(line: string): boolean
   /**
    * Returns a command for POSIX shells and fish that shows the continuation prompt, reads a line, and runs
    * it.
@@ -85,37 +79,22 @@ export function isMarked(line: string): boolean {
 }
 
 /**
- * The commands that set our prompt. They also turn off line editing (which garbles long echoes), hooks that
- * would reset the prompt, mail notices and the pager.
- */
-const PROMPT_COMMANDS: Readonly<Record<Dialect, (id: string) => string>> = {
-  posix: (id) =>
-    ` PROMPT_COMMAND= MAILCHECK= PS1='_''${id}:$?:'$(id -u)'> ' PS2='_''${id}:+:> '; PAGER=cat; export PAGER; set +o emacs; set +o vi`,
-  zsh: (id) =>
-    ` unsetopt zle prompt_sp prompt_cr correct correct_all; setopt prompt_percent interactive_comments; precmd_functions=() preexec_functions=(); unfunction precmd preexec 2>/dev/null; MAILCHECK=0 RPS1= PS1='_''${id}:%?:%(#.0.1)> ' PS2='_''${id}:+:> '; export PAGER=cat`,
-  csh: (id) =>
-    ` unset edit correct mail rprompt; unalias precmd postcmd cwdcmd; set prompt='_''${id}:%?:'$uid'> ' prompt2='_''${id}:+:> '; setenv PAGER cat`,
-  // fish overwrites output that lacks a trailing newline, so a newline is added after every command
-  fish: (id) =>
-    ` function fish_prompt; printf '_''${id}:%s:%s> ' $status $__user; end; set -g __user (id -u); function fish_right_prompt; end; function fish_mode_prompt; end; function __break --on-event fish_postexec; echo; end; set -gx PAGER cat`,
-}
-
-/**
- * Matches our prompt, `_MARK:STATUS:UID> `. It accepts any mark, so that all sessions share one pattern, and
+ * Matches our prompt. It accepts any mark, so that all sessions share one pattern, and
  * callers compare the mark themselves.
  *
  * The "_" may be missing: if the output ends with ESC, the two can be consumed as an escape sequence. A mark
  * after a quote does not match, because that is the echo of the command that sets the prompt.
  */
-const PROMPT = /(?:_|(?<!'))([\da-f]{8}):(\d+|\+):(\d*)> /g
+const PROMPT = /(?:_|(?<!'))([\da-f]{8}):(\d+|\+):(\d*)(?::(\d?):(\d+))?> /g
 const PROMPT_AT_END = new RegExp(`${PROMPT.source}$`)
 
 export function createShellPrompt(): ShellPrompt {
   const id = createMark()
   return {
-    command: (dialect) => PROMPT_COMMANDS[dialect](id),
+    command: (dialect, recorded) => recorded?.replaceAll('<mark>', id) ?? buildSetup(dialect, id),
+    isBeginning: (line) => line.trimEnd().endsWith(`${id}::>`),
     readCommand(dialect) {
-      // As in `command`, the quotes keep the echo from matching the prompt
+      // The quotes keep the echo from matching the prompt
       const prompt = `'_''${id}:+:> '`
       const read = 'IFS= read -r line && printf %s "$line"'
       return dialect === 'fish'
@@ -124,9 +103,15 @@ export function createShellPrompt(): ShellPrompt {
     },
     read(line) {
       if (!line.endsWith('> ')) return null
-      const [, mark, status, user] = PROMPT_AT_END.exec(line.slice(-64)) ?? []
+      const [, mark, status, user, kind = '', length] = PROMPT_AT_END.exec(line.slice(-64)) ?? []
       if (mark !== id) return null
-      return { status: status === '+' ? '+' : Number(status), sign: user === '0' ? '#' : '$' }
+      const isIntact = length === undefined || (kind !== '' && Number(length) === PROMPT_LENGTH)
+      return {
+        status: status === '+' ? '+' : Number(status),
+        sign: user === '0' ? '#' : '$',
+        kind: SHELL_KINDS[Number.parseInt(kind, 10)] ?? null,
+        prompt: length === '0' ? 'foreign' : isIntact ? 'intact' : 'changed',
+      }
     },
     isIn: (line) => line.includes(id) && [...line.matchAll(PROMPT)].some(([, mark]) => mark === id),
     textBefore(line) {

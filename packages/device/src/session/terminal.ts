@@ -48,6 +48,8 @@ export class Terminal implements Listener {
   readonly screen: Screen = new Screen()
   /** How often text has been passed to the transport. */
   typedCount = 0
+  /** The exit status with which the session has ended, if the transport has reported one. */
+  exitStatus: number | null = null
   readonly #transport: Transport
   readonly #decoder = new StringDecoder('utf8')
   #chunkCount = 0
@@ -85,7 +87,8 @@ export class Terminal implements Listener {
     this.#waiter?.look()
   }
 
-  end(failure: DeviceError | null): void {
+  end(failure: DeviceError | null, status?: number): void {
+    this.exitStatus = status ?? null
     this.#ended = { failure }
     this.#waiter?.fail(new SessionEnded(failure))
   }

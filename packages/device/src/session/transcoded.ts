@@ -17,7 +17,7 @@ export function transcodeTransport(transport: Transport, encoding: Encoding): Tr
             rest = decoded.rest
             if (decoded.text !== '') listener.data(Buffer.from(decoded.text))
           },
-          end: (failure) => listener.end(failure),
+          end: (failure, status) => listener.end(failure, status),
         },
         signal,
       ),

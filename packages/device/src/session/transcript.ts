@@ -19,10 +19,13 @@ export interface Step {
   readonly later: string
   /** Whether the device ended the session after this step. */
   readonly isLast: boolean
+  /** The exit status with which the session ended, if it was recorded. */
+  readonly status?: number
 }
 
 const TITLE_PREFIX = '=== '
 const END_LINE = '=== ended by the device'
+const STATUS_PREFIX = '=== exit status '
 /** The suffix of a key that was typed without a return. */
 const NO_RETURN = '\\c'
 const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\', r: '\r', n: '\n', b: '\b', e: '\x1b' }
@@ -67,8 +70,8 @@ export class TranscriptWriter {
     return `${this.#finish()}${this.#time()}> ${line}\n`
   }
 
-  ended(): string {
-    return `${this.#finish()}${END_LINE}\n`
+  ended(status?: number): string {
+    return `${this.#finish()}${END_LINE}\n${status === undefined ? '' : `${STATUS_PREFIX}${status}\n`}`
   }
 
   #formatLine(line: string): string {
@@ -112,6 +115,8 @@ export function parseTranscript(text: string): Step[][] {
     const [, mark, content = ''] = /^(?:[\d:.]+ )?([<>*])(?: (.*))?$/s.exec(line) ?? []
     const last = current().at(-1)
     if (line === END_LINE && last !== undefined) last.isLast = true
+    else if (last?.isLast && line.startsWith(STATUS_PREFIX))
+      last.status = Number(line.slice(STATUS_PREFIX.length))
     else if (line.startsWith(TITLE_PREFIX)) beginSession(sessions)
     else if (mark === '>') current().push({ ...emptyStep(), typed: parseTyped(content, index + 1) })
     else if (mark === undefined)
@@ -136,6 +141,7 @@ interface Draft {
   lines: string[]
   later: string[]
   isLast: boolean
+  status?: number
 }
 
 const emptyStep = (): Draft => ({ typed: null, lines: [], later: [], isLast: false })
@@ -146,8 +152,8 @@ function beginSession(sessions: Draft[][]): Draft[] {
   return session
 }
 
-function finishStep({ typed, lines, later, isLast }: Draft): Step {
-  return { typed, received: joinLines(lines), later: joinLines(later), isLast }
+function finishStep({ lines, later, ...others }: Draft): Step {
+  return { ...others, received: joinLines(lines), later: joinLines(later) }
 }
 
 function joinLines(lines: readonly string[]): string {

@@ -3,8 +3,12 @@ import type { DeviceError } from '../target/errors.ts'
 /** Receives the events of an open transport. */
 export interface Listener {
   data(bytes: Uint8Array): void
-  /** Called once. `failure` is null if the peer ended the session normally, for example after `exit`. */
-  end(failure: DeviceError | null): void
+  /**
+   * Called once. `failure` is null if the peer ended the session normally, for example after `exit`.
+   *
+   * @param status the exit status of the peer's shell, if the transport reports it
+   */
+  end(failure: DeviceError | null, status?: number): void
 }
 
 /** A bidirectional byte stream to a terminal on the device. */
@@ -16,6 +20,14 @@ export interface Transport {
   close(): Promise<void>
   /** Sets whether the transport keeps the process alive. It should do so only while a reply is awaited. */
   keepAlive(isNeeded: boolean): void
+}
+
+/** What a session needs to know about the transcript that it replays. */
+export interface Recording {
+  /** The next recorded input, if it sets a shell's prompt. Its words depend on the recording release. */
+  readonly nextSetup: string | null
+  /** Returns whether the transcript has a reply to a line. */
+  has(line: string): boolean
 }
 
 export interface WriteOptions {

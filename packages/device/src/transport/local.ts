@@ -51,7 +51,7 @@ export class LocalTransport implements Transport {
     })
     this.#ended = new Promise((resolve) => {
       child.once('close', (code) => {
-        listener.end(this.#failureFor(code))
+        listener.end(this.#failureFor(code), code ?? undefined)
         resolve()
       })
     })

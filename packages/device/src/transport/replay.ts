@@ -3,7 +3,7 @@ import type { Keyring } from '../session/keyring.ts'
 import { measureLongestLine, SHORT_LINE_BYTES } from '../session/long-lines.ts'
 import { findMark } from '../session/shell-prompt.ts'
 import { findRecordedDriver, parseTranscript, type Step } from '../session/transcript.ts'
-import type { Listener, Transport } from '../session/transport.ts'
+import type { Listener, Recording, Transport } from '../session/transport.ts'
 import { Cancelled, type Circumstances, TranscriptFailed } from '../target/errors.ts'
 
 export interface ReplayTarget {
@@ -28,7 +28,7 @@ const PLACEHOLDER = /<[\w.-]+>/
  * Replays a transcript as a device. Typed text gets the reply that was recorded at the same prompt. The
  * search starts at the current position and wraps around, so commands can be repeated and reordered.
  */
-export class Replay implements Transport {
+export class Replay implements Transport, Recording {
   readonly #target: ReplayTarget
   readonly #placeholders = new Map<string, string>()
   /** The driver that the transcript was recorded with; valid after `open`. */
@@ -66,9 +66,13 @@ export class Replay implements Transport {
     }
   }
 
-  /** Whether the peer is a shell, judging by whether the next recorded input sets a shell prompt. */
-  get isShell(): boolean {
-    return this.#steps[this.#stepIndex + 1]?.typed?.includes("'_''<mark>:") === true
+  get nextSetup(): string | null {
+    const typed = this.#steps[this.#stepIndex + 1]?.typed
+    return typed?.includes("'_''<mark>:") && !typed.startsWith(' eval ') ? typed.slice(0, -1) : null
+  }
+
+  has(line: string): boolean {
+    return this.#steps.some(({ typed }) => typed === `${line}\r`)
   }
 
   write(data: string | Uint8Array): void {
@@ -123,7 +127,7 @@ export class Replay implements Transport {
       if (recorded === undefined) return
       this.#send(recorded.received)
       this.#unsolicitedText = recorded.later
-      if (recorded.isLast) this.#end(null)
+      if (recorded.isLast) this.#end(null, recorded.status)
     })
   }
 
@@ -139,11 +143,11 @@ export class Replay implements Transport {
     this.#send(text)
   }
 
-  #end(failure: TranscriptFailed | null): void {
+  #end(failure: TranscriptFailed | null, status?: number): void {
     this.#sendUnsolicited()
     const listener = this.#listener
     this.#listener = null
-    listener?.end(failure)
+    listener?.end(failure, status)
   }
 
   #missingReplyError(text: string): TranscriptFailed {

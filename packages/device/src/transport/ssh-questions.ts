@@ -7,13 +7,19 @@ import { DeviceError, HostKeyRefused, SecretMissing } from '../target/errors.ts'
  */
 export type SshAnswer = (question: string, isOwn: boolean) => Promise<string>
 
+/** Matches a question for a second factor. A passcode may also be the password. */
+const CODE_PART = /verification|(?<!pass)code|token|otp|one-time|factor|duo/i
+/** Like `CODE_PART`, for a question that mentions a password. There, a part of a word belongs to a name. */
+const CODE_WORD =
+  /(?<![\w.-])(verification|(token)?code|token|[hmt]?otp|one-time|((two|2|multi|second)-)?factor|duo)(?![\w-]|\.\w)/i
+
 /** Creates the function that answers ssh's questions about host keys and secrets. */
 export function createSshAnswerer(keyring: Keyring, hostKey: string, hop: string): SshAnswer {
   return async (question, isOwn) => {
     if (!isOwn) return answerJumpHost(question, keyring, hostKey)
     if (/\(yes\/no/.test(question)) return answerHostKey(question, hostKey, hop)
     if (/passphrase for/.test(question)) return readPassphrase(keyring)
-    return keyring.take(chooseSecretName(question, hop))
+    return keyring.take(chooseSecretName(question, keyring, hop))
   }
 }
 
@@ -64,8 +70,19 @@ async function readPassphrase(keyring: Keyring): Promise<string> {
   return keyring.has('passphrase') ? keyring.takeWithoutLimit('passphrase') : ''
 }
 
-function chooseSecretName(question: string, hop: string): string {
-  if (/verification|code|token|otp|one-time|factor|duo/i.test(question)) return 'code'
+/** Removes the names of users and hosts, which ssh and the host put into their questions. */
+function removeNames(question: string): string {
+  return question
+    .replace(/^\([^\n]*?@[^\s)]*\) /, '')
+    .replace(/^.*'s (?=password: ?$)/, '')
+    .replace(/(?<!\S)\S+@\S+/g, '')
+    .replace(/(?<=pass\w+) (for|of) (user )?\S+ ?: ?$/i, ':')
+}
+
+function chooseSecretName(text: string, keyring: Keyring, hop: string): string {
+  const question = removeNames(text)
+  const asksForCode = /password/i.test(question) ? CODE_WORD.test(question) : CODE_PART.test(question)
+  if (asksForCode || (/passcode/i.test(question) && keyring.has('code'))) return 'code'
   if (/new password/i.test(question))
     throw new SecretMissing(
       `The password of ${hop} has expired: the host asks for a new one. Change it by hand.`,
@@ -73,7 +90,5 @@ function chooseSecretName(question: string, hop: string): string {
   if (/pass(word|code)|response/i.test(question) && !/\by(es)?\/no?\b|\bchange\b.*\?/i.test(question))
     return 'password'
   if (/\bPIN\b/.test(question)) return 'pin'
-  throw new SecretMissing(
-    `The host asks ${JSON.stringify(question)}, which is not a known prompt for a secret`,
-  )
+  throw new SecretMissing(`The host asks ${JSON.stringify(text)}, which is not a known prompt for a secret`)
 }

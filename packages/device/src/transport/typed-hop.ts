@@ -67,7 +67,11 @@ export class TypedHop implements Transport {
     // In a shell, the client was started with `exec`, so the session ends with it. Other devices return to
     // their own prompt, which must be detected
     this.#hopTransport.listener = isShell
-      ? listener
+      ? {
+          data: (bytes) => listener.data(bytes),
+          // Only ssh exits with the status of the next host's shell
+          end: (failure, status) => listener.end(failure, address.protocol === 'ssh' ? status : undefined),
+        }
       : new HopPromptWatcher(listener, hopPrompt, this.#hopTransport)
     this.#hopTransport.listener.data(Buffer.from(rest))
   }
@@ -169,7 +173,10 @@ class SwitchableTransport implements Transport {
       this.#tail = (this.#tail + Buffer.from(bytes).toString()).slice(-TAIL_LENGTH)
       this.listener.data(bytes)
     }
-    return this.#transport.open({ data, end: (failure) => this.listener.end(failure) }, signal)
+    return this.#transport.open(
+      { data, end: (failure, status) => this.listener.end(failure, status) },
+      signal,
+    )
   }
 
   write(text: string | Uint8Array): void {

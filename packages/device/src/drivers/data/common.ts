@@ -1,20 +1,24 @@
-import { PASSWORD_QUESTION } from '../../session/password-question.ts'
+import { PASSWORD_QUESTION, SU_RULE } from '../../session/password-question.ts'
 import type { DriverData } from '../types.ts'
 import { refusals } from './failures.ts'
 
+/** Excludes lines of JSON, HTML and URLs, which only quote the words of a pager. */
+const NOT_DATA = String.raw`^(?!.*("\s*:\s*["\d[{]|[[{,]"|="|</\w|\w\?\w+=))`
 /**
  * The first half of the pattern for "Press any key to continue". The second half, `PRESS_KEY_END`, excludes
  * prompts that mention aborting, rebooting or erasing.
  */
-const PRESS_KEY_START = '\\b(press|hit|strike|type)( the)?'
+const PRESS_KEY_START = `${NOT_DATA}.*\\b(press|hit|strike|type)( the)?`
 const PRESS_KEY_END =
   '( key| bar)? (to (continue|see|view|show|get)|for)\\b(?!.*\\b(abort|cancel|re(boot|load|start)|eras)).*$'
 /**
  * Matches a pager prompt that lists its keys. The word "space" matches only in the forms of a key name, such
  * as `<space>` or `SPACE`, so that "disk space" does not match.
  */
-const PAGER_WITH_KEYS =
-  /^(?!.*([Rr]e(boot|load|start)|[Ee]ras))(.*\b[Nn](ext|EXT) [Pp](age|AGE)\b.*\b([Qq]|[Qq]uit|QUIT)\b|.*(<[Ss]pace>|\bSPACE\b|\b[Ss]pace ?bar\b).*\b([Nn]ext|[Mm]ore|[Cc]ontinue|[Qq]uit)\b|.*\bany key continues\b)/
+const PAGER_WITH_KEYS = new RegExp(
+  NOT_DATA +
+    String.raw`(?!.*([Rr]e(boot|load|start)|[Ee]ras))(.*\b[Nn](ext|EXT) [Pp](age|AGE)\b.*\b([Qq]|[Qq]uit|QUIT)\b|.*(<[Ss]pace>|\bSPACE\b|\b[Ss]pace ?bar\b).*\b([Nn]ext|[Mm]ore|[Cc]ontinue|[Qq]uit)\b|.*\bany key continues\b)`,
+)
 /**
  * Matches "More" between dashes, optionally with a percentage or keys. This is the only pager line that
  * cannot be ordinary output.
@@ -26,7 +30,7 @@ const MORE_PAGER =
  * `less`.
  */
 const AMBIGUOUS_PAGER =
-  /^ *[-<([]+ ?more\b(?!.*\? *$)|^ *more *:|^-- \[Q quit|^:$|(?<pager>lines \d+-\d+(\/\d+)?( \d+%)? ?)$/i
+  /^ *[-<([]+ ?more\b(?!.*\? *$|[-.@/]\w| (to (come|follow)|[a-z]+ [a-z]+[)\]>.]))|^ *more *:|^-- \[Q quit|^:$|(?<pager>(?<![a-z] )lines \d+-\d+(\/\d+)?( \d+%)? ?)$/i
 /**
  * How long the device must stay silent before an ambiguous line is treated as a pager prompt, and not as
  * output that has paused.
@@ -54,8 +58,13 @@ export const common: DriverData = {
       when: /^(please )?(enter |input )?(the |your |a )?(new|old|\(current\) UNIX|current) password ?: ?$/i,
       fail: 'AuthenticationFailed',
     },
-    sudo: { when: /^\[sudo\][^:]*: ?$/, send: { secret: 'password' }, hide: true },
-    su: { when: /^password: ?$/i, send: { secret: 'su' }, hide: true },
+    // sudo-rs asks `[sudo: authenticate] Password: `
+    sudo: {
+      when: /^\[sudo\][^:]*: ?$|^\[sudo: [^\]]*\] password[^:]*: ?$/i,
+      send: { secret: 'password' },
+      hide: true,
+    },
+    su: SU_RULE,
     end: { when: /(?<pager>(lines \d+-\d+\/\d+ )?\(END\) ?)$/, send: { key: 'q' }, wait: PAGER_SILENCE_MS },
     more: { when: MORE_PAGER, send: { key: ' ' } },
     less: { when: AMBIGUOUS_PAGER, send: { key: ' ' }, wait: PAGER_SILENCE_MS },
@@ -72,11 +81,5 @@ export const common: DriverData = {
     },
   },
   refusals,
-  relearn: [
-    /^\s*(export\s+)?PS1=/,
-    /^\s*hostname\s+[^-\s]/,
-    /^\s*(exec\s+)?(sudo\s+)?(su|(ba|da|k|z|fi|t?c)?sh|login|newgrp|vtysh)(\s+-\S*|\s+[\w-]+)?\s*$/,
-    /^\s*sudo\s+-[is]\b/,
-  ],
   logs: [SYSLOG, INFO_CENTER_LOG],
 }

@@ -148,18 +148,21 @@ export class SshProcess implements Channel {
         resolve()
       })
       this.#ended = new Promise((ended) => {
-        const end = async (cause: DeviceError | null) => {
+        const end = async (cause: DeviceError | null, status?: number) => {
           settle()
           const failure = cause && (await this.#refineError(cause))
           reject(failure ?? errorFromLog('', about))
-          listener.end(failure)
+          listener.end(failure, status)
           await this.#cleanUp()
           ended()
         }
         child.once('error', (error) => void end(spawnError(error, about)))
         child.once('close', (code) => {
           const hasFailed = code === 255 || code === null
-          void end(this.#failure ?? (hasFailed ? errorFromLog(this.log, about, this.#options) : null))
+          // 255 is also ssh's own status for a failure
+          const hasStatus = this.#failure === null && (!hasFailed || /: Exit status 255\s*$/m.test(this.log))
+          const failure = this.#failure ?? (hasFailed ? errorFromLog(this.log, about, this.#options) : null)
+          void end(failure, hasStatus ? (code ?? undefined) : undefined)
         })
       })
     })

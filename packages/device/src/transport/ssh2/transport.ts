@@ -91,6 +91,7 @@ export class Ssh2 implements Channel {
     const { about, connectTimeout, request } = this.#target
     return new Promise((resolve, reject) => {
       let hasEnded = false
+      let status: number | undefined
       const cancel = () => this.#fail(new Cancelled('The signal was aborted', about))
       const silence = setTimeout(() => {
         const message = `${about.hop} accepted the connection, but the login made no progress for ${connectTimeout} ms`
@@ -118,7 +119,8 @@ export class Ssh2 implements Channel {
             this.errors = (this.errors + bytes).slice(-1000)
           })
           if (request?.greeting.length) channel.write(request.greeting)
-          channel.on('exit', () => {
+          channel.on('exit', (code: number | null) => {
+            status = code ?? undefined
             hasEnded = true
           })
           channel.on('close', () => {
@@ -136,7 +138,7 @@ export class Ssh2 implements Channel {
             pipe.failure ?? new ConnectionLost(`${about.hop} has closed the connection`, about)
           const failure = this.#failure ?? (hasEnded ? null : lost())
           reject(failure ?? lost())
-          listener.end(failure)
+          listener.end(failure, status)
           ended()
         })
       })

@@ -1,0 +1,64 @@
+import { readStatement, type Statement } from './shell-syntax.ts'
+
+/** Matches the number and process IDs that a shell prints when it starts a job. */
+const JOB_START = /\[\d+\](?: \d+)+$/
+/** Matches the notice that a job has ended or stopped, and captures its command. */
+const JOB_END = /\[\d+\] {0,2}[+-]? {1,4}(?:\d+ )?[A-Za-z][\w() ]{2,40}? {2,}(\S.*)$/
+/** Matches the further lines of a notice: bash's current directory, and the next command of zsh's pipeline. */
+const FURTHER_LINE = /^\(wd now: .*\)$|^ {7}(?:\d+ )?[a-z][\w() ]{2,40}? {2,}\S/
+/** The maximum number of lines of a job's command in a notice, and the number of words that are remembered. */
+const [MAX_NOTICE_LINES, MAX_WORDS] = [50, 10_000]
+
+/**
+ * Removes a shell's notices about background jobs from the output. No option turns them off while job control
+ * is on. A line counts as a notice only if it names a command that this session has started with `&`.
+ */
+export class JobNotices {
+  readonly #words = new Set<string>()
+
+  /** Returns the lines without the notices. Each keeps any output that precedes its notice. */
+  remove(text: string, statement: Statement): string {
+    if (statement.hasJob) this.#remember(statement.text)
+    if (this.#words.size === 0 || statement.commands.some(({ words }) => words[0] === 'jobs')) return text
+    const lines = text.split(/(?<=\n)/)
+    let kept = ''
+    for (let at = 0; at < lines.length; at++) {
+      const line = lines[at] ?? ''
+      const notice = this.#find(line, statement)
+      kept += notice === null ? line : line.slice(0, notice.index)
+      if (notice?.[1] !== undefined)
+        at += countFurtherLines(notice[1], lines.slice(at + 1, at + MAX_NOTICE_LINES))
+    }
+    return kept
+  }
+
+  #remember(text: string): void {
+    for (const word of text.match(/\w+/g) ?? []) {
+      this.#words.delete(word)
+      this.#words.add(word)
+    }
+    for (const oldest of this.#words) if (this.#words.size > MAX_WORDS) this.#words.delete(oldest)
+  }
+
+  #find(line: string, { hasJob }: Statement): RegExpExecArray | null {
+    if (!line.endsWith('\n')) return null
+    const end = JOB_END.exec(line.slice(0, -1))
+    if (end !== null && this.#words.has(/\w+/.exec(end[1] ?? '')?.[0] ?? '')) return end
+    return hasJob ? JOB_START.exec(line.slice(0, -1)) : null
+  }
+}
+
+/** Counts the lines that continue a notice. bash prints a loop on several lines. */
+function countFurtherLines(command: string, lines: readonly string[]): number {
+  const isWhole = (count: number) =>
+    readStatement([`${command}\n`, ...lines.slice(0, count)].join('')).isComplete
+  const hasBlock = /^[({ ]*(for|while|until|if|case)\b/.test(command)
+  let count = hasBlock
+    ? Math.max(
+        0,
+        [...lines, ''].findIndex((_, at) => isWhole(at)),
+      )
+    : 0
+  while (FURTHER_LINE.test(lines[count]?.trimEnd() ?? '')) count++
+  return count
+}

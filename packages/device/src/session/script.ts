@@ -1,0 +1,103 @@
+import type { Prompts } from './prompts.ts'
+import { findSuCommands, mayChangePrompt, mayEndShell, startsShell } from './shell-programs.ts'
+import { wrapStatement } from './shell-setup.ts'
+import { readStatement, type Statement } from './shell-syntax.ts'
+
+/** Matches the control characters that a terminal acts on, other than the tab and the ends of lines. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
+const CONTROL_CHARACTER = /[\x01-\x08\x0b\x0c\x0e-\x1f\x7f]/
+/** Matches the commands that change the prompt, if they cannot be wrapped. */
+const PROMPT_ASSIGNMENT = /^\s*(export\s+)?PS1=/
+const RENAMING_COMMAND = /^\s*hostname\s+[^-\s]/
+/** Matches the commands with which a network device enters a higher level, and may ask for its password. */
+const LEVEL_COMMAND = /^\s*(su(p|pe|per)?|en(a|ab|abl|able)?)(\s+\S+){0,2}\s*$/
+/** Matches the commands that may start a shell on a network device. There, `sh` means `show`. */
+const DEVICE_SHELL_COMMAND = /^\s*(bash|su|sudo|vtysh)\b/
+
+/** The text of one exchange, and what to expect of it. */
+export interface Input {
+  /** A line of the command, or all lines of a wrapped statement. */
+  readonly line: string
+  /** The text to type instead, if the statement is wrapped. */
+  readonly wrapped?: string | undefined
+  /** The statement that the line belongs to, if the peer may be a shell. */
+  readonly statement?: Statement | undefined
+  /** Whether the shell has been waiting for this line, as the rest of a statement. */
+  readonly isContinued?: boolean
+  readonly changesPrompt?: boolean
+  /** Whether `su` is expected to ask for its password. */
+  readonly asksForSu?: boolean
+  /** Whether the command has asked the shell to end, in this line or an earlier one. */
+  readonly mayEnd?: boolean
+}
+
+/** Divides a command into the inputs that are typed one after the other. */
+export class Script {
+  readonly lines: readonly string[]
+  /** The number of lines that have been taken. */
+  index = 0
+  readonly #text: string
+  readonly #prompts: Prompts
+  #position = 0
+  #statement: Statement | undefined
+  /** The position up to which the last statement was read. No text is read twice, to keep the time linear. */
+  #readUpTo = 0
+  #mayEnd = false
+
+  constructor(command: string, prompts: Prompts) {
+    this.lines = command.split(/\r?\n/)
+    this.#text = this.lines.join('\n')
+    this.#prompts = prompts
+  }
+
+  /** @param isContinued whether the shell waits for the rest of a statement */
+  take(isContinued = false): Input {
+    const line = this.lines[this.index] ?? ''
+    if (!isContinued) this.#statement = this.#read(line)
+    const input = this.#plan(line, isContinued)
+    this.index += input.wrapped === undefined ? 1 : (input.statement?.lineCount ?? 1)
+    this.#position += input.line.length + 1
+    return input
+  }
+
+  #read(line: string): Statement | undefined {
+    const { isShell, mayBeShell, mode } = this.#prompts
+    if (!isShell && !mayBeShell && (mode === 'config' || !DEVICE_SHELL_COMMAND.test(line))) return undefined
+    if (!isShell || this.#position < this.#readUpTo) return readStatement(line)
+    const statement = readStatement(this.#text, this.#position)
+    this.#readUpTo = this.#position + statement.text.length
+    return statement
+  }
+
+  #plan(line: string, isContinued: boolean): Input {
+    const { isShell, hasBecomeRoot } = this.#prompts
+    const statement = this.#statement
+    const wrapped = isContinued || statement === undefined ? undefined : this.#wrap(statement)
+    this.#mayEnd ||= isShell && statement !== undefined && mayEndShell(statement)
+    return {
+      line: wrapped === undefined ? line : (statement?.text ?? line),
+      wrapped,
+      statement,
+      isContinued,
+      changesPrompt:
+        (statement !== undefined && startsShell(statement)) ||
+        (wrapped === undefined && !isContinued && PROMPT_ASSIGNMENT.test(line)) ||
+        (!isShell && RENAMING_COMMAND.test(line)),
+      asksForSu:
+        (statement !== undefined && findSuCommands(statement, hasBecomeRoot).length > 0) ||
+        (!isShell && LEVEL_COMMAND.test(line)),
+      mayEnd: this.#mayEnd,
+    }
+  }
+
+  /** Wraps a statement that would be changed by typing it, or after which our prompt may not appear. */
+  #wrap(statement: Statement): string | undefined {
+    const { kind = null, prompt } = this.#prompts.shell ?? {}
+    if (kind === null) return undefined
+    const { text, isComplete } = statement
+    const hasKeys =
+      /[!-~]/.test(text) && (CONTROL_CHARACTER.test(text) || (kind === 'with editor' && text.includes('\t')))
+    const isNeeded = prompt === 'foreign' || (isComplete && (hasKeys || mayChangePrompt(statement)))
+    return isNeeded ? wrapStatement(text, kind) : undefined
+  }
+}

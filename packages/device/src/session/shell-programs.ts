@@ -1,0 +1,109 @@
+// Tells from a statement's words what it does to the session.
+
+import type { SimpleCommand, Statement } from './shell-syntax.ts'
+
+const SHELL = /^(r?bash|(da|a|m?k|z|fi|t?c)?sh|\$SHELL|\$\{SHELL\})$/
+const ASSIGNMENT = /^\w+=/
+/** Programs that run their arguments as a command, each with the pattern of its options that take a value. */
+const LAUNCHERS: ReadonlyMap<string, RegExp> = new Map([
+  ['sudo', /^(-[A-Za-z]*[CDghpRrTtUu]|--(user|group|prompt|chdir|chroot|host|role|type))$/],
+  ['doas', /^-[a-z]*[uC]$/],
+  ['env', /^(-[uC]|--(unset|chdir))$/],
+  ['exec', /^-[cl]*a$/],
+  ['timeout', /^(\d.*|-[ks])$/],
+  ['nice', /^-n$/],
+  ['busybox', /^$/],
+  ['command', /^$/],
+  ['builtin', /^$/],
+  ['time', /^$/],
+])
+/** Commands that may precede the start of a shell, because they leave no line unfinished for long. */
+const QUIET_COMMANDS = new Set(['', 'cd', 'export', 'unset', 'umask', 'ulimit', 'clear', 'true', 'echo'])
+
+/** A command without its launchers and assignments. */
+interface Program {
+  /** The name without its folder; empty if the launchers have no command. */
+  readonly name: string
+  readonly args: readonly string[]
+  /** The launchers, each followed by its options. */
+  readonly launchers: readonly string[]
+}
+
+function findProgram({ words }: SimpleCommand): Program {
+  const launchers: string[] = []
+  let withValue: RegExp | undefined
+  for (let at = 0; at < words.length; at++) {
+    const word = words[at] ?? ''
+    if (ASSIGNMENT.test(word)) continue
+    const name = word.slice(word.lastIndexOf('/') + 1)
+    if (withValue !== undefined && /^[-\d]/.test(word)) {
+      launchers.push(word)
+      if (word.startsWith('-') && withValue.test(word)) at++
+      continue
+    }
+    withValue = LAUNCHERS.get(name)
+    if (withValue === undefined) return { name, args: words.slice(at + 1), launchers }
+    launchers.push(name)
+  }
+  return { name: '', args: [], launchers }
+}
+
+/** Returns whether a statement starts an interactive shell, or `vtysh`, and nothing else that takes time. */
+export function startsShell({ commands, isComplete, hasJob }: Statement): boolean {
+  const at = commands.findIndex((each) => !each.isRedirected && isInteractive(findProgram(each)))
+  const isQuiet = (each: SimpleCommand) => QUIET_COMMANDS.has(findProgram(each).name)
+  return (
+    isComplete && !hasJob && at >= 0 && at === commands.length - 1 && commands.slice(0, at).every(isQuiet)
+  )
+}
+
+function isInteractive({ name, args, launchers }: Program): boolean {
+  const hasOption = (pattern: RegExp, words = args) => words.some((word) => pattern.test(word))
+  if (name === '')
+    return (
+      hasOption(/^(sudo|doas)$/, launchers) && hasOption(/^(-[AbEHknPS]*[is]|--(login|shell)$)/, launchers)
+    )
+  if (hasOption(/^(-[A-Za-z]*c|--(session-)?command|--(help|version)$)/)) return false
+  if (SHELL.test(name)) return countOperands(args, /^([-+][a-z]*[oO]|--(rcfile|init-file))$/) === 0
+  if (name === 'vtysh') return countOperands(args, /^-[dN]$/) === 0 && !hasOption(/^-[bwCh]/)
+  if (name === 'runuser' && hasOption(/^(-u|--user)/)) return SHELL.test(args.at(-1)?.split('/').at(-1) ?? '')
+  const takesUser = ['su', 'runuser', 'login', 'newgrp'].includes(name)
+  return takesUser && countOperands(args, /^(-[a-z]*[sgGw]|--(shell|group|supp-group))$/) <= 1
+}
+
+/** Counts the arguments that are neither options nor their values. */
+function countOperands(args: readonly string[], withValue: RegExp): number {
+  return args.filter((word, at) => !/^[-+]/.test(word) && !withValue.test(args[at - 1] ?? '')).length
+}
+
+/**
+ * Returns the commands that are expected to ask for the password of another account. `su` does not ask root,
+ * so a question would then come from the program that it runs.
+ */
+export function findSuCommands({ commands }: Statement, isRoot: boolean): SimpleCommand[] {
+  return commands.filter((command) => {
+    const program = findProgram(command)
+    const { name, launchers } = program
+    const hasUser = launchers.some((word) => /^(-[A-Za-z]*u|--user)/.test(word))
+    const runsAsRoot = launchers.includes('sudo') ? !hasUser : isRoot
+    return (name === 'su' && !runsAsRoot) || (isInteractive(program) && !SHELL.test(name))
+  })
+}
+
+/** Returns whether a statement reads a file into the shell, or sets something that belongs to its prompt. */
+export function mayChangePrompt({ commands }: Statement): boolean {
+  return commands.some(
+    (command) =>
+      ['.', 'source', 'eval'].includes(findProgram(command).name) ||
+      command.words.some((word) => /^(PS[012]|PROMPT|PROMPT_COMMAND)(\+?=|\[|$)/.test(word)),
+  )
+}
+
+/** Returns whether a statement asks the shell to end, at once or when a command fails. */
+export function mayEndShell({ commands }: Statement): boolean {
+  return commands.some((command) => {
+    const { name, args, launchers } = findProgram(command)
+    if (name === 'set') return args.some((word) => /^(-[a-z]*e[a-z]*|errexit)$/.test(word))
+    return name === 'exit' || name === 'logout' || (name !== '' && launchers.includes('exec'))
+  })
+}

@@ -1,0 +1,162 @@
+// The commands that prepare a shell for running commands as data.
+//
+// The setup makes the shell print our prompt (see `shell-prompt.ts`), and turns off what is meant for people:
+// line editing, history expansion, hooks, mail notices and pagers. Job control stays on. Without it, a daemon
+// that a script has started would be in the terminal's foreground group, and be killed when the session ends.
+//
+// Most lines are then typed as they are. In POSIX shells and zsh, a statement that this would not do justice
+// is wrapped: it is quoted, and run by `eval` between two functions. `_czmq_begin` prints a mark.
+// `_czmq_end` restores our prompt, or prints it as a line if the prompt or its hook is read-only. Both keep
+// `$?`.
+
+/** Shells that need different commands to set a prompt. */
+export type Dialect = 'posix' | 'zsh' | 'fish' | 'csh'
+
+/** The shells that have the functions for wrapping. Our prompt has the index. */
+export const SHELL_KINDS = ['posix', 'with editor', 'bash', 'zsh'] as const
+export type ShellKind = (typeof SHELL_KINDS)[number]
+
+/** Programs cut their lines at the terminal's width, and assume 80 columns if it has none. */
+const RESIZE = 'stty cols 1000 rows 200'
+/** With `LESS`, less neither warns of the terminal nor waits at the end, and has a prompt that rules know. */
+const PAGERS = { PAGER: 'cat', GIT_PAGER: 'cat', SYSTEMD_PAGER: 'cat', MANPAGER: 'cat', LESS: '-dEP--More--' }
+const PAGER_ASSIGNMENTS = Object.entries(PAGERS).map(([name, value]) => `${name}=${value}`)
+/** Makes a pager that a command names itself write to a pipe, so that it only copies. The status is kept. */
+const UNPAGED = `_czmq_pipe() { { set -- $({ { "$@"; echo $? >&4; } | cat >&5; } 4>&1); } 5>&1; return $1; }; alias less='_czmq_pipe less'`
+/** The bytes after which a wrapped line is continued on the next one, to stay below any line limit. */
+const MAX_PIECE_BYTES = 700
+
+/** The value of `PS1` in POSIX shells, after its mark. `$_czmq` is not exported, so a new shell lacks it. */
+// biome-ignore lint/suspicious/noTemplateCurlyInString: the shell expands these
+const POSIX_PROMPT = '$?:${_czmq-:}:${#PS1}> '
+/** The length that our prompt reports as long as nothing has been added to it. Transcripts contain it. */
+export const PROMPT_LENGTH: number = '_12345678:'.length + POSIX_PROMPT.length
+
+/**
+ * Defines the functions for wrapping. `2>&-` hides errors and traces, and is allowed in restricted shells.
+ *
+ * @param restore the commands that set our prompt
+ * @param state an expression for the user ID and the kind of shell
+ */
+function defineFunctions(mark: string, restore: string, state: string): string {
+  return [
+    `_czmq_begin() { set -- $?; echo ${mark}:> ' >&3; return $1; }`,
+    `_czmq_end() { set -- $?; if (PS1= PS2= PROMPT_COMMAND=); then ${restore}; else echo ${mark}'$1:${state}:0'> ' >&3; fi; return $1; }`,
+  ].join('; ')
+}
+
+function call(name: string): string {
+  // After `&&`, a status other than 0 does not end a shell that has `set -e`
+  return `{ ${name} && :; } 3>&2 2>&-`
+}
+
+/**
+ * The setup for each dialect. It must have at most 1,000 bytes. `mark` opens a quote. It has further
+ * quotes inside, which keep the echo from matching the prompt.
+ */
+const SETUPS: Readonly<Record<Dialect, (mark: string) => string>> = {
+  posix: (mark) => {
+    const restore = [
+      'command unset PROMPT_COMMAND PS0 MAILCHECK',
+      `PS1=$_czmq_ps1 PS2=${mark}+:> '`,
+      `[ "\${BASH-}" ] && PROMPT_COMMAND='{ PS1=$_czmq_ps1; } 2>&-'`,
+    ].join('; ')
+    const options = [
+      `_czmq=$(id -u):$([ "\${BASH-}" ] && echo 2 || { (set +o emacs) && echo 0; } || echo 1)`,
+      `_czmq_ps1=${mark}${POSIX_PROMPT}'`,
+      `command export ${PAGER_ASSIGNMENTS.join(' ')}`,
+      UNPAGED,
+      'command eval MAILPATH=/dev/null/0',
+      'command set +o emacs +o vi',
+      `[ "\${BASH-}" ] && set +H && trap - DEBUG`,
+      `${RESIZE} || export COLUMNS=1000`,
+    ].join('; ')
+    // csh refuses the line at the first `$(`, and fish at the first `${`
+    const setup = `${defineFunctions(mark, restore, '$_czmq')}; { ${options}; } 2>&-; ${call('_czmq_end')}`
+    return ` [ "$(echo \${ZSH_VERSION-})" ] && echo zsh: || { ${setup}; }`
+  },
+  zsh: (mark) => {
+    const restore = [
+      'unsetopt zle prompt_sp prompt_cr bang_hist correct correct_all print_exit_value check_jobs notify',
+      'setopt prompt_percent interactive_comments rm_star_silent',
+      'unfunction precmd preexec periodic',
+      'precmd_functions=(_czmq_prompt) preexec_functions=() periodic_functions=()',
+      '_czmq_prompt',
+    ].join('; ')
+    return [
+      ` _czmq_prompt() { psvar=($EUID 3) PS1=${mark}%?:%1v:%2v:${PROMPT_LENGTH}> ' PS2=${mark}+:> ' RPS1= } 2>&-`,
+      defineFunctions(mark, restore, '$EUID:3'),
+      'unsetopt zle bang_hist; setopt interactive_comments; unset MAILCHECK REPORTTIME',
+      `export ${PAGER_ASSIGNMENTS.join(' ')}`,
+      UNPAGED,
+      `${RESIZE} 2>&- || :`,
+      call('_czmq_end'),
+    ].join('; ')
+  },
+  csh: (mark) =>
+    [
+      ' unset edit correct mail rprompt autologout printexitvalue; unalias postcmd cwdcmd periodic',
+      `set histchars= _czmq=${mark}%?:'$uid'> ' prompt2=${mark}+:> '`,
+      `alias precmd 'set prompt="$_czmq"'`,
+      ...Object.entries(PAGERS).map(([name, value]) => `setenv ${name} ${value}`),
+      `${RESIZE} >& /dev/null`,
+    ].join('; '),
+  fish: (mark) =>
+    [
+      ` function _czmq --on-event fish_prompt; function fish_prompt; printf ${mark}%s:%s> ' $status $__user; end`,
+      'function fish_right_prompt; end; function fish_mode_prompt; end; end',
+      'set -g __user (id -u); function fish_job_summary; end',
+      // fish overwrites output that lacks a trailing newline, so a newline is added after every command
+      'function __break --on-event fish_postexec; echo; end',
+      ...Object.entries(PAGERS).map(([name, value]) => `set -gx ${name} ${value}`),
+      `${RESIZE} 2>/dev/null`,
+    ].join('; '),
+}
+
+export function buildSetup(dialect: Dialect, id: string): string {
+  return SETUPS[dialect](`'_''${id}:`)
+}
+
+/** Wraps a statement. The result has no control character other than the returns between its lines. */
+export function wrapStatement(text: string, kind: ShellKind): string {
+  const quoted = text
+    .split(/[\r\n]/)
+    .map(quoteLine)
+    .join('\r')
+  // Without `command`, a syntax error would make dash skip the rest of the line
+  const run = kind === 'zsh' ? 'eval' : 'command eval'
+  return ` ${call('_czmq_begin')}; ${run} '${quoted}'; ${call('_czmq_end')}`
+}
+
+function quoteLine(line: string): string {
+  let [quoted, bytes] = ['', 0]
+  for (const letter of line) {
+    const part = quoteLetter(letter)
+    bytes += Buffer.byteLength(part)
+    quoted += bytes > MAX_PIECE_BYTES ? `'\\\r'${part}` : part
+    if (bytes > MAX_PIECE_BYTES) bytes = 0
+  }
+  return quoted
+}
+
+function quoteLetter(letter: string): string {
+  if (letter === "'") return `'\\''`
+  const code = letter.charCodeAt(0)
+  return code < 0x20 || code === 0x7f ? `'"$(printf '\\${code.toString(8)}')"'` : letter
+}
+
+/**
+ * Recognises zsh and fish by the line of spaces that they print before each prompt, to mark output without a
+ * trailing newline.
+ */
+export function detectDialectFromPrompt(received: string): Dialect | null {
+  if (/ {20}\r ?\r/.test(received)) return 'zsh'
+  return / {20}\r\S \r/.test(received) ? 'fish' : null
+}
+
+/** Identifies a shell from its reply to the setup for POSIX shells, including the setups in transcripts. */
+export function detectDialectFromReply(reply: string): Dialect | null {
+  if (/^fish: /m.test(reply)) return 'fish'
+  if (/^Illegal variable name\.$/m.test(reply)) return 'csh'
+  return /^zsh:$|_[\da-f]{8}:\$\?:\d+> $/m.test(reply) ? 'zsh' : null
+}

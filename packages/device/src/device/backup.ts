@@ -1,3 +1,4 @@
+import { findBannerLines } from '../common/banners.ts'
 import type { Backup } from '../drivers/types.ts'
 import { hasLine } from '../session/refusal.ts'
 import { InvalidDriver } from '../target/errors.ts'
@@ -77,7 +78,9 @@ async function runBackupCommands(
 }
 
 function stripVolatile(text: string, { volatile = [] }: Backup): string {
-  const lines = text.split('\n').filter((line) => !hasLine([line], volatile))
+  const all = text.split('\n')
+  const banners = findBannerLines(all)
+  const lines = all.filter((line, index) => banners.has(index) || !hasLine([line], volatile))
   const isText = (line: string) => line.trim() !== ''
   return lines.slice(Math.max(0, lines.findIndex(isText)), lines.findLastIndex(isText) + 1).join('\n')
 }

@@ -1,6 +1,12 @@
 import { AuthenticationFailed, ConnectionLost, type DeviceError, Timeout } from '../target/errors.ts'
 
-const LOGIN_DENIED = /denied|incorrect|invalid|fail|\bbad\b|wrong|not authori[sz]ed/i
+const LOGIN_DENIED =
+  /(?<![\w@-])(denied|incorrect|invalid|fail(s|ed|ures?)?|bad|wrong|not authori[sz]ed)(?![\w@-]|\.\w)/i
+/** Matches the sentences of a banner, which warn everybody. */
+const BANNER_SENTENCE = /\b(unauthori[sz]ed|will be|are|if you|to (all )?others|prohibited|prosecut\w+)\b/i
+/** Matches the message of a device that has no session to spare. */
+const BUSY =
+  /\b(busy|in use|try (again )?later|(too many|maximum|no (more|free))\b.*\b(sessions|connections|users|lines))\b/i
 
 /**
  * Creates the error for a local shell that prints nothing, typically because its startup files are blocked.
@@ -18,7 +24,11 @@ export function silentProgramError(command: string): Timeout {
  */
 export function loginEndedError(screen: string): DeviceError {
   const last = screen.split('\n').filter((line) => line.trim() !== '')
-  const reason = last.slice(-4).findLast((line) => LOGIN_DENIED.test(line))
+  const isReason = (line: string) =>
+    BUSY.test(line) || (LOGIN_DENIED.test(line) && !BANNER_SENTENCE.test(line))
+  const reason = last.slice(-4).findLast(isReason)
+  if (reason !== undefined && !LOGIN_DENIED.test(reason))
+    return new ConnectionLost(`The device ended the session during the login: ${reason.trim()}`)
   return reason === undefined
     ? new ConnectionLost('The device ended the session during the login')
     : new AuthenticationFailed(`The device ended the session after the login: ${reason.trim()}`)

@@ -1,6 +1,7 @@
 // Handles unsolicited log messages, which a device may print at any time: before or inside an echo, in
 // output, or after a prompt.
 
+import { findBannerLines } from '../common/banners.ts'
 import type { Screen } from './screen.ts'
 
 /** The number of characters at the start of a line that are matched. */
@@ -16,7 +17,7 @@ const MAX_INTERLEAVED_LOGS = 10
  * kept.
  */
 const STORED_TEXT_COMMAND =
-  /log|\b(more|type|cat|zcat|less|head|tail|e?grep|file|show-tech|tech\S*|diag\S*|debug\S*|trace\S*|hist\S*|event\S*|alarm\S*|crash\S*|\S*dump|context|archive|\S*buffer|messages|report)\b|\w:\S|\.txt\b|\| *(i|b|s|match)/i
+  /log|\b(more|type|cat|zcat|less|head|tail|e?grep|file|show-tech|tech\S*|diag\S*|debug\S*|trace\S*|hist\S*|event\S*|alarm\S*|crash\S*|\S*dump|context|archive|\S*buffer|messages|report|banner)\b|\w:\S|\.txt\b|\| *(i|b|s|match)/i
 
 /** The line at which a device may be waiting for input. */
 export interface LastLine {
@@ -71,5 +72,6 @@ export function removeLogs(
   for (const [index, line] of output.entries())
     if (isLog(line, logs) && found.add(index).size > MAX_INTERLEAVED_LOGS) return output
   if (found.size === 0) return output
+  for (const index of findBannerLines(output)) found.delete(index)
   return output.filter((line, index) => !found.has(index) && !(line === '' && found.has(index + 1)))
 }

@@ -55,6 +55,12 @@ export function isRefusal(text: string, refusals: readonly RegExp[]): boolean {
   return all.length <= MAX_REFUSAL_LINES && hasLine(all, [COMMON_REFUSAL, ERROR_LINE, CARET_LINE])
 }
 
+/** Removes the lines that look like a refusal from the output of a command that shows a banner. */
+export function withoutBannerWarning(command: string, text: string): string {
+  if (!/^\s*(do )?(sh|dis)\S* banner\b/.test(command)) return text
+  return text.replace(/^[^%\w\n]*(access|permission) denied[^\w\n]*$/gim, '')
+}
+
 /** Returns whether any line is a refusal, in the driver's wording or a usual one. */
 export function hasRefusal(lines: readonly string[], refusals: readonly RegExp[]): boolean {
   return hasLine(lines, [...refusals, COMMON_REFUSAL, ERROR_LINE, CARET_LINE])

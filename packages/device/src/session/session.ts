@@ -11,7 +11,7 @@ import { findRuleForEvent, type Rule } from './machine.ts'
 import type { Transition } from './modes.ts'
 import { PASSWORD_QUESTION, SECRET_QUESTION, SU_RULE } from './password-question.ts'
 import type { Redactor } from './redact.ts'
-import { failsCheck, isRefusal } from './refusal.ts'
+import { failsCheck, isRefusal, withoutBannerWarning } from './refusal.ts'
 import { type Input, Script } from './script.ts'
 import { ShellResults } from './shell-results.ts'
 import { type Limits, Terminal } from './terminal.ts'
@@ -385,7 +385,9 @@ export class Session {
       status === null &&
       (this.#conversation.lacksStatus || (wasShell && input.mayEnd === true && !this.#terminal.isOpen))
     if (isStuck) await this.abandon()
-    const isFailure = () => isRefusal(text, behaviour.refusals) || failsCheck(line, text, behaviour.checks)
+    const isFailure = () =>
+      isRefusal(withoutBannerWarning(line, text), behaviour.refusals) ||
+      failsCheck(line, text, behaviour.checks)
     return {
       text,
       ending,

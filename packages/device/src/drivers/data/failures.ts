@@ -1,5 +1,10 @@
 import type { Check } from '../../session/refusal.ts'
 
+/** Returns a pattern for words that are not part of a name, such as `flash:acl-denied.txt`. */
+export function wholeWords(words: string): string {
+  return String.raw`(?<![\w/@-]|\w\.|(flash|disk\d|nvram):)(${words})(?![\w/@-]|\.\w)`
+}
+
 /** The messages with which most devices refuse a command. */
 export const refusals: readonly RegExp[] = [
   /^% ?(\[\w+\] ?)?(Invalid|Incomplete|Ambiguous|Unknown|Unrecognized)/,
@@ -11,7 +16,10 @@ export const ciscoLikeRefusals: readonly RegExp[] = [
   ...refusals,
   /^%+ ?(Error|Failed|Failure|Bad|Cannot|Can't|Could not|Couldn't|Unable|Not (allowed|enough|permitted|authorized)|Insufficient|No such|Unavailable command|This command is not authorized)\b/i,
   // Excludes log messages, which have a severity between dashes
-  /^%(?! ?([A-Z][\w-]*-\d-|Warning)).*\b(failed|denied|rejected|aborted|timed out)\b/i,
+  new RegExp(
+    String.raw`^%(?! ?([A-Z][\w-]*-\d-|Warning)).*${wholeWords('failed|denied|rejected|aborted|timed out')}`,
+    'i',
+  ),
   /^(Command (rejected|authorization failed)|Syntax error while parsing)/,
 ]
 
@@ -21,8 +29,10 @@ export const ciscoLikeRefusals: readonly RegExp[] = [
  */
 export const fileCommands: Check = {
   command: /^(do )?(copy?|wr(i|it|ite)?(?! t)|del(ete)?|erase|rename|mkdir|rmdir|format|verify|archive)\b/,
-  failure:
-    /^\W*(?![A-Z][\w-]*-\d-)(error\b|cannot |can't |could not |unable to |.{0,60}?\b(failed|aborted|denied|refused|timed out|no such file|no space left|not enough space)\b)/i,
+  failure: new RegExp(
+    String.raw`^\W*(?![A-Z][\w-]*-\d-)(error(?!\w|[.-]\w)|cannot |can't |could not |unable to |.{0,60}?${wholeWords('failed|aborted|denied|refused|timed out|no such file|no space left|not enough space')})`,
+    'i',
+  ),
 }
 
 /** Matches `write memory` and `copy running-config startup-config`, including abbreviations. */

@@ -11,8 +11,8 @@ const QUOTED = String.raw`"(?:\\[^]|[^"\\]){0,65536}"|'[^'\n]*'`
 /** The words between a keyword and its secret that say how the secret is stored. */
 const STORAGE_WORDS = String.raw`(?: (?:\d{1,2}|ENC|ascii|ascii-text|hex|hexadecimal|cipher|ciphertext|plaintext|simple|plain|encrypted|clear|hash|md5|sha\d*|irreversible-cipher|secret|set-key|value)(?= \S)){0,4}`
 /** The word "key", except where no secret follows it. */
-const KEY = String.raw`key(?<!(?:\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-|^ {0,64}(?:description|remark) .{0,200})key)(?! chain | \d{1,2} *\{?$)`
-const KEYWORD = String.raw`(?:passw(?:or)?d|passphrase|passcode|pwd|secret|(?<![a-z\d])psk|phash|${KEY}|token|credentials?|[-_]pass|-pw|-passwords|\b(?:cak|pmk)|(?:key|secret|password)[-_](?:(?:octet-)?string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep\w*|cipher|ciphertext|securityname|pre-share(?! *$)(?<!^ *authentication pre-share))`
+const KEY = String.raw`key(?<!(?:\b(?:tur|[dm]on|[hj]oc|whis|hot)|\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-)key)(?! chain | \d{1,2} *\{?$)`
+const KEYWORD = String.raw`(?:passw(?:or)?d|passphrase|passcode|pwd|secret|(?<![a-z\d])psk|phash|${KEY}|token|credentials?|(?<!\bby)[-_]pass|-pw|-passwords|\b(?:cak|pmk)|(?:key|secret|password)[-_](?:(?:octet-)?string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|(?<![a-z])wep\w*|cipher|ciphertext|securityname|pre-share(?! *$)(?<!^ *authentication pre-share))`
 /** Excludes settings about passwords, such as `password encryption`. */
 const NOT_A_SETTING = String.raw`(?! {1,64}(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity(?:-check)?)(?![^\s;])))`
 /** The word "community", except for BGP communities, which are not secret. */
@@ -24,9 +24,26 @@ const SNMP_COMMUNITY_WORD = String.raw`(?<!\b(?:set|match|then|from|add|delete|a
 const COMMUNITY = String.raw`(?:(?:read|write|create|name|string|simple|cipher|encrypted|clear|\d) ){0,3}(?:${QUOTED}|[^\s;]+)`
 
 /** The name of an algorithm that takes a key. */
-const ALGORITHM = String.raw`(?:(?:auth|priv|hmac|keyed)[-_])?(?:md5|sha-?\d{0,3}(?:-\d{3})?|3?des|aes-?\d{0,3})`
+const ALGORITHM = String.raw`(?:(?:ah|auth|priv|hmac|keyed)[-_])?(?:md5|sha-?\d{0,3}(?:-\d{3})?|3?des|aes-?\d{0,3})`
 /** Words that follow an algorithm when there is no key: another algorithm, or another setting. */
 const NOT_A_KEY = String.raw`(?:<hidden>|[{\[:]|[a-z_-]{0,20}key[a-z_-]{0,20} \S|\d{1,4}\b|(?:hmac|sha|md5|aes|3?des|esp|ah)(?![a-z])|key-?(?:chain|id)|(?:group|mode|level|address|priv|privacy|auth|authentication|encryption|hash|access|lifetime|transport|tunnel)(?![^\s;]))`
+
+/** The words after which a name follows. */
+const NAMING_WORD = [
+  '(?:prefix|access|community|distribute|filter)-list(?: standard| extended| expanded)?|access-class',
+  '(?:route|class|policy)-map|(?:access|peer|object)-group|object(?:-group)? (?:network|service)|pool',
+  'vrf (?:definition|forwarding|context|member)|service-policy(?: input| output)?|policy-statement|term',
+  'route-policy|prefix-set|key chain|host-?name|sysname|username|nameif',
+].join('|')
+
+/** Matches names and free text. No word in them is a keyword, so they do not hide what follows. */
+export const notKeywords: readonly RegExp[] = [
+  new RegExp(String.raw`(?<=(?:^|\s)(?:${NAMING_WORD}) )(?!(?:password|secret|key) )[\w.-]+(?= )`, 'gm'),
+  // Devices show their keywords in lower case, but a variable may be in upper case
+  /(?<=[a-z].{0,200} )(?<!\b(?:env|setenv|export|define|set) )(?=[A-Z\d_-]{0,64}(?:KEY|TOKEN|PASS(?![WPC])|COMMUNITY|CIPHER|CREDENTIAL))(?!KEY |TOKEN |COMMUNITY )[A-Z\d_-]{4,64}(?= )/g,
+  /(?<=\b(?:description|comments?|location|contact|message)[ =])"(?:\\.|[^"\\\n]){0,4096}"/g,
+  /(?<=^ {0,64}(?:(?:neighbor \S{1,64} )?description|(?:access-list \S{1,64} |\d{1,10} )?remark|snmp-server (?:location|contact)|banner (?:motd|login|exec|asdm)) )[^"\n].*/gm,
+]
 
 export const secrets: readonly RegExp[] = [
   String.raw`(-----BEGIN [A-Z\d ]*(?:PRIVATE KEY|Static key V\d)-----)(?:(?!-----END )[^]){0,65536}`,
@@ -46,7 +63,7 @@ export const secrets: readonly RegExp[] = [
   String.raw`((?<!^ *(?:description|remark|!|#).{0,200}) ${ALGORITHM}(?: \d{1,3}){0,2} +)(?!${NOT_A_KEY})(?:${QUOTED}|[^\s;](?:.*[^\s;])?)`,
   // Communities outside the SNMP agent's settings
   String.raw`(^ *rmon event \d+ (?:.{0,200} )?trap +|\bset community +(?="))${COMMUNITY}`,
-  String.raw`(^ *snmp (?:trap[ -]?)?(?:host|receiver|destination) (?!.* community )\S+(?: (?:traps?|informs?|(?:version )?v?(?:1|2c?)(?= )|(?:udp-)?port \d+)){0,4} +)${COMMUNITY}`,
+  String.raw`(^ *snmp (?:trap[ -]?)?(?:host|receiver|destination) (?!.* community )\S+(?: (?:enable|disable|traps?|informs?|(?:version )?v?(?:1|2c?)(?= )|(?:udp-)?port \d+)){0,4} +)${COMMUNITY}`,
   // A key in a program's options
   String.raw`(=key,)\S+`,
   String.raw`(^user \S+ )\S+(?= (?:portal|radius)$)`,

@@ -1,4 +1,5 @@
 import type { DriverData } from '../types.ts'
+import { wholeWords } from './failures.ts'
 
 /** VyOS and the related EdgeOS and Vyatta. Each session has its own candidate configuration. */
 export const vyos: DriverData = {
@@ -20,7 +21,7 @@ export const vyos: DriverData = {
         /^(Commit failed|\[\[.*\]\] failed|Configuration system temporarily locked|Failed to generate committed config)/,
     },
     { command: /^confirm$/, failure: /^No confirm pending/ },
-    { command: /^save\b/, failure: /\b(error|failed|cannot|denied|no space left)\b/i },
+    { command: /^save\b/, failure: new RegExp(wholeWords('error|failed|cannot|denied|no space left'), 'i') },
   ],
   remarks: [
     /^(Saving configuration to |Done$|No configuration changes to commit|Warning: configuration changes have not been saved)/,

@@ -36,11 +36,11 @@ export class Comparison {
   compare(all: Statements, wanted: Statements, block: string | null = null, outer?: PrefixSet): Change {
     if (all.length === 0 && wanted.length === 0) return NO_CHANGE
     const dialect = this.#dialect
-    const { implied, ordered } = dialect.grammar
-    const surviving = all.filter(({ line }) => !outer?.prefixesOf(line).length)
+    const { implied, keepsOptions, ordered } = dialect.grammar
+    const surviving = this.#omitDeleted(all, outer)
     const owners = this.#findRemovedOwners(surviving, wanted)
     const deletedPrefixes = owners.size === 0 ? outer : new PrefixSet(owners.keys(), outer)
-    const running = surviving.filter(({ line }) => !deletedPrefixes?.prefixesOf(line).length)
+    const running = this.#omitDeleted(surviving, deletedPrefixes).filter(({ line }) => !owners.has(line))
     const pair = block !== null && findFirstMatch(block, ordered) !== null ? pairOrderedBlock : pairStatements
     const pairs: Pairs = new Map(
       [...pair(running, wanted, dialect.grammar)].filter(([from, to]) => !this.#mustRebuild(from, to)),
@@ -67,15 +67,28 @@ export class Comparison {
     ])
     // `no ip http server` can be both a removal and a wanted line, so send it only once
     const sent = new Set(remove.flatMap(({ line, inside }) => (inside ? [] : [line])))
+    const withOptions = new Set([...replaced].map(({ line }) => findFirstMatch(line, keepsOptions)))
     const add = moveAfterResets(wanted, dialect.grammar).flatMap((each) => {
       const change = changes.get(each)
       if (change) return wrapInBlock(each, change.add)
       const isDone =
         (sent.has(each.line) && !each.isBlock && !this.#mayBeReset(each)) ||
         (all.length > 0 && findFirstMatch(each.line, implied) !== null)
-      return isDone ? [] : [this.#buildAddition(each)]
+      if (isDone) return []
+      const reset: Edit[] = withOptions.has(each.line)
+        ? [{ line: this.#negate(each.line), statement: each, isPinned: true }]
+        : []
+      return [...reset, this.#buildAddition(each)]
     })
     return { remove, add }
+  }
+
+  /** Omits the lines of removed objects, such as `neighbor a description b` and `no neighbor a activate`. */
+  #omitDeleted(statements: Statements, deleted: PrefixSet | undefined): Statements {
+    if (!deleted) return statements
+    return statements.filter(
+      ({ line }) => deleted.prefixesOf(line).length + deleted.prefixesOf(this.#negate(line)).length === 0,
+    )
   }
 
   #findRemovedOwners(running: Statements, wanted: Statements): Map<string, Statement> {

@@ -2,6 +2,7 @@ import { type Change, Comparison } from './comparison.ts'
 import { type Edit, renderEdits } from './edits.ts'
 import { moveEnablingLast } from './enabling.ts'
 import { type Dialect, findFirstMatch, type Grammar } from './grammar.ts'
+import { restoreLostLines } from './side-effects.ts'
 import { emptyConfigurationError, formatExcerpt, invalidLineError } from './source.ts'
 import { groupStatements, type Statement, subtract } from './statement.ts'
 import { parseStatements } from './tree.ts'
@@ -54,7 +55,8 @@ function checkChangedLines(removed: Statements, added: Statements, { misplaced }
  * Orders the edits so that a definition, such as an access list, is added before the lines that use it. An
  * obsolete definition is removed last, when nothing uses it any more.
  */
-function orderEdits({ remove, add }: Change, wanted: Statements, { definitions = [] }: Grammar): Edit[] {
+function orderEdits({ remove, add }: Change, wanted: Statements, grammar: Grammar): Edit[] {
+  const { definitions = [], removedLast } = grammar
   const rankOf = ({ line }: Statement) => definitions.findIndex((each) => each.test(line))
   const nameOf = (each: Statement) => {
     const name = definitions[rankOf(each)]?.exec(each.line)?.[1]
@@ -68,9 +70,17 @@ function orderEdits({ remove, add }: Change, wanted: Statements, { definitions =
     for (const each of edits) ranks.at(rankOf(each.statement))?.push(each)
     return ranks
   }
-  return [
-    ...remove.filter((each) => !removesDefinition(each)),
+  const removals = remove.filter((each) => !removesDefinition(each))
+  const isLate = ({ statement, inside }: Edit) =>
+    !inside && findFirstMatch(statement.line, removedLast) !== null
+  const edits = [
+    ...removals.filter((each) => !isLate(each)),
+    ...removals.filter(isLate),
     ...byRank(add).flat(),
+  ]
+  return [
+    ...edits,
+    ...restoreLostLines(edits, wanted, grammar),
     ...byRank(remove.filter(removesDefinition)).reverse().flat(),
   ]
 }

@@ -9,6 +9,8 @@ export interface Edit {
   readonly text?: readonly string[]
   /** The edits inside the block, if the command enters one. */
   readonly inside?: readonly Edit[]
+  /** Set if the next edit must follow at once. */
+  readonly isPinned?: true
 }
 
 /** Wraps edits in the command that enters their block. Returns an empty list if there are no edits. */

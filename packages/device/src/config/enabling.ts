@@ -18,9 +18,13 @@ export function moveEnablingLast(edits: readonly Edit[], running: readonly State
   return [...others.slice(0, -1), { ...last, inside: [...last.inside, ...next.inside] }, ...enabling.slice(1)]
 }
 
+function isEnabling({ line, isPinned }: Edit): boolean {
+  return !isPinned && ENABLING_LINE.test(line)
+}
+
 function keepEnabling(edits: readonly Edit[]): Edit[] {
   return edits.flatMap((edit) => {
-    if (edit.inside === undefined) return ENABLING_LINE.test(edit.line) ? [edit] : []
+    if (edit.inside === undefined) return isEnabling(edit) ? [edit] : []
     const inside = keepEnabling(edit.inside)
     return inside.length === 0 ? [] : [{ line: edit.line, statement: edit.statement, inside }]
   })
@@ -33,7 +37,7 @@ function keepEnabling(edits: readonly Edit[]): Edit[] {
 function dropEnabling(edits: readonly Edit[], running: readonly Statement[]): Edit[] {
   let blocks: Map<string, Statement> | undefined
   return edits.flatMap((edit) => {
-    if (edit.inside === undefined) return ENABLING_LINE.test(edit.line) ? [] : [edit]
+    if (edit.inside === undefined) return isEnabling(edit) ? [] : [edit]
     if (keepEnabling(edit.inside).length === 0) return [edit]
     blocks ??= new Map(running.map((each) => [each.key, each]))
     const present = blocks.get(edit.statement.key)

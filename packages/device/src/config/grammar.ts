@@ -32,9 +32,20 @@ export interface Grammar {
    */
   resets?: readonly { readonly line: RegExp; readonly lost: RegExp }[]
   /**
+   * After a command that matches `command`, the wanted lines that match `lost` are sent again. They are looked
+   * for in the command's block and the blocks inside it, or with `isGlobal` everywhere. If the patterns have a
+   * capture group, both must capture the same text, or the command that of the line's parent (see `owners`).
+   */
+  sideEffects?: readonly { readonly command: RegExp; readonly lost: RegExp; readonly isGlobal?: true }[]
+  /**
    * Settings with a single value: a new line replaces the line of its block that has the same matched text.
    */
   single?: readonly RegExp[]
+  /**
+   * Settings in `single` that keep their options if the new line is only the matched text. To drop the
+   * options, the setting is negated directly before the new line.
+   */
+  keepsOptions?: readonly RegExp[]
   /**
    * Lines whose removal command consists of `negate` and the matched text only, because the device refuses
    * the full line after `negate`.
@@ -42,8 +53,8 @@ export interface Grammar {
   short?: readonly RegExp[]
   /**
    * Lines that create an object, such as a BGP neighbour. The first capture group is the text that identifies
-   * the object. Removing the object removes all lines that begin with that text. An optional second group
-   * names a parent, such as a peer group, whose removal also removes the object.
+   * the object. Removing the object removes all lines that begin with that text, also after `negate`. An
+   * optional second group names a parent, such as a peer group, whose removal also removes the object.
    */
   owners?: readonly RegExp[]
   /**
@@ -52,6 +63,8 @@ export interface Grammar {
    * last.
    */
   definitions?: readonly RegExp[]
+  /** Blocks that other blocks may refer to. They are removed after the lines inside other blocks. */
+  removedLast?: readonly RegExp[]
   /**
    * Blocks in which the order of lines matters, such as access lists. New lines are appended, unless all
    * lines begin with a number.

@@ -1,4 +1,4 @@
-import type { Dialect } from './grammar.ts'
+import type { Dialect, Grammar } from './grammar.ts'
 import { PrefixSet, type Statement } from './statement.ts'
 
 /**
@@ -41,16 +41,23 @@ export function findRemovedOwners(
   isRemoved: (each: Statement) => boolean,
   { grammar }: Dialect,
 ): Map<string, Statement> {
-  const owners = running.flatMap((statement) => {
-    const [, name, group] =
-      (grammar.owners ?? []).map((each) => each.exec(statement.line)).find(Boolean) ?? []
-    return name === undefined
-      ? []
-      : [{ statement, name, group: group && name.slice(0, name.lastIndexOf(' ') + 1) + group }]
-  })
+  const owners = listOwners(running, grammar)
   const removed = new Set(owners.filter(({ statement }) => isRemoved(statement)).map(({ name }) => name))
   for (const { name, group } of owners) if (group && removed.has(group)) removed.add(name)
   return new Map(
     owners.filter(({ name }) => removed.has(name)).map(({ name, statement }) => [name, statement]),
   )
+}
+
+/** Returns the statements that create an object, with the names of the object and of its parent. */
+export function listOwners(
+  statements: readonly Statement[],
+  { owners = [] }: Grammar,
+): { statement: Statement; name: string; group: string | undefined }[] {
+  return statements.flatMap((statement) => {
+    const [, name, group] = owners.map((each) => each.exec(statement.line)).find(Boolean) ?? []
+    return name === undefined
+      ? []
+      : [{ statement, name, group: group && name.slice(0, name.lastIndexOf(' ') + 1) + group }]
+  })
 }

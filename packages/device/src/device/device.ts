@@ -63,7 +63,7 @@ export interface Device extends AsyncDisposable, Files {
   confirm(options?: ConfirmOptions): Promise<Reply[]>
   /**
    * Resolves to the lines that turn the running configuration into `wanted`. `wanted` must be complete,
-   * because anything that it omits is removed.
+   * because anything that it omits is removed. Only an empty second `diff` proves that the lines have worked.
    */
   diff(wanted: string | readonly string[]): Promise<string[]>
   /**

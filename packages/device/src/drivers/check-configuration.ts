@@ -27,10 +27,13 @@ const GRAMMAR_FIELDS = {
   lasting: true,
   basic: true,
   resets: true,
+  sideEffects: true,
   single: true,
+  keepsOptions: true,
   short: true,
   owners: true,
   definitions: true,
+  removedLast: true,
   ordered: true,
   appended: true,
   together: true,
@@ -41,6 +44,7 @@ const GRAMMAR_FIELDS = {
 } satisfies Record<keyof Grammar, true>
 const PAIR_FIELDS: Readonly<Record<string, readonly string[]>> = {
   resets: ['line', 'lost'],
+  sideEffects: ['command', 'lost'],
   text: ['start', 'end'],
 }
 
@@ -92,9 +96,9 @@ function* validateGrammarEntry(
   pair: readonly string[] | undefined,
 ): Iterable<FieldError> {
   const isPattern =
-    typeof entry !== 'object' || entry === null || (entry instanceof RegExp && pair !== PAIR_FIELDS.resets)
+    typeof entry !== 'object' || entry === null || (entry instanceof RegExp && pair === PAIR_FIELDS.text)
   if (pair === undefined || isPattern) return yield* validatePattern(field, entry)
-  yield* validateFieldNames(field, entry, pair)
+  yield* validateFieldNames(field, entry, pair === PAIR_FIELDS.sideEffects ? [...pair, 'isGlobal'] : pair)
   for (const name of pair) yield* validatePattern(`${field}.${name}`, Reflect.get(entry, name))
 }
 

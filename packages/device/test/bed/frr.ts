@@ -71,8 +71,40 @@ export async function startRouter(
   }
 }
 
-async function isListening(port: number): Promise<boolean> {
-  const socket = connect(port, '127.0.0.1')
+/**
+ * Starts bgpd and ospfd in network namespaces of their own, from which they reach no neighbour. Resolves to
+ * the URL of their `vtysh`.
+ */
+export async function startIsolatedRouter(): Promise<{ url: string; stop(): Promise<void> }> {
+  const { path, remove } = testFolder()
+  const at = (name: string) => join(path, name)
+  chmodSync(path, 0o777)
+  for (const name of ['conf', 'vtysh.conf']) writeFileSync(at(name), '', { mode: 0o644 })
+  const shell = `#!/bin/sh\nHOME='${path}' VTYSH_PAGER=cat exec vtysh --vty_socket '${path}' --config_dir '${path}'\n`
+  writeFileSync(at('shell'), shell, { mode: 0o755 })
+  const daemons = ['bgpd', 'ospfd'].map((name) => {
+    const files = ['-f', at('conf'), '-i', at(`${name}.pid`), '--vty_socket', path, '-z', at('zserv.api')]
+    const own = name === 'bgpd' ? ['-Z', '-p', '0'] : []
+    const command = [join(PROGRAMS, name), '-u', 'frr', '-g', 'frr', '-P', '0', ...files, ...own]
+    const child = spawn('unshare', ['--net', ...command], { stdio: 'ignore' })
+    return { name, child, ended: once(child, 'exit') }
+  })
+  const stop = async (): Promise<void> => {
+    for (const { child } of daemons) child.kill('SIGKILL')
+    await Promise.all(daemons.map(({ ended }) => ended))
+    remove()
+  }
+  for (const { name, child } of daemons)
+    while (!(await isListening(at(`${name}.vty`))))
+      if (child.exitCode !== null) {
+        await stop()
+        throw new Error(`${name} has ended with status ${child.exitCode}`)
+      }
+  return { url: `local://${at('shell')}`, stop }
+}
+
+async function isListening(address: number | string): Promise<boolean> {
+  const socket = typeof address === 'string' ? connect(address) : connect(address, '127.0.0.1')
   try {
     await once(socket, 'connect')
     return true

@@ -12,7 +12,65 @@ function difference(driver: string, running: string, wanted: string): string {
 }
 
 /** The title, the driver, the running and the wanted lines, and the result. */
-const cases: readonly (readonly [string, string, string, string, string])[] = [
+type Case = readonly [string, string, string, string, string]
+
+function createRoutingCases(driver: string): Case[] {
+  const group = driver === 'eos' ? 'peer group' : 'peer-group'
+  const bgp = (lines: string, family: string) => `router bgp 1| ${lines}| address-family ipv4|  ${family}`
+  const sent = (lines: string, family: string) => `${bgp(lines, family)}| exit|exit`
+  const peer = 'neighbor a remote-as 2'
+  const inactive = 'no neighbor a activate'
+  return [
+    [
+      'keeps a neighbour down if its message changes',
+      driver,
+      'router bgp 1| neighbor a shutdown',
+      'router bgp 1| neighbor a shutdown message b',
+      'router bgp 1| neighbor a shutdown message b|exit',
+    ],
+    [
+      'resends the negated lines of a neighbour that is created again',
+      driver,
+      bgp(`neighbor a ${group} G`, inactive),
+      bgp(peer, inactive),
+      `router bgp 1| no neighbor a|exit|${sent(peer, inactive)}`,
+    ],
+    [
+      'resends the address families of a neighbour that joins a group',
+      driver,
+      bgp(peer, 'neighbor a activate'),
+      bgp(`${peer}| neighbor a ${group} G`, 'neighbor a activate'),
+      `router bgp 1| neighbor a ${group} G|exit|router bgp 1| address-family ipv4|  neighbor a activate| exit|exit`,
+    ],
+    [
+      'does not take a description for a peer group',
+      driver,
+      `router bgp 1| ${peer}| neighbor a description to ${group} G`,
+      `router bgp 1| ${peer}`,
+      `router bgp 1| no neighbor a description to ${group} G|exit`,
+    ],
+    [
+      'resends the settings of an area whose type changes',
+      driver,
+      'router ospf| area 1 stub no-summary| area 1 default-cost 5',
+      'router ospf| area 1 nssa| area 1 default-cost 5',
+      'router ospf| no area 1 stub|exit|router ospf| area 1 nssa|exit|router ospf| area 1 default-cost 5|exit',
+    ],
+    ...(driver === 'eos'
+      ? []
+      : [
+          [
+            'removes a virtual link that has timers',
+            driver,
+            'router ospf| area 1 virtual-link 10.0.0.2 hello-interval 5',
+            'router ospf',
+            'router ospf| no area 1 virtual-link 10.0.0.2|exit',
+          ] as const,
+        ]),
+  ]
+}
+
+const cases: readonly Case[] = [
   [
     'adds one VLAN to a list',
     'nxos',
@@ -221,6 +279,49 @@ const cases: readonly (readonly [string, string, string, string, string])[] = [
     'set p import A',
     'set p import B|set p import A',
     'delete p import|set p import B|set p import A',
+  ],
+  ...['frr', 'ios', 'eos'].flatMap(createRoutingCases),
+  [
+    'keeps a neighbour down if its message is dropped',
+    'frr',
+    'router bgp 1| neighbor a shutdown message b',
+    'router bgp 1| neighbor a shutdown| neighbor a passive',
+    'router bgp 1| no neighbor a shutdown| neighbor a shutdown| neighbor a passive|exit',
+  ],
+  [
+    'tells the two limits of paths apart',
+    'frr',
+    'router bgp 1| maximum-paths 2| maximum-paths ibgp 4',
+    'router bgp 1| maximum-paths 2',
+    'router bgp 1| no maximum-paths ibgp|exit',
+  ],
+  [
+    'removes only the option of an NSSA',
+    'frr',
+    'router ospf| area 1 nssa| area 1 nssa no-summary',
+    'router ospf| area 1 nssa',
+    'router ospf| no area 1 nssa no-summary|exit',
+  ],
+  [
+    "stops importing from a VRF before it removes the VRF's instance",
+    'frr',
+    'router bgp 1| address-family ipv4 unicast|  import vrf red|router bgp 1 vrf red| bgp router-id 10.0.0.1',
+    'router bgp 1',
+    'router bgp 1| address-family ipv4 unicast|  no import vrf red| exit|exit|no router bgp 1 vrf red',
+  ],
+  [
+    'removes link-params by its contents',
+    'frr',
+    'interface eth0| link-params|  enable|  metric 5',
+    'interface eth0',
+    'interface eth0| link-params|  no metric|  no enable| exit|exit',
+  ],
+  [
+    'replaces the list that a route map matches, so that the entry never matches every route',
+    'frr',
+    'route-map M permit 10| match ip address prefix-list A| set community 1:1',
+    'route-map M permit 10| match ip address prefix-list B| set community 1:2',
+    'route-map M permit 10| match ip address prefix-list B| set community 1:2|exit',
   ],
   [
     'unprotects a statement before deleting it',

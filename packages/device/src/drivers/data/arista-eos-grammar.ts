@@ -1,10 +1,12 @@
 import type { Grammar } from '../../config/grammar.ts'
 import {
   appended,
+  areaShort,
   definitions,
   lists,
   misplaced,
   short,
+  sideEffects,
   single,
   switchport,
   together,
@@ -22,13 +24,14 @@ export const aristaEosGrammar: Grammar = {
     { line: /^vrf (forwarding )?\S+$/, lost: /^(ip address|ipv6 address|ip virtual-router address) / },
     switchport,
   ],
+  sideEffects,
   single: [
     ...single,
     /^(boot system|service routing protocols model|transceiver qsfp default-mode|aaa root) /,
   ],
-  short: [...short, /^\d+(?= remark )/, /^seq \d+(?= (permit|deny) )/],
+  short: [...short, areaShort, /^\d+(?= remark )/, /^seq \d+(?= (permit|deny) )/],
   owners: [
-    /^(neighbor \S+) (?:.*peer[ -]group (\S+)|peer[ -]group|remote-as)/,
+    /^(neighbor \S+) (?:peer[ -]group(?: (\S+))?$|remote-as )/,
     /^(ip address) (?!virtual |.* secondary$)/,
     /^(username \S+) (?!ssh-?key )/,
   ],

@@ -1,10 +1,12 @@
 import type { Grammar } from '../../config/grammar.ts'
 import {
   appended,
+  areaShort,
   definitions,
   lists,
   misplaced,
   short,
+  sideEffects,
   single,
   switchport,
   together,
@@ -37,6 +39,7 @@ export const ciscoIosGrammar: Grammar = {
     { line: /^(ip )?vrf forwarding /, lost: /^(ip address|ip unnumbered|ipv6 address|ipv6 enable)\b/ },
     switchport,
   ],
+  sideEffects,
   single: [
     ...single,
     /^transport (input|output|preferred) /,
@@ -45,11 +48,13 @@ export const ciscoIosGrammar: Grammar = {
   ],
   short: [
     ...short,
+    areaShort,
     /^transport (input|output|preferred)(?= )/,
     /^(aaa authentication (banner|fail-message)|(vacant|refuse)-message)(?= )/,
   ],
   owners: [
-    /^(neighbor \S+) (?:.*peer-group (\S+)|peer-group|remote-as)/,
+    /^(neighbor \S+) (?:peer-group(?: (\S+))?$|remote-as )/,
+    /^(area \S+ virtual-link \S+)/,
     // The primary address cannot be removed before the secondary ones
     /^(ip address) (?!.* secondary$)/,
     /^(username \S+) /,

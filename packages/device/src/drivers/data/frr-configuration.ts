@@ -1,18 +1,19 @@
 import type { Configuration } from '../../config/configuration.ts'
 import type { Grammar } from '../../config/grammar.ts'
-import { misplaced } from './ios-family-grammar.ts'
+import { misplaced, sideEffects } from './ios-family-grammar.ts'
 import { percentLine } from './replies.ts'
 
 /** Single-valued settings whose `no` form does not accept the value. */
 const singleValuedSettings: readonly RegExp[] = [
   // Negating the whole line would remove only the option, such as `detail` or `no-summary`
   /^log-adjacency-changes/,
-  /^area \S+ (stub|nssa)/,
+  /^area \S+ (stub|nssa(?=$| translate-))/,
   /^description(?= )/,
   /^(accept|send)-lifetime(?= )/,
   /^on-match goto(?= )/,
   /^set (as-path (exclude|prepend)|table)(?= )/,
-  /^(aggregation timer|maximum-paths|pce flag|router-info|mpls-te inter-as)(?= )/,
+  /^(aggregation timer|pce flag|router-info|mpls-te inter-as)(?= )/,
+  /^maximum-paths( ibgp)?(?= )/,
   /^(admin-grp|ava-bw|delay|delay-variation|metric|packet-loss|res-bw|use-bw)(?= )/,
   /^neighbor(?= \S+ as )/,
   /^tunnel (protection|source)(?= )/,
@@ -32,7 +33,7 @@ const grammar: Grammar = {
     /^vrf /,
     /^address-family /,
     /^line vty$/,
-    /^segment-routing$/,
+    /^(segment-routing|link-params)$/,
     // Removing these would make logins impossible
     /^(enable )?password /,
     /^username /,
@@ -41,10 +42,22 @@ const grammar: Grammar = {
   ],
   // Adding or removing one of these lines changes which neighbours the configuration shows as activated
   basic: [/^(no )?bgp default (ipv4|ipv6|l2vpn)-/],
+  sideEffects: [
+    ...sideEffects,
+    { command: /^(area \S+) nssa(?: translate-\w+)?$/, lost: /^(area \S+) nssa (?!translate-)/ },
+    // An area that has nothing but filters is deleted
+    { command: /^no (area \S+) /, lost: /^(area \S+) filter-list / },
+    { command: /^(?:no )?passive-interface default$/, lost: /^(?:no )?ip ospf passive\b/, isGlobal: true },
+  ],
   single: [
     ...singleValuedSettings,
     /^(hostname|domainname|(enable )?password) /,
     /^neighbor \S+ (interface )?remote-as /,
+    /^neighbor \S+ (description |password |update-source |shutdown\b)/,
+    /^area \S+ virtual-link \S+ hello-interval /,
+    /^match (ip|ipv6) (address|next-hop) prefix-list /,
+    /^match (as-path|community|extcommunity|large-community|interface|metric|tag) /,
+    /^set (community|large-community|local-preference|origin|tag|weight) /,
     /^neighbor \S+ (route-map|prefix-list|filter-list|distribute-list) (?=\S+ in$)/,
     /^neighbor \S+ (route-map|prefix-list|filter-list|distribute-list) (?=\S+ out$)/,
     /^(bgp|ospf|ospf6) router-id /,
@@ -52,8 +65,14 @@ const grammar: Grammar = {
     /^segment-routing global-block /,
     /^(exec-timeout|detect-multiplier|(echo |echo-)?((receive|transmit)-)?interval) /,
   ],
-  short: singleValuedSettings,
-  owners: [/^(neighbor \S+) (?:.*peer-group (\S+)|peer-group|interface|remote-as)/],
+  keepsOptions: [/^neighbor \S+ shutdown\b/],
+  short: [...singleValuedSettings, /^area \S+ range \S+(?= )/],
+  owners: [
+    /^(neighbor \S+) (?:(?:interface (?:v6only )?)?peer-group(?: (\S+))?$|interface\b|remote-as )/,
+    /^(area \S+ virtual-link \S+)(?:$| hello-interval )/,
+  ],
+  // A VRF's instance stays while another instance imports from it
+  removedLast: [/^router bgp /],
   definitions: [
     /^((?:ip |ipv6 )?(?:access-list|prefix-list) \S+)/,
     /^bgp as-path access-list (\S+)/,
@@ -72,7 +91,7 @@ export const frrConfiguration: Configuration = {
   refusals: [
     // FRRouting also prints complaints about lines that it accepts, so only these messages are certain
     // refusals
-    /^% ?(Configuration failed|Failed|Command (incomplete|is too long)|Malformed|Inconsistent|Can't find|There is no)/,
+    /^% ?(Configuration failed|Failed|Cannot delete|Command (incomplete|is too long)|Malformed|Inconsistent|Can't find|There is no)/,
     /^% (Specify .* first|(Create|Configure) the .* first|Cannot have local-as|.* cannot be (deleted|configured together))/,
     /^% (Community name conflict|\w+ router-id doesn't match|Listen range overlaps|hold time value|Prefix\/distribute list)/,
     /^(Please remove all|There is already same|Can't find specified (network|interface) area|\S+ (instance )?is (already|not) running)/,

@@ -26,7 +26,8 @@ export const single: readonly RegExp[] = [
   /^switchport (mode|access vlan|voice vlan|trunk native vlan|trunk allowed vlan) /,
   /^ip access-group (?=\S+ in$)/,
   /^ip access-group (?=\S+ out$)/,
-  /^neighbor \S+ (remote-as|description) /,
+  /^neighbor \S+ (remote-as|description|password|update-source) /,
+  /^neighbor \S+ shutdown\b/,
   /^neighbor \S+ (route-map|prefix-list|filter-list|distribute-list) (?=\S+ in$)/,
   /^neighbor \S+ (route-map|prefix-list|filter-list|distribute-list) (?=\S+ out$)/,
   /^(bgp )?router-id /,
@@ -92,3 +93,18 @@ export const switchport: NonNullable<Grammar['resets']>[number] = {
   line: /^(no )?switchport$/,
   lost: /^(switchport |vrf |ip vrf forwarding |ip(v6)? address )/,
 }
+
+/** Negating a whole line of an OSPF area would remove only its options. */
+export const areaShort: RegExp = /^area \S+ (stub|nssa|range \S+( [\d.]+)?(?= ))/
+
+/** The side effects of commands for BGP neighbours and OSPF areas. FRRouting has them, too. */
+export const sideEffects: NonNullable<Grammar['sideEffects']> = [
+  // A neighbour gets the address families of its group when it joins, and whenever they change
+  {
+    command: /^(neighbor \S+) (?:interface (?:v6only )?)?peer[ -]group \S+$/,
+    lost: /^(?:no )?(neighbor \S+) activate$/,
+  },
+  { command: /^(?:no )?(neighbor \S+) activate$/, lost: /^(?:no )?(neighbor \S+) activate$/ },
+  { command: /^no neighbor (\S+)$/, lost: /^bgp listen range \S+ peer-group (\S+)/ },
+  { command: /^no (area \S+) (?:stub|nssa)$/, lost: /^(area \S+) / },
+]

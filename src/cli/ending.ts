@@ -41,13 +41,11 @@ export function reportError(error: unknown): number {
 }
 
 /**
- * Flushes stdout and exits, even if stdin has unread input. If a signal has stopped the command, skips the
- * flush and raises that signal again.
+ * Exits, even if stdin has unread input. If a signal has stopped the command, raises that signal again.
  */
-export async function exitProcess(code: number): Promise<void> {
+export function exitProcess(code: number): void {
   const { reason } = interruption
   const caught = reason instanceof Interrupted ? reason.caught : null
-  if (caught === null) await flushStdout()
   releaseSignals()
   if (caught !== null) {
     // Emit `exit` by hand, because a process that a signal kills does not. This runs the listeners and then
@@ -56,11 +54,4 @@ export async function exitProcess(code: number): Promise<void> {
     process.kill(process.pid, caught)
   }
   process.exit(code)
-}
-
-async function flushStdout(): Promise<void> {
-  await new Promise<void>((resolve) => {
-    if (process.stdout.destroyed || process.stdout.writableEnded) resolve()
-    else process.stdout.write('', () => resolve())
-  })
 }

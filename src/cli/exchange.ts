@@ -4,6 +4,7 @@ import { catchSignals } from './ending.ts'
 import { selectFormat } from './formats.ts'
 import { type InputOptions, readMessages, repeatMessages } from './input.ts'
 import { closeImmediately, createSocket, type EndpointOptions, type OpenedSocket } from './opening.ts'
+import { ReaderGone, unsentInputError } from './problems.ts'
 import type { TypeName } from './socket-types.ts'
 import { ignoreSubscriptions, waitForSubscriptions } from './subscriptions.ts'
 import { ProgressCounter } from './tally.ts'
@@ -54,8 +55,17 @@ export async function sendAndReceive(
   const { rate, ...receiveOptions } = options
   await withSocket(opened, process.stdout, options, async (tally) => {
     await awaitPeers(opened, options)
-    const sent = sendAll(opened, readMessages(options, routed), { rate }, new ProgressCounter())
-    const received = receiveAll(opened, selectFormat(options, routed), receiveOptions, tally)
+    const sentTally = new ProgressCounter()
+    let isInputSent = false
+    const sent = sendAll(opened, readMessages(options, routed), { rate }, sentTally).then(() => {
+      isInputSent = true
+    })
+    const received = receiveAll(opened, selectFormat(options, routed), receiveOptions, tally).catch(
+      (error: unknown) => {
+        const isInputLeft = !isInputSent && sentTally.messages > 0 && !process.stdin.isTTY
+        throw error instanceof ReaderGone && isInputLeft ? unsentInputError() : error
+      },
+    )
     // Stop once enough messages have arrived, even if input remains. A failure in either direction ends both
     await Promise.race([received, sent.then(() => received)])
     if (options.count === 0) await sent

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { exitProcess, interrupted, reportError } from './ending.ts'
-import { watchOutput } from './output.ts'
+import { endOutput, watchOutput } from './output.ts'
 import { createProgram } from './program.ts'
 
 /**
@@ -14,4 +14,6 @@ try {
 } catch (error) {
   code = reportError(error)
 }
-await exitProcess(code)
+const outputError = await endOutput()
+if (code === 0 && outputError !== null) code = reportError(outputError)
+exitProcess(code)

@@ -1,4 +1,4 @@
-import { escapeLines } from '../common/text.ts'
+import { completeFileWrites, escapeLines, flushStdout } from '../common/text.ts'
 import { interruption } from './ending.ts'
 import { ReaderGone } from './problems.ts'
 
@@ -10,8 +10,9 @@ let wake: () => void = () => undefined
 
 /** Listens for errors and `drain` on stdout. Call it at startup, because commander writes to stdout too. */
 export function watchOutput(): void {
+  completeFileWrites()
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    stdoutError = error.code === 'EPIPE' ? new ReaderGone() : error
+    stdoutError ??= error.code === 'EPIPE' ? new ReaderGone() : error
     wake()
   })
   process.stdout.on('drain', () => wake())
@@ -32,6 +33,13 @@ export async function print(chunk: Buffer | string): Promise<void> {
   })
   interruption.throwIfAborted()
   if (stdoutError !== null) throw stdoutError
+}
+
+/** Flushes stdout, unless a signal has stopped the command. Resolves to the error that ended it, or null. */
+export async function endOutput(): Promise<Error | null> {
+  if (interruption.aborted) return null
+  await flushStdout()
+  return stdoutError
 }
 
 /** Like {@link print}, but appends a newline. */

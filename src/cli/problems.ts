@@ -20,6 +20,11 @@ export class Interrupted extends Error {
 /** The process that reads stdout has closed the pipe. */
 export class ReaderGone extends Error {}
 
+/** Returns the error for input that is left because the reader of stdout has closed the pipe. */
+export function unsentInputError(): Failure {
+  return new Failure('the reader of stdout has closed the pipe, so the rest of the input was not sent')
+}
+
 /** Exit codes. */
 export const EXIT_FAILURE = 1
 export const EXIT_USAGE = 2

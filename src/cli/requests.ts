@@ -5,7 +5,7 @@ import { readMessages, repeatMessages } from './input.ts'
 import { createSocket, type OpenedSocket } from './opening.ts'
 import { print } from './output.ts'
 import { createRateLimiter } from './pace.ts'
-import { UsageError } from './problems.ts'
+import { ReaderGone, UsageError, unsentInputError } from './problems.ts'
 import type { ProgressCounter } from './tally.ts'
 import { asReceiver, asSender, explainTimeout } from './transfer.ts'
 
@@ -39,12 +39,19 @@ async function requestAll(
   if (count === 0) return
   const [socket, throttle] = [asSender(opened), createRateLimiter(rate)]
   const waitOptions = { timeout, signal: interruption }
+  let isReaderGone = false
   for await (const message of messages) {
+    if (isReaderGone) throw unsentInputError()
     if (throttle) await throttle()
     await explainTimeout(opened, socket.send(message, waitOptions))
     const answer = await explainTimeout(opened, asReceiver(opened).receive(waitOptions))
     tally.add(answer)
-    await print(format.encode(answer))
+    try {
+      await print(format.encode(answer))
+    } catch (error) {
+      if (!(error instanceof ReaderGone)) throw error
+      isReaderGone = true
+    }
     if (tally.messages >= count) return
   }
 }

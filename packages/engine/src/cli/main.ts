@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { CommanderError } from 'commander'
+import { completeFileWrites, flushStdout } from 'czmq/text'
 import { createProgram } from './program.ts'
 
 /** The entry point of the `czmq-engine` command. */
@@ -22,7 +23,10 @@ function onOutputError(error: NodeJS.ErrnoException): void {
 
 // With --stdio, the host opens descriptor 1 itself. Accessing process.stdout would put that descriptor in
 // blocking mode
-if (!process.argv.includes('--stdio')) process.stdout.on('error', onOutputError)
+if (!process.argv.includes('--stdio')) {
+  completeFileWrites()
+  process.stdout.on('error', onOutputError)
+}
 
 let code = 0
 try {
@@ -30,6 +34,5 @@ try {
 } catch (error) {
   code = reportError(error)
 }
-if (!process.stdout.destroyed)
-  await new Promise<void>((resolve) => void process.stdout.write('', () => resolve()))
+await flushStdout()
 process.exit(code)

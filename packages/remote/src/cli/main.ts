@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // The entry point of the command `czmq-remote`.
 
+import { completeFileWrites, flushStdout } from 'czmq/text'
 import { execute } from './execute.ts'
 
 /** The signals that interrupt a command. */
@@ -17,12 +18,21 @@ const SERVER_COMMANDS = ['ns', 'run', 'echo', 'http', 'pyro']
 const MAX_GATEWAY_SOCKETS = 65_536
 const stopController = new AbortController()
 let caught: NodeJS.Signals | null = null
+let hasOutputFailed = false
 
 function interrupt(name: NodeJS.Signals): void {
   caught = name
   // A second signal kills the process immediately
   for (const each of SIGNALS) process.removeListener(each, interrupt)
   stopController.abort(new Error(name))
+}
+
+/** Stops the command. A reader such as `head` may close the pipe, but any other error is a failure. */
+function onOutputError(error: NodeJS.ErrnoException): void {
+  stopController.abort(error)
+  if (error.code === 'EPIPE' || hasOutputFailed) return
+  hasOutputFailed = true
+  process.stderr.write(`czmq-remote: the output is incomplete, because stdout failed: ${error.message}\n`)
 }
 
 async function allowManySockets(): Promise<void> {
@@ -35,7 +45,8 @@ async function allowManySockets(): Promise<void> {
 }
 
 for (const each of SIGNALS) process.on(each, interrupt)
-process.stdout.on('error', (error) => stopController.abort(error))
+completeFileWrites()
+process.stdout.on('error', onOutputError)
 
 const { stdin, stdout, stderr, env } = process
 const args = process.argv.slice(2)
@@ -43,5 +54,5 @@ if (args[0] === 'http') await allowManySockets()
 const code = await execute(args, { stdin, stdout, stderr, env, signal: stopController.signal })
 for (const each of SIGNALS) process.removeListener(each, interrupt)
 if (caught !== null && !SERVER_COMMANDS.includes(args[0] ?? '')) process.kill(process.pid, caught)
-if (!stdout.destroyed) await new Promise<void>((resolve) => void stdout.write('', () => resolve()))
-process.exit(code)
+await flushStdout()
+process.exit(code || Number(hasOutputFailed))

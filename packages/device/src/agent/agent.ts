@@ -1,18 +1,22 @@
 import { hostname } from 'node:os'
 import { Context, current, Daemon, type DaemonOptions, TABLES, type TablesApi } from '@czmq/remote'
+import { queueOf } from '../device/callers.ts'
 import type { Device } from '../device/device.ts'
 import { collectWarnings } from '../device/guard.ts'
+import { limitsOf } from '../device/options.ts'
 import { Reply } from '../device/reply.ts'
 import { emitWarning, type Warning } from '../device/warnings.ts'
 import type { Inventory } from '../inventory/inventory.ts'
 import { checkAccess } from './access.ts'
 import { ClaimedDevices } from './claimed-devices.ts'
 import { serializeError, throwUnreadWarning } from './failures.ts'
+import type { ManagedDevice } from './managed-device.ts'
 import {
   type AgentApi,
   type AgentResult,
   API_VERSION,
   DEVICE_INTERFACE,
+  readCaller,
   restoreChangeOptions,
   restoreOptions,
 } from './messages.ts'
@@ -127,23 +131,28 @@ export class Agent implements AsyncDisposable {
     const names = new Set([...devices].map(({ name }) => name))
     const drive = async <T>(
       name: string,
+      sentCaller: unknown,
       work: (device: Device, signal: AbortSignal) => Promise<T>,
     ): Promise<AgentResult<T>> => {
       const warnings: Warning[] = []
+      const caller = readCaller(sentCaller)
+      const runAsCaller: typeof work = (device, signal) =>
+        caller === null ? work(device, signal) : queueOf(device).runAs(caller, () => work(device, signal))
+      let managed: ManagedDevice | undefined
       try {
         // Throws if the device's inventory entry is invalid
         if (names.has(name)) devices.get(name)
-        const value = await this.#claimedDevices
-          .deviceFor(name)
-          .run(
-            (device, signal) => collectWarnings(device, warnings, () => work(device, signal)),
-            current().signal,
-          )
+        managed = this.#claimedDevices.deviceFor(name)
+        const value = await managed.run(
+          (device, signal) => collectWarnings(device, warnings, () => runAsCaller(device, signal)),
+          current().signal,
+        )
         const { mode, reached } = devices.get(name)
-        return { value, mode, reached, warnings }
+        return { value, mode, reached, warnings, ...(caller && { caller }) }
       } catch (error) {
         for (const each of warnings) emitWarning(name, each)
-        throw serializeError(error)
+        // If the device has moved, the client keeps its earlier state for the next agent
+        throw serializeError(error, managed?.maySend ? caller : null)
       }
     }
     const toNull = async (work: Promise<void>): Promise<null> => {
@@ -154,37 +163,47 @@ export class Agent implements AsyncDisposable {
       version: () => API_VERSION,
       has: (name) => names.has(name),
       tables: () => buildTables(this.#claimedDevices.held, names.size),
-      call: (name, command, options) =>
-        drive(name, (device, signal) => device(command, restoreOptions(options, signal))),
-      run: (name, command, options) =>
-        drive(name, async (device, signal) =>
+      call: (name, command, options, caller) =>
+        drive(name, caller, (device, signal) => device(command, restoreOptions(options, signal))),
+      run: (name, command, options, caller) =>
+        drive(name, caller, async (device, signal) =>
           Reply.partsOf(await device.run(command, restoreOptions(options, signal))),
         ),
-      configure: (name, lines, sent) =>
-        drive(name, async (device, signal) =>
+      configure: (name, lines, sent, caller) =>
+        drive(name, caller, async (device, signal) =>
           (await device.configure(lines, restoreChangeOptions(sent, signal))).map(Reply.partsOf),
         ),
-      confirm: (name, sent) =>
-        drive(name, async (device, signal) =>
+      confirm: (name, sent, caller) =>
+        drive(name, caller, async (device, signal) =>
           (await device.confirm(restoreChangeOptions(sent, signal))).map(Reply.partsOf),
         ),
-      diff: (name, wanted) => drive(name, (device) => device.diff(wanted)),
-      save: async (name, options, readsWarnings) =>
+      diff: (name, wanted, options, caller) =>
+        drive(name, caller, (device, signal) =>
+          device.diff(wanted, limitsOf(restoreOptions(options, signal))),
+        ),
+      save: async (name, options, readsWarnings, caller) =>
         throwUnreadWarning(
           name,
-          await drive(name, (device, signal) => toNull(device.save(restoreChangeOptions(options, signal)))),
+          await drive(name, caller, (device, signal) =>
+            toNull(device.save(restoreChangeOptions(options, signal))),
+          ),
           readsWarnings,
         ),
-      backup: (name, sent) =>
-        drive(name, (device, signal) =>
+      backup: (name, sent, caller) =>
+        drive(name, caller, (device, signal) =>
           device.backup({ ...restoreOptions(sent, signal), secrets: sent?.secrets ?? 'keep' }),
         ),
-      detect: (name) => drive(name, (device) => device.detect()),
-      transfer: (name, sent) => drive(name, (device, signal) => serveTransfer(device, sent, signal)),
-      enter: (name, mode) => drive(name, (device) => toNull(device.enter(mode))),
-      open: (name) => drive(name, (device) => toNull(device.open())),
-      close: async (name, readsWarnings) =>
-        throwUnreadWarning(name, await drive(name, (device) => toNull(device.close())), readsWarnings),
+      detect: (name, caller) => drive(name, caller, (device) => device.detect()),
+      transfer: (name, sent, caller) =>
+        drive(name, caller, (device, signal) => serveTransfer(device, sent, signal)),
+      enter: (name, mode, caller) => drive(name, caller, (device) => toNull(device.enter(mode))),
+      open: (name, caller) => drive(name, caller, (device) => toNull(device.open())),
+      close: async (name, readsWarnings, caller) =>
+        throwUnreadWarning(
+          name,
+          await drive(name, caller, (device) => toNull(device.close())),
+          readsWarnings,
+        ),
     }
   }
 

@@ -9,6 +9,7 @@ import {
   SessionExpired,
   Timeout as TimedOut,
 } from '@czmq/remote'
+import type { Caller } from '../device/continuity.ts'
 import { CommandFailed, Reply, type ReplyParts } from '../device/reply.ts'
 import {
   AuthenticationFailed,
@@ -34,7 +35,7 @@ import {
   Unreachable,
   UnsupportedProtocol,
 } from '../target/errors.ts'
-import type { AgentResult } from './messages.ts'
+import { type AgentResult, readCaller } from './messages.ts'
 
 /** The error classes that have no fields beyond those of `DeviceError`. */
 const PLAIN_ERROR_CLASSES: readonly (new (message: string, about: Circumstances) => DeviceError)[] = [
@@ -61,17 +62,19 @@ const PLAIN_ERROR_CLASSES: readonly (new (message: string, about: Circumstances)
 
 /** The fields of an error other than its message and class name. */
 interface ErrorDetails extends Omit<Circumstances, 'cause'> {
+  readonly caller?: Caller
   readonly changed?: boolean
   readonly reply?: ReplyParts
   readonly replies?: readonly ReplyParts[]
 }
 
 /** Converts an error to the form that an agent throws to its caller. */
-export function serializeError(error: unknown): unknown {
+export function serializeError(error: unknown, caller: Caller | null = null): unknown {
   if (!(error instanceof DeviceError)) return error
   const { device, hop, state, screen, delivered } = error
   const data: ErrorDetails = {
     ...{ device, hop, state, screen, delivered },
+    ...(caller && { caller }),
     ...(error instanceof HostKeyRefused && { changed: error.changed }),
     ...(error instanceof CommandFailed && {
       reply: Reply.partsOf(error.reply),
@@ -95,13 +98,19 @@ export function throwUnreadWarning(
   throw serializeError(new DeviceError(warning.message, { device, delivered: 'unknown' }))
 }
 
+/** Returns the caller that the agent has sent with an error, or null. */
+export function findCaller(error: unknown): Caller | null {
+  const cause = error instanceof DeviceError ? error.cause : null
+  return cause instanceof RemoteError && isErrorDetails(cause.data) ? readCaller(cause.data.caller) : null
+}
+
 /** Converts the error of a failed call, whether it arose in the agent or in transit. */
-export function deserializeError(cause: unknown, device: string): unknown {
+export function deserializeError(cause: unknown, device: string, signal?: AbortSignal): unknown {
   if (!(cause instanceof RemoteError)) return cause
   const { message, type, data } = cause
   if (isErrorDetails(data)) return rebuildError(message, type, { ...data, cause })
   const about = { device, cause }
-  if (cause instanceof RemotelyCancelled)
+  if (cause instanceof RemotelyCancelled && signal?.aborted)
     return new Cancelled('The signal was aborted', { ...about, delivered: 'unknown' })
   if (cause instanceof ServiceNotAvailable) return new Unreachable(message, about)
   if (CONNECTION_ERRORS.some((each) => cause instanceof each))
@@ -114,8 +123,11 @@ export function deserializeError(cause: unknown, device: string): unknown {
   return type === 'RangeError' ? new RangeError(message, { cause }) : new DeviceError(message, about)
 }
 
-/** Errors after which it is unknown whether the agent ran the command. */
-const CONNECTION_ERRORS = [RemotelyLost, Gone, SessionExpired, TimedOut]
+/**
+ * Errors after which it is unknown whether the agent ran the command. An agent that stops cancels its own
+ * calls, such as those that read a client's file.
+ */
+const CONNECTION_ERRORS = [RemotelyCancelled, RemotelyLost, Gone, SessionExpired, TimedOut]
 
 function rebuildError(
   message: string,

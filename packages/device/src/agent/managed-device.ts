@@ -1,4 +1,6 @@
 import { Moved } from '@czmq/remote'
+import { queueOf } from '../device/callers.ts'
+import { createCaller } from '../device/continuity.ts'
 import type { Device } from '../device/device.ts'
 import { guardDevice, hangUp } from '../device/guard.ts'
 import { Queue } from '../device/queue.ts'
@@ -17,7 +19,7 @@ export class ManagedDevice {
   about: PublishedFacts = { facts: {} }
   readonly device: Device
   readonly #isHeld: () => boolean
-  readonly #queue = new Queue()
+  readonly #queue: Queue
   readonly #abortController = new AbortController()
   #isEnding = false
 
@@ -25,8 +27,9 @@ export class ManagedDevice {
   constructor(device: Device, isHeld: () => boolean) {
     this.device = device
     this.#isHeld = isHeld
+    this.#queue = new Queue(device.name)
     guardDevice(device, () => {
-      if (!this.#maySend()) throw new ConnectionLost(`${device.name} is not driven by this agent any more`)
+      if (!this.maySend) throw new ConnectionLost(`${device.name} is not driven by this agent any more`)
     })
   }
 
@@ -34,7 +37,7 @@ export class ManagedDevice {
     return this.#isEnding
   }
 
-  #maySend(): boolean {
+  get maySend(): boolean {
     return !this.#abortController.signal.aborted && this.#isHeld()
   }
 
@@ -45,7 +48,7 @@ export class ManagedDevice {
    */
   run<T>(work: (device: Device, signal: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T> {
     return this.#queue.run(async () => {
-      if (this.#isEnding || !this.#maySend()) throw this.#movedError()
+      if (this.#isEnding || !this.maySend) throw this.#movedError()
       // Combine the signals by hand. On Node 20, AbortSignal.any would leak a little memory per command for
       // as long as the device is driven
       const combined = new AbortController()
@@ -56,7 +59,7 @@ export class ManagedDevice {
       try {
         return await work(this.device, combined.signal)
       } catch (error) {
-        throw this.#maySend() || !(error instanceof DeviceError) ? error : this.#lostError(error)
+        throw this.maySend || !(error instanceof DeviceError) ? error : this.#lostError(error)
       } finally {
         for (const each of sources) each.removeEventListener('abort', abort)
       }
@@ -83,7 +86,7 @@ export class ManagedDevice {
     const timer = setTimeout(() => void this.stop(), grace)
     await this.#queue.run(async () => {})
     // Also waits for this process's own commands, such as those that read facts
-    await this.device.close().catch(() => {})
+    await this.#close()
     clearTimeout(timer)
     this.#abortController.abort()
   }
@@ -91,6 +94,13 @@ export class ManagedDevice {
   /** Disconnects at once and blocks any further sending. */
   async stop(): Promise<void> {
     this.#abortController.abort()
-    await hangUp(this.device).catch(() => {})
+    await Promise.all([hangUp(this.device).catch(() => {}), this.#close()])
+  }
+
+  /** Closes the session as a caller of its own, so that the other callers keep their copies of its state. */
+  #close(): Promise<void> {
+    return queueOf(this.device)
+      .runAs(createCaller(), () => this.device.close())
+      .catch(() => {})
   }
 }

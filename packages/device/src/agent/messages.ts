@@ -1,6 +1,8 @@
 import type { BackupOptions } from '../device/backup.ts'
+import type { Caller } from '../device/continuity.ts'
 import type { CommandOptions, ConfigureOptions } from '../device/options.ts'
 import type { ReplyParts } from '../device/reply.ts'
+import { isSessionState } from '../device/session-state.ts'
 import type { Warning } from '../device/warnings.ts'
 import { findSlowPart } from '../drivers/repetition.ts'
 import { readSecret, secret } from '../target/secret.ts'
@@ -11,9 +13,9 @@ export const DEVICE_INTERFACE = 'org.czmq.device'
 
 /**
  * The version of {@link AgentApi}. Agents of version 1 have neither `version` nor `confirm`, and ignore
- * `onUnclear`.
+ * `onUnclear`. Agents of version 2 ignore `caller`.
  */
-export const API_VERSION = 2
+export const API_VERSION = 3
 
 /** The result of a call to an agent, with the device's current state. */
 export interface AgentResult<T> {
@@ -22,29 +24,61 @@ export interface AgentResult<T> {
   readonly reached: string | null
   /** Warnings for the client to emit. Early builds of 0.1.0 send none. */
   readonly warnings?: readonly Warning[]
+  /** What the client sends as `caller` with its next call. An error has it, too. */
+  readonly caller?: Caller
 }
 
-/** The remote methods of an agent. The first argument is the device's name. */
+/**
+ * The remote methods of an agent. The first argument is the device's name. The last is the state that the
+ * client relies on: the client keeps it, so that another agent can restore it or report its loss. Clients that
+ * send none count as one caller.
+ */
 export interface AgentApi {
   version(): number
   /** Whether the device is in the agent's inventory. */
   has(device: string): boolean
-  call(device: string, command: string, options?: SentOptions): Promise<AgentResult<string>>
-  run(device: string, command: string, options?: SentOptions): Promise<AgentResult<ReplyParts>>
+  call(device: string, command: string, options?: SentOptions, caller?: Caller): Promise<AgentResult<string>>
+  run(
+    device: string,
+    command: string,
+    options?: SentOptions,
+    caller?: Caller,
+  ): Promise<AgentResult<ReplyParts>>
   configure(
     device: string,
     lines: string | readonly string[],
     options?: SentConfigureOptions,
+    caller?: Caller,
   ): Promise<AgentResult<ReplyParts[]>>
-  confirm(device: string, options?: SentConfigureOptions): Promise<AgentResult<ReplyParts[]>>
-  diff(device: string, wanted: string | readonly string[]): Promise<AgentResult<string[]>>
-  save(device: string, options?: SentConfigureOptions, readsWarnings?: boolean): Promise<AgentResult<null>>
-  backup(device: string, options?: SentOptions & Pick<BackupOptions, 'secrets'>): Promise<AgentResult<string>>
-  detect(device: string): Promise<AgentResult<string>>
-  transfer(device: string, sent: SentTransfer): Promise<AgentResult<TransferResult>>
-  enter(device: string, mode: string): Promise<AgentResult<null>>
-  open(device: string): Promise<AgentResult<null>>
-  close(device: string, readsWarnings?: boolean): Promise<AgentResult<null>>
+  confirm(device: string, options?: SentConfigureOptions, caller?: Caller): Promise<AgentResult<ReplyParts[]>>
+  diff(
+    device: string,
+    wanted: string | readonly string[],
+    options?: SentOptions,
+    caller?: Caller,
+  ): Promise<AgentResult<string[]>>
+  save(
+    device: string,
+    options?: SentConfigureOptions,
+    readsWarnings?: boolean,
+    caller?: Caller,
+  ): Promise<AgentResult<null>>
+  backup(
+    device: string,
+    options?: SentOptions & Pick<BackupOptions, 'secrets'>,
+    caller?: Caller,
+  ): Promise<AgentResult<string>>
+  detect(device: string, caller?: Caller): Promise<AgentResult<string>>
+  transfer(device: string, sent: SentTransfer, caller?: Caller): Promise<AgentResult<TransferResult>>
+  enter(device: string, mode: string, caller?: Caller): Promise<AgentResult<null>>
+  open(device: string, caller?: Caller): Promise<AgentResult<null>>
+  close(device: string, readsWarnings?: boolean, caller?: Caller): Promise<AgentResult<null>>
+}
+
+/** Returns a copy of the caller that a peer has sent, or null if it has sent none that is valid. */
+export function readCaller(sent: unknown): Caller | null {
+  const { epoch, state } = Object(sent)
+  return typeof epoch === 'string' && (state === null || isSessionState(state)) ? { epoch, state } : null
 }
 
 /** Command options as they are sent. The signal is left out, because it cancels the remote call instead. */

@@ -1,4 +1,4 @@
-import { type Context, MethodNotFound } from '@czmq/remote'
+import type { Context } from '@czmq/remote'
 import type { BackupOptions } from '../device/backup.ts'
 import type { Device } from '../device/device.ts'
 import { copyLines, markAsDiff } from '../device/difference.ts'
@@ -12,10 +12,9 @@ import {
   checkOptions,
 } from '../device/options.ts'
 import type { Reply } from '../device/reply.ts'
-import { emitWarning } from '../device/warnings.ts'
+import { AgentLink, fetchVersion, type Request } from './agent-link.ts'
 import { rebuildReply } from './failures.ts'
-import { type AgentResult, API_VERSION, serializeOptions } from './messages.ts'
-import { Route } from './route.ts'
+import { type SentOptions, serializeOptions } from './messages.ts'
 import { requestTransfer } from './transfers.ts'
 
 function agentTooOldError(device: string, feature: string): TypeError {
@@ -24,40 +23,29 @@ function agentTooOldError(device: string, feature: string): TypeError {
   )
 }
 
-/** Returns whether the agent supports unclear replies and `confirm()`. */
-async function supportsVerdicts(agent: AgentCalls): Promise<boolean> {
-  try {
-    return (await agent.version()) >= API_VERSION
-  } catch (error) {
-    if (error instanceof MethodNotFound) return false
-    throw error
-  }
-}
+/** The first version of agents that supports unclear replies and `confirm()`. */
+const VERDICT_VERSION = 2
 
 /** Creates a proxy for a device that an agent drives. */
 export function createRemoteDevice(context: Context, name: string): Device {
-  const route = new Route(context, name)
-  let mode: string | null = null
-  let reached: string | null = null
-  const callAgent = async <T>(
-    request: (agent: AgentCalls) => PromiseLike<AgentResult<T>>,
-    signal?: AbortSignal,
-  ): Promise<T> => {
-    const answer = await route.call(request, signal)
-    mode = answer.mode
-    reached = answer.reached
-    for (const each of answer.warnings ?? []) emitWarning(name, each)
-    return answer.value
+  const link = new AgentLink(context, name)
+  const callAgent = <T>(options: CommandOptions, request: (sent: SentOptions) => Request<T>): Promise<T> =>
+    link.enqueue(
+      async () => link.send(request(await serializeOptions(options)), options.signal),
+      options.signal,
+    )
+  const callAfresh = async (request: Request<null>): Promise<void> => {
+    await link.enqueue(() => link.sendAfresh(request))
   }
   const call = async (command: string, options: CommandOptions = {}): Promise<string> => {
     checkCommand(command, options)
-    const sent = await serializeOptions(options)
-    return callAgent((agent) => agent.call(name, command, sent), options.signal)
+    return callAgent(options, (sent) => (agent, caller) => agent.call(name, command, sent, caller))
   }
   const run = async (command: string, options: CommandOptions = {}): Promise<Reply> => {
     checkCommand(command, options)
-    const sent = await serializeOptions(options)
-    return rebuildReply(await callAgent((agent) => agent.run(name, command, sent), options.signal))
+    return rebuildReply(
+      await callAgent(options, (sent) => (agent, caller) => agent.run(name, command, sent, caller)),
+    )
   }
   const configure = async (
     lines: string | readonly string[],
@@ -65,64 +53,63 @@ export function createRemoteDevice(context: Context, name: string): Device {
   ): Promise<Reply[]> => {
     checkOptions('configure()', options)
     const text = copyLines(lines)
-    const sent = await serializeOptions(options)
-    const replies = await callAgent(async (agent) => {
+    const replies = await callAgent(options, (sent) => async (agent, caller) => {
       const needsVerdicts = text === '' || options.onUnclear === 'stop'
-      if (!needsVerdicts || (await supportsVerdicts(agent))) return agent.configure(name, text, sent)
+      if (!needsVerdicts || (await fetchVersion(agent)) >= VERDICT_VERSION)
+        return agent.configure(name, text, sent, caller)
       if (text !== '') throw agentTooOldError(name, "onUnclear: 'stop'")
       // Do not call configure: an agent of version 1 would confirm a trial commit when it gets no lines
       return { ...(options.save ? await agent.save(name, sent) : await agent.open(name)), value: [] }
-    }, options.signal)
+    })
     return replies.map(rebuildReply)
   }
   const confirm = async (options: ConfirmOptions = {}): Promise<Reply[]> => {
     checkOptions('confirm()', options)
-    const sent = await serializeOptions(options)
-    const replies = await callAgent(async (agent) => {
-      if (!(await supportsVerdicts(agent))) throw agentTooOldError(name, 'confirm()')
-      return agent.confirm(name, sent)
-    }, options.signal)
+    const replies = await callAgent(options, (sent) => async (agent, caller) => {
+      if ((await fetchVersion(agent)) < VERDICT_VERSION) throw agentTooOldError(name, 'confirm()')
+      return agent.confirm(name, sent, caller)
+    })
     return replies.map(rebuildReply)
   }
-  const callAgentVoid = async (
-    request: (agent: AgentCalls) => PromiseLike<AgentResult<null>>,
-  ): Promise<void> => {
-    await callAgent(request)
-  }
-  const close = () => callAgentVoid((agent) => agent.close(name, true))
+  const close = () => callAfresh((agent, caller) => agent.close(name, true, caller))
   const copier: Copier = (end, remote, options) =>
-    requestTransfer((sent, signal) => callAgent((agent) => agent.transfer(name, sent), signal), end, {
-      ...options,
-      remote,
-    })
+    requestTransfer(
+      (sent, signal) => link.send((agent, caller) => agent.transfer(name, sent, caller), signal),
+      end,
+      {
+        ...options,
+        remote,
+      },
+    )
   const parts = {
-    // No queue is needed here, because the agent runs calls in order
-    ...createFileMethods(name, copier, (work) => work()),
+    ...createFileMethods(name, copier, (work, signal) => link.enqueue(work, signal)),
     run,
     configure,
     confirm,
-    diff: (wanted: string | readonly string[]) =>
-      callAgent((agent) => agent.diff(name, wanted)).then(markAsDiff),
+    diff: async (wanted: string | readonly string[], options: CommandOptions = {}) => {
+      checkOptions('diff()', options)
+      return markAsDiff(
+        await callAgent(options, (sent) => (agent, caller) => agent.diff(name, wanted, sent, caller)),
+      )
+    },
     save: async (options: ChangeOptions = {}) => {
       checkOptions('save()', options)
-      const sent = await serializeOptions(options)
-      await callAgent((agent) => agent.save(name, sent, true), options.signal)
+      await callAgent(options, (sent) => (agent, caller) => agent.save(name, sent, true, caller))
     },
     backup: async (options: BackupOptions = {}) => {
       checkOptions('backup()', options)
-      const sent = await serializeOptions(options)
-      return callAgent((agent) => agent.backup(name, sent), options.signal)
+      return callAgent(options, (sent) => (agent, caller) => agent.backup(name, sent, caller))
     },
-    detect: () => callAgent((agent) => agent.detect(name)),
-    enter: (wanted: string) => callAgentVoid((agent) => agent.enter(name, wanted)),
-    open: () => callAgentVoid((agent) => agent.open(name)),
+    detect: () => callAgent({}, () => (agent, caller) => agent.detect(name, caller)),
+    enter: (wanted: string) => callAfresh((agent, caller) => agent.enter(name, wanted, caller)),
+    open: () => callAfresh((agent, caller) => agent.open(name, caller)),
     close,
     [Symbol.asyncDispose]: close,
   }
   Object.defineProperties(call, {
     name: { value: name },
-    mode: { get: () => mode, enumerable: true },
-    reached: { get: () => reached, enumerable: true },
+    mode: { get: () => link.mode, enumerable: true },
+    reached: { get: () => link.reached, enumerable: true },
     rules: { get: () => throwLocalOnly(name, 'rules') },
     on: { value: () => throwLocalOnly(name, 'on') },
     record: { value: () => throwLocalOnly(name, 'record') },
@@ -131,8 +118,6 @@ export function createRemoteDevice(context: Context, name: string): Device {
     typeof parts &
     Pick<Device, 'mode' | 'reached' | 'rules' | 'on' | 'record'>
 }
-
-type AgentCalls = Parameters<Parameters<Route['call']>[0]>[0]
 
 /** Throws a TypeError for a member that cannot be used remotely. */
 function throwLocalOnly(device: string, member: string): never {

@@ -14,6 +14,8 @@ export class Route {
   readonly #context: Context
   readonly #name: string
   #agent: Remote<AgentApi> | null = null
+  /** When a call last gave up looking for an agent. */
+  #gaveUpAt = Number.NEGATIVE_INFINITY
 
   constructor(context: Context, name: string) {
     this.#context = context
@@ -23,10 +25,16 @@ export class Route {
   /**
    * Calls the agent that drives the device. Retries with the next agent only if nothing reached the device.
    *
+   * @param madeAt when the call was made. If it has waited in a queue behind a call that found no agent, that
+   *   wait counts
    * @throws DeviceError, or RangeError if no agent has such a device
    */
-  async call<T>(request: (agent: Remote<AgentApi>) => PromiseLike<T>, signal?: AbortSignal): Promise<T> {
-    const end = performance.now() + LOOKUP_TIMEOUT_MS
+  async call<T>(
+    request: (agent: Remote<AgentApi>) => PromiseLike<T>,
+    madeAt: number,
+    signal?: AbortSignal,
+  ): Promise<T> {
+    const end = (madeAt < this.#gaveUpAt ? madeAt : performance.now()) + LOOKUP_TIMEOUT_MS
     let isKnown = false
     for (;;) {
       try {
@@ -36,10 +44,13 @@ export class Route {
         const agent = call(this.#agent, { timeout: Number.POSITIVE_INFINITY, ...(signal && { signal }) })
         return await request(agent)
       } catch (error) {
-        if (!isUndelivered(error)) throw deserializeError(error, this.#name)
+        if (!isUndelivered(error)) throw deserializeError(error, this.#name, signal)
         this.#agent = null
         if (error instanceof ServiceNotFound && !isKnown) isKnown = await this.#checkKnown()
-        if (performance.now() > end) throw this.#noAgentError(error)
+        if (performance.now() > end) {
+          this.#gaveUpAt = performance.now()
+          throw this.#noAgentError(error)
+        }
         await setTimeout(RETRY_DELAY_MS, undefined, { signal }).catch(() => {})
       }
     }

@@ -1,5 +1,5 @@
 import { loadTemplate } from '../config/template.ts'
-import { trialNeedsSession } from '../device/guard.ts'
+import { resolveProfile } from '../device/guard.ts'
 import { hideSecrets } from '../device/hide-secrets.ts'
 import type { ConfigureOptions, ConfirmOptions } from '../device/options.ts'
 import { Reply } from '../device/reply.ts'
@@ -9,6 +9,7 @@ import type { Outcome, Work } from '../inventory/run.ts'
 import { Unevaluated } from '../inventory/values.ts'
 import { InvalidDriver } from '../target/errors.ts'
 import { loadInventory } from './devices.ts'
+import { printDiagnostic } from './ending.ts'
 import { type Result, toFailedResult } from './result.ts'
 import { type OutputFlags, runOnAll } from './run.ts'
 import { formatSummary } from './summary.ts'
@@ -30,22 +31,28 @@ export async function configure(file: string, flags: ConfigureFlags): Promise<vo
   const usable = [...inventory].filter(({ error }) => error === undefined)
   const lines = new Map(usable.map((entry) => [entry.name, fill((name) => requireField(entry, name))]))
   const linesFor = ({ name }: Entry) => lines.get(name) ?? []
-  if (flags.diff)
-    return runOnAll(inventory, (device, entry) => device.diff(linesFor(entry)), toDiffResult, flags)
+  if (flags.diff) {
+    const work: Work<string[]> = (device, entry, signal) => device.diff(linesFor(entry), { signal })
+    return runOnAll(inventory, work, toDiffResult, { ...flags, effect: 'reads' })
+  }
   const { onError, confirm: minutes } = flags
   const options = {
     ...toConfirmOptions(flags),
     ...(onError && { onError }),
     ...(minutes && { confirm: minutes }),
   }
+  let mayExpectConfirmation = false
   const work: Work<Reply[]> = async (device, entry, signal) => {
-    if (minutes !== undefined && (await trialNeedsSession(device, signal)))
+    const { configuration } = await resolveProfile(device, signal)
+    if (minutes !== undefined && configuration?.confirmsInMode)
       throw new InvalidDriver(
         'The device rolls a trial commit back when its session ends, so no line was sent. Leave out --confirm, or use configure() and confirm() in one program',
       )
     // An empty list would confirm a trial commit
     const own = linesFor(entry)
-    return device.configure(own.length === 0 ? '' : own, { ...options, signal })
+    const replies = await device.configure(own.length === 0 ? '' : own, { ...options, signal })
+    if (replies.length === 0 && configuration?.confirm !== undefined) mayExpectConfirmation = true
+    return replies
   }
   const trial = ` on trial: the device rolls back in ${pluralize(minutes ?? 0, 'minute')} unless czmq-device confirm follows`
   const describe = ({ length }: readonly Reply[]) =>
@@ -54,6 +61,10 @@ export async function configure(file: string, flags: ConfigureFlags): Promise<vo
     ...flags,
     summary: formatChangeSummary,
   })
+  if (mayExpectConfirmation)
+    printDiagnostic(
+      'czmq-device: a file without settings confirms no trial commit. If one is pending, run czmq-device confirm',
+    )
 }
 
 /** `confirm`: confirms the trial commit of each device. */

@@ -1,3 +1,4 @@
+import { fstatSync, writeFileSync } from 'node:fs'
 import { constants } from 'node:os'
 import { CommanderError } from 'commander'
 import {
@@ -29,20 +30,45 @@ export class UsageError extends Error {}
 
 const controller = new AbortController()
 let signalExitCode = 0
+/** The first error of stdout. */
+let outputError: NodeJS.ErrnoException | null = null
+let isOutputRequired = false
 
-/** Aborted when the process receives a termination signal, or when stdout is closed. */
+/** Aborted when the process receives a termination signal, or when stdout fails. */
 export const interruption: AbortSignal = controller.signal
 
-/** Returns whether a signal such as SIGINT has interrupted the command. */
-export function isInterrupted(): boolean {
-  return signalExitCode > 0
+/** Returns whether the command was interrupted only because its reader, such as `head`, has closed the pipe. */
+export function isOnlyReaderGone(): boolean {
+  return signalExitCode === 0 && outputError?.code === 'EPIPE'
+}
+
+/** Makes a closed pipe a failure, as any other error of stdout is. For commands that do more than read. */
+export function requireOutput(): void {
+  isOutputRequired = true
 }
 
 /** Installs the signal handlers. A second signal kills the process at once. */
 export function installSignalHandlers(): void {
   for (const name of SIGNALS) process.on(name, interrupt)
-  process.stdout.on('error', () => controller.abort())
+  completeFileWrites()
+  process.stdout.on('error', (error) => {
+    outputError ??= error
+    controller.abort()
+  })
   process.stderr.on('error', () => {})
+}
+
+/** Makes stdout fail if a file takes only a part of a write, as on a full disk. Node.js ignores that. */
+function completeFileWrites(): void {
+  if (!fstatSync(1).isFile()) return
+  process.stdout._write = (chunk: Buffer, _, done) => {
+    try {
+      writeFileSync(1, chunk)
+    } catch (error) {
+      return done(error as Error)
+    }
+    done()
+  }
 }
 
 function interrupt(name: NodeJS.Signals): void {
@@ -94,7 +120,12 @@ function describeError(error: unknown): string {
 /** Flushes stdout and exits. */
 export async function flushAndExit(): Promise<never> {
   const { stdout } = process
-  if (!stdout.destroyed && !stdout.writableEnded)
-    await new Promise<void>((resolve) => void stdout.write('', () => resolve()))
+  if (stdout.writableLength > 0) await new Promise<void>((resolve) => void stdout.write('', () => resolve()))
+  // An error is emitted a moment after its write
+  await new Promise(setImmediate)
+  if (outputError !== null && (isOutputRequired || outputError.code !== 'EPIPE')) {
+    printDiagnostic(`czmq-device: the output is incomplete, because stdout failed: ${outputError.message}`)
+    process.exitCode ||= EXIT_FAILURE
+  }
   process.exit(signalExitCode || process.exitCode)
 }

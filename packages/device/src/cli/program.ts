@@ -27,7 +27,7 @@ Examples:
 
 A time is in ms, unless it has a unit: 2000, 2s, 5m, 1h.
 Quote a command that has its own options. Results go to stdout, failures to stderr.
-Exit codes: 0 for success, 1 if a device failed, 2 for wrong usage, 130 after Ctrl-C (0 for agent).`
+Exit codes: 0 for success, 1 if a device or the output failed, 2 for wrong usage, 130 after Ctrl-C (0 for agent).`
 
 /** Builds the command-line parser. Each command's implementation is loaded on demand. */
 export function createProgram(): Command {

@@ -3,7 +3,14 @@ import type { Device } from '../device/device.ts'
 import type { CommandOptions } from '../device/options.ts'
 import { toDeviceError } from '../inventory/run.ts'
 import { type DeviceFlags, loadInventory } from './devices.ts'
-import { interruptBy, interruption, markFailure, printDiagnostic, UsageError } from './ending.ts'
+import {
+  interruptBy,
+  interruption,
+  markFailure,
+  printDiagnostic,
+  requireOutput,
+  UsageError,
+} from './ending.ts'
 import { print } from './output.ts'
 import { toReplyResult } from './result.ts'
 import { formatFailures } from './summary.ts'
@@ -23,6 +30,7 @@ export async function record(file: string, flags: DeviceFlags & AnswerFlags): Pr
       `${others.length + 1} devices match, but only one can be recorded. Use --filter name=…`,
     )
   const device = inventory.get(entry.name)
+  requireOutput()
   device.record(file)
   try {
     await device.open()

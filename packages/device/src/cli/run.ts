@@ -5,7 +5,7 @@ import type { Inventory } from '../inventory/inventory.ts'
 import type { Outcome, Work } from '../inventory/run.ts'
 import { Cancelled } from '../target/errors.ts'
 import { type DeviceFlags, loadInventory } from './devices.ts'
-import { interruption, isInterrupted, markFailure, printDiagnostic } from './ending.ts'
+import { interruption, isOnlyReaderGone, markFailure, printDiagnostic, requireOutput } from './ending.ts'
 import { print, printJson } from './output.ts'
 import { Progress } from './progress.ts'
 import type { AnswerFlags } from './record.ts'
@@ -22,10 +22,18 @@ export async function run(words: readonly string[], flags: OutputFlags & AnswerF
   const command = words.join(' ')
   const answers = flags.answer && { answers: flags.answer }
   const work: Work<Reply> = (device, _, signal) => device.run(command, { signal, ...answers })
-  await runOnAll(await loadInventory(flags), work, (outcome) => toReplyResult(outcome, flags), flags)
+  await runOnAll(await loadInventory(flags), work, (outcome) => toReplyResult(outcome, flags), {
+    ...flags,
+    effect: 'unknown',
+  })
 }
 
 interface WorkOptions extends Pick<OutputFlags, 'limit' | 'json'> {
+  /**
+   * What the work does; `changes` by default. It decides whether a reader such as `head` may close the pipe:
+   * never, only after all devices have finished (`unknown`), or at any time (`reads`).
+   */
+  effect?: 'changes' | 'unknown' | 'reads'
   /** Returns extra text for the progress line. */
   detail?: () => string
   /** Formats the final output, instead of the default summary. */
@@ -37,8 +45,9 @@ export async function runOnAll<T>(
   inventory: Inventory,
   work: Work<T>,
   toResult: (outcome: Outcome<T>) => Result,
-  { limit, json, detail, summary = formatSummary }: WorkOptions,
+  { limit, json, detail, summary = formatSummary, effect = 'changes' }: WorkOptions,
 ): Promise<void> {
+  if (effect === 'changes') requireOutput()
   const names = [...inventory].map(({ name }) => name)
   const progress = new Progress(names.length, detail)
   const results = new Map<string, Result>()
@@ -69,7 +78,9 @@ export async function runOnAll<T>(
   if (!json) await print(summary(sorted, names.length === 1))
   if (!json) reportFailures(sorted, names.length)
   if (sorted.some(({ failure }) => failure !== null)) markFailure()
-  if (isInterrupted()) reportStopped(stopped)
+  if (stopped.length === 0 || (effect === 'reads' && isOnlyReaderGone())) return
+  requireOutput()
+  reportStopped(stopped)
 }
 
 function reportFailures(results: readonly Result[], count: number): void {

@@ -5,7 +5,7 @@ import { InvalidDriver } from '../target/errors.ts'
 import type { Connection } from './connection.ts'
 import { hideSecrets } from './hide-secrets.ts'
 import { runInMode } from './in-mode.ts'
-import type { CommandOptions } from './options.ts'
+import { type CommandOptions, limitsOf } from './options.ts'
 import { Reply } from './reply.ts'
 
 /** Options of {@link Device.backup}. */
@@ -34,9 +34,10 @@ export async function backup(connection: Connection, options: BackupOptions): Pr
     throw new InvalidDriver(
       `The driver ${name} has no command that shows the configuration of ${connection.name}. Name the device's driver, such as cisco-ios, or add the field backup to a driver`,
     )
-  await connection.open(options.signal)
-  const reply = await runInMode(connection, data.mode ?? behaviour.start, () =>
-    runBackupCommands(connection, data, limits),
+  const reply = await runInMode(
+    connection,
+    { mode: data.mode ?? behaviour.start, limits: limitsOf(options) },
+    () => runBackupCommands(connection, data, limits),
   )
   const text = stripVolatile(reply.text, data)
   const defect = findDefect(text, data)

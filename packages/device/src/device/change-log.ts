@@ -1,5 +1,5 @@
 import type { Connection } from './connection.ts'
-import type { ConfigureOptions } from './options.ts'
+import { type CallLimits, type ConfigureOptions, limitsOf } from './options.ts'
 import type { RawReply } from './replies.ts'
 import type { Reply } from './reply.ts'
 
@@ -9,6 +9,8 @@ import type { Reply } from './reply.ts'
  */
 export class ChangeLog {
   readonly replies: Reply[] = []
+  /** Whether the device has received anything that may have changed it. */
+  hasSent = false
   readonly #connection: Connection
   readonly #options: ConfigureOptions
 
@@ -18,8 +20,10 @@ export class ChangeLog {
   }
 
   /** Sends one of the caller's lines. */
-  async sendLine(line: string): Promise<void> {
-    const reply = this.#judgeLine(await this.#connection.exchange(line, this.#options))
+  async sendLine(line: string, limits: CallLimits): Promise<void> {
+    const raw = await this.#connection.exchange(line, { ...this.#options, ...limits })
+    this.hasSent = true
+    const reply = this.#judgeLine(raw)
     if (this.#options.onError === 'continue' && this.#isRefusal(reply)) this.replies.push(reply)
     else this.#record(reply)
   }
@@ -33,6 +37,7 @@ export class ChangeLog {
     const connection = this.#connection
     const answers = [...(this.#options.answers ?? []), ...(connection.profile.configuration?.answers ?? [])]
     const raw = await connection.exchange(command, { ...this.#options, answers })
+    this.hasSent = true
     const reply = this.#judge(raw, remarks)
     const { onUnclear, remarks: own = [] } = this.#options
     if (
@@ -51,13 +56,14 @@ export class ChangeLog {
   readonly enter = async (mode: string): Promise<void> => {
     const { replyFactory } = this.#connection
     const steps: (readonly [said: RawReply, from: string])[] = []
-    await this.#connection.enter(mode, (command, output, from) =>
-      steps.push([{ command, output, duration: 0 }, from]),
-    )
+    await this.#connection.enter(mode, {
+      ...limitsOf(this.#options),
+      onStep: (command, output, from) => steps.push([{ command, output, duration: 0 }, from]),
+    })
     for (const [raw, from] of steps) {
       const reply =
         from === 'config' ? this.#judgeLine(raw) : replyFactory.forStep(raw, this.#options.remarks ?? [])
-      if (!reply.ok) this.#record(reply)
+      if (!reply.ok || reply.unclear) this.#record(reply)
     }
   }
 
@@ -89,7 +95,11 @@ export class ChangeLog {
   }
 
   #judge(raw: RawReply, remarks: readonly RegExp[] = []): Reply {
-    return this.#connection.replyFactory.forChange(raw, [...(this.#options.remarks ?? []), ...remarks])
+    const { replyFactory } = this.#connection
+    const { onUnclear, remarks: own } = this.#options
+    return onUnclear === undefined && own === undefined
+      ? replyFactory.forPlainChange(raw, remarks)
+      : replyFactory.forChange(raw, [...(own ?? []), ...remarks])
   }
 
   #isRefusal({ ok, unclear }: Reply): boolean {
@@ -99,7 +109,8 @@ export class ChangeLog {
   #record(reply: Reply): void {
     const connection = this.#connection
     if (this.#isRefusal(reply)) throw connection.replyFactory.refusalError(reply, this.replies)
-    if (reply.unclear) connection.warn('CZMQ_DEVICE_UNCLEAR', connection.replyFactory.describeUnclear(reply))
+    const warning = connection.replyFactory.takeWarning(reply)
+    if (warning !== null) connection.warn('CZMQ_DEVICE_UNCLEAR', warning)
     this.replies.push(reply)
   }
 }

@@ -1,10 +1,10 @@
 import type { Configuration } from '../config/configuration.ts'
 import { createMark } from '../session/shell-prompt.ts'
-import { InvalidDriver, NothingToConfirm } from '../target/errors.ts'
+import { DeviceError, InvalidDriver, NothingToConfirm } from '../target/errors.ts'
 import { ChangeLog } from './change-log.ts'
 import type { Connection } from './connection.ts'
-import { returnTo, runInMode } from './in-mode.ts'
-import type { ConfigureOptions } from './options.ts'
+import { returnAfterFailure, returnTo, runInMode } from './in-mode.ts'
+import { type CallLimits, type ConfigureOptions, cleanupLimitsOf, limitsOf } from './options.ts'
 import type { Reply } from './reply.ts'
 
 /**
@@ -26,12 +26,15 @@ const EMPTY_COMMIT_REPLIES = [/^No (configuration to commit|confirm pending)/]
  * candidates.
  */
 const UNKNOWN_COMMAND = /\b(invalid|incomplete|unavailable|unknown|unrecognized)\b/i
+/** How long in ms a cancelled line is awaited, so that the session stays open to discard its candidate. */
+const CANDIDATE_GRACE_MS = 1000
 
 /** One change of a device's configuration: its lines, its commit, and its save. */
 export class Change {
   readonly #connection: Connection
   readonly #configuration: Configuration
   readonly #options: ConfigureOptions
+  readonly #limits: CallLimits
   readonly #log: ChangeLog
   /** The name of the candidate, on devices that name them. */
   #name = `${CANDIDATE_PREFIX}${createMark()}`
@@ -41,11 +44,23 @@ export class Change {
     this.#connection = connection
     this.#configuration = configuration
     this.#options = options
+    this.#limits = limitsOf(options)
     this.#log = new ChangeLog(connection, options)
   }
 
-  get replies(): Reply[] {
-    return this.#log.replies
+  /**
+   * Runs the steps of the change, and resolves to the replies. Once a step may have changed the device, the
+   * error of a later step no longer claims that nothing was delivered.
+   */
+  async run(steps: (change: Change) => Promise<void>): Promise<Reply[]> {
+    try {
+      await steps(this)
+      return this.#log.replies
+    } catch (error) {
+      if (this.#log.hasSent && error instanceof DeviceError && error.delivered === false)
+        Object.assign(error, { delivered: 'unknown' })
+      throw error
+    }
   }
 
   apply(lines: readonly string[]): Promise<void> {
@@ -89,7 +104,7 @@ export class Change {
       this.#log.checkBefore('saved')
       return this.#log.sendCommand(this.#fillPlaceholders(save))
     }
-    await runInMode(connection, mode, work, this.#log.enter)
+    await runInMode(connection, { mode, limits: this.#limits, enter: this.#log.enter }, work)
     if (connection.trial.isRunning)
       connection.warn(
         'CZMQ_DEVICE_UNCONFIRMED',
@@ -112,8 +127,7 @@ export class Change {
       try {
         await work(before)
       } catch (error) {
-        // Report the original error, even if restoring the mode fails too
-        if (!connection.trial.isHeld) await returnTo(connection, before).catch(() => {})
+        if (!connection.trial.isHeld) await returnAfterFailure(connection, before, this.#limits)
         throw error
       }
     })
@@ -129,7 +143,7 @@ export class Change {
     await this.#enter()
     await this.#checkCandidate(now)
     try {
-      await this.#connection.checkLengths(lines, this.#options.signal)
+      await this.#connection.checkLengths(lines, this.#limits)
       for (const line of lines) await this.#sendLine(line)
       if (this.#hasCandidate) await this.#commit(before, lines.length > 0)
     } catch (error) {
@@ -149,7 +163,7 @@ export class Change {
     const { pending } = connection.trial
     if (countdown !== undefined && (pending?.hasCountdown ?? ifNone === 'fail')) {
       // Request a new prompt, because the last one may be stale
-      await connection.run('', {})
+      await connection.run('', this.#limits)
       if (connection.hasCountdown) return this.#name
       connection.trial.set(null)
       throw this.#nothingToConfirmError()
@@ -157,9 +171,15 @@ export class Change {
     if (pending !== null) return pending.name
     if (unconfirmed === undefined) return confirmsInMode ? null : this.#name
     await this.#enterStartMode()
-    const { text } = await connection.run(unconfirmed.command, {})
-    const names = text.split('\n').map((line) => line.match(unconfirmed.name)?.[1])
-    return names.find((name) => name?.startsWith(CANDIDATE_PREFIX)) ?? null
+    const { text } = await connection.run(unconfirmed.command, this.#limits)
+    const names = text.split('\n').flatMap((line) => line.match(unconfirmed.name)?.[1] ?? [])
+    const own = names.find((name) => name.startsWith(CANDIDATE_PREFIX)) ?? null
+    if (own === null && names.length > 0 && ifNone === 'commit')
+      connection.warn(
+        'CZMQ_DEVICE_UNCONFIRMED',
+        `The pending trial commit ${JSON.stringify(names[0])} was not confirmed, because another program has made it. The device rolls it back unless you confirm it by its name`,
+      )
+    return own
   }
 
   #nothingToConfirmError(loss: string | null = null): NothingToConfirm {
@@ -186,12 +206,12 @@ export class Change {
     if (session !== undefined) {
       await this.#enterStartMode()
       const reply = connection.replyFactory.forChange(
-        await connection.exchange(this.#fillPlaceholders(session), {}),
+        await connection.exchange(this.#fillPlaceholders(session), this.#limits),
       )
       // Fail if the device knows the command but refused it. In the plain mode `config`, each line would take
       // effect at once
       if (connection.mode !== 'config' && !reply.ok && !UNKNOWN_COMMAND.test(reply.text))
-        throw connection.replyFactory.refusalError(reply, this.replies)
+        throw connection.replyFactory.refusalError(reply, this.#log.replies)
     }
     await this.#log.enter('config')
   }
@@ -213,7 +233,7 @@ export class Change {
       )
     // If the caller was already in this mode, any uncommitted changes are the caller's own
     if (pending === undefined || before === 'config') return
-    const reply = connection.replyFactory.forCommand(await connection.exchange(pending, {}))
+    const reply = connection.replyFactory.forCommand(await connection.exchange(pending, this.#limits))
     if (reply.text.search(changes) < 0) return
     // Another user's changes would be committed or discarded together with ours
     const error = connection.replyFactory.refusalError(reply)
@@ -225,7 +245,7 @@ export class Change {
     if (this.#hasCandidate && END_LINE.test(line)) return
     // Enter the mode again, in case the lines contained an extra "end" or "exit"
     if (this.#connection.mode !== 'other') await this.#enter()
-    await this.#log.sendLine(line)
+    await this.#log.sendLine(line, this.#hasCandidate ? { cancelGrace: CANDIDATE_GRACE_MS } : {})
   }
 
   async #commit(before: string | null, hasLines: boolean): Promise<void> {
@@ -266,10 +286,11 @@ export class Change {
     const connection = this.#connection
     const { discard, top, commitIn, answers = [] } = this.#configuration
     if (discard === undefined || !this.#hasCandidate || connection.mode === null) return
-    if (commitIn !== undefined) await connection.enter(commitIn)
+    const limits = cleanupLimitsOf(this.#options)
+    if (commitIn !== undefined) await connection.enter(commitIn, limits)
     else if (connection.mode !== 'config' && connection.profile.behaviour.modes.leadsTo('config')) return
-    if (top !== undefined && !TOP_LEVEL_LINE.test(connection.prompt)) await connection.run(top, {})
-    await connection.run(discard, { answers })
+    if (top !== undefined && !TOP_LEVEL_LINE.test(connection.prompt)) await connection.run(top, limits)
+    await connection.run(discard, { ...limits, answers })
     connection.likelyRefusal = null
   }
 

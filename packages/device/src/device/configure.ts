@@ -27,13 +27,13 @@ export async function configure(
   const lines = prepareLines(text, configuration)
   for (const line of lines) connection.endpoint.checkEncoding(line)
   checkLines(lines, configuration, options)
-  const change = new Change(connection, configuration, options)
   const isEmptyList = typeof text !== 'string' && text.length === 0
-  if (isEmptyList && options.confirm === undefined) await change.confirm('commit')
-  else if (isEmptyList || !hasNoSettings(lines, configuration)) await change.apply(lines)
-  else await connection.open(options.signal)
-  if (options.save) await change.save()
-  return change.replies
+  return new Change(connection, configuration, options).run(async (change) => {
+    if (isEmptyList && options.confirm === undefined) await change.confirm('commit')
+    else if (isEmptyList || !hasNoSettings(lines, configuration)) await change.apply(lines)
+    else await connection.open(options.signal)
+    if (options.save) await change.save()
+  })
 }
 
 function checkLines(
@@ -65,17 +65,17 @@ export async function confirm(connection: Connection, options: ConfirmOptions): 
   const configuration = await requireConfiguration(connection, options.signal)
   if (configuration.confirm === undefined)
     throw new InvalidDriver(`The driver of ${connection.name} has no trial commits, so nothing was confirmed`)
-  const change = new Change(connection, configuration, options)
-  await change.confirm('fail')
-  if (options.save) await change.save()
-  return change.replies
+  return new Change(connection, configuration, options).run(async (change) => {
+    await change.confirm('fail')
+    if (options.save) await change.save()
+  })
 }
 
 /** Saves the running configuration, so that it survives a restart. */
 export async function save(connection: Connection, options: ChangeOptions): Promise<void> {
   const configuration = await requireConfiguration(connection, options.signal)
   checkOptions(connection.name, configuration, { save: true })
-  await new Change(connection, configuration, options).save()
+  await new Change(connection, configuration, options).run((change) => change.save())
 }
 
 function checkOptions(name: string, configuration: Configuration, options: ConfigureOptions): void {

@@ -3,7 +3,14 @@ import type { Rule } from '../session/machine.ts'
 import { Observer } from '../session/observer.ts'
 import type { RefusedStep, Session, StepLimits } from '../session/session.ts'
 import { SessionEnded } from '../session/terminal.ts'
-import { ConnectionLost, DeviceError, InvalidTemplate, ModeUnreachable, Timeout } from '../target/errors.ts'
+import {
+  Cancelled,
+  ConnectionLost,
+  DeviceError,
+  InvalidTemplate,
+  ModeUnreachable,
+  Timeout,
+} from '../target/errors.ts'
 import type { Destination, Route } from '../target/place.ts'
 import { SessionStateTracker } from './continuity.ts'
 import { detect } from './detect.ts'
@@ -11,11 +18,12 @@ import { DriverChoice, type Profile } from './driver-choice.ts'
 import { Endpoint } from './endpoint.ts'
 import type { Guard } from './guard.ts'
 import { loginEndedError, silentProgramError } from './login-failures.ts'
-import type { CommandOptions, DeviceOptions } from './options.ts'
+import type { CallLimits, CommandOptions, DeviceOptions } from './options.ts'
 import { DeviceRules } from './own-rules.ts'
 import { type RawReply, ReplyFactory } from './replies.ts'
 import type { Reply } from './reply.ts'
 import { createSession } from './session-of.ts'
+import { describeLostState, formatLoss, type SessionState } from './session-state.ts'
 import { TrialTracker } from './trial.ts'
 import { emitWarning, type Warning } from './warnings.ts'
 
@@ -43,7 +51,7 @@ export class Connection {
   readonly #target: Destination
   readonly #options: Required<DeviceOptions>
   readonly #driverChoice: DriverChoice
-  readonly #stateTracker = new SessionStateTracker()
+  readonly stateTracker: SessionStateTracker = new SessionStateTracker()
   readonly endpoint: Endpoint
   readonly observer: Observer
   readonly replyFactory: ReplyFactory
@@ -104,37 +112,56 @@ export class Connection {
 
   /** Opens a session without restoring the state of an earlier one. */
   openFresh(): Promise<Session> {
-    if (this.mode === null) this.#stateTracker.forget()
+    if (this.mode === null) this.stateTracker.forget()
+    else this.stateTracker.dropExpected()
     return this.open()
   }
 
   /**
-   * Resolves to a session in the state that the last command left behind, logging in again if necessary.
+   * Resolves to a session in the state that the caller's last command left behind, logging in again if
+   * necessary.
    *
    * @param command the command that is about to run. If the lost state came from this same command alone,
    *   running it restores the state, so the loss is not reported
    * @throws ConnectionLost once, if a session has ended in a state that cannot be restored
    */
   async open(signal?: AbortSignal, command = ''): Promise<Session> {
-    if (this.#session !== null && this.mode !== null) return this.#session
-    this.trial.release()
-    const lost = this.#stateTracker.takeLostState(command)
+    const current = this.mode === null ? null : this.#session
+    if (current !== null && !this.stateTracker.isCallerOutdated) return current
+    if (signal?.aborted)
+      throw new Cancelled('The signal was aborted', this.endpoint.describeState(current, false))
+    if (current === null) this.trial.release()
+    const lost = this.stateTracker.takeLostState(command, current === null ? 'ended' : 'open')
     if (lost !== null && 'what' in lost) throw this.#stateLostError(lost.what)
-    const session = await this.#logIn(signal).catch((error: unknown) => {
-      this.#stateTracker.putBack(lost)
-      throw error
-    })
-    this.#stateTracker.begin(session.position)
-    if (lost !== null && lost.mode !== this.mode) await this.enter(lost.mode)
-    for (const each of lost?.commands ?? [])
-      if (!(await this.run(each, signal ? { signal } : {})).ok)
-        throw this.#stateLostError("the shell's directory")
+    const session = current ?? (await this.#logIn(signal))
+    if (current === null) this.stateTracker.begin(session.position)
+    if (lost !== null) await this.#restore(lost, signal ? { signal } : {})
     return session
   }
 
+  /** Restores a state. After a cancel or another lost connection, the next call tries again. */
+  async #restore(state: SessionState, limits: CallLimits): Promise<void> {
+    let isDirectoryLost = false
+    try {
+      await this.stateTracker.restoreDuring(state, async () => {
+        if (state.mode !== this.mode) await this.enter(state.mode, limits)
+        for (const each of state.cdCommands) isDirectoryLost ||= !(await this.run(each, limits)).ok
+        if (isDirectoryLost) throw this.#stateLostError("the shell's directory")
+      })
+    } catch (error) {
+      // The session may have restored a part of the state
+      await this.#session?.abandon()
+      const isPassing = !isDirectoryLost && (error instanceof Cancelled || error instanceof ConnectionLost)
+      if (!isPassing) this.stateTracker.forget()
+      if (!(error instanceof DeviceError)) throw error
+      if (!isPassing && !isDirectoryLost)
+        error.message = `${error.message.replace(/\.$/, '')}. ${formatLoss(this.name, describeLostState(state))}`
+      throw Object.assign(error, { delivered: false })
+    }
+  }
+
   #stateLostError(what: string): ConnectionLost {
-    const message = `The session with ${this.name} has ended, which lost ${what}. The command was not sent; the next one runs in a new session`
-    return new ConnectionLost(message, this.endpoint.describeState(null, false))
+    return new ConnectionLost(formatLoss(this.name, what), this.endpoint.describeState(null, false))
   }
 
   async #logIn(signal: AbortSignal | undefined): Promise<Session> {
@@ -202,15 +229,21 @@ export class Connection {
     this.observer.record(file, line)
   }
 
-  async close(): Promise<void> {
+  /** Closes the session, and gives up its state. */
+  close(): Promise<void> {
+    this.stateTracker.forget()
+    return this.disconnect()
+  }
+
+  /** Closes the session. Its state is restored or reported, as if the device had ended the session. */
+  async disconnect(): Promise<void> {
     const session = this.#session
     this.#session = null
-    this.#stateTracker.forget()
     this.trial.release()
     await session?.close()
   }
 
-  async run(command: string, options: CommandOptions): Promise<Reply> {
+  async run(command: string, options: CommandOptions & CallLimits): Promise<Reply> {
     this.endpoint.checkEncoding(command)
     await this.open(options.signal, command)
     const isLine = this.mode === 'config' && !OPERATIONAL_PREFIX.test(command)
@@ -222,13 +255,13 @@ export class Connection {
   }
 
   /** Runs a command and returns its raw output, for the caller to judge. */
-  async exchange(command: string, options: CommandOptions): Promise<RawReply> {
+  async exchange(command: string, options: CommandOptions & CallLimits): Promise<RawReply> {
     const session = await this.open(options.signal, command)
-    const start = performance.now()
+    const [start, { typedCount }] = [performance.now(), session]
     const { maxOutput = this.#options.maxOutput, timeout = this.#options.timeout } = options
     try {
       const output = await session.run(command, this.#listRules(), { ...options, maxOutput, timeout })
-      this.#stateTracker.recordCommand(
+      this.stateTracker.recordCommand(
         session.mode === null ? null : session.position,
         command,
         output.status === 0,
@@ -237,7 +270,7 @@ export class Connection {
       if (this.mode !== 'config') this.trial.release()
       return { command, output, duration: performance.now() - start }
     } catch (error) {
-      throw await this.#handleCommandFailure(session, error)
+      throw await this.#handleFailure(session, error, typedCount)
     }
   }
 
@@ -251,17 +284,22 @@ export class Connection {
   }
 
   /** @throws InvalidTemplate if any of the commands would be truncated in the current mode */
-  async checkLengths(commands: readonly string[], signal?: AbortSignal): Promise<void> {
-    const session = await this.open(signal)
+  async checkLengths(commands: readonly string[], limits: CallLimits): Promise<void> {
+    const session = await this.open(limits.signal)
+    const { typedCount } = session
     try {
       for (const each of commands)
-        await session.checkLength(each, this.#listRules(), { timeout: this.timeout, signal })
+        await session.checkLength(each, this.#listRules(), { timeout: this.timeout, ...limits })
     } catch (error) {
-      throw await this.#handleCommandFailure(session, error)
+      throw await this.#handleFailure(session, error, typedCount)
     }
   }
 
-  async #handleCommandFailure(session: Session, error: unknown): Promise<unknown> {
+  /** @param typedCount the session's count before the step that failed */
+  async #handleFailure(session: Session, error: unknown, typedCount: number): Promise<unknown> {
+    // Nothing was sent, so the session is still at its prompt
+    if ((error instanceof Cancelled || error instanceof ModeUnreachable) && session.typedCount === typedCount)
+      return Object.assign(error, this.endpoint.describeState(session, false))
     if (!(error instanceof LineTooLong)) return this.#closeAfterFailure(session, error, 'unknown')
     const isPartlySent = error.linesSent > 0
     const message = `${error.message}. ${isPartlySent ? 'Only the lines before it were' : 'Nothing was'} sent. Copy long text with upload()`
@@ -269,18 +307,16 @@ export class Connection {
   }
 
   /** Enters a mode by the driver's shortest path. */
-  async enter(mode: string, onStep?: StepLimits['onStep']): Promise<void> {
-    const session = await this.open()
+  async enter(mode: string, limits: CallLimits & Pick<StepLimits, 'onStep'>): Promise<void> {
+    const session = await this.open(limits.signal)
+    const { typedCount } = session
     let refused: RefusedStep | null
     try {
-      refused = await session.enter(mode, this.#listRules(), { timeout: this.#options.timeout, onStep })
+      refused = await session.enter(mode, this.#listRules(), { timeout: this.timeout, ...limits })
     } catch (error) {
-      // Nothing was sent
-      if (error instanceof ModeUnreachable)
-        throw Object.assign(error, this.endpoint.describeState(session, false))
-      throw await this.#closeAfterFailure(session, error, 'unknown')
+      throw await this.#handleFailure(session, error, typedCount)
     }
-    this.#stateTracker.recordCommand(session.position)
+    this.stateTracker.recordCommand(session.position)
     if (this.mode !== 'config') this.trial.release()
     if (refused !== null) throw this.replyFactory.refusedStepError(refused)
   }
@@ -290,7 +326,7 @@ export class Connection {
    * and ignores the modes that `work` entered.
    */
   preserveState<T>(work: () => Promise<T>): Promise<T> {
-    return this.#stateTracker.preserveDuring(work, () => this.mode === null)
+    return this.stateTracker.preserveDuring(work, () => this.mode === null)
   }
 
   #listRules(): readonly Rule[] {
@@ -308,7 +344,7 @@ export class Connection {
     await session.abandon()
     const error = cause instanceof SessionEnded ? (cause.failure ?? loginEndedError(session.screen)) : cause
     if (!(error instanceof DeviceError)) return error
-    if (this.#stateTracker.takeVariables())
+    if (this.stateTracker.takeVariables())
       error.message += ". The session is closed, and the shell's variables are lost"
     // Keep the error's own hop, because the failure may have occurred on a jump host
     return Object.assign(error, about, { hop: error.hop ?? about.hop })

@@ -1,43 +1,107 @@
+import { randomUUID } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
 import { EXIT_COMMAND } from '../session/exchange.ts'
 import type { Position } from '../session/session.ts'
+import {
+  describeLostState,
+  describeUnrestorable,
+  hashCommand,
+  MAX_CD_STEPS,
+  PLAIN_CD,
+  type SessionState,
+} from './session-state.ts'
 
-/** Matches a command that only changes the directory, and is safe to repeat. */
-const PLAIN_CD = /^\s*cd( +([\w~/.@+,:=][\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*"))?\s*$/
 /** Matches commands that change a shell's directory or user. */
 const DIRECTORY_OR_USER_COMMAND = /(^|[;&\n])\s*(cd|pushd|popd|su|newgrp|sudo +(su|-[is]))(\s|;|$)/
 /** Matches commands that set variables or options of a shell. */
 const SETTING_COMMAND = /(^|[;&\n])\s*((export|setenv|source|\.|set|unset|umask|alias)\s|\w+=\S*\s*(;|$))/
-/** The maximum number of `cd` commands that are repeated in a new session. */
-const MAX_CD_STEPS = 64
 
 /**
- * The state of an ended session: either the mode and commands that restore it, or a description of what
- * cannot be restored.
+ * One of the parties that share a device's session: the program itself, a run, a poll, or a client of an
+ * agent.
  */
-export type LostState =
-  | { readonly mode: string; readonly commands: readonly string[] }
-  | { readonly what: string }
+export interface Caller {
+  /** The tracker's epoch at the end of this caller's last call. */
+  epoch: string
+  /** The session's state at that time, or null if the caller has set none of it. */
+  state: SessionState | null
+}
+
+export function createCaller(): Caller {
+  return { epoch: '', state: null }
+}
+
+/** The state to restore before a command, or a description of what cannot be restored. */
+export type LostState = SessionState | { readonly what: string }
 
 /**
  * Tracks the state that commands have produced: the mode, and a shell's directory, user and variables. When
  * the session ends, the next one restores that state or reports its loss.
+ *
+ * The call that learns of the loss, or closes the session, may be another caller's. So each caller keeps a
+ * copy of the state that it relies on, and the epoch shows whether the session still has that state.
  */
 export class SessionStateTracker {
+  /** A random ID, which changes whenever state is given up. */
+  epoch: string = randomUUID()
   /** The mode and prompt after the login, and after the last command. */
   #loginPosition: Position | null = null
   #lastPosition: Position | null = null
-  /** The `cd` commands that lead to the shell's current directory. */
-  #cdCommands: string[] = []
-  /**
-   * The distinct commands that changed the directory or user in a way that cannot be replayed. Two are enough
-   * to decide whether any of them differs from the next command, so no more are kept.
-   */
-  #unrepeatableCommands = new Set<string>()
+  #cdCommands: readonly string[] = []
+  #unrepeatable: readonly string[] = []
   #hasVariables = false
-  #pendingLostState: LostState | null = null
+  /** The state that the next session must restore, if it is not that of the last session. */
+  #pending: SessionState | null = null
+  /** The current caller's state from an earlier epoch, until it is restored or reported. */
+  #expected: SessionState | null = null
+  #isCallerOwner = false
+
+  /** The current state, or null if it is that of a login. */
+  get state(): SessionState | null {
+    const [home, last] = [this.#loginPosition, this.#lastPosition]
+    const state = this.#pending ?? this.#computeState()
+    if (state === null) return null
+    const hasShellState = state.hasVariables || state.cdCommands.length + state.unrepeatable.length > 0
+    const hasMoved = home !== null && last !== null && toPositionKey(home) !== toPositionKey(last)
+    return this.#pending !== null || hasShellState || hasMoved ? state : null
+  }
+
+  /** Whether the current caller relies on a state that the session may not have. */
+  get isCallerOutdated(): boolean {
+    return this.#expected !== null
+  }
+
+  /** Runs one call, and updates the caller's copy of the state. */
+  async trackCall<T>(caller: Caller, call: () => Promise<T>): Promise<T> {
+    const before = this.state
+    this.#expected = caller.epoch === this.epoch ? null : caller.state
+    this.#isCallerOwner = caller.state !== null
+    try {
+      return await call()
+    } finally {
+      // A call that has not used the session leaves an outdated caller as it is
+      if (this.#expected === null) {
+        const { state, epoch } = this
+        const isOwner = this.#isCallerOwner || !isDeepStrictEqual(before, state)
+        Object.assign(caller, { epoch, state: isOwner ? state : null })
+      }
+      this.#expected = null
+    }
+  }
+
+  /** Records that the current caller relies on the state, even if its call has not changed it. */
+  claim(): void {
+    this.#isCallerOwner = true
+  }
+
+  /** Records that the current caller wants its outdated state to be neither restored nor reported. */
+  dropExpected(): void {
+    if (this.#expected !== null) this.#isCallerOwner = false
+    this.#expected = null
+  }
 
   begin(home: Position): void {
-    this.forget()
+    this.#reset()
     this.#loginPosition = home
   }
 
@@ -54,9 +118,11 @@ export class SessionStateTracker {
       this.#recordUnrepeatable('cd')
     this.#lastPosition = position
     if (!position.isShell) return
-    this.#hasVariables ||= SETTING_COMMAND.test(command)
+    const [isSetting, isMove] = [SETTING_COMMAND.test(command), DIRECTORY_OR_USER_COMMAND.test(command)]
+    this.#isCallerOwner ||= isSetting || isMove
+    this.#hasVariables ||= isSetting
     if (!PLAIN_CD.test(command) || this.#cdCommands.length === MAX_CD_STEPS) {
-      if (DIRECTORY_OR_USER_COMMAND.test(command)) this.#recordUnrepeatable(command)
+      if (isMove) this.#recordUnrepeatable(command)
     } else if (isOk)
       this.#cdCommands = /^\s*cd(\s*$| +['"]?\/| +~)/.test(command)
         ? [command]
@@ -64,40 +130,73 @@ export class SessionStateTracker {
   }
 
   #recordUnrepeatable(command: string): void {
-    if (this.#unrepeatableCommands.size < 2) this.#unrepeatableCommands.add(command)
+    if (this.#unrepeatable.length < 2)
+      this.#unrepeatable = [...new Set([...this.#unrepeatable, hashCommand(command)])]
   }
 
+  /** Gives up the state, with the current caller's knowledge. */
   forget(): void {
+    this.#reset()
+    this.epoch = randomUUID()
+    this.#expected = null
+    this.#isCallerOwner = false
+  }
+
+  #reset(): void {
     this.#lastPosition = null
     this.#cdCommands = []
-    this.#unrepeatableCommands = new Set()
+    this.#unrepeatable = []
     this.#hasVariables = false
-    this.#pendingLostState = null
+    this.#pending = null
   }
 
   /**
-   * Returns whether shell variables were set, and resets the flag. The caller reports their loss in the error
-   * of the command that failed, so that the next command does not report it again.
+   * Returns whether shell variables were set, and gives them up. The caller reports their loss in the error
+   * of the command that failed, so that its next command does not report it again.
    */
   takeVariables(): boolean {
-    const had = this.#hasVariables
+    if (!this.#hasVariables) return false
     this.#hasVariables = false
-    return had
+    this.epoch = randomUUID()
+    return true
   }
 
   /**
-   * Returns the lost state and forgets it. A change of directory or user does not count as lost if `next` is
-   * the only command that caused it, because that command is about to run again.
+   * Returns what must be restored before the command `next`, or null. A loss is returned only once to each
+   * caller.
    */
-  takeLostState(next: string): LostState | null {
-    const lost = this.#pendingLostState ?? this.#computeLostState(next)
+  takeLostState(next: string, session: 'open' | 'ended'): LostState | null {
+    const expected = this.#expected
+    this.#expected = null
+    if (expected !== null) {
+      const { state } = this
+      // Another caller's state must not be replaced
+      const isTaken = state !== null && !isDeepStrictEqual(state, expected)
+      const what = describeUnrestorable(expected, next) ?? (isTaken ? describeLostState(expected) : null)
+      this.#isCallerOwner = what === null
+      if (what !== null) return { what }
+      if (state === null) this.#pending = expected
+    }
+    if (session === 'open') return this.#pending
+    const last = this.#pending ?? this.#computeState()
+    const what = last && describeUnrestorable(last, next)
+    if (what === null) return last
     this.forget()
-    return lost
+    return { what }
   }
 
-  /** Puts the lost state back, after the login that should have restored it failed. */
-  putBack(lost: LostState | null): void {
-    this.#pendingLostState = lost
+  /** Runs the steps that restore a state. If they fail, that state is still the one to restore. */
+  async restoreDuring(state: SessionState, steps: () => Promise<void>): Promise<void> {
+    const isOwner = this.#isCallerOwner
+    this.#pending = null
+    try {
+      await steps()
+    } catch (error) {
+      this.#pending = state
+      throw error
+    } finally {
+      this.#isCallerOwner = isOwner
+    }
   }
 
   /**
@@ -113,18 +212,19 @@ export class SessionStateTracker {
     }
   }
 
-  #computeLostState(next: string): LostState | null {
+  #computeState(): SessionState | null {
     const [home, last] = [this.#loginPosition, this.#lastPosition]
     if (home === null || last === null) return null
-    if ([...this.#unrepeatableCommands].some((each) => each !== next))
-      return { what: "the shell's directory or user" }
-    if (this.#hasVariables) return { what: "the shell's variables" }
-    const isRestorable =
+    const isReachable =
       toPositionKey(home) === toPositionKey(last) ||
       (last.mode !== home.mode && !['config', 'other'].includes(last.mode))
-    return isRestorable
-      ? { mode: last.mode, commands: this.#cdCommands }
-      : { what: `the mode with the prompt ${JSON.stringify(last.prompt)}` }
+    return {
+      mode: last.mode,
+      unreachablePrompt: isReachable ? null : last.prompt,
+      cdCommands: this.#cdCommands,
+      unrepeatable: this.#unrepeatable,
+      hasVariables: this.#hasVariables,
+    }
   }
 }
 

@@ -2,6 +2,7 @@ import type { Rule } from '../session/machine.ts'
 import type { Topic } from '../session/observer.ts'
 import { parseRoute, type Target } from '../target/place.ts'
 import { type BackupOptions, backup } from './backup.ts'
+import { CallQueue, registerQueue } from './callers.ts'
 import { configure, confirm, save } from './configure.ts'
 import { Connection } from './connection.ts'
 import { copyLines, diffRunning, markAsDiff } from './difference.ts'
@@ -15,9 +16,9 @@ import {
   checkCommand,
   checkOptions,
   type DeviceOptions,
+  limitsOf,
   withDefaults,
 } from './options.ts'
-import { Queue } from './queue.ts'
 import type { Reply } from './reply.ts'
 import { transfer } from './transfer.ts'
 
@@ -65,7 +66,10 @@ export interface Device extends AsyncDisposable, Files {
    * Resolves to the lines that turn the running configuration into `wanted`. `wanted` must be complete,
    * because anything that it omits is removed. Only an empty second `diff` proves that the lines have worked.
    */
-  diff(wanted: string | readonly string[]): Promise<string[]>
+  diff(
+    wanted: string | readonly string[],
+    options?: Pick<CommandOptions, 'timeout' | 'signal'>,
+  ): Promise<string[]>
   /**
    * Saves the running configuration, so that it survives a restart. Sends nothing to a device that saves
    * automatically.
@@ -139,10 +143,10 @@ export interface Device extends AsyncDisposable, Files {
  */
 export function device(target: Target | readonly Target[], options: DeviceOptions = {}): Device {
   const connection = new Connection(parseRoute(target), withDefaults(options))
-  const queue = new Queue()
+  const queue = new CallQueue(connection)
   const run = async (command: string, callOptions: CommandOptions = {}): Promise<Reply> => {
     checkCommand(command, callOptions)
-    return queue.run(() => connection.run(command, callOptions))
+    return queue.run(() => connection.run(command, callOptions), callOptions.signal)
   }
   const close = () => queue.run(() => connection.close())
   const call = async (command: string, callOptions: CommandOptions = {}): Promise<string> => {
@@ -153,33 +157,41 @@ export function device(target: Target | readonly Target[], options: DeviceOption
   const open = async () => {
     await queue.run(() => connection.openFresh())
   }
-  const enter = (mode: string) => queue.run(() => connection.openFresh().then(() => connection.enter(mode)))
+  const enter = (mode: string) =>
+    queue.run(async () => {
+      await connection.openFresh()
+      connection.stateTracker.claim()
+      await connection.enter(mode, {})
+    })
   const on: Device['on'] = (event, listener) => connection.observer.on(event, listener)
   const copier: Copier = (...callOptions) => transfer(connection, ...callOptions)
   const parts = {
-    ...createFileMethods(connection.name, copier, (work) => queue.run(work)),
+    ...createFileMethods(connection.name, copier, (work, signal) => queue.run(work, signal)),
     run,
     enter,
     configure: async (text: string | readonly string[], callOptions: ConfigureOptions = {}) => {
       checkOptions('configure()', callOptions)
       const lines = copyLines(text)
-      return queue.run(() => configure(connection, lines, callOptions))
+      return queue.run(() => configure(connection, lines, callOptions), callOptions.signal)
     },
     confirm: async (callOptions: ConfirmOptions = {}) => {
       checkOptions('confirm()', callOptions)
-      return queue.run(() => confirm(connection, callOptions))
+      return queue.run(() => confirm(connection, callOptions), callOptions.signal)
     },
     save: async (callOptions: ChangeOptions = {}) => {
       checkOptions('save()', callOptions)
-      return queue.run(() => save(connection, callOptions))
+      return queue.run(() => save(connection, callOptions), callOptions.signal)
     },
     backup: async (callOptions: BackupOptions = {}) => {
       checkOptions('backup()', callOptions)
-      return queue.run(() => backup(connection, callOptions))
+      return queue.run(() => backup(connection, callOptions), callOptions.signal)
     },
     detect: () => queue.run(() => connection.detect()),
-    diff: async (wanted: string | readonly string[]) =>
-      queue.run(() => diffRunning(connection, [wanted].flat().join('\n'))).then(markAsDiff),
+    diff: async (wanted: string | readonly string[], callOptions: CommandOptions = {}) => {
+      checkOptions('diff()', callOptions)
+      const work = () => diffRunning(connection, [wanted].flat().join('\n'), limitsOf(callOptions))
+      return markAsDiff(await queue.run(work, callOptions.signal))
+    },
     open,
     close,
     on,
@@ -192,7 +204,8 @@ export function device(target: Target | readonly Target[], options: DeviceOption
   Object.defineProperty(call, 'mode', { get: () => connection.mode, enumerable: true })
   Object.defineProperty(call, 'reached', { get: () => connection.reached, enumerable: true })
   const created = Object.assign(call, parts) as typeof call & typeof parts & Pick<Device, 'mode' | 'reached'>
-  return registerCopier(registerConnection(created, connection), (...callOptions) =>
-    queue.run(() => copier(...callOptions)),
+  registerQueue(created, queue)
+  return registerCopier(registerConnection(created, connection), (end, remote, callOptions) =>
+    queue.run(() => copier(end, remote, callOptions), callOptions.signal),
   )
 }

@@ -2,12 +2,19 @@ import { diff } from '../config/configuration.ts'
 import { requireConfiguration } from './configuration-lines.ts'
 import type { Connection } from './connection.ts'
 import { runInMode } from './in-mode.ts'
+import type { CallLimits } from './options.ts'
 
 /** Resolves to the lines that turn the device's running configuration into the wanted one. */
-export async function diffRunning(connection: Connection, wanted: string): Promise<string[]> {
-  const configuration = await requireConfiguration(connection)
-  const { behaviour } = connection.profile
-  const running = await runInMode(connection, behaviour.start, () => connection.run(configuration.show, {}))
+export async function diffRunning(
+  connection: Connection,
+  wanted: string,
+  limits: CallLimits,
+): Promise<string[]> {
+  const configuration = await requireConfiguration(connection, limits.signal)
+  const mode = connection.profile.behaviour.start
+  const running = await runInMode(connection, { mode, limits }, () =>
+    connection.run(configuration.show, limits),
+  )
   if (!running.ok) throw connection.replyFactory.refusalError(running)
   return diff(running.text, wanted, configuration)
 }

@@ -5,6 +5,7 @@ import {
   behaviourOf,
   configurationOf,
   findDriver,
+  lacksRemarks,
   normalizeDriverName,
   transferOf,
 } from '../drivers/registry.ts'
@@ -32,6 +33,8 @@ export interface Profile {
    * the session must not replace a shell's prompt.
    */
   readonly needsOwnPrompt: boolean
+  /** Whether this is a user's driver that declares no remarks of its own. */
+  readonly lacksRemarks: boolean
 }
 
 /**
@@ -100,6 +103,7 @@ function buildProfile(driver: Driver, platform: string): Profile {
     backup: backupOf(driver),
     transfer: transferOf(driver),
     needsOwnPrompt: modes.names.length > 0 && !modes.hasShell,
+    lacksRemarks: lacksRemarks(driver),
   }
 }
 

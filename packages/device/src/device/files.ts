@@ -57,7 +57,7 @@ export function copierOf(device: object): Copier {
 export function createFileMethods(
   device: string,
   copier: Copier,
-  enqueue: <T>(work: () => Promise<T>) => Promise<T>,
+  enqueue: <T>(work: () => Promise<T>, signal?: AbortSignal) => Promise<T>,
 ): Files {
   const run = async (
     local: string,
@@ -67,7 +67,7 @@ export function createFileMethods(
   ) => {
     checkName('local', local)
     checkTransfer(remote, options)
-    return enqueue(work).catch((error: unknown) => {
+    return enqueue(work, options.signal).catch((error: unknown) => {
       throw error instanceof DeviceError ? Object.assign(error, { device }) : error
     })
   }

@@ -8,9 +8,8 @@ export type Guard = () => void
 interface GuardedConnection {
   guard: Guard
   warnings: Warning[] | null
-  readonly trial: { readonly isHeld: boolean }
   resolveProfile(signal?: AbortSignal): Promise<Profile>
-  close(): Promise<void>
+  disconnect(): Promise<void>
 }
 
 /**
@@ -37,7 +36,7 @@ export function guardDevice(device: object, guard: Guard): void {
 
 /** Closes the session at once, even while a command is running. */
 export function hangUp(device: object): Promise<void> {
-  return connectionOf(device).close()
+  return connectionOf(device).disconnect()
 }
 
 /** Runs `work`, and adds the device's warnings to a list instead of emitting them. */
@@ -56,17 +55,9 @@ export async function collectWarnings<T>(
   }
 }
 
-/** Returns whether closing the session would roll a trial commit back. */
-export function holdsTrial(device: object): boolean {
-  return connectionOf(device).trial.isHeld
-}
-
-/**
- * Resolves to whether the device rolls a trial commit back when its session ends. Logs in only if the driver
- * has to be detected.
- */
-export async function trialNeedsSession(device: object, signal: AbortSignal): Promise<boolean> {
-  return (await connectionOf(device).resolveProfile(signal)).configuration?.confirmsInMode === true
+/** Resolves to the driver of a device. Logs in only if the driver has to be detected. */
+export function resolveProfile(device: object, signal: AbortSignal): Promise<Profile> {
+  return connectionOf(device).resolveProfile(signal)
 }
 
 function connectionOf(device: object): GuardedConnection {

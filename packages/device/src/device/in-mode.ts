@@ -1,22 +1,28 @@
 import { ModeUnreachable } from '../target/errors.ts'
 import type { Connection } from './connection.ts'
+import { type CallLimits, cleanupLimitsOf } from './options.ts'
 
 /** Enters a mode. */
 export type ModeSwitcher = (mode: string) => Promise<void>
 
+export interface InModeOptions {
+  /** The mode to run in, or null for the current one. */
+  readonly mode: string | null
+  readonly limits: CallLimits
+  readonly enter?: ModeSwitcher
+}
+
 /**
- * Runs `work` in `mode`, or in the current mode if `mode` is null. Then returns to the previous mode, even
- * after a failure.
+ * Runs `work` in a mode. Then returns to the previous mode, even after a failure.
  *
  * @throws ModeUnreachable if leaving the current mode would roll a trial commit back
  */
 export async function runInMode<T>(
   connection: Connection,
-  mode: string | null,
+  { mode, limits, enter = (next) => connection.enter(next, limits) }: InModeOptions,
   work: () => Promise<T>,
-  enter: ModeSwitcher = (next) => connection.enter(next),
 ): Promise<T> {
-  await connection.open()
+  await connection.open(limits.signal)
   const before = connection.mode
   if (connection.trial.isHeld && mode !== null && mode !== before)
     throw new ModeUnreachable(
@@ -30,8 +36,7 @@ export async function runInMode<T>(
       await returnTo(connection, before, enter)
       return result
     } catch (error) {
-      // Report the original error, even if restoring the mode fails too
-      await returnTo(connection, before).catch(() => {})
+      await returnAfterFailure(connection, before, limits)
       throw error
     }
   })
@@ -44,9 +49,18 @@ export async function runInMode<T>(
 export async function returnTo(
   connection: Connection,
   mode: string | null,
-  enter: ModeSwitcher = (next) => connection.enter(next),
+  enter: ModeSwitcher,
 ): Promise<void> {
   const now = connection.mode
   if (mode === null || now === null || now === mode) return
   if (now === 'other' || connection.profile.behaviour.modes.findPath(now, mode) !== null) await enter(mode)
+}
+
+/** Like {@link returnTo}, even after a cancel. It never rejects, so that the original error is reported. */
+export function returnAfterFailure(
+  connection: Connection,
+  mode: string | null,
+  limits: CallLimits,
+): Promise<void> {
+  return returnTo(connection, mode, (next) => connection.enter(next, cleanupLimitsOf(limits))).catch(() => {})
 }

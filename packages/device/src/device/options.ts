@@ -1,3 +1,4 @@
+import type { Limits } from '../session/terminal.ts'
 import { Cancelled } from '../target/errors.ts'
 import { checkNames } from '../target/names.ts'
 import type { Secret } from '../target/secret.ts'
@@ -27,7 +28,8 @@ export interface CommandOptions {
    */
   timeout?: number
   /**
-   * Cancels the command, which rejects with `Cancelled`. If the command was running, its session is closed.
+   * Cancels the call, which rejects with `Cancelled` and sends no further line. If a command was running, its
+   * session is closed.
    */
   signal?: AbortSignal
   /**
@@ -37,6 +39,20 @@ export interface CommandOptions {
   newPrompt?: boolean
   /** The maximum output, in characters; the device's `maxOutput` by default. */
   maxOutput?: number
+}
+
+/** The options that limit every step of a call, including the steps that this package adds. */
+export type CallLimits = Pick<CommandOptions, 'timeout' | 'signal'> &
+  Pick<Limits, 'isCleanup' | 'cancelGrace'>
+
+/** Returns the limits among the options of a call. */
+export function limitsOf({ timeout, signal }: CommandOptions): CallLimits {
+  return { ...(timeout !== undefined && { timeout }), ...(signal && { signal }) }
+}
+
+/** Returns the limits for a step that makes the device safe, and is therefore sent even after a cancel. */
+export function cleanupLimitsOf(options: CommandOptions): CallLimits {
+  return { ...limitsOf(options), isCleanup: true }
 }
 
 /** Options of calls that change a device. */
@@ -81,6 +97,7 @@ const OPTION_NAMES = {
   'confirm()': [...CHANGE_OPTIONS, 'save'],
   'configure()': [...CHANGE_OPTIONS, 'save', 'onError', 'confirm'],
   'backup()': [...COMMAND_OPTIONS, 'secrets'],
+  'diff()': ['timeout', 'signal'],
   'a transfer': ['progress', 'protocol', 'checksum', 'timeout', 'signal'],
 }
 

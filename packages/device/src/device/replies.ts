@@ -3,7 +3,7 @@ import { AuthenticationFailed, type Circumstances, type DeviceError } from '../t
 import type { Profile } from './driver-choice.ts'
 import { hideSecrets } from './hide-secrets.ts'
 import { CommandFailed, Reply } from './reply.ts'
-import { judgeReply } from './verdict.ts'
+import { hasDeclaredSuccess, judgeReply } from './verdict.ts'
 
 const INCOMPLETE_MESSAGE = 'The command is not complete: a quote, a bracket or a block in it is not closed'
 const DROPPED_CHARACTERS_MESSAGE = 'The non-ASCII characters of the line are missing from its echo'
@@ -30,6 +30,7 @@ export interface RawReply {
 /** Builds a device's replies, and the errors for failed ones. */
 export class ReplyFactory {
   readonly #context: ReplyContext
+  #hasWarnedOfRemarks = false
 
   constructor(source: ReplyContext) {
     this.#context = source
@@ -59,6 +60,26 @@ export class ReplyFactory {
     return this.#create({ ...this.forCommand(raw), ok: verdict === 'accepted', unclear })
   }
 
+  /**
+   * Like {@link forChange}, for a call that says nothing about unclear replies. If the user's own driver
+   * declares no remarks either, every reply in words is unclear, so only a refusal makes `ok` false.
+   */
+  forPlainChange(raw: RawReply, remarks: readonly RegExp[] = []): Reply {
+    const reply = this.forChange(raw, remarks)
+    const profile = this.#context.profile()
+    if (!reply.unclear || !profile.lacksRemarks || judgeReply(raw, profile, remarks) !== 'unclear')
+      return reply
+    return this.#create({ ...reply, ok: true, unclear: !hasDeclaredSuccess(raw, profile) })
+  }
+
+  /** Returns the warning for a reply, or null. Of the unclear replies that are `ok`, only the first has one. */
+  takeWarning(reply: Reply): string | null {
+    if (!reply.unclear || (reply.ok && this.#hasWarnedOfRemarks)) return null
+    if (!reply.ok) return this.describeUnclear(reply)
+    this.#hasWarnedOfRemarks = true
+    return `${this.describeUnclear(reply)}. Such replies count as ok without further warnings, until the driver ${this.#context.profile().name} declares its remarks`
+  }
+
   isLikelyRefused(raw: RawReply, remarks: readonly RegExp[]): boolean {
     return judgeReply(raw, this.#context.profile(), remarks) === 'likely refused'
   }
@@ -78,7 +99,7 @@ export class ReplyFactory {
    * ordinary output, so unknown text makes the reply unclear only if a line begins with "%".
    */
   forConfigCommand(raw: RawReply): Reply {
-    const reply = this.forChange(raw)
+    const reply = this.forPlainChange(raw)
     return reply.unclear && !/^%/m.test(reply.text) ? this.forCommand(raw) : reply
   }
 

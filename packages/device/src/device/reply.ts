@@ -24,7 +24,10 @@ export class Reply {
   readonly command: string
   /** The output, without echo, prompt and escape sequences. */
   readonly text: string
-  /** `false` if the device refused the command, its exit status is not 0, or the reply is unclear. */
+  /**
+   * `false` if the device refused the command, its exit status is not 0, or the reply is unclear. With your
+   * own driver, an unclear reply is `ok` until the driver declares `remarks`.
+   */
   readonly ok: boolean
   /**
    * `true` if the reply to a change is neither a known remark nor a known refusal. The device may or may not

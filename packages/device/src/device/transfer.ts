@@ -24,7 +24,7 @@ export async function transfer(
 ): Promise<Omit<Transferred, 'local'>> {
   const { signal = new AbortController().signal, timeout = connection.timeout, progress } = options
   const remote = 'source' in end && isFolderName(given) ? joinRemotePath(given, end.source.name) : given
-  let delivered: boolean | 'unknown' = false
+  let stage = 'connecting' as 'connecting' | 'opening' | 'copying'
   try {
     const channel = connection.endpoint.createChannelOpener()
     const { transfer: data } = await connection.resolveProfile(signal)
@@ -34,10 +34,13 @@ export async function transfer(
     const hash = checksum && createHash(checksum.algorithm)
     const throttled = throttle(progress)
     const report: ProgressCallback = (bytes, total) => {
-      delivered = 'unknown'
+      stage = 'copying'
       throttled(bytes, total)
     }
-    const job: Job = { ...(hash ? addHashing(end, hash) : end), remote, report }
+    const onOpen = () => {
+      stage = 'opening'
+    }
+    const job: Job = { ...(hash ? addHashing(end, hash) : end), remote, report, onOpen }
     const guard = () => connection.guard()
     const copyOptions = { channel, protocol: options.protocol, transfer: data, signal, timeout, guard }
     const { protocol, ...copied } = await copy(job, copyOptions)
@@ -50,12 +53,15 @@ export async function transfer(
       timeout: Math.min(Math.ceil(timeout + copied.bytes / MIN_CHECKSUM_BYTES_PER_MS), 2 ** 31 - 1),
     }
     const run = (command: string) =>
-      runInMode(connection, connection.profile.behaviour.start, () => connection.run(command, limits))
+      runInMode(connection, { mode: connection.profile.behaviour.start, limits: { signal, timeout } }, () =>
+        connection.run(command, limits),
+      )
     const runChecksum = (command: string) => readDeviceChecksum(copied, own, { ...data, command }, run)
     let found = await runChecksum(checksum.command)
     // A log file may have grown since it was copied
     if (found.sum !== own && 'sink' in end) {
-      if (checksum.prefix !== undefined) found = await runChecksum(checksum.prefix)
+      // The checksum of no bytes proves nothing. SCP copies no bytes of a virtual file, whose size is 0
+      if (checksum.prefix !== undefined && copied.bytes > 0) found = await runChecksum(checksum.prefix)
       else if (
         await hasOnlyGrown(
           { remote, bytes: copied.bytes, algorithm: checksum.algorithm, sum: own },
@@ -70,7 +76,10 @@ export async function transfer(
       )
     return { ...result, remote: found.name, checksum: `${checksum.algorithm}:${own}` }
   } catch (error) {
-    throw error instanceof DeviceError ? connection.endpoint.annotateError(error, delivered) : error
+    if (!(error instanceof DeviceError)) throw error
+    // Opening empties the file, unless the device has replied with a refusal
+    const isUntouched = stage === 'connecting' || (stage === 'opening' && error.delivered === true)
+    throw connection.endpoint.annotateError(error, isUntouched ? false : 'unknown')
   }
 }
 

@@ -53,6 +53,15 @@ export function judgeReply(
   return hasLine(unknown, configuration?.likelyRefusals ?? []) ? 'likely refused' : 'unclear'
 }
 
+/** Returns whether a reply has the success message that the driver declares for its command. */
+export function hasDeclaredSuccess(
+  { command, output }: { command: string; output: Output },
+  { behaviour }: Profile,
+): boolean {
+  const lines = output.text.split('\n').map((line) => line.slice(0, MAX_LINE_LENGTH))
+  return checksFor(command, behaviour.checks).some(({ success }) => hasLine(lines, [success]))
+}
+
 /** Removes the lines that a remark matches. A remark may span several lines. */
 function removeRemarks(lines: readonly string[], remarks: readonly RegExp[]): readonly string[] {
   if (remarks.length === 0) return lines

@@ -24,7 +24,7 @@ const familyByPlatform = new Map(
 const keysWithoutHyphens = new Map([...familyByPlatform.keys()].map((key) => [key.replaceAll('-', ''), key]))
 const behaviourCache = new WeakMap<Driver, Behaviour>()
 const parents = new WeakMap<Driver, Driver>()
-for (const each of [common, ...builtInDrivers]) register(each)
+const builtIn = new Set([common, ...builtInDrivers].map(register))
 
 /**
  * Validates and registers a driver, so that its name can be used in URLs.
@@ -151,6 +151,12 @@ export function backupOf(driver: Driver): Backup | null {
 /** Returns the driver's own or inherited `transfer`, or null. */
 export function transferOf(driver: Driver): Transfer | null {
   return getDriverChain(driver).find(({ transfer }) => transfer !== undefined)?.transfer ?? null
+}
+
+/** Returns whether a driver is a user's, and has no remarks other than those of built-in drivers. */
+export function lacksRemarks(driver: Driver): boolean {
+  const own = getDriverChain(driver).filter((each) => !builtIn.has(each))
+  return own.length > 0 && own.every(({ remarks }) => remarks === undefined)
 }
 
 /** Returns all registered drivers. */

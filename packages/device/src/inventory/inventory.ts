@@ -110,7 +110,7 @@ export class Inventory implements Iterable<Entry> {
   /**
    * Runs a command or a function on all devices, and yields one outcome per device as soon as it is known. A
    * failure is reported in the outcome's `error`. Nothing runs until iteration starts. Sessions that this
-   * call opens are closed again.
+   * call opens are closed again, as soon as no other run, poll or caller relies on them.
    */
   run(command: string, options?: RunOptions): AsyncIterable<Outcome<string>>
   run<T>(work: Work<T>, options?: RunOptions): AsyncIterable<Outcome<T>>

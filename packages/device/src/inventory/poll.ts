@@ -1,3 +1,4 @@
+import { queueOf, type TemporaryUse } from '../device/callers.ts'
 import type { Device } from '../device/device.ts'
 import type { Reply } from '../device/reply.ts'
 import { Cancelled } from '../target/errors.ts'
@@ -55,8 +56,7 @@ class Poller {
   readonly #duePolls = new Set<ScheduledPoll>()
   readonly #running = new Set<Promise<void>>()
   readonly #unreadOutcomes: { turn: ScheduledPoll; outcome: Outcome<Reply> }[] = []
-  /** The devices whose sessions this poller opened. */
-  readonly #openedDevices = new Set<Device>()
+  readonly #uses = new Map<Device, TemporaryUse>()
   #wake = () => {}
 
   constructor(job: PollJob) {
@@ -86,12 +86,12 @@ class Poller {
     }
   }
 
-  /** Cancels the running polls, and closes the sessions. */
+  /** Cancels the running polls, and closes the sessions that nobody else uses. */
   async end(): Promise<void> {
     this.#abortController.abort()
     for (const timer of this.#timers) clearTimeout(timer)
     await Promise.all(this.#running)
-    await Promise.all([...this.#openedDevices].map((device) => device.close()))
+    await Promise.all([...this.#uses.values()].map((use) => use.end()))
   }
 
   #schedule(turn: ScheduledPoll): void {
@@ -123,8 +123,10 @@ class Poller {
   async #poll(entry: Entry): Promise<Outcome<Reply>> {
     try {
       const device = this.#job.deviceOf(entry)
-      if (device.mode === null) this.#openedDevices.add(device)
-      return { device: entry.name, value: await device.run(this.#job.command, { signal: this.#signal }) }
+      const use = this.#uses.get(device) ?? queueOf(device).beginUse()
+      this.#uses.set(device, use)
+      const value = await use.run(() => device.run(this.#job.command, { signal: this.#signal }))
+      return { device: entry.name, value }
     } catch (error) {
       return { device: entry.name, error: toDeviceError(error, entry.name) }
     }

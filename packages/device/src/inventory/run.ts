@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { anySignal } from '../common/any-signal.ts'
+import { queueOf, type TemporaryUse } from '../device/callers.ts'
 import type { Device } from '../device/device.ts'
-import { holdsTrial } from '../device/guard.ts'
 import { ROLLED_BACK_MESSAGE } from '../device/trial.ts'
 import { Cancelled, DeviceError } from '../target/errors.ts'
 import { holdJumpHosts } from '../transport/jump-host.ts'
@@ -111,28 +111,34 @@ async function runOnDevice<T>(
   signal: AbortSignal,
 ): Promise<Outcome<T>> {
   const { name } = entry
+  let use: TemporaryUse | undefined
   try {
     if (signal.aborted)
       throw new Cancelled('The signal was aborted before work on the device started', { device: name })
     const device = deviceOf(entry)
-    const wasOpen = device.mode !== null
+    use = queueOf(device).beginUse()
     try {
-      const value = await work(device, entry, signal)
-      if (!wasOpen && holdsTrial(device))
+      const value = await use.run(() => work(device, entry, signal))
+      if (use.hasLeftTrial)
         throw new DeviceError(`${ROLLED_BACK_MESSAGE}. Call confirm() before the function returns`, {
           device: name,
+          delivered: 'unknown',
         })
       return { device: name, value }
     } finally {
-      if (!wasOpen) await device.close()
+      await use.end()
     }
   } catch (error) {
-    return { device: name, error: toDeviceError(error, name) }
+    return { device: name, error: toDeviceError(error, name, use?.hasCalled ? 'unknown' : false) }
   }
 }
 
 /** Wraps any failure in a `DeviceError`. */
-export function toDeviceError(cause: unknown, device: string): DeviceError {
+export function toDeviceError(
+  cause: unknown,
+  device: string,
+  delivered: false | 'unknown' = false,
+): DeviceError {
   if (cause instanceof DeviceError) return cause
-  return new DeviceError(cause instanceof Error ? cause.message : String(cause), { device, cause })
+  return new DeviceError(cause instanceof Error ? cause.message : String(cause), { device, delivered, cause })
 }

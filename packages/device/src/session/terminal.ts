@@ -3,8 +3,8 @@ import { Cancelled, type DeviceError, OutputTooLarge, Timeout } from '../target/
 import { Screen } from './screen.ts'
 import type { Listener, Transport, WriteOptions } from './transport.ts'
 
-/** The longest silence in ms that a cleanup step waits for after its call was cancelled. */
-const CLEANUP_TIMEOUT_MS = 3000
+/** How long in ms a cleanup step still waits for its reply after its call was cancelled. */
+const CLEANUP_GRACE_MS = 3000
 
 /** A match on the screen, which is accepted if nothing else is received for `quiet` ms. */
 export interface ScreenMatch<T> {
@@ -20,9 +20,11 @@ export interface Limits {
   readonly maxOutput?: number | undefined
   /**
    * Whether this step makes the device safe after a failure, as discarding a candidate does. Such a step is
-   * typed even after a cancel, which only shortens its timeout.
+   * typed even after a cancel, which only limits the wait for its reply.
    */
   readonly isCleanup?: boolean | undefined
+  /** How long in ms to wait for the reply after a cancel, so that a cleanup can follow in this session. */
+  readonly cancelGrace?: number | undefined
 }
 
 /** Thrown when the session has ended. `failure` is null if the peer ended it normally. */
@@ -100,9 +102,11 @@ export class Terminal implements Listener {
   until<T>(find: () => ScreenMatch<T> | null, limits: Limits): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       let quiet: NodeJS.Timeout | undefined
+      let grace: NodeJS.Timeout | undefined
       const finish = () => {
         clearTimeout(quiet)
         clearTimeout(silence)
+        clearInterval(grace)
         limits.signal?.removeEventListener('abort', cancel)
         this.#waiter = null
         this.#transport.keepAlive(false)
@@ -115,16 +119,15 @@ export class Terminal implements Listener {
         finish()
         resolve(value)
       }
-      const startTimeout = (ms: number) => {
-        const timeOut = () => fail(new Timeout(`Nothing was received for ${ms} ms`))
-        return setTimeout(() => this.#runIfStillQuiet(waiter, timeOut), ms)
-      }
-      let silence = startTimeout(limits.timeout)
+      const giveUp = () => fail(new Cancelled('The signal was aborted'))
       const cancel = () => {
-        if (!limits.isCleanup) return fail(new Cancelled('The signal was aborted'))
-        clearTimeout(silence)
-        silence = startTimeout(Math.min(limits.timeout, CLEANUP_TIMEOUT_MS))
+        const ms = limits.isCleanup ? CLEANUP_GRACE_MS : limits.cancelGrace
+        if (ms === undefined) return giveUp()
+        grace = setInterval(() => this.#runIfStillQuiet(waiter, giveUp), ms)
       }
+      const timeOut = () =>
+        limits.signal?.aborted ? giveUp() : fail(new Timeout(`Nothing was received for ${limits.timeout} ms`))
+      const silence = setTimeout(() => this.#runIfStillQuiet(waiter, timeOut), limits.timeout)
       const look = () => {
         clearTimeout(quiet)
         silence.refresh()

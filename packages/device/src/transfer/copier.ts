@@ -4,14 +4,11 @@ import { quoteFileName } from './names.ts'
 import { scpDownload, scpRequest, scpUpload } from './scp.ts'
 import { sftpDownload, sftpUpload } from './sftp.ts'
 import { SFTP_REQUEST, SftpClient } from './sftp-client.ts'
-import type { CopyResult, ProgressCallback, Sink, Source, Transfer, TransferProtocol } from './types.ts'
+import type { CopyResult, Sink, Transfer, TransferProtocol, Upload } from './types.ts'
 import { BufferedChannel, type BufferedChannelOptions } from './wire.ts'
 
 /** A file to upload or download. */
-export type Job = { readonly remote: string; readonly report: ProgressCallback } & (
-  | { readonly source: Source }
-  | { readonly sink: Sink }
-)
+export type Job = Upload | (Omit<Upload, 'source'> & { readonly sink: Sink })
 
 export interface CopyOptions extends BufferedChannelOptions {
   /** Creates a new, unopened connection to the device. */
@@ -40,9 +37,7 @@ async function copyBySftp(job: Job, options: CopyOptions): Promise<CopyResult | 
     await client.start()
     isStarted = true
     const { remote, report } = job
-    return await ('source' in job
-      ? sftpUpload(client, job.source, remote, report)
-      : sftpDownload(client, remote, job.sink, report))
+    return await ('source' in job ? sftpUpload(client, job) : sftpDownload(client, remote, job.sink, report))
   } catch (error) {
     if (isStarted || !wire.isLoggedIn || !(error instanceof DeviceError) || error instanceof Cancelled)
       throw error
@@ -60,9 +55,7 @@ async function copyByScp(job: Job, options: CopyOptions, noSftp: DeviceError | n
   const wire = new BufferedChannel(options.channel(request), options)
   try {
     await wire.open()
-    return await ('source' in job
-      ? scpUpload(wire, job.source, remote, report)
-      : scpDownload(wire, remote, job.sink, report))
+    return await ('source' in job ? scpUpload(wire, job) : scpDownload(wire, remote, job.sink, report))
   } catch (error) {
     if (noSftp !== null && error instanceof DeviceError && !wire.hasReceived && !(error instanceof Cancelled))
       error.message = `The device starts neither SFTP nor SCP. Enable one of them on the device. ${error.message}`

@@ -2,7 +2,8 @@ import { randomBytes } from 'node:crypto'
 import { constants, type Stats } from 'node:fs'
 import { type FileHandle, open, realpath, rename, rm, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { TransferFailed } from '../target/errors.ts'
+import { type Circumstances, TransferFailed } from '../target/errors.ts'
+import { removeAtExit } from '../transport/reaper.ts'
 import { baseNameOf } from './names.ts'
 import type { Sink, Source } from './types.ts'
 
@@ -18,19 +19,25 @@ export async function withFileSource<T>(path: string, work: (source: Source) => 
   try {
     const before = await file.stat().catch(fail)
     if (!before.isFile()) throw notAFileError(path, before)
+    // The file is read only after the device has opened its copy
+    const about = { delivered: 'unknown' } as const
+    const failLate = createFailureHandler(`${path} cannot be read`, about)
     const changed = () =>
-      new TransferFailed(`${path} has changed during the transfer, so the copy on the device is not valid`)
+      new TransferFailed(
+        `${path} has changed during the transfer, so the copy on the device is not valid`,
+        about,
+      )
     const read = async (position: number, length: number): Promise<Uint8Array> => {
       const bytes = Buffer.allocUnsafeSlow(length)
       for (let at = 0; at < length; ) {
-        const { bytesRead } = await file.read(bytes, at, length - at, position + at).catch(fail)
+        const { bytesRead } = await file.read(bytes, at, length - at, position + at).catch(failLate)
         if (bytesRead === 0) throw changed()
         at += bytesRead
       }
       return bytes
     }
     const result = await work({ name: basename(path), size: before.size, mode: before.mode & 0o777, read })
-    const after = await file.stat().catch(fail)
+    const after = await file.stat().catch(failLate)
     if (after.size !== before.size || after.mtimeMs !== before.mtimeMs) throw changed()
     return result
   } finally {
@@ -58,18 +65,31 @@ export async function withFileSink<T>(
   if (old !== null && !old.isFile()) throw notAFileError(local, old)
   const path = old === null ? local : await realpath(local).catch(fail)
   const temporary = join(dirname(path), `.czmq-device-${randomBytes(8).toString('hex')}.part`)
-  const file = await open(temporary, 'wx', 0o600).catch(fail)
+  const cancelRemoval = await removeAtExit(temporary)
+  let file: FileHandle | undefined
   try {
-    const result = await work((pieces) => writeAll(file, pieces).catch(fail))
-    if (old !== null) await file.chmod(old.mode & 0o777).catch(fail)
+    const opened = await open(temporary, 'wx', 0o600).catch(fail)
+    file = opened
+    const result = await work((pieces) => writeAll(opened, pieces).catch(fail))
+    if (old !== null) await copyPermissions(old, file).catch(fail)
     await file.close().catch(fail)
     await rename(temporary, path).catch(fail)
     return { ...result, local }
   } catch (error) {
-    await file.close().catch(() => {})
-    await rm(temporary, { force: true })
+    await file?.close().catch(() => {})
+    if (file !== undefined) await rm(temporary, { force: true })
     throw error
+  } finally {
+    await cancelRemoval()
   }
+}
+
+/** Gives a file the mode of another, and its owner and group as far as this process may set them. */
+async function copyPermissions({ mode, uid, gid }: Stats, file: FileHandle): Promise<void> {
+  // The group comes first, so that the mode never opens the file to another group
+  await file.chown(-1, gid).catch(() => {})
+  await file.chmod(mode & 0o777)
+  await file.chown(uid, -1).catch(() => {})
 }
 
 /** Writes all pieces. On a full disk, the first write is only partial, and the second reports the error. */
@@ -85,11 +105,11 @@ function notAFileError(path: string, status: Stats): TransferFailed {
   )
 }
 
-function createFailureHandler(what: string): (cause: unknown) => never {
+function createFailureHandler(what: string, about: Circumstances = {}): (cause: unknown) => never {
   return (cause) => {
     throw new TransferFailed(
       `${what}: ${cause instanceof Error ? cause.message.replace(/, \w+ '.*/s, '') : cause}`,
-      { cause },
+      { ...about, cause },
     )
   }
 }

@@ -25,15 +25,17 @@ export function joinRemotePath(folder: string, name: string): string {
 }
 
 /**
- * Returns the name of a device's file without its folder or file system.
+ * Returns the name of a device's file without its folder or file system. A backslash separates folders only
+ * if one side is Windows.
  *
  * @throws TransferFailed if the path names a folder
  */
 export function baseNameOf(path: string): string {
+  const isWindows = process.platform === 'win32' || /^([a-z]:|\.{0,2})\\/i.test(path)
   const name =
     path
-      .replace(/^[\w-]+:/, '')
-      .split(/[/\\]/)
+      .replace(/^[a-z][\w-]*:/i, '')
+      .split(isWindows ? /[/\\]/ : '/')
       .at(-1) ?? ''
   if (/^\.{0,2}$/.test(name)) throw new TransferFailed(`${JSON.stringify(path)} is a folder. Name one file`)
   return name

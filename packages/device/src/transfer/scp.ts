@@ -6,7 +6,7 @@
 import { TransferFailed } from '../target/errors.ts'
 import type { Request } from '../transport/channel.ts'
 import { joinRemotePath } from './names.ts'
-import type { CopyResult, ProgressCallback, Sink, Source } from './types.ts'
+import type { CopyResult, ProgressCallback, Sink, Upload } from './types.ts'
 import { type BufferedChannel, quoteDeviceText } from './wire.ts'
 
 const ACK = Buffer.of(0)
@@ -28,13 +28,12 @@ export function scpRequest(direction: 'upload' | 'download', argument: string): 
 /** Copies a file to the device, which acknowledges that it has written all bytes. */
 export async function scpUpload(
   wire: BufferedChannel,
-  source: Source,
-  name: string,
-  report: ProgressCallback,
+  { source, remote: name, report, onOpen }: Upload,
 ): Promise<CopyResult> {
   const what = `${JSON.stringify(name)} cannot be written`
   const { size, mode } = source
   await readAck(wire, what)
+  onOpen?.()
   wire.write(Buffer.from(`C${mode.toString(8).padStart(4, '0')} ${size} ${source.name}\n`))
   await readAck(wire, what)
   report(0, size)
@@ -123,7 +122,7 @@ async function readError(wire: BufferedChannel, first: Buffer, what: string): Pr
 
 function toScpError(line: string, what: string): TransferFailed {
   if (line.startsWith('\x01') || line.startsWith('\x02'))
-    return new TransferFailed(`${what} on the device: ${quoteDeviceText(line.slice(1))}`)
+    return new TransferFailed(`${what} on the device: ${quoteDeviceText(line.slice(1))}`, { delivered: true })
   return new TransferFailed(
     `${what}: the device says ${quoteDeviceText(line)}, which is not SCP. Check that SCP is enabled, and that a login prints nothing`,
   )

@@ -154,5 +154,5 @@ function statusError(reply: Packet, what: string): TransferFailed {
     (fields.isEmpty ? '' : fields.bytes().toString()) || STATUS_MESSAGES[code] || `status ${code}`
   // SFTP version 3 has no status code for a full disk
   const hint = reason === 'Failure' && what.includes('written') ? '. Its storage may be full' : ''
-  return new TransferFailed(`${what} on the device: ${quoteDeviceText(reason)}${hint}`)
+  return new TransferFailed(`${what} on the device: ${quoteDeviceText(reason)}${hint}`, { delivered: true })
 }

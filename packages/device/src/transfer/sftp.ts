@@ -2,7 +2,7 @@ import { TransferFailed } from '../target/errors.ts'
 import { joinRemotePath } from './names.ts'
 import { SAFE_REQUEST_BYTES, type SftpClient } from './sftp-client.ts'
 import { ATTRIBUTE_FLAGS, malformedReplyError, PACKET_TYPE } from './sftp-packets.ts'
-import type { CopyResult, ProgressCallback, Sink, Source } from './types.ts'
+import type { CopyResult, ProgressCallback, Sink, Upload } from './types.ts'
 
 /** The maximum bytes in flight, which bounds memory use, and the size of each local read or write. */
 const [MAX_BYTES_IN_FLIGHT, BLOCK_BYTES] = [4 << 20, 1 << 20]
@@ -18,12 +18,11 @@ interface PendingRequest {
 /** Copies a file to the device, and verifies its size there. */
 export async function sftpUpload(
   client: SftpClient,
-  source: Source,
-  given: string,
-  report: ProgressCallback,
+  { source, remote: given, report, onOpen }: Upload,
 ): Promise<CopyResult> {
   const name = (await client.stat(given))?.kind === 'folder' ? joinRemotePath(given, source.name) : given
   const what = `${JSON.stringify(name)} cannot be written`
+  onOpen?.()
   const handle = await client.open(
     what,
     name,

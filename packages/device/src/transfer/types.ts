@@ -86,6 +86,15 @@ export type Sink = (pieces: readonly Uint8Array[]) => Promise<void>
 /** The progress callback of a protocol implementation. */
 export type ProgressCallback = (bytes: number, total: number) => void
 
+/** An upload, as a protocol implementation gets it. */
+export interface Upload {
+  readonly source: Source
+  readonly remote: string
+  readonly report: ProgressCallback
+  /** Called when the device is asked to open the file, which may empty it. */
+  readonly onOpen?: () => void
+}
+
 /** The result of a protocol implementation. */
 export interface CopyResult {
   readonly bytes: number

@@ -39,8 +39,8 @@ export class BufferedChannel {
   }
 
   async open(): Promise<void> {
-    const { signal, guard } = this.#options
-    guard()
+    const { signal } = this.#options
+    this.#checkSending()
     signal.addEventListener('abort', this.#cancel)
     try {
       await this.#channel.open(
@@ -100,7 +100,7 @@ export class BufferedChannel {
       }).finally(() => {
         this.#wake = () => {}
       })
-    if (signal.aborted) throw new Cancelled('The signal was aborted during the transfer')
+    if (signal.aborted) throw cancelledError()
     if (!isDone()) throw this.#failure
   }
 
@@ -135,8 +135,13 @@ export class BufferedChannel {
   }
 
   write(...parts: readonly Uint8Array[]): void {
-    this.#options.guard()
+    this.#checkSending()
     for (const part of parts) this.#channel.write(part)
+  }
+
+  #checkSending(): void {
+    this.#options.guard()
+    if (this.#options.signal.aborted) throw cancelledError()
   }
 
   /** Resolves when the written data has been flushed. */
@@ -155,6 +160,10 @@ export class BufferedChannel {
     this.#pause(false)
     await closed
   }
+}
+
+function cancelledError(): Cancelled {
+  return new Cancelled('The signal was aborted during the transfer')
 }
 
 /** Quotes a device's text for an error message, truncated and with control characters escaped. */

@@ -1,15 +1,15 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { constants } from 'node:fs'
-import { access, mkdtemp, writeFile } from 'node:fs/promises'
+import { access, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { ASKPASS_SCRIPT } from './openssh/askpass-program.ts'
 
 /**
  * A shell script that cleans up when this process exits, even by a signal. It kills the remaining child
  * processes, so that they do not occupy the few sessions that a router allows (often five). It also unblocks
- * askpass scripts that are waiting for an answer, and removes the private folder.
+ * askpass scripts that are waiting for an answer, and removes partial downloads and the private folder.
  */
 const REAPER_SCRIPT = `
 while read -r change pid; do
@@ -20,6 +20,7 @@ while read -r change pid; do
 done
 [ -z "$pids" ] || kill $pids
 for each in "$0"/*.answer; do [ ! -p "$each" ] || echo 1<>"$each"; done
+for each in "$0"/*.remove; do [ ! -h "$each" ] || rm -f "$(readlink "$each")"; done
 rm -rf "$0"
 `
 
@@ -39,6 +40,18 @@ export function getReaper(): Promise<Reaper> {
     throw error
   })
   return reaper
+}
+
+/**
+ * Has a file with a random name removed when this process exits, even by a signal. Does nothing on a system
+ * without a reaper. Resolves to a function that cancels the removal.
+ */
+export async function removeAtExit(file: string): Promise<() => Promise<void>> {
+  const folder = process.platform === 'win32' ? undefined : (await getReaper().catch(() => null))?.folder
+  if (folder === undefined) return async () => {}
+  const link = join(folder, `file${basename(file)}.remove`)
+  await symlink(resolve(file), link).catch(() => {})
+  return () => rm(link, { force: true })
 }
 
 async function start(): Promise<Reaper> {

@@ -74,7 +74,9 @@ describe('czmq-device', () => {
       (await czmqDevice(['configure', file('lines', 'line\n'), '--confirm', '5m', ...host])).out,
       /on trial: .* 5 minutes/,
     )
-    equal((await czmqDevice(['configure', file('lines', ''), ...host])).out, '0 lines sent\n')
+    const empty = await czmqDevice(['configure', file('lines', ''), ...host])
+    equal(empty.out, '0 lines sent\n')
+    match(empty.err, /confirms no trial commit. If one is pending, run czmq-device confirm/)
     deepEqual(await czmqDevice(['confirm', ...host]), { code: 0, out: 'confirmed\n', err: '' })
     const { code, err } = await czmqDevice(['confirm', ...host])
     deepEqual([code, /Nothing was confirmed/.test(err)], [1, true])

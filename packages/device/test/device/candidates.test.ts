@@ -1,6 +1,7 @@
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import type { ConfigureOptions } from '../../src/index.ts'
 import { fixedScript, itConcurrently, type Script, withScript } from '../bed/scripted.ts'
+import { captureWarnings } from '../bed/warnings.ts'
 
 /** A platform as its vendor's documentation describes it. */
 interface Platform {
@@ -167,7 +168,10 @@ describe('configure', () => {
     })
     equal((await collectTypedLines(script, 'eos', [[[], {}]])).at(-1), 'configure session NAME commit')
     const foreign = fixedScript('sw#', { show: '  late    pendingCommitTimer' })
-    deepEqual(await collectTypedLines(foreign, 'eos', [[[], {}]]), ['show configuration sessions'])
+    const warnings = await captureWarnings(async () =>
+      deepEqual(await collectTypedLines(foreign, 'eos', [[[], {}]]), ['show configuration sessions']),
+    )
+    match(warnings.join(), /The pending trial commit "late" was not confirmed/)
   })
 
   it('rejects the combination of confirm and save with a TypeError', async () =>

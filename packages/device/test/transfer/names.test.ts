@@ -31,6 +31,9 @@ describe('the name of a file', () => {
 
   it('is reduced to its base name for a download into a local folder', () => {
     deepEqual(['flash:a.bin', '/var/a.bin', '..\\a.bin'].map(baseNameOf), ['a.bin', 'a.bin', 'a.bin'])
+    equal(baseNameOf('C:\\logs\\a.bin'), 'a.bin')
+    equal(baseNameOf('10:30:00.log'), '10:30:00.log')
+    equal(baseNameOf('/var/back\\slash'), process.platform === 'win32' ? 'slash' : 'back\\slash')
     for (const name of ['..', 'a/', 'flash:']) throws(() => baseNameOf(name), /is a folder/)
   })
 })

@@ -1,0 +1,119 @@
+// Runs, polls, the clients of an agent and the program itself share one `Device` object and its session. This
+// file finds out whose call it is, and closes a session only when its last user has finished.
+
+import { AsyncLocalStorage } from 'node:async_hooks'
+import type { Connection } from './connection.ts'
+import { type Caller, createCaller } from './continuity.ts'
+import { Queue } from './queue.ts'
+
+/** The caller of the calls that a function makes to one device. `queue` is null once it has finished. */
+interface Scope {
+  queue: CallQueue | null
+  readonly caller: Caller
+  readonly isTemporary: boolean
+}
+
+/** A run's or a poll's use of a device. Its state ends with it. */
+export interface TemporaryUse {
+  /** Runs a function that calls the device. */
+  run<T>(work: () => Promise<T>): Promise<T>
+  /** Whether this use has opened the session, and has left a trial commit that closing would roll back. */
+  readonly hasLeftTrial: boolean
+  /** Whether this use has called the device. */
+  readonly hasCalled: boolean
+  /** Ends the use. The last one closes a session that was opened for them, unless others rely on its state. */
+  end(): Promise<void>
+}
+
+const scopes = new AsyncLocalStorage<Scope>()
+let scopeCount = 0
+/** The queue of each device. It is not a public member, because only inventories and agents need it. */
+const queues = new WeakMap<object, CallQueue>()
+
+/** Runs the calls of a device in order, each on behalf of its caller. */
+export class CallQueue {
+  readonly #connection: Connection
+  readonly #queue: Queue
+  readonly #program = createCaller()
+  #useCount = 0
+  #isSessionTemporary = false
+  /** The last epoch in which a caller other than a run or poll has set state. */
+  #keptEpoch = ''
+
+  constructor(connection: Connection) {
+    this.#connection = connection
+    this.#queue = new Queue(connection.name)
+  }
+
+  run<T>(call: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    const scope = scopes.getStore()
+    const { caller, isTemporary } =
+      scope?.queue === this ? scope : { caller: this.#program, isTemporary: false }
+    const tracker = this.#connection.stateTracker
+    return this.#queue.run(async () => {
+      try {
+        return await tracker.trackCall(caller, call)
+      } finally {
+        if (!isTemporary && caller.state !== null && caller.epoch === tracker.epoch)
+          this.#keptEpoch = tracker.epoch
+      }
+    }, signal)
+  }
+
+  /** Runs `work`, whose calls to this device are those of `caller`. */
+  runAs<T>(caller: Caller, work: () => Promise<T>): Promise<T> {
+    return runInScope({ queue: this, caller, isTemporary: false }, work)
+  }
+
+  beginUse(): TemporaryUse {
+    const connection = this.#connection
+    const caller = createCaller()
+    let hasOpened = false
+    this.#useCount++
+    return {
+      run: (work) => {
+        if (connection.mode === null) hasOpened = this.#isSessionTemporary = true
+        return runInScope({ queue: this, caller, isTemporary: true }, work)
+      },
+      get hasLeftTrial() {
+        return hasOpened && caller.state !== null && connection.trial.isHeld
+      },
+      get hasCalled() {
+        return caller.epoch !== ''
+      },
+      end: async () => {
+        if (--this.#useCount === 0 && this.#isSessionTemporary)
+          await this.#queue.run(() => this.#closeIfUnused())
+      },
+    }
+  }
+
+  async #closeIfUnused(): Promise<void> {
+    if (this.#useCount > 0 || !this.#isSessionTemporary) return
+    const { epoch, state } = this.#connection.stateTracker
+    this.#isSessionTemporary = false
+    if (state === null || epoch !== this.#keptEpoch) await this.#connection.close()
+  }
+}
+
+async function runInScope<T>(scope: Scope, work: () => Promise<T>): Promise<T> {
+  scopeCount++
+  try {
+    return await scopes.run(scope, work)
+  } finally {
+    scope.queue = null
+    // Before Node.js 24, an enabled storage slows down every promise of the process
+    if (--scopeCount === 0) scopes.disable()
+  }
+}
+
+/** Registers a device's queue for {@link queueOf}. */
+export function registerQueue(device: object, queue: CallQueue): void {
+  queues.set(device, queue)
+}
+
+export function queueOf(device: object): CallQueue {
+  const queue = queues.get(device)
+  if (queue === undefined) throw new TypeError('This object was not created by device()')
+  return queue
+}

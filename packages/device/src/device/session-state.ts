@@ -1,0 +1,65 @@
+import { createHash } from 'node:crypto'
+
+/** Matches a command that only changes the directory, and is safe to repeat. */
+export const PLAIN_CD: RegExp = /^\s*cd( +([\w~/.@+,:=][\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*"))?\s*$/
+/** The maximum number of `cd` commands that are repeated in a new session. */
+export const MAX_CD_STEPS = 64
+
+/** What commands have changed in a session since its login. It is plain data, because agents send it. */
+export interface SessionState {
+  readonly mode: string
+  /** The prompt, if no step of the driver leads back to it. Otherwise null. */
+  readonly unreachablePrompt: string | null
+  /** The `cd` commands that lead to the shell's directory. */
+  readonly cdCommands: readonly string[]
+  /**
+   * The hashes of the commands that changed the directory or user in a way that cannot be repeated. Two are
+   * enough to decide whether any of them differs from the next command, so no more are kept.
+   */
+  readonly unrepeatable: readonly string[]
+  readonly hasVariables: boolean
+}
+
+/** Returns the form in which a state keeps a command, which may be long or contain a secret. */
+export function hashCommand(command: string): string {
+  return createHash('sha256').update(command).digest('base64')
+}
+
+/**
+ * Describes the part of a state that a new session cannot restore, or returns null. A change of directory or
+ * user does not count if `next` is the only command that caused it, because that command is about to run
+ * again.
+ */
+export function describeUnrestorable(state: SessionState, next: string): string | null {
+  if (state.unrepeatable.some((each) => each !== hashCommand(next))) return "the shell's directory or user"
+  if (state.hasVariables) return "the shell's variables"
+  const prompt = state.unreachablePrompt
+  return prompt === null ? null : `the mode with the prompt ${JSON.stringify(prompt)}`
+}
+
+/** Describes a state for the message that it is lost. */
+export function describeLostState(state: SessionState): string {
+  const restorable = state.cdCommands.length > 0 ? "the shell's directory" : `the mode ${state.mode}`
+  return describeUnrestorable(state, '') ?? restorable
+}
+
+/** Returns the message for a command that was not sent, because its caller's state is lost. */
+export function formatLoss(device: string, what: string): string {
+  return `The session with ${device} has ended, which lost ${what}. The command was not sent; the next one runs in a new session`
+}
+
+/** Returns whether a peer has sent a valid state, which restores nothing but a mode and a directory. */
+export function isSessionState(value: unknown): value is SessionState {
+  const { mode, unreachablePrompt, cdCommands, unrepeatable, hasVariables } = Object(value)
+  const isList = (list: unknown, max: number, pattern: RegExp) =>
+    Array.isArray(list) &&
+    list.length <= max &&
+    list.every((each) => typeof each === 'string' && pattern.test(each))
+  return (
+    typeof mode === 'string' &&
+    (unreachablePrompt === null || typeof unreachablePrompt === 'string') &&
+    isList(cdCommands, MAX_CD_STEPS, PLAIN_CD) &&
+    isList(unrepeatable, 2, /^\S{44}$/) &&
+    typeof hasVariables === 'boolean'
+  )
+}

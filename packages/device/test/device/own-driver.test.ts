@@ -1,0 +1,55 @@
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { type DriverData, driver, type Reply } from '../../src/index.ts'
+import { fixedScript, withScript } from '../bed/scripted.ts'
+import { captureWarnings } from '../bed/warnings.ts'
+
+const OLT: DriverData = {
+  name: 'olt-without-remarks',
+  modes: {
+    exec: { prompt: '%h>', to: { config: 'setup' } },
+    config: { prompt: /%h\{[^}]*\}#$/, to: { exec: 'quit' } },
+  },
+  refusals: [/^Error/],
+  checks: [{ command: /^store$/, success: /^Stored/ }],
+  configuration: { show: 'list', save: 'store' },
+}
+const SCRIPT = fixedScript(
+  'olt>',
+  { vlan: 'OK', bogus: 'Error: unknown', store: 'Writing flash...\nStored' },
+  { setup: 'olt{}#', quit: 'olt>' },
+)
+const verdictsOf = (replies: readonly Reply[]) =>
+  replies.map(({ command, ok, unclear }) => [command, ok, unclear])
+
+describe("a user's own driver", () => {
+  before(() => {
+    driver(OLT)
+    driver({ name: 'olt-with-remarks', extends: OLT.name, remarks: [/^Done/] })
+  })
+
+  it('without remarks keeps ok for all but refused lines, and warns once', () =>
+    withScript(SCRIPT, { driver: OLT.name }, async ({ host }) => {
+      const warnings = await captureWarnings(async () => {
+        const replies = await host.configure(['vlan 1', 'bogus', 'vlan 2'], {
+          onError: 'continue',
+          save: true,
+        })
+        deepEqual(verdictsOf(replies), [
+          ['vlan 1', true, true],
+          ['bogus', false, false],
+          ['vlan 2', true, true],
+          ['store', true, false],
+        ])
+        await host.configure('vlan 3')
+      })
+      equal(warnings.length, 1)
+      await rejects(host.configure('vlan 4', { onUnclear: 'stop' }), /is unclear/)
+    }))
+
+  it('with remarks has unclear replies that are not ok', () =>
+    withScript(SCRIPT, { driver: 'olt-with-remarks' }, async ({ host }) => {
+      await captureWarnings(async () =>
+        deepEqual(verdictsOf(await host.configure('vlan 1')), [['vlan 1', false, true]]),
+      )
+    }))
+})

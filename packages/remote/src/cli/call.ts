@@ -53,12 +53,9 @@ export async function callMethod(
       return
     }
     const named = flags.named === true
-    const args = await parseArguments(
-      texts,
-      named,
-      streams,
-      await fetchParameters(proxy, method, texts, named),
-    )
+    const parameters = await fetchParameters(proxy, method, texts, named)
+    if (!named) noteNamedArgument(texts, parameters, streams)
+    const args = await parseArguments(texts, named, streams, parameters)
     const { wants, oneway = false } = flags
     // A one-way call has no reply, so a ping before it checks the connection, and a ping after it confirms
     // delivery
@@ -129,6 +126,18 @@ async function parseArguments(
   return Object.fromEntries(await Promise.all(entries))
 }
 
+/** Prints a note if an argument looks like `name=value` for a parameter. It may also be meant as a string. */
+function noteNamedArgument(
+  texts: readonly string[],
+  parameters: readonly Parameter[],
+  { stderr }: Streams,
+): void {
+  const parameter = parameters.find(({ name }) => texts.some((each) => each.startsWith(`${name}=`)))
+  if (!parameter) return
+  const name = printable(parameter.name)
+  stderr.write(`czmq-remote: ${name}=… is passed as a string. To set the parameter ${name}, add --named\n`)
+}
+
 function typeAt(parameters: readonly Parameter[], index: number): unknown {
   const last = parameters.at(-1)
   return last?.rest && index >= parameters.length - 1 ? itemsOf(last.type) : parameters[index]?.type
@@ -147,7 +156,7 @@ async function parseNamedArgument(
   return values.length === 1 ? values[0] : values
 }
 
-/** Fetches the parameters of a method, but only if their types could affect how an argument is parsed. */
+/** Fetches the parameters of a method, but only if their types or names matter for an argument. */
 async function fetchParameters(
   proxy: object,
   method: string,
@@ -156,7 +165,12 @@ async function fetchParameters(
 ): Promise<Parameter[]> {
   // Named arguments always need the types: if a parameter is an array, a single value must become an array
   // with one item
-  if (!(named ? texts.length > 0 : texts.some(isAmbiguous))) return []
+  if (
+    !(named
+      ? texts.length > 0
+      : texts.some((each) => isAmbiguous(each) || /^[\p{ID_Continue}$]+=/u.test(each)))
+  )
+    return []
   const introspection = await introspect(proxy).catch(() => null)
   const description =
     introspection && Object.hasOwn(introspection.methods, method) ? introspection.methods[method] : undefined

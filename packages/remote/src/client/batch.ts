@@ -2,6 +2,7 @@
 // them at the peer.
 
 import { decodeCallError } from '../protocol/error-codec.ts'
+import { releaseReceived } from '../session/references/received-references.ts'
 import { sendBatch } from '../session/traced-calls.ts'
 import { createRecorder, getBinding, onewayBindings } from './proxy.ts'
 import type { Overloaded, Received, Signatures } from './remote-types.ts'
@@ -49,6 +50,7 @@ export async function batch<T extends object, const List extends readonly { read
 ): Promise<BatchResults<List>> {
   const { entries, listed } = await recordAndSend(proxy, record as never, true)
   const failed = entries.find((each) => each.failure !== undefined)
+  releaseUnlisted(entries, failed ? [] : listed)
   if (failed) throw decodeFailure(failed)
   return listed.map((index) => entries[index]?.value) as never
 }
@@ -59,7 +61,15 @@ export async function batchSettled<T extends object>(
   record: (recorder: BatchRecorder<T>) => readonly { readonly result: unknown }[],
 ): Promise<Settled[]> {
   const { entries, listed } = await recordAndSend(proxy, record as never, false)
+  releaseUnlisted(entries, listed)
   return listed.map((index) => toSettled(entries[index] ?? {}))
+}
+
+/** Releases the references in the results that the caller does not get. */
+function releaseUnlisted(entries: readonly BatchOutcome[], listed: readonly number[]): void {
+  if (listed.length === entries.length && listed.every((index, position) => index === position)) return
+  const indexes = new Set(listed)
+  releaseReceived(entries.map(({ value }, index) => (indexes.has(index) ? undefined : value)))
 }
 
 function toSettled(entry: BatchOutcome): Settled {

@@ -7,6 +7,8 @@ import type { Outbox } from './outbox.ts'
 /** The options of a channel. Times are in milliseconds. */
 export interface ChannelOptions extends ClientSocketOptions {
   connectTimeout: number
+  /** The timeout for calls of functions and objects by reference. */
+  timeout?: number | undefined
   /** How long calls that are not idempotent wait for a lost connection to be restored. */
   patience: number
   /** How long a session survives without a connection. */

@@ -75,9 +75,10 @@ export class ChannelTable {
   }
 
   /** Closes all channels. */
-  close(): void {
-    for (const each of this) each.close()
+  async close(): Promise<void> {
+    const closing = [...this].map((each) => each.close())
     this.#channels.clear()
+    await Promise.all(closing)
   }
 
   #create(endpoint: string, key: string | undefined): Channel {
@@ -97,6 +98,7 @@ export class ChannelTable {
       pythonTypes: this.#options.pythonTypes,
       spin,
       connectTimeout,
+      timeout: this.#options.timeout,
       patience,
       linger,
       reach,

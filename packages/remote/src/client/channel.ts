@@ -21,6 +21,8 @@ export interface ChannelEvents {
 export interface InterfaceMeta {
   idempotent: ReadonlySet<string>
   session: boolean
+  /** Whether the daemon no longer provides the interface. */
+  withdrawn: boolean
 }
 
 /** How long to avoid new connections after the process has run out of sockets. */
@@ -205,9 +207,9 @@ export class Channel {
   }
 
   /** Closes the connections; calls in flight are lost. Further calls do nothing. */
-  close(): void {
+  async close(): Promise<void> {
     this.#isClosed = true
-    for (const each of this.#sessions) each.close()
+    await Promise.all(this.#sessions.map((each) => each.close()))
   }
 }
 
@@ -215,6 +217,7 @@ function* readMeta(meta: unknown): Generator<[name: string, meta: InterfaceMeta]
   if (typeof meta !== 'object' || meta === null) return
   for (const [name, value] of Object.entries(meta as Record<string, Record<string, unknown> | null>)) {
     const list = value?.idempotent
-    yield [name, { idempotent: new Set(Array.isArray(list) ? list : []), session: value?.session === true }]
+    const idempotent = new Set(Array.isArray(list) ? list : [])
+    yield [name, { idempotent, session: value?.session === true, withdrawn: value?.withdrawn === true }]
   }
 }

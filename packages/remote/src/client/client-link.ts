@@ -31,7 +31,7 @@ const HOST_WITHOUT_STACKS: CallHost = { ...CLIENT_HOST, stacks: false }
 
 /** Creates the client's end of a session. */
 export function createClientLink(
-  { key, token, introductions, outbox, endpoint, pythonTypes = false }: ChannelOptions,
+  { key, token, introductions, outbox, endpoint, timeout, pythonTypes = false }: ChannelOptions,
   send: Send,
 ): Link {
   const scope = scopeOf([endpoint])
@@ -40,7 +40,8 @@ export function createClientLink(
     host: scope === 'anywhere' ? HOST_WITHOUT_STACKS : CLIENT_HOST,
     caller: { key: key ?? null, token: null, address: null },
     endpoint,
-    stub: createClientStubFactory(outbox),
+    stub: createClientStubFactory(outbox, timeout),
+    onOnewayUpload: (delivery) => void outbox.addCast(delivery),
     token,
     peerScope: scope,
     reach: scope,

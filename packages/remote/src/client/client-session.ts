@@ -44,6 +44,11 @@ export interface SessionOwner {
   onEnd(): void
 }
 
+/** The reasons for a failed connection which show that no daemon listens at the address. */
+const DEAD_PEER_CODES: ReadonlySet<unknown> = new Set(['ECONNREFUSED', 'ENOENT'])
+/** How long `close` waits for a daemon to confirm that it has read the BYE. */
+const BYE_TIMEOUT_MS = 1000
+
 /** Generates a session id with `randomUUID`, for which Node caches random data. `randomBytes` takes 70 µs. */
 const newSessionId = (): string => randomUUID().replaceAll('-', '')
 
@@ -72,6 +77,10 @@ export class ClientSession {
   #refusal: RemoteError | undefined
   /** The timers for `patience` and `linger`, which run while the session reconnects. */
   #timers: NodeJS.Timeout[] = []
+  /** Whether the connection has been lost for longer than `patience`. */
+  #isOverdue = false
+  /** Ends the wait of {@link close} for the daemon. */
+  #onClosed: (() => void) | undefined
 
   constructor(options: ChannelOptions, owner: SessionOwner) {
     this.#options = options
@@ -79,7 +88,10 @@ export class ClientSession {
     this.#connector = new Connector(options, {
       ready: (isProven) => this.#sendHello(isProven),
       received: (frames) => this.#receive(frames),
-      failed: () => this.#connectionWait.noteFailure(),
+      failed: () => {
+        this.#connectionWait.noteFailure()
+        this.#failStreamsIfDead()
+      },
       lost: (wasEcho) => (wasEcho ? this.#handleSelfConnection() : this.#handleConnectionLoss()),
       refused: (error) => this.#refuse(error as RemoteError),
     })
@@ -218,6 +230,10 @@ export class ClientSession {
 
   /** Handles a broken connection by reconnecting with the same session. */
   #handleConnectionLoss(): void {
+    if (this.#onClosed) {
+      this.#onClosed()
+      return
+    }
     if (this.link.pendingCalls.isRetired) {
       this.end()
       return
@@ -226,7 +242,7 @@ export class ClientSession {
     if (this.#isUsable) {
       this.#clearTimers()
       this.#timers = [
-        setLongTimeout(patience, () => this.link.pendingCalls.failInterrupted()),
+        setLongTimeout(patience, () => this.#handleOverdue()),
         setLongTimeout(linger, () => this.end()),
       ]
     }
@@ -241,7 +257,20 @@ export class ClientSession {
     this.#owner.onLost()
   }
 
+  #handleOverdue(): void {
+    this.#isOverdue = true
+    this.link.pendingCalls.failInterrupted()
+    this.#failStreamsIfDead()
+  }
+
+  /** Fails the streams when calls fail, if the daemon is dead. On a silent link, they wait for `linger`. */
+  #failStreamsIfDead(): void {
+    const { code } = (this.#connector.reason ?? {}) as { code?: unknown }
+    if (this.#isOverdue && DEAD_PEER_CODES.has(code)) this.link.failStreams()
+  }
+
   #clearTimers(): void {
+    this.#isOverdue = false
     for (const each of this.#timers.splice(0)) clearTimeout(each)
   }
 
@@ -256,7 +285,9 @@ export class ClientSession {
 
   #dispatch(packet: Packet): void {
     const { command, header } = packet
-    if (command === 'BYE') this.#handleBye(header)
+    if (this.#onClosed) {
+      if (command === 'BYE' || (command === 'FAIL' && header.code === 6)) this.#onClosed()
+    } else if (command === 'BYE') this.#handleBye(header)
     else if (command === 'HELLO') this.#handleDaemonUpdate(header)
     else if (command === 'OK' && !this.#isWelcomed && header.id === undefined) this.#handleWelcome(packet)
     else if (command === 'FAIL' && header.refused === true)
@@ -360,11 +391,29 @@ export class ClientSession {
   }
 
   /** Sends BYE to the daemon, and ends the session. */
-  close(): void {
-    this.link.pendingCalls.isRetired = false
-    this.link.end()
-    if (this.#hasSentHello) this.#connector.sendAndStop(pack('BYE', {}))
+  async close(): Promise<void> {
+    const { link } = this
+    const mayReceive = this.isConnected && (link.pendingCount > 0 || link.table.hasHadStreams)
+    link.pendingCalls.isRetired = false
+    link.end()
+    if (mayReceive && this.#connector.resetsOnClose) await this.#deliverBye()
+    else if (this.#hasSentHello) this.#connector.sendAndStop(pack('BYE', {}))
     this.end()
+  }
+
+  /**
+   * Sends BYE, and keeps reading until the daemon has it. Closing a socket while data arrives resets the
+   * connection, and the BYE can then be lost. The daemon refuses the PING after it, for lack of a session.
+   */
+  async #deliverBye(): Promise<void> {
+    this.#isUsable = false
+    let timer: NodeJS.Timeout | undefined
+    await new Promise<void>((resolve) => {
+      this.#onClosed = resolve
+      timer = setLongTimeout(BYE_TIMEOUT_MS, resolve)
+      if (!this.#connector.send(pack('BYE', {})) || !this.#connector.send(pack('PING', {}))) resolve()
+    })
+    clearTimeout(timer)
   }
 
   /**

@@ -365,9 +365,9 @@ export class Context {
     this.#isClosed = true
     this.#locators.close()
     for (const each of this.#watches) void each.return()
-    this.#channels.close()
+    const closing = this.#channels.close()
     for (const each of this.#legacyRoutes) each.close()
-    await this.#introductions.close()
+    await Promise.all([closing, this.#introductions.close()])
     this.#legacyRoutes.clear()
   }
 

@@ -72,14 +72,13 @@ export class LazyRoute implements Route {
     return result
   }
 
-  cast(method: string, args: Arguments, options: CallOptions): undefined {
-    if (this.#foundRoute) sendCast(this.#foundRoute, method, args, options)
+  cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
+    if (this.#foundRoute) return void sendCast(this.#foundRoute, method, args, options)
     // Wait for the lookup as two-way calls do, so that all calls are sent in the order in which they were
     // made
-    else
-      void this.#outbox.addCast(
-        this.#withRoute(NO_TIMEOUT, async (route) => sendCast(route, method, args, options)),
-      )
+    return this.#outbox.addCast(
+      this.#withRoute(NO_TIMEOUT, async (route) => sendCast(route, method, args, options)),
+    )
   }
 
   ping(options: CallOptions): Promise<number> {

@@ -1,11 +1,13 @@
 import { anySignal } from '../common/abort-signals.ts'
 import { bindToScope } from '../common/async-scope.ts'
+import { ServiceNotAvailable } from '../common/errors.ts'
 import { currentOrNone } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { isRefusal, rejectWithCallerStack } from '../protocol/error-codec.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, CallTarget, LinkCall, StartedCall } from '../session/outgoing-call.ts'
+import { closeStreams } from '../session/references/held-streams.ts'
 import { retryOf } from '../session/reply.ts'
 import type { BatchOptions, Callee, CallOptions, Route, RoutedCall } from '../session/route.ts'
 
@@ -51,7 +53,7 @@ export function createLinkCall(
   // Without an explicit timeout, a nested call may take as long as the outer caller waits
   const ownTimeout = timeout ?? (outer.isAwaited ? Number.POSITIVE_INFINITY : DEFAULT_TIMEOUT_MS)
   call.timeout = Math.min(ownTimeout, outer.remaining)
-  call.signal = combineSignals(signal, outer.signal)
+  call.signal = combineSignals(signal, outer.nestedSignal)
   return call
 }
 
@@ -96,7 +98,8 @@ export class LinkRoute implements Route {
 
   call(method: string, args: Arguments, options: CallOptions): RoutedCall {
     const call = createLinkCall(this.target, method, args, options)
-    const { id, result } = 'on' in this.target ? this.#callOnResult(call) : this.link.startCall(call)
+    const { id, result } =
+      'on' in this.target ? this.#callOnResult(call, this.target.on) : this.link.startCall(call)
     return { result, pipe: new LinkRoute(this.link, { on: id }) }
   }
 
@@ -105,15 +108,17 @@ export class LinkRoute implements Route {
    * call, it refuses this call too. Once the earlier call has been retried, this call is sent again, together
    * with its stream arguments.
    */
-  #callOnResult(call: LinkCall): StartedCall {
+  #callOnResult(call: LinkCall, on: number): StartedCall {
     let started: StartedCall | undefined
     const recover = (error: unknown): Promise<unknown> => {
-      const isRepeatable = isRefusal(error) && call.references?.canResend !== false
+      const isUnmade = isRefusal(error) || error instanceof ServiceNotAvailable
+      const isRepeatable = isUnmade && call.references?.canResend !== false
       const retry = isRepeatable && started ? retryOf(started.result) : undefined
       return retry ? retry() : rejectWithCallerStack(error)
     }
     call.recover = recover
     started = this.link.startCall(call)
+    this.link.pendingCalls.chain(started.id, on)
     return started
   }
 
@@ -126,7 +131,8 @@ export class LinkRoute implements Route {
   }
 
   cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
-    return void this.link.cast(createLinkCall(this.target, method, args, options))
+    if (!this.link.cast(createLinkCall(this.target, method, args, options))) closeStreams(args)
+    return undefined
   }
 
   ping({ timeout = DEFAULT_TIMEOUT_MS }: CallOptions): Promise<number> {

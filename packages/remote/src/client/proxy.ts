@@ -14,9 +14,9 @@ import {
 import { LIFECYCLE_HOOKS } from '../interface/expose.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import { markInterfaceProxy } from '../session/references/by-reference.ts'
+import { isStub, markInterfaceProxy } from '../session/references/by-reference.ts'
 import { type ProxyBinding, proxyBindings } from '../session/references/forwarding.ts'
-import { type PipelinedCall, Reply } from '../session/reply.ts'
+import { type ChainedCall, callMethod, type PipelinedCall, Reply } from '../session/reply.ts'
 import type { CallOptions, Route } from '../session/route.ts'
 import { sendCall, sendCast, sendIntrospect } from '../session/traced-calls.ts'
 import type { AttributeNames, Remote, Signatures } from './remote-types.ts'
@@ -75,10 +75,10 @@ function isHiddenName(name: string): boolean {
 }
 
 /**
- * Creates a proxy that makes its calls through a route. `isStub` is true if the proxy stands for an object
+ * Creates a proxy that makes its calls through a route. `isReference` is true if the proxy stands for an object
  * that a peer has passed by reference. If such a proxy is sent back, the peer receives its original object.
  */
-export function makeProxy(route: Route, options: CallOptions, isStub: boolean = false): object {
+export function makeProxy(route: Route, options: CallOptions, isReference: boolean = false): object {
   const members = new Map<string, unknown>()
   const proxy: object = new Proxy(createProxyTarget(route), {
     get(_, name) {
@@ -95,7 +95,7 @@ export function makeProxy(route: Route, options: CallOptions, isStub: boolean = 
     },
   })
   proxyBindings.set(proxy, { route, options })
-  if (!isStub) markInterfaceProxy(proxy)
+  if (!isReference) markInterfaceProxy(proxy)
   return proxy
 }
 
@@ -107,9 +107,27 @@ function getSymbolMember(proxy: object, route: Route, name: symbol): unknown {
 
 /** Creates the stub of a remote function. */
 export function makeFunction(route: Route, options: CallOptions): object {
-  const callable = (...args: unknown[]): Promise<unknown> => sendCall(route, '', args, options).result
+  const callOnResult = createChainedCall(options)
+  const callable = (...args: unknown[]): Promise<unknown> => {
+    const { result } = sendCall(route, '', args, options)
+    return Reply.pipeOf(result) ? Reply.of(result, null, callOnResult) : result
+  }
   proxyBindings.set(callable, { route, options })
   return callable
+}
+
+/** Returns the function that continues a chain of calls with its options, if a call is not pipelined. */
+function createChainedCall(options: CallOptions): ChainedCall {
+  return (result, method, args) => {
+    const member: unknown = Reflect.get(Object(result), method)
+    const target = isProxy(result) ? result : member
+    if (typeof member !== 'function' || !isProxy(target)) return callMethod(result, method, args)
+    const { route, options: targetOptions, origin = target as object } = getBinding(target)
+    // `wants` concerns only the first interface. The token is not for another service that a result names
+    const { wants: _, token, ...others } = options
+    const merged = { ...targetOptions, ...others, ...(token !== undefined && isStub(origin) && { token }) }
+    return sendCall(route, target === result ? method : '', args, merged).result
+  }
 }
 
 /**
@@ -117,11 +135,12 @@ export function makeFunction(route: Route, options: CallOptions): object {
  * the peer knows which of the two it is.
  */
 function createMember(route: Route, options: CallOptions, name: string): unknown {
+  const callOnResult = createChainedCall(options)
   const call = (...args: unknown[]): Reply<unknown> => {
     const { result, pipe } = sendCall(route, name, args, options)
     const pass: PipelinedCall | null =
       pipe && ((method, values) => (pipe.hasResult ? null : pipe.call(method, values, options).result))
-    return Reply.of(result, pass)
+    return Reply.of(result, pass, callOnResult)
   }
   const get = (): Promise<unknown> => sendCall(route, `.${name}`, [], options).result
   return Object.assign(call, {

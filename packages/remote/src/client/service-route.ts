@@ -8,9 +8,11 @@ import { isInterrupted } from '../session/interruption.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, LinkCall } from '../session/outgoing-call.ts'
 import { createSessionExpiredError } from '../session/pending-calls.ts'
+import { releaseReceived } from '../session/references/received-references.ts'
 import type { SentReferences } from '../session/references/sent-references.ts'
 import { Reply } from '../session/reply.ts'
 import type { BatchOptions, Callee, CallOptions, Route, RoutedCall } from '../session/route.ts'
+import { refusedBatches } from '../session/settle.ts'
 import type { Channel } from './channel.ts'
 import type { Instances, OutgoingCall } from './instances.ts'
 import { asOnewayBatch, createLinkCall, LinkRoute } from './link-route.ts'
@@ -82,6 +84,11 @@ async function waitForRetryDelay(error: unknown, { options, deadline }: CallRequ
   // If the call is cancelled meanwhile, the next attempt reports that
   await pause(retry, options.signal)
   return true
+}
+
+/** Settles a call that is not retried. A batch whose calls were all refused reports their outcomes. */
+function giveUp(error: unknown): unknown {
+  return refusedBatches.get(error as object) ?? rejectWithCallerStack(error)
 }
 
 /** A route to an interface, at one daemon or at any daemon that provides it. */
@@ -205,12 +212,21 @@ export class ServiceRoute implements Route {
   #runHooks(request: CallRequest): Promise<unknown> {
     const { method, args, options } = request
     const outgoing: OutgoingCall = { interface: this.#interface, method, args, options }
-    const make = (): Promise<unknown> => this.#startFirstAttempt(request).result
+    const attempts: Promise<unknown>[] = []
+    const make = (): Promise<unknown> => {
+      const { result } = this.#startFirstAttempt(request)
+      attempts.push(result)
+      return result
+    }
     const callWithHooks = this.#instances.hooks.reduceRight<() => Promise<unknown>>(
       (inner, hook) => async () => hook(outgoing, inner),
       make,
     )
-    return callWithHooks()
+    return callWithHooks().catch((error: unknown) => {
+      // If a hook has thrown after the call, the program never gets the result
+      for (const each of attempts) each.then(releaseReceived, () => undefined)
+      throw error
+    })
   }
 
   /**
@@ -222,11 +238,10 @@ export class ServiceRoute implements Route {
     const request = isRefusal(error) ? restartCastTimeout(attempt.request) : attempt.request
     if (error instanceof SessionExpired) this.#rememberSession(channel)
     const { retries = { tried: new Set(), left: request.options.retries ?? DEFAULT_RETRIES } } = attempt
-    if (retries.left <= 0 || !this.#mayRetry(error, channel, request)) return rejectWithCallerStack(error)
+    if (retries.left <= 0 || !this.#mayRetry(error, channel, request)) return giveUp(error)
     retries.tried.add(channel)
     const next = await this.#pickNextChannel(error, request, retries)
-    if (!next || performance.now() >= request.deadline || sent?.canResend === false)
-      return rejectWithCallerStack(error)
+    if (!next || performance.now() >= request.deadline || sent?.canResend === false) return giveUp(error)
     return this.#startAttempt(next, withTimeLeft(request), retries).result
   }
 
@@ -292,7 +307,9 @@ export class ServiceRoute implements Route {
     } catch (error) {
       return outbox.addCast(Promise.reject(error as Error))
     }
-    if (channel.isUsable && link.cast(createLinkCall(this.#target, method, args, options))) return undefined
+    // If the interface was withdrawn, use a batch, whose refusal makes the call move to another instance
+    const canCast = channel.isUsable && channel.meta(this.#interface)?.withdrawn !== true
+    if (canCast && link.cast(createLinkCall(this.#target, method, args, options))) return undefined
     const { once, batch } = asOnewayBatch(method, args, options)
     const request = { ...createRequest('', [], once), batch }
     const call = createLinkCall(this.#target, '', [], once)

@@ -10,19 +10,20 @@ import { makeFunction, makeProxy } from './proxy.ts'
 
 /**
  * Returns the factory for a client's stubs. A stub is the local proxy of a function or object that a daemon
- * has passed by reference.
+ * has passed by reference. Its calls have the context's `timeout`, if that is set.
  */
-export function createClientStubFactory(outbox: Outbox): LinkOptions['stub'] {
-  return (link, id, kind) => createStub(new ObjectRoute(link, id, outbox), kind)
+export function createClientStubFactory(outbox: Outbox, timeout: number | undefined): LinkOptions['stub'] {
+  const options = timeout === undefined ? {} : { timeout }
+  return (link, id, kind) => createStub(new ObjectRoute(link, id, outbox), kind, options)
 }
 
 /** Creates a daemon's stub for a client's function or object. */
 export function createCallbackStub(link: Link, id: number, kind: 'function' | 'object'): object {
-  return createStub(new CallbackRoute(link, { object: id }), kind)
+  return createStub(new CallbackRoute(link, { object: id }), kind, {})
 }
 
-function createStub(route: Route, kind: 'function' | 'object'): object {
-  return kind === 'object' ? makeProxy(route, {}, true) : makeFunction(route, {})
+function createStub(route: Route, kind: 'function' | 'object', options: CallOptions): object {
+  return kind === 'object' ? makeProxy(route, options, true) : makeFunction(route, options)
 }
 
 /**

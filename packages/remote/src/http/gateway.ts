@@ -202,6 +202,7 @@ export class HttpGateway {
     const closed = once(this.#server, 'close')
     this.#server.close()
     await this.#requests.drain(this.#graceMs)
+    await this.#requests.cutOff()
     this.#server.closeAllConnections()
     await Promise.all([closed, this.#dashboard.close()])
   }

@@ -1,7 +1,10 @@
 import type { ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
+import { setImmediate } from 'node:timers/promises'
+import { ConnectionLost } from '../common/errors.ts'
 import { setLongTimeout } from '../common/timer.ts'
 import { HttpFailure } from './failure.ts'
+import { cutStream } from './response.ts'
 
 /** Tracks a gateway's requests, to limit concurrency and to wait for them at shutdown. */
 export class RequestTracker {
@@ -61,5 +64,14 @@ export class RequestTracker {
       }
       if (this.#open.size === 0) this.#onAllEnded()
     })
+  }
+
+  /** Ends the streams that are still open with a failure, so that none of them looks complete. */
+  async cutOff(): Promise<void> {
+    if (this.#open.size === 0) return
+    for (const each of this.#open) cutStream(each, new ConnectionLost('The gateway has shut down'))
+    await setImmediate()
+    // A client that reads too slowly to receive the failure gets a reset instead
+    for (const each of this.#open) if (each.writableLength > 0) each.socket?.resetAndDestroy()
   }
 }

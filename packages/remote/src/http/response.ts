@@ -2,11 +2,15 @@ import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { finished } from 'node:stream'
 import { Busy } from '../common/errors.ts'
-import { selectFormat, shouldRetry } from './events.ts'
+import { releaseReceived } from '../session/references/received-references.ts'
+import { type StreamFormat, selectFormat, shouldRetry } from './events.ts'
 import { HttpFailure, serialiseFailure, statusOf } from './failure.ts'
 import { isStream, toPlainJson } from './plain-json.ts'
 
 export const JSON_TYPE = 'application/json; charset=utf-8'
+
+/** The format of each response that is an unfinished stream. */
+const streamFormats = new WeakMap<ServerResponse, StreamFormat>()
 
 /** Sends the result of a call as bytes, a stream or JSON. */
 export async function sendResult(
@@ -20,7 +24,27 @@ export async function sendResult(
     return
   }
   if (isStream(value)) await sendStream(request, response, value)
-  else sendJson(response, value)
+  else sendBody(response, JSON_TYPE, serialiseResult(value))
+}
+
+/** Serialises a result or an item. One that has references is refused, and they are released. */
+function serialiseResult(value: unknown): string {
+  try {
+    return toPlainJson(value)
+  } catch (error) {
+    releaseReceived(value)
+    throw error
+  }
+}
+
+/**
+ * Writes a failure as the last item of a response, if it is an unfinished stream. Without chunked encoding,
+ * as behind nginx, merely closing the connection would make the stream look complete.
+ */
+export function cutStream(response: ServerResponse, error: unknown): void {
+  const format = streamFormats.get(response)
+  streamFormats.delete(response)
+  if (format && !response.destroyed) response.write(format.failure(error))
 }
 
 export function sendJson(response: ServerResponse, value: unknown): void {
@@ -79,15 +103,19 @@ async function sendStream(
     response.end()
     return
   }
+  streamFormats.set(response, format)
+  let last = format.end
   try {
     for await (const item of { [Symbol.asyncIterator]: () => items }) {
-      if (!response.write(format.item(toPlainJson(item)))) await waitForDrain(response)
+      const json = serialiseResult(item)
+      if (!streamFormats.has(response)) return
+      if (!response.write(format.item(json))) await waitForDrain(response)
       if (response.destroyed) return
     }
-    response.end(format.end)
   } catch (error) {
-    if (!response.destroyed) response.end(format.failure(error))
+    last = format.failure(error)
   }
+  if (streamFormats.delete(response) && !response.destroyed) response.end(last)
 }
 
 /** Waits until the response can take more data, or the client disconnects. */

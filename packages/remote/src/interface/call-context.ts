@@ -43,6 +43,14 @@ export interface CallReply {
   readonly annotations: Record<string, unknown>
 }
 
+/** The owner of a call's streams. @internal */
+export interface CallOwner {
+  /** Takes charge of the streams in a method's result, which is not sent at once. */
+  keepResult(value: unknown): void
+  /** Ends the streams in the call's arguments. */
+  abortUploads(reason: Error): void
+}
+
 const NO_ANNOTATIONS: Readonly<Record<string, unknown>> = Object.freeze({})
 
 /** Returns the error for a call that timed out before it started. */
@@ -81,10 +89,14 @@ export class CallContext {
   #user: User | null = null
   #controller: AbortController | null = null
   #endingController: AbortController | null = null
+  #nestedController: AbortController | null = null
+  #owner: CallOwner | undefined
+  /** Whether the call is over, but the streams that it has returned are not. */
+  #isStreaming = false
   #timer: NodeJS.Timeout | undefined
   #releaseCallbacks: (() => void)[] = []
   #reply: CallReply | undefined
-  #abortReason: unknown
+  #abortReason: Error | undefined
   /** The listeners for errors in streams that the call has returned. */
   #streamErrorListeners: ((error: unknown) => void)[] | undefined
 
@@ -214,13 +226,26 @@ export class CallContext {
     for (const each of usedInstances) retireInstance(each)
   }
 
-  /** Aborted when the caller cancels or disconnects, or when the call times out. */
+  /** Aborted when the caller cancels, disconnects or leaves the returned stream, or when the call times out. */
   get signal(): AbortSignal {
-    if (this.#controller) return this.#controller.signal
-    this.#controller = new AbortController()
-    if (this.#abortReason !== undefined) this.#controller.abort(this.#abortReason)
-    else if (this.#monotonicDeadline !== Number.POSITIVE_INFINITY) this.#startDeadlineTimer()
+    this.#controller ??= this.#createController()
     return this.#controller.signal
+  }
+
+  /**
+   * The signal that nested calls inherit. Unlike {@link signal}, it is not aborted after the call has ended,
+   * so work that continues is not limited by a stream that the call has returned. @internal
+   */
+  get nestedSignal(): AbortSignal {
+    this.#nestedController ??= this.#createController()
+    return this.#nestedController.signal
+  }
+
+  #createController(): AbortController {
+    const controller = new AbortController()
+    if (this.#abortReason !== undefined) controller.abort(this.#abortReason)
+    else if (this.#monotonicDeadline !== Number.POSITIVE_INFINITY && !this.#timer) this.#startDeadlineTimer()
+    return controller
   }
 
   /**
@@ -233,13 +258,39 @@ export class CallContext {
     if (this.#endingController) return this.#endingController.signal
     this.#endingController = new AbortController()
     if (this.signal.aborted) this.#endingController.abort(this.signal.reason)
-    else if (!this.#isOver) this.#draining?.abortOnDrain(this.#endingController)
+    else if (!this.#isOver || this.#isStreaming) this.#draining?.abortOnDrain(this.#endingController)
     return this.#endingController.signal
   }
 
   #startDeadlineTimer(): void {
-    const onTimeout = (): void => this.abort(new Timeout('The call timed out'))
+    const deadline = this.#monotonicDeadline
+    const onTimeout = (): void =>
+      deadline < this.#monotonicDeadline
+        ? this.#startDeadlineTimer()
+        : this.abort(new Timeout('The call timed out'))
     this.#timer = setLongTimeout(this.remaining, onTimeout).unref()
+  }
+
+  /** Moves the deadline, if there is one, to `time` milliseconds from now. @internal */
+  extendDeadline(time: number): void {
+    if (this.#abortReason !== undefined) return
+    this.#monotonicDeadline = Math.max(this.#monotonicDeadline, performance.now() + time)
+    this.#deadline = undefined
+  }
+
+  /** @internal */
+  setOwner(owner: CallOwner): void {
+    this.#owner = owner
+  }
+
+  /** The owner of the call's streams, until the call and those streams have ended. @internal */
+  get owner(): CallOwner | undefined {
+    return this.#owner
+  }
+
+  /** Why the call was aborted, if it was. @internal */
+  get abortReason(): Error | undefined {
+    return this.#abortReason
   }
 
   /** The reason of {@link signal}, if the call has timed out. @internal */
@@ -261,7 +312,7 @@ export class CallContext {
    */
   checkWanted(): void {
     if (!this.#isAwaited) return
-    if (this.#abortReason !== undefined) throw this.#abortReason as Error
+    if (this.#abortReason !== undefined) throw this.#abortReason
     if (performance.now() >= this.#monotonicDeadline) throw createEarlyTimeout()
   }
 
@@ -306,11 +357,13 @@ export class CallContext {
   }
 
   /** @internal */
-  abort(reason: unknown = new Cancelled('The caller has cancelled the call')): void {
+  abort(reason: Error = new Cancelled('The caller has cancelled the call')): void {
     this.#abortReason ??= reason
     clearTimeout(this.#timer)
     this.#controller?.abort(reason)
     this.#endingController?.abort(reason)
+    if (!this.#isOver) this.#nestedController?.abort(reason)
+    this.#owner?.abortUploads(reason)
     this.#forgetEnding()
   }
 
@@ -340,12 +393,22 @@ export class CallContext {
     clearTimeout(this.#timer)
   }
 
-  /** @internal */
-  end(): void {
+  /** Ends the call. If it is `streaming`, its signals work until {@link endStreams}. @internal */
+  end(state: 'complete' | 'streaming' = 'complete'): void {
     this.answered()
     this.#isOver = true
-    this.#forgetEnding()
+    this.#isStreaming = state === 'streaming'
+    if (!this.#isStreaming) this.endStreams('complete')
     for (const each of this.takeAfterwards()) each()
+  }
+
+  /** Handles the end of the last stream that the call has returned. @internal */
+  endStreams(end: 'complete' | 'cut'): void {
+    this.#isStreaming = false
+    // Timers that the method has started keep this context alive. They should not keep its arguments, too
+    this.#owner = undefined
+    if (end === 'cut') this.abort()
+    else this.#forgetEnding()
   }
 }
 

@@ -62,8 +62,12 @@ async function invokeWithChecks(
   try {
     if (!schema) return await call(values)
     const valid = await checkArguments(member, schema, values)
-    currentOrNone()?.checkWanted()
-    return await checkResult(name, schema, await call(valid))
+    const context = currentOrNone()
+    const owner = context?.owner
+    context?.checkWanted()
+    const result = await call(valid)
+    if (schema.result) owner?.keepResult(result)
+    return await checkResult(name, schema, result)
   } catch (error) {
     onError?.(error)
     throw error

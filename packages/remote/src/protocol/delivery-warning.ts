@@ -31,3 +31,15 @@ export function warnOfFailedDelivery(source: object, text: string, reason: unkno
 export function warnOfLostCast(source: object, reason: unknown): void {
   warnOfFailedDelivery(source, 'A one-way call may not have arrived', reason)
 }
+
+const warnedOfUploads = new WeakSet<object>()
+
+/** Emits a `StreamWarning` about uploads that stay open, once for each `source`. */
+export function warnOfUnreadUploads(source: object, count: number): void {
+  if (warnedOfUploads.has(source)) return
+  warnedOfUploads.add(source)
+  process.emitWarning(
+    `Methods have returned without reading ${count} streams in their arguments, which stay open at the caller. To close an unwanted stream, call its return()`,
+    { type: 'StreamWarning' },
+  )
+}

@@ -130,6 +130,7 @@ export class Greeter {
       hasHooks: () => provider.hasHooks,
       onRefused: this.#options.refused,
       getTraits: (name, method) => provider.getTraits(name, method),
+      findWithdrawal: (name) => provider.findWithdrawal(name),
       stacks: this.#options.stacks,
       maxInFlight: this.#options.maxInFlight,
       draining: this.#shutdown.draining,

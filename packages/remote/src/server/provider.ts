@@ -22,6 +22,7 @@ import {
 interface InterfaceMeta {
   readonly idempotent: readonly string[]
   readonly session: boolean
+  readonly withdrawn?: true
 }
 
 /**
@@ -115,8 +116,14 @@ export class Provider {
   find(name: string): ProvidedInterface {
     const provided = this.#interfaces.get(name)
     if (provided) return provided
-    if (this.#withdrawn.has(name)) throw new Moved(`The interface ${name} is no longer provided here`)
-    throw this.createUnsupportedError(name)
+    throw this.findWithdrawal(name) ?? this.createUnsupportedError(name)
+  }
+
+  /** Returns the error for an interface that was withdrawn. */
+  findWithdrawal(name: string): Moved | undefined {
+    return this.#withdrawn.has(name)
+      ? new Moved(`The interface ${name} is no longer provided here`)
+      : undefined
   }
 
   /** Returns the error that ZeroJSON 1.0 prescribes for an unknown interface. */
@@ -172,19 +179,25 @@ export class Provider {
 
   /**
    * Returns the metadata that is sent in the reply to a client's HELLO: which methods are idempotent, and
-   * which interfaces have sessions.
+   * which interfaces have sessions or were withdrawn.
    */
   meta(): Record<string, InterfaceMeta> {
     if (this.#meta) return this.#meta
-    const entries = this.names.map((name): [string, InterfaceMeta] => [name, this.metaFor(name)])
+    const entries = [...this.names, ...this.#withdrawn].map((name): [string, InterfaceMeta] => [
+      name,
+      this.metaFor(name),
+    ])
     this.#meta = Object.fromEntries(
-      entries.filter(([, { idempotent, session }]) => idempotent.length > 0 || session),
+      entries.filter(
+        ([, { idempotent, session, withdrawn }]) => idempotent.length > 0 || session || withdrawn,
+      ),
     )
     return this.#meta
   }
 
   /** Returns the metadata of one interface. */
   metaFor(name: string): InterfaceMeta {
+    if (this.#withdrawn.has(name)) return { idempotent: [], session: false, withdrawn: true }
     const { members = [], mode } = this.#interfaces.get(name) ?? {}
     const idempotentMethods = [...members].filter(([, each]) => each.kind === 'method' && each.idempotent)
     return { idempotent: idempotentMethods.map(([each]) => each), session: mode === 'session' }

@@ -13,6 +13,8 @@ import { checkPlainJson } from '../protocol/decoder.ts'
 import { errorToJson } from '../protocol/error-codec.ts'
 import { type Frame, packReply10, parseRequest10, type Request10 } from '../protocol/messages.ts'
 import { Sealed } from '../protocol/sealed.ts'
+import { holdStreams } from '../session/references/held-streams.ts'
+import type { StreamSource } from '../session/streams/stream-source.ts'
 import { checkAttachmentSize, checkJsonSize } from '../transport/fragmentation.ts'
 import type { Session10, SessionTable10 } from './client-sessions.ts'
 import type { ProvidedInterface } from './provided.ts'
@@ -95,7 +97,18 @@ export class ZeroJson10Calls {
     const { interface: name, method } = request
     if (method.startsWith('.') || method.startsWith('=')) throw createNotFoundError(method, name)
     const invocation = { interface: name, method, args: readArguments(request, member), context }
-    const invoke = (): unknown => this.#provider.invokeInterface(invocation, store.instances)
+    // ZeroJSON 1.0 cannot send streams. Hooks may still read them, so they are closed at the end
+    const sources: StreamSource[] = []
+    const keepResult = (value: unknown): void => {
+      for (const each of holdStreams(value)) context.isOver ? each.release() : sources.push(each)
+    }
+    context.setOwner({ keepResult, abortUploads: () => undefined })
+    const invoke = (): unknown => {
+      const result = this.#provider.invokeInterface(invocation, store.instances)
+      if (result instanceof Promise) result.then(keepResult, () => undefined)
+      else keepResult(result)
+      return result
+    }
     const run = (): unknown =>
       traceIncomingCall(invocation, () => this.#provider.runHooks(invocation, invoke))
     try {
@@ -103,6 +116,7 @@ export class ZeroJson10Calls {
     } finally {
       // The context can end now, because a ZeroJSON 1.0 call cannot return a stream or object that still
       // needs it
+      for (const each of sources) each.release()
       context.end()
     }
   }

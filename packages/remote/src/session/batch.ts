@@ -2,9 +2,10 @@ import { BadRequest } from '../common/errors.ts'
 import { isThenable } from '../common/thenable.ts'
 import { errorToJson, type Stacks, safeToString } from '../protocol/error-codec.ts'
 import type { Header } from '../protocol/messages.ts'
-import type { MethodTraits, ReceivedCall } from './incoming-call.ts'
+import type { MethodTraits } from './incoming-call.ts'
 import { isSendable } from './references/by-reference.ts'
 import { keepScope } from './references/reference-table.ts'
+import type { ServedCall } from './served-call.ts'
 
 /** The outcome of one call in a batch. */
 type BatchOutcome = { value: unknown } | { failure: object }
@@ -13,30 +14,28 @@ type BatchOutcome = { value: unknown } | { failure: object }
 export interface CallExecutor {
   readonly host: { readonly stacks: Stacks; getTraits(interfaceName: string, method: string): MethodTraits }
   /** Executes a call, and returns its result or a promise of it. */
-  execute(received: ReceivedCall): unknown
+  execute(served: ServedCall): unknown
   /** Executes a one-way call. */
   cast(header: Header, attachments: Buffer[]): void
-  /**
-   * Cleans up after a call that failed before its arguments were decoded, which means that its method never
-   * ran. It releases the references in the arguments, and emits a warning if no caller waits for the error.
-   * It does nothing if the arguments were decoded.
-   */
-  cleanUpFailedCall(received: ReceivedCall, error: unknown): void
+  /** Ends a call that has failed. Emits a warning if its method never ran, and no caller waits. */
+  failCall(served: ServedCall, error: unknown): void
   /** Releases the references in the arguments of skipped calls. */
   releaseUnread(calls: unknown): void
 }
 
 /** Executes the calls of a batch in order. Returns their outcomes, or a promise of them. */
 export function executeBatch(
-  received: ReceivedCall,
+  served: ServedCall,
   executor: CallExecutor,
 ): BatchOutcome[] | Promise<BatchOutcome[]> {
-  const { calls, stop } = received.header
+  const { calls, stop } = served.header
   if (!Array.isArray(calls)) throw new BadRequest('The batch has no array of calls')
+  // From here on, each call of the batch takes care of its own arguments
+  served.isDecoded = true
   const entries: BatchOutcome[] = []
   for (let index = 0; index < calls.length; index++) {
-    const entry = executeBatchCall(received, calls[index], executor)
-    if (entry instanceof Promise) return continueBatch(received, entries, entry, executor)
+    const entry = executeBatchCall(served, calls[index], executor)
+    if (entry instanceof Promise) return continueBatch(served, entries, entry, executor)
     entries.push(entry)
     if ('failure' in entry && stop !== false) break
   }
@@ -46,41 +45,43 @@ export function executeBatch(
 
 /** Continues a batch after one of its calls has returned a promise. */
 async function continueBatch(
-  received: ReceivedCall,
+  served: ServedCall,
   entries: BatchOutcome[],
   first: Promise<BatchOutcome>,
   executor: CallExecutor,
 ): Promise<BatchOutcome[]> {
-  const calls = received.header.calls as unknown[]
+  const calls = served.header.calls as unknown[]
   let entry = await first
   for (;;) {
     entries.push(entry)
     if (entries.length === calls.length) return entries
-    if ('failure' in entry && received.header.stop !== false) {
+    if ('failure' in entry && served.header.stop !== false) {
       executor.releaseUnread(calls.slice(entries.length))
       return entries
     }
-    entry = await executeBatchCall(received, calls[entries.length], executor)
+    entry = await executeBatchCall(served, calls[entries.length], executor)
   }
 }
 
 function executeBatchCall(
-  { header, attachments, context }: ReceivedCall,
+  batch: ServedCall,
   each: unknown,
   executor: CallExecutor,
 ): BatchOutcome | Promise<BatchOutcome> {
+  const { header, attachments, context } = batch
   const { interface: name = header.interface, object = header.object } = (each ?? {}) as Header
   const { on = header.on, method, args } = (each ?? {}) as Header
   const { within, extensions } = header
   const callHeader = { interface: name, object, on, method, args, within, extensions }
-  const received: ReceivedCall = { header: callHeader, attachments, context, isDecoded: false }
+  const served = batch.createPart(callHeader)
   const toFailure = (error: unknown): BatchOutcome => {
-    executor.cleanUpFailedCall(received, error)
+    executor.failCall(served, error)
     // Leave the error's data unencoded for now. It is encoded later, together with the whole reply
     return { failure: errorToJson(error, executor.host.stacks, sendableOrString) }
   }
   const toSuccess = (value: unknown): BatchOutcome => {
     keepScope(value, context.scope)
+    served.keepResult(value)
     return { value }
   }
   try {
@@ -89,7 +90,7 @@ function executeBatchCall(
       executor.cast(callHeader, attachments)
       return { value: undefined }
     }
-    const result = executor.execute(received)
+    const result = executor.execute(served)
     return isThenable(result) ? Promise.resolve(result).then(toSuccess, toFailure) : toSuccess(result)
   } catch (error) {
     return toFailure(error)

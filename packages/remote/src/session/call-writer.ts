@@ -7,14 +7,13 @@ import { type Frame, type Header, pack, packText, quoteName } from '../protocol/
 import { stringifyJson } from '../protocol/small-json.ts'
 import type { Batch, CallTarget, LinkCall } from './outgoing-call.ts'
 import type { PendingCalls } from './pending-calls.ts'
-import type { ReferenceTable } from './references/reference-table.ts'
+import type { SentReferences } from './references/sent-references.ts'
 
 /** Every call whose id is a multiple of this number also tells the peer which replies have arrived. */
 const CALLS_PER_ACK = 64
 
 /** The parts of a link that a {@link CallWriter} uses. */
 interface CallWriterOptions {
-  table: ReferenceTable
   calls: PendingCalls
   store: SessionState
   /** Returns the token for calls that have none of their own. */
@@ -33,8 +32,8 @@ export class CallWriter {
    * Encodes a CALL, or a one-way CAST if there is no id. The header is built by concatenation, which takes
    * 0.5 µs; `JSON.stringify` would take 1 µs.
    */
-  encodeCall(call: LinkCall, id: number | undefined): Frame[] {
-    const encoder = new Encoder(this.#options.table)
+  encodeCall(call: LinkCall, id: number | undefined, sent: SentReferences): Frame[] {
+    const encoder = new Encoder(sent)
     const extensionFields = this.#encodeExtensions(call, encoder)
     const args = stringifyJson(encoder.encode(call.args))
     const idField = id === undefined ? '' : `"id":${id},`
@@ -46,8 +45,8 @@ export class CallWriter {
     return packText(id === undefined ? 'CAST' : 'CALL', text, encoder.frames)
   }
 
-  encodeBatch(call: LinkCall, id: number, { calls, stop }: Batch): Frame[] {
-    const encoder = new Encoder(this.#options.table)
+  encodeBatch(call: LinkCall, id: number, { calls, stop }: Batch, sent: SentReferences): Frame[] {
+    const encoder = new Encoder(sent)
     const encoded = calls.map(({ method, args }) => ({ method, args: encoder.encode(args) }))
     const extensionFields = {
       ttl: ttlOf(call),

@@ -11,9 +11,11 @@ import {
 import type { FragmentReceiver } from '../transport/fragment-receiver.ts'
 import type { FragmentSender } from '../transport/fragment-sender.ts'
 import type { PendingCalls } from './pending-calls.ts'
+import { receiveFor } from './references/received-references.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
 import type { RunningCalls } from './running-calls.ts'
 import type { SendWindow } from './send-window.ts'
+import type { Inflow } from './streams/inflow.ts'
 
 /** The parts of a link that handle messages. */
 interface LinkParts {
@@ -95,7 +97,7 @@ export class Dispatcher {
         this.#handleItems(packet)
         return
       case 'END':
-        this.#link.table.inflows.get(header.id as number)?.receiveEnd(header, this.#createDecoder(packet))
+        this.#handleEnd(packet)
         return
       case 'PING':
         this.#link.running.acknowledge(header)
@@ -134,8 +136,9 @@ export class Dispatcher {
    */
   #handleNext(header: Header): void {
     const outflow = this.#link.table.outflows.get(header.id as number)
+    this.#link.table.uploadListeners.get(header.id as number)?.()
     this.#whenWindowHasRoom(() => {
-      if (outflow) outflow.next(header)
+      if (outflow && !outflow.hasLeft) outflow.next(header)
       else this.#link.emit('END', { id: header.id, code: CODES.GONE, error: 'The stream has ended' })
     })
   }
@@ -149,13 +152,25 @@ export class Dispatcher {
   #handleItems(packet: Packet): void {
     const { id, values } = packet.header
     if (!Array.isArray(values)) throw new BadRequest('The items of a stream are not an array')
-    this.#link.table.inflows
-      .get(id as number)
-      ?.receiveItems(packet.header, values, this.#createDecoder(packet))
+    const inflow = this.#link.table.inflows.get(id as number)
+    if (inflow) inflow.receiveItems(packet.header, values, this.#createDecoder(packet, inflow))
+    else this.#link.table.releaseLateItems(packet.header)
   }
 
-  #createDecoder({ attachments }: Packet): (json: unknown) => unknown {
-    const decoder = new Decoder(attachments, this.#link.table)
+  #handleEnd(packet: Packet): void {
+    const { table } = this.#link
+    const inflow = table.inflows.get(packet.header.id as number)
+    if (!inflow) {
+      table.releaseLateItems(packet.header)
+      return
+    }
+    inflow.receiveEnd(packet.header, this.#createDecoder(packet, inflow))
+    if (packet.header.seq !== undefined) table.forgetEndedStream(inflow.id)
+  }
+
+  #createDecoder({ attachments }: Packet, { owner }: Inflow): (json: unknown) => unknown {
+    const { table } = this.#link
+    const decoder = new Decoder(attachments, owner ? receiveFor(owner, table) : table)
     return (json) => decoder.decode(json)
   }
 }

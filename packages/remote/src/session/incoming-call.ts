@@ -5,11 +5,10 @@ import { membersOf } from '../interface/expose.ts'
 import { describeMembers } from '../interface/introspection.ts'
 import type { Invocation } from '../interface/invocation.ts'
 import { type Arguments, findMember, invokeMember } from '../interface/invoke.ts'
-import { Decoder } from '../protocol/decoder.ts'
 import type { Stacks } from '../protocol/error-codec.ts'
 import type { Header } from '../protocol/messages.ts'
 import { forwardCall } from './references/forwarding.ts'
-import type { ReferenceTable } from './references/reference-table.ts'
+import type { ServedCall } from './served-call.ts'
 
 /** The owner of a link, which executes the incoming calls of its interfaces. */
 export interface CallHost {
@@ -25,19 +24,12 @@ export interface CallHost {
   onRefused?: ((header: Header, error: Error, waited: number) => void) | undefined
   /** Returns whether a method is one-way, and whether it is idempotent. */
   getTraits(interfaceName: string, method: string): MethodTraits
+  /** Returns the error for an interface that was withdrawn. */
+  findWithdrawal?: ((interfaceName: string) => Error | undefined) | undefined
   readonly stacks: Stacks
   readonly maxInFlight: number
   /** The shutdown state. Once the shutdown has begun, new calls are refused. */
   readonly draining: DrainState
-}
-
-/** A received call whose header has been parsed. */
-export interface ReceivedCall {
-  readonly header: Header
-  readonly attachments: Buffer[]
-  readonly context: CallContext
-  /** Whether its arguments have been decoded. */
-  isDecoded: boolean
 }
 
 /** An incoming call whose arguments are decoded on first access, usually after the hooks have accepted it. */
@@ -47,30 +39,22 @@ export class IncomingCall implements Invocation {
   readonly context: CallContext
   readonly wants: string | undefined
   readonly ahead: number | undefined
-  readonly #received: ReceivedCall
-  readonly #table: ReferenceTable
-  #args: Arguments | undefined
+  readonly #served: ServedCall
 
-  constructor(received: ReceivedCall, target: object | null, table: ReferenceTable) {
-    const { header, context } = received
+  constructor(served: ServedCall, target: object | null) {
+    const { header, context } = served
     this.interface = target === null ? String(header.interface) : null
     this.method = String(header.method ?? '')
     this.context = context
     this.wants = readWants(header)
     this.ahead = readAhead(header)
-    this.#received = received
-    this.#table = table
+    this.#served = served
   }
 
   get args(): Arguments {
-    const { header, attachments, isDecoded } = this.#received
-    if (!isDecoded) {
-      this.#received.isDecoded = true
-      const args = new Decoder(attachments, this.#table).decode(header.args ?? [])
-      if (typeof args === 'object' && args !== null) this.#args = args as Arguments
-    }
-    if (this.#args === undefined) throw new BadRequest('args must be an array or an object')
-    return this.#args
+    const args = this.#served.decodeArguments()
+    if (typeof args !== 'object' || args === null) throw new BadRequest('args must be an array or an object')
+    return args as Arguments
   }
 }
 

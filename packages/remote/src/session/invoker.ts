@@ -4,8 +4,10 @@ import { hasServeSubscribers, traceIncomingCall } from '../interface/tracing.ts'
 import { warnOfFailedDelivery } from '../protocol/delivery-warning.ts'
 import type { Header } from '../protocol/messages.ts'
 import type { CallExecutor } from './batch.ts'
-import { type CallHost, IncomingCall, invokeObject, type ReceivedCall } from './incoming-call.ts'
+import { type CallHost, IncomingCall, invokeObject } from './incoming-call.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
+import type { ResultObject } from './responder.ts'
+import type { ServedCall } from './served-call.ts'
 
 /** The parts of a link that an {@link Invoker} uses. */
 export interface InvokerOptions {
@@ -14,7 +16,7 @@ export interface InvokerOptions {
   /** Returns the async context of the code that sent the function or object being called. */
   scopeOf: (header: Header) => AsyncScope | undefined
   /** Resolves to the result of another call, for use as a call's target. */
-  resultOf: (id: unknown) => Promise<object>
+  resultOf: (id: unknown) => Promise<ResultObject>
   cast: CallExecutor['cast']
 }
 
@@ -37,32 +39,37 @@ export class Invoker implements CallExecutor {
   }
 
   /** Executes a call, and returns its result or a promise of it. It must run in the call's context. */
-  execute(received: ReceivedCall): unknown {
-    const { header, context } = received
+  execute(served: ServedCall): unknown {
+    const { header, context } = served
     if (typeof header.ttl === 'number' && header.ttl <= 0 && context.isAwaited) throw createEarlyTimeout()
-    if (header.on !== undefined) return this.#invokeOnResult(received)
-    if (header.object === undefined) return this.#invokeTarget(received, null)
-    const target = this.#table.getExported(header.object)
-    const invoke = (): unknown => runInCall(context, () => this.#invokeTarget(received, target))
-    const scope = this.#scopeOf(header)
+    if (header.on !== undefined) return this.#invokeOnResult(served)
+    if (header.object === undefined) return this.#invokeTarget(served, null)
+    return this.#invokeInScope(served, this.#table.getExported(header.object), this.#scopeOf(header))
+  }
+
+  /** Executes a pipelined call. As if its caller had waited, its timeout begins when its target exists. */
+  async #invokeOnResult(served: ServedCall): Promise<unknown> {
+    const { value, scope } = await this.#resultOf(served.header.on)
+    served.restartTimeout()
+    served.context.checkWanted()
+    return this.#invokeInScope(served, value, scope)
+  }
+
+  #invokeInScope(served: ServedCall, target: object, scope: AsyncScope | undefined): unknown {
+    const invoke = (): unknown => runInCall(served.context, () => this.#invokeTarget(served, target))
     return scope ? scope.runInAsyncScope(invoke) : invoke()
   }
 
-  async #invokeOnResult(received: ReceivedCall): Promise<unknown> {
-    const target = await this.#resultOf(received.header.on)
-    received.context.checkWanted()
-    return this.#invokeTarget(received, target)
-  }
-
-  #invokeTarget(received: ReceivedCall, target: object | null): unknown {
-    const invocation = new IncomingCall(received, target, this.#table)
+  #invokeTarget(served: ServedCall, target: object | null): unknown {
+    const invocation = new IncomingCall(served, target)
     const isWrapped = target !== null || this.host.hasHooks() || hasServeSubscribers()
-    return isWrapped ? this.#invokeWrapped(invocation, target) : this.host.invokeInterface(invocation)
+    return isWrapped ? this.#invokeWrapped(served, invocation, target) : this.host.invokeInterface(invocation)
   }
 
-  #invokeWrapped(invocation: IncomingCall, target: object | null): unknown {
+  #invokeWrapped(served: ServedCall, invocation: IncomingCall, target: object | null): unknown {
     const { context } = invocation
     let isDeferred = false
+    const results: unknown[] = []
     const execute = (): unknown => {
       if (isDeferred) context.checkWanted()
       const result =
@@ -70,17 +77,24 @@ export class Invoker implements CallExecutor {
       // Save the current async context, which hooks may have changed. The result is encoded later, outside
       // the hooks, and needs that context then
       if (Object(result) === result) context.scope = captureScope()
+      if (isDeferred) keepResult(served, result)
+      else results.push(result)
       return result
     }
-    const outcome = traceIncomingCall(invocation, () => this.host.runHooks(invocation, execute))
-    isDeferred = true
-    return outcome
+    let outcome: unknown
+    try {
+      outcome = traceIncomingCall(invocation, () => this.host.runHooks(invocation, execute))
+      return outcome
+    } finally {
+      isDeferred = true
+      // A result that the hooks return unchanged is encoded at once, and need not be searched for streams
+      for (const each of results) if (each !== outcome) keepResult(served, each)
+    }
   }
 
-  cleanUpFailedCall({ header, context, isDecoded }: ReceivedCall, error?: unknown): void {
-    if (isDecoded) return
-    this.#table.releaseUnread(header.args)
-    if (!context.isAwaited) this.warnOfDroppedCast(error)
+  failCall(served: ServedCall, error: unknown): void {
+    if (!served.isDecoded && served.context.isOneway) this.warnOfDroppedCast(error)
+    served.fail()
   }
 
   /**
@@ -96,4 +110,12 @@ export class Invoker implements CallExecutor {
   releaseUnread(calls: unknown): void {
     this.#table.releaseUnread(calls)
   }
+}
+
+/** Passes a method's result to the owner of its call, as soon as the method has returned it. */
+function keepResult(served: ServedCall, result: unknown): void {
+  const keep = (value: unknown): void => served.keepResult(value)
+  // Leave other thenables alone. Some of them, such as query builders, run again for each `then`
+  if (result instanceof Promise) result.then(keep, () => undefined)
+  else keep(result)
 }

@@ -2,8 +2,7 @@ import type { Activity } from '../common/closing-calls.ts'
 import { Busy, ConnectionLost, type RemoteError } from '../common/errors.ts'
 import { type CallContext, type Caller, currentOrNone } from '../interface/call-context.ts'
 import { createSessionState, releaseResources, type SessionState } from '../interface/session-store.ts'
-import { warnOfLostCast } from '../protocol/delivery-warning.ts'
-import { Encoder } from '../protocol/encoder.ts'
+import { warnOfLostCast, warnOfUnreadUploads } from '../protocol/delivery-warning.ts'
 import { markAsNested } from '../protocol/error-codec.ts'
 import { packFailure } from '../protocol/error-message.ts'
 import {
@@ -26,11 +25,14 @@ import type { CallHost } from './incoming-call.ts'
 import type { Batch, CallTarget, LinkCall, StartedCall } from './outgoing-call.ts'
 import { type CallPolicy, createClosedError, PendingCalls } from './pending-calls.ts'
 import { createIntroduction } from './references/forwarding.ts'
+import { holdStreams } from './references/held-streams.ts'
 import { type ReferencePort, ReferenceTable } from './references/reference-table.ts'
 import { ReleaseSender } from './references/releases.ts'
+import { RevocableEncoder, SentReferences } from './references/sent-references.ts'
 import { RunningCalls } from './running-calls.ts'
 import { SendWindow } from './send-window.ts'
 import { settleCall } from './settle.ts'
+import type { ItemEncoder } from './streams/stream-port.ts'
 
 /**
  * Creates proxies from introductions. An introduction is the URI that a peer sends when it passes a proxy of
@@ -72,6 +74,8 @@ export interface LinkOptions {
   maxUnreadBytes: number
   /** The load of the link's connection. */
   load: ConnectionLoad
+  /** Receives a promise for each stream of a one-way call. It rejects if the stream is not delivered. */
+  onOnewayUpload?: ((delivery: Promise<void>) => void) | undefined
 }
 
 /**
@@ -138,7 +142,7 @@ export class Link implements ReferencePort {
     this.fragments = new FragmentReceiver(options.maxAttachmentBytes, options.maxJsonBytes)
     this.table = new ReferenceTable(this)
     this.pendingCalls = new PendingCalls(send, (id) => this.emit('CANCEL', { id }))
-    this.#writer = new CallWriter({ table: this.table, calls: this.pendingCalls, store: this.store, token })
+    this.#writer = new CallWriter({ calls: this.pendingCalls, store: this.store, token })
     this.#releases = new ReleaseSender(
       send,
       () => this.pendingCalls.nextId,
@@ -209,13 +213,25 @@ export class Link implements ReferencePort {
     return { id, result: this.#sendOrHold(id, this.#encodeCall(id, call, batch), call) }
   }
 
-  #encodeCall(id: number, call: LinkCall, batch: Batch | undefined): Frame[] {
-    this.#checkOpen()
-    this.table.collect()
+  /** Encodes a call, or a one-way CAST if there is no id, and records its references in `call`. */
+  #encodeCall(id: number | undefined, call: LinkCall, batch: Batch | undefined): Frame[] {
+    const sent = new SentReferences(this.table, 'arguments')
     try {
-      return batch ? this.#writer.encodeBatch(call, id, batch) : this.#writer.encodeCall(call, id)
-    } finally {
-      call.references = this.table.takeCollected()
+      this.#checkOpen()
+      const frames =
+        batch && id
+          ? this.#writer.encodeBatch(call, id, batch, sent)
+          : this.#writer.encodeCall(call, id, sent)
+      if (sent.ids.length > 0) call.references = sent
+      return frames
+    } catch (error) {
+      // The streams stay open until the next microtask. By then, a retry holds them
+      const sources = holdStreams(batch?.calls ?? call.args)
+      sent.revoke()
+      queueMicrotask(() => {
+        for (const each of sources) each.release()
+      })
+      throw error
     }
   }
 
@@ -267,13 +283,33 @@ export class Link implements ReferencePort {
   cast(call: LinkCall): boolean {
     // Return before encoding the call. Encoding would register the callbacks and streams in its arguments as
     // sent, although nothing is sent
-    if (this.#isLost) return false
-    const frames = this.#writer.encodeCall(call, undefined)
+    if (this.#isLost || this.#hasEnded) return false
+    const frames = this.#encodeCall(undefined, call, undefined)
+    const { references } = call
     this.#firstIdAfterCast = this.pendingCalls.nextId
-    if (!this.#window.mustWait) return this.#send(frames)
-    if (!this.#window.enqueue(() => this.#send(frames), estimateSize(frames)))
-      warnOfLostCast(this.#options.host.draining, createWindowFullError())
+    if (!this.#window.mustWait) {
+      const isSent = this.#send(frames)
+      if (references && isSent) this.#trackOnewayUploads(references)
+      else references?.revokeForRetry()
+      return isSent
+    }
+    if (this.#window.enqueue(() => this.#send(frames), estimateSize(frames))) return true
+    references?.revoke()
+    warnOfLostCast(this.#options.host.draining, createWindowFullError())
     return true
+  }
+
+  #trackOnewayUploads({ streams }: SentReferences): void {
+    for (const { outflow } of streams) {
+      if (outflow.hasLeft) continue
+      this.#options.onOnewayUpload?.(
+        new Promise((resolve, reject) =>
+          outflow.whenLeft((end) =>
+            end === 'aborted' ? reject(new ConnectionLost('Its stream was cut off')) : resolve(),
+          ),
+        ),
+      )
+    }
   }
 
   /**
@@ -291,8 +327,18 @@ export class Link implements ReferencePort {
   }
 
   #handleResponse(packet: Packet): void {
-    const pending = this.pendingCalls.take(packet.header.id)
-    if (!pending) return
+    const { command, header } = packet
+    const pending = this.pendingCalls.take(header.id)
+    if (!pending) {
+      if (this.pendingCalls.takeAbandoned(header)) this.table.releaseUnread(header)
+      this.#ackTimer ??= this.#scheduleAck()
+      return
+    }
+    if (pending.references) {
+      // FAIL means that the peer could not read the call, and so has not seen its references
+      pending.isSent = command === 'OK'
+      if (header.oneway === true) this.#trackOnewayUploads(pending.references)
+    }
     this.#ackTimer ??= this.#scheduleAck()
     if (pending.id >= this.#firstIdAfterCast && this.#fragmentSender.isIdle) this.#firstIdAfterCast = 0
     settleCall(pending, packet, this.table)
@@ -306,11 +352,15 @@ export class Link implements ReferencePort {
   }
 
   sendFrames(frames: Frame[]): void {
-    this.#send(frames)
+    if (!this.#hasEnded) this.#send(frames)
   }
 
-  createEncoder(): Encoder {
-    return new Encoder(this.table)
+  createEncoder(): ItemEncoder {
+    return new RevocableEncoder(new SentReferences(this.table, 'items'))
+  }
+
+  warnOfUnreadUploads(count: number): void {
+    warnOfUnreadUploads(this.#options.host.draining, count)
   }
 
   packFailure(header: Header, error: unknown): Frame[] {
@@ -359,9 +409,16 @@ export class Link implements ReferencePort {
     this.table.stopWaiting()
   }
 
+  /** Ends the streams, and the calls that depend on them, because the peer's port refuses connections. */
+  failStreams(): void {
+    this.pendingCalls.failPartlyUploaded()
+    this.table.failStreams()
+  }
+
   /** Sends the calls that were waiting for a connection. */
   flush(): void {
     this.#isLost = false
+    this.table.isPeerDead = false
     this.#fragmentSender.reset()
     this.pendingCalls.resend(markAsRepeated)
   }
@@ -371,6 +428,7 @@ export class Link implements ReferencePort {
     this.flush()
     this.#ackTimer ??= this.#scheduleAck()
     this.#releases.resend()
+    this.runningCalls.resume()
     for (const each of this.table.inflows.values()) each.resume()
   }
 
@@ -398,8 +456,8 @@ export class Link implements ReferencePort {
         ? (sent ?? new ConnectionLost('The connection was lost while the call was in flight'))
         : (unsent ?? createClosedError()),
     )
-    this.runningCalls.end()
     this.table.end()
+    this.runningCalls.end()
     this.#releases.clear()
     if (this.store.resources.size === 0) return
     const resources = [...this.store.resources]

@@ -1,7 +1,9 @@
 import { createAbortError, onAbort } from '../common/abort-signals.ts'
 import type { AsyncScope } from '../common/async-scope.ts'
 import {
+  CODES,
   ConnectionLost,
+  Moved,
   type RemoteError,
   ServiceNotAvailable,
   SessionExpired,
@@ -10,7 +12,7 @@ import {
 import { NumberedTable } from '../common/numbered-table.ts'
 import { isUnlimited, setLongTimeout } from '../common/timer.ts'
 import { copyError, rejectWithCallerStack } from '../protocol/error-codec.ts'
-import type { Frame, Send } from '../protocol/messages.ts'
+import type { Frame, Header, Send } from '../protocol/messages.ts'
 import { withTimeLeft } from './call-header.ts'
 import { markInterrupted } from './interruption.ts'
 import type { SentReferences } from './references/sent-references.ts'
@@ -19,13 +21,16 @@ import { Reply } from './reply.ts'
 /** The maximum number of pending calls that an acknowledgement lists in its field `except`. */
 const MAX_ACK_EXCEPTIONS = 64
 
+/** The number of calls that are remembered after they were given up, because their replies may arrive. */
+const MAX_ABANDONED_CALLS = 20_000
+
 /** If a call has waited no longer than this for a connection, its `ttl` is not updated. */
 const TTL_TOLERANCE_MS = 10
 
 /** Receives the named values that were sent with a reply. */
 export type Annotated = (annotations: Readonly<Record<string, unknown>>) => void
 
-/** An outgoing call that waits for its reply. */
+/** An outgoing call that waits for its reply. It owns its references, and ends with `resolve` or `reject`. */
 export interface PendingCall {
   readonly id: number
   /** The call's message, kept for resending. */
@@ -36,6 +41,9 @@ export interface PendingCall {
   /** Whether the call is valid only in the session in which it was made. */
   readonly inSession: boolean
   readonly isCast: boolean
+  readonly canRetry: boolean
+  /** The ids of the pipelined calls on this call's result. */
+  chained: number[] | undefined
   isSent: boolean
   /** When the call was made, from `performance.now()`. */
   readonly createdAt: number
@@ -99,6 +107,8 @@ export class PendingCalls {
   /** Returns the reason why there is no connection, if it is known. */
   reason: () => Error | undefined = () => undefined
   readonly #calls = new NumberedTable<PendingCall>()
+  /** The calls that were sent, and have failed without a reply. */
+  readonly #abandoned = new Set<number>()
   /** All calls up to this id are settled. */
   #settledUpTo = 0
   readonly #send: Send
@@ -128,7 +138,7 @@ export class PendingCalls {
    */
   scopeOf(call: unknown, reference: unknown): AsyncScope | undefined {
     const references = typeof call === 'number' ? this.#calls.get(call)?.references : undefined
-    return references?.ids.has(reference as number) ? references.scope : undefined
+    return references?.ids.includes(reference as number) ? references.scope : undefined
   }
 
   /** The references that the pending calls have sent. */
@@ -187,18 +197,17 @@ export class PendingCalls {
         shouldRedirect,
         inSession,
         isCast,
+        canRetry: recover !== undefined,
+        chained: undefined,
         isSent: false,
         createdAt,
         deadline: isUnlimited(timeout) ? Number.POSITIVE_INFINITY : createdAt + timeout,
         timeout,
-        resolve: references && recover ? holdStreams(references, resolve) : resolve,
+        resolve: references ? this.#ownReferences(id, references, resolve) : resolve,
         reject: (error) => {
           if (this.isRetired) markInterrupted(error)
-          resolve(
-            recover
-              ? (references?.recover(() => recover(error)) ?? recover(error))
-              : rejectWithCallerStack(error),
-          )
+          const settle = (): Promise<unknown> => (recover ?? rejectWithCallerStack)(error)
+          resolve(references ? references.fail(pending, settle) : settle())
         },
         annotated,
         ahead,
@@ -213,11 +222,37 @@ export class PendingCalls {
     })
   }
 
-  /** Restarts a call's timeout, because a part of the call or of its reply has been transferred. */
+  /** Returns a wrapper of `resolve` that also ends the call for its references. */
+  #ownReferences(
+    id: number,
+    references: SentReferences,
+    resolve: PendingCall['resolve'],
+  ): PendingCall['resolve'] {
+    references.begin(() => this.restartTimeout(id))
+    return (value) => {
+      references.succeed()
+      resolve(value)
+    }
+  }
+
+  /** Restarts a call's timeout, because a part of the call, of an upload or of its reply was transferred. */
   restartTimeout(id: number): void {
     const pending = this.#calls.get(id)
-    if (pending && pending.deadline !== Number.POSITIVE_INFINITY)
+    if (!pending) return
+    if (pending.deadline !== Number.POSITIVE_INFINITY)
       pending.deadline = Math.max(pending.deadline, performance.now() + pending.timeout)
+    if (pending.chained) for (const each of pending.chained) this.restartTimeout(each)
+  }
+
+  /**
+   * Records that the call `id` is made on the result of the call `on`. As if it were made after that result,
+   * its timeout then starts anew, and it fails if there is no result.
+   */
+  chain(id: number, on: number): void {
+    const first = this.#calls.get(on)
+    if (!first) return
+    first.chained ??= []
+    first.chained.push(id)
   }
 
   /** Sends a held call, unless it has settled or was already sent on a new connection. */
@@ -273,8 +308,14 @@ export class PendingCalls {
   }
 
   #cancelAndReject(pending: PendingCall, error: RemoteError): void {
-    if (this.take(pending.id) && pending.isSent) this.#sendCancel(pending.id)
-    pending.reject(error)
+    if (this.has(pending.id) && pending.isSent) this.#sendCancel(pending.id)
+    for (const each of this.#chainedOf(pending))
+      if (each.isSent) this.#cancelAndReject(each, copyError(error))
+    this.#fail(pending, error)
+  }
+
+  #chainedOf({ chained = [] }: PendingCall): PendingCall[] {
+    return chained.flatMap((id) => this.#calls.get(id) ?? [])
   }
 
   /** Removes and returns the pending call with this id. */
@@ -283,7 +324,17 @@ export class PendingCalls {
     if (!pending) return undefined
     this.#calls.delete(pending.id)
     pending.removeAbortListener?.()
+    if (pending.chained) for (const each of pending.chained) this.restartTimeout(each)
     return pending
+  }
+
+  /**
+   * Whether a reply is the first one for a call that was given up, so that its references must be released.
+   * Other replies without a pending call are repetitions, whose references are in use.
+   */
+  takeAbandoned({ id, code }: Header): boolean {
+    // Daemons of earlier versions send the method's own reply after a `Timeout`
+    return code !== CODES.TIMEOUT && this.#abandoned.delete(id as number)
   }
 
   /**
@@ -325,6 +376,13 @@ export class PendingCalls {
     }
   }
 
+  /** Fails the calls whose uploads were partly read, because the peer is dead and they cannot be repeated. */
+  failPartlyUploaded(): void {
+    for (const each of this.#calls.sortedItems())
+      if (each.references?.canResend === false)
+        this.#fail(each, new ConnectionLost('The connection was lost while the call was in flight'))
+  }
+
   /**
    * Fails the unsent calls whose `shouldRedirect` returns true, so that they can be retried at another
    * instance.
@@ -351,6 +409,7 @@ export class PendingCalls {
       else if (isRepeatable) each.isSent = false
       else this.#fail(each, new ConnectionLost('The service was restarted while the call was in flight'))
     }
+    this.#abandoned.clear()
   }
 
   /** Fails all calls, because the connection will not be restored. */
@@ -359,20 +418,19 @@ export class PendingCalls {
     this.#schedule(Number.POSITIVE_INFINITY)
   }
 
+  /** Ends a call that has no reply. */
   #fail(pending: PendingCall, error: RemoteError): void {
-    if (this.take(pending.id)) pending.reject(error)
+    if (!this.take(pending.id)) return
+    if (pending.isSent) this.#abandon(pending.id)
+    pending.reject(error)
+    // After `Moved`, a chained call waits for the final outcome of this call, which may be retried
+    for (const each of this.#chainedOf(pending))
+      if (!each.isSent) this.#fail(each, new Moved('The call refers to a result that is not available'))
   }
-}
 
-/**
- * Keeps the streams in a call's arguments open, so that a retry can send them again. Returns a wrapper of
- * `resolve` that also lets the streams close.
- */
-function holdStreams(references: SentReferences, resolve: PendingCall['resolve']): PendingCall['resolve'] {
-  references.hold()
-  return (value) => {
-    references.release()
-    resolve(value)
+  #abandon(id: number): void {
+    const [oldest] = this.#abandoned.add(id)
+    if (this.#abandoned.size > MAX_ABANDONED_CALLS) this.#abandoned.delete(oldest as number)
   }
 }
 

@@ -1,10 +1,14 @@
 import { bindToScope } from '../common/async-scope.ts'
+import { holdArguments } from './references/held-streams.ts'
 
 /**
  * Sends a call to a method of a result that has not arrived yet (pipelining). Returns null, and sends
  * nothing, if the result has already arrived.
  */
 export type PipelinedCall = (method: string, args: readonly unknown[]) => Promise<unknown> | null
+
+/** Calls a method of a result that has arrived, with the options of the call that began the chain. */
+export type ChainedCall = (result: unknown, method: string, args: readonly unknown[]) => unknown
 
 /**
  * Properties that other code reads to find out what kind of value it has. They are not treated as remote
@@ -23,12 +27,18 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   }
 
   #pipe: PipelinedCall | undefined
+  #callOnResult: ChainedCall = callMethod
   #isOptional = false
 
   /** Wraps a promise in a reply, unless it already is one. */
-  static of(result: Promise<unknown>, pipe: PipelinedCall | null): Reply<unknown> {
+  static of(
+    result: Promise<unknown>,
+    pipe: PipelinedCall | null,
+    callOnResult?: ChainedCall,
+  ): Reply<unknown> {
     const reply = result instanceof Reply ? result : new Reply<unknown>((resolve) => resolve(result))
     reply.#pipe = pipe ?? noPipelining
+    if (callOnResult) reply.#callOnResult = callOnResult
     return reply
   }
 
@@ -48,7 +58,15 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
    * `Reply.optional`, the new reply need not be awaited either.
    */
   static chain(reply: Reply<unknown>, result: Promise<unknown>): Reply<unknown> {
-    return reply.#isOptional ? Reply.optional(result) : Reply.of(result, null)
+    return Reply.of(reply.#isOptional ? Reply.optional(result) : result, null, reply.#callOnResult)
+  }
+
+  /** Waits for a result, and calls one of its methods. */
+  static callMember(reply: Reply<unknown>, method: string, args: readonly unknown[]): Promise<unknown> {
+    return holdArguments(
+      args,
+      reply.then((result) => reply.#callOnResult(result, method, args)),
+    )
   }
 
   /** Returns the function that calls methods of a reply's result before it has arrived. */
@@ -72,7 +90,7 @@ const pipeliningPrototype = new Proxy(Promise.prototype, {
       return Reflect.get(target, name, receiver)
     return (...args: unknown[]) => {
       const reply = receiver as Reply<unknown>
-      const callOnResult = (): Promise<unknown> => callMember(reply, name, args)
+      const callOnResult = (): Promise<unknown> => Reply.callMember(reply, name, args)
       // If the first call fails, the call on its result rejects, too. So the first call must not also cause
       // an unhandled rejection
       reply.catch(() => undefined)
@@ -99,13 +117,8 @@ export function retryOf(piped: Promise<unknown>): (() => Promise<unknown>) | und
   return retries.get(piped)
 }
 
-/** Waits for a result, and calls one of its methods. */
-async function callMember(
-  reply: Promise<unknown>,
-  method: string,
-  args: readonly unknown[],
-): Promise<unknown> {
-  const value = await reply
+/** Calls a method of a value, without options. */
+export function callMethod(value: unknown, method: string, args: readonly unknown[]): unknown {
   const body: unknown = Reflect.get(Object(value), method)
   if (typeof body !== 'function') throw new TypeError(`The result has no method '${method}'`)
   return Reflect.apply(body, value, args)
@@ -115,6 +128,7 @@ async function callMember(
 class PendingStreamIterator implements AsyncIterator<unknown> {
   readonly #reply: Promise<unknown>
   #iterator: AsyncIterator<unknown> | null = null
+  #hasLeft = false
 
   constructor(reply: Promise<unknown>) {
     this.#reply = reply
@@ -125,18 +139,19 @@ class PendingStreamIterator implements AsyncIterator<unknown> {
   }
 
   async #readFirst(): Promise<IteratorResult<unknown>> {
+    const iterator = await this.#open()
+    return this.#hasLeft ? { value: undefined, done: true } : iterator.next()
+  }
+
+  async #open(): Promise<AsyncIterator<unknown>> {
     const value = await this.#reply
-    this.#iterator = getResultIterator(value)
-    return this.#iterator.next()
+    this.#iterator ??= getResultIterator(value)
+    return this.#iterator
   }
 
   async return(): Promise<IteratorResult<unknown>> {
-    const iterator =
-      this.#iterator ??
-      (await this.#reply.then(
-        () => null,
-        () => null,
-      ))
+    this.#hasLeft = true
+    const iterator = this.#iterator ?? (await this.#open().catch(() => null))
     await iterator?.return?.()
     return { value: undefined, done: true }
   }

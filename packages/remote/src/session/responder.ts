@@ -1,3 +1,4 @@
+import type { AsyncScope } from '../common/async-scope.ts'
 import { Gone, type RemoteError } from '../common/errors.ts'
 import type { CallContext } from '../interface/call-context.ts'
 import { membersOf } from '../interface/expose.ts'
@@ -9,8 +10,10 @@ import { stringifyJson } from '../protocol/small-json.ts'
 import type { CallHost } from './incoming-call.ts'
 import { isRemoteProxy } from './references/forwarding.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
-import { ResponseCache } from './response-cache.ts'
+import { SentReferences } from './references/sent-references.ts'
+import { canStore, ResponseCache } from './response-cache.ts'
 import type { SendWindow } from './send-window.ts'
+import type { ServedCall } from './served-call.ts'
 
 /** The parts of a link that {@link Responder} uses. */
 interface ResponderOptions {
@@ -19,6 +22,12 @@ interface ResponderOptions {
   table: ReferenceTable
   /** Tracks the data that the caller has not read yet. */
   window: SendWindow
+}
+
+/** An object that a call has returned, and the async context in which its method ran. */
+export interface ResultObject {
+  readonly value: object
+  readonly scope: AsyncScope | undefined
 }
 
 const MAX_RESULT_OBJECTS = 20_000
@@ -34,7 +43,7 @@ export class Responder {
    * The objects with remote methods that finished calls have returned, by call id. Until the caller has
    * received a reply, it may send further calls that name that call's result as their target.
    */
-  readonly #resultObjects = new Map<number, object>()
+  readonly #resultObjects = new Map<number, ResultObject>()
 
   constructor({ host, send, table, window }: ResponderOptions) {
     this.#host = host
@@ -44,7 +53,7 @@ export class Responder {
   }
 
   /** Returns the object that a finished call has returned. */
-  getResultObject(id: number): object | undefined {
+  getResultObject(id: number): ResultObject | undefined {
     return this.#resultObjects.get(id)
   }
 
@@ -88,36 +97,47 @@ export class Responder {
    * call while it runs.
    */
   confirmOneway(id: number): boolean {
-    const answer = packText('OK', `{"id":${id},"code":0,"result":{"$":"undefined"}}`, [])
+    const answer = packText('OK', `{"id":${id},"code":0,"result":{"$":"undefined"},"oneway":true}`, [])
     if (!this.#sendWhenRoom(answer)) return false
     this.#replies.store(id, answer)
     return true
   }
 
-  /** Sends the result of a call. With `keep`, the reply is stored, so that the call is not executed twice. */
-  sendResult(id: number, value: unknown, keep: boolean, context: CallContext): void {
-    const encoder = new Encoder(this.#table)
-    const afterwards = context.takeAfterwards()
-    const encodeReply = (): Frame[] => {
-      if (typeof value === 'object' && value !== null && hasRemoteMethods(value))
-        this.#storeResultObject(id, value)
-      const extensions = packReplyExtensions(context, (each) => encoder.encode(each))
-      const extensionsField = extensions === undefined ? '' : `,"extensions":${JSON.stringify(extensions)}`
-      const result = stringifyJson(encoder.encode(value))
-      return packText('OK', `{"id":${id},"code":0,"result":${result}${extensionsField}}`, encoder.frames)
-    }
+  /**
+   * Sends the unacknowledged replies that contain references again, after a reconnection. A caller that has
+   * given up does not ask for its reply, but must see it to release them.
+   */
+  resendReferences(): void {
+    for (const each of this.#replies.withReferences) this.#sendWhenRoom(each)
+  }
+
+  /**
+   * Sends the result of a call, and ends the call. With `keep`, the reply is stored, so that the call is not
+   * executed twice.
+   *
+   * @throws If the result cannot be sent, or has references and its caller has given up.
+   */
+  sendResult(id: number, value: unknown, keep: boolean, served: ServedCall): void {
+    const { context } = served
+    const { scope } = context
+    const sent = new SentReferences(this.#table, 'result')
     let frames: Frame[]
     try {
-      const { scope } = context
-      frames = this.#table.trackReply(scope ? () => scope.runInAsyncScope(encodeReply) : encodeReply, () => {
-        for (const each of afterwards) each()
-      })
+      frames = scope
+        ? scope.runInAsyncScope(encodeReply, undefined, id, value, context, sent)
+        : encodeReply(id, value, context, sent)
+      if (sent.ids.length > 0 && context.abortReason) throw context.abortReason
     } catch (error) {
-      this.sendError(id, error, keep, context)
-      return
+      served.keepResult(value)
+      sent.revoke()
+      throw error
     }
-    if (keep) this.#replies.store(id, frames)
+    const hasReferences = sent.ids.length > 0
+    if (typeof value === 'object' && value !== null && hasRemoteMethods(value))
+      this.#storeResultObject(id, { value, scope })
+    if (keep || (hasReferences && canStore(frames))) this.#replies.store(id, frames, hasReferences)
     this.#send(frames)
+    served.succeed(sent)
   }
 
   /**
@@ -125,7 +145,7 @@ export class Responder {
    * {@link MAX_RESULT_OBJECTS}. The limit is needed because a caller that still waits for one reply may be
    * unable to acknowledge any later ones.
    */
-  #storeResultObject(id: number, value: object): void {
+  #storeResultObject(id: number, value: ResultObject): void {
     this.#resultObjects.set(id, value)
     if (this.#resultObjects.size <= MAX_RESULT_OBJECTS) return
     const [oldest] = this.#resultObjects.keys()
@@ -158,6 +178,14 @@ export class Responder {
   }
 }
 
+function encodeReply(id: number, value: unknown, context: CallContext, sent: SentReferences): Frame[] {
+  const encoder = new Encoder(sent)
+  const extensions = packReplyExtensions(context, (each) => encoder.encode(each))
+  const extensionsField = extensions === undefined ? '' : `,"extensions":${JSON.stringify(extensions)}`
+  const result = stringifyJson(encoder.encode(value))
+  return packText('OK', `{"id":${id},"code":0,"result":${result}${extensionsField}}`, encoder.frames)
+}
+
 /** Returns the `extensions` field of a reply. */
 function packReplyExtensions(
   context: CallContext | null,
@@ -168,6 +196,6 @@ function packReplyExtensions(
 }
 
 /** Whether an object has methods that can be called remotely. */
-export function hasRemoteMethods(value: object): boolean {
+function hasRemoteMethods(value: object): boolean {
   return membersOf(value) !== null || isRemoteProxy(value)
 }

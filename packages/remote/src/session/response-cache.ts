@@ -16,6 +16,7 @@ interface CachedResponse {
   readonly id: number
   readonly frames: readonly Frame[] | null
   readonly bytes: number
+  readonly hasReferences: boolean
 }
 
 /**
@@ -29,16 +30,23 @@ export class ResponseCache {
   #evictedUpTo = 0
 
   /** Keeps a copy of a reply. */
-  store(id: number, frames: readonly Frame[]): void {
-    let bytes = 0
-    for (const each of frames) bytes += each.length
-    if (bytes > MAX_REPLY_BYTES) this.#replies.set({ id, frames: null, bytes: 0 })
+  store(id: number, frames: readonly Frame[], hasReferences: boolean = false): void {
+    const bytes = countBytes(frames)
+    if (bytes > MAX_REPLY_BYTES) this.#replies.set({ id, frames: null, bytes: 0, hasReferences })
     else {
-      this.#replies.set({ id, frames: frames.every(isString) ? frames : frames.map(copyFrame), bytes })
+      const copy = frames.every(isString) ? frames : frames.map(copyFrame)
+      this.#replies.set({ id, frames: copy, bytes, hasReferences })
       this.#bytes += bytes
     }
     if (this.#replies.size > MAX_REPLIES * EVICTION_FACTOR || this.#bytes > MAX_TOTAL_BYTES * EVICTION_FACTOR)
       this.#evict()
+  }
+
+  /** The stored replies that contain functions, objects or streams. */
+  get withReferences(): (readonly Frame[])[] {
+    return this.#replies
+      .items()
+      .flatMap(({ frames, hasReferences }) => (frames && hasReferences ? [frames] : []))
   }
 
   #evict(): void {
@@ -70,6 +78,17 @@ export class ResponseCache {
   acknowledge(id: number, except: ReadonlySet<unknown> = new Set()): void {
     for (const each of this.#replies.items()) if (each.id <= id && !except.has(each.id)) this.#forget(each)
   }
+}
+
+/** Whether a reply is small enough to be kept. */
+export function canStore(frames: readonly Frame[]): boolean {
+  return countBytes(frames) <= MAX_REPLY_BYTES
+}
+
+function countBytes(frames: readonly Frame[]): number {
+  let bytes = 0
+  for (const each of frames) bytes += each.length
+  return bytes
 }
 
 const isString = (frame: Frame): boolean => typeof frame === 'string'

@@ -6,8 +6,10 @@ import type { Annotated } from './pending-calls.ts'
 /** Options of calls. Times are in milliseconds. */
 export interface CallOptions extends Along {
   /**
-   * How long to wait for a reply; `Infinity` means no limit. Each part of a large attachment restarts the
-   * timer. Default: 5000. When a method calls a callback or another reference that its caller has passed, the
+   * How long to wait for a reply; `Infinity` means no limit. Each part of a large attachment, and each item
+   * of a stream in the arguments, restarts the timer.
+   *
+   * Default: 5000. When a method calls a callback or another reference that its caller has passed, the
    * default is the time that this caller will still wait.
    */
   timeout?: number | undefined

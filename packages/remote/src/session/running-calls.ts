@@ -10,13 +10,14 @@ import { Decoder } from '../protocol/decoder.ts'
 import type { Header, Packet, QueueDelay, Send } from '../protocol/messages.ts'
 import { executeBatch } from './batch.ts'
 import type { ConnectionLoad } from './connection-load.ts'
-import type { CallHost, MethodTraits, ReceivedCall } from './incoming-call.ts'
+import type { CallHost, MethodTraits } from './incoming-call.ts'
 import { Invoker, type InvokerOptions } from './invoker.ts'
 import { refuseIfLate } from './overload.ts'
 import { PreShutdownWork } from './pre-shutdown-work.ts'
 import type { ReferenceTable } from './references/reference-table.ts'
-import { hasRemoteMethods, Responder } from './responder.ts'
+import { Responder, type ResultObject } from './responder.ts'
 import type { SendWindow } from './send-window.ts'
+import { ServedCall } from './served-call.ts'
 
 interface RunningCall {
   readonly id: number
@@ -53,7 +54,7 @@ export class RunningCalls {
   #refusalCount = 0
   readonly #running = new NumberedTable<RunningCall>()
   /**
-   * The id of the last asynchronous one-way call. One-way calls arrive without ids, so they are numbered
+   * The id of the last one-way call. One-way calls arrive without ids, so they are numbered
    * here, counting down from -1.
    */
   #lastCastId = 0
@@ -132,7 +133,8 @@ export class RunningCalls {
   }
 
   /** Handles a CALL, CAST or BATCH. */
-  acceptCall({ command, header, attachments }: Packet, delay?: QueueDelay): void {
+  acceptCall(packet: Packet, delay?: QueueDelay): void {
+    const { command, header, attachments } = packet
     const { id } = header
     this.acknowledge(header)
     if (command === 'CAST') {
@@ -156,7 +158,7 @@ export class RunningCalls {
       return
     }
     const context = this.#createContext(header, attachments, delay?.waited)
-    this.#beginExecution(id, { header, attachments, context, isDecoded: false }, command === 'BATCH')
+    this.#beginExecution(id, new ServedCall(packet, context, this.#table), command === 'BATCH')
   }
 
   /** Releases the references in the arguments of a call that is not executed. */
@@ -167,6 +169,9 @@ export class RunningCalls {
   #findRefusal(header: Header): Error | null {
     if (this.#host.draining.hasBegun && !this.#isFollowUp(header))
       return new Moved('The daemon is shutting down')
+    // A one-way batch is confirmed before it runs, so its caller would not learn of a later refusal
+    const withdrawal = header.oneway === true && this.#host.findWithdrawal?.(String(header.interface))
+    if (withdrawal) return withdrawal
     return this.#load.running < this.#host.maxInFlight ? null : this.#createBusyError()
   }
 
@@ -232,80 +237,54 @@ export class RunningCalls {
     }
     const context = this.#createContext({ id: header.id, extensions: header.extensions }, attachments)
     markOneway(context)
-    const received: ReceivedCall = { header, attachments, context, isDecoded: false }
-    try {
-      const result = runInCall(context, () => this.#invoker.execute(received))
-      if (isThenable(result)) {
-        const onFailure = (error: unknown): void => this.#invoker.cleanUpFailedCall(received, error)
-        this.#trackRunning(--this.#lastCastId, context, Promise.resolve(result), noop, onFailure)
-        return
-      }
-    } catch (error) {
-      this.#invoker.cleanUpFailedCall(received, error)
-    }
-    context.end()
+    this.#executeAndEnd(
+      --this.#lastCastId,
+      new ServedCall({ header, attachments }, context, this.#table),
+      CAST,
+    )
   }
 
-  #trackRunning(
-    id: number,
-    context: CallContext,
-    result: Promise<unknown>,
-    resolved: (value: unknown) => void,
-    rejected: (error: unknown) => void,
-  ): void {
-    this.#running.set({ id, context, result })
-    this.#load.running++
-    result.then(resolved, rejected).finally(() => {
-      this.#running.delete(id)
-      this.#load.running--
-      context.end()
-    })
-  }
-
-  #beginExecution(id: number, received: ReceivedCall, isBatch: boolean): void {
-    const { interface: name, method } = received.header
-    const batch = received.header.oneway === true ? ONEWAY_BATCH_TRAITS : BATCH_TRAITS
+  #beginExecution(id: number, served: ServedCall, isBatch: boolean): void {
+    const { interface: name, method } = served.header
+    const batch = served.header.oneway === true ? ONEWAY_BATCH : BATCH
     const traits = isBatch ? batch : this.#host.getTraits(String(name), String(method))
     if (traits.oneway && !this.#responder.confirmOneway(id)) {
-      this.#invoker.cleanUpFailedCall(received)
+      served.fail()
       return
     }
-    if (traits.oneway) markOneway(received.context)
-    runInCall(received.context, () => this.#executeAndReply(id, received, isBatch, traits))
+    if (traits.oneway) markOneway(served.context)
+    this.#executeAndEnd(id, served, traits)
   }
 
-  /**
-   * Executes a call and sends its reply. A synchronous result is sent immediately, because a promise would
-   * only cost time.
-   */
-  #executeAndReply(id: number, received: ReceivedCall, isBatch: boolean, traits: MethodTraits): void {
+  #executeAndEnd(id: number, served: ServedCall, traits: MethodTraits): void {
+    runInCall(served.context, () => this.#executeInContext(id, served, traits))
+  }
+
+  /** Executes a call. A synchronous result ends it immediately, because a promise would only cost time. */
+  #executeInContext(id: number, served: ServedCall, traits: MethodTraits): void {
+    const isBatch = traits === BATCH || traits === ONEWAY_BATCH
     try {
       // A one-way call has no result, so it need not wait for the send window
       const isHeld = !traits.oneway && this.#window.mustWait
-      const result = isHeld ? this.#executeWhenRoom(received, isBatch) : this.#execute(received, isBatch)
-      if (isThenable(result)) {
-        this.#replyWhenSettled(id, received, Promise.resolve(result), traits)
-        return
-      }
-      this.#reply(id, result, received.context, traits)
+      const result = isHeld ? this.#executeWhenRoom(served, isBatch) : this.#execute(served, isBatch)
+      if (isThenable(result)) this.#endWhenSettled(id, served, Promise.resolve(result), traits)
+      else this.#succeed(id, served, result, traits)
     } catch (error) {
-      if (!isBatch) this.#invoker.cleanUpFailedCall(received, error)
-      if (!traits.oneway) this.#responder.sendError(id, error, !traits.idempotent, received.context)
+      this.#fail(id, served, error, traits)
     }
-    received.context.end()
   }
 
-  #execute(received: ReceivedCall, isBatch: boolean): unknown {
-    return isBatch ? executeBatch(received, this.#invoker) : this.#invoker.execute(received)
+  #execute(served: ServedCall, isBatch: boolean): unknown {
+    return isBatch ? executeBatch(served, this.#invoker) : this.#invoker.execute(served)
   }
 
   /** Executes a call once the send window has room, if its caller is still waiting then. */
-  #executeWhenRoom(received: ReceivedCall, isBatch: boolean): Promise<unknown> {
-    const { context } = received
+  #executeWhenRoom(served: ServedCall, isBatch: boolean): Promise<unknown> {
+    const { context } = served
     return new Promise((resolve, reject) => {
       const execute = async (): Promise<unknown> => {
         context.checkWanted()
-        return this.#execute(received, isBatch)
+        return this.#execute(served, isBatch)
       }
       const begin = (): void => resolve(runInCall(context, execute))
       if (!this.#window.enqueue(begin))
@@ -313,46 +292,59 @@ export class RunningCalls {
     })
   }
 
-  #replyWhenSettled(
-    id: number,
-    received: ReceivedCall,
-    result: Promise<unknown>,
-    traits: MethodTraits,
-  ): void {
-    const { context } = received
+  #endWhenSettled(id: number, served: ServedCall, result: Promise<unknown>, traits: MethodTraits): void {
+    this.#running.set({ id, context: served.context, result })
+    this.#load.running++
+    const onRejected = (error: unknown): void => this.#fail(id, served, error, traits)
     const onResolved = (value: unknown): void => {
-      this.#reportTimeout(id, context, traits)
-      this.#reply(id, value, context, traits)
+      try {
+        this.#succeed(id, served, value, traits)
+      } catch (error) {
+        onRejected(error)
+      }
     }
-    this.#trackRunning(id, context, result, onResolved, (error) => {
-      this.#invoker.cleanUpFailedCall(received, error)
-      this.#reportTimeout(id, context, traits)
-      if (!traits.oneway) this.#responder.sendError(id, error, !traits.idempotent, context)
+    result.then(onResolved, onRejected).finally(() => {
+      this.#running.delete(id)
+      this.#load.running--
     })
   }
 
+  /** Ends a call with its result. Throws if the result is not sent. */
+  #succeed(id: number, served: ServedCall, value: unknown, { oneway, idempotent }: MethodTraits): void {
+    const { timeout } = served.context
+    if (!oneway && !timeout) {
+      this.#responder.sendResult(id, value, !idempotent, served)
+      return
+    }
+    served.keepResult(value)
+    // The caller's own timer may fire slightly later than ours. It must not mistake the result of an aborted
+    // method for a complete one
+    if (timeout) throw timeout
+    served.succeed()
+  }
+
+  #fail(id: number, served: ServedCall, error: unknown, { oneway, idempotent }: MethodTraits): void {
+    const { context } = served
+    if (!oneway && !this.#table.hasEnded)
+      this.#responder.sendError(id, context.timeout ?? error, !idempotent, context)
+    this.#invoker.failCall(served, error)
+  }
+
   /**
-   * If the call has timed out, sends a `Timeout` error ahead of the method's own reply. The caller then
-   * ignores that second reply.
-   *
-   * Without this error, the caller could mistake the result of an aborted method for a complete one, because
-   * the caller's own timer may fire slightly later than ours.
+   * Resolves to the object that another call has returned, or will return. After `Moved`, the caller waits
+   * for that call's outcome, and makes this call again.
    */
-  #reportTimeout(id: number, { timeout }: CallContext, { oneway }: MethodTraits): void {
-    if (timeout && !oneway) this.#responder.sendError(id, timeout)
+  async #getResultObject(id: unknown): Promise<ResultObject> {
+    await this.#running.get(id as number)?.result
+    const result = this.#responder.getResultObject(id as number)
+    if (!result)
+      throw new Moved('The call refers to a result that is not available, or has no remote methods')
+    return result
   }
 
-  #reply(id: number, value: unknown, context: CallContext, { oneway, idempotent }: MethodTraits): void {
-    if (!oneway) this.#responder.sendResult(id, value, !idempotent, context)
-  }
-
-  /** Resolves to the object that another call has returned, or will return. */
-  async #getResultObject(id: unknown): Promise<object> {
-    const running = this.#running.get(id as number)
-    const value: unknown = running ? await running.result : this.#responder.getResultObject(id as number)
-    if (value === undefined && !running) throw new Moved('The call refers to a result that is not available')
-    if (typeof value === 'object' && value !== null && hasRemoteMethods(value)) return value
-    throw new BadRequest('The call refers to a result that has no remote methods')
+  /** Lets a caller that has reconnected release the references in replies that it no longer waits for. */
+  resume(): void {
+    this.#responder.resendReferences()
   }
 
   /** Creates a context for a stream that is sent outside any call. */
@@ -373,9 +365,9 @@ export class RunningCalls {
 const MAX_UNREAD_REFUSALS = 10_000
 /** The retry delay that is suggested to a caller whose call was refused. */
 const BUSY_RETRY_MS = 100
-const BATCH_TRAITS: MethodTraits = { oneway: false, idempotent: false }
-const ONEWAY_BATCH_TRAITS: MethodTraits = { oneway: true, idempotent: false }
-const noop = (): void => undefined
+const CAST: MethodTraits = { oneway: true, idempotent: false }
+const BATCH: MethodTraits = { oneway: false, idempotent: false }
+const ONEWAY_BATCH: MethodTraits = { oneway: true, idempotent: false }
 
 function markOneway(context: CallContext): void {
   context.isOneway = true

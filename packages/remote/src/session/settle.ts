@@ -1,39 +1,76 @@
+import { CODES } from '../common/errors.ts'
 import { Decoder } from '../protocol/decoder.ts'
-import { decodeCallError } from '../protocol/error-codec.ts'
-import type { Packet } from '../protocol/messages.ts'
-import type { References } from '../protocol/type-codecs.ts'
+import { decodeCallError, isRefusal } from '../protocol/error-codec.ts'
+import type { Header, Packet } from '../protocol/messages.ts'
 import type { PendingCall } from './pending-calls.ts'
+import { receiveFor, releaseReceived } from './references/received-references.ts'
+import type { ReferenceTable } from './references/reference-table.ts'
 import { decodeAnnotations } from './reply-annotations.ts'
-import { Inflow } from './streams/inflow.ts'
+import { Inflow, type InflowOwner } from './streams/inflow.ts'
+
+/** The outcomes of each batch that was refused, by the error with which it is retried. */
+export const refusedBatches = new WeakMap<object, unknown>()
 
 /** Settles a call with its response. */
 export function settleCall(
   pending: PendingCall,
   { header, attachments }: Packet,
-  references: References,
+  table: ReferenceTable,
 ): void {
   const { result } = header
   if (header.code === 0 && header.extensions === undefined && typeof result !== 'object') {
     pending.resolve(result)
     return
   }
+  let value: unknown
   try {
-    const decoder = new Decoder(attachments, references)
+    const { signal } = pending
+    const decoder = new Decoder(attachments, signal ? receiveFor(createSignalOwner(signal), table) : table)
     const decode = (data: unknown): unknown => decoder.decode(data)
     const annotations = pending.annotated && decodeAnnotations(header, decode)
     if (annotations) pending.annotated?.(annotations)
-    if (header.code === 0) pending.resolve(applyStreamOptions(decode(result), pending))
-    else pending.reject(decodeCallError(header, decode))
+    if (header.code !== 0) {
+      pending.reject(decodeCallError(header, decode))
+      return
+    }
+    value = decode(result)
+    const refusal = pending.canRetry && pending.frames[1] === 'BATCH' ? findRefusal(value) : undefined
+    if (refusal) pending.reject(refusal)
+    else pending.resolve(applyStreamOptions(value, pending))
   } catch (error) {
+    // The decoder works in place, so a result that has failed is partly decoded
+    releaseReceived(value ?? result)
+    if (value === undefined) table.releaseUnread(result)
     pending.reject(error)
   }
 }
 
+/** Returns an owner that ends all streams of a result, and those in their items, with the call's signal. */
+function createSignalOwner(signal: AbortSignal): InflowOwner {
+  const owner: InflowOwner = {
+    adopt(inflow) {
+      inflow.owner = owner
+      inflow.setSignal(signal)
+    },
+  }
+  return owner
+}
+
+/** Returns the error for a batch that was not executed, because all its calls were refused with `Moved`. */
+function findRefusal(outcomes: unknown): Error | undefined {
+  if (!Array.isArray(outcomes) || outcomes.length === 0) return undefined
+  const failureOf = (outcome: { failure?: Header } | null): Header | undefined => outcome?.failure
+  if (!outcomes.every((each) => failureOf(each)?.code === CODES.MOVED)) return undefined
+  const errors = outcomes.map((each) => decodeCallError(failureOf(each) ?? {}, (data) => data))
+  if (!errors.every(isRefusal)) return undefined
+  refusedBatches.set(errors[0] as Error, outcomes)
+  return errors[0]
+}
+
 /** Applies a call's options to the stream that it returns. */
-function applyStreamOptions(value: unknown, { ahead, signal, annotated }: PendingCall): unknown {
+function applyStreamOptions(value: unknown, { ahead, annotated }: PendingCall): unknown {
   if (!(value instanceof Inflow)) return value
   if (ahead !== undefined) value.limitPrefetch(ahead)
-  if (signal) value.setSignal(signal)
   value.annotated = annotated
   return value
 }

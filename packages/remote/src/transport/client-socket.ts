@@ -52,6 +52,8 @@ export interface ClientSocketEvents {
 
 /** One attempt to connect to a daemon, and the connection that results from it. */
 export interface ClientSocket {
+  /** Whether the last messages can be lost if the socket is closed while data arrives. */
+  readonly resetsOnClose?: boolean
   /** Begins to connect; throws if that fails at once. */
   begin(): void
   /** Returns whether the message was accepted for sending. */

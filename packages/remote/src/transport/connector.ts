@@ -90,6 +90,11 @@ export class Connector {
     return this.#isActive
   }
 
+  /** Whether the last messages can be lost if the connection is closed while data arrives. */
+  get resetsOnClose(): boolean {
+    return this.#connection?.resetsOnClose === true
+  }
+
   /** Connects now. Throws if the process cannot open a socket, or if an option is invalid. */
   start(): void {
     this.stop()

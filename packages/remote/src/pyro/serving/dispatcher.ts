@@ -1,7 +1,8 @@
 import { AccessDenied, BadRequest, Busy, Gone, MethodNotFound } from '../../common/errors.ts'
+import { closeStreams } from '../../session/references/held-streams.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import type { AnyIterator } from '../../session/streams/outflow.ts'
-import { getStreamIterator } from '../../session/streams/stream-sources.ts'
+import { getStreamIterator } from '../../session/streams/stream-iterators.ts'
 import { createException, EXCEPTION_WRAPPER, errorToException, isUndelivered } from '../errors.ts'
 import { DAEMON, FLAG, type Header, MESSAGE_TYPE, type Message, pack, readPayload } from '../message.ts'
 import { toMetadata } from '../metadata.ts'
@@ -106,10 +107,10 @@ export class Dispatcher {
     try {
       const run = (): unknown => this.#run(this.#read(message, serializer), reply, options)
       const result = await (access.around ? access.around(run, options) : run())
-      const iterator = typeof result === 'object' && result !== null ? getStreamIterator(result) : null
-      if (iterator && oneway) closeIterator(iterator)
+      if (oneway) closeStreams(result)
       if (oneway) return null
-      const value = iterator ? this.#openStream(iterator, reply) : converter.convert(result)
+      const iterator = typeof result === 'object' && result !== null ? getStreamIterator(result) : null
+      const value = iterator ? this.#openStream(iterator, reply) : convertResult(converter, result)
       return pack(reply, serializer.write(value))
     } catch (error) {
       if (oneway && isUndelivered(error)) throw error
@@ -145,7 +146,7 @@ export class Dispatcher {
   async #collectBatchResults(values: AsyncIterable<unknown>, reply: Reply): Promise<ConvertedValue> {
     const results: PythonValue[] = []
     try {
-      for await (const each of values) results.push(reply.converter.convert(each))
+      for await (const each of values) results.push(convertResult(reply.converter, each))
     } catch (error) {
       if (results.length === 0 && isUndelivered(error)) throw error
       const exception = errorToException(error, reply.converter.serializer, this.#options.greeting)
@@ -183,7 +184,7 @@ export class Dispatcher {
     stream.openingReply.read = reply
     try {
       const { value, done } = await stream.iterator.next()
-      const item = reply.converter.convert(value)
+      const item = convertResult(reply.converter, value)
       if (!done) return new ConvertedValue(item)
       this.#closeStream(id)
       reply.flags = FLAG.EXCEPTION
@@ -199,6 +200,16 @@ export class Dispatcher {
     this.#streams.delete(id)
     this.#options.streams.delete(id)
     if (iterator) closeIterator(iterator)
+  }
+}
+
+/** Converts a result or an item. If Python cannot receive it, the streams in it are closed. */
+function convertResult(converter: Converter, value: unknown): PythonValue {
+  try {
+    return converter.convert(value)
+  } catch (error) {
+    closeStreams(value)
+    throw error
   }
 }
 

@@ -9,6 +9,8 @@ import { type Arguments, invokeMember } from '../../interface/invoke.ts'
 import { createMethodMember, type Member, type Members } from '../../interface/members.ts'
 import { decodeCallError } from '../../protocol/error-codec.ts'
 import { findBinding, type ProxyBinding } from '../../session/references/forwarding.ts'
+import { closeStreams } from '../../session/references/held-streams.ts'
+import { releaseReceived } from '../../session/references/received-references.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import { sendBatch, sendCall } from '../../session/traced-calls.ts'
 import { CALL_METHOD, FUNCTION_MEMBERS, membersFromIntrospection } from '../metadata.ts'
@@ -40,7 +42,7 @@ export function createLocalTarget(name: string, object: object, members: Members
     name,
     members,
     call: (targetCall) =>
-      targetCall.member.oneway ? void call(targetCall).catch(() => undefined) : call(targetCall),
+      targetCall.member.oneway ? void call(targetCall).then(closeStreams, () => undefined) : call(targetCall),
   }
 }
 
@@ -77,9 +79,14 @@ export function createProxyTarget(proxy: object, introspection: Introspection, n
 }
 
 function* unwrapResults(entries: unknown): Generator<unknown> {
-  for (const { value, failure } of (entries ?? []) as { value?: unknown; failure?: object }[]) {
-    if (failure) throw decodeCallError(failure, (each) => each)
-    yield value
+  const outcomes = ((entries ?? []) as { value?: unknown; failure?: object }[]).values()
+  try {
+    for (const { value, failure } of outcomes) {
+      if (failure) throw decodeCallError(failure, (each) => each)
+      yield value
+    }
+  } finally {
+    releaseReceived([...outcomes])
   }
 }
 

@@ -2,7 +2,7 @@ import { types } from 'node:util'
 import { isBytes, isUrl } from '../../common/realms.ts'
 import { codecFor, MAX_VALUE_DEPTH } from '../../protocol/type-codecs.ts'
 import { isReference } from '../../session/references/by-reference.ts'
-import { isStream } from '../../session/streams/stream-sources.ts'
+import { isStream } from '../../session/streams/stream-iterators.ts'
 import {
   Complex,
   ConvertedValue,

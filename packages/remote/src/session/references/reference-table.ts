@@ -1,16 +1,19 @@
 import { randomInt } from 'node:crypto'
 import { type AsyncScope, captureScope } from '../../common/async-scope.ts'
-import { BadRequest, Gone } from '../../common/errors.ts'
+import { BadRequest, ConnectionLost, Gone } from '../../common/errors.ts'
 import { type CallContext, runInCall } from '../../interface/call-context.ts'
 import { membersOf } from '../../interface/expose.ts'
+import type { Header } from '../../protocol/messages.ts'
 import type { References } from '../../protocol/type-codecs.ts'
-import { Inflow } from '../streams/inflow.ts'
-import { type AnyIterator, Outflow, type OutflowEvents } from '../streams/outflow.ts'
+import { Inflow, type InflowEvents } from '../streams/inflow.ts'
+import { Outflow, type OutflowEvents } from '../streams/outflow.ts'
+import { isStream } from '../streams/stream-iterators.ts'
 import type { StreamPort } from '../streams/stream-port.ts'
-import { getStreamIterator } from '../streams/stream-sources.ts'
-import { Upload } from '../streams/upload.ts'
+import { StreamSource } from '../streams/stream-source.ts'
 import { findReferences, stubOrigins } from './by-reference.ts'
-import { SentReferences } from './sent-references.ts'
+import { closeStreams } from './held-streams.ts'
+import { releaseReceived } from './received-references.ts'
+import type { SentReferences } from './sent-references.ts'
 
 /** The parts of a link that a {@link ReferenceTable} uses. */
 export interface ReferencePort extends StreamPort {
@@ -32,6 +35,8 @@ export interface ReferencePort extends StreamPort {
    * deadline.
    */
   createStreamContext(): CallContext
+  /** Called while many uploads are open that their methods have not begun to read. */
+  warnOfUnreadUploads(count: number): void
 }
 
 interface ExportEntry {
@@ -66,11 +71,20 @@ export function keepScope(result: unknown, scope: AsyncScope | undefined): void 
   if (scope && Object(result) === result) resultScopes.set(result as object, scope)
 }
 
+/** The number of unread uploads of finished calls at which a session causes a warning. */
+const MAX_UNREAD_UPLOADS = 100
+/** The number of ended streams that are remembered, because their items may still arrive. */
+const MAX_ENDED_STREAMS = 1000
+
 /** The references that one end of a session has sent and received. */
 export class ReferenceTable implements References {
   readonly outflows: Map<number, Outflow> = new Map()
   readonly inflows: Map<number, Inflow> = new Map()
+  readonly uploadListeners: Map<number, () => void> = new Map()
   readonly pythonTypes = { here: false, peer: false }
+  /** Whether the peer's port refuses connections. Streams then fail instead of waiting for it. */
+  isPeerDead = false
+  hasHadStreams = false
   readonly #port: ReferencePort
   readonly #exported = new Map<number, ExportEntry>()
   readonly #ids = new Map<object, number>()
@@ -78,14 +92,14 @@ export class ReferenceTable implements References {
   readonly #stubFinalizer = new FinalizationRegistry<number>((id) => this.#forgetCollected(id))
   /** Cancels streams that were garbage-collected without being read, so that the peer can free them. */
   readonly #unreadStreamFinalizer = new FinalizationRegistry<number>((id) => {
+    this.#unreadUploads.delete(id)
     if (!this.#hasEnded) this.#port.emit('CANCEL', { stream: id })
   })
   readonly #repliesById = new Map<number, ReplyReferences[]>()
   readonly #waiting: (() => void)[] = []
-  /** The ids that the current reply exports, while it is being encoded. */
-  #replyIds: number[] | null = null
-  #isCollecting = false
-  #sent: SentReferences | undefined
+  readonly #unreadUploads = new Set<number>()
+  /** The number of items that each ended stream has received. Items that arrive twice are released once. */
+  readonly #endedStreams = new Map<number, number>()
   #lastId: number | undefined
   #hasEnded = false
 
@@ -107,6 +121,10 @@ export class ReferenceTable implements References {
     return this.#exported.size
   }
 
+  get hasEnded(): boolean {
+    return this.#hasEnded
+  }
+
   /** Resolves when the peer has read or cancelled all streams. */
   async waitForStreams(): Promise<void> {
     if (this.outflows.size > 0) await new Promise<void>((resolve) => this.#waiting.push(resolve))
@@ -117,35 +135,14 @@ export class ReferenceTable implements References {
     for (const resolve of this.#waiting.splice(0)) resolve()
   }
 
-  /**
-   * Runs `make` to encode a reply, and calls `onReleased` once the peer has released all references in it. If
-   * `make` throws, its references are released immediately.
-   */
-  trackReply<Result>(make: () => Result, onReleased: () => void): Result {
-    const replyIds: number[] = []
-    this.#replyIds = replyIds
-    try {
-      const created = make()
-      this.#replyIds = null
-      if (replyIds.length === 0) onReleased()
-      else this.#rememberReply({ ids: new Set(replyIds), onReleased })
-      return created
-    } catch (error) {
-      this.#replyIds = null
-      this.#revoke(replyIds)
-      onReleased()
-      throw error
+  /** Calls `onReleased` once the peer has released all references in a reply. */
+  whenReleased({ ids }: SentReferences, onReleased: () => void): void {
+    const reply = { ids: new Set(ids), onReleased }
+    for (const id of reply.ids) {
+      const replies = this.#repliesById.get(id)
+      if (replies) replies.push(reply)
+      else this.#repliesById.set(id, [reply])
     }
-  }
-
-  #rememberReply(reply: ReplyReferences): void {
-    if (this.#hasEnded) reply.onReleased()
-    else for (const id of reply.ids) this.#repliesById.set(id, [...(this.#repliesById.get(id) ?? []), reply])
-  }
-
-  #revoke(replyIds: readonly number[]): void {
-    for (const id of replyIds) this.outflows.get(id)?.cancel()
-    this.handleDrop(replyIds.map((id) => [id, 1]))
   }
 
   #notifyReleased(id: number): void {
@@ -155,80 +152,49 @@ export class ReferenceTable implements References {
     for (const { ids, onReleased } of replies) if (ids.delete(id) && ids.size === 0) onReleased()
   }
 
-  send(value: object): unknown {
-    const scope = this.#replyIds ? resultScopes.get(value) : undefined
-    if (!scope) return this.#toReference(value)
+  /** Returns the reference for a value, and records it in `sent`. */
+  send(value: object, sent?: SentReferences): unknown {
+    const scope = sent?.kind === 'result' ? resultScopes.get(value) : undefined
+    if (!scope) return this.#toReference(value, sent)
     resultScopes.delete(value)
-    return scope.runInAsyncScope(() => this.#toReference(value))
+    return scope.runInAsyncScope(() => this.#toReference(value, sent))
   }
 
-  #toReference(value: object): unknown {
+  #toReference(value: object, sent: SentReferences | undefined): unknown {
     const origin = stubOrigins.get(value)
     if (origin?.table === this) return { yours: origin.id }
-    if (typeof value === 'function') return { function: this.export(value) }
+    if (typeof value === 'function') return { function: this.#export(value, sent) }
     // If the peer cannot reach the proxy's service itself, export the proxy and forward its calls
     if (origin)
-      return (origin.table === null && this.#port.introduce(value)) || { object: this.export(value) }
-    const iterator = this.#isCollecting ? Upload.of(value) : getStreamIterator(value)
-    if (iterator) return { stream: this.#exportStream(iterator) }
-    return membersOf(value) ? { object: this.export(value) } : undefined
+      return (origin.table === null && this.#port.introduce(value)) || { object: this.#export(value, sent) }
+    if (isStream(value)) return { stream: this.#exportStream(StreamSource.of(value), sent) }
+    return membersOf(value) ? { object: this.#export(value, sent) } : undefined
   }
 
   /**
    * Registers a function or object that is being sent by reference, and returns its id. Sending it again
    * increments its reference count.
    */
-  export(value: object): number {
-    const existingId = this.#ids.get(value)
-    const entry = existingId === undefined ? undefined : this.#exported.get(existingId)
-    if (existingId !== undefined && entry) {
-      this.#replyIds?.push(existingId)
-      entry.count++
-      entry.scope = this.#noteSent(existingId)
-      return existingId
-    }
-    const id = this.#newId()
+  #export(value: object, sent: SentReferences | undefined): number {
+    const id = this.#ids.get(value) ?? this.#newId()
+    const count = (this.#exported.get(id)?.count ?? 0) + 1
     this.#ids.set(value, id)
-    this.#exported.set(id, { value, count: 1, scope: this.#noteSent(id) })
-    this.#replyIds?.push(id)
+    this.#exported.set(id, { value, count, scope: scopeFor(sent) })
+    sent?.add(id)
     return id
   }
 
-  #noteSent(id: number): AsyncScope {
-    if (!this.#isCollecting) return captureScope()
-    this.#sent ??= new SentReferences()
-    this.#sent.add(id)
-    return this.#sent.scope
-  }
-
-  /**
-   * Starts recording the references that are sent, while an outgoing call is encoded. {@link takeCollected}
-   * returns them.
-   */
-  collect(): void {
-    this.#isCollecting = true
-  }
-
-  /**
-   * Stops the recording that {@link collect} has started. Returns the recorded references, or undefined if
-   * there are none.
-   */
-  takeCollected(): SentReferences | undefined {
-    const sent = this.#sent
-    this.#isCollecting = false
-    this.#sent = undefined
-    return sent
-  }
-
-  #exportStream(iterator: AnyIterator): number {
+  #exportStream(source: StreamSource, sent: SentReferences | undefined): number {
+    source.attach(sent?.kind === 'arguments' ? 'argument' : 'result')
     const id = this.#newId()
     const context = this.#port.createStreamContext()
-    const scope = this.#noteSent(id)
-    if (iterator instanceof Upload) this.#sent?.uploads.push(iterator)
+    const scope = scopeFor(sent)
     const events: OutflowEvents = {
       correlationId: context.correlationId,
       run: (body) => scope.runInAsyncScope(() => runInCall(context, body)),
       takeAnnotations: () => context.takeReplyAnnotations(),
+      onProgress: () => this.uploadListeners.get(id)?.(),
+      onUnsent: closeStreams,
       onError: (error) => context.streamFailed(error),
       onReaderLeft: () => {
         this.outflows.delete(id)
@@ -240,8 +206,10 @@ export class ReferenceTable implements References {
         this.#notifyReleased(id)
       },
     }
-    this.outflows.set(id, new Outflow(id, iterator, this.#port, events))
-    this.#replyIds?.push(id)
+    const outflow = new Outflow(id, source, this.#port, events)
+    this.outflows.set(id, outflow)
+    this.hasHadStreams = true
+    sent?.add(id, { source, outflow })
     return id
   }
 
@@ -264,20 +232,57 @@ export class ReferenceTable implements References {
     }
   }
 
+  /** Releases the references in an ITEM or END message of a stream that has ended here. */
+  releaseLateItems({ id, seq, values, result }: Header): void {
+    const receivedCount = this.#endedStreams.get(id as number)
+    if (receivedCount === undefined) return
+    if (!Array.isArray(values)) {
+      this.#endedStreams.delete(id as number)
+      this.releaseUnread(result)
+      return
+    }
+    this.releaseUnread(values.slice(Math.max(0, receivedCount - Number(seq))))
+    this.#endedStreams.set(id as number, Math.max(receivedCount, Number(seq) + values.length))
+  }
+
+  /** Stops expecting items of a stream, because its END has arrived after all of them. */
+  forgetEndedStream(id: number): void {
+    this.#endedStreams.delete(id)
+  }
+
+  /** Counts an upload that its method has not begun to read by the end of its call. */
+  noteUnreadUpload({ id }: Inflow): void {
+    const { size } = this.#unreadUploads.add(id)
+    if (size >= MAX_UNREAD_UPLOADS) this.#port.warnOfUnreadUploads(size)
+  }
+
   #importStream(id: number): Inflow {
-    const inflow = new Inflow(id, this.#port, {
-      onStart: (self) => {
-        this.#unreadStreamFinalizer.unregister(self)
-        this.inflows.set(id, self)
-        if (this.#hasEnded) self.fail()
-      },
-      onEnd: (self) => {
-        this.#unreadStreamFinalizer.unregister(self)
-        this.inflows.delete(id)
-      },
-    })
+    const inflow = new Inflow(id, this.#port, this.#inflowEvents)
     this.#unreadStreamFinalizer.register(inflow, id, inflow)
+    this.hasHadStreams = true
     return inflow
+  }
+
+  readonly #inflowEvents: InflowEvents = {
+    onStart: (inflow) => {
+      this.#markAsRead(inflow)
+      this.inflows.set(inflow.id, inflow)
+      if (this.#hasEnded) inflow.fail()
+      else if (this.isPeerDead) inflow.cancel(createDeadPeerError())
+    },
+    onEnd: (inflow) => {
+      this.#markAsRead(inflow)
+      if (!this.inflows.delete(inflow.id)) return
+      const [oldest] = this.#endedStreams.set(inflow.id, inflow.receivedCount).keys()
+      if (this.#endedStreams.size > MAX_ENDED_STREAMS) this.#endedStreams.delete(oldest as number)
+    },
+    onDiscard: releaseReceived,
+    onSkip: (values) => this.releaseUnread(values),
+  }
+
+  #markAsRead(inflow: Inflow): void {
+    this.#unreadStreamFinalizer.unregister(inflow)
+    this.#unreadUploads.delete(inflow.id)
   }
 
   #import(id: number, kind: 'function' | 'object'): object {
@@ -313,6 +318,19 @@ export class ReferenceTable implements References {
     return true
   }
 
+  /** Undoes one receipt of a stub. It stays valid if it was received more often. */
+  releaseOnce(stub: object): void {
+    const { id = 0 } = stubOrigins.get(stub) ?? {}
+    const entry = this.#imported.get(id)
+    if (entry?.stub.deref() !== stub) return
+    if (entry.count === 1) {
+      this.releaseStub(stub)
+      return
+    }
+    entry.count--
+    this.#port.drop(id, 1)
+  }
+
   /** Returns the exported function or object with this id. Throws {@link Gone} if it was released. */
   getExported(id: unknown): object {
     const entry = this.#exported.get(id as number)
@@ -344,13 +362,29 @@ export class ReferenceTable implements References {
    * because these calls are sent again.
    */
   clear(): void {
-    const keptCounts = new Map<number, number>()
-    for (const { ids } of this.#port.pendingCalls.references)
-      for (const [id, count] of ids) keptCounts.set(id, (keptCounts.get(id) ?? 0) + count)
+    const keptCounts = this.#countPendingArguments()
     this.#imported.clear()
+    this.#unreadUploads.clear()
     this.handleDrop([...this.#exported].map(([id, { count }]) => [id, count - (keptCounts.get(id) ?? 0)]))
-    for (const each of [...this.outflows.values()]) if (!keptCounts.has(each.id)) each.cancel()
     for (const each of [...this.inflows.values()]) each.fail()
+    for (const each of [...this.outflows.values()]) if (!keptCounts.has(each.id)) each.abort()
+    this.#endedStreams.clear()
+  }
+
+  /** Ends all streams because the peer is dead, except the arguments of calls that are sent again. */
+  failStreams(): void {
+    this.isPeerDead = true
+    const keptCounts = this.#countPendingArguments()
+    for (const each of [...this.inflows.values()]) each.cancel(createDeadPeerError())
+    for (const each of [...this.outflows.values()]) if (!keptCounts.has(each.id)) each.abort()
+  }
+
+  /** Returns how often the pending calls have sent each id. */
+  #countPendingArguments(): Map<number, number> {
+    const counts = new Map<number, number>()
+    for (const { ids } of this.#port.pendingCalls.references)
+      for (const id of ids) counts.set(id, (counts.get(id) ?? 0) + 1)
+    return counts
   }
 
   /** Like {@link clear}, for a session that has ended and will not be restarted. */
@@ -359,3 +393,11 @@ export class ReferenceTable implements References {
     this.clear()
   }
 }
+
+/** Returns the async context in which a reference runs. The arguments of a call share one. */
+function scopeFor(sent: SentReferences | undefined): AsyncScope {
+  return sent?.kind === 'arguments' ? sent.scope : captureScope()
+}
+
+const createDeadPeerError = (): ConnectionLost =>
+  new ConnectionLost('The connection was lost, and the service no longer accepts connections')

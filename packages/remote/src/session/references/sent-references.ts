@@ -1,48 +1,153 @@
 import { type AsyncScope, captureScope } from '../../common/async-scope.ts'
-import type { Upload } from '../streams/upload.ts'
+import { Cancelled } from '../../common/errors.ts'
+import { Encoder } from '../../protocol/encoder.ts'
+import type { References } from '../../protocol/type-codecs.ts'
+import type { Outflow } from '../streams/outflow.ts'
+import type { StreamSource } from '../streams/stream-source.ts'
 
-/** The functions, objects and streams that one call has sent by reference. */
-export class SentReferences {
-  /** How often the call has sent each id. */
-  readonly ids: Map<number, number> = new Map()
-  readonly uploads: Upload[] = []
-  /** The async context of the code that made the call. */
-  readonly scope: AsyncScope = captureScope()
+/** The parts of a reference table that {@link SentReferences} uses. */
+interface Exporter extends Required<References> {
+  send(value: object, sent?: SentReferences): unknown
+  handleDrop(refs: unknown): void
+  /** The listeners for progress, by the id of an upload whose call waits for its reply. */
+  readonly uploadListeners: Map<number, () => void>
+}
 
-  /**
-   * Whether the call can be repeated with the same arguments. That is impossible once one of its streams has
-   * been read.
-   */
+/** A stream in a message. */
+export interface SentStream {
+  readonly source: StreamSource
+  readonly outflow: Outflow
+}
+
+const NOTHING: readonly never[] = []
+
+/**
+ * The functions, objects and streams in one outgoing message. Encode the message with this object as its
+ * references. For a call, it owns them until the call ends with {@link succeed} or {@link fail}.
+ */
+export class SentReferences implements References {
+  readonly kind: 'arguments' | 'result' | 'items'
+  readonly #table: Exporter
+  #ids: number[] | undefined
+  #streams: SentStream[] | undefined
+  #scope: AsyncScope | undefined
+
+  constructor(table: Exporter, kind: SentReferences['kind']) {
+    this.#table = table
+    this.kind = kind
+  }
+
+  get pythonTypes(): Exporter['pythonTypes'] {
+    return this.#table.pythonTypes
+  }
+
+  send(value: object): unknown {
+    return this.#table.send(value, this)
+  }
+
+  receive(reference: unknown): unknown {
+    return this.#table.receive(reference)
+  }
+
+  /** The ids of all references. An id occurs as often as it was sent. */
+  get ids(): readonly number[] {
+    return this.#ids ?? NOTHING
+  }
+
+  get streams(): readonly SentStream[] {
+    return this.#streams ?? NOTHING
+  }
+
+  /** The async context in which the first reference was encoded. */
+  get scope(): AsyncScope {
+    this.#scope ??= captureScope()
+    return this.#scope
+  }
+
+  /** Whether the message can be sent again. That is impossible once one of its streams has been read. */
   get canResend(): boolean {
-    return !this.uploads.some((each) => each.isRead)
+    return !this.streams.some(({ source }) => source.isRead)
   }
 
-  add(id: number): void {
-    this.ids.set(id, (this.ids.get(id) ?? 0) + 1)
+  add(id: number, stream?: SentStream): void {
+    this.#ids ??= []
+    this.#ids.push(id)
+    if (!stream) return
+    this.#streams ??= []
+    this.#streams.push(stream)
+  }
+
+  /** Withdraws the references, except for the first `keptCount`, because the peer will never see them. */
+  revoke(keptCount: number = 0): void {
+    const ids = this.#ids?.splice(keptCount) ?? []
+    const revoked = new Set(ids)
+    for (const { outflow } of this.streams) if (revoked.has(outflow.id)) outflow.abort()
+    this.#table.handleDrop(ids.map((id) => [id, 1]))
   }
 
   /**
-   * Keeps the call's unread streams open, so that a retry can send them again. They stay open until the call
-   * has succeeded or {@link recover} has ended.
+   * Begins a call. A daemon that refuses a call also cancels its streams, so they are held for a retry.
+   *
+   * @param onProgress - Called when items of a stream are sent or read.
    */
-  hold(): void {
-    for (const each of this.uploads) each.hold()
-  }
-
-  release(): void {
-    for (const each of this.uploads) each.release()
-  }
-
-  /**
-   * Runs `again`, which may retry the failed call, and then lets the call's streams close. `again` runs in
-   * the async context of the original caller, so that resent callbacks and streams still run in that context.
-   */
-  async recover(again: () => Promise<unknown>): Promise<unknown> {
-    for (const each of this.uploads) each.offer()
-    try {
-      return await this.scope.runInAsyncScope(again)
-    } finally {
-      this.release()
+  begin(onProgress: () => void): void {
+    for (const { source, outflow } of this.streams) {
+      source.hold()
+      this.#table.uploadListeners.set(outflow.id, onProgress)
     }
+  }
+
+  /** Ends a call that has returned. Its method may still read its streams. */
+  succeed(): void {
+    this.#stopListening()
+    this.#release()
+  }
+
+  /**
+   * Ends a call that has failed, and its streams. `settle` may retry the call, so unread streams stay open
+   * until it has settled. It runs in the caller's async context, which resent references then keep.
+   */
+  async fail({ isSent }: { isSent: boolean }, settle: () => Promise<unknown>): Promise<unknown> {
+    this.#stopListening()
+    for (const { outflow } of this.streams) outflow.abort(new Cancelled('The call of this stream has failed'))
+    if (!isSent) this.revoke()
+    try {
+      return await this.scope.runInAsyncScope(settle)
+    } finally {
+      this.#release()
+    }
+  }
+
+  /** Like {@link revoke}, but unread streams stay open until the next microtask, for another attempt. */
+  revokeForRetry(): void {
+    for (const { source } of this.streams) source.hold()
+    this.revoke()
+    queueMicrotask(() => this.#release())
+  }
+
+  #stopListening(): void {
+    for (const { outflow } of this.streams) this.#table.uploadListeners.delete(outflow.id)
+  }
+
+  #release(): void {
+    for (const { source } of this.streams) source.release()
+  }
+}
+
+/** The encoder for the items of one message of a stream. */
+export class RevocableEncoder extends Encoder {
+  readonly #sent: SentReferences
+
+  constructor(sent: SentReferences) {
+    super(sent)
+    this.#sent = sent
+  }
+
+  countReferences(): number {
+    return this.#sent.ids.length
+  }
+
+  revoke(keptCount?: number): void {
+    this.#sent.revoke(keptCount)
   }
 }

@@ -31,6 +31,26 @@ interface WaitingRead {
 export interface InflowEvents {
   onStart(inflow: Inflow): void
   onEnd(inflow: Inflow): void
+  /** Called with decoded items that the reader will never get. */
+  onDiscard?(values: unknown[]): void
+  /** Called with encoded items that will never be decoded. */
+  onSkip?(values: unknown[]): void
+}
+
+/** The call that a stream belongs to. */
+export interface InflowOwner {
+  /** Takes charge of a stream in the call's values, or in an item of one of its streams. */
+  adopt(inflow: Inflow): void
+  /** Called when items arrive, and when one is read. */
+  noteProgress?(inflow: Inflow): void
+}
+
+/** Removes the abort listeners of streams that were garbage-collected without being read. */
+const listenerFinalizer = new FinalizationRegistry<() => void>((remove) => remove())
+
+/** Aborts a stream with a signal, which does not keep the stream alive. Returns a function that undoes it. */
+function abortWith(signal: AbortSignal, inflow: WeakRef<Inflow>): () => void {
+  return onAbort(signal, () => inflow.deref()?.abort(createAbortError(signal.reason)))
 }
 
 /**
@@ -44,7 +64,8 @@ export class Inflow implements AsyncIterableIterator<unknown> {
    * read.
    */
   annotated: ((annotations: Annotations) => void) | undefined
-  readonly #id: number
+  owner: InflowOwner | undefined
+  readonly id: number
   readonly #port: StreamPort
   readonly #events: InflowEvents
   readonly #waiting: WaitingRead[] = []
@@ -60,14 +81,15 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   /** The iterator's return value. Only the first read after the end gets it. */
   #result: unknown
   #lastAnnotations: Annotations | undefined
-  #signal: AbortSignal | undefined
+  /** Whether the reader has received the end or the error, or has left. */
+  #isFinished = false
   /** Stops listening to the signal. */
   #removeAbortListener: (() => void) | undefined
   /** Whether items lost with a connection have been requested again, and have not arrived yet. */
   #isAwaitingResend = false
 
   constructor(id: number, port: StreamPort, events: InflowEvents) {
-    this.#id = id
+    this.id = id
     this.#port = port
     this.#events = events
   }
@@ -88,12 +110,29 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     this.#isLimited = true
   }
 
-  /**
-   * Sets the signal that ends the stream at both ends. The listener is added on the first read, so the signal
-   * does not keep an unread stream alive.
-   */
+  /** Sets the signal that ends the stream at both ends. */
   setSignal(signal: AbortSignal): void {
-    this.#signal = signal
+    if (signal.aborted) {
+      this.abort(createAbortError(signal.reason))
+      return
+    }
+    this.#removeAbortListener = abortWith(signal, new WeakRef(this))
+    listenerFinalizer.register(this, this.#removeAbortListener, this)
+  }
+
+  /** Whether the stream is open, and no item was requested. */
+  get isUnread(): boolean {
+    return this.#granted === 0 && this.#end === null
+  }
+
+  /** The number of items that have arrived. */
+  get receivedCount(): number {
+    return this.#receivedCount
+  }
+
+  /** Shows the sender that its items are being read, with a request that changes nothing. */
+  reportProgress(): void {
+    this.#port.emit('NEXT', { id: this.id, from: 0, credit: 0 })
   }
 
   next(): Promise<IteratorResult<unknown>> {
@@ -103,10 +142,11 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     if (this.#end) {
       const error = this.#end
       this.#end = 'done'
+      this.#isFinished = true
       return rejectWithCallerStack(error)
     }
     const result = new Promise<IteratorResult<unknown>>((resolve) => this.#waiting.push({ resolve }))
-    if (this.#granted === 0) this.#begin()
+    if (this.#granted === 0) this.#events.onStart(this)
     if (this.#granted < this.#consumedCount + this.#waiting.length) this.#grantCredit(false)
     return result
   }
@@ -118,6 +158,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   }
 
   #takeEnd(): IteratorResult<unknown> | Promise<never> {
+    this.#isFinished = true
     const [result, annotations] = [{ value: this.#result, done: true }, this.#lastAnnotations]
     this.#result = undefined
     this.#lastAnnotations = undefined
@@ -138,18 +179,6 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     }
   }
 
-  #begin(): void {
-    this.#events.onStart(this)
-    const signal = this.#signal
-    if (!signal) return
-    const abort = (): void => {
-      this.#batches = []
-      this.cancel(createAbortError(signal.reason))
-    }
-    if (signal.aborted) abort()
-    else this.#removeAbortListener = onAbort(signal, abort)
-  }
-
   #takeValue(batch: ItemBatch): unknown {
     const value = batch.values[batch.next++]
     this.#consumedCount++
@@ -159,6 +188,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     }
     if (this.#granted - this.#consumedCount < this.#prefetch / 2 || this.#bytes > WINDOW_BYTES / 4)
       this.#grantCredit(false)
+    this.owner?.noteProgress?.(this)
     return value
   }
 
@@ -168,7 +198,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     this.#granted = this.#consumedCount + Math.max(this.#waiting.length, this.#prefetch)
     this.#bytes = 0
     const credit = this.#granted - this.#receivedCount
-    const header = { id: this.#id, from: this.#receivedCount, credit }
+    const header = { id: this.id, from: this.#receivedCount, credit }
     const features = { ...(isFirst && { result: true }), ...(this.annotated && { annotations: true }) }
     this.#port.emit('NEXT', { ...header, ...(resume && { resume }), ...features })
   }
@@ -186,11 +216,15 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     if (this.#receivedCount > this.#granted) throw new BadRequest('More items arrived than were requested')
     const annotations = newValues.length === values.length ? decodeAnnotations(header, decode) : undefined
     const failure = decodeAll(newValues, decode)
+    this.owner?.noteProgress?.(this)
     // Use the byte count that the sender reports. The sender pauses when its own count reaches the limit.
     // With a lower count here, the reader might never request more, and both ends would wait forever
     if (newValues.length > 0)
       this.#deliver({ values: newValues, next: 0, bytes: Number(bytes) || 0, annotations })
-    if (failure) throw failure.error
+    if (!failure) return
+    this.#events.onDiscard?.(failure.rest)
+    this.#events.onSkip?.(failure.rest)
+    throw failure.error
   }
 
   /**
@@ -231,7 +265,23 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   cancel(error: Error | null): void {
     if (this.#end) return
     this.#settle(error)
-    this.#port.emit('CANCEL', { stream: this.#id })
+    this.#port.emit('CANCEL', { stream: this.id })
+  }
+
+  /** Ends the stream at both ends. The reader gets `error` instead of the buffered items and the end. */
+  abort(error: Error): void {
+    if (this.#isFinished) return
+    this.#discardItems()
+    if (this.#end === 'done') this.#end = error
+    else this.cancel(error)
+  }
+
+  #discardItems(): void {
+    const unread = this.#batches.map(({ values, next }) => values.slice(next))
+    this.#events.onDiscard?.([unread, this.#result])
+    this.#batches = []
+    this.#result = undefined
+    this.#lastAnnotations = undefined
   }
 
   /** Fails the stream, because the connection will not be restored. */
@@ -249,8 +299,10 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   #settle(error: Error | null): void {
     if (this.#end) return
     this.#removeAbortListener?.()
+    if (this.#removeAbortListener) listenerFinalizer.unregister(this)
     const [first, ...others] = this.#waiting.splice(0)
     this.#end = error !== null && !first ? error : 'done'
+    this.#isFinished ||= first !== undefined
     if (error) first?.resolve(rejectWithCallerStack(error))
     else first?.resolve(this.#takeEnd())
     for (const each of others) each.resolve({ value: undefined, done: true })
@@ -258,24 +310,25 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   }
 
   return(): Promise<IteratorResult<unknown>> {
-    this.#batches = []
-    this.#result = undefined
-    this.#lastAnnotations = undefined
+    this.#discardItems()
+    this.#isFinished = true
     this.cancel(null)
     return Promise.resolve({ value: undefined, done: true })
   }
 }
 
-/** Decodes values in place. If one fails, it truncates the array there and returns the error. */
-function decodeAll(values: unknown[], decode: (json: unknown) => unknown): { error: unknown } | null {
+/** Decodes values in place. If one fails, it truncates the array there, and returns the error and the rest. */
+function decodeAll(
+  values: unknown[],
+  decode: (json: unknown) => unknown,
+): { error: unknown; rest: unknown[] } | null {
   for (let index = 0; index < values.length; index++) {
     const each = values[index]
     if (typeof each !== 'object' || each === null) continue
     try {
       values[index] = decode(each)
     } catch (error) {
-      values.length = index
-      return { error }
+      return { error, rest: values.splice(index) }
     }
   }
   return null

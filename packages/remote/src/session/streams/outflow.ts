@@ -7,7 +7,15 @@ import { MAX_WINDOW_ITEMS, type StreamPort, WINDOW_BYTES } from './stream-port.t
 export interface AnyIterator {
   next(): IteratorResult<unknown> | Promise<IteratorResult<unknown>>
   return?(): unknown
+  /** Called when the iterator has returned or thrown. */
+  markEnded?(end: 'complete' | 'cut'): void
 }
+
+/**
+ * Why an outflow is over: its reader has left after the last item was sent (`complete`), or earlier or after
+ * an error (`cut`); or this end has given it up (`aborted`).
+ */
+export type OutflowEnd = 'complete' | 'cut' | 'aborted'
 
 /** The callbacks from an outgoing stream to its owner. */
 export interface OutflowEvents {
@@ -20,6 +28,10 @@ export interface OutflowEvents {
   run<Result>(body: () => Result): Result
   /** Returns the annotations that the iterator has set since this was last called. */
   takeAnnotations(): object | undefined
+  /** Called when items have been sent. */
+  onProgress?(): void
+  /** Called with a value of the iterator that is not sent. */
+  onUnsent?(value: unknown): void
   /** Called when the stream fails. */
   onError(error: unknown): void
   /**
@@ -57,8 +69,7 @@ export class Outflow {
   #limit = 0
   #isPumping = false
   #isFlushScheduled = false
-  /** Whether the iterator has ended by itself. */
-  #isExhausted = false
+  #isComplete = false
   #endFrames: Frame[] | null = null
   /**
    * Whether the reader has asked for the iterator's return value. It is sent only on request, because a
@@ -67,7 +78,7 @@ export class Outflow {
   #isResultWanted = false
   #areAnnotationsWanted = false
   #isCancelled = false
-  readonly #leaveCallbacks: (() => void)[] = []
+  readonly #leaveCallbacks: ((end: OutflowEnd) => void)[] = []
 
   constructor(id: number, iterator: AnyIterator, port: StreamPort, events: OutflowEvents) {
     this.id = id
@@ -85,8 +96,17 @@ export class Outflow {
    * cancelled or fully read.
    */
   get activity(): Activity {
-    const ended = new Promise<void>((resolve) => this.#leaveCallbacks.push(resolve))
+    const ended = new Promise<void>((resolve) => this.whenLeft(() => resolve()))
     return { correlationId: this.#events.correlationId, ended }
+  }
+
+  /** Adds a callback for the moment when the stream is over. It must not be over yet. */
+  whenLeft(callback: (end: OutflowEnd) => void): void {
+    this.#leaveCallbacks.push(callback)
+  }
+
+  get hasLeft(): boolean {
+    return this.#isCancelled
   }
 
   /** Handles a NEXT, by which the reader confirms all items before `from` and requests `credit` more. */
@@ -126,7 +146,7 @@ export class Outflow {
         this.#handleResult('then' in next ? await next : next)
       }
     } catch (error) {
-      this.#isExhausted = true
+      this.#iterator.markEnded?.('cut')
       this.#fail(error)
     } finally {
       this.#isPumping = false
@@ -134,8 +154,10 @@ export class Outflow {
   }
 
   #handleResult({ value, done }: IteratorResult<unknown>): void {
-    if (done) this.#isExhausted = true
+    if (done) this.#iterator.markEnded?.('complete')
+    if (this.#isCancelled || (done && !this.#isResultWanted)) this.#events.onUnsent?.(value)
     if (this.#isCancelled) return
+    this.#isComplete = done === true
     const annotations = this.#areAnnotationsWanted ? this.#events.takeAnnotations() : undefined
     if (done) this.#finish(this.#packEnd(this.#isResultWanted ? value : undefined, annotations))
     else this.#push(value, annotations)
@@ -148,8 +170,8 @@ export class Outflow {
   #packEnd(value: unknown, annotations: object | undefined): Frame[] {
     const header = { id: this.id, seq: this.#seq }
     if (value === undefined && !annotations) return pack('END', header)
+    const encoder = this.#port.createEncoder()
     try {
-      const encoder = this.#port.createEncoder()
       const result = value === undefined ? undefined : encoder.encode(value)
       const extensions = annotations && { annotations: encoder.encode(annotations) }
       return pack(
@@ -158,6 +180,8 @@ export class Outflow {
         encoder.frames.map((each) => Buffer.from(each)),
       )
     } catch (error) {
+      encoder.revoke?.()
+      this.#events.onUnsent?.(value)
       this.#events.onError(error)
       return pack('END', header)
     }
@@ -171,6 +195,7 @@ export class Outflow {
       if (annotations) this.#items.annotate(annotations)
       this.#items.add(value)
     } catch (error) {
+      this.#events.onUnsent?.(value)
       this.#fail(error)
       return
     }
@@ -197,6 +222,7 @@ export class Outflow {
     this.#unconfirmed.push({ next, bytes, frames })
     this.#unconfirmedBytes += bytes
     this.#port.sendFrames(frames)
+    this.#events.onProgress?.()
   }
 
   #fail(error: unknown): void {
@@ -212,20 +238,35 @@ export class Outflow {
     this.#port.sendFrames(end)
   }
 
-  /** Ends the iterator, because the reader has left or disconnected. */
+  /** Ends the iterator, because the reader has left. */
   cancel(): void {
+    this.#leave(this.#isComplete ? 'complete' : 'cut')
+  }
+
+  /**
+   * Ends the iterator, although the reader has not left. A reader that waits gets `error`. One that asks for
+   * items later is told that the stream no longer exists.
+   */
+  abort(error?: Error): void {
+    if (error && this.#limit > 0 && !this.#isOver)
+      this.#port.sendFrames(this.#port.packFailure({ id: this.id }, error))
+    this.#leave('aborted')
+  }
+
+  #leave(end: OutflowEnd): void {
     if (this.#isCancelled) return
     this.#isCancelled = true
     this.#unconfirmed = []
+    this.#items?.revoke()
     this.#items = null
     this.#events.onReaderLeft()
-    for (const resolve of this.#leaveCallbacks) resolve()
+    for (const each of this.#leaveCallbacks) each(end)
     void this.#close()
   }
 
   async #close(): Promise<void> {
     try {
-      if (!this.#isExhausted) await this.#events.run(() => this.#iterator.return?.())
+      await this.#events.run(() => this.#iterator.return?.())
     } catch {
       // There is no reader to report the error to
     }

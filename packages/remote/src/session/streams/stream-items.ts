@@ -1,6 +1,6 @@
 import type { TooLarge } from '../../common/errors.ts'
-import type { Encoder } from '../../protocol/encoder.ts'
 import { type Frame, packText } from '../../protocol/messages.ts'
+import type { ItemEncoder } from './stream-port.ts'
 
 /**
  * A message is full when it reaches one of these numbers of items, bytes or attachments. Its last item may
@@ -16,14 +16,14 @@ export class ItemMessage {
   /** The sequence number of the first item. */
   readonly seq: number
   readonly #id: number
-  readonly #encoder: Encoder
+  readonly #encoder: ItemEncoder
   #json = ''
   #extensions = ''
   #count = 0
   #bytes = 0
 
   /** @param id - The id of the stream. */
-  constructor(id: number, seq: number, encoder: Encoder) {
+  constructor(id: number, seq: number, encoder: ItemEncoder) {
     this.#id = id
     this.seq = seq
     this.#encoder = encoder
@@ -69,14 +69,16 @@ export class ItemMessage {
     return json
   }
 
-  /** Encodes a value. If that fails, it removes the attachments that the value has added. */
+  /** Encodes a value. If that fails, it removes the attachments and references that the value has added. */
   #encode(value: unknown): string {
     const { frames } = this.#encoder
     const frameCount = frames.length
+    const referenceCount = this.#encoder.countReferences?.()
     try {
       return JSON.stringify(this.#encoder.encode(value))
     } catch (error) {
       frames.length = frameCount
+      this.#encoder.revoke?.(referenceCount)
       throw error
     }
   }
@@ -84,6 +86,11 @@ export class ItemMessage {
   #attachCopy(bytes: Uint8Array): void {
     this.#encoder.frames.push(Buffer.from(bytes))
     this.#bytes += bytes.length
+  }
+
+  /** Withdraws the references in the items, because they will not be sent. */
+  revoke(): void {
+    this.#encoder.revoke?.()
   }
 
   /** Returns the message for these items, which can be sent more than once. */

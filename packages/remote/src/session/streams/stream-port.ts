@@ -10,13 +10,16 @@ export const MAX_WINDOW_ITEMS = 1024
 /** The maximum number of bytes in flight. */
 export const WINDOW_BYTES: number = 1024 * 1024
 
+/** An encoder whose references, except for the first `keptCount`, can be withdrawn if they are not sent. */
+export type ItemEncoder = Encoder & { countReferences?(): number; revoke?(keptCount?: number): void }
+
 /** The parts of a link that a stream uses. Nothing is sent while there is no connection. */
 export interface StreamPort {
   emit(command: 'NEXT' | 'CANCEL', header: Header): void
   /** Sends an ITEM or END message, which may be sent again later. */
   sendFrames(frames: Frame[]): void
   /** Creates an encoder for the items of one message. */
-  createEncoder(): Encoder
+  createEncoder(): ItemEncoder
   /** Creates the END message of a stream that has failed. */
   packFailure(header: Header, error: unknown): Frame[]
 }

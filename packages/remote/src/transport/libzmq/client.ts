@@ -40,6 +40,7 @@ const LOOPBACK = /^tcp:\/\/(127\.0\.0\.1|\[::1\]):\d+$/
  * and every real connection to the broken one.
  */
 export class LibzmqClientSocket implements ClientSocket {
+  readonly resetsOnClose = true
   readonly #attempt: ConnectAttempt
   readonly #options: ClientSocketOptions
   readonly #events: ClientSocketEvents

@@ -1,0 +1,44 @@
+// Takes charge of the streams in a value that is not encoded at once, or never.
+
+import { isStream } from '../streams/stream-iterators.ts'
+import { StreamSource } from '../streams/stream-source.ts'
+import { findByReference } from './by-reference.ts'
+
+const findStreams = (value: unknown): object[] => findByReference(value).filter(isStream)
+
+function findSources(value: unknown): StreamSource[] {
+  return findStreams(value).filter(StreamSource.needsClosing).map(StreamSource.of)
+}
+
+/** Holds the streams in a value, and so handles their errors. The caller must release them. */
+export function holdStreams(value: unknown): StreamSource[] {
+  const sources = findSources(value)
+  for (const each of sources) each.hold()
+  return sources
+}
+
+/** Closes the streams in a value that will not be sent, unless another call uses them. */
+export function closeStreams(value: unknown): void {
+  for (const each of holdStreams(value)) each.release()
+}
+
+/**
+ * Holds the streams in the arguments of a call that waits before it is encoded: for a hook, a lookup or an
+ * earlier call. Returns a promise that settles like `result`.
+ */
+export function holdArguments(args: unknown, result: Promise<unknown>): Promise<unknown> {
+  const sources = holdStreams(args)
+  if (sources.length === 0) return result
+  return result.then(
+    (value) => {
+      // A hook may have wrapped a stream in another one, which is still being sent or was returned
+      const unwrapped = new Set(findStreams(value).length > 0 ? [] : findSources(args))
+      for (const each of sources) unwrapped.has(each) ? each.release() : each.disown()
+      return value
+    },
+    (error: unknown) => {
+      for (const each of sources) each.release()
+      throw error
+    },
+  )
+}

@@ -1,0 +1,26 @@
+import type { References } from '../../protocol/type-codecs.ts'
+import { Inflow, type InflowOwner } from '../streams/inflow.ts'
+import { findByReference, stubOrigins } from './by-reference.ts'
+import { closeStreams } from './held-streams.ts'
+
+/** Returns the references for decoding a message whose streams belong to `owner`. */
+export function receiveFor(owner: InflowOwner, table: Required<References>): References {
+  return {
+    pythonTypes: table.pythonTypes,
+    send: (value) => table.send(value),
+    receive(reference) {
+      const value = table.receive(reference)
+      if (value instanceof Inflow) owner.adopt(value)
+      return value
+    },
+  }
+}
+
+/**
+ * Releases the functions, objects and streams in a decoded value that the program will never get. If it has
+ * the same function or object from another message, that stays valid.
+ */
+export function releaseReceived(value: unknown): void {
+  for (const each of findByReference(value)) stubOrigins.get(each)?.table?.releaseOnce(each)
+  closeStreams(value)
+}

@@ -1,0 +1,221 @@
+import { Cancelled } from '../common/errors.ts'
+import type { CallContext, CallOwner } from '../interface/call-context.ts'
+import { Decoder } from '../protocol/decoder.ts'
+import type { Header } from '../protocol/messages.ts'
+import type { References } from '../protocol/type-codecs.ts'
+import { hasReferences } from './references/by-reference.ts'
+import { holdStreams } from './references/held-streams.ts'
+import type { ReferenceTable } from './references/reference-table.ts'
+import type { SentReferences, SentStream } from './references/sent-references.ts'
+import { Inflow, type InflowOwner } from './streams/inflow.ts'
+import type { StreamSource } from './streams/stream-source.ts'
+
+/** While a method reads an upload, its caller is notified at most this many times within its timeout. */
+const REPORTS_PER_TIMEOUT = 10
+
+/**
+ * The owner of an incoming call: of its context, of the references in its arguments, and of the streams in
+ * its result until they are sent. Every call ends with {@link succeed} or {@link fail}. Each call of a batch
+ * has an owner of its own, which ends with that of the batch unless the call fails.
+ */
+export class ServedCall implements CallOwner, InflowOwner, References {
+  readonly header: Header
+  readonly attachments: Buffer[]
+  readonly context: CallContext
+  /** Whether the arguments were decoded. If not, the method has not run. */
+  isDecoded = false
+  readonly #table: ReferenceTable
+  readonly #batch: ServedCall | undefined
+  #args: unknown
+  #uploads: Inflow[] | undefined
+  #results: StreamSource[] | undefined
+  /** The calls of this batch that have streams. */
+  #parts: Set<ServedCall> | undefined
+  #hasEnded = false
+  /** Whether the reply has references. A hook may have wrapped a returned stream in one of them. */
+  #isResultInUse = false
+  #reportedAt = 0
+
+  constructor(
+    { header, attachments }: { header: Header; attachments: Buffer[] },
+    context: CallContext,
+    table: ReferenceTable,
+    batch?: ServedCall,
+  ) {
+    this.header = header
+    this.attachments = attachments
+    this.context = context
+    this.#table = table
+    this.#batch = batch
+    if (!batch) context.setOwner(this)
+  }
+
+  /** Creates the owner for one call of this batch. */
+  createPart(header: Header): ServedCall {
+    return new ServedCall({ header, attachments: this.attachments }, this.context, this.#table, this)
+  }
+
+  /** Returns the arguments, which are decoded on first use. Returns undefined after that has thrown. */
+  decodeArguments(): unknown {
+    if (this.isDecoded) return this.#args
+    this.isDecoded = true
+    try {
+      this.#args = new Decoder(this.attachments, this).decode(this.header.args ?? [])
+      return this.#args
+    } catch (error) {
+      this.#table.releaseUnread(this.header.args)
+      throw error
+    }
+  }
+
+  get pythonTypes(): ReferenceTable['pythonTypes'] {
+    return this.#table.pythonTypes
+  }
+
+  send(value: object): unknown {
+    return this.#table.send(value)
+  }
+
+  receive(reference: unknown): unknown {
+    const value = this.#table.receive(reference)
+    if (value instanceof Inflow) this.adopt(value)
+    return value
+  }
+
+  adopt(upload: Inflow): void {
+    upload.owner = this
+    this.#uploads ??= []
+    this.#uploads.push(upload)
+    this.#joinBatch()
+    if (this.context.abortReason) upload.abort(this.context.abortReason)
+  }
+
+  #joinBatch(): void {
+    if (!this.#batch) return
+    this.#batch.#parts ??= new Set()
+    this.#batch.#parts.add(this)
+  }
+
+  /** Restarts the timeout at both ends, because an item of an upload has arrived or was read. */
+  noteProgress(upload: Inflow): void {
+    const { ttl } = (this.#batch ?? this).header
+    if (typeof ttl !== 'number' || !this.context.isAwaited) return
+    this.context.extendDeadline(ttl)
+    const now = performance.now()
+    if (now - this.#reportedAt < ttl / REPORTS_PER_TIMEOUT) return
+    this.#reportedAt = now
+    upload.reportProgress()
+  }
+
+  /** Restarts the timeout of a call that has waited for the result of another one. */
+  restartTimeout(): void {
+    const { ttl } = (this.#batch ?? this).header
+    if (typeof ttl === 'number') this.context.extendDeadline(ttl)
+  }
+
+  keepResult(value: unknown): void {
+    if (typeof value !== 'object' || value === null) return
+    const sources = holdStreams(value)
+    if (sources.length === 0) return
+    this.#results = this.#results?.concat(sources) ?? sources
+    this.#joinBatch()
+    // A hook can end the call before the method has returned
+    if (this.#hasEnded && !this.#isResultInUse) releaseAll(this.#takeResults())
+  }
+
+  abortUploads(reason: Error): void {
+    for (const each of this.#uploads?.splice(0) ?? []) each.abort(reason)
+    for (const each of this.#parts ?? []) each.abortUploads(reason)
+  }
+
+  #takeResults(): StreamSource[] {
+    const ofParts = [...(this.#parts ?? [])].flatMap((each) => each.#takeResults())
+    return ofParts.concat(this.#results?.splice(0) ?? [])
+  }
+
+  /** Ends a call that has no result for its caller. */
+  fail(): void {
+    this.#hasEnded = true
+    if (!this.isDecoded) this.#table.releaseUnread([this.header.args, this.header.calls])
+    if (this.#uploads || this.#parts) this.abortUploads(createEndedError())
+    if (this.#results || this.#parts) releaseAll(this.#takeResults())
+    if (!this.#batch) this.context.end()
+  }
+
+  /**
+   * Ends a call that has returned. If its reply has streams, its uploads and signals last as long as they do.
+   *
+   * @param sent - The references in the reply; undefined for a one-way call.
+   */
+  succeed(sent?: SentReferences): void {
+    this.#hasEnded = true
+    const streams = sent?.streams ?? []
+    if (!this.isDecoded && hasReferences(this.header.args)) this.#decodeForLater()
+    if (this.#parts) this.#followParts(this.#parts, streams)
+    this.#follow(streams)
+    if (sent && sent.ids.length > 0) this.#releaseWith(sent)
+    else if (this.#results || this.#parts) releaseAll(this.#takeResults())
+    this.context.end(streams.length > 0 ? 'streaming' : 'complete')
+  }
+
+  /** Keeps what the result may still need, such as the call's instance, until the caller has released it. */
+  #releaseWith(sent: SentReferences): void {
+    this.#isResultInUse = true
+    this.#table.whenReleased(sent, createRelease(this.#takeResults(), this.context.takeAfterwards()))
+  }
+
+  #followParts(parts: ReadonlySet<ServedCall>, streams: readonly SentStream[]): void {
+    const streamsBySource = new Map(streams.map((each) => [each.source, each]))
+    for (const part of parts)
+      part.#follow(part.#results?.flatMap((each) => streamsBySource.get(each) ?? []) ?? [])
+  }
+
+  /** Decodes the arguments of a call that a hook has answered. The hook may still run the method later. */
+  #decodeForLater(): void {
+    try {
+      this.decodeArguments()
+    } catch {
+      this.abortUploads(createEndedError())
+    }
+  }
+
+  /** Waits until the reader has left all streams of the result. If one was cut, the call is aborted. */
+  #follow(streams: readonly SentStream[]): void {
+    if (streams.length === 0) {
+      this.#handOverUploads()
+      return
+    }
+    let [openCount, isCut] = [streams.length, false]
+    for (const { outflow } of streams)
+      outflow.whenLeft((end) => {
+        isCut ||= end !== 'complete'
+        if (--openCount > 0) return
+        if (isCut) this.abortUploads(createEndedError())
+        else this.#handOverUploads()
+        if (!this.#batch) this.context.endStreams(isCut ? 'cut' : 'complete')
+      })
+  }
+
+  /** Leaves the uploads to the method, which may read them later. */
+  #handOverUploads(): void {
+    if (!this.#uploads) return
+    for (const each of this.#uploads.splice(0)) {
+      each.owner = undefined
+      if (each.isUnread) this.#table.noteUnreadUpload(each)
+    }
+  }
+}
+
+const createEndedError = (): Error => new Cancelled('The call of this stream has ended')
+
+function releaseAll(sources: readonly StreamSource[]): void {
+  for (const each of sources) each.release()
+}
+
+/** Returns the function that releases a result. It does not keep the call and its arguments alive. */
+function createRelease(sources: readonly StreamSource[], callbacks: readonly (() => void)[]): () => void {
+  return () => {
+    releaseAll(sources)
+    for (const each of callbacks) each()
+  }
+}

@@ -57,7 +57,9 @@ const grammar: Grammar = {
     /^area \S+ virtual-link \S+ hello-interval /,
     /^match (ip|ipv6) (address|next-hop) prefix-list /,
     /^match (as-path|community|extcommunity|large-community|interface|metric|tag) /,
-    /^set (community|large-community|local-preference|origin|tag|weight) /,
+    // `none` is a separate setting inside the router
+    /^set community (?!none$)/,
+    /^set (large-community|local-preference|origin|tag|weight) /,
     /^neighbor \S+ (route-map|prefix-list|filter-list|distribute-list) (?=\S+ in$)/,
     /^neighbor \S+ (route-map|prefix-list|filter-list|distribute-list) (?=\S+ out$)/,
     /^(bgp|ospf|ospf6) router-id /,

@@ -14,8 +14,10 @@ import {
   zsocket,
 } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { skipUnlessLinux } from '../helpers/linux.ts'
 import { LOOPBACK } from '../helpers/loopback.ts'
 import { skipWithout } from '../helpers/skip.ts'
+import { isWindows } from '../helpers/system.ts'
 import { closeAll, codeOf, open, upTo } from './ends.ts'
 
 describe('Datagram', () => {
@@ -91,7 +93,8 @@ describe('Datagram', () => {
     await sendUntilReceived(left, 'hello', () => right.send([address, data]))
   })
 
-  it('holds its port as soon as bind() resolves', async () => {
+  it('holds its port as soon as bind() resolves', async function () {
+    if (!isWindows) skipUnlessLinux(this)
     const other = open(new Datagram())
     for (const _ of upTo(20)) {
       const datagram = new Datagram()

@@ -26,7 +26,7 @@ const ARGUMENTS: Record<string, unknown[]> = {
 describe('draft functions of zsock', () => {
   for (const [name, construct] of Object.entries(CONSTRUCTORS)) {
     it(`${construct.name} creates a socket, or reports that the library lacks it`, () => {
-      if (name === 'zsock_new_dgram' && C.zmq_has('draft') === 1) {
+      if (name === 'zsock_new_dgram' && name in C && C.zmq_has('draft') === 1) {
         assert.throws(() => construct(), { code: 'ENOTSUP', message: /Datagram/ })
         return
       }

@@ -1,6 +1,6 @@
 # The whole check on hosted machines. This workflow has never run. What the jobs linux-x64, runtimes and memory do, and most of what
 # natives and packages do, has run on a development machine; docs/guide/installing.md says what ran on which system. Hosted machines set CI=true,
-# so tests fail without the programs that .ci/install installs.
+# so on Linux, tests fail without the programs that .ci/install installs.
 name: ci
 
 on:
@@ -33,6 +33,12 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
+      - name: ruff and mypy
+        run: |
+          tools=$HOME/.cache/czmq/linters/bin
+          "$tools/ruff" check
+          "$tools/ruff" format --check
+          "$tools/mypy"
       - run: npm test
       - run: npm run test:long
       - run: npm run test:examples
@@ -59,6 +65,17 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm start
       - run: CI=false npm test
+
+  # The same on a Mac
+  bare-macos:
+    runs-on: macos-15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: npm start
+      - run: npm test
 
   runtimes:
     runs-on: ubuntu-24.04
@@ -136,7 +153,7 @@ jobs:
     steps:
       - run: >
           apt-get update && apt-get install -y --no-install-recommends ca-certificates git gcc g++ libc6-dev
-          gcc-aarch64-linux-gnu g++-aarch64-linux-gnu qemu-user
+          gcc-aarch64-linux-gnu g++-aarch64-linux-gnu qemu-user python3-jupyter-client
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
@@ -208,10 +225,6 @@ jobs:
           - machine: macos-15-intel
             arch: x64
     runs-on: ${{ matrix.machine }}
-    env:
-      # Tests compile peers in C, and on arm64 the compiler does not search Homebrew's folders
-      CPATH: /opt/homebrew/include
-      LIBRARY_PATH: /opt/homebrew/lib
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -226,8 +239,7 @@ jobs:
       - run: npm run setup
       - run: cp -r packages/native-darwin-${{ matrix.arch }} node_modules/@czmq
       - run: node test/package/runtimes/smoke.mjs
-      # Tests of missing programs are skipped
-      - run: CI=false npm run test:native -- --built darwin-${{ matrix.arch }}
+      - run: npm run test:native -- --built darwin-${{ matrix.arch }}
 
   windows:
     needs: packages

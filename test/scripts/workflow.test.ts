@@ -20,12 +20,27 @@ describe('the GitHub workflow', () => {
     for (const each of whole) assert.match(each, /^ +options: --privileged --init$/m)
   })
 
-  it('runs .ci/install in each job that runs npm test, as .ci/run does', () => {
+  it('runs .ci/install in each job on Linux that runs npm test, as .ci/run does', () => {
     assert.match(read('.ci/run'), /\$\(\.ci\/install\)/)
-    for (const [name, { steps }] of Object.entries(jobs)) {
+    for (const [name, { steps, 'runs-on': machine }] of Object.entries(jobs)) {
       const commands = steps.map(({ run }) => run)
-      if (commands.includes('npm test')) assert(commands.includes('.ci/install >> "$GITHUB_ENV"'), name)
+      if (commands.includes('npm test') && machine.startsWith('ubuntu'))
+        assert(commands.includes('.ci/install >> "$GITHUB_ENV"'), name)
     }
+  })
+
+  it("runs just the README's two commands on macOS, without variables", () => {
+    const job = jobs['bare-macos'] ?? assert.fail()
+    assert.match(job['runs-on'], /^macos-/)
+    assert.deepEqual(
+      job.steps.flatMap(({ run }) => run ?? []),
+      ['npm start', 'npm test'],
+    )
+    assert.doesNotMatch(JSON.stringify(job), /"env"/)
+  })
+
+  it('checks the Python code', () => {
+    assert.match(workflow, /ruff" check\n.*ruff" format --check\n.*mypy"/)
   })
 
   it('runs only scripts that package.json has', () => {

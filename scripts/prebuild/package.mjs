@@ -32,6 +32,8 @@ export function fillPackage(machine, target, file, facts) {
       copyFileSync(from, join(licences, `${name}-${basename(each)}.txt`))
     }
   }
+  for (const [name, from] of Object.entries(target.system.licences ?? {}))
+    copyFileSync(join(dirname(file), from), join(licences, name))
   const { libraries: compiler, licences: compilerLicences } = target.compiler.additions(machine, target)
   for (const [name, from] of Object.entries(compilerLicences)) copyFileSync(from, join(licences, name))
   copyFileSync(file, join(folder, 'czmq.node'))

@@ -31,6 +31,7 @@ import { WINDOWS_SOURCES, windows } from './systems/windows.mjs'
  * @property {(job: Job) => string} [configuredBy] a different compiler for the probes of configure
  * @property {string[]} zeromq CMake options for libzmq
  * @property {Record<string, string[]>} [headers] maps headers that the libraries include to the real ones
+ * @property {Record<string, string>} [licences] licence files in the sources, for code that only this system uses
  * @property {(job: Job, objects: string[], archives: Archives) => string} link returns the binary's path
  * @property {(machine: import('../setup/machine.mjs').Machine, target: Target, file: string) => Inspection} inspect
  */

@@ -32,6 +32,7 @@ export const windows = {
   // libzmq aborts the process if that fails: https://github.com/zeromq/libzmq/issues/4730. Wine has no local
   // sockets, so tests in Wine cannot reproduce this.
   zeromq: [unityBuild, '-DPOLLER=epoll', '-DZMQ_CV_IMPL=win32api', '-DZMQ_HAVE_IPC=OFF'],
+  licences: { 'zeromq3-wepoll.txt': 'zeromq3/external/wepoll/license.txt' },
   link(job, objects, { whole, others }) {
     const output = `${job.folder}/czmq.node`
     must(job, toolOf(job, 'c++'), [

@@ -44,3 +44,15 @@ describeWith('library patches', findProgram(thisMachine(), 'patch') !== null, 'l
     ])
   })
 })
+
+describe('the table of patches', () => {
+  it('has one row for each patch', () => {
+    const page = readFileSync(join(thisMachine().project, 'packages/native/patches/README.md'), 'utf8')
+    assert.deepEqual(
+      [...page.matchAll(/^\| `(.+?)` \| .+ \| .+ \|$/gm)].map(
+        ([, name]) => `packages/native/patches/${name}.patch`,
+      ),
+      readPatches(thisMachine()).map(({ path }) => path),
+    )
+  })
+})

@@ -1,5 +1,6 @@
 // `npm run test:native [-- --brief] [--built TARGET]`: tests sockets, namespaces and hostile peers with the
-// library of a native package. Unlike the system's library, it has drafts and our patches.
+// library of a native package. Unlike the system's library, it has drafts and our patches. On Linux, the
+// tests in test/native also load it with Apple's rules for overlapping copies.
 //
 // --brief skips the long tests. The binary is built first, which needs Debian; --built uses the existing one
 // in packages/native-TARGET. The last line on stdout is "N passed, N failed".

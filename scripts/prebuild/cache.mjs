@@ -11,7 +11,7 @@ import { readSources } from './sources.mjs'
 /** @typedef {import('./targets.mjs').Target} Target */
 
 /** The files that a build adds to its package. */
-const BUILD_OUTPUTS = ['czmq.node', 'versions.json', 'LICENSES']
+export const BUILD_OUTPUTS = ['czmq.node', 'versions.json', 'LICENSES']
 /** The number of most recently used builds that are kept. Each takes a few megabytes. */
 const MAX_CACHED_BUILDS = 24
 

@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util'
 import { runScript, SetupError, thisMachine } from '../setup/machine.mjs'
 import { findChangelogProblems, hasReleaseDate } from './changelog.mjs'
 import { findLicenceProblems } from './licences.mjs'
+import { findLinkProblems } from './links.mjs'
 import { sortForPublishing } from './order.mjs'
 import { findContentProblems } from './pack/contents.mjs'
 import { packTarballs } from './pack/tarballs.mjs'
@@ -37,6 +38,7 @@ function checkRelease(manifests, version) {
   const early = printResults({
     'branch and files': findGitProblems(machine),
     versions: findVersionProblems(manifests),
+    'repository, bugs and homepage': findLinkProblems(manifests[0] ?? {}),
     changelog: findChangelogProblems(machine, version),
     'native packages': findUnbuiltPackages(machine),
   })

@@ -7,11 +7,12 @@
  */
 export function listManualSteps(version, isDated) {
   return [
+    'package.json: set repository, bugs and homepage. Packing gives them to the other packages.',
     'Registry: the name czmq and the scope @czmq must belong to your account, which needs two-factor authentication.',
-    'Tests on real Windows, macOS and Alpine: the workflow ci has a job for each. All must have passed for this commit.',
+    'Tests on real Windows, macOS and Alpine: the workflow ci must have one green run for this commit, with all its jobs.',
     '@czmq/device: no job logs in to a host from these systems. Run a command over ssh from each by hand.',
     ...(isDated ? [] : [`CHANGELOG.md: write the date of the release after "## ${version}".`]),
-    'All READMEs, CHANGELOG.md, getting-started.md and installing.md: remove the notes that czmq is not on npm, and say what ran on real machines.',
+    'All READMEs, CHANGELOG.md, getting-started.md, installing.md, comparison.md and coming-from-zeromq.js.md: remove the notes that czmq is not on npm, and say what ran on real machines.',
     'Publish: npm run release prints the commands.',
   ]
 }

@@ -25,7 +25,7 @@ export function findGitProblems(machine) {
 }
 
 /** @param {string[]} files */
-function formatFileList(files) {
+export function formatFileList(files) {
   const others = files.length - MAX_LISTED_FILES
   return files.slice(0, MAX_LISTED_FILES).join(', ') + (others > 0 ? ` and ${others} more` : '')
 }

@@ -13,6 +13,9 @@ import { WORKSPACE_PACKAGES } from '../compile/own-packages.mjs'
  * @property {string} name
  * @property {string} version
  * @property {string} [license]
+ * @property {import('./links.mjs').Link} [repository]
+ * @property {import('./links.mjs').Link} [bugs]
+ * @property {import('./links.mjs').Link} [homepage]
  * @property {Record<string, string>} [dependencies]
  * @property {Record<string, string>} [peerDependencies]
  * @property {Record<string, string>} [optionalDependencies]

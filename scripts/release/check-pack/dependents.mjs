@@ -21,7 +21,7 @@ const PRINT_ZEROMQ_NAMES = `fs.readdirSync('node_modules', { recursive: true })
  * @param {import('../../setup/machine.mjs').Machine} machine
  * @param {import('./isolation.mjs').NodeRunner} runNode runs npm
  * @param {Tarball[]} packed
- * @returns {Generator<string>} a report line for each check
+ * @returns {Generator<string | { skipped: string, need: string }>} a report line for each check
  */
 export function* testDependents(machine, runNode, packed) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-dependents-'))
@@ -31,6 +31,10 @@ export function* testDependents(machine, runNode, packed) {
     runNode(folder, [findNpmScript(machine), 'install', ...NPM_OPTIONS])
     yield expectOutput('zeromq is czmq', runNode(folder, ['-p', PRINT_ZEROMQ_NAMES]), /^czmq\n$/)
     yield expectOutput('zerorpc', runNode(folder, ['zerorpc.cjs']), /^hello Ada 1 2 3$/m)
+    if (!run(machine, DEBIAN_PYTHON, ['-c', 'import jupyter_client']).ok) {
+      yield { skipped: 'tslab as a kernel of Jupyter', need: 'python3-jupyter-client' }
+      return
+    }
     // The system's libzmq cannot be hidden here, because Jupyter needs it. Instead, a cell prints which
     // library the kernel loaded
     const notebook = run(machine, DEBIAN_PYTHON, [join(folder, 'notebook.py'), process.execPath])

@@ -27,13 +27,14 @@ const options = /** @type {const} */ ({
   'remote-tools': { type: 'boolean' },
 })
 let passedCount = 0
+let skippedCount = 0
 runScript('pack:check', () => {
   let failed = 1
   try {
     main()
     failed = 0
   } finally {
-    console.log(formatSummary({ passed: passedCount, failed, skipped: 0 }))
+    console.log(formatSummary({ passed: passedCount, failed, skipped: skippedCount }))
   }
 })
 
@@ -41,6 +42,14 @@ runScript('pack:check', () => {
 function reportPass(what) {
   passedCount++
   console.log(what)
+}
+
+/** @param {{ skipped: string, need: string }} part */
+function reportSkip({ skipped, need }) {
+  // As in `npm test`, a build server must have what .ci/install installs
+  if (machine.env.CI === 'true') throw new SetupError(`${skipped}: there is no ${need}`)
+  skippedCount++
+  console.log(`skipped without ${need}: ${skipped}`)
 }
 
 function main() {
@@ -74,7 +83,10 @@ function main() {
     if (projects.length === 0) {
       reportPass(timeFirstMessage(npm, packed, `linux-${arch}`))
       testPackageSelection(npm, packed)
-      for (const line of testDependents(machine, npm, packed)) reportPass(line)
+      for (const part of testDependents(machine, npm, packed)) {
+        if (typeof part === 'string') reportPass(part)
+        else reportSkip(part)
+      }
       for (const line of testRemoteTools(machine, npm, packed)) reportPass(line)
       reportPass(testGitInstallation(machine))
     }

@@ -1,7 +1,8 @@
-// Checks a tarball for unexpected files, missing files and broken links in its documents.
+// Checks a tarball for unexpected files, missing files, broken links, and pages that assume a clone.
 
 import { posix } from 'node:path'
 import { run } from '../../setup/machine.mjs'
+import { findCloneAssumptions } from './pages.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./tarballs.mjs').Tarball} Tarball */
@@ -13,7 +14,12 @@ const EXPECTED_FILES = {
     /^dist\/[\w-]+\.d\.c?ts$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
     /^docs\/guide\/[\w.-]+\.(md|svg)$/,
     /^native\/(binding\.gyp|.+\.[ch])$/,
-    /^examples\/.+\.(ts|md)$|^examples\/deploy\/(?!.*node_modules)/,
+    /^examples\/README\.md$|^examples\/(?!deploy\/)[\w-]+\/(README\.md|[\w-]+\.ts)$/,
+    // Users create keys and settings in this folder, so its files are named exactly
+    /^examples\/deploy\/(README\.md|Dockerfile|\.dockerignore|make-keys\.sh|(compose|kustomization)\.yaml)$/,
+    /^examples\/deploy\/app\/((names|package)\.json|(squares|stock)\.mjs)$/,
+    /^examples\/deploy\/kubernetes\/(engines|gateway|names|stock)\.yaml$/,
+    /^examples\/deploy\/systemd\/czmq(\.env|-(engines|gateway|names|stock)\.service)$/,
   ],
   remote: [
     /^README\.md$|^LICENSE$|^package\.json$/,
@@ -46,17 +52,39 @@ const LINK_PATTERN = /\]\(([^)\s#]+)[^)]*\)/g
  */
 export function findContentProblems(machine, { name, file, entries }) {
   const patterns = patternsOf(name)
-  const superfluous = entries.filter((path) => !patterns.some((pattern) => pattern.test(path)))
+  const superfluous = entries.filter((path) => !isExpectedFile(name, path))
   const absent = patterns.filter((pattern) => !entries.some((path) => pattern.test(path)))
-  const dead = entries
+  const wrong = entries
     .filter((path) => path.endsWith('.md'))
     .flatMap((path) =>
-      findDeadLinks(path, run(machine, 'tar', ['xzOf', file, `package/${path}`]).output, entries),
+      findPageProblems(path, run(machine, 'tar', ['xzOf', file, `package/${path}`]).output, entries),
     )
   return [
     ...superfluous.map((path) => `${name}: ${path} should not be in the package`),
     ...absent.map((pattern) => `${name}: no file matches ${pattern}`),
-    ...dead.map((each) => `${name}: ${each}`),
+    ...wrong.map((each) => `${name}: ${each}`),
+  ]
+}
+
+/**
+ * @param {string} name the package's name
+ * @param {string} path
+ */
+export function isExpectedFile(name, path) {
+  return patternsOf(name).some((pattern) => pattern.test(path))
+}
+
+/**
+ * @param {string} path
+ * @param {string} text the page as it is published
+ * @param {string[]} entries
+ */
+export function findPageProblems(path, text, entries) {
+  // The changelog also reports what has changed for those who work in a clone
+  const assumptions = path === 'CHANGELOG.md' ? [] : findCloneAssumptions(text, entries)
+  return [
+    ...findDeadLinks(path, text, entries),
+    ...assumptions.map((words) => `${path} assumes a clone: ${words}`),
   ]
 }
 

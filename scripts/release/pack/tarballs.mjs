@@ -1,22 +1,27 @@
-// Creates the tarballs of czmq, of the packages built on it, and of the native packages. czmq is packed from
-// a modified copy, because only its published package.json depends on the native packages.
+// Creates the tarballs of czmq, of the packages built on it, and of the native packages. They are packed from
+// modified copies: for example, only czmq's published package.json depends on the native packages.
 
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { findTypesPath } from '../../compile/entries.mjs'
 import { listNativeFiles } from '../../compile/native.mjs'
 import { WORKSPACE_PACKAGES } from '../../compile/own-packages.mjs'
+import { BUILD_OUTPUTS } from '../../prebuild/cache.mjs'
 import { packageFolder } from '../../prebuild/folders.mjs'
 import { findStaleReason } from '../../prebuild/recipe.mjs'
 import { targets } from '../../prebuild/targets.mjs'
 import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
+import { findFilesUrl, inheritLinks } from '../links.mjs'
 import { findDeclarations } from './declarations.mjs'
 import { adaptDocuments } from './documents.mjs'
+import { copySourceFiles } from './source-files.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ name: string, file: string, bytes: number, entries: string[] }} Tarball */
 
-const DOCUMENT_PATHS = ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs/guide', 'examples']
+const CZMQ = { name: 'czmq', folder: '.' }
+const CZMQ_DOCUMENTS = ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs/guide', 'examples']
+const WORKSPACE_DOCUMENTS = ['README.md', 'docs']
 /** The fields of package.json that only the repository needs. */
 const REPOSITORY_FIELDS = ['scripts', 'devDependencies', 'files', 'workspaces']
 const SOURCE_MAP_COMMENT = /\n\/\/# sourceMappingURL=.*\n?$/
@@ -57,7 +62,11 @@ function packAll(machine, folder, natives, compiledFiles) {
   stageCzmq(machine, join(folder, 'czmq'), natives)
   for (const file of compiledFiles) cpSync(join(machine.project, file), join(folder, 'czmq', file))
   const others = WORKSPACE_PACKAGES.map((each) => stageWorkspace(machine, each, folder))
-  const staged = [join(folder, 'czmq'), ...others, ...natives.map(({ path }) => path)]
+  const staged = [
+    join(folder, 'czmq'),
+    ...others,
+    ...natives.map((each) => stageNative(machine, each, folder)),
+  ]
   return staged.map((path) => pack(machine, path, folder))
 }
 
@@ -80,14 +89,49 @@ function stageWorkspace(machine, other, parent) {
     writeFileSync(file, readFileSync(file, 'utf8').replace(SOURCE_MAP_COMMENT, '\n'))
   }
   cpSync(join(machine.project, 'LICENSE'), join(folder, 'LICENSE'))
-  cpSync(join(source, 'README.md'), join(folder, 'README.md'))
-  if (existsSync(join(source, 'docs')))
-    cpSync(join(source, 'docs'), join(folder, 'docs'), { recursive: true })
-  adaptDocuments(folder, source)
-  const manifest = readJson(join(source, 'package.json'))
-  for (const each of REPOSITORY_FIELDS) delete manifest[each]
-  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
+  stageDocuments(machine, other, folder)
+  stageManifest(machine, other.folder, folder)
   return folder
+}
+
+/**
+ * @param {Machine} machine
+ * @param {{ name: string, path: string }} native
+ * @param {string} parent
+ * @returns {string} the staged folder
+ */
+function stageNative(machine, { name, path }, parent) {
+  const [source, folder] = [`packages/${basename(path)}`, join(parent, basename(path))]
+  for (const each of BUILD_OUTPUTS) cpSync(join(path, each), join(folder, each), { recursive: true })
+  copySourceFiles(machine, { name, folder: source }, ['README.md'], folder)
+  stageManifest(machine, source, folder)
+  return folder
+}
+
+/**
+ * Copies the documents and examples of a package, as they are published.
+ *
+ * @param {Machine} machine
+ * @param {{ name: string, folder: string }} own
+ * @param {string} folder the staged package
+ */
+export function stageDocuments(machine, own, folder) {
+  copySourceFiles(machine, own, own.name === CZMQ.name ? CZMQ_DOCUMENTS : WORKSPACE_DOCUMENTS, folder)
+  const url = findFilesUrl(readJson(join(machine.project, 'package.json')))
+  adaptDocuments(folder, join(machine.project, own.folder), url && `${url}${own.folder}/`)
+}
+
+/**
+ * @param {Machine} machine
+ * @param {string} source the package's folder, relative to the project
+ * @param {string} folder the staged package
+ */
+function stageManifest(machine, source, folder) {
+  const manifest = readJson(join(machine.project, source, 'package.json'))
+  const links = inheritLinks(readJson(join(machine.project, 'package.json')), source)
+  for (const each of REPOSITORY_FIELDS) delete manifest[each]
+  for (const [field, value] of Object.entries(links)) manifest[field] ??= value
+  writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
 }
 
 /**
@@ -131,9 +175,7 @@ export function findBuiltPackages(machine, chosen = targets) {
  * @param {{ name: string }[]} natives
  */
 function stageCzmq(machine, folder, natives) {
-  for (const each of DOCUMENT_PATHS)
-    cpSync(join(machine.project, each), join(folder, each), { recursive: true })
-  adaptDocuments(folder, machine.project)
+  stageDocuments(machine, CZMQ, folder)
   const programs = readdirSync(join(machine.project, 'dist')).filter((name) => /\.c?js$/.test(name))
   const manifest = readJson(join(machine.project, 'package.json'))
   const modules = listEntries(manifest)
@@ -155,8 +197,7 @@ function stageCzmq(machine, folder, natives) {
   }
   // Include the addon's sources, so that users without a native package can compile them: npm explore czmq --
   // npm run build:native
-  for (const each of [...listNativeFiles(machine), 'native/binding.gyp'])
-    cpSync(join(machine.project, each), join(folder, each))
+  copySourceFiles(machine, CZMQ, [...listNativeFiles(machine), 'native/binding.gyp'], folder)
   const scripts = { 'build:native': manifest.scripts['build:native'] }
   for (const each of REPOSITORY_FIELDS) delete manifest[each]
   manifest.scripts = scripts

@@ -126,6 +126,11 @@ export class Connection {
     return this.#native.peer(this.#socket)
   }
 
+  /** Whether reading has stopped at a limit, and continues in the next event loop iteration. */
+  get hasMoreInput(): boolean {
+    return this.#isReceiveScheduled
+  }
+
   /** Changes the PING interval and the time to live that PINGs announce. Takes effect with the next PING. */
   setHeartbeat(interval: number, timeToLive: number): void {
     if (!this.#closed) this.#native.setHeartbeat(this.#socket, interval, timeToLive)
@@ -145,17 +150,23 @@ export class Connection {
     const wasReceiving = this.#isReceiving
     this.#isReceiving = true
     try {
-      this.#receive()
+      const lastByte = this.#bytesRead + MAX_BATCH_BYTES
+      let room = MAX_BATCH_MESSAGES
+      // Input that has waited is delivered in one batch per arrival time. Read them all now, because the next
+      // event loop iteration may take longer than the interval between two arrivals
+      do room -= this.#receiveBatch(room, lastByte)
+      while (this.#waitedMs > 0 && !this.#closed && !this.#isReceiveScheduled)
     } finally {
       this.#isReceiving = wasReceiving
       this.#flush()
     }
   }
 
-  #receive(): void {
+  /** Reads and delivers one batch, and returns the number of its messages. */
+  #receiveBatch(maxMessages: number, lastByte: number): number {
     const before = this.#bytesRead
     try {
-      if (this.#readBatch()) this.#receiveSoon()
+      if (this.#readBatch(maxMessages, lastByte)) this.#receiveSoon()
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
       this.#endReason = error
@@ -170,6 +181,7 @@ export class Connection {
     if (this.#isReady && !this.#closed && (messages.length > 0 || this.#waitedMs > 0))
       this.#events.received(messages, this.#waitedMs)
     if (this.#endReason !== null) this.#fail(this.#endReason)
+    return messages.length
   }
 
   #updateHandshakeTimer(messages: readonly Buffer[][]): void {
@@ -191,10 +203,10 @@ export class Connection {
     })
   }
 
-  /** Reads one batch. Returns whether more input may be pending. */
-  #readBatch(): boolean {
+  /** Reads one batch. Returns whether it has stopped at a limit. */
+  #readBatch(maxMessages: number, lastByte: number): boolean {
     const decoder = this.#decoder
-    for (let total = 0; total < MAX_BATCH_BYTES && decoder.messages.length < MAX_BATCH_MESSAGES; ) {
+    while (this.#bytesRead < lastByte && decoder.messages.length < maxMessages) {
       const { partial, filled } = decoder
       const isInPlace = partial !== null && partial.length - filled >= MIN_READ_BYTES
       const space = isInPlace ? partial.length - filled : ensureSlabSpace()
@@ -202,8 +214,7 @@ export class Connection {
       if (count < 0) this.#endReason = -count
       this.#waitedMs = this.#native.waited(this.#socket)
       this.#bytesRead += Math.max(count, 0)
-      if (count < space) return this.#waitedMs > 0
-      total += count
+      if (count < space) return false
     }
     return true
   }

@@ -19,6 +19,11 @@ interface Busy {
   starts(): [index: number, remaining: number][]
   open(): void
   saved(): number
+  /** Begins a job that blocks the daemon for `step` milliseconds in each event loop iteration. */
+  beginJob(step: number): void
+  /** Each returns the number of steps that the job has taken. */
+  steps(): number
+  stepsLater(): Promise<number>
 }
 
 /** A daemon in a worker thread. `hold` blocks it until the gate is opened, and `open` opens the gate. */
@@ -26,7 +31,8 @@ const PROGRAM = `const { parentPort, workerData: { gate, transport } } = require
   const options = transport === 'libzmq' ? { context: require('czmq').context } : {}
   const { current, Daemon } = require('@czmq/remote')
   Daemon.start({ address: 'tcp://127.0.0.1:*', heartbeat: { timeout: 60000 }, ...options }).then((daemon) => {
-    let saved = 0
+    let [saved, steps] = [0, 0]
+    const runJob = (step) => { steps++; Atomics.wait(gate, 1, 0, step); setImmediate(runJob, step) }
     const starts = []
     daemon.provide('test.busy', {
       hold() { parentPort.postMessage('held'); Atomics.wait(gate, 0, 0, 60000) },
@@ -36,6 +42,9 @@ const PROGRAM = `const { parentPort, workerData: { gate, transport } } = require
       starts: () => starts,
       open() { Atomics.store(gate, 0, 1); Atomics.notify(gate, 0) },
       saved: () => saved,
+      beginJob: (step) => void setImmediate(runJob, step),
+      steps: () => steps,
+      stepsLater: () => new Promise((resolve) => setImmediate(() => resolve(steps))),
     })
     parentPort.postMessage(daemon.address)
   })`
@@ -109,6 +118,21 @@ for (const { name, options } of TRANSPORTS)
       const early = made.filter(([, remaining]) => remaining > 1000)
       assert.ok(early.length > 0.8 * made.length, `${early.length} of ${made.length}`)
     })
+
+    for (const [method, step] of [
+      ['steps', 60],
+      ['stepsLater', 250],
+    ] as const)
+      it(`keeps up with calls of ${method} while its process does other work in steps of ${step} ms`, async () => {
+        const { busy } = await start()
+        await busy.beginJob(step)
+        const calls: PromiseLike<number>[] = []
+        for (const start = performance.now(); calls.length < 400; await sleep(5))
+          while (calls.length < Math.min(400, (performance.now() - start) / 5)) calls.push(busy[method]())
+        // The calls are made within 2 s. A daemon that falls behind spreads them over more steps
+        const stepsAtEnd = new Set(await Promise.all(calls))
+        assert.ok(stepsAtEnd.size <= 2000 / step + 10, `the calls were spread over ${stepsAtEnd.size} steps`)
+      })
 
     it('replies to the second request of a REQ socket that retries with the same routing id', async () => {
       const { address, hold } = await start()

@@ -41,6 +41,8 @@ export interface QueueDelay {
   readonly backlog: number
   /** Set if the message is a call that was refused or cancelled instead of being executed. */
   isSkipped: boolean
+  /** Set to the caller's timeout if the message is a call that has one. */
+  timeout: number
 }
 
 /** The protocol version of messages in a session. Other messages have version 1.0. */

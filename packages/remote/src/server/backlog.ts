@@ -5,18 +5,8 @@ import { estimateSize, findCommand, type QueueDelay } from '../protocol/messages
 import type { IncomingMessage } from '../transport/server-socket.ts'
 import { Cancellations } from './cancellations.ts'
 import { ConnectionQueues } from './connection-queues.ts'
+import { SLICE_MS, SliceLimits, type SliceReport } from './slice-limits.ts'
 
-/**
- * The maximum duration of a slice, which is a period in which the daemon handles messages and reads no new
- * ones. Arrival times are recorded when messages are read, so short slices keep them accurate.
- */
-const SLICE_MS = 10
-/**
- * The maximum number of messages in the first slice. For later slices, the limit is computed from the
- * measured time per message. `SLICE_MS` alone is not enough, because it misses the work that methods do after
- * an `await`.
- */
-const FIRST_SLICE_MESSAGES = 16
 /**
  * Limits how long calls are handled directly, without being queued. The clock is read after every `stride`
  * messages. Once `slice` milliseconds have passed, the remaining messages are queued.
@@ -32,6 +22,8 @@ const NON_CALL_PACING = { stride: 16, slice: 5 * SLICE_MS }
  * CANCEL for them.
  */
 const MAX_LOOK_AHEAD_MS = 1000
+/** A daemon that has kept up for this long forgets the limits of its slices. */
+const FORGET_LIMITS_MS = 1000
 /** Beyond these limits, nothing more is read until some messages are handled. */
 const [MAX_QUEUED_MESSAGES, MAX_QUEUED_BYTES] = [32_768, 64 * 2 ** 20]
 
@@ -41,7 +33,7 @@ type MessageHandler = (message: IncomingMessage, delay: QueueDelay | undefined) 
 /**
  * The messages that a daemon has read, but not handled yet. While the daemon keeps up, it handles messages
  * immediately. Otherwise it alternates between reading everything that has arrived and handling messages for
- * a short time, called a slice.
+ * a short time, called a slice ({@link SliceLimits}).
  *
  * Reading ahead shows the daemon how long each call has waited, and which calls were cancelled. It reads
  * ahead only while two-way calls are waiting, because other messages have no deadline and cannot be
@@ -50,6 +42,7 @@ type MessageHandler = (message: IncomingMessage, delay: QueueDelay | undefined) 
 export class Backlog {
   readonly cancellations: Cancellations = new Cancellations()
   readonly #handle: MessageHandler
+  readonly #countRunning: () => number
   readonly #queues = new ConnectionQueues()
   /** The number of calls in the queues. */
   #queuedCalls = 0
@@ -59,36 +52,33 @@ export class Backlog {
    */
   #isBehind = false
   #hasMore = false
-  /** When the last slice began, and how many messages it handled. Calls that were skipped are not counted. */
-  #slice = { start: 0, handled: 0 }
+  #limits = new SliceLimits()
+  #caughtUpAt = 0
   /**
    * When the last slice ended. `MAX_LOOK_AHEAD_MS` counts from here and not from the slice's start, because
    * one long call can make a slice last any time.
    */
   #pausedAt = 0
-  #sliceQuota = FIRST_SLICE_MESSAGES
-  /**
-   * The milliseconds per message in each of the last three slices. The smallest value is used to estimate the
-   * backlog, so that one long call does not look like overload.
-   */
-  #recentCosts = [0, 0, 0]
 
-  constructor(handle: MessageHandler) {
+  /** @param countRunning - Returns the number of calls that have begun, and have not ended. */
+  constructor(handle: MessageHandler, countRunning: () => number = () => 0) {
     this.#handle = handle
+    this.#countRunning = countRunning
   }
 
   /** Handles or queues the messages of one read. */
   add(messages: readonly IncomingMessage[], hasMore: boolean, waited: number): void {
     const now = performance.now()
     const hasCalls = this.#queuedCalls > 0 || messages.some(isCall)
-    const looksAhead = hasMore && hasCalls
+    // Messages that have waited may be followed by a CANCEL in the next read
+    const looksAhead = hasCalls && (hasMore || waited > 0)
     if (hasCalls) this.cancellations.recordCancels(messages)
     else this.#catchUp(2 * messages.length)
     const mustWait = hasCalls ? this.#isBehind || looksAhead : this.#queues.length > 0
     const handledCount = mustWait
       ? 0
       : this.#handleWithoutQueuing(messages, hasCalls ? CALL_PACING : NON_CALL_PACING)
-    this.#hasMore ||= looksAhead
+    this.#hasMore ||= hasCalls && hasMore
     if (looksAhead) this.#fallBehind(now)
     if (!this.#isBehind || !hasCalls) this.cancellations.clear()
     for (let index = handledCount; index < messages.length; index++) {
@@ -130,52 +120,65 @@ export class Backlog {
   #fallBehind(now: number): void {
     if (this.#isBehind) return
     this.#isBehind = true
-    this.#slice = { start: now, handled: 0 }
     this.#pausedAt = now
-    this.#sliceQuota = FIRST_SLICE_MESSAGES
-    this.#recentCosts = [0, 0, 0]
-    setImmediate(() => this.#runSlice())
+    if (now - this.#caughtUpAt > FORGET_LIMITS_MS) this.#limits = new SliceLimits()
+    this.#scheduleSlice()
   }
 
-  #runSlice(): void {
-    const start = performance.now()
-    const looksAhead = this.#hasMore && start - this.#pausedAt < MAX_LOOK_AHEAD_MS
-    this.#hasMore = false
-    this.#isBehind = looksAhead || this.#queues.length > 0
-    if (!this.#isBehind) {
-      this.cancellations.clear()
-      return
+  /** @param previous - The report of the slice in this event loop iteration, if there was one. */
+  #scheduleSlice(previous?: SliceReport): void {
+    let finish: (() => SliceReport) | undefined
+    let isDone = false
+    setImmediate(() => {
+      const now = performance.now()
+      if (previous) this.#limits.update(previous, now)
+      const maxLookAhead = Math.min(MAX_LOOK_AHEAD_MS, this.#limits.maxDelay)
+      const looksAhead = this.#hasMore && now - this.#pausedAt < maxLookAhead
+      this.#hasMore = false
+      if (looksAhead) return
+      isDone = this.#queues.length === 0
+      if (isDone) this.#endBacklog(now)
+      else finish = this.#runSlice(now)
+    })
+    // Only microtasks run between two adjacent immediates, so this one sees the end of the slice's own work
+    setImmediate(() => isDone || this.#scheduleSlice(finish?.()))
+  }
+
+  #endBacklog(now: number): void {
+    this.#isBehind = false
+    this.#caughtUpAt = now
+    this.cancellations.clear()
+  }
+
+  /** Handles messages up to the limits. Returns a function to call once their microtasks have run. */
+  #runSlice(start: number): () => SliceReport {
+    const { duration, quota } = this.#limits
+    const runningBefore = this.#countRunning()
+    let [handled, timeout] = [0, 0]
+    for (let now = start; handled < quota && now - start <= duration; now = performance.now()) {
+      const delay = this.#handleNext(now)
+      if (!delay) break
+      if (!delay.isSkipped) handled++
+      timeout = Math.max(timeout, delay.timeout)
     }
-    setImmediate(() => this.#runSlice())
-    if (looksAhead) return
-    this.#measureLastSlice(start)
-    for (let now = start; this.#sliceHasRoom(now); now = performance.now()) this.#handleNext(now)
-    this.#pausedAt = performance.now()
+    const hasEmptiedQueue = this.#queues.length === 0
+    return () => {
+      this.#pausedAt = performance.now()
+      const hasLeftCallsRunning = this.#countRunning() > runningBefore
+      return { start, end: this.#pausedAt, handled, timeout, hasEmptiedQueue, hasLeftCallsRunning }
+    }
   }
 
-  #measureLastSlice(now: number): void {
-    const { start, handled } = this.#slice
-    this.#slice = { start: now, handled: 0 }
-    if (handled === 0) return
-    const cost = (now - start) / handled
-    this.#recentCosts = [...this.#recentCosts.slice(1), cost]
-    this.#sliceQuota = Math.min(4 * this.#sliceQuota, Math.ceil(SLICE_MS / cost))
-  }
-
-  #sliceHasRoom(now: number): boolean {
-    return (
-      this.#queues.length > 0 && this.#slice.handled < this.#sliceQuota && now - this.#slice.start <= SLICE_MS
-    )
-  }
-
-  #handleNext(now: number): void {
+  /** Handles the next message, and returns its delay. Returns undefined if the queues are empty. */
+  #handleNext(now: number): QueueDelay | undefined {
     const next = this.#queues.shift()
-    if (!next) return
+    if (!next) return undefined
     if (isCall(next.message)) this.#queuedCalls--
-    const backlog = this.#queues.length * Math.min(...this.#recentCosts)
-    const delay: QueueDelay = { waited: now - next.arrivedAt, backlog, isSkipped: false }
+    const backlog = this.#limits.estimateTime(this.#queues.length)
+    const delay: QueueDelay = { waited: now - next.arrivedAt, backlog, isSkipped: false, timeout: 0 }
     this.#handle(next.message, delay)
-    if (!this.cancellations.forget(next.message) && !delay.isSkipped) this.#slice.handled++
+    if (this.cancellations.forget(next.message)) delay.isSkipped = true
+    return delay
   }
 
   /** Handles all queued messages. */

@@ -48,7 +48,10 @@ export class MessageRouter {
   readonly #running10 = new Map<Promise<void>, string>()
   readonly #greeter: Greeter
   readonly #traffic: SessionlessTraffic
-  readonly #backlog = new Backlog((message, delay) => this.#handleMessage(message, delay))
+  readonly #backlog = new Backlog(
+    (message, delay) => this.#handleMessage(message, delay),
+    () => this.#runningCount,
+  )
   readonly shutdown: Shutdown
   #malformedCount = 0
 
@@ -106,7 +109,7 @@ export class MessageRouter {
 
   /** Receives the messages that the socket has read in one batch. */
   readonly receiveMessages: MessageListener = (messages, hasMore, waited) => {
-    const accepted = this.#traffic.filterFlooder(messages, hasMore)
+    const accepted = this.#traffic.filterFlooder(messages, hasMore || waited > 0)
     this.#malformedCount += messages.length - accepted.length
     this.#backlog.add(accepted, hasMore, waited)
   }
@@ -142,7 +145,8 @@ export class MessageRouter {
     const { cancellations } = this.#backlog
     cancellations.recordCancels(held.map((each) => each.message))
     for (const { message, arrivedAt } of held) {
-      this.#handleMessage(message, { waited: performance.now() - arrivedAt, backlog: 0, isSkipped: false })
+      const waited = performance.now() - arrivedAt
+      this.#handleMessage(message, { waited, backlog: 0, isSkipped: false, timeout: 0 })
       cancellations.forget(message)
     }
   }

@@ -21,7 +21,9 @@ let refusalErrors: { late: Timeout; overloaded: Busy } | undefined
  */
 export function refuseIfLate(delay: QueueDelay, ttl: unknown): RemoteError | undefined {
   const { waited, backlog } = delay
-  if (typeof ttl !== 'number' || waited < ttl / 2 || (waited < ttl && backlog <= ttl)) return undefined
+  if (typeof ttl !== 'number') return undefined
+  delay.timeout = ttl
+  if (waited < ttl / 2 || (waited < ttl && backlog <= ttl)) return undefined
   delay.isSkipped = true
   refusalErrors ??= {
     late: createEarlyTimeout(),

@@ -20,7 +20,7 @@ export interface IncomingMessage {
 /**
  * Receives messages in their order.
  *
- * @param hasMore - Whether more messages may have arrived, which are read next.
+ * @param hasMore - Whether the read has stopped at a limit, so that more messages may be unread.
  * @param waited - A lower bound for the milliseconds that the messages waited before they were read.
  */
 export type MessageListener = (messages: readonly IncomingMessage[], hasMore: boolean, waited: number) => void

@@ -119,7 +119,7 @@ export class DirectServerSocket extends ServerSocket {
       this.#silentSince.delete(route.connection)
     }
     const incoming = messages.map((frames) => ({ frames: prependSender(route.id, frames), key: null }))
-    this.#onMessages(incoming, waited > 0, waited)
+    this.#onMessages(incoming, waited > 0 && route.connection.hasMoreInput, waited)
   }
 
   #addRoute(connection: Connection, { identity, type }: Peer): PeerRoute {

@@ -1,0 +1,85 @@
+/**
+ * The duration of a slice in a process that has nothing else to do. Arrival times are recorded when messages
+ * are read, so short slices keep them accurate.
+ */
+export const SLICE_MS = 10
+/** A slice may last this many times as long as the process has spent on other work since the previous one. */
+const SLICE_PER_PAUSE = 4
+/** The factor by which the number of messages may grow from one slice to the next. */
+const MAX_QUOTA_GROWTH = 4
+/** The timeout that is assumed until a call has been handled. */
+const DEFAULT_TIMEOUT_MS = 5000
+
+/** What the daemon has done in a slice. Times are from `performance.now()`. */
+export interface SliceReport {
+  readonly start: number
+  /** When the slice and the microtasks of its methods had ended. */
+  readonly end: number
+  /** The number of messages, without the calls that were skipped. */
+  readonly handled: number
+  /** The longest timeout of the calls, or 0 if there was none. */
+  readonly timeout: number
+  readonly hasEmptiedQueue: boolean
+  /** Whether calls were still running at the end. */
+  readonly hasLeftCallsRunning: boolean
+}
+
+/**
+ * Decides how much a daemon that has fallen behind does in one slice, which is a period in which it handles
+ * messages and reads no new ones. The longer the process spends on other work, the longer the slices are.
+ *
+ * A limit on time misses the work that methods do after an `await`, so the number of messages has a limit, too.
+ */
+export class SliceLimits {
+  /** The maximum duration of the next slice in milliseconds. */
+  duration: number = SLICE_MS
+  /** The maximum number of messages in the next slice. */
+  quota: number = Number.POSITIVE_INFINITY
+  #timeout = DEFAULT_TIMEOUT_MS
+  /** The shortest event loop iteration whose slice has used its quota: an upper bound on the other work. */
+  #shortestIteration = Number.POSITIVE_INFINITY
+  /** The milliseconds per message in each of the last three slices; 0 if the slice has emptied the queue. */
+  #recentCosts = [0, 0, 0]
+
+  /** The longest time for which the daemon may delay calls by its own choice. */
+  get maxDelay(): number {
+    return Math.max(SLICE_MS, this.#timeout / 4)
+  }
+
+  /**
+   * Estimates the milliseconds that it takes to handle `count` messages. It uses the lowest recent cost, so
+   * that one long call does not look like overload.
+   */
+  estimateTime(count: number): number {
+    return count * Math.min(...this.#recentCosts)
+  }
+
+  /** Sets the limits for a slice that begins `now`, from the report of the previous one. */
+  update(previous: SliceReport, now: number): void {
+    const { start, end, handled, timeout, hasEmptiedQueue, hasLeftCallsRunning } = previous
+    if (timeout > 0) this.#timeout = timeout
+    const pause = now - end
+    this.duration = pause > SLICE_MS ? Math.min(SLICE_PER_PAUSE * pause, this.maxDelay) : SLICE_MS
+    if (handled === 0) return
+    this.#recentCosts = [...this.#recentCosts.slice(1), hasEmptiedQueue ? 0 : (now - start) / handled]
+    if (hasLeftCallsRunning) this.#fitQuotaToIteration(handled, now - start)
+    else if (handled >= this.quota || end - start > 2 * this.duration)
+      this.quota = Math.ceil((handled * this.duration) / (end - start))
+  }
+
+  /**
+   * Work that methods do later in an event loop iteration looks like the program's other work, which must not
+   * throttle the calls. So the quota is only lowered once an iteration endangers their timeouts. It then starts
+   * at one message, and grows for as long as that does not make the iterations much longer.
+   */
+  #fitQuotaToIteration(handled: number, iteration: number): void {
+    if (handled >= this.quota) {
+      this.#shortestIteration = Math.min(this.#shortestIteration, iteration)
+      const allowed = Math.max(this.#timeout / 16, 2 * this.#shortestIteration)
+      this.quota = Math.ceil(handled * Math.min(allowed / iteration, MAX_QUOTA_GROWTH))
+    } else if (iteration > this.#timeout / 2) {
+      this.quota = 1
+      this.#shortestIteration = Number.POSITIVE_INFINITY
+    }
+  }
+}

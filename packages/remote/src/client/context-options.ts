@@ -53,7 +53,10 @@ export interface ContextOptions {
    * with fewer calls in flight.
    */
   balance?: Balance
-  /** How long the results of name lookups are cached. Default: 5000. */
+  /**
+   * How long the results of name lookups are cached. They are then renewed in the background. If they are twice
+   * as old, calls wait for that. Default: 5000.
+   */
   cache?: number
   /**
    * Whether to forward tokens. If true, a call made while serving an incoming call is sent with that caller's

@@ -29,6 +29,7 @@ import { LazyRoute } from './lazy-route.ts'
 import type { Locator } from './locator.ts'
 import { LocatorTable } from './locator-table.ts'
 import { NameWatch } from './name-watch.ts'
+import { failOverAmong } from './nameserver-instances.ts'
 import { Outbox } from './outbox.ts'
 import { makeProxy } from './proxy.ts'
 import type { Remote } from './remote-types.ts'
@@ -120,6 +121,16 @@ export class Context {
    * addresses that may have been sent by a peer. @internal
    */
   connectVerbatim<T extends object>(address: string, name: string, given: ConnectOptions = {}): Remote<T> {
+    return this.#connect(address, name, given)
+  }
+
+  /** @param overrides - Replace the fields that send all calls to `address`. */
+  #connect<T extends object>(
+    address: string,
+    name: string,
+    given: ConnectOptions,
+    overrides?: Partial<Instances>,
+  ): Remote<T> {
     this.#checkOpen()
     const options = checkKnownOptions('connect()', given, CONNECT_OPTIONS)
     checkInterfaceName(name)
@@ -141,6 +152,7 @@ export class Context {
       uri: formatAddressUri(name, endpoint, options.key ?? key),
       hasSeveral: options.elsewhere === true,
       hasFallback: options.elsewhere === true,
+      ...overrides,
     }
     const { wants } = options
     return makeProxy(new ServiceRoute(name, instances), { timeout, wants }) as Remote<T>
@@ -222,7 +234,9 @@ export class Context {
   async #locate(locator: Locator, name: string, options: LocateOptions): Promise<Route> {
     const balance = options.balance ?? this.#options.balance
     const group = new InstanceGroup({
-      find: () => locator.find(name, { ...options, ...(balance && { balance }) }),
+      find: (exclude) => locator.find(name, { ...options, ...(balance && { balance }) }, exclude),
+      areNameserversLost: () => locator.nameservers.areAllLost,
+      hasTags: (options.tags ?? []).length > 0,
       balance,
       hooks: this.#hooks,
       outbox: this.#outbox,
@@ -299,6 +313,8 @@ export class Context {
   /**
    * Yields the existing records, then every change. If a nameserver is lost, it continues with the next one.
    * It ends when you leave the loop, abort the signal or close the context.
+   *
+   * @throws {@link BadRequest} (the iterator rejects with) if a nameserver refuses the filter.
    */
   watch(filter?: NameFilter, options: { signal?: AbortSignal } = {}): AsyncIterableIterator<NameChange> {
     const connect = (address: string): Remote<NameserverApi> => this.connectVerbatim(address, NAMESERVER)
@@ -340,11 +356,14 @@ export class Context {
   }
 
   /**
-   * Returns a proxy of the nameserver that is asked first. A discovered nameserver is available only after
-   * the first lookup.
+   * Returns a proxy of the nameserver that is asked first. If that one cannot be reached, calls go to the next.
+   * A discovered nameserver is available only after the first lookup.
    */
   nameserver(): Remote<NameserverApi> {
-    return this.connectVerbatim<NameserverApi>(this.#locators.ownLocator.nameservers.firstAddress, NAMESERVER)
+    const addresses = this.#locators.ownLocator.nameservers.knownAddresses
+    if (addresses.length === 1) return this.connectVerbatim(addresses[0], NAMESERVER)
+    const channels = addresses.map(splitKey).map(({ endpoint, key }) => this.#channels.get(endpoint, key))
+    return this.#connect(addresses[0], NAMESERVER, {}, failOverAmong(channels))
   }
 
   /**

@@ -4,14 +4,22 @@ import { outsideCalls } from '../interface/call-context.ts'
 import { isInterrupted } from '../session/interruption.ts'
 import type { Channel } from './channel.ts'
 import type { ClientHook, Instances } from './instances.ts'
-import { type Balance, chooseChannel, measureLatencies } from './load-balancing.ts'
+import { type Balance, Balancer, measureLatencies } from './load-balancing.ts'
 import type { FoundInstances } from './locator.ts'
+import { LookupWait } from './lookup-wait.ts'
 import type { Outbox } from './outbox.ts'
 
 /**
  * How long a call waits for the nameserver to report the current instances, before it uses the known ones.
  */
 const LOOKUP_TIMEOUT_MS = 2500
+/** The same, for an outdated lookup, if the connections to all nameservers were lost. */
+const LOST_LOOKUP_TIMEOUT_MS = 250
+/**
+ * A lookup is outdated at twice the age of `cache`, but not before this age. So a proxy that is in constant
+ * use never waits for a lookup.
+ */
+const MIN_OUTDATED_AGE_MS = 250
 /** How long an instance may take to reply to a ping if there are other instances. */
 const PING_TIMEOUT_MS = 5000
 /**
@@ -24,13 +32,18 @@ interface LookupResult {
   channels: Channel[]
   /** The addresses of all instances, including those without a channel. */
   endpoints: ReadonlySet<string>
+  /** When this result was received, or when a later lookup began. */
   fetchedAt: number
 }
 
 /** The options of an {@link InstanceGroup}. */
 export interface InstanceGroupOptions {
   /** Looks up the services that currently provide the interface. */
-  find: () => Promise<FoundInstances>
+  find: (exclude: (endpoints: ReadonlySet<string>) => void) => Promise<FoundInstances>
+  /** Whether the connections to all nameservers were lost. */
+  areNameserversLost: () => boolean
+  /** Whether the services are selected by their tags. */
+  hasTags: boolean
   balance: Balance | undefined
   hooks: readonly ClientHook[]
   outbox: Outbox
@@ -40,7 +53,8 @@ export interface InstanceGroupOptions {
 }
 
 /**
- * The instances of an interface, as a nameserver last reported them. An instance that does not respond is
+ * The instances of an interface, as a nameserver last reported them. If it reports none, it may have lost its
+ * records, so the known instances are kept, except those that it lists as not matching. An instance that does not respond is
  * avoided as long as others respond. It gets calls again when a nameserver reports a new daemon at its
  * address.
  *
@@ -53,14 +67,22 @@ export class InstanceGroup implements Instances {
   readonly outbox: Outbox
   readonly label = '(located)'
   readonly hasSeveral = true
-  readonly #find: () => Promise<FoundInstances>
+  readonly hasTags: boolean
+  readonly #find: InstanceGroupOptions['find']
+  readonly #areNameserversLost: () => boolean
   readonly #balance: Balance
+  readonly #balancer: Balancer
   readonly #cacheMs: number
   readonly #uri: () => string
   #lastLookup: LookupResult = { channels: [], endpoints: new Set(), fetchedAt: Number.NEGATIVE_INFINITY }
   #pendingRefresh: Promise<void> | null = null
+  #lookupWait: LookupWait | null = null
 
-  constructor({ find, balance = 'leastPending', hooks, outbox, cache = 5000, uri }: InstanceGroupOptions) {
+  constructor(options: InstanceGroupOptions) {
+    const { find, balance = 'leastPending', hooks, outbox, cache = 5000, uri } = options
+    this.hasTags = options.hasTags
+    this.#areNameserversLost = options.areNameserversLost
+    this.#balancer = new Balancer(balance)
     this.#find = find
     this.#balance = balance
     this.hooks = hooks
@@ -81,9 +103,24 @@ export class InstanceGroup implements Instances {
   }
 
   async #refresh(): Promise<void> {
-    const { channels, endpoints } = await this.#find()
+    const { channels, endpoints } = await this.#find((excluded) => this.#exclude(excluded))
     if (this.#balance === 'latency') void measureLatencies(channels)
     this.#lastLookup = { channels, endpoints, fetchedAt: performance.now() }
+  }
+
+  #exclude(excluded: ReadonlySet<string>): void {
+    const { channels, endpoints, fetchedAt } = this.#lastLookup
+    this.#lastLookup = {
+      channels: channels.filter((each) => !excluded.has(each.endpoint)),
+      endpoints: new Set([...endpoints].filter((each) => !excluded.has(each))),
+      fetchedAt,
+    }
+  }
+
+  /** Whether the last lookup has selected an instance. Also refreshes the list in the background. */
+  includes(channel: Channel): boolean {
+    this.#refreshIfOlderThan(this.#cacheMs)
+    return this.#lastLookup.endpoints.has(channel.endpoint)
   }
 
   hasOthers(channel: Channel): boolean {
@@ -112,24 +149,41 @@ export class InstanceGroup implements Instances {
   }
 
   /** Chooses the channel for a call. If no nameserver responds, it uses the last known instances. */
-  pick(tried: ReadonlySet<Channel>): Channel | null | Promise<Channel | null> {
+  pick(
+    tried: ReadonlySet<Channel>,
+    timeout: number = Number.POSITIVE_INFINITY,
+  ): Channel | null | Promise<Channel | null> {
     const { channels } = this.#lastLookup
     const untried = tried.size > 0 ? channels.filter((each) => !tried.has(each)) : channels
     // New instances may have replaced the failing ones
     if (untried.every((each) => each.isFailing)) return this.#refreshAndPick(tried)
+    const wait = this.#waitIfOutdated(timeout)
+    if (wait) return wait.then(() => this.#chooseUntried(tried))
     this.#refreshIfOlderThan(
       untried.some((each) => each.isFailing) ? Math.min(FAILING_REFRESH_MS, this.#cacheMs) : this.#cacheMs,
     )
-    return chooseChannel(untried, this.#balance)
+    return this.#balancer.choose(untried)
+  }
+
+  /** Returns a promise if a call must wait for a new lookup. The call keeps at least half of its timeout. */
+  #waitIfOutdated(timeout: number): Promise<void> | undefined {
+    const age = performance.now() - this.#lastLookup.fetchedAt
+    if (!this.#lookupWait && age <= Math.max(2 * this.#cacheMs, MIN_OUTDATED_AGE_MS)) return undefined
+    this.#lookupWait ??= new LookupWait(this.refresh(), () => {
+      this.#lookupWait = null
+      this.#lastLookup.fetchedAt = performance.now()
+    })
+    const limit = this.#areNameserversLost() ? LOST_LOOKUP_TIMEOUT_MS : LOOKUP_TIMEOUT_MS
+    return this.#lookupWait.join(Math.min(limit, timeout / 2))
   }
 
   async #refreshAndPick(tried: ReadonlySet<Channel>): Promise<Channel | null> {
     await this.#tryRefresh()
-    const { channels } = this.#lastLookup
-    return chooseChannel(
-      channels.filter((each) => !tried.has(each)),
-      this.#balance,
-    )
+    return this.#chooseUntried(tried)
+  }
+
+  #chooseUntried(tried: ReadonlySet<Channel>): Channel | null {
+    return this.#balancer.choose(this.#lastLookup.channels.filter((each) => !tried.has(each)))
   }
 
   /** Refreshes the instances. If no nameserver responds soon, it keeps the known ones. */
@@ -179,6 +233,7 @@ class SessionInstance implements Instances {
   readonly inSession = true
   readonly #group: InstanceGroup
   #channel: Channel
+  #hasWarned = false
 
   constructor(group: InstanceGroup, channel: Channel) {
     this.#group = group
@@ -207,7 +262,17 @@ class SessionInstance implements Instances {
 
   pick(tried: ReadonlySet<Channel>): Channel | null | Promise<Channel> {
     if (tried.size > 0) return null
-    return this.#channel.isFailing ? this.#pickReplacement() : this.#channel
+    if (this.#channel.isFailing) return this.#pickReplacement()
+    if (this.#group.hasTags && !this.#hasWarned && !this.#group.includes(this.#channel)) this.#warnOfTags()
+    return this.#channel
+  }
+
+  #warnOfTags(): void {
+    this.#hasWarned = true
+    process.emitWarning(
+      `The service at ${this.#channel.endpoint} no longer matches ${this.uri}, but still gets the calls of this proxy, because it holds the session. Locate the interface again to use another service`,
+      { type: 'LookupWarning' },
+    )
   }
 
   /**

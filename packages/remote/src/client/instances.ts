@@ -23,8 +23,10 @@ export interface Instances {
   /**
    * Chooses the channel for the next call, avoiding those in `tried` if there are others. Returns null if
    * there is none.
+   *
+   * @param timeout - The call's timeout, which limits how long it waits for a lookup that it can do without.
    */
-  pick(tried: ReadonlySet<Channel>): Channel | null | Promise<Channel | null>
+  pick(tried: ReadonlySet<Channel>, timeout?: number): Channel | null | Promise<Channel | null>
   /** The hooks that wrap every call. */
   readonly hooks: readonly ClientHook[]
   readonly outbox: Outbox

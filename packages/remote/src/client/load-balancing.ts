@@ -9,20 +9,44 @@ import type { Channel } from './channel.ts'
  */
 export type Balance = 'leastPending' | 'latency' | 'random' | 'roundRobin' | { readonly sticky: string }
 
-let roundRobinCounter = 0
+/** Chooses the channels for the calls of one proxy. */
+export class Balancer {
+  readonly #balance: Balance
+  /** The endpoint that `roundRobin` chose last. */
+  #lastEndpoint: string | undefined
 
-/** Chooses one of the channels. Failing channels are chosen only if there is no other. */
-export function chooseChannel(channels: readonly Channel[], balance: Balance): Channel | null {
-  const healthy = channels.filter((each) => !each.isFailing)
-  const candidates = healthy.length > 0 ? healthy : channels
-  if (candidates.length < 2) return candidates[0] ?? null
-  if (typeof balance === 'object') return pickByKey(balance.sticky, candidates)
-  if (balance === 'roundRobin') return candidates[roundRobinCounter++ % candidates.length] ?? null
-  const one = pickRandom(candidates)
-  if (balance === 'random') return one
-  const other = pickRandom(candidates.filter((each) => each !== one))
-  const cost = balance === 'latency' ? estimateWait : countPending
-  return cost(other) < cost(one) ? other : one
+  constructor(balance: Balance) {
+    this.#balance = balance
+  }
+
+  /** Chooses one of the channels. Failing channels are chosen only if there is no other. */
+  choose(channels: readonly Channel[]): Channel | null {
+    const balance = this.#balance
+    const healthy = channels.filter((each) => !each.isFailing)
+    const candidates = healthy.length > 0 ? healthy : channels
+    if (candidates.length < 2) return candidates[0] ?? null
+    if (typeof balance === 'object') return pickByKey(balance.sticky, candidates)
+    if (balance === 'roundRobin') return this.#pickNext(candidates)
+    const one = pickRandom(candidates)
+    if (balance === 'random') return one
+    const other = pickRandom(candidates.filter((each) => each !== one))
+    const cost = balance === 'latency' ? estimateWait : countPending
+    return cost(other) < cost(one) ? other : one
+  }
+
+  /**
+   * Goes through the channels in the order of their endpoints, because lookups return them in any order. It
+   * starts at random, so that proxies that make only one call do not all use the same instance.
+   */
+  #pickNext(channels: readonly Channel[]): Channel {
+    const last = this.#lastEndpoint ?? pickRandom(channels).endpoint
+    const later = channels.filter((each) => each.endpoint > last)
+    const next = (later.length > 0 ? later : channels).reduce((first, each) =>
+      each.endpoint < first.endpoint ? each : first,
+    )
+    this.#lastEndpoint = next.endpoint
+    return next
+  }
 }
 
 function pickRandom(channels: readonly Channel[]): Channel {

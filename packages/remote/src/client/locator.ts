@@ -55,17 +55,26 @@ export class Locator {
   /**
    * Finds the instances of an interface, and opens channels to all of them, or to a subset if there are many.
    * Rejects with {@link ServiceNotFound}.
+   *
+   * @param exclude - Called after each lookup without a match, with the addresses of the services that provide
+   *   the interface but do not match the options.
    */
-  async find(name: string, options: LocateOptions): Promise<FoundInstances> {
+  async find(
+    name: string,
+    options: LocateOptions,
+    exclude: (endpoints: ReadonlySet<string>) => void,
+  ): Promise<FoundInstances> {
     const end = performance.now() + (options.lookupDelay ?? 0)
     for (;;) {
       const providers = await this.lookup(name)
       const matches = providers.filter((each) => matchesOptions(each, options))
-      const records = matches.length > 0 ? matches : await this.#lookupBareService(options)
+      const bareServices = matches.length > 0 ? [] : await this.#lookupBareService(options)
+      const records = [...matches, ...bareServices.filter((each) => matchesOptions(each, options))]
       if (records.length > 0) {
         const endpoints = new Set(records.flatMap((each) => each.address))
         return { channels: await this.#selectChannels(records, options.balance), endpoints }
       }
+      exclude(new Set([...providers, ...bareServices].flatMap((each) => each.address)))
       const remainingMs = end - performance.now()
       if (remainingMs <= 0) throw await this.#createNotFoundError(name, providers.length > 0)
       await new Promise((resolve) => setTimeout(resolve, Math.min(LOOKUP_RETRY_MS, remainingMs)))
@@ -98,10 +107,10 @@ export class Locator {
    * Looks up the service in `options.service`, and returns it only if it has registered no interfaces. Such a
    * service is assumed to provide any interface.
    */
-  async #lookupBareService(options: LocateOptions): Promise<NameRecord[]> {
-    if (options.service === undefined) return []
-    const records = await this.lookup(options.service)
-    return records.filter((each) => each.interfaces.length === 0 && matchesOptions(each, options))
+  async #lookupBareService({ service }: LocateOptions): Promise<NameRecord[]> {
+    if (service === undefined) return []
+    const records = await this.lookup(service)
+    return records.filter((each) => each.interfaces.length === 0)
   }
 
   async #createNotFoundError(name: string, isProvidedByOthers: boolean): Promise<ServiceNotFound> {

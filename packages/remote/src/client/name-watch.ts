@@ -1,4 +1,5 @@
 import { onAbort } from '../common/abort-signals.ts'
+import { BadRequest, Busy, isUnreachable } from '../common/errors.ts'
 import { setLongTimeout } from '../common/timer.ts'
 import { outsideCalls } from '../interface/call-context.ts'
 import type {
@@ -17,6 +18,8 @@ const [FIRST_RETRY_MS, MAX_RETRY_MS] = [100, 2000]
 
 /** The number of unread changes beyond which no more are requested. */
 const MAX_UNREAD_CHANGES = 1000
+
+type WatchResult = IteratorResult<NameChange>
 
 /** The options of a {@link NameWatch}. */
 export interface WatchOptions {
@@ -37,12 +40,15 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
   readonly #options: WatchOptions
   readonly #knownRecords = new Map<string, NameRecord>()
   readonly #unread: NameChange[] = []
-  readonly #waitingReaders: ((result: IteratorResult<NameChange>) => void)[] = []
+  readonly #waitingReaders: ((result: WatchResult | Promise<WatchResult>) => void)[] = []
   /** The position in the nameserver's stream of changes. */
   #position: string | undefined
   #stream: AsyncIterator<NameNews> | null = null
   #hasEnded = false
   #hasStarted = false
+  #hasWarned = false
+  /** The error that has ended the watch, until a reader has received it. */
+  #refusal: BadRequest | null = null
   readonly #removeAbortListener: (() => void) | undefined
   #wake: () => void = () => undefined
 
@@ -60,19 +66,27 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
     const change = this.#unread.shift()
     if (this.#unread.length === 0) this.#wake()
     if (change) return { value: change, done: false }
-    if (this.#hasEnded) return { value: undefined, done: true }
+    if (this.#hasEnded) return this.#takeEnd()
     if (!this.#hasStarted) void outsideCalls(() => this.#run())
     this.#hasStarted = true
     return new Promise((resolve) => this.#waitingReaders.push(resolve))
   }
 
+  async #takeEnd(): Promise<WatchResult> {
+    const refusal = this.#refusal
+    this.#refusal = null
+    if (refusal) throw refusal
+    return { value: undefined, done: true }
+  }
+
   async #run(): Promise<void> {
+    if (this.#options.nameservers.addresses.length === 0) this.#warn('The context has no nameserver')
     for (let pause = FIRST_RETRY_MS; !this.#hasEnded; pause = Math.min(2 * pause, MAX_RETRY_MS)) {
       for (const each of this.#options.nameservers.addresses) {
         if (this.#hasEnded) return
         if (await this.#readNameserver(each)) pause = FIRST_RETRY_MS
       }
-      await this.#sleep(pause)
+      if (!this.#hasEnded) await this.#sleep(pause)
     }
   }
 
@@ -90,11 +104,28 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
         this.#applyNews(value)
         if (this.#unread.length > MAX_UNREAD_CHANGES) await this.#sleep(Number.POSITIVE_INFINITY)
       }
-    } catch {
+    } catch (error) {
       nameservers.forget(address)
+      if (!this.#stream && !this.#hasEnded) this.#handleFailedStart(error)
     }
     this.#stream = null
     return hasReceived
+  }
+
+  /** Ends the watch if its filter is refused. Other errors can pass, or may not occur at other nameservers. */
+  #handleFailedStart(error: unknown): void {
+    if (error instanceof BadRequest) {
+      this.#refusal = error
+      this.#end()
+    } else if (!isUnreachable(error) && !(error instanceof Busy)) this.#warn(String(error))
+  }
+
+  #warn(reason: string): void {
+    if (this.#hasWarned) return
+    this.#hasWarned = true
+    process.emitWarning(`Names cannot be watched, and the watch keeps trying: ${reason}`, {
+      type: 'LookupWarning',
+    })
   }
 
   #applyNews(news: NameNews): void {
@@ -136,14 +167,19 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
     })
   }
 
-  async return(): Promise<IteratorResult<NameChange>> {
+  #end(): void {
     this.#hasEnded = true
     this.#removeAbortListener?.()
     this.#options.onEnd()
-    this.#unread.length = 0
     this.#wake()
+    for (const each of this.#waitingReaders.splice(0)) each(this.#takeEnd())
+  }
+
+  async return(): Promise<IteratorResult<NameChange>> {
+    this.#unread.length = 0
+    this.#refusal = null
+    this.#end()
     await this.#stream?.return?.()
-    for (const each of this.#waitingReaders.splice(0)) each({ value: undefined, done: true })
     return { value: undefined, done: true }
   }
 }

@@ -39,14 +39,21 @@ export class Nameservers {
     this.#addresses = options.addresses
   }
 
-  /** The address of the nameserver that is asked first. */
-  get firstAddress(): string {
-    const [first] = this.#addresses
-    if (first === undefined) throw new ConfigurationError('The context has no nameserver')
-    const place = LAN_PATTERN.test(first) ? this.#discoveredAddresses.get(first) : first
-    if (place === undefined)
+  /**
+   * The addresses that can be used without discovery, in the order in which they are asked. Throws unless the
+   * first nameserver is among them.
+   */
+  get knownAddresses(): [first: string, ...others: string[]] {
+    if (this.#addresses.length === 0) throw new ConfigurationError('The context has no nameserver')
+    const [first, ...others] = this.resolvedAddresses
+    if (first === undefined || LAN_PATTERN.test(first))
       throw new ConfigurationError('The nameserver has not been discovered yet. Look up a name first')
-    return place
+    return [first, ...others.filter((each) => !LAN_PATTERN.test(each))]
+  }
+
+  /** Whether the connections to all nameservers were lost. */
+  get areAllLost(): boolean {
+    return this.#addresses.every((each) => this.#isLost(each))
   }
 
   /** The configured addresses in the order in which they are asked. Lost nameservers are last. */

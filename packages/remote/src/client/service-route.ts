@@ -129,7 +129,7 @@ export class ServiceRoute implements Route {
    * order.
    */
   #startFirstAttempt(request: CallRequest): RoutedCall {
-    const channel = this.#instances.pick(NO_CHANNELS)
+    const channel = this.#instances.pick(NO_CHANNELS, request.options.timeout)
     if (channel instanceof Promise) return { result: this.#startWhenPicked(channel, request), pipe: null }
     return channel
       ? this.#startAttempt(channel, request)
@@ -268,8 +268,8 @@ export class ServiceRoute implements Route {
     return new ServiceNotAvailable(`No service provides ${this.#interface} at present`)
   }
 
-  async #pickChannel(): Promise<Channel> {
-    const channel = await this.#instances.pick(NO_CHANNELS)
+  async #pickChannel(timeout: number): Promise<Channel> {
+    const channel = await this.#instances.pick(NO_CHANNELS, timeout)
     if (!channel) throw this.#createNoServiceError()
     return channel
   }
@@ -282,7 +282,7 @@ export class ServiceRoute implements Route {
   }
 
   cast(method: string, args: Arguments, options: CallOptions): Promise<unknown> | undefined {
-    const picked = this.#instances.pick(NO_CHANNELS)
+    const picked = this.#instances.pick(NO_CHANNELS, options.timeout)
     if (!(picked instanceof Promise)) return this.#castOn(picked, method, args, options)
     // Wait for the channel as two-way calls do, so that all calls are sent in the order in which they were
     // made
@@ -319,7 +319,7 @@ export class ServiceRoute implements Route {
   }
 
   async ping({ timeout = 5000 }: CallOptions): Promise<number> {
-    return (await this.#pickChannel()).link.ping(timeout)
+    return (await this.#pickChannel(timeout)).link.ping(timeout)
   }
 
   introspect(options: CallOptions): Promise<Introspection> {

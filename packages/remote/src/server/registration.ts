@@ -5,11 +5,9 @@ import type { Remote } from '../client/remote-types.ts'
 import {
   Cancelled,
   ConfigurationError,
-  ConnectionLost,
-  Moved,
+  isUnreachable,
   NameTaken,
   ServiceNotAvailable,
-  Timeout,
 } from '../common/errors.ts'
 import { withTimeout } from '../common/waiting.ts'
 import {
@@ -284,9 +282,4 @@ function getLegacyAddress(bound: string, { advertise = [], legacyAdvertise }: Re
   const host = [advertise].flat().find((each) => each.startsWith('tcp://'))
   if (host === undefined || !bound.startsWith('tcp://')) return bound
   return resolveWildcardPort([bound], host.replace(/:[^:]*$/, ':*'))
-}
-
-/** Whether an error means that a nameserver could not be reached. */
-function isUnreachable(problem: unknown): boolean {
-  return [ServiceNotAvailable, ConnectionLost, Timeout, Moved].some((each) => problem instanceof each)
 }

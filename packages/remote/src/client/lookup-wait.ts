@@ -1,0 +1,38 @@
+import { nextTick } from 'node:process'
+
+/**
+ * Lets calls wait for a lookup that they can do without. They all continue together, and so keep their order:
+ * when the lookup has ended, or when the first of them can wait no longer.
+ */
+export class LookupWait {
+  readonly #ended: Promise<void>
+  #end: () => void = () => undefined
+  #deadline = Number.POSITIVE_INFINITY
+  #timer: NodeJS.Timeout | undefined
+
+  /** @param onEnd - Called when the calls that waited have been sent. */
+  constructor(lookup: Promise<unknown>, onEnd: () => void) {
+    this.#ended = new Promise((resolve) => {
+      this.#end = resolve
+    })
+    lookup.then(this.#end, this.#end)
+    // The calls continue in microtasks, which all run before the next tick
+    void this.#ended.then(() =>
+      nextTick(() => {
+        clearTimeout(this.#timer)
+        onEnd()
+      }),
+    )
+  }
+
+  /** Resolves when the wait is over, which is within `time` milliseconds. */
+  join(time: number): Promise<void> {
+    const deadline = performance.now() + time
+    if (deadline < this.#deadline) {
+      this.#deadline = deadline
+      clearTimeout(this.#timer)
+      this.#timer = setTimeout(this.#end, time)
+    }
+    return this.#ended
+  }
+}

@@ -27,7 +27,7 @@ import {
   requireFilter,
   type TagQuery,
 } from './name-filter.ts'
-import { compareVersions } from './record-versions.ts'
+import { compareVersions, isSameOwner, withTagsOf } from './record-versions.ts'
 import type { LoggedChange, RecordDraft, Registry } from './registry.ts'
 
 /** A record in PyCOM's format. */
@@ -56,7 +56,10 @@ export interface NamesServiceOptions {
   hasKeys: boolean
   /** The part of the network from which callers can connect. */
   callerScope: NetworkScope
-  /** Resolves when all peer nameservers have sent their records, or have failed to respond. */
+  /**
+   * Resolves when all peer nameservers have sent their records, or have failed to respond. Methods that use
+   * the records wait for it.
+   */
   ready: Promise<void>
   /** Returns the number of peer nameservers, and how many of them are connected. */
   peers: () => { peers: number; heard: number }
@@ -102,6 +105,7 @@ export class NamesService implements AsyncNameserverApi {
     const callerIdentity = this.#identifyCaller()
     this.#checkAllowed('register', [service, ...interfaceNames], callerIdentity)
     const lease = leaseOf(options)
+    await this.#ready
     const draft: RecordDraft = {
       service,
       address: addresses,
@@ -115,7 +119,9 @@ export class NamesService implements AsyncNameserverApi {
       lease,
     }
     const isExclusive = options?.exclusive === true
-    const abandonedRecord = await this.#findAbandoned(draft)
+    // Without a rival, do not yield, so that a later call cannot overtake this one
+    const rival = this.#findRival(draft)
+    const abandonedRecord = rival && (await hasExited(rival.address, this.#callerScope)) ? rival : undefined
     await this.#registry.put(service, (old) => {
       const isFree =
         !old ||
@@ -127,8 +133,7 @@ export class NamesService implements AsyncNameserverApi {
           options,
           this.#rules.allows('lookup', service, callerIdentity) ? old : null,
         )
-      if (!old?.tagged || old.boot !== draft.boot) return draft
-      return { ...draft, metadata: old.metadata, ...(old.data && { data: old.data }), tagged: true }
+      return old?.tagged && isSameOwner(old, draft) ? withTagsOf(draft, old) : draft
     })
     return {}
   }
@@ -194,6 +199,7 @@ export class NamesService implements AsyncNameserverApi {
   @method({ args: ['service', 'boot?'], idempotent: true })
   async unregister(service: string, boot?: string): Promise<boolean> {
     const callerIdentity = this.#identifyCaller()
+    await this.#ready
     return this.#registry.delete(checkName('service', service), (old) => {
       if (boot !== undefined && old.boot !== boot) return false
       if (this.#hasKeys) this.#checkMayManage(old, callerIdentity)
@@ -234,14 +240,12 @@ export class NamesService implements AsyncNameserverApi {
   }
 
   /**
-   * Returns the existing record for the draft's name if that record's service has exited without
-   * unregistering. With CURVE, always returns undefined: a restarted service reclaims its name with its key
-   * instead.
+   * Returns the record that the draft may replace only if its service has exited without unregistering. With
+   * CURVE, always returns undefined: a restarted service reclaims its name with its key instead.
    */
-  async #findAbandoned(draft: RecordDraft): Promise<NameRecord | undefined> {
+  #findRival(draft: RecordDraft): NameRecord | undefined {
     const old = this.#registry.get(draft.service)
-    if (!old || this.#hasKeys || this.#mayReplace(old, draft, false)) return undefined
-    return (await hasExited(old.address, this.#callerScope)) ? old : undefined
+    return !old || this.#hasKeys || this.#mayReplace(old, draft, false) ? undefined : old
   }
 
   /**
@@ -304,16 +308,19 @@ export class NamesService implements AsyncNameserverApi {
     const callerIdentity = this.#identifyCaller()
     const tags = checkNames('metadata', metadata)
     const withData = data && { data: checkData(data) }
+    await this.#ready
     return this.#registry.put(checkName('service', service), (old) => {
       if (!old) throw new ServiceNotFound(`There is no service ${service}`)
       if (this.#hasKeys || old.key !== null) this.#checkMayManage(old, callerIdentity)
-      return { ...old, metadata: tags, ...withData, tagged: true }
+      const taggedAt = Math.max(Date.now(), (old.taggedAt ?? 0) + 1)
+      return { ...old, metadata: tags, ...withData, tagged: true, taggedAt }
     })
   }
 
   @method({ args: ['filter?'] })
   async watch(filter?: NameFilter): Promise<AsyncIterableIterator<NameChange>> {
     const selector = this.#createSelector(filter, await compileFilter(filter))
+    await this.#ready
     const initialChanges = selector.records().map((record) => ({ type: 'registered' as const, record }))
     const { changes } = this.#registry
     return new ChangeLogReader(
@@ -331,6 +338,7 @@ export class NamesService implements AsyncNameserverApi {
   async follow(filter?: NameFilter | null, after?: string): Promise<AsyncIterableIterator<NameNews>> {
     const { changes, id } = this.#registry
     const selector = this.#createSelector(filter, await compileFilter(filter))
+    await this.#ready
     const formatPosition = (position: number): string => `${id}/${position}`
     const createSnapshot = (): NameNews => ({
       type: 'all',

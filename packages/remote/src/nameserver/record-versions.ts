@@ -1,4 +1,4 @@
-import type { NameVersion } from '../services/nameserver-api.ts'
+import type { NameRecord, NameVersion } from '../services/nameserver-api.ts'
 
 /**
  * Compares two versions of a record by epoch, then count, then origin. Returns a negative number if the first
@@ -21,6 +21,27 @@ export function compareVersions(one: NameVersion, other: NameVersion): number {
 
 export function isSameVersion(one: NameVersion, other: NameVersion): boolean {
   return compareVersions(one, other) === 0
+}
+
+type Owner = Pick<NameRecord, 'boot' | 'address'>
+
+/**
+ * Whether two records of a name are from the same process. Records that were registered by hand have no
+ * `boot` id, so their addresses decide.
+ */
+export function isSameOwner(one: Owner, other: Owner): boolean {
+  return one.boot === other.boot && (one.boot !== '' || one.address.join() === other.address.join())
+}
+
+/** Returns `record` with the tags and data that `set_metadata` has given to another record. */
+export function withTagsOf<Draft>(record: Draft, { metadata, data, taggedAt }: NameRecord): Draft {
+  return { ...record, metadata, ...(data && { data }), tagged: true, ...(taggedAt && { taggedAt }) }
+}
+
+/** Whether `set_metadata` has changed the first record of a service later than the other. */
+export function hasLaterTags(one: NameRecord, other: NameRecord): boolean {
+  if (!one.tagged || !isSameOwner(one, other)) return false
+  return !other.tagged || (one.taggedAt ?? 0) > (other.taggedAt ?? Number.POSITIVE_INFINITY)
 }
 
 /** A strictly increasing clock that is always ahead of the epochs that it has observed. */

@@ -3,15 +3,16 @@ import { Busy } from '../common/errors.ts'
 import type { NameChange, NameRecord, NameVersion } from '../services/nameserver-api.ts'
 import { ChangeLog } from './change-log.ts'
 import { NameIndex } from './name-index.ts'
-import { compareVersions, EpochClock } from './record-versions.ts'
+import { compareVersions, EpochClock, hasLaterTags, isSameOwner, withTagsOf } from './record-versions.ts'
 import type { Store } from './stores/memory.ts'
+import { type Tombstone, Tombstones } from './tombstones.ts'
 
 /**
  * A record, or the marker of a deleted name, as it is sent to other nameservers. `left` is its remaining
- * lifetime in milliseconds.
+ * lifetime in milliseconds. A record's `tombstone` shows which earlier records it does not continue.
  */
 export type ReplicationEntry =
-  | { record: NameRecord; left: number }
+  | { record: NameRecord; left: number; tombstone?: { version: NameVersion } }
   | { gone: string; version: NameVersion; left: number }
 
 /** A change, with the record that it replaced. */
@@ -22,15 +23,6 @@ export interface LoggedChange extends NameChange {
 /** A record before the registry assigns its version. */
 export type RecordDraft = Omit<NameRecord, 'version'>
 
-/**
- * The marker of a deleted name. It is kept until the record's lease would have ended, because other
- * nameservers may still have the record and would replicate it back.
- */
-interface Tombstone {
-  readonly version: NameVersion
-  readonly until: number
-}
-
 /** The number of changes kept for watchers that reconnect. */
 const CHANGE_LOG_SIZE = 1000
 /** The number of updates kept for peer nameservers, including renewals. */
@@ -40,6 +32,8 @@ const UPDATE_LOG_SIZE = 10_000
  * between the read and the write.
  */
 const MAX_WRITE_ATTEMPTS = 20
+/** Lifetimes grow by the time that they spend in transit, so a smaller extension of a tombstone is ignored. */
+const MIN_EXTENSION_MS = 1000
 
 /** Manages a nameserver's records: their store, versions, indexes and recent changes. */
 export class Registry {
@@ -50,7 +44,7 @@ export class Registry {
   readonly updates: ChangeLog<string> = new ChangeLog(UPDATE_LOG_SIZE)
   readonly #store: Store
   readonly #clock = new EpochClock()
-  readonly #tombstones = new Map<string, Tombstone>()
+  readonly #tombstones = new Tombstones()
   readonly #pendingWrites = new Map<string, Promise<unknown>>()
   /** The last record of each service that the store has reported. */
   readonly #lastRecords = new Map<string, NameRecord>()
@@ -63,6 +57,10 @@ export class Registry {
     for (const record of store.list()) {
       this.#clock.observe(record.version.epoch)
       this.#index({ type: 'registered', record })
+    }
+    for (const tombstone of store.listTombstones?.() ?? []) {
+      this.#clock.observe(tombstone.version.epoch)
+      this.#tombstones.set(tombstone)
     }
     this.#unwatch = store.watch((change) => {
       const previous = this.#lastRecords.get(change.record.service)
@@ -124,23 +122,48 @@ export class Registry {
         const old = this.get(service)
         const recordDraft = draft(old)
         const record = { ...recordDraft, version: this.#nextVersion(old, recordDraft) }
-        if (!(await this.#store.put(record, old ?? null))) continue
-        this.#tombstones.delete(service)
-        this.updates.append(service)
-        return record
+        if (await this.#storeRecord(record, old ?? null)) return record
       }
       throw new Busy(`Too many concurrent changes to ${service}. Try again`)
     })
   }
 
   /**
+   * Stores a record; `expected` is the condition of {@link Store.put}. If the record expires before the one
+   * that it replaces, a tombstone keeps that one from returning afterwards.
+   */
+  async #storeRecord(record: NameRecord, expected?: NameRecord | null): Promise<boolean> {
+    const { service, version, lease, expires } = record
+    const old = this.get(service)
+    const isShortened = old !== undefined && lease < old.lease && expires < old.expires
+    const tombstone = isShortened
+      ? this.#combineTombstone({ service, version, until: old.expires })
+      : undefined
+    if (!(await this.#store.put(record, expected, tombstone))) return false
+    if (tombstone) this.#tombstones.set(tombstone)
+    this.updates.append(service)
+    return true
+  }
+
+  /** Returns a tombstone that also covers everything that the name's current tombstone covers. */
+  #combineTombstone(tombstone: Tombstone): Tombstone {
+    const known = this.#tombstones.get(tombstone.service) ?? tombstone
+    const { version } = compareVersions(known.version, tombstone.version) > 0 ? known : tombstone
+    return { service: tombstone.service, version, until: Math.max(known.until, tombstone.until) }
+  }
+
+  /**
    * Returns the version for a write. A write by the same process increments the count, and a write by a new
    * owner starts a new epoch.
    */
-  #nextVersion(old: NameRecord | undefined, { boot }: RecordDraft): NameVersion {
-    if (old && old.boot === boot) return { ...old.version, count: old.version.count + 1, origin: this.id }
+  #nextVersion(old: NameRecord | undefined, draft: RecordDraft): NameVersion {
+    if (old && isSameOwner(old, draft)) return this.#increment(old.version)
     if (old) this.#clock.observe(old.version.epoch)
     return { epoch: this.#clock.tick(), count: 0, origin: this.id }
+  }
+
+  #increment({ epoch, count }: NameVersion): NameVersion {
+    return { epoch, count: count + 1, origin: this.id }
   }
 
   /** Deletes a name if `mayDelete` accepts its current record. */
@@ -149,66 +172,78 @@ export class Registry {
       for (let attempt = 0; attempt < MAX_WRITE_ATTEMPTS; attempt++) {
         const old = this.get(service)
         if (!old || !mayDelete(old)) return false
-        if (!(await this.#store.delete(service, old))) continue
-        const version = { ...old.version, count: old.version.count + 1, origin: this.id }
-        this.#markDeleted(service, { version, until: old.expires })
+        const version = this.#increment(old.version)
+        const tombstone = this.#combineTombstone({ service, version, until: old.expires })
+        if (!(await this.#store.delete(service, old, tombstone))) continue
+        this.#tombstones.set(tombstone)
+        this.updates.append(service)
         return true
       }
       throw new Busy(`Too many concurrent changes to ${service}. Try again`)
     })
   }
 
-  #markDeleted(service: string, tombstone: Tombstone): void {
-    this.#tombstones.set(service, tombstone)
-    this.updates.append(service)
-  }
-
   /**
    * Applies an entry from another nameserver if it is newer than the local one. Returns whether it was
    * applied.
    */
-  merge(entry: ReplicationEntry): Promise<boolean> {
-    const service = 'gone' in entry ? entry.gone : entry.record.service
-    const version = 'gone' in entry ? entry.version : entry.record.version
-    return this.#runExclusive(service, async () => {
-      const knownVersion = this.get(service)?.version ?? this.#tombstoneOf(service)?.version
-      if (entry.left <= 0 || (knownVersion && compareVersions(version, knownVersion) <= 0)) return false
-      this.#clock.observe(version.epoch)
-      const expires = Date.now() + entry.left
-      if ('gone' in entry) {
-        await this.#store.delete(service)
-        this.#markDeleted(service, { version, until: expires })
-        return true
-      }
-      await this.#store.put({ ...entry.record, expires })
-      this.#tombstones.delete(service)
-      this.updates.append(service)
-      return true
-    })
+  async merge(entry: ReplicationEntry): Promise<boolean> {
+    if (entry.left <= 0) return false
+    const end = Date.now() + entry.left
+    if ('record' in entry)
+      return this.#runExclusive(entry.record.service, () =>
+        this.#mergeRecord({ ...entry.record, expires: end }, entry.tombstone),
+      )
+    const { gone: service, version } = entry
+    return this.#runExclusive(service, () => this.#mergeTombstone({ service, version, until: end }))
   }
 
-  #tombstoneOf(service: string): Tombstone | undefined {
-    const tombstone = this.#tombstones.get(service)
-    if (!tombstone || tombstone.until > Date.now()) return tombstone
-    this.#tombstones.delete(service)
-    return undefined
+  async #mergeRecord(incoming: NameRecord, tombstone?: { version: NameVersion }): Promise<boolean> {
+    const local = this.get(incoming.service)
+    if (!isNewer(incoming, this.#tombstones.get(incoming.service))) return false
+    this.#clock.observe(incoming.version.epoch)
+    if (!local) return this.#storeRecord(incoming)
+    const [older, newer] = isNewer(incoming, local) ? [local, incoming] : [incoming, local]
+    // A nameserver that had not heard of `set_metadata` yet has accepted a renewal, which must not undo it
+    if (hasLaterTags(older, newer) && isNewer(older, tombstone))
+      return this.#storeRecord({ ...withTagsOf(newer, older), version: this.#increment(newer.version) })
+    return newer === incoming && this.#storeRecord(incoming)
+  }
+
+  async #mergeTombstone(incoming: Tombstone): Promise<boolean> {
+    const { service } = incoming
+    const [record, known] = [this.get(service), this.#tombstones.get(service)]
+    const removed = record && isNewer(incoming, record) ? record : undefined
+    const isNews = removed !== undefined || isNewer(incoming, known)
+    if (!isNews && incoming.until < (known?.until ?? 0) + MIN_EXTENSION_MS) return false
+    this.#clock.observe(incoming.version.epoch)
+    const tombstone = this.#combineTombstone({
+      ...incoming,
+      until: Math.max(incoming.until, removed?.expires ?? 0),
+    })
+    if (record && !removed) await this.#store.put(record, record, tombstone)
+    else await this.#store.delete(service, undefined, tombstone)
+    this.#tombstones.set(tombstone)
+    // A mere extension is not forwarded, because it could circulate among the nameservers forever
+    if (isNews) this.updates.append(service)
+    return true
   }
 
   /** Returns the replication entries of the given services, or of all. */
   entries(services?: Iterable<string>): ReplicationEntry[] {
     const names = new Set(
-      services ?? [...this.list().map((each) => each.service), ...this.#tombstones.keys()],
+      services ?? [...this.list(), ...this.#tombstones.list()].map((each) => each.service),
     )
-    return [...names].flatMap((each) => this.#entryOf(each) ?? [])
+    return [...names].flatMap((each) => this.#entriesOf(each))
   }
 
-  #entryOf(service: string): ReplicationEntry | null {
-    const record = this.get(service)
-    if (record) return { record, left: record.expires - Date.now() }
-    const tombstone = this.#tombstoneOf(service)
-    return tombstone
-      ? { gone: service, version: tombstone.version, left: tombstone.until - Date.now() }
-      : null
+  /** The record precedes the tombstone, which may have the same version and would then block it. */
+  #entriesOf(service: string): ReplicationEntry[] {
+    const [record, tombstone, now] = [this.get(service), this.#tombstones.get(service), Date.now()]
+    return [
+      ...(record ? [{ record, left: record.expires - now, ...(tombstone && { tombstone }) }] : []),
+      ...(tombstone ? [{ gone: service, version: tombstone.version, left: tombstone.until - now }] : []),
+    ]
   }
 
   /** Runs `body` after all earlier operations on the same name have finished. */
@@ -235,4 +270,8 @@ export class Registry {
     this.#unwatch()
     await this.#store.close()
   }
+}
+
+function isNewer(one: { version: NameVersion }, other: { version: NameVersion } | undefined): boolean {
+  return other === undefined || compareVersions(one.version, other.version) > 0
 }

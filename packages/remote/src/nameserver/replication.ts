@@ -19,7 +19,7 @@ interface ReplicationApi {
 const ENTRIES_PER_BATCH = 500
 /** The initial and maximum delay before retrying an unresponsive peer. */
 const [MIN_RETRY_DELAY_MS, MAX_RETRY_DELAY_MS] = [100, 3000]
-/** How long a starting nameserver waits for its peers before it serves lookups. */
+/** How long a starting nameserver waits for a peer that sends nothing, before it serves calls. */
 const INITIAL_SYNC_TIMEOUT_MS = 2000
 const CONNECT_TIMEOUT_MS = 1000
 /** How long the session with a peer survives without a connection. After that, all records are read again. */
@@ -78,7 +78,6 @@ export class Peers {
   readonly #peers: Peer[]
   /** Resolves when all peers have sent their records, or have failed to respond. */
   readonly ready: Promise<void>
-  #timer: NodeJS.Timeout | undefined
 
   /**
    * @throws {@link ConfigurationError} if this nameserver has a certificate, and a peer's address has no key.
@@ -97,15 +96,7 @@ export class Peers {
       ...(context && { context }),
     })
     this.#peers = peers.map((address) => new Peer(address, this.#context, registry))
-    this.ready = this.#waitForInitialSync()
-  }
-
-  async #waitForInitialSync(): Promise<void> {
-    const timeout = new Promise<void>((resolve) => {
-      this.#timer = setTimeout(resolve, INITIAL_SYNC_TIMEOUT_MS).unref()
-    })
-    await Promise.race([Promise.all(this.#peers.map((each) => each.initialSync)), timeout])
-    clearTimeout(this.#timer)
+    this.ready = Promise.all(this.#peers.map((each) => each.initialSync)).then(() => undefined)
   }
 
   /** The number of peers, and how many of them are streaming updates. */
@@ -114,7 +105,6 @@ export class Peers {
   }
 
   async close(): Promise<void> {
-    clearTimeout(this.#timer)
     for (const each of this.#peers) each.close()
     await this.#context.close()
     await Promise.all(this.#peers.map((each) => each.ended))
@@ -129,6 +119,8 @@ class Peer {
   readonly initialSync: Promise<void>
   readonly ended: Promise<void>
   #resolveInitialSync: () => void = () => undefined
+  /** Ends the wait for the initial records. Each batch restarts it. */
+  #syncTimer: NodeJS.Timeout | undefined
   #isClosed = false
   #wake: () => void = () => undefined
   isConnected = false
@@ -140,6 +132,7 @@ class Peer {
     this.initialSync = new Promise((resolve) => {
       this.#resolveInitialSync = resolve
     })
+    this.#syncTimer = setTimeout(() => this.#endInitialSync(), INITIAL_SYNC_TIMEOUT_MS).unref()
     this.ended = this.#run()
   }
 
@@ -158,7 +151,7 @@ class Peer {
         // Retry after the delay
       }
       this.isConnected = false
-      this.#resolveInitialSync()
+      this.#endInitialSync()
       if (!this.#isClosed) await this.#sleep(pause)
       pause = Math.min(2 * pause, MAX_RETRY_DELAY_MS)
     }
@@ -171,12 +164,20 @@ class Peer {
     })
     for await (const entries of await peer.read()) {
       if (this.#isClosed) return
-      for (const each of entries) await this.#registry.merge(each).catch(() => false)
+      this.#syncTimer?.refresh()
+      // Merge a batch at once, so that a journal flushes it with one write
+      await Promise.allSettled(entries.map((each) => this.#registry.merge(each)))
       if (entries.length > 0) continue
       onSynced()
       this.isConnected = true
-      this.#resolveInitialSync()
+      this.#endInitialSync()
     }
+  }
+
+  #endInitialSync(): void {
+    clearTimeout(this.#syncTimer)
+    this.#syncTimer = undefined
+    this.#resolveInitialSync()
   }
 
   #sleep(time: number): Promise<void> {

@@ -124,7 +124,10 @@ describe('a located proxy', () => {
       assert.equal(await first, '/db/1')
       await second
       await Promise.all([db.write(3), client.connect<Database>(address, 'com.foo.db').write(4)])
-      assert.deepEqual(written.filter((each) => each !== 2), [1, 3, 4])
+      assert.deepEqual(
+        written.filter((each) => each !== 2),
+        [1, 3, 4],
+      )
     })
   })
 

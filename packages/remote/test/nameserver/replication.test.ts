@@ -97,6 +97,29 @@ describe('replication between nameservers', () => {
     assert.equal(one.get('a')?.boot, 'again')
   })
 
+  it('keeps the latest tags, even if renewals elsewhere have a later version', async () => {
+    const [one, two] = [make(), make()]
+    const tagged = (tag: string, taggedAt: number) =>
+      draft('first', { metadata: [tag], tagged: true, taggedAt })
+    await one.put('a', () => tagged('ready', 1))
+    await tell(one, two)
+    await one.put('a', () => tagged('draining', 2))
+    for (const _ of [1, 2]) await two.put('a', () => tagged('ready', 1))
+    await tell(two, one)
+    await tell(one, two)
+    for (const each of [one, two]) assert.deepEqual(each.get('a')?.metadata, ['draining'])
+  })
+
+  it('does not carry tags over to a name that was removed and registered again', async () => {
+    const [one, two] = [make(), make()]
+    await one.put('a', () => draft('first', { metadata: ['draining'], tagged: true }))
+    await tell(one, two)
+    await one.delete('a', () => true)
+    await one.put('a', () => draft('first'))
+    await tell(one, two)
+    assert.deepEqual(two.get('a')?.metadata, [])
+  })
+
   it('sends the remaining lease time, not the expiry time, because clocks differ', async () => {
     const [one, two] = [make(), make()]
     await one.put('a', () => draft('first'))

@@ -27,6 +27,7 @@ import {
   StoreError,
 } from '../../src/index.ts'
 import { describeEtcd } from '../helpers/etcd.ts'
+import { LONG_TIMEOUTS } from '../helpers/fixtures.ts'
 import { startTypeScript } from '../helpers/programs.ts'
 import { record } from '../helpers/records.ts'
 
@@ -368,6 +369,23 @@ describeEtcd('EtcdStore', function (etcd) {
     await until(() => store.get('last') !== undefined)
     assert.deepEqual(services(store), ['last'])
     await store.close()
+  })
+
+  it('does not extend the lease of a name whose tags are set', async () => {
+    const names = await Nameserver.start({ address: 'tcp://127.0.0.1:*', store: await etcd().fresh() })
+    const com = new Context({ ...LONG_TIMEOUTS, nameserver: names.address })
+    const key = Buffer.from(`${etcd().prefix}/x`).toString('base64')
+    const readLease = async (): Promise<unknown> =>
+      ((await etcd().ask('kv/range', { key })) as { kvs: { lease: string }[] }).kvs[0]?.lease
+    try {
+      await com.nameserver().register('tcp://127.0.0.1:1', ['com.foo'], '/x', { lease: 600_000 })
+      const lease = await readLease()
+      await com.nameserver().set_metadata('/x', ['draining'])
+      assert.equal(await readLease(), lease)
+    } finally {
+      await com.close()
+      await names.close()
+    }
   })
 
   it('can be shared by two nameservers', async () => {

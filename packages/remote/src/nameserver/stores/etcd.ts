@@ -96,16 +96,29 @@ export class EtcdStore implements Store {
 
   async put(record: NameRecord, old?: NameRecord | null): Promise<boolean> {
     this.#checkOpen()
-    const { service, expires } = record
+    const { service } = record
     if (!this.#copy.records.hasVersion(service, old)) return false
     if (await this.#renew(record, old)) return true
-    const seconds = toSeconds(expires - Date.now())
-    const { ID: lease } = await this.#cluster.post<{ ID: string }>('lease/grant', { TTL: String(seconds) })
+    const lease = this.#findLeaseForNewTags(record, old) ?? (await this.#grantLease(record))
     const value = toBase64(JSON.stringify(toStoredRecord(record)))
     const action = { request_put: { key: this.#keyOf(service), value, lease } }
     return this.#compareAndSwap(service, old, action, (revision) =>
       this.#copy.applyWrite(record, revision, lease),
     )
+  }
+
+  /**
+   * Returns the key's etcd lease if the write only sets tags, which must not extend the lease. The record's
+   * `expires` is then that of the local copy, which is later than the real one.
+   */
+  #findLeaseForNewTags(record: NameRecord, old: NameRecord | null | undefined): string | undefined {
+    const hasSameLease = record.expires === old?.expires && record.lease === old.lease
+    return record.tagged && hasSameLease ? this.#copy.stateOf(record.service)?.lease : undefined
+  }
+
+  async #grantLease({ expires, lease }: NameRecord): Promise<string> {
+    const TTL = String(toSeconds(Math.min(expires - Date.now(), lease)))
+    return (await this.#cluster.post<{ ID: string }>('lease/grant', { TTL })).ID
   }
 
   /**

@@ -10,6 +10,7 @@ import {
   TIME_OPTION,
 } from '../../common/options.ts'
 import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
+import { type Tombstone, Tombstones } from '../tombstones.ts'
 import { formatLine, JournalFile, type SyncPolicy } from './journal-file.ts'
 import { FileLock } from './lock.ts'
 import type { Store } from './memory.ts'
@@ -24,11 +25,18 @@ export interface JournalOptions {
    * survives the exit of the process, but a power loss can lose it.
    */
   sync?: SyncPolicy
-  /** The file is compacted when it reaches `2 * records + slack` lines. Default: 1000. */
+  /** The file is compacted when it reaches `2 * records + slack` lines. Recent removals count as records. Default: 1000. */
   slack?: number
 }
 
-type Line = { put: NameRecord } | { gone: string }
+/** A tombstone is a field of the line that needs it, so both are written atomically. */
+type Line = ({ put: NameRecord } | { gone: string }) & { tombstone?: Tombstone | undefined }
+
+/** What the lines of a journal add up to. */
+interface Content {
+  readonly records: Records
+  readonly tombstones: Tombstones
+}
 
 const OPTIONS: OptionSchema<JournalOptions> = {
   slack: NUMBER_OPTION,
@@ -48,7 +56,7 @@ const DEFAULT_SLACK_LINES = 1000
  */
 export class JournalStore implements Store {
   readonly #file: JournalFile
-  readonly #records: Records
+  readonly #content: Content
   readonly #lock: FileLock
   readonly #slack: number
   /**
@@ -63,16 +71,16 @@ export class JournalStore implements Store {
   private constructor(
     permit: typeof FROM_FACTORY,
     file: JournalFile,
-    records: Records,
+    content: Content,
     lock: FileLock,
     slack: number,
   ) {
     checkFactory(permit, 'JournalStore', 'open')
     this.#file = file
-    this.#records = records
+    this.#content = content
     this.#lock = lock
     this.#slack = slack
-    this.#compactionThreshold = 2 * records.size + slack
+    this.#compactionThreshold = 2 * (content.records.size + content.tombstones.list().length) + slack
     file.beforeWrite = () => this.#prepare()
   }
 
@@ -86,14 +94,14 @@ export class JournalStore implements Store {
     const options = checkKnownOptions('A journal', given, OPTIONS)
     const resolvedPath = await realPath(path)
     const lock = FileLock.acquire(`${resolvedPath}.lock`)
-    const records = new Records()
+    const content = { records: new Records(), tombstones: new Tombstones() }
     try {
       const file = await JournalFile.open(resolvedPath, options.sync ?? 'always', (line) =>
-        applyLine(records, line as Line),
+        applyLine(content, line as Line),
       )
-      return new JournalStore(FROM_FACTORY, file, records, lock, options.slack ?? DEFAULT_SLACK_LINES)
+      return new JournalStore(FROM_FACTORY, file, content, lock, options.slack ?? DEFAULT_SLACK_LINES)
     } catch (error) {
-      records.close()
+      content.records.close()
       lock.release()
       throw error
     }
@@ -105,28 +113,39 @@ export class JournalStore implements Store {
   }
 
   get(service: string): NameRecord | undefined {
-    return this.#records.get(service)
+    return this.#content.records.get(service)
   }
 
   list(): NameRecord[] {
-    return this.#records.list()
+    return this.#content.records.list()
   }
 
-  put(record: NameRecord, old?: NameRecord | null): Promise<boolean> {
-    return this.#write(record.service, { put: record }, () => this.#records.hasVersion(record.service, old))
+  listTombstones(): Tombstone[] {
+    return this.#content.tombstones.list()
   }
 
-  delete(service: string, old?: NameRecord): Promise<boolean> {
-    const exists = (): boolean =>
-      this.#records.get(service) !== undefined && this.#records.hasVersion(service, old)
-    return this.#write(service, { gone: service }, exists)
+  put(record: NameRecord, old?: NameRecord | null, tombstone?: Tombstone): Promise<boolean> {
+    const isCurrent = (): boolean => this.#content.records.hasVersion(record.service, old)
+    return this.#write(record.service, { put: record, tombstone }, isCurrent)
+  }
+
+  async delete(service: string, old?: NameRecord, tombstone?: Tombstone): Promise<boolean> {
+    let exists = false
+    const mayWrite = (): boolean => {
+      exists = this.get(service) !== undefined
+      return (exists || tombstone !== undefined) && this.#content.records.hasVersion(service, old)
+    }
+    return (await this.#write(service, { gone: service, tombstone }, mayWrite)) && exists
   }
 
   /** Runs before each write. Checks that the lock is still held, and compacts the file if it is too long. */
   async #prepare(): Promise<void> {
     this.#lock.check()
     if (this.#file.lines < this.#compactionThreshold) return
-    const lines = this.#records.list().map((put) => formatLine({ put }))
+    const lines = [
+      ...this.listTombstones().map((tombstone) => formatLine({ gone: tombstone.service, tombstone })),
+      ...this.list().map((put) => formatLine({ put })),
+    ]
     // If the disk has no room for a second file, keep appending and compact later
     await this.#file.replace(lines).catch(() => undefined)
     this.#compactionThreshold = Math.max(this.#file.lines, 2 * lines.length) + this.#slack
@@ -138,7 +157,7 @@ export class JournalStore implements Store {
       await previousWrite?.catch(() => undefined)
       if (this.#isClosed) throw new StoreError('The store is closed', 'EBADF')
       if (!mayWrite()) return false
-      await this.#file.append(formatLine(line), () => applyLine(this.#records, line))
+      await this.#file.append(formatLine(line), () => applyLine(this.#content, line))
       return true
     })()
     this.#pendingWrites.set(service, turn)
@@ -150,19 +169,20 @@ export class JournalStore implements Store {
   }
 
   watch(listener: (change: NameChange) => void): () => void {
-    return this.#records.watch(listener)
+    return this.#content.records.watch(listener)
   }
 
   async close(): Promise<void> {
     if (this.#isClosed) return
     this.#isClosed = true
     await this.#file.close()
-    this.#records.close()
+    this.#content.records.close()
     this.#lock.release()
   }
 }
 
-function applyLine(records: Records, line: Line): void {
+function applyLine({ records, tombstones }: Content, line: Line): void {
+  if (line.tombstone) tombstones.set(line.tombstone)
   if ('gone' in line) records.delete(line.gone)
   else if (line.put.expires > Date.now()) records.put(line.put)
   else records.delete(line.put.service)

@@ -1,4 +1,5 @@
 import type { NameChange, NameRecord } from '../../services/nameserver-api.ts'
+import type { Tombstone } from '../tombstones.ts'
 import { Records } from './records.ts'
 
 /**
@@ -19,14 +20,20 @@ export interface Store {
    * @throws {@link StoreError} (rejects with) if the record cannot be stored. The store is then unchanged,
    *   unless the reason is `ETIMEDOUT`: a remote store may have stored the record without replying in time.
    */
-  put(record: NameRecord, old?: NameRecord | null): Promise<boolean>
+  put(record: NameRecord, old?: NameRecord | null, tombstone?: Tombstone): Promise<boolean>
   /**
    * Deletes a service's record. If `old` is given, deletes it only if `old` is still the current record.
    *
    * @returns Whether a record was deleted.
    * @throws {@link StoreError} (rejects with), as {@link put}.
    */
-  delete(service: string, old?: NameRecord): Promise<boolean>
+  delete(service: string, old?: NameRecord, tombstone?: Tombstone): Promise<boolean>
+  /**
+   * Returns the last tombstone that {@link put} or {@link delete} was given for each name, unless it has
+   * expired. A store that has this method also keeps the tombstone of a `delete` without `old` that finds no
+   * record. Without it, a peer can bring a removed name back after a restart.
+   */
+  listTombstones?(): Tombstone[]
   /** Calls the listener for every change except renewals. Returns a function that removes the listener. */
   watch(listener: (change: NameChange) => void): () => void
   /** Closes the store. Further calls do nothing. */

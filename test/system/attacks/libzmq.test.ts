@@ -104,7 +104,7 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 aborts on a multipart message with conflate', async function () {
-    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    if (!IS_LIBZMQ_4_3_4 || IS_PATCHED) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const { signal, stderr } = await runCode(`
       import { Pull, Push } from '$src/index.ts'
       const pull = new Pull({ conflate: true, linger: 0 })
@@ -114,7 +114,7 @@ describe('libzmq', () => {
       void receive()
       for (;;) await push.send(['a', 'b'])`)
     assert.equal(signal, 'SIGABRT')
-    assert.match(stderr, /^Assertion failed: !_more \(.*fq.cpp:112\)\n$/)
+    assert.match(stderr, /^(.*CZMQ_CONFLATE.*\n.*\n)?Assertion failed: !_more \(.*fq.cpp:112\)\n$/)
   })
 
   itOnLinux(

@@ -18,7 +18,7 @@ const LINUX_HELPERS = [
   ...['fault-worker.ts', 'helpers/network.ts', 'helpers/tap.ts'].map(
     (name) => `packages/remote/test/${name}`,
   ),
-  'packages/device/test/bed/processes.ts',
+  ...['frr.ts', 'processes.ts'].map((name) => `packages/device/test/bed/${name}`),
 ]
 
 describe('tests that need Linux', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { constants } from 'node:os'
 import { join } from 'node:path'
 import { targetOf } from '../../../scripts/prebuild/targets.mjs'
@@ -33,6 +33,13 @@ describe('the sources on macOS', () => {
 
   it('use the same constants as the macOS headers', () => {
     assertInC(Object.entries(MACOS.constants).map(([name, value]) => `${name} == ${value}`))
+  })
+
+  it('lock the folders of ipc:// paths with the flag of the macOS headers', () => {
+    const source = readFileSync(join(machine.project, 'packages/remote/src/transport/ipc-lock.ts'), 'utf8')
+    assertInC(
+      [...source.matchAll(/^const (O_\w+) = (\w+)$/gm)].map(([, name, value]) => `${name} == ${value}`),
+    )
   })
 
   it('hard-code only errno values that are the same on macOS', () => {

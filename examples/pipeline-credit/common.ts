@@ -8,6 +8,10 @@ export const SINK_ADDRESS = 'tcp://127.0.0.1:5565'
 
 /** How long a link may be silent before it is replaced. */
 export const LINK_TIMEOUT_MS: number = Number(process.env.LINK_TIMEOUT_MS ?? 3000)
+if (!Number.isInteger(LINK_TIMEOUT_MS) || LINK_TIMEOUT_MS < 1)
+  throw new RangeError(
+    `LINK_TIMEOUT_MS must be a number of milliseconds, not '${process.env.LINK_TIMEOUT_MS}'`,
+  )
 
 /** Both sides use heartbeats and a short handshake, so that a link that has gone silent is replaced. */
 export const LINK_OPTIONS: Record<'heartbeatInterval' | 'heartbeatTimeout' | 'handshakeInterval', number> = {

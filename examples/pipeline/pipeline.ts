@@ -23,7 +23,6 @@ export interface Outcome {
   unfinished: number
   /** The time from the first message to the last. */
   seconds: number
-  messages: number
 }
 
 /** Receives progress updates. */
@@ -57,7 +56,6 @@ export async function runPipeline(
     workers,
     unfinished: files.length - sink.finished - ventilator.problems.length,
     seconds,
-    messages: ventilator.messages + sink.messages,
   }
 }
 

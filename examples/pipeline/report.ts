@@ -26,15 +26,16 @@ export function formatReport(found: ScanResult, outcome: Outcome): string {
   return [...formatTotals(found, outcome), ...shares].join('\n')
 }
 
-function formatTotals(found: ScanResult, { results, unfinished, messages, seconds }: Outcome): string[] {
+function formatTotals(found: ScanResult, { results, unfinished, seconds }: Outcome): string[] {
   const finished = results.filter((each) => each !== undefined)
+  const bytes = sum(finished.map((each) => each.bytes))
   const rows: [string, string | number][] = [
     ['files', finished.length],
-    ['bytes', sum(finished.map(({ bytes }) => bytes))],
+    ['bytes', bytes],
     ['lines', sum(finished.map(({ lines }) => lines))],
     ['digest', unfinished > 0 ? 'incomplete' : combineDigests(found.files, results)],
     ['seconds', seconds.toFixed(3)],
-    ['messages/s', Math.round(messages / seconds) || 0],
+    ['bytes/s', Math.round(bytes / seconds) || 0],
   ]
   if (found.skipped.size > 0) rows.push(['skipped', formatSkipped(found)])
   return rows.map(([name, value]) => `${name.padEnd(12)}${value}`)

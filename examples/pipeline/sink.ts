@@ -8,8 +8,6 @@ export class Sink {
   readonly results: Result[] = []
   /** The number of finished files. */
   finished = 0
-  /** The number of replies received, excluding `ready` messages. */
-  messages = 0
   readonly #socket = new Pull()
 
   /** Binds the socket, and returns the endpoint for the workers. */
@@ -33,7 +31,6 @@ export class Sink {
 
   #record(worker: Worker, answer: Answer): void {
     worker.recordAnswer()
-    if (answer.kind !== 'ready') this.messages++
     // Ignore a late result from a lost worker, whose files have been reassigned
     if (answer.kind !== 'done' || !worker.files.delete(answer.result.file)) return
     this.results[answer.result.file] = answer.result

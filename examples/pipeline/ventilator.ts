@@ -8,8 +8,6 @@ const PART_BYTES = 256 * 1024
 export class Ventilator {
   /** Files that could not be read. */
   readonly problems: Problem[] = []
-  /** The number of parts pushed so far. */
-  messages = 0
   readonly #folder: string
   readonly #paths: Buffer[]
   /** The unassigned files, as a stack. */
@@ -33,10 +31,7 @@ export class Ventilator {
   /** Feeds one worker until no files remain and it is idle, or until it is lost. */
   async #supply(worker: Worker): Promise<void> {
     try {
-      for (const part of this.#partsFor(worker)) {
-        await worker.push(part)
-        this.messages++
-      }
+      for (const part of this.#partsFor(worker)) await worker.push(part)
       await worker.whenIdle()
     } catch (error) {
       if (worker.lossReason === null) throw error

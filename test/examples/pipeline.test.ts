@@ -72,12 +72,13 @@ describe('the pipeline example', () => {
     )
   })
 
-  it('counts one request and one reply per file', async () => {
+  it('prints the bytes per second', async () => {
     const outcome = await runPipeline([makeFolder(manyFiles(500)), '--workers', '2'])
-    const seconds = Number(readCell(outcome, 'seconds'))
-    const messages = Number(readCell(outcome, 'messages/s')) * seconds
-    // The time is rounded to milliseconds, and the rate to whole messages
-    assert.ok(Math.abs(messages - 1000) < 1 / seconds + seconds, `${messages} messages in ${seconds} s`)
+    const [bytes = 0, seconds = 0, rate = 0] = ['bytes', 'seconds', 'bytes/s'].map((name) =>
+      Number(readCell(outcome, name)),
+    )
+    // The time is rounded to milliseconds, and the rate to whole bytes
+    assert.ok(Math.abs(rate * seconds - bytes) <= rate / 2000 + seconds, outcome.stdout)
   })
 
   itOnLinux('computes the same digest as sha256sum', async () => {
@@ -127,7 +128,7 @@ describe('the pipeline example', () => {
   it('prints empty totals for an empty folder, without starting workers', async () => {
     const outcome = await runPipeline([makeFolder()])
     assert.deepEqual(totals(outcome), computeTotals({}))
-    assert.equal(readCell(outcome, 'messages/s'), '0')
+    assert.equal(readCell(outcome, 'bytes/s'), '0')
     assert.doesNotMatch(outcome.stdout, /worker +process/)
     assert.equal(outcome.code, 0)
   })

@@ -316,7 +316,7 @@ bool
 bool
     monitors_await (void *context, int64_t milliseconds);
 
-//  Redirects the warnings of an environment to stderr.
+//  Detaches the monitors of an environment that is ending. Their warnings then go to stderr.
 void
     monitors_end_all (const instance_t *instance);
 

@@ -33,7 +33,7 @@ s_read_segment (image_t *image, const struct mach_header_64 *header, const struc
 }
 
 static image_t
-s_read (const struct mach_header_64 *header)
+s_parse_image (const struct mach_header_64 *header)
 {
     image_t image = { 0 };
     const struct load_command *command = (const struct load_command *) (header + 1);
@@ -78,7 +78,7 @@ imports_replace (const char *file, const replacement_t *replacements)
         const char *name = path? strrchr (path, '/'): NULL;
         //  The indices change if another thread unloads a file
         if (header && name && strncmp (name + 1, file, strlen (file)) == 0 && header == _dyld_get_image_header (index))
-            s_replace (s_read ((const struct mach_header_64 *) header), replacements);
+            s_replace (s_parse_image ((const struct mach_header_64 *) header), replacements);
     }
 }
 

@@ -5,7 +5,7 @@ import { type Daemon, Nameserver, type Remote } from '../src/index.ts'
 import { useFixtures } from './helpers/fixtures.ts'
 import { Program, RUNNER } from './helpers/programs.ts'
 
-interface Who {
+interface WhoAmIApi {
   who(): number
 }
 
@@ -31,7 +31,7 @@ describe('many services with the same interface', () => {
     }
   })
 
-  const calledBy = async (who: Remote<Who>): Promise<Set<number>> => {
+  const calledBy = async (who: Remote<WhoAmIApi>): Promise<Set<number>> => {
     const called = new Set<number>()
     for (let call = 0; call < 4 * MANY; call++) called.add(await who.who())
     return called
@@ -40,7 +40,7 @@ describe('many services with the same interface', () => {
   it('are split into subsets: each client calls at most 32 services, and clients get different subsets', async () => {
     const located = await Promise.all(
       [1, 2].map(() =>
-        context({ nameserver: names.address }).locate<Who>('com.foo.who', { balance: 'roundRobin' }),
+        context({ nameserver: names.address }).locate<WhoAmIApi>('com.foo.who', { balance: 'roundRobin' }),
       ),
     )
     const [one = new Set(), other = new Set()] = await Promise.all(located.map(calledBy))
@@ -51,7 +51,7 @@ describe('many services with the same interface', () => {
   it('are chosen by sticky key, and the same key selects the same service for all clients', async () => {
     const balance = { sticky: 'ada' }
     const located = await Promise.all(
-      [1, 2].map(() => context({ nameserver: names.address }).locate<Who>('com.foo.who', { balance })),
+      [1, 2].map(() => context({ nameserver: names.address }).locate<WhoAmIApi>('com.foo.who', { balance })),
     )
     const [one, other] = await Promise.all(located.map(async (each) => each.who()))
     assert.equal(one, other)

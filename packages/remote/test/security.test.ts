@@ -5,7 +5,7 @@ import { AccessDenied, ConfigurationError, current, Daemon, Nameserver, RemoteEr
 import { isLocal, splitKey } from '../src/transport/curve.ts'
 import { useFixtures } from './helpers/fixtures.ts'
 
-interface Who {
+interface WhoAmIApi {
   who(): string | null
 }
 
@@ -93,7 +93,7 @@ describe('security', () => {
     const daemon = await start({ certificate: service, clients: [ada] })
     daemon.provide('com.foo.who', who)
     const com = context({ certificate: ada })
-    const proxy = com.connect<Who>(`${daemon.address}#${service.publicKey}`, 'com.foo.who')
+    const proxy = com.connect<WhoAmIApi>(`${daemon.address}#${service.publicKey}`, 'com.foo.who')
     assert.equal(await proxy.who(), ada.publicKey)
     daemon.provide('com.foo.where', { where: () => current().caller.address })
     const where = com.connect<{ where(): string }>(`${daemon.address}#${service.publicKey}`, 'com.foo.where')
@@ -106,7 +106,7 @@ describe('security', () => {
     daemon.provide('com.foo.who', who)
     const keys = await Promise.all(
       everybody.map(async (certificate) => {
-        const proxy = context({ certificate }).connect<Who>(
+        const proxy = context({ certificate }).connect<WhoAmIApi>(
           `${daemon.address}#${service.publicKey}`,
           'com.foo.who',
         )
@@ -127,7 +127,7 @@ describe('security', () => {
     const com = context({ context: sockets })
     for (const version of ['2.0', '1.0'] as const)
       await assert.rejects(
-        async () => com.connect<Who>(daemon.address, 'com.foo.who', { version }).who(),
+        async () => com.connect<WhoAmIApi>(daemon.address, 'com.foo.who', { version }).who(),
         AccessDenied,
         version,
       )
@@ -173,12 +173,12 @@ describe('security', () => {
   it("calls fail if the client's key is unknown, or if the client expects a different server key", async () => {
     const daemon = await start({ certificate: service, clients: [ada] })
     daemon.provide('com.foo.who', who)
-    const theirs = context().connect<Who>(`${daemon.address}#${service.publicKey}`, 'com.foo.who')
+    const theirs = context().connect<WhoAmIApi>(`${daemon.address}#${service.publicKey}`, 'com.foo.who')
     // A second attempt is rejected too
     for (const _ of [1, 2]) await assert.rejects(async () => theirs.who(), AccessDenied)
     const wrongKey = Certificate.generate().publicKey
     const mistaken = context({ connectTimeout: 300, certificate: ada })
-    const proxy = mistaken.connect<Who>(`${daemon.address}#${wrongKey}`, 'com.foo.who')
+    const proxy = mistaken.connect<WhoAmIApi>(`${daemon.address}#${wrongKey}`, 'com.foo.who')
     const reason = async (): Promise<string> => {
       try {
         return assert.fail(`${await proxy.who()} was let in`)
@@ -189,7 +189,7 @@ describe('security', () => {
     }
     // On a busy machine, the attempt may time out before the daemon rejects it
     while (!/connection was accepted\. Check the public key/.test(await reason()));
-    await assert.rejects(async () => context().connect<Who>(daemon.address, 'com.foo.who').who(), {
+    await assert.rejects(async () => context().connect<WhoAmIApi>(daemon.address, 'com.foo.who').who(), {
       name: 'ServiceNotAvailable',
       message: /has a certificate, so its key is needed/,
     })
@@ -205,7 +205,7 @@ describe('security', () => {
     await daemon.registered
     const com = context({ nameserver, certificate: ada })
     assert.equal((await com.lookup('com.foo.who'))[0]?.key, service.publicKey)
-    assert.equal(await (await com.locate<Who>('com.foo.who')).who(), ada.publicKey)
+    assert.equal(await (await com.locate<WhoAmIApi>('com.foo.who')).who(), ada.publicKey)
     await assert.rejects(
       async () => com.nameserver().register('tcp://127.0.0.1:1', ['com.foo.who'], '/com/foo/who'),
       AccessDenied,

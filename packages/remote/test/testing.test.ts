@@ -6,20 +6,20 @@ import { ServiceNotFound } from '../src/index.ts'
 import { TestBed } from '../src/testing.ts'
 import { LONG_TIMEOUTS } from './helpers/fixtures.ts'
 
-interface Who {
+interface WhoAmIApi {
   who(): string
 }
 
 describe('the test bed', () => {
-  const who = (name: string): Who => ({ who: () => name })
+  const who = (name: string): WhoAmIApi => ({ who: () => name })
 
   it('runs a daemon, a nameserver and a client in one process, and leaks no handles', async () => {
     const before = liveHandles()
     {
       await using bed = await TestBed.start({ context: LONG_TIMEOUTS })
       bed.daemon.provide('com.foo.who', who('one'))
-      assert.equal(await bed.connect<Who>('com.foo.who').who(), 'one')
-      assert.equal(await (await bed.locate<Who>('com.foo.who')).who(), 'one')
+      assert.equal(await bed.connect<WhoAmIApi>('com.foo.who').who(), 'one')
+      assert.equal(await (await bed.locate<WhoAmIApi>('com.foo.who')).who(), 'one')
       assert(liveHandles() > before)
       await bed.close()
     }
@@ -60,7 +60,7 @@ describe('the test bed', () => {
     for (const [index, each] of daemons.entries()) each.provide('com.foo.who', who(String(index)))
     const places = new Map<string, string>()
     const ask = async (sticky: string): Promise<string> => {
-      const proxy = await bed.locate<Who>('com.foo.who', { balance: { sticky } })
+      const proxy = await bed.locate<WhoAmIApi>('com.foo.who', { balance: { sticky } })
       const [first, ...more] = await Promise.all(Array.from({ length: 5 }, () => proxy.who()))
       assert.deepEqual(new Set(more), new Set([first]))
       return String(first)
@@ -83,7 +83,7 @@ describe('the test bed', () => {
       const far = await bed.start(options)
       forwarder.backends = [far.address]
       far.provide('com.foo.who', who('far'))
-      const proxy = await bed.locate<Who>('com.foo.who')
+      const proxy = await bed.locate<WhoAmIApi>('com.foo.who')
       // With random choice, 20 in a row would take about a million attempts
       for (let inARow = 0, end = Date.now() + 60_000; inARow < 20; ) {
         inARow = (await proxy.who()) === 'near' ? inARow + 1 : 0

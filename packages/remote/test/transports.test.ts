@@ -14,7 +14,7 @@ import { withStoppedClock } from './helpers/clock.ts'
 import { deferred, useFixtures } from './helpers/fixtures.ts'
 import { TRANSPORTS } from './helpers/transports.ts'
 
-interface Who {
+interface WhoAmIApi {
   who(): string
   wait(): Promise<string>
   note(value: unknown): void
@@ -42,7 +42,7 @@ for (const { name, options } of TRANSPORTS)
     }
 
     const connect = (address: string, more: Parameters<typeof context>[0] = {}) =>
-      context({ ...options, ...more }).connect<Who>(address, 'test.who')
+      context({ ...options, ...more }).connect<WhoAmIApi>(address, 'test.who')
 
     /**
      * Returns the error of a call after a connection attempt has failed. Retries with longer timeouts,
@@ -147,7 +147,7 @@ for (const { name, options } of TRANSPORTS)
       )
       const old = await serve('old', { nameserver, service: '/who' })
       const com = context({ ...options, nameserver })
-      const proxy = await com.locate<Who>('test.who')
+      const proxy = await com.locate<WhoAmIApi>('test.who')
       await old.service.close()
       const waiting = proxy.who()
       assert.deepEqual(await com.lookup('test.who'), [])
@@ -162,11 +162,11 @@ for (const { name, options } of TRANSPORTS)
       const { service, notes } = await serve('one', { nameserver })
       for (const uri of [service.uriOf('test.who'), 'name:test.who']) {
         const com = context({ ...options, nameserver })
-        for (const each of [1, 2]) oneway(com.proxy<Who>(uri)).note(each)
+        for (const each of [1, 2]) oneway(com.proxy<WhoAmIApi>(uri)).note(each)
         await com.close()
       }
       const com = context(options)
-      const proxy = com.connect<Who>(service.address, 'test.who')
+      const proxy = com.connect<WhoAmIApi>(service.address, 'test.who')
       await ping(proxy)
       oneway(proxy).note(Buffer.alloc(3_000_000))
       await com.close()
@@ -177,7 +177,9 @@ for (const { name, options } of TRANSPORTS)
     it('delivers a one-way batch before a context closes', async () => {
       const { service, notes } = await serve('one')
       const com = context(options)
-      const sent = batch(oneway(com.connect<Who>(service.address, 'test.who')), (each) => [each.note(1)])
+      const sent = batch(oneway(com.connect<WhoAmIApi>(service.address, 'test.who')), (each) => [
+        each.note(1),
+      ])
       await com.close()
       await sent
       assert.deepEqual(notes, [1])
@@ -186,7 +188,7 @@ for (const { name, options } of TRANSPORTS)
     it('delivers one-way calls of ZeroJSON 1.0 before a context closes', async () => {
       const { service, notes } = await serve('one')
       const com = context(options)
-      const proxy = com.connect<Who>(service.address, 'test.who', { version: '1.0' })
+      const proxy = com.connect<WhoAmIApi>(service.address, 'test.who', { version: '1.0' })
       for (const each of [1, 2]) oneway(proxy).note(each)
       await com.close()
       assert.deepEqual(notes, [1, 2])
@@ -196,7 +198,7 @@ for (const { name, options } of TRANSPORTS)
       const [{ service }, forwarder] = [await serve('one'), also(new Forwarder())]
       forwarder.backends = [service.address]
       const com = context(options)
-      const proxy = com.connect<Who>(await forwarder.start(), 'test.who')
+      const proxy = com.connect<WhoAmIApi>(await forwarder.start(), 'test.who')
       await ping(proxy)
       forwarder.backends = []
       forwarder.reset()
@@ -210,7 +212,7 @@ for (const { name, options } of TRANSPORTS)
     itOnPosix('warns if a context closes with one-way calls that cannot be delivered', async () => {
       const com = context({ ...options, connectTimeout: 20 })
       const warned = once(process, 'warning')
-      oneway(com.connect<Who>(`ipc://${folder()}/missing`, 'test.who')).note(1)
+      oneway(com.connect<WhoAmIApi>(`ipc://${folder()}/missing`, 'test.who')).note(1)
       await com.close()
       assert.equal(((await warned)[0] as Error).name, 'DeliveryWarning')
     })
@@ -246,7 +248,7 @@ describe('a client', () => {
     })
     forwarder.backends = [service.address]
     const book = await context({ patience: 60_000 })
-      .connect<{ open(): Who }>(await forwarder.start(), 'test.notes')
+      .connect<{ open(): WhoAmIApi }>(await forwarder.start(), 'test.notes')
       .open()
     forwarder.backends = []
     forwarder.reset()
@@ -258,7 +260,7 @@ describe('a client', () => {
   })
 
   itOnPosix('reports why it cannot connect with ZeroJSON 1.0', async () => {
-    const proxy = context().connect<Who>(`ipc://${folder()}/missing`, 'test.who', { version: '1.0' })
+    const proxy = context().connect<WhoAmIApi>(`ipc://${folder()}/missing`, 'test.who', { version: '1.0' })
     let message = ''
     // A busy machine may need longer for the probe than the call waits
     for (let timeout = 20; !message.includes(':') && timeout < 30_000; timeout *= 2)

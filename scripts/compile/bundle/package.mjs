@@ -8,8 +8,8 @@ import { build } from 'esbuild'
 import { builtinsPlugin } from './modules.mjs'
 
 /**
- * The folder for all bundled code. It is one level below `dist`, as `src/cli` is below `src`, so URLs
- * relative to `import.meta.url` resolve in the same way.
+ * The folder for all bundled code. Bundled code needs the same depth as its source, so that relative URLs
+ * still resolve.
  */
 const CODE_FOLDER = 'bundle'
 

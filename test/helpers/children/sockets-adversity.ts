@@ -185,7 +185,7 @@ const programs: Record<string, () => Promise<unknown>> = {
   },
 }
 
-const inWorker: Record<string, () => Promise<unknown>> = {
+const workerScenarios: Record<string, () => Promise<unknown>> = {
   inproc: async () => {
     const [pull, push] = [new Pull(), new Push()]
     push.connect('inproc://main')
@@ -216,5 +216,5 @@ if (isMainThread) {
   const result = await programs[program]?.()
   process.stdout.write(`${JSON.stringify(result)}\n`)
 } else {
-  await inWorker[program]?.()
+  await workerScenarios[program]?.()
 }

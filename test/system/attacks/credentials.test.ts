@@ -196,7 +196,7 @@ describe('an authenticating server', () => {
   it('rejects ZMTP 1 and 2 clients, which have no security mechanism', async () => {
     for (const options of [{}, plain, curve]) {
       await serve(options)
-      for (const start of [zmtp.frame1(Buffer.alloc(0)), zmtp.greeting2(8)]) {
+      for (const start of [zmtp.zmtp1Frame(Buffer.alloc(0)), zmtp.greeting2(8)]) {
         const peer = new Peer(address)
         peer.write(Buffer.concat([start, zmtp.frame(''), zmtp.frame('hello')]))
         await peer.end()

@@ -233,7 +233,8 @@ function frameBurst(random: Random, target: Target): Buffer[] {
 function legacyGreetings(random: Random): Buffer[] {
   const identity = random.bytes(random.pick(0, 1, 5, 255, 256, 300))
   const body = random.bytes(random.below(300))
-  if (random.chance(50)) return [zmtp.frame1(identity), zmtp.frame1(body, random.below(4)), random.bytes(20)]
+  if (random.chance(50))
+    return [zmtp.zmtp1Frame(identity), zmtp.zmtp1Frame(body, random.below(4)), random.bytes(20)]
   const start = zmtp.greeting2(random.below(20), random.pick(0, 1, 1, 2))
   return [
     start,

@@ -28,7 +28,7 @@ export function greeting2(socketType: number, revision = 1): Buffer {
  * Returns a ZMTP 1.0 frame: a length that includes the flags, the flags and the body. That version has no
  * greeting.
  */
-export function frame1(body: Uint8Array, flags = 0): Buffer {
+export function zmtp1Frame(body: Uint8Array, flags = 0): Buffer {
   const size = body.length + 1
   if (size < 255) return Buffer.concat([Buffer.from([size, flags]), body])
   const head = Buffer.alloc(10)

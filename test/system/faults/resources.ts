@@ -142,7 +142,7 @@ const sockets: Fault = {
         others.pop()?.close()
         await withDeadline(
           'room for another',
-          roomFor(context).then((each) => others.push(each)),
+          createSocketWhenFree(context).then((each) => others.push(each)),
         )
       }
       return `${refused} times EMFILE, 20 of 20 messages, 20 times room again`
@@ -156,7 +156,7 @@ const sockets: Fault = {
  * Retries creating a socket, because a closed socket frees its slot only after libzmq's thread has destroyed
  * it.
  */
-async function roomFor(context: Context): Promise<Push> {
+async function createSocketWhenFree(context: Context): Promise<Push> {
   for (;;) {
     try {
       return new Push({ context })

@@ -35,7 +35,7 @@ import { freeAddress } from '../helpers/address.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 
-interface Who {
+interface WhoAmIApi {
   who(): string
   wait(): Promise<void>
 }
@@ -73,7 +73,7 @@ describe('name resolution', () => {
 
   it('locate() and lookup() find a registered service by its interface', async () => {
     const daemon = await service('/com/foo/who/1', { metadata: ['fast', 'gpu'] })
-    const who = await com.locate<Who>('com.foo.who')
+    const who = await com.locate<WhoAmIApi>('com.foo.who')
     assert.equal(await who.who(), '/com/foo/who/1')
     const [record] = await com.lookup('com.foo.who')
     assert.deepEqual(
@@ -99,7 +99,10 @@ describe('name resolution', () => {
     assert.deepEqual(await tagged({ any: ['gpu', 'fast'] }), ['/com/foo/who/1', '/com/foo/who/2'])
     assert.deepEqual((await nameserver.set_metadata('/com/foo/who/2', ['slow'])).metadata, ['slow'])
     assert.deepEqual(await tagged({ any: ['slow'] }), ['/com/foo/who/2'])
-    assert.equal(await (await com.locate<Who>('com.foo.who', { tags: ['gpu'] })).who(), '/com/foo/who/1')
+    assert.equal(
+      await (await com.locate<WhoAmIApi>('com.foo.who', { tags: ['gpu'] })).who(),
+      '/com/foo/who/1',
+    )
   })
 
   it('remove() deletes all services that match a filter, and rejects an empty filter', async () => {
@@ -219,7 +222,7 @@ describe('name resolution', () => {
 
   it('if no service provides an interface, locate() rejects; with lookupDelay, locate() waits for a service', async () => {
     await assert.rejects(com.locate('com.foo.who'), ServiceNotFound)
-    const waiting = com.locate<Who>('com.foo.who', { lookupDelay: 60_000 })
+    const waiting = com.locate<WhoAmIApi>('com.foo.who', { lookupDelay: 60_000 })
     await service('/com/foo/who/1')
     assert.equal(await (await waiting).who(), '/com/foo/who/1')
   })
@@ -268,7 +271,9 @@ describe('name resolution', () => {
     await service('/com/foo/who/1', { nameserver: address, lease: 3_600_000 })
     await first.close()
     also(await Nameserver.start({ address }))
-    const who = await context({ nameserver: address }).locate<Who>('com.foo.who', { lookupDelay: 60_000 })
+    const who = await context({ nameserver: address }).locate<WhoAmIApi>('com.foo.who', {
+      lookupDelay: 60_000,
+    })
     assert.equal(await who.who(), '/com/foo/who/1')
   })
 
@@ -381,13 +386,13 @@ describe('name resolution', () => {
 
   it('clients balance calls across services, and prefer services with fewer calls in flight', async () => {
     const daemons = [await service('/com/foo/who/1'), await service('/com/foo/who/2')]
-    const turns = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
+    const turns = await com.locate<WhoAmIApi>('com.foo.who', { balance: 'roundRobin' })
     const answers = []
     for (let each = 0; each < 4; each++) answers.push(await turns.who())
     assert.deepEqual(new Set(answers), new Set(['/com/foo/who/1', '/com/foo/who/2']))
     assert.equal(answers[0], answers[2])
     const stop = new AbortController()
-    const least = call(await com.locate<Who>('com.foo.who'), { signal: stop.signal })
+    const least = call(await com.locate<WhoAmIApi>('com.foo.who'), { signal: stop.signal })
     const busy = Promise.allSettled(Array.from({ length: 100 }, () => least.wait()))
     const running = (): number[] => daemons.map((each) => each.statistics.running)
     await until(() => running().reduce((sum, each) => sum + each) === 100)
@@ -401,11 +406,11 @@ describe('name resolution', () => {
   it('clients reach a restarted service, at the same address or a new one', async () => {
     const address = `ipc://${join(folder(), 'who')}`
     const [one, other] = [await service('/com/foo/who/1', { address }), await service('/com/foo/who/2')]
-    const who = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
+    const who = await com.locate<WhoAmIApi>('com.foo.who', { balance: 'roundRobin' })
     // This client never refreshes its cache, and its calls time out before a connection attempt does
     const late = { nameserver: names.address, cache: 3_600_000, timeout: 50_000, connectTimeout: 60_000 }
-    const busy = await context(late).locate<Who>('com.foo.who', { balance: 'roundRobin' })
-    const areBoth = async (proxy: Remote<Who>): Promise<boolean> =>
+    const busy = await context(late).locate<WhoAmIApi>('com.foo.who', { balance: 'roundRobin' })
+    const areBoth = async (proxy: Remote<WhoAmIApi>): Promise<boolean> =>
       new Set([await proxy.who(), await proxy.who()]).size === 2
     await until(() => areBoth(who))
     await until(() => areBoth(busy))
@@ -421,7 +426,7 @@ describe('name resolution', () => {
   it('a located proxy still fails over between services while the nameserver is down', async () => {
     const one = await service('/com/foo/who/1')
     const two = await service('/com/foo/who/2')
-    const who = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
+    const who = await com.locate<WhoAmIApi>('com.foo.who', { balance: 'roundRobin' })
     await Promise.all([who.who(), who.who()])
     await names.close()
     await one.close()
@@ -473,7 +478,7 @@ describe('name resolution', () => {
       /\/com\/foo\/who\/1 could not be registered.*is registered at another address/,
     )
     assert.equal(await com.nameserver().unregister('/com/foo/who/1'), true)
-    const who = await com.locate<Who>('com.foo.who', { lookupDelay: 60_000 })
+    const who = await com.locate<WhoAmIApi>('com.foo.who', { lookupDelay: 60_000 })
     assert.equal(await who.who(), 'ada')
   })
 
@@ -522,7 +527,7 @@ describe('name resolution', () => {
         metrics: true,
       })
       const com2 = context({ nameserver: names.address, cache: 0 })
-      assert.equal(await (await com2.locate<Who>('com.foo.who')).who(), '/com/foo/who/1', dead)
+      assert.equal(await (await com2.locate<WhoAmIApi>('com.foo.who')).who(), '/com/foo/who/1', dead)
       const metrics = await new Scraper(com2, new Exposure(undefined)).render(new Map())
       assert(metrics.includes('czmq_remote_calls_total{service="/com/foo/who/1"'), dead)
       await daemon.close()
@@ -534,7 +539,7 @@ describe('name resolution', () => {
     const note = (reason: unknown): number => rejections.push(reason)
     process.on('unhandledRejection', note)
     await com.nameserver().register([], ['com.foo.who'], '/com/foo/who/1')
-    const who = await com.locate<Who & { note(value: unknown): void }>('com.foo.who')
+    const who = await com.locate<WhoAmIApi & { note(value: unknown): void }>('com.foo.who')
     assert.equal(String(who), 'Remote { com.foo.who (located) }')
     const circle: unknown[] = []
     circle.push(circle)
@@ -551,6 +556,6 @@ describe('name resolution', () => {
   it('a client skips a nameserver that is down, and uses the next one in its list', async () => {
     await service('/com/foo/who/1')
     const patient = context({ nameserver: ['tcp://127.0.0.1:1', names.address], connectTimeout: 2000 })
-    assert.equal(await (await patient.locate<Who>('com.foo.who')).who(), '/com/foo/who/1')
+    assert.equal(await (await patient.locate<WhoAmIApi>('com.foo.who')).who(), '/com/foo/who/1')
   })
 })

@@ -15,7 +15,7 @@ import {
 } from '../../src/index.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 
-interface Who {
+interface WhoAmIApi {
   who(): User | null
 }
 
@@ -29,11 +29,11 @@ describe('names and roles in certificates', () => {
   /** Starts a service, and returns a function that connects to it with a given certificate. */
   const asked = async (
     options: Partial<DaemonOptions>,
-  ): Promise<(certificate: Certificate) => Remote<Who>> => {
+  ): Promise<(certificate: Certificate) => Remote<WhoAmIApi>> => {
     const made = await daemon({ certificate: service, ...options })
     made.provide('com.foo.who', { who: () => current().user })
     return (certificate) =>
-      context({ certificate }).connect<Who>(`${made.address}#${service.publicKey}`, 'com.foo.who')
+      context({ certificate }).connect<WhoAmIApi>(`${made.address}#${service.publicKey}`, 'com.foo.who')
   }
 
   it('identify the caller to methods and rules', async () => {

@@ -13,7 +13,7 @@ import {
 } from '../../src/index.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
-interface Who {
+interface WhoAmIApi {
   who(): string
 }
 
@@ -69,8 +69,8 @@ describe('a withdrawn interface', () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 100 }))
     const [one, two] = [await named(names, '/one'), await named(names, '/two')]
     const com = context({ nameserver: names.address })
-    const who = await com.locate<Who>('com.foo.who', { balance: 'roundRobin' })
-    const direct = com.connect<Who>(one.address, 'com.foo.who')
+    const who = await com.locate<WhoAmIApi>('com.foo.who', { balance: 'roundRobin' })
+    const direct = com.connect<WhoAmIApi>(one.address, 'com.foo.who')
     assert.deepEqual(new Set([await who.who(), await who.who()]), new Set(['/one', '/two']))
     assert.equal(one.unprovide('com.foo.who'), true)
     assert.equal(one.unprovide('com.foo.who'), false)
@@ -115,7 +115,7 @@ describe('a withdrawn interface', () => {
     const daemon = await start()
     const target = { who: () => 'x' }
     daemon.provide('com.foo.who', target)
-    const old = context().connect<Who>(daemon.address, 'com.foo.who', { version: '1.0' })
+    const old = context().connect<WhoAmIApi>(daemon.address, 'com.foo.who', { version: '1.0' })
     assert.equal(await old.who(), 'x')
     daemon.unprovide(target)
     await assert.rejects(old.who(), { code: 4, message: 'Unsupported interface: com.foo.who' })
@@ -136,7 +136,7 @@ describe('an interface that is provided after clients have connected', () => {
   const counting = async (names: Nameserver, com: Context): Promise<Daemon> => {
     const daemon = await start({ nameserver: names.address })
     daemon.provide('com.foo.who', { who: () => String(current().caller.key) })
-    await com.connect<Who>(daemon.address, 'com.foo.who').who()
+    await com.connect<WhoAmIApi>(daemon.address, 'com.foo.who').who()
     daemon.provide('com.foo.counter', Counter)
     await daemon.registered
     return daemon

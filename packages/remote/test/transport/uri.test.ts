@@ -15,7 +15,7 @@ import {
 import { formatAddressUri, formatNameUri, parseUri } from '../../src/transport/uri.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 
-interface Who {
+interface WhoAmIApi {
   who(): string
   self(): object
 }
@@ -40,7 +40,7 @@ describe('URIs', () => {
     const one = await service('/a/1', ['fast', 'gpu'], ['com.a'])
     await service('/b/1', ['fast'], ['com.a', 'com.b'])
     const com = context({ nameserver: names.address })
-    const who = (uri: string): Promise<string> => com.proxy<Who>(uri).who()
+    const who = (uri: string): Promise<string> => com.proxy<WhoAmIApi>(uri).who()
     assert.equal(await who(`com.a@${one.address}`), 'com.a of /a/1')
     assert.equal(await who('name:com.b'), 'com.b of /b/1')
     assert.equal(await who('name:/a/1'), 'com.a of /a/1')
@@ -53,7 +53,7 @@ describe('URIs', () => {
     })
     await assert.rejects(who('meta:slow'), { name: 'ServiceNotFound', message: /has the tags slow/ })
     await assert.rejects(who('com.b@name:/a/1'), { message: /but not by a service that matches/ })
-    assert.equal(await context().proxy<Who>(`name:com.b@${names.address}`).who(), 'com.b of /b/1')
+    assert.equal(await context().proxy<WhoAmIApi>(`name:com.b@${names.address}`).who(), 'com.b of /b/1')
   })
 
   it('can refer to services that share an address, and to a service registered without interfaces', async () => {
@@ -62,10 +62,10 @@ describe('URIs', () => {
     await com.nameserver().register(one.address, ['com.a'], '/a/2')
     await com.nameserver().register(one.address, [], '/a/3')
     for (const balance of ['leastPending', 'latency', 'random', 'roundRobin', { sticky: 'x' }] as const)
-      assert.equal(await (await com.locate<Who>('com.a', { balance })).who(), 'com.a of /a/1')
-    assert.equal(await com.proxy<Who>('com.a@name:/a/3').who(), 'com.a of /a/1')
-    assert.equal(await (await com.locate<Who>('com.a', { service: '/a/3' })).who(), 'com.a of /a/1')
-    await assert.rejects(async () => com.proxy<Who>('name:/a/3').who(), {
+      assert.equal(await (await com.locate<WhoAmIApi>('com.a', { balance })).who(), 'com.a of /a/1')
+    assert.equal(await com.proxy<WhoAmIApi>('com.a@name:/a/3').who(), 'com.a of /a/1')
+    assert.equal(await (await com.locate<WhoAmIApi>('com.a', { service: '/a/3' })).who(), 'com.a of /a/1')
+    await assert.rejects(async () => com.proxy<WhoAmIApi>('name:/a/3').who(), {
       name: 'ServiceNotFound',
       message: /Name the interface in the URI, as in com\.foo\.stock@name:\/a\/3/,
     })
@@ -117,7 +117,7 @@ describe('URIs', () => {
   })
 
   it('are resolved on the first call, and again on the next call if no service was found', async () => {
-    const proxy = context({ nameserver: names.address }).proxy<Who>('name:com.late')
+    const proxy = context({ nameserver: names.address }).proxy<WhoAmIApi>('name:com.late')
     await service('/x/1', [], ['com.lane'])
     await assert.rejects(proxy.who(), (error) => {
       assert(error instanceof ServiceNotFound)
@@ -133,13 +133,13 @@ describe('URIs', () => {
     const daemon = await start({ certificate: own, clients: [root] })
     daemon.provide('com.a', { who: () => 'with a key', self: () => expose({ one: () => 1 }) })
     const com = context({ certificate: root, nameserver: names.address })
-    const direct = com.connect<Who>(`${daemon.address}#${own.publicKey}`, 'com.a')
+    const direct = com.connect<WhoAmIApi>(`${daemon.address}#${own.publicKey}`, 'com.a')
     assert.equal(uriOf(direct), `com.a@${daemon.address}#${own.publicKey}`)
-    assert.equal(await com.proxy<Who>(uriOf(direct)).who(), 'with a key')
+    assert.equal(await com.proxy<WhoAmIApi>(uriOf(direct)).who(), 'with a key')
     await service('/a/1', ['fast'], ['com.b'])
-    const located = await com.locate<Who>('com.b', { tags: ['fast'] })
+    const located = await com.locate<WhoAmIApi>('com.b', { tags: ['fast'] })
     assert.equal(uriOf(located), `com.b@meta:fast@${names.address}`)
-    assert.equal(await context().proxy<Who>(uriOf(located)).who(), 'com.b of /a/1')
+    assert.equal(await context().proxy<WhoAmIApi>(uriOf(located)).who(), 'com.b of /a/1')
     const object = (await located.self()) as unknown as Remote<object>
     assert.throws(() => uriOf(object), { name: 'TypeError', message: /Only proxies of interfaces/ })
   })
@@ -180,7 +180,7 @@ describe('URIs', () => {
     const { port } = deaf.address() as AddressInfo
     try {
       const com = context({ nameserver: `tcp://127.0.0.1:${port}`, timeout: 100 })
-      await assert.rejects(com.proxy<Who>('name:com.a').who(), { name: 'ServiceNotAvailable' })
+      await assert.rejects(com.proxy<WhoAmIApi>('name:com.a').who(), { name: 'ServiceNotAvailable' })
     } finally {
       deaf.close()
     }

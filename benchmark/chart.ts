@@ -5,16 +5,12 @@ import { join } from 'node:path'
 const README_PATH = join(import.meta.dirname, 'README.md')
 const CHART_PATH = join(import.meta.dirname, '../docs/guide/benchmark.svg')
 
-/** Each panel has its own scale, so that the bars of large messages stay visible. */
-const PANELS = [
-  ['receives 32 B, tcp', 'sends 32 B, tcp'],
-  ['receives 1 KiB, tcp', 'sends 1 KiB, tcp'],
-]
+/** The rows of the table. Each has its own scale, so that the bars of large messages stay visible. */
+const ROWS = ['32 B', '1 KiB', '1 MiB']
 /** The table's columns, with their labels in the chart. */
 const BARS = [
   { column: 'C', name: 'C, libzmq', style: 'c' },
-  { column: 'czmq sockets', name: 'czmq', style: 'czmq' },
-  { column: 'pyzmq', name: 'pyzmq', style: 'other' },
+  { column: 'czmq', name: 'czmq', style: 'czmq' },
   { column: 'zeromq.js', name: 'zeromq.js', style: 'other' },
 ]
 const WIDTH = 760
@@ -40,18 +36,14 @@ const STYLE = `
 export function drawChart(): string {
   const results = parseTable(readFileSync(README_PATH, 'utf8'))
   let y = 8
-  const groups = PANELS.flatMap((rows) => {
-    const maxValue = Math.max(
-      ...rows.flatMap((row) => BARS.map(({ column }) => readResult(results, row, column))),
-    )
-    return rows.map((row) => {
-      const group = drawBars(results, row, maxValue, y)
-      y += 30 + BARS.length * ROW_HEIGHT
-      return group
-    })
+  const groups = ROWS.map((row) => {
+    const maxValue = Math.max(...BARS.map(({ column }) => readResult(results, row, column)))
+    const group = drawBars(results, row, maxValue, y)
+    y += 30 + BARS.length * ROW_HEIGHT
+    return group
   })
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${y}" width="${WIDTH}" height="${y}" role="img">
-  <title>Messages a second over tcp: C, czmq, pyzmq and zeromq.js</title>
+  <title>Messages a second over TCP, with the same library at both ends: C, czmq and zeromq.js</title>
   <style>${STYLE}
   </style>
 ${groups.join('\n')}
@@ -65,7 +57,8 @@ export function writeChart(): void {
 
 /** Parses the throughput table into a map from row title to column title to cell. */
 function parseTable(text: string): Map<string, Map<string, string>> {
-  const [, head = '', , rows = ''] = /^(\| \| C \|.*)\n(\|.*)\n((?:\|.*\n)+)/m.exec(text) ?? []
+  const [, head = '', , rows = ''] =
+    /^(\| messages per second, tcp \|.*)\n(\|.*)\n((?:\|.*\n)+)/m.exec(text) ?? []
   const columns = splitCells(head)
   return new Map(
     rows
@@ -104,7 +97,7 @@ function drawBars(
     <text x="${LABEL_WIDTH + width + 8}" y="${y + 13}">${value.toLocaleString('en')}</text>`
   })
   return `  <g>
-    <text class="title" x="${LABEL_WIDTH}" y="${top + 14}">${row}: messages a second</text>
+    <text class="title" x="${LABEL_WIDTH}" y="${top + 14}">${row} over TCP, the same library at both ends: messages a second</text>
 ${lines.join('\n')}
   </g>`
 }

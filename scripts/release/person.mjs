@@ -13,6 +13,7 @@ export function listManualSteps(version, isDated) {
     '@czmq/device: no job logs in to a host from these systems. Run a command over ssh from each by hand.',
     ...(isDated ? [] : [`CHANGELOG.md: write the date of the release after "## ${version}".`]),
     'All READMEs, CHANGELOG.md, getting-started.md, installing.md, comparison.md and coming-from-zeromq.js.md: remove the notes that czmq is not on npm, and say what ran on real machines.',
+    'Reference: host build/docs of npm run docs, and link it from all READMEs.',
     'Publish: npm run release prints the commands.',
   ]
 }

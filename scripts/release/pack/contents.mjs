@@ -9,7 +9,7 @@ import { findCloneAssumptions } from './pages.mjs'
 
 const EXPECTED_FILES = {
   czmq: [
-    /^(README|CHANGELOG)\.md$|^LICENSE$|^package\.json$/,
+    /^(README|CHANGELOG|SECURITY)\.md$|^LICENSE$|^package\.json$/,
     /^dist\/[\w-]+\.c?js$/,
     /^dist\/[\w-]+\.d\.c?ts$|^dist\/types\/(package\.json|.+\.d\.ts)$/,
     /^docs\/guide\/[\w.-]+\.(md|svg)$/,

@@ -20,7 +20,7 @@ import { copySourceFiles } from './source-files.mjs'
 /** @typedef {{ name: string, file: string, bytes: number, entries: string[] }} Tarball */
 
 const CZMQ = { name: 'czmq', folder: '.' }
-const CZMQ_DOCUMENTS = ['README.md', 'CHANGELOG.md', 'LICENSE', 'docs/guide', 'examples']
+const CZMQ_DOCUMENTS = ['README.md', 'CHANGELOG.md', 'SECURITY.md', 'LICENSE', 'docs/guide', 'examples']
 const WORKSPACE_DOCUMENTS = ['README.md', 'docs']
 /** The fields of package.json that only the repository needs. */
 const REPOSITORY_FIELDS = ['scripts', 'devDependencies', 'files', 'workspaces']

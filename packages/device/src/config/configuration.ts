@@ -21,6 +21,12 @@ export interface Configuration {
    */
   session?: string
   /**
+   * Locks a candidate that all users share, until the session leaves the mode `config`. `command` is sent
+   * instead of the driver's command for entering that mode, and must begin with it. If the reply matches
+   * `taken`, no line is sent. After any other refusal, the lines are sent without the lock, with a warning.
+   */
+  lock?: { command: string; taken: RegExp }
+  /**
    * Matches the prompt while a candidate configuration is open. Set it if some versions of the device have no
    * candidates.
    */

@@ -39,6 +39,8 @@ export class Change {
   /** The name of the candidate, on devices that name them. */
   #name = `${CANDIDATE_PREFIX}${createMark()}`
   #hasCandidate = false
+  /** Whether the device has refused to lock its shared candidate. */
+  #lacksLock = false
 
   constructor(connection: Connection, configuration: Configuration, options: ConfigureOptions) {
     this.#connection = connection
@@ -142,6 +144,11 @@ export class Change {
   async #edit(lines: readonly string[], before: string | null, now = before): Promise<void> {
     await this.#enter()
     await this.#checkCandidate(now)
+    if (this.#lacksLock)
+      this.#connection.warnOnce(
+        'CZMQ_DEVICE_NOT_LOCKED',
+        `The device has refused "${this.#configuration.lock?.command}", so a commit may include the changes of other users. Allow that command for this account`,
+      )
     try {
       await this.#connection.checkLengths(lines, this.#limits)
       for (const line of lines) await this.#sendLine(line)
@@ -213,7 +220,25 @@ export class Change {
       if (connection.mode !== 'config' && !reply.ok && !UNKNOWN_COMMAND.test(reply.text))
         throw connection.replyFactory.refusalError(reply, this.#log.replies)
     }
+    await this.#lock()
     await this.#log.enter('config')
+  }
+
+  /** Enters the mode `config` with a lock, if the driver has one and the device grants it. */
+  async #lock(): Promise<void> {
+    const connection = this.#connection
+    const { lock } = this.#configuration
+    if (lock === undefined) return
+    const path = connection.profile.behaviour.modes.findPath(connection.mode ?? 'other', 'config') ?? []
+    const [previous, last] = [path.at(-2), path.at(-1)]
+    // A derived driver may have its own step, such as `configure private`
+    if (last === undefined || !lock.command.startsWith(`${last.send} `)) return
+    if (!connection.accepts(lock.command)) return
+    if (previous !== undefined) await this.#log.enter(previous.to)
+    const reply = connection.replyFactory.forChange(await connection.exchange(lock.command, this.#limits))
+    this.#lacksLock = connection.mode !== 'config'
+    if (this.#lacksLock && reply.text.search(lock.taken) >= 0)
+      throw connection.replyFactory.refusalError(reply, this.#log.replies)
   }
 
   /** Returns to the earlier mode, unless a trial commit requires the session to stay in this one. */

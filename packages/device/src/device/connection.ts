@@ -29,6 +29,8 @@ import { emitWarning, type Warning } from './warnings.ts'
 
 /** Matches the prefixes that run an operational command from within the mode `config`. */
 const OPERATIONAL_PREFIX = /^\s*(do|run)\s/
+const NO_STATUS_MESSAGE =
+  'The shell has not reported an exit status, so a failed command may count as ok. Check the text of replies whose status is null'
 
 /** The connection to a device. Its session is opened on demand. */
 export class Connection {
@@ -56,7 +58,7 @@ export class Connection {
   readonly observer: Observer
   readonly replyFactory: ReplyFactory
   #session: Session | null = null
-  #hasWarnedOfStatus = false
+  readonly #warnedCodes = new Set<Warning['code']>()
 
   constructor(route: Route, options: Required<DeviceOptions>) {
     const to = route.target
@@ -97,6 +99,16 @@ export class Connection {
   warn(code: Warning['code'], message: string): void {
     if (this.warnings === null) emitWarning(this.name, { code, message })
     else this.warnings.push({ code, message })
+  }
+
+  warnOnce(code: Warning['code'], message: string): void {
+    if (!this.#warnedCodes.has(code)) this.warn(code, message)
+    this.#warnedCodes.add(code)
+  }
+
+  /** Returns whether a line can be sent. A replay accepts only the lines of its transcript. */
+  accepts(line: string): boolean {
+    return this.#session?.accepts(line) ?? true
   }
 
   /** The resolved driver. With `autodetect`, it is the profile of `common` until the first login. */
@@ -266,21 +278,12 @@ export class Connection {
         command,
         output.status === 0,
       )
-      if (output.lacksStatus) this.#warnOfMissingStatus()
+      if (output.lacksStatus) this.warnOnce('CZMQ_DEVICE_NO_STATUS', NO_STATUS_MESSAGE)
       if (this.mode !== 'config') this.trial.release()
       return { command, output, duration: performance.now() - start }
     } catch (error) {
       throw await this.#handleFailure(session, error, typedCount)
     }
-  }
-
-  #warnOfMissingStatus(): void {
-    if (this.#hasWarnedOfStatus) return
-    this.#hasWarnedOfStatus = true
-    this.warn(
-      'CZMQ_DEVICE_NO_STATUS',
-      'The shell has not reported an exit status, so a failed command may count as ok. Check the text of replies whose status is null',
-    )
   }
 
   /** @throws InvalidTemplate if any of the commands would be truncated in the current mode */

@@ -18,7 +18,7 @@ const COMMAND_FIELDS = [
   'top',
 ] as const
 const PATTERN_FIELDS = ['candidate', 'changes', 'countdown'] as const
-const OTHER_FIELDS = ['autosave', 'confirmsInMode', 'unconfirmed', 'answers', 'maxLineBytes']
+const OTHER_FIELDS = ['autosave', 'confirmsInMode', 'lock', 'unconfirmed', 'answers', 'maxLineBytes']
 const GRAMMAR_FIELDS = {
   ignored: true,
   generated: true,
@@ -70,6 +70,10 @@ export function* validateConfiguration(configuration: Configuration): Iterable<F
   for (const [index, [question, answer]] of (configuration.answers ?? []).entries()) {
     yield* validatePattern(`configuration.answers[${index}]`, question)
     yield* validateLine(`configuration.answers[${index}]`, answer)
+  }
+  if (configuration.lock !== undefined) {
+    yield* validateLine('configuration.lock.command', configuration.lock.command)
+    yield* validatePattern('configuration.lock.taken', configuration.lock.taken)
   }
   if (configuration.unconfirmed !== undefined) {
     yield* validateLine('configuration.unconfirmed.command', configuration.unconfirmed.command)

@@ -18,7 +18,7 @@ function junos(state = { isWaiting: false }): Script {
       console.prompt = prompt()
     },
     reply: (line, console) => {
-      if (/^(configure|exit)/.test(line)) isEditing = line === 'configure'
+      if (/^(configure|exit)/.test(line)) isEditing = line.startsWith('configure')
       if (line.startsWith('commit')) state.isWaiting = line.includes('confirmed')
       console.prompt = prompt()
       if (line.startsWith('show configuration')) return 'set system host-name r1'

@@ -13,7 +13,7 @@ export const junos: DriverData = {
   // With complete-on-space, the device would complete words, and the echo would differ from the typed command
   setUp: ['set cli complete-on-space off', 'set cli screen-length 0', 'set cli screen-width 0'],
   rules: {
-    uncommitted: { when: /^Exit with uncommitted changes\? /, send: 'no', fail: 'CommandFailed' },
+    uncommitted: { when: /^(Exit with|Discard) uncommitted changes\? /, send: 'no', fail: 'CommandFailed' },
   },
   remarks: [
     /^(\{[\w:-]+\})?\[edit.*\]$|^\{[\w:-]+\}$/,
@@ -25,6 +25,8 @@ export const junos: DriverData = {
   ],
   configuration: {
     show: 'show configuration | display set',
+    // Older versions refuse a trial commit in a private candidate
+    lock: { command: 'configure exclusive', taken: /^error: configuration database locked/m },
     commit: 'commit',
     confirm: 'commit confirmed %m',
     countdown: /^# commit confirmed will be rolled back in /,

@@ -1,6 +1,9 @@
 import type { DriverData } from '../types.ts'
 
-/** Palo Alto Networks firewalls. */
+/**
+ * Palo Alto Networks firewalls. All users share the candidate, but the driver does not lock it: the lock
+ * belongs to the account, so a lost session would leave all other administrators locked out.
+ */
 export const paloaltoPanos: DriverData = {
   name: 'paloalto-panos',
   aliases: ['paloalto_panos', 'panos'],

@@ -105,7 +105,9 @@ export class Conversation {
       limits.newPrompt || changesPrompt || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
     const isLong =
       this.prompts.isShell && wrapped === undefined && measureLongestLine(line) > SHORT_LINE_BYTES
-    if (isLong && this.longLines?.delivery === 'read') {
+    // The line editor of fish completes at a tab
+    const hasTab = this.prompts.isShell && this.#dialect === 'fish' && line.trimStart().includes('\t')
+    if ((isLong && this.longLines?.delivery === 'read') || (hasTab && !this.#options.recording)) {
       const answer = await this.exchange({ line: this.#shell.readCommand(this.#dialect) }, rules, limits)
       // Without the continuation prompt, `read` is not running. The line editor would receive the long line
       // and truncate it
@@ -305,8 +307,8 @@ export class Conversation {
   #extractOutput(command: string, exchange: Exchange, end: ReplyEnd | null): string {
     const lines = this.#stripCountdown(exchange.lines(end))
     const logs = this.prompts.isShell ? [] : this.#behaviour.logs
-    if (end === null)
-      return this.prompts.isShell ? lines.join('\n') : endLine(extractOutput(lines, { command, logs }))
+    if (end === null && this.prompts.isShell) return this.#joinLastOutput(lines)
+    if (end === null) return endLine(extractOutput(lines, { command, logs }))
     const { isAnswered } = this.#options.dialogue
     // Answers are sent with a return. If the program read only one key, the shell received that return and
     // printed an extra prompt, so cut at the first prompt
@@ -320,6 +322,13 @@ export class Conversation {
     return endLine(
       extractOutput(lines, { command, logs, prompt: this.prompts.last ?? undefined, isAnswered }),
     )
+  }
+
+  /** Returns the output of a shell that has ended. fish adds a line break, and tcsh one more prompt. */
+  #joinLastOutput(lines: readonly string[]): string {
+    const text = lines.join('\n')
+    if (this.#dialect === 'fish') return text.replace(/\n$/, '')
+    return this.#dialect === 'csh' ? this.#shell.textBefore(text) : text
   }
 }
 

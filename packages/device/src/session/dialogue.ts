@@ -27,7 +27,7 @@ export interface WaitCondition<T> {
   find(line: string): ScreenMatch<T> | null
   /** Returns the minimum silence in ms before the last line is acted on. */
   minSilence?(): number
-  /** Returns whether a rule must not fire, because the line is the prompt after the command. */
+  /** Returns whether a rule must not fire, although its pattern matches the line. */
   excludes?(rule: Rule, line: string): boolean
 }
 

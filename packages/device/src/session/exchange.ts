@@ -3,6 +3,7 @@ import { Echo, type EchoMode } from './echo.ts'
 import { UNLIKELY_PROMPT_SILENCE_MS } from './learn.ts'
 import { findLastLine, type LastLine } from './logs.ts'
 import type { Rule, Rules } from './machine.ts'
+import { SU_MARK, SU_RULE } from './password-question.ts'
 import { endsLikePrompt } from './prompt.ts'
 import { AMBIGUOUS_SILENCE_MS, CHANGED_PROMPT_SILENCE_MS, type PromptMatch, type Prompts } from './prompts.ts'
 import type { Watcher } from './screen.ts'
@@ -71,11 +72,18 @@ export class Exchange {
       line: () => this.#lastLine(),
       find: (line: string) => this.#findEnd(line),
       minSilence: () => this.#minSilence(),
-      excludes: (rule: Rule, line: string) =>
-        this.#parts.shell.read(line) !== null ||
-        (isKey(rule.send) && !prompts.isShell && prompts.last?.pattern.test(line) === true),
+      excludes: (rule: Rule, line: string) => this.#excludes(rule, line),
     }
     return dialogue.until(condition, rules, limits)
+  }
+
+  /** Returns whether a line that matches a rule is the prompt, or the question of another program than `su`. */
+  #excludes(rule: Rule, line: string): boolean {
+    const { terminal, shell, prompts, wrapped } = this.#parts
+    if (shell.read(line) !== null) return true
+    if (rule === SU_RULE && wrapped?.includes(SU_MARK))
+      return !terminal.screen.above.at(-1)?.endsWith(SU_MARK)
+    return isKey(rule.send) && !prompts.isShell && prompts.last?.pattern.test(line) === true
   }
 
   readonly #watchMarks: Watcher = (shown, written, index) => {

@@ -27,3 +27,6 @@ export const SECRET_QUESTION: RegExp = new RegExp(
 
 /** Answers `su`. Any program can ask in these words, so a session uses the rule only where it expects `su`. */
 export const SU_RULE: Rule = { when: /^password: ?$/i, send: { secret: 'su' }, hide: true }
+
+/** The line that precedes the question of `su` in a statement that also runs other programs. */
+export const SU_MARK = '_czmq_su'

@@ -1,11 +1,14 @@
+import { SU_MARK } from './password-question.ts'
 import type { Prompts } from './prompts.ts'
 import { findSuCommands, mayChangePrompt, mayEndShell, startsShell } from './shell-programs.ts'
 import { wrapStatement } from './shell-setup.ts'
-import { readStatement, type Statement } from './shell-syntax.ts'
+import { readStatement, type SimpleCommand, type Statement } from './shell-syntax.ts'
 
 /** Matches the control characters that a terminal acts on, other than the tab and the ends of lines. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
 const CONTROL_CHARACTER = /[\x01-\x08\x0b\x0c\x0e-\x1f\x7f]/
+/** Matches the characters that busybox's line editor acts on, or does not echo as they are. */
+const EDITED_CHARACTER = /\t|\P{ASCII}/u
 /** Matches the commands that change the prompt, if they cannot be wrapped. */
 const PROMPT_ASSIGNMENT = /^\s*(export\s+)?PS1=/
 const RENAMING_COMMAND = /^\s*hostname\s+[^-\s]/
@@ -72,7 +75,8 @@ export class Script {
   #plan(line: string, isContinued: boolean): Input {
     const { isShell, hasBecomeRoot } = this.#prompts
     const statement = this.#statement
-    const wrapped = isContinued || statement === undefined ? undefined : this.#wrap(statement)
+    const su = statement === undefined ? [] : findSuCommands(statement, hasBecomeRoot)
+    const wrapped = isContinued || statement === undefined ? undefined : this.#wrap(statement, su)
     this.#mayEnd ||= isShell && statement !== undefined && mayEndShell(statement)
     return {
       line: wrapped === undefined ? line : (statement?.text ?? line),
@@ -83,21 +87,30 @@ export class Script {
         (statement !== undefined && startsShell(statement)) ||
         (wrapped === undefined && !isContinued && PROMPT_ASSIGNMENT.test(line)) ||
         (!isShell && RENAMING_COMMAND.test(line)),
-      asksForSu:
-        (statement !== undefined && findSuCommands(statement, hasBecomeRoot).length > 0) ||
-        (!isShell && LEVEL_COMMAND.test(line)),
+      asksForSu: su.length > 0 || (!isShell && LEVEL_COMMAND.test(line)),
       mayEnd: this.#mayEnd,
     }
   }
 
-  /** Wraps a statement that would be changed by typing it, or after which our prompt may not appear. */
-  #wrap(statement: Statement): string | undefined {
+  /**
+   * Wraps a statement that would be changed by typing it, or after which our prompt may not appear, or in
+   * which the question of `su` must be told from those of other programs.
+   */
+  #wrap(statement: Statement, su: readonly SimpleCommand[]): string | undefined {
     const { kind = null, prompt } = this.#prompts.shell ?? {}
     if (kind === null) return undefined
-    const { text, isComplete } = statement
+    const { text, isComplete, commands } = statement
+    const marked = commands.length > 1 ? markSu(text, su) : text
     const hasKeys =
-      /[!-~]/.test(text) && (CONTROL_CHARACTER.test(text) || (kind === 'with editor' && text.includes('\t')))
-    const isNeeded = prompt === 'foreign' || (isComplete && (hasKeys || mayChangePrompt(statement)))
-    return isNeeded ? wrapStatement(text, kind) : undefined
+      /[!-~]/.test(text) &&
+      (CONTROL_CHARACTER.test(text) || (kind === 'with editor' && EDITED_CHARACTER.test(text)))
+    const isNeeded = hasKeys || marked !== text || mayChangePrompt(statement)
+    return prompt === 'foreign' || (isComplete && isNeeded) ? wrapStatement(marked, kind) : undefined
   }
+}
+
+/** Makes each of the commands print `SU_MARK` when it starts. */
+function markSu(text: string, su: readonly SimpleCommand[]): string {
+  const starts = su.map(({ start }) => start).sort((one, other) => one - other)
+  return [0, ...starts].map((from, at) => text.slice(from, starts[at])).join(`$(echo ${SU_MARK} >&2)`)
 }

@@ -2,6 +2,7 @@ import type { Conversation, LineResult } from './conversation.ts'
 import { JobNotices } from './job-notices.ts'
 import type { Rules } from './machine.ts'
 import { splitEnding } from './output.ts'
+import { SU_MARK } from './password-question.ts'
 import { type Input, Script } from './script.ts'
 import type { Statement } from './shell-syntax.ts'
 import type { Limits, Terminal } from './terminal.ts'
@@ -27,6 +28,7 @@ export class ShellResults {
     const exitStatus = isContinued ? null : await this.#predictExitStatus(statement, rules, limits)
     const result = await this.#conversation.exchange(input, rules, limits)
     let text = this.#jobNotices.remove(result.text + result.ending, statement)
+    text = text.replaceAll(`${SU_MARK}\n`, '')
     if (result.hasPaged) text = text.replace(LESS_WARNING, '')
     const hasEnded = !this.#terminal.isOpen
     if (exitStatus !== null || (hasEnded && kind === 'bash' && statement.commands.some(isExit)))

@@ -33,7 +33,7 @@ const POSIX_PROMPT = '$?:${_czmq-:}:${#PS1}> '
 export const PROMPT_LENGTH: number = '_12345678:'.length + POSIX_PROMPT.length
 
 /**
- * Defines the functions for wrapping. `2>&-` hides errors and traces, and is allowed in restricted shells.
+ * Defines the functions for wrapping.
  *
  * @param restore the commands that set our prompt
  * @param state an expression for the user ID and the kind of shell
@@ -45,9 +45,15 @@ function defineFunctions(mark: string, restore: string, state: string): string {
   ].join('; ')
 }
 
-function call(name: string): string {
+/**
+ * Hides errors and traces. A restricted shell may only close the descriptor. zsh counts a trace to a closed
+ * descriptor as a failure, so its `$_czmq` is `/dev/null` if that is allowed.
+ */
+const QUIET = { posix: '2>&-', zsh: '2>&$_czmq' }
+
+function call(name: string, dialect: keyof typeof QUIET): string {
   // After `&&`, a status other than 0 does not end a shell that has `set -e`
-  return `{ ${name} && :; } 3>&2 2>&-`
+  return `{ ${name} && :; } 3>&2 ${QUIET[dialect]}`
 }
 
 /**
@@ -66,31 +72,35 @@ const SETUPS: Readonly<Record<Dialect, (mark: string) => string>> = {
       `_czmq_ps1=${mark}${POSIX_PROMPT}'`,
       `command export ${PAGER_ASSIGNMENTS.join(' ')}`,
       UNPAGED,
+      `_czmq_tab=$(printf '\\t')`,
       'command eval MAILPATH=/dev/null/0',
       'command set +o emacs +o vi',
       `[ "\${BASH-}" ] && set +H && trap - DEBUG`,
       `${RESIZE} || export COLUMNS=1000`,
     ].join('; ')
     // csh refuses the line at the first `$(`, and fish at the first `${`
-    const setup = `${defineFunctions(mark, restore, '$_czmq')}; { ${options}; } 2>&-; ${call('_czmq_end')}`
+    const setup = `${defineFunctions(mark, restore, '$_czmq')}; { ${options}; } 2>&-; ${call('_czmq_end', 'posix')}`
     return ` [ "$(echo \${ZSH_VERSION-})" ] && echo zsh: || { ${setup}; }`
   },
   zsh: (mark) => {
     const restore = [
-      'unsetopt zle prompt_sp prompt_cr bang_hist correct correct_all print_exit_value check_jobs notify',
-      'setopt prompt_percent interactive_comments rm_star_silent',
-      'unfunction precmd preexec periodic',
-      'precmd_functions=(_czmq_prompt) preexec_functions=() periodic_functions=()',
-      '_czmq_prompt',
+      'unsetopt zle promptsp promptcr banghist correct correctall checkjobs notify',
+      'setopt promptpercent rmstarsilent',
+      // With `-m`, a missing function is not an error
+      'unfunction -m precmd preexec periodic chpwd',
+      'unset {preexec,periodic,chpwd}_functions',
+      'precmd_functions=(_czmq_ps)',
+      '_czmq_ps',
     ].join('; ')
     return [
-      ` _czmq_prompt() { psvar=($EUID 3) PS1=${mark}%?:%1v:%2v:${PROMPT_LENGTH}> ' PS2=${mark}+:> ' RPS1= } 2>&-`,
+      ' [[ -o restricted ]] && _czmq=- || _czmq=/dev/null',
+      `_czmq_ps() { { psvar=($EUID 3) PS1=${mark}%?:%1v:%2v:${PROMPT_LENGTH}> ' PS2=${mark}+:> ' RPS1= } ${QUIET.zsh} }`,
       defineFunctions(mark, restore, '$EUID:3'),
-      'unsetopt zle bang_hist; setopt interactive_comments; unset MAILCHECK REPORTTIME',
+      'unsetopt zle banghist printexitvalue; setopt interactivecomments; unset MAILCHECK REPORTTIME',
       `export ${PAGER_ASSIGNMENTS.join(' ')}`,
       UNPAGED,
       `${RESIZE} 2>&- || :`,
-      call('_czmq_end'),
+      call('_czmq_end', 'zsh'),
     ].join('; ')
   },
   csh: (mark) =>
@@ -117,21 +127,21 @@ export function buildSetup(dialect: Dialect, id: string): string {
   return SETUPS[dialect](`'_''${id}:`)
 }
 
-/** Wraps a statement. The result has no control character other than the returns between its lines. */
+/** Wraps a statement. The result has no character that the terminal or a line editor would act on. */
 export function wrapStatement(text: string, kind: ShellKind): string {
   const quoted = text
     .split(/[\r\n]/)
-    .map(quoteLine)
+    .map((line) => quoteLine(line, kind))
     .join('\r')
   // Without `command`, a syntax error would make dash skip the rest of the line
-  const run = kind === 'zsh' ? 'eval' : 'command eval'
-  return ` ${call('_czmq_begin')}; ${run} '${quoted}'; ${call('_czmq_end')}`
+  const [run, dialect] = kind === 'zsh' ? (['eval', 'zsh'] as const) : (['command eval', 'posix'] as const)
+  return ` ${call('_czmq_begin', dialect)}; ${run} '${quoted}'; ${call('_czmq_end', dialect)}`
 }
 
-function quoteLine(line: string): string {
+function quoteLine(line: string, kind: ShellKind): string {
   let [quoted, bytes] = ['', 0]
   for (const letter of line) {
-    const part = quoteLetter(letter)
+    const part = quoteLetter(letter, kind)
     bytes += Buffer.byteLength(part)
     quoted += bytes > MAX_PIECE_BYTES ? `'\\\r'${part}` : part
     if (bytes > MAX_PIECE_BYTES) bytes = 0
@@ -139,7 +149,8 @@ function quoteLine(line: string): string {
   return quoted
 }
 
-function quoteLetter(letter: string): string {
+function quoteLetter(letter: string, kind: ShellKind): string {
+  if (letter === '\t') return kind === 'with editor' ? `'"$_czmq_tab"'` : letter
   if (letter === "'") return `'\\''`
   const code = letter.charCodeAt(0)
   return code < 0x20 || code === 0x7f ? `'"$(printf '\\${code.toString(8)}')"'` : letter

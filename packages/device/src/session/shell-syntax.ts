@@ -5,7 +5,7 @@
 export interface SimpleCommand {
   /** The words without their quotes. Redirections are left out. */
   readonly words: readonly string[]
-  /** The position of the first word in the statement's text. */
+  /** The position of the program's name in the statement's text, after any assignments and `time`. */
   readonly start: number
   /** Whether its input or output is a file or a pipe instead of the terminal. */
   readonly isRedirected: boolean
@@ -33,6 +33,7 @@ const BLOCK_STARTS = new Set(['if', 'for', 'while', 'until', 'select', 'case', '
 const BLOCK_ENDS = new Set(['fi', 'done', 'esac', '}'])
 /** The keywords that are followed by a command. */
 const PREFIXES = new Set(['if', 'while', 'until', '{', 'then', 'elif', 'else', 'do', '!'])
+const BEFORE_NAME = /^(\w+=|time$|-p$)/
 
 /** Reads the statement that begins at the position `start` of a script. */
 export function readStatement(script: string, start = 0): Statement {
@@ -110,16 +111,16 @@ class Reader {
     const { blocks, command } = list
     const start = this.at
     const word = this.#readWord(depth)
-    const isFirst = command.words.length === 0
     const keyword = this.#text.slice(start, this.at)
     list.isContinued = false
-    if (keyword === '{' && ['function', 'time', 'coproc'].includes(command.words[0] ?? '')) command.words = []
+    if (keyword === '{' && ['function', 'time', 'coproc'].includes(command.words[0] ?? ''))
+      Object.assign(command, emptyCommand())
     if (command.words.length === 0) {
       if (BLOCK_STARTS.has(keyword)) blocks.push(keyword)
       if (BLOCK_ENDS.has(keyword)) blocks.pop()
       if (PREFIXES.has(keyword) || BLOCK_ENDS.has(keyword)) return
     }
-    if (isFirst) command.start = start - this.#start
+    if (command.start < 0 && !BEFORE_NAME.test(keyword)) command.start = start - this.#start
     command.words.push(word)
   }
 
@@ -213,7 +214,7 @@ class Reader {
 }
 
 function emptyCommand(): List['command'] {
-  return { words: [], start: 0, isRedirected: false }
+  return { words: [], start: -1, isRedirected: false }
 }
 
 function isClosed({ blocks, isContinued }: List): boolean {

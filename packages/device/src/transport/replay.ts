@@ -85,13 +85,13 @@ export class Replay implements Transport, Recording {
       order.find((recorded) => recorded.prompt === prompt && this.#matchesWithPlaceholders(recorded, text)) ??
       // After an unsolicited line, the prompt is unknown
       order.find((recorded) => (prompt === '' || recorded.prompt === '') && recorded.typed === text) ??
-      // A long line may have been recorded at the shell's continuation prompt, after a `read` command. A
-      // replay does not send that command, so accept the line at any prompt
+      // A line that is long or has a tab may have been recorded at the continuation prompt, after a `read`
+      // command. A replay does not send that command, so accept the line at any prompt
       order.find(
         (recorded) =>
           recorded.typed === text &&
           recorded.prompt.endsWith(':+:> ') &&
-          measureLongestLine(text) > SHORT_LINE_BYTES,
+          (measureLongestLine(text) > SHORT_LINE_BYTES || text.includes('\t')),
       )
     if (next !== undefined) this.#play(this.#steps.indexOf(next))
     else if (findMark(text) === null) this.#end(this.#missingReplyError(text))

@@ -1,0 +1,97 @@
+// Programs that ask for a password or start another shell. Scripts stand for su and sudo, which need accounts.
+
+import { deepEqual, equal, match } from 'node:assert/strict'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { type Device, device, secret } from '../../src/index.ts'
+import { testFolder } from '../bed/folder.ts'
+import { describeNeeding } from '../bed/programs.ts'
+import { captureWarnings } from '../bed/warnings.ts'
+
+/** Returns a program that asks a question, and appends its name and the answer to the file `answers`. */
+const asking = (question: string, rest = '', seconds = 50) =>
+  `#!/bin/bash\nread -rs -t ${seconds} -p "${question}" word; echo; echo "\${0##*/} $word" >>~/answers\n${rest}\n`
+const RUN_OR_START = `[ "$1" = -c ] && exec sh -c "$2"; PS1='other@web1:~$ ' exec bash --norc`
+const FILES = {
+  su: asking('Password: ', RUN_OR_START),
+  sudo: asking('[sudo] password for ada: ', `[ "$1" = true ] && exit; ${RUN_OR_START}`),
+  'sudo-rs': asking('[sudo: authenticate] Password: '),
+  other: asking('Password: ', '', 0.3),
+  deploy: '#!/bin/sh\nsudo true\n',
+  answers: '',
+}
+
+for (const shell of ['bash --norc', 'dash', 'zsh -f'])
+  describeNeeding([shell.replace(/ .*/, ''), 'script'], `in ${shell},`, () => {
+    let folder: ReturnType<typeof testFolder>
+    let host: Device
+    beforeEach(() => {
+      folder = testFolder()
+      const { path } = folder
+      for (const [name, text] of Object.entries(FILES)) writeFileSync(join(path, name), text, { mode: 0o755 })
+      host = device({
+        url: `local:///usr/bin/env -i -C ${path} HOME=${path} TERM=dumb PATH=${path}:/usr/bin:/bin ${shell}`,
+        driver: 'linux',
+        secrets: { password: secret('of-ada'), su: secret('of-root') },
+      })
+    })
+    afterEach(async () => {
+      await host.close()
+      folder.remove()
+    })
+
+    it('each secret is typed only at the program that is expected to ask for it', async () => {
+      for (const [command, ...expected] of [
+        ['other', 'other '],
+        ['su -c true', 'su of-root'],
+        ['other; su -c true && other', 'other ', 'su of-root', 'other '],
+        ['cd; LANG=C su -c true; other', 'su of-root', 'other '],
+        ['if other\nthen su -c true\nfi', 'other ', 'su of-root'],
+        ['f() { other; }; f; su -c true', 'other ', 'su of-root'],
+        ['echo su; other # su', 'other '],
+        ['deploy', 'sudo of-ada'],
+        ['sudo-rs', 'sudo-rs of-ada'],
+      ]) {
+        const file = join(folder.path, 'answers')
+        writeFileSync(file, '')
+        equal((await host(command ?? '')).includes('_czmq'), false)
+        deepEqual(readFileSync(file, 'utf8').split('\n').slice(0, -1), expected, command)
+      }
+    })
+
+    it('the usual commands start a new shell, which has statuses', async () => {
+      for (const command of [
+        'su - postgres',
+        'sudo su - postgres',
+        'sudo -iu app',
+        'cd /; su',
+        '/bin/dash',
+      ]) {
+        await host('level=outer')
+        await host(command)
+        const { text, status } = await host.run('echo "in!side$level"; (exit 3)')
+        deepEqual([text, status], ['in!side', 3], command)
+        await host.run('exit')
+        equal(await host('echo $level'), 'outer')
+      }
+    })
+  })
+
+describeNeeding(['script'], 'a shell that refuses the setup', () => {
+  it('causes one warning that statuses are missing', async () => {
+    const folder = testFolder()
+    const program = join(folder.path, 'menu')
+    writeFileSync(program, `while printf 'web1$ '; read -r line; do [ "$line" ] && echo no; done\n`)
+    const host = device({ url: `local:///usr/bin/env bash ${program}`, driver: 'linux' })
+    try {
+      const warnings = await captureWarnings(async () => {
+        for (const command of ['false', 'true']) equal((await host.run(command)).status, null)
+      })
+      equal(warnings.length, 1)
+      match(warnings.join(), /has not reported an exit status/)
+    } finally {
+      await host.close()
+      folder.remove()
+    }
+  })
+})

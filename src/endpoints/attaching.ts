@@ -1,4 +1,5 @@
 import type { CzmqError } from '../common/errors.ts'
+import { takeConflateWarning } from '../guards/conflate.ts'
 import { failure } from '../guards/failure.ts'
 import { takeHeartbeatWarning } from '../guards/heartbeats.ts'
 import { withWireLimit } from '../guards/message-limit.ts'
@@ -15,6 +16,7 @@ import type { Pointer } from '../raw/types.ts'
 import { ignoresConnect, rememberAddress } from './attached-addresses.ts'
 import { rememberBoundEndpoint } from './bound-endpoints.ts'
 import { watchHandshakes } from './handshake-watch.ts'
+import { checkIpcPath } from './ipc-paths.ts'
 import { isOwnedSocket } from './monitors.ts'
 import { waitUntilFreeSync } from './released-endpoints.ts'
 
@@ -41,8 +43,9 @@ export function checkedBind<Result>(
   address: string,
   bind: () => Result,
 ): { result: Result; endpoint: string } {
-  const { handle, socket, isAsync } = attachable
+  const { handle, socket } = attachable
   checkBindable(socket, address)
+  const pathWarning = checkIpcPath(socket, address)
   waitUntilFreeSync(address)
   noteRole(socket, address, 'binds')
   attachable.prepare?.()
@@ -52,7 +55,8 @@ export function checkedBind<Result>(
   handOverFd(socket)
   const endpoint = rememberBoundEndpoint(handle, socket, address)
   rememberAddress(handle, endpoint)
-  warnOfHeartbeats({ socket, isAsync }, endpoint)
+  warn(attachable, pathWarning)
+  warnOfOptions(attachable, endpoint)
   if (isOwnedSocket(handle)) noteEndpoint(socket, 'bind', endpoint)
   return { result, endpoint }
 }
@@ -75,7 +79,7 @@ export function bindFailure(syscall: string, socket: Pointer, address: string, t
 
 /** Connects a socket by calling `connect`, which must throw if it fails. */
 export function checkedConnect(attachable: AttachTarget, address: string, connect: () => void): void {
-  const { handle, socket, isAsync } = attachable
+  const { handle, socket } = attachable
   refuseConnect(socket, address)
   noteRole(socket, address, 'connects')
   attachable.prepare?.()
@@ -86,15 +90,18 @@ export function checkedConnect(attachable: AttachTarget, address: string, connec
   if (ignoresConnect(handle, socket, address)) return
   takeOwnership(socket, address)
   rememberAddress(handle, address)
-  warnOfHeartbeats({ socket, isAsync }, address)
+  warnOfOptions(attachable, address)
+}
+
+function warnOfOptions(target: AttachTarget, address: string): void {
+  warn(target, takeHeartbeatWarning(target.socket, address))
+  warn(target, takeConflateWarning(target.socket))
 }
 
 /**
- * Emits the socket's heartbeat warning, if it has one. For a blocking socket, the warning is emitted
- * synchronously, because `emitWarning` waits for the next tick, which a program with blocking calls may never
- * reach.
+ * For a blocking socket, emits the warning synchronously, because `emitWarning` waits for the next tick, which
+ * a program with blocking calls may never reach.
  */
-function warnOfHeartbeats({ socket, isAsync }: Omit<AttachTarget, 'handle'>, address: string): void {
-  const warning = takeHeartbeatWarning(socket, address)
+function warn({ isAsync }: AttachTarget, warning: Error | null): void {
   if (warning && (isAsync || !process.emit('warning', warning))) process.emitWarning(warning)
 }

@@ -17,18 +17,23 @@ interface ReleasedEndpoint {
   releasedAt: number
 }
 
-/** The last released endpoint for each port or abstract name, oldest first. */
+/** The last released endpoint for each port, abstract name or other endpoint, oldest first. */
 const releasedEndpoints = new Map<string, ReleasedEndpoint>()
 
 /**
  * Records that a socket is about to stop listening on an endpoint, written as in libzmq's `last_endpoint`.
  */
 export function markReleased(endpoint: string): void {
-  const resource = resourceOf(endpoint)
-  if (resource === null) return
+  const resource = resourceOf(endpoint) ?? endpoint
   removeExpired()
   releasedEndpoints.delete(resource)
   releasedEndpoints.set(resource, { endpoint, releasedAt: monotonicTime() })
+}
+
+/** Whether this thread has just released an IPC file, on which libzmq may therefore still be listening. */
+export function wasJustReleased(address: string): boolean {
+  removeExpired()
+  return releasedEndpoints.has(address)
 }
 
 function removeExpired(): void {

@@ -21,6 +21,7 @@
 
 import { boundedText, text } from '../common/arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
+import { checkAgentIpcPath } from '../endpoints/ipc-paths.ts'
 import { checkAgentEndpoint } from '../guards/agent-endpoints.ts'
 import { checkCurveKey } from '../guards/agent-security.ts'
 import { handleFailedReceive } from '../guards/failure.ts'
@@ -90,6 +91,7 @@ export function bind(self: Zgossip, endpoint: string): number {
   const { publicKey, secretKey, zapDomain } = getSecurityOptions(self)
   const checked = checkAgentEndpoint('endpoint', endpoint)
   const keys = secretKey === undefined ? {} : { ...requireKeyPair(publicKey, secretKey), curveServer: true }
+  checkAgentIpcPath(checked)
   return request(control, 'bind', checked, { ...keys, ...(zapDomain && { zapDomain }) }) as number
 }
 

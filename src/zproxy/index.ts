@@ -19,6 +19,7 @@
 import { text } from '../common/arguments.ts'
 import { checkAbsent, isIteration } from '../common/c-arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
+import { checkAgentIpcPath } from '../endpoints/ipc-paths.ts'
 import { checkAgentEndpoint, parseAgentEndpoints } from '../guards/agent-endpoints.ts'
 import { checkCurveKey } from '../guards/agent-security.ts'
 import { adopt, destroyHandle, pointerOf } from '../handles/handle.ts'
@@ -122,6 +123,7 @@ function configure(
     topics: checkTopics(type, topics),
     options: getSettings(self, side),
   }
+  for (const { action, address } of configuration.endpoints) if (action === 'bind') checkAgentIpcPath(address)
   return request(control, side, configuration) as number
 }
 

@@ -15,6 +15,7 @@ const { AF_INET6, SOL_SOCKET, SO_REUSEADDR } = platform.constants
 interface BoundFunctions {
   socket: Callable
   bind: Callable
+  connect: Callable
   getsockname: Callable
   setsockopt: Callable
   close: Callable
@@ -30,6 +31,7 @@ function getFunctions(): BoundFunctions {
   boundFunctions = {
     socket: libc.func('int socket(int, int, int)'),
     bind: libc.func('int bind(int, void *, unsigned int)'),
+    connect: libc.func('int connect(int, void *, unsigned int)'),
     getsockname: libc.func('int getsockname(int, void *, void *)'),
     setsockopt: libc.func('int setsockopt(int, int, int, void *, unsigned int)'),
     close: libc.func(platform.isWindows ? 'int closesocket(int)' : 'int close(int)'),
@@ -73,6 +75,22 @@ export function tryAbstractName(name: string): number {
   const bytes = Buffer.from(`\0\0\0${name}`)
   bytes.writeUInt16LE(AF_UNIX)
   return trySockaddr(bytes, { type: 'stream', reuseAddress: false })
+}
+
+/**
+ * Whether a running process has bound the Unix socket at this path. The probe is a datagram socket, which a
+ * listener refuses with `EPROTOTYPE` without noticing it. A stale file gives `ECONNREFUSED`.
+ */
+export function isPathInUse(path: string): boolean {
+  const { socket, connect, close, errno } = getFunctions()
+  const name = Buffer.from(`\0\0${path}\0`)
+  if (platform.hasAddressSize) name.writeUInt8(AF_UNIX, 1)
+  else name.writeUInt16LE(AF_UNIX)
+  const descriptor = socket(AF_UNIX, SOCKET_TYPES.datagram, 0) as number
+  if (descriptor < 0) return false
+  const isInUse = connect(descriptor, name, name.length) === 0 || errno() === constants.errno.EPROTOTYPE
+  close(descriptor)
+  return isInUse
 }
 
 function trySockaddr(name: Buffer, { type, reuseAddress }: ProbeOptions): number {

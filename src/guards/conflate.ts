@@ -1,0 +1,28 @@
+import * as zmq from '../raw/generated/constants.ts'
+import { isPatched } from '../raw/io/libzmq-build.ts'
+import { readInteger } from '../raw/io/socket-option-access.ts'
+import type { Pointer } from '../raw/types.ts'
+
+const MULTIPART_WARNING =
+  'With conflate, this libzmq loses frames of multipart messages, and can abort the process. ' +
+  'Make sure that peers send single frames, or use the native package of czmq.'
+const NO_EFFECT_WARNING = 'libzmq ignores conflate for Gather and Scatter sockets. Use Pull and Push.'
+
+const givenWarnings = new Set<string>()
+
+/**
+ * Returns a warning if `conflate` may not work for this socket; otherwise null. Each thread gets a warning at
+ * most once. It has to be given in advance, because libzmq does not report that it has dropped a frame.
+ */
+export function takeConflateWarning(socket: Pointer): Error | null {
+  const message = readInteger(socket, zmq.CONFLATE) === 1 ? findProblem(readInteger(socket, zmq.TYPE)) : null
+  if (message === null || givenWarnings.has(message)) return null
+  givenWarnings.add(message)
+  return Object.assign(new Error(message), { name: 'CzmqWarning', code: 'CZMQ_CONFLATE' })
+}
+
+function findProblem(type: number | null): string | null {
+  if (type === zmq.GATHER || type === zmq.SCATTER) return NO_EFFECT_WARNING
+  const receives = type === zmq.SUB || type === zmq.PULL || type === zmq.DEALER
+  return receives && !isPatched() ? MULTIPART_WARNING : null
+}

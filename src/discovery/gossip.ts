@@ -70,6 +70,7 @@ export class Gossip {
     this.#node = createNode(options)
     const pipe = borrow(zsocketKind, socketOf(this.#node, 'node'), this.#node)
     this.#core = new Core(pipe, 'borrowed')
+    this.#core.name = 'Gossip'
     this.#receiver = new Receiver(this.#core)
     this.#core.setOwner(this)
     registry.register(this, this.#core, this.#core)

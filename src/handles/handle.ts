@@ -349,6 +349,11 @@ export function onUse(handle: AnyHandle, callback: (() => void) | null): void {
   if (state) state.onUse = callback
 }
 
+/** Calls the callback of {@link onUse}, for code that has kept the object's pointer. */
+export function markUsed(handle: AnyHandle): void {
+  stateOf(handle)?.onUse?.()
+}
+
 /**
  * Destroys an object of this class; does nothing for `null`, as in C, or if it was already destroyed.
  *

@@ -3,7 +3,7 @@ import { setImmediate } from '../common/timers.ts'
 import { internals } from './base/socket.ts'
 import { Queue } from './io/queue.ts'
 import { type Readiness, readinessOf } from './io/readiness.ts'
-import { checkWaitOptions, Waiter, type WaitOptions } from './io/waiting.ts'
+import { checkWaitOptions, type TimedOperation, Waiter, type WaitOptions } from './io/waiting.ts'
 import { checkReadable, type ReadableSocket } from './mixins/checks.ts'
 
 /** An event of {@link poll}. */
@@ -89,6 +89,12 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
   /** The sockets that are being watched. Each becomes a candidate again when it is readable or closed. */
   readonly #watching = new Set<Member<S>>()
   #isUnwatchScheduled = false
+  readonly #operation: TimedOperation = {
+    description: 'poll',
+    retry: () => {
+      for (const { readiness } of [...this.#watching]) readiness.retry()
+    },
+  }
 
   constructor(sockets: S[], options: WaitOptions | undefined) {
     this.#options = options
@@ -114,10 +120,11 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
     this.#waiters.push(waiter)
     this.#serve()
     if (this.#waiters.size > 0) {
-      waiter.armTimeoutAndSignal(timeout, this.#options?.signal, () => {
+      const remove = (): void => {
         this.#waiters.remove(waiter)
         this.#scheduleUnwatch()
-      })
+      }
+      waiter.armTimeoutAndSignal(timeout, this.#options?.signal, remove, this.#operation)
     }
     return waiter.promise
   }

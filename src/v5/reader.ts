@@ -1,106 +1,119 @@
 import type { EventEmitter } from 'node:events'
 import { queueMicrotask } from '../common/timers.ts'
-import { internals, type Socket } from '../sockets/base/socket.ts'
-import type { Readable } from '../sockets/mixins/readable.ts'
-import { hasCode, useBareMessage } from './errors.ts'
+import { type Internals, internals, type Socket } from '../sockets/base/socket.ts'
+import { isOutOfTurn } from '../sockets/io/inbox.ts'
+import { keepAbortListener } from '../sockets/io/waiting.ts'
+import { useBareMessage } from './errors.ts'
 
 /**
- * Receives a socket's messages with `consume`, and emits them as `message` events. They are always emitted in
- * a microtask, because `consume` may deliver during any call on the socket, even before the program has added
- * its listener.
+ * Emits a socket's messages as `message` events. Each message is taken from the socket just before it is
+ * emitted, so a listener can pause or unsubscribe between any two. Messages are always emitted in a microtask,
+ * never during another call on the socket.
  */
 export class Reader {
-  readonly #socket: Socket & Readable
+  readonly #socket: Socket
+  readonly #parts: Internals
   readonly #emitter: EventEmitter
   readonly #onReceive: () => void
-  /** Received messages; those from `#next` on are still to be emitted. */
-  #messages: Buffer[][] = []
-  #next = 0
-  #isScheduled = false
-  /** Aborts the `consume` call; null while paused. */
-  #consuming: AbortController | null = null
+  /** Aborts the reading; null while paused. */
+  #reading: AbortController | null = null
 
-  constructor(socket: Socket & Readable, emitter: EventEmitter, onReceive: () => void) {
+  constructor(socket: Socket, emitter: EventEmitter, onReceive: () => void) {
     this.#socket = socket
+    this.#parts = internals(socket)
     this.#emitter = emitter
     this.#onReceive = onReceive
   }
 
   resume(): void {
-    if (this.#consuming || this.#socket.closed) return
-    this.#consuming = new AbortController()
-    const { signal } = this.#consuming
-    this.#schedule()
-    this.#socket.consume(this.#deliver, { signal }).catch((error: unknown) => {
-      if (signal.aborted) return
-      this.#consuming = null
-      queueMicrotask(() => this.#emitter.emit('error', useBareMessage(error)))
-    })
+    if (this.#reading || this.#socket.closed) return
+    this.#reading = new AbortController()
+    keepAbortListener(this.#reading.signal)
+    this.#parts.core.scheduleServe()
+    this.#wait(this.#reading.signal)
   }
 
   /**
    * Stops reading. Further messages stay in libzmq, whose high-water mark applies backpressure to the peer.
    */
   pause(): void {
-    this.#consuming?.abort()
-    this.#consuming = null
+    this.#reading?.abort()
+    this.#reading = null
   }
 
   /** Returns the next message that was not emitted, or null. */
   read(): Buffer[] | null {
     if (this.#socket.closed) return null
-    const message = this.#next < this.#messages.length ? this.#messages[this.#next++] : this.#take()
-    if (message) this.#onReceive()
-    return message ?? null
-  }
-
-  /** Takes the next message. Unlike `tryReceive`, this also works while `consume` is pending. */
-  #take(): Buffer[] | undefined {
-    const { core, receiver } = internals(this.#socket)
-    core.scheduleServe()
+    this.#parts.core.scheduleServe()
     try {
-      return receiver.take()
+      return this.#take() ?? null
     } catch (error) {
-      if (hasCode(error, 'EFSM')) return undefined
       throw useBareMessage(error)
     }
   }
 
-  readonly #deliver = (messages: Buffer[][]): void => {
-    const isEmpty = this.#next === this.#messages.length
-    this.#messages = isEmpty ? messages : this.#messages.slice(this.#next).concat(messages)
-    this.#next = 0
-    this.#schedule()
-  }
-
-  #schedule(): void {
-    if (this.#isScheduled || !this.#canEmit) return
-    this.#isScheduled = true
-    queueMicrotask(this.#emitAll)
-  }
-
-  get #canEmit(): boolean {
-    return this.#next < this.#messages.length && this.#consuming !== null && !this.#socket.closed
-  }
-
-  /**
-   * Emits all received messages. If a listener throws, the exception is emitted as `error`, and the remaining
-   * messages are emitted afterwards.
-   */
-  readonly #emitAll = (): void => {
+  #take(): Buffer[] | undefined {
     try {
-      while (this.#canEmit) {
-        const frames = this.#messages[this.#next++] ?? []
-        this.#onReceive()
-        if (frames.length === 1) this.#emitter.emit('message', frames[0])
-        else this.#emitter.emit('message', ...frames)
-      }
+      const message = this.#parts.receiver.take()
+      if (message) this.#onReceive()
+      return message
     } catch (error) {
-      this.#emitter.emit('error', error)
+      if (isOutOfTurn(error)) return undefined
+      throw error
+    }
+  }
+
+  #wait(signal: AbortSignal): void {
+    if (signal.aborted || this.#socket.closed) return
+    this.#parts.receiver.waitForMessage(signal).then(
+      () => this.#emitAll(signal),
+      (error: unknown) => {
+        if (signal.aborted || this.#socket.closed) return
+        this.#reading = null
+        this.#emitError(useBareMessage(error))
+      },
+    )
+  }
+
+  /** Emits messages until libzmq has no more or the budget is used up, and then waits again. */
+  #emitAll(signal: AbortSignal): void {
+    const { core } = this.#parts
+    try {
+      // The wait has taken the budget for the first message
+      do {
+        const frames = signal.aborted || core.closed ? undefined : this.#take()
+        if (!frames) return
+        if (!this.#emit(frames)) break
+      } while (core.budget.take())
+      core.scheduleServe()
+    } catch {
+      // Receiving has failed. The wait tries again, and reports the error
+      core.scheduleServe()
     } finally {
-      this.#isScheduled = false
-      if (this.#next === this.#messages.length) [this.#messages, this.#next] = [[], 0]
-      this.#schedule()
+      this.#wait(signal)
+    }
+  }
+
+  /** If a listener throws, emits the exception as `error` and returns false. */
+  #emit(frames: Buffer[]): boolean {
+    try {
+      if (frames.length === 1) this.#emitter.emit('message', frames[0])
+      else this.#emitter.emit('message', ...frames)
+      return true
+    } catch (error) {
+      this.#emitError(error)
+      return false
+    }
+  }
+
+  /** An error without a listener becomes an uncaught exception, and not the rejection of a promise. */
+  #emitError(error: unknown): void {
+    try {
+      this.#emitter.emit('error', error)
+    } catch (unhandled) {
+      queueMicrotask(() => {
+        throw unhandled
+      })
     }
   }
 }

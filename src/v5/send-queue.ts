@@ -104,7 +104,7 @@ export class SendQueue implements Backlog {
 
   retry(): void {
     const { core } = internals(this.#socket)
-    this.#flush(() => core.takeBudget())
+    this.#flush(() => core.budget.take())
     this.#scheduleReport()
   }
 

@@ -18,7 +18,7 @@ export interface Backlog {
  * garbage-collected.
  */
 export class Writability implements WaitQueue {
-  awaitedEvents = 0
+  awaitedEvents: number = POLLOUT
   readonly #core: Core
   #backlog: Backlog | null = null
 

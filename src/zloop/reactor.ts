@@ -2,6 +2,7 @@ import { types } from 'node:util'
 import { CzmqError, invalidType } from '../common/errors.ts'
 import { monotonicTime } from '../common/timers.ts'
 import { failure } from '../guards/failure.ts'
+import { markUsed } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { waitInterruptibly } from '../raw/io/interruptible.ts'
 import { poll } from '../raw/io/poll.ts'
@@ -86,6 +87,8 @@ export class Reactor {
     const left = Math.ceil(
       Math.max(0, (this.schedule.first?.when ?? Number.POSITIVE_INFINITY) - monotonicTime()),
     )
+    // Polling may consume the notifications that asynchronous calls on the sockets wait for
+    for (const { socket } of sources) if (socket) markUsed(socket)
     const items = sources.map((each) => each.item)
     const hasTimedOut = (count: number) => count === 0 && !this.#isInterrupted
     return waitInterruptibly(Math.min(left, MAX_WAIT_MS), (slice) => poll(items, slice), hasTimedOut)

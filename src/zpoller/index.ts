@@ -116,6 +116,7 @@ export function wait(self: Zpoller, timeout: number): AnySocket | null {
   const polled = readers(self)
   if (checked === -1 && polled.isEmpty)
     throw invalidValue('timeout', 'must not be -1 for a poller without readers')
+  polled.markUsed()
   const waitFor = (slice: number) => C.zpoller_wait(poller, slice)
   const socket = waitInterruptibly(checked, waitFor, (found) => found === null && C.zpoller_expired(poller))
   polled.wasInterrupted =

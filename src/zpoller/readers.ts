@@ -1,7 +1,7 @@
 import { CzmqError } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
 import { failure } from '../guards/failure.ts'
-import { onDestroy } from '../handles/handle.ts'
+import { markUsed, onDestroy } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { FD } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
@@ -37,6 +37,11 @@ export class Readers {
 
   get(socket: Pointer): AnySocket | null {
     return this.#handles.get(socket) ?? null
+  }
+
+  /** Tells the readers' asynchronous sockets that polling may consume the notifications they wait for. */
+  markUsed(): void {
+    for (const each of this.#handles.values()) markUsed(each)
   }
 
   /** Adds a socket, and removes it automatically when it is destroyed. */

@@ -406,6 +406,8 @@ describe('receive', () => {
       setTimeout(tick, 1)
       const feed = (async () => {
         while (!ended) await push.send('x')
+        // The reader may have caught up, and be waiting
+        await push.send('last')
       })()
       while (!ended) await read(pull)
       assert.ok(longest < 500, `a timer had to wait for ${longest} ms of work`)

@@ -150,7 +150,7 @@ export class ProxyEngine implements Engine {
   }
 
   #canForward(lane: ProxyLane, from: Pointer, to: Pointer): boolean {
-    return (lane.hasPendingFrame || (eventsOf(from) & zmq.POLLIN) !== 0) && (eventsOf(to) & zmq.POLLOUT) !== 0
+    return (lane.hasPending || (eventsOf(from) & zmq.POLLIN) !== 0) && (eventsOf(to) & zmq.POLLOUT) !== 0
   }
 
   /**
@@ -174,7 +174,7 @@ export class ProxyEngine implements Engine {
   }
 
   #pollItemFor(lane: ProxyLane, from: Pointer, to: Pointer): PollItem {
-    const isBlocked = lane.hasPendingFrame || (eventsOf(from) & zmq.POLLIN) !== 0
+    const isBlocked = lane.hasPending || (eventsOf(from) & zmq.POLLIN) !== 0
     return isBlocked ? newPollItem(to, zmq.POLLOUT) : newPollItem(from, zmq.POLLIN)
   }
 }

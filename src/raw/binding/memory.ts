@@ -85,6 +85,11 @@ export function copyBytesInto(target: Uint8Array, pointer: Pointer, size: number
   getMemcpy()(target, pointer, size)
 }
 
+/** Copies bytes to C memory. The caller has checked that they fit. */
+export function writeBytes(pointer: Pointer, bytes: Uint8Array): void {
+  getMemcpy()(pointer, bytes, bytes.length)
+}
+
 /** Writes ASCII characters without a NUL. */
 export function writeText(pointer: Pointer, text: string): void {
   koffi.encode(pointer, 'uint8_t', [...Buffer.from(text)], text.length)

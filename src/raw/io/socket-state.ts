@@ -1,7 +1,9 @@
+import { errnoName } from '../../common/errors.ts'
 import { platform } from '../../common/platform.ts'
 import type { Callable } from '../binding/declaration.ts'
 import { retryOnEintr } from '../binding/eintr.ts'
 import * as zmq from '../generated/constants.ts'
+import { lastErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
 
@@ -9,11 +11,18 @@ import type { Pointer } from '../types.ts'
 const valueBuffer = new Int32Array(2)
 const sizeBuffer = new BigUint64Array(1)
 let getsockopt: Callable | undefined
+let disconnect: Callable | undefined
+
+/** Binds both functions at once, because koffi aborts if it binds one while its worker is being terminated. */
+function bindFunctions(): { getsockopt: Callable; disconnect: Callable } {
+  const { handle } = library()
+  disconnect = retryOnEintr(handle.func('int zmq_disconnect(void *, const char *)') as Callable)
+  getsockopt = retryOnEintr(handle.func('int zmq_getsockopt(void *, int, void *, void *)') as Callable)
+  return { getsockopt, disconnect }
+}
 
 function readIntegerOption(socket: Pointer, option: number, bytes = 4n): number {
-  getsockopt ??= retryOnEintr(
-    library().handle.func('int zmq_getsockopt(void *, int, void *, void *)') as Callable,
-  )
+  getsockopt ??= bindFunctions().getsockopt
   sizeBuffer[0] = bytes
   return getsockopt(socket, option, valueBuffer, sizeBuffer) === 0 ? (valueBuffer[0] ?? 0) : -1
 }
@@ -30,8 +39,20 @@ export function eventsOf(socket: Pointer): number {
 /**
  * Makes libzmq process the socket's pending commands: connections, disconnections and subscriptions. Returns
  * false if the context was terminated, after which libzmq processes no more commands.
+ *
+ * `zmq_disconnect` does that before it rejects an empty address. Unlike `ZMQ_EVENTS`, it takes no frame.
  */
 export function processCommands(socket: Pointer): boolean {
+  disconnect ??= bindFunctions().disconnect
+  disconnect(socket, '')
+  return errnoName(lastErrno()) !== 'ETERM'
+}
+
+/**
+ * Like {@link processCommands}, but also looks for a message, which releases the connections of peers that
+ * have ended. With some socket types, that takes the first frame of the next message.
+ */
+export function releaseEndedPipes(socket: Pointer): boolean {
   return readIntegerOption(socket, zmq.EVENTS) >= 0
 }
 

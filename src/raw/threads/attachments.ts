@@ -1,7 +1,7 @@
 import { platform } from '../../common/platform.ts'
 import { DISH, LINGER, PULL, STREAM, SUB } from '../generated/constants.ts'
 import { readInteger, writeInteger } from '../io/socket-option-access.ts'
-import { processCommands, typeOf } from '../io/socket-state.ts'
+import { releaseEndedPipes, typeOf } from '../io/socket-state.ts'
 import { addon } from '../library/addon.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
@@ -117,7 +117,7 @@ function prepareDelivery(socket: Pointer, { endpoints, hasConnected }: Attachmen
   const linger = readInteger(socket, LINGER) ?? 0
   for (const each of endpoints) addon()?.noteClosed(each, linger, type)
   // Let the socket learn which connections libzmq has given up on. Otherwise it would linger for them
-  if (hasConnected && linger !== 0) processCommands(socket)
+  if (hasConnected && linger !== 0) releaseEndedPipes(socket)
 }
 
 /** Forgets a socket that another thread now owns. */

@@ -1,8 +1,5 @@
 import { CzmqError, invalidValue } from '../../common/errors.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
-import { RCVTIMEO, SNDTIMEO } from '../../raw/generated/constants.ts'
-import { readInteger } from '../../raw/io/socket-option-access.ts'
-import type { Pointer } from '../../raw/types.ts'
 import { type as typeOf } from '../../zsocket/index.ts'
 import type { Core } from '../io/core.ts'
 import { type ConcreteClass, classOf } from './class-table.ts'
@@ -58,10 +55,4 @@ export function checkBorrowed(handle: Zsocket, type: number): Zsocket {
 
 function wrongTypeError(): CzmqError {
   return new CzmqError('ERR_CZMQ_SOCKET_TYPE', "The handle's socket type does not match this class")
-}
-
-/** Returns the socket's receive and send timeouts. */
-export function timeoutsOf(socket: Pointer): [receive: number, send: number] {
-  const timeout = (option: number) => Number(readInteger(socket, option) ?? -1)
-  return [timeout(RCVTIMEO), timeout(SNDTIMEO)]
 }

@@ -22,7 +22,7 @@ import { endEarlyMonitor, noteBind, runPendingBind, startEarlyMonitor } from '..
 import { setOptions } from '../options/assign.ts'
 import type { GeneralOptions } from '../options/general.ts'
 import { type SocketType, typeNames } from '../socket-types.ts'
-import { checkBorrowed, rememberWrapper, socketFrom, timeoutsOf } from './from-handle.ts'
+import { checkBorrowed, rememberWrapper, socketFrom } from './from-handle.ts'
 
 /** The options that all socket constructors accept. */
 export interface CommonOptions {
@@ -133,6 +133,7 @@ export abstract class Socket {
     }
     core.setOwner(this)
     core.identity = { id: nextId(), type: typeNames[type] ?? String(type) }
+    core.name = core.identity.type
     registry.register(this, core, core)
     markAsHandleWrapper(this)
     Object.preventExtensions(this)
@@ -164,9 +165,8 @@ export abstract class Socket {
   }
 
   #shareHandle(handle: Zsocket): void {
-    const { core, receiver, sender } = this.#internals
-    receiver.disableReadAhead()
-    ;[receiver.timeout, sender.timeout] = timeoutsOf(core.pointer)
+    const { core, receiver } = this.#internals
+    receiver.isReadAheadDisabled = true
     endEarlyMonitor(core)
     core.shareHandle()
     rememberWrapper(handle, this, core)
@@ -233,7 +233,8 @@ export abstract class Socket {
 
   /**
    * Listens on an address. The port `*` selects a free port. If this thread has just released the port, the
-   * call waits until it is free.
+   * call waits until it is free. Taking an `ipc://` path from a running socket causes a warning; a file with
+   * content is not replaced.
    *
    * @returns The actual endpoint, as {@link lastEndpoint} reports it: `'tcp://127.0.0.1:49152'`.
    * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EINVAL`, `EPROTONOSUPPORT`,
@@ -267,6 +268,7 @@ export abstract class Socket {
       if (C.zmq_bind(socket, numeric) === -1)
         throw core.publishError(bindFailure('zmq_bind', socket, checked, numeric))
     })
+    core.eventReader.mayListen = true
     this.#onEndpointChanged('zmq_bind', checked)
     if (channels.bind.hasSubscribers) core.publish('bind', { address: checked, endpoint: real })
     return real
@@ -290,7 +292,9 @@ export abstract class Socket {
 
   #unbind(address: string): string {
     const checked = endpoint('address', address)
-    const { handle, pointer } = this.#requireOpen()
+    const { handle, pointer, eventReader } = this.#requireOpen()
+    // libzmq treats this like disconnect if the socket is connected to the address
+    eventReader.expectRemovedConnections()
     return checkedUnbind(handle, pointer, checked, (real) =>
       this.#checkResult('zmq_unbind', C.zmq_unbind(pointer, real), checked),
     )
@@ -321,9 +325,9 @@ export abstract class Socket {
    */
   disconnect(address: string): void {
     const checked = endpoint('address', address)
-    const { handle, pointer } = this.#requireOpen()
+    const { handle, pointer, eventReader } = this.#requireOpen()
     refuseInprocDisconnect(pointer, checked)
-    this.#internals.receiver.drainPartialMessage()
+    eventReader.expectRemovedConnections()
     forgetAddress(handle, checked)
     this.#checkResult('zmq_disconnect', C.zmq_disconnect(pointer, checked), checked)
   }

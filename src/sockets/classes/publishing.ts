@@ -76,7 +76,7 @@ export class Subscriber extends Socket {
 
   /**
    * Removes subscriptions; without a prefix, the subscription to all messages. Queued messages that match no
-   * other subscription are discarded.
+   * subscription when their turn comes are skipped.
    *
    * C: `ZMQ_UNSUBSCRIBE`
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, {@link CzmqError} `EBADF` when the socket is closed.

@@ -1,4 +1,4 @@
-import { Socket } from '../base/socket.ts'
+import { internals, Socket } from '../base/socket.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
 import { defineOptions, limitPrefetch } from '../mixins/properties.ts'
 import { type Readable, readable } from '../mixins/readable.ts'
@@ -30,6 +30,8 @@ export class Request extends Socket {
   constructor(options?: SocketOptions<Request>) {
     super(SocketType.Request, options)
     limitPrefetch(this)
+    const { receiver, sender } = internals(this)
+    sender.onSent = receiver.onRequest.bind(receiver)
   }
 }
 export interface Request extends Readable, Writable, RoutingIdOptions, ProbeRouterOption {
@@ -42,7 +44,8 @@ export interface Request extends Readable, Writable, RoutingIdOptions, ProbeRout
   correlate: boolean
   /**
    * Whether a new request may be sent before the reply has arrived; `false` by default. Takes effect
-   * immediately.
+   * immediately. A `receive` that waits for the old request fails with `ECANCELED` once the new request has a
+   * `receive` of its own.
    *
    * C: `ZMQ_REQ_RELAXED`
    */

@@ -122,7 +122,7 @@ export class Dish extends Socket {
   }
 
   /**
-   * Leaves groups. Their queued messages are discarded.
+   * Leaves groups. Their queued messages are skipped.
    *
    * C: `zmq_leave`
    * @throws {@link CzmqError} `EINVAL` for a group that was not joined, `EBADF` when the socket is closed.
@@ -138,13 +138,22 @@ Object.assign(
 )
 defineOptions(Dish.prototype, ...readableOptionNames)
 
+/** The groups of each Dish, to filter the messages that it has read ahead. */
+const joinedGroups = new WeakMap<Dish, Set<string>>()
+
 /** Joins or leaves groups. Checks all names before passing any to libzmq. */
 function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | string)[]): void {
   const checked = groups.map((each, index) => encodeGroup(`groups[${index}]`, each))
   const pointer = requireOpenPointer(socket)
-  for (const each of checked) if (changeGroup(pointer, each, action) === -1) throw failure(`zmq_${action}`)
   const { core, receiver } = internals(socket)
-  if (action === 'leave') receiver.filter(([, group]) => !checked.some((each) => group?.equals(each)))
+  const joined = joinedGroups.get(socket) ?? new Set<string>()
+  joinedGroups.set(socket, joined)
+  // Code that has the handle may have joined groups that are unknown here
+  if (!core.isHandleShared) receiver.setFilter(([, group]) => joined.has(group?.toString('latin1') ?? ''))
+  for (const each of checked) {
+    if (changeGroup(pointer, each, action) === -1) throw failure(`zmq_${action}`)
+    joined[action === 'join' ? 'add' : 'delete'](Buffer.from(each).toString('latin1'))
+  }
   core.servePending()
 }
 

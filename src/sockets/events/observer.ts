@@ -122,6 +122,7 @@ export class Observer implements EventSubscriber {
     this.#core = new Core(pair, 'monitor')
     this.#receiver = new Receiver(this.#core)
     this.#core.setOwner(this)
+    this.#core.name = 'Observer'
     registry.register(this, this.#core, this.#core)
     this.#observedCore = parts.core
     this.#source = sourceOf(handle)
@@ -145,6 +146,8 @@ export class Observer implements EventSubscriber {
 
   #beforeSocketCloses(): void {
     const socket = observedSockets.get(this)
+    // Closing depends on the state of the handshake, which events that the program has not seen may change
+    for (const each of this.#receiver.peekAll()) trackHandshake(this.#source, interpretEvent(each))
     // With inproc, libzmq delays the `end` event until the socket's peers are used or its endpoint is bound.
     // Stopping the monitor sends that event at once
     if (!this.#hasReader) this.#saveUnreadEvents()
@@ -235,6 +238,7 @@ export class Observer implements EventSubscriber {
    * @throws TypeError `ERR_INVALID_ARG_VALUE` for a type that does not exist, `ERR_INVALID_ARG_TYPE`.
    */
   on<E extends EventType>(type: E, listener: Listener<E>): this {
+    if (isErrorType(type)) return this
     this.#emitter.on(checkEventType(type), bindAsyncContext(listener))
     this.#listen()
     return this
@@ -242,6 +246,7 @@ export class Observer implements EventSubscriber {
 
   /** Like {@link on}, but for one event only. */
   once<E extends EventType>(type: E, listener: Listener<E>): this {
+    if (isErrorType(type)) return this
     const bound: Listener<E> = bindAsyncContext(listener, () => this.#emitter.off(type, bound))
     this.#emitter.on(checkEventType(type), bound)
     this.#listen()
@@ -250,9 +255,15 @@ export class Observer implements EventSubscriber {
 
   /** Removes a listener. */
   off<E extends EventType>(type: E, listener: Listener<E>): this {
+    if (isErrorType(type)) return this
     this.#emitter.off(checkEventType(type), listener)
     if (!this.#hasListeners) this.#stopListening.abort()
     return this
+  }
+
+  /** The same as {@link off}. `once` and `on` of `node:events` need it. */
+  removeListener<E extends EventType>(type: E, listener: Listener<E>): this {
+    return this.off(type, listener)
   }
 
   #consumeFinishedBind({ type }: Event): boolean {
@@ -341,6 +352,11 @@ export class Observer implements EventSubscriber {
 function handleOf(socket: unknown): Zsocket {
   if (!isSocket(socket)) throw invalidType('socket', 'a socket', socket)
   return internals(socket).core.handle
+}
+
+/** An observer has no `error` event, but `once` and `on` of `node:events` listen to it on every emitter. */
+function isErrorType(type: string): boolean {
+  return type === 'error'
 }
 
 function checkEventType(type: unknown): EventType {

@@ -1,52 +1,44 @@
 import type { CzmqError } from '../../common/errors.ts'
-import { queueMicrotask, setImmediate } from '../../common/timers.ts'
+import { queueMicrotask, setTimeout } from '../../common/timers.ts'
 import { type IoBackend, ioBackend, type Watcher } from '../../event-loop/index.ts'
 import { failure } from '../../guards/failure.ts'
 import { abandon, type Handle, onDestroy, onUse, socketOf } from '../../handles/handle.ts'
+import { RCVTIMEO, SNDTIMEO } from '../../raw/generated/constants.ts'
 import type { Label } from '../../raw/io/labelled-frames.ts'
-import { descriptorOf, eventsOf, processCommands, typeOf } from '../../raw/io/socket-state.ts'
+import { readInteger } from '../../raw/io/socket-option-access.ts'
+import { descriptorOf, typeOf } from '../../raw/io/socket-state.ts'
 import { type CommandSignal, createCommandSignal } from '../../raw/io/thread-safe.ts'
 import { closeAtThreadEnd } from '../../raw/threads/thread-end.ts'
 import type { Pointer } from '../../raw/types.ts'
+import { Budget } from './budget.ts'
 import { cancelDeferredWatch, deferWatch } from './deferred-watching.ts'
 import { type ChannelName, channels, type SocketIdentity, type TraceDetails } from './diagnostics.ts'
 import { isThreadSafe, labelledBackend, labelOf } from './draft-types.ts'
+import { EventReader } from './event-reader.ts'
 import { closedError } from './waiting.ts'
 
-/**
- * A socket's budget: the number of messages that it may send and receive before it yields to timers and other
- * I/O.
- */
-const SOCKET_BUDGET = 512
-/** The total budget, per event loop iteration, that all throttled sockets of a thread share. */
-const THREAD_BUDGET = 4096
-/**
- * The number of bytes that count as one message in the budget. If size did not count, 512 frames of 1 MiB
- * would delay a timer by a second.
- */
-export const BYTES_PER_BUDGET_UNIT = 8192
-
-/** The number of sockets that have used up their budget and wait for the next event loop iteration. */
-let throttledSockets = 0
-
-/** Returns a socket's budget for the next event loop iteration. */
-function nextBudget(): number {
-  return throttledSockets * SOCKET_BUDGET <= THREAD_BUDGET
-    ? SOCKET_BUDGET
-    : Math.ceil(THREAD_BUDGET / throttledSockets)
-}
+/** The delay before calls are retried for which libzmq has no exact event. */
+const RETRY_DELAY_MS = 100
 
 /** Calls that wait for a socket: the pending sends, the pending receives, or a poll. */
 export interface WaitQueue {
   /** Whether calls are waiting. */
   readonly waiting: boolean
-  /** The event that the calls wait for (`zmq.POLLIN` or `zmq.POLLOUT`); 0 if no event would help. */
-  readonly awaitedEvents?: number
-  /** Completes as many waiting calls as possible, without blocking. */
+  /** The events that the calls wait for (`zmq.POLLIN`, `zmq.POLLOUT`); 0 if no event shows their turn. */
+  readonly awaitedEvents: number
+  /** Completes waiting calls, until libzmq refuses one or the budget is used up. */
   serve: () => void
   /** Settles the waiting calls, because the socket is closed. */
   end: () => void
 }
+
+/** How long calls wait by default, in milliseconds; -1 means no limit. */
+interface Timeouts {
+  readonly receive: number
+  readonly send: number
+}
+
+const NO_TIMEOUTS: Timeouts = { receive: -1, send: -1 }
 
 /**
  * The ownership of the C socket. Closing a `borrowed` socket ends only the asynchronous calls, and leaves the
@@ -85,8 +77,16 @@ export class Core {
   #watching = false
   #referenced = false
   #keepsAlive = true
-  #budget = SOCKET_BUDGET
-  #isThrottled = false
+  readonly budget: Budget = new Budget()
+  readonly eventReader: EventReader
+  /** The index of the queue that is served first. It rotates, so that no queue always gets the whole budget. */
+  #firstQueue = 0
+  /** The queue that used the C socket last; null for other code. */
+  #lastUser: WaitQueue | null = null
+  #mustServeAgain = false
+  #isRetryScheduled = false
+  /** The socket's timeouts in milliseconds; null if they may have changed. */
+  #timeouts: Timeouts | null = NO_TIMEOUTS
   #isServeScheduled = false
   #isServing = false
   /** Whether the program also has the handle, and so may set options through the namespaces. */
@@ -98,6 +98,8 @@ export class Core {
   #retainedOwner: object | undefined
   /** Identifies the socket in diagnostics channels; null for internal sockets. */
   identity: SocketIdentity | null = null
+  /** The class of the public object, for messages. */
+  name = 'Socket'
   closed = false
   /** Counts every use of the C socket, so that a caller can detect a use by other code. */
   useCount = 0
@@ -108,6 +110,7 @@ export class Core {
     this.pointer = socketOf(handle, 'handle')
     const type = typeOf(this.pointer)
     this.label = labelOf(type)
+    this.eventReader = new EventReader(this.pointer, type)
     const backend = ownership === 'borrowed' ? ioBackend() : destroyOnError(handle, ioBackend)
     this.backend = labelledBackend(backend, this.label)
     this.#signal = isThreadSafe(type) ? signalFor(this, ownership) : null
@@ -156,27 +159,36 @@ export class Core {
     if (this.closed) throw closedError()
   }
 
-  /** Takes one message from the budget; returns false if the budget is used up. */
-  takeBudget(): boolean {
-    return this.#budget-- > 0
-  }
-
-  /**
-   * Takes extra units from the budget for a large frame. Such frames take time to copy, and are freed only
-   * between event loop iterations.
-   */
-  charge(bytes: number): void {
-    if (bytes >= BYTES_PER_BUDGET_UNIT) this.#budget -= Math.trunc(bytes / BYTES_PER_BUDGET_UNIT)
-  }
-
   /** Whether the socket may send or receive more in this event loop iteration. */
   get hasBudget(): boolean {
-    return this.#budget > 0
+    return this.budget.left > 0
+  }
+
+  /** Resolves when the socket has a new budget. */
+  waitForBudget(): Promise<void> {
+    this.budget.throttle(this.#resume)
+    return this.budget.refilled
   }
 
   /** Returns the socket's current events: `zmq.POLLIN` and `zmq.POLLOUT`. */
   events(): number {
-    return eventsOf(this.pointer)
+    return this.eventReader.read()
+  }
+
+  get timeouts(): Timeouts {
+    return this.#timeouts ?? this.#readTimeouts()
+  }
+
+  #readTimeouts(): Timeouts {
+    if (this.closed) return NO_TIMEOUTS
+    const read = (option: number): number => Number(readInteger(this.pointer, option) ?? -1)
+    this.#timeouts = { receive: read(RCVTIMEO), send: read(SNDTIMEO) }
+    return this.#timeouts
+  }
+
+  /** Call it when a timeout of the C socket may change. */
+  forgetTimeouts(): void {
+    this.#timeouts = null
   }
 
   /**
@@ -188,7 +200,7 @@ export class Core {
     // The watcher is created here, and not in the constructor, because that can fail and the waiting call can
     // report the error
     this.#watcher ??= this.#newWatcher()
-    if (!this.hasBudget) this.#throttle()
+    if (!this.hasBudget) this.budget.throttle(this.#resume)
     else if (!this.#referenced) this.#watch(this.#watcher)
   }
 
@@ -227,9 +239,18 @@ export class Core {
   /** Returns the handle for use with the namespaces. Waiting calls are retried after each use of it. */
   shareHandle(): Handle<'zsocket'> {
     this.isHandleShared = true
-    if (!this.closed) onUse(this.handle, () => this.markUsed(null))
+    if (!this.closed) onUse(this.handle, () => this.#onHandleUse())
+    this.eventReader.mayListen = true
+    this.forgetTimeouts()
     this.watchCommands()
     return this.handle
+  }
+
+  /** The caller may receive a message, or set any option. */
+  #onHandleUse(): void {
+    this.eventReader.hasPeeked = false
+    this.forgetTimeouts()
+    this.markUsed(null)
   }
 
   /**
@@ -238,6 +259,7 @@ export class Core {
    */
   markUsed(by: WaitQueue | null): void {
     this.useCount++
+    this.#lastUser = by
     if (this.#isServeScheduled || this.#isServing) return
     if (this.#countWaiting() > (by?.waiting ? 1 : 0)) this.scheduleServe()
   }
@@ -266,31 +288,73 @@ export class Core {
     if (!this.closed) this.servePending()
   }
 
-  /** Retries all waiting calls. Call it after any operation that may have processed commands. */
+  /**
+   * Retries all waiting calls. Call it after any operation that may have processed commands.
+   *
+   * This is the one place that lets a socket sleep after such an operation. It does so only if libzmq has
+   * reported, after the last use of the socket, that no waiting call can continue.
+   */
   servePending(): void {
     this.useCount++
+    if (this.#isServing) {
+      this.#mustServeAgain = true
+      return
+    }
     this.#isServing = true
-    const queues = this.#queues
     let waiting = 0
     try {
-      do {
-        for (let index = 0, each = queues[0]; each; each = queues[++index]) if (each.waiting) each.serve()
-        waiting = this.#countWaiting()
-      } while (waiting > 1 && this.#hasMissedEvent)
+      do waiting = this.#serveQueues()
+      while (waiting > 0 && !this.closed && this.hasBudget && !this.#maySleep(waiting))
     } finally {
       this.#isServing = false
     }
     if (waiting === 0) this.#onIdle()
+    else if (!this.hasBudget) this.wait()
+  }
+
+  /** Serves each queue once, and returns the number of queues that still wait. */
+  #serveQueues(): number {
+    const queues = this.#queues
+    this.#mustServeAgain = false
+    for (let index = 0; index < queues.length; index++) {
+      const each = queues[(this.#firstQueue + index) % queues.length] as WaitQueue
+      if (!each.waiting) continue
+      this.#lastUser = each
+      each.serve()
+    }
+    return this.#countWaiting()
   }
 
   /**
-   * Whether a queue waits for an event that has already occurred. That happens if serving another queue has
-   * consumed the notification, which the descriptor does not repeat.
+   * Whether no waiting call can continue. A single queue that used the socket last has just heard that from
+   * libzmq. Otherwise the last use may have consumed a notification, which the descriptor does not repeat.
    */
-  get #hasMissedEvent(): boolean {
-    if (this.closed || !this.hasBudget) return false
-    const missing = this.#queues.reduce((sum, each) => sum | ((each.waiting && each.awaitedEvents) || 0), 0)
-    return missing !== 0 && (this.events() & missing) !== 0
+  #maySleep(waitingQueues: number): boolean {
+    if (this.#mustServeAgain) return false
+    if (waitingQueues === 1 && this.#lastUser?.waiting) return true
+    const waiting = this.#queues.filter((each) => each.waiting)
+    if (waiting.some((each) => each.awaitedEvents === 0)) this.retryLater()
+    const events = this.events()
+    return !waiting.some((each) => each.awaitedEvents & events)
+  }
+
+  /** Schedules a retry if events that `reader` has read are awaited by other queues. */
+  reportEvents(reader: WaitQueue, events: number): void {
+    if (this.#queues.some((each) => each !== reader && each.waiting && each.awaitedEvents & events))
+      this.scheduleServe()
+  }
+
+  /**
+   * Retries the waiting calls after a delay. No event tells whether one peer of a Router has room, so that
+   * notification can be consumed unnoticed.
+   */
+  retryLater(): void {
+    if (this.#isRetryScheduled) return
+    this.#isRetryScheduled = true
+    setTimeout(() => {
+      this.#isRetryScheduled = false
+      this.onReady()
+    }, RETRY_DELAY_MS).unref()
   }
 
   /** Closes the socket unless it is borrowed, and settles everything that waits. */
@@ -319,6 +383,7 @@ export class Core {
     this.#watcher?.close()
     this.#signal?.end()
     this.#retainedOwner = undefined
+    this.budget.refill()
     for (const each of this.#queues) each.end()
     if (channels.close.hasSubscribers) this.publish('close', {})
   }
@@ -326,23 +391,16 @@ export class Core {
   /** Serves the waiting calls with a new budget, as when the descriptor is readable. */
   onReady(): void {
     if (this.closed) return
-    this.#budget = nextBudget()
+    this.budget.refill()
     this.#signal?.clear()
     if (this.#countWaiting() > 0) this.servePending()
-    else if (!processCommands(this.pointer)) this.#stopWatching()
+    else if (!this.eventReader.processWhileIdle()) this.#stopWatching()
   }
 
-  /** Continues with a new budget in an immediate, which runs after timers and I/O. */
-  #throttle(): void {
-    if (this.#isThrottled) return
-    this.#isThrottled = true
-    throttledSockets++
-    setImmediate(() => {
-      this.#isThrottled = false
-      this.#budget = nextBudget()
-      throttledSockets--
-      if (!this.closed) this.servePending()
-    })
+  /** Continues after a throttle. The callers that have waited for the budget run first. */
+  readonly #resume = (): void => {
+    this.#firstQueue = (this.#firstQueue + 1) % this.#queues.length
+    this.scheduleServe()
   }
 
   /**

@@ -9,13 +9,14 @@ import {
 } from '../../event-loop/index.ts'
 import { transferFailureOf } from '../../guards/failure.ts'
 import { drainFrames } from '../../raw/io/drain.ts'
+import { processCommands } from '../../raw/io/socket-state.ts'
 import type { Core, WaitQueue } from './core.ts'
 import { channels } from './diagnostics.ts'
+import type { MessageStore } from './event-reader.ts'
+import { MAX_PREFETCH, ReadAhead } from './read-ahead.ts'
 
 /** Small frames share a buffer (slab) of this size. Keeping one frame keeps its whole slab alive. */
 const SLAB_SIZE = 16_384
-/** The maximum number of messages that are read from libzmq before the program asks for them. */
-export const MAX_PREFETCH = 256
 
 /** Undefined in runtimes that lack this function. */
 const markAsUntransferable = threads.markAsUntransferable as typeof threads.markAsUntransferable | undefined
@@ -77,10 +78,14 @@ export function isOutOfTurn(error: unknown): error is CzmqError {
 /** A message as it is received: its frames. */
 export type ReceivedMessage = Buffer[]
 
+/** Tests whether the program still wants a message. */
+export type MessageFilter = (message: ReceivedMessage) => boolean
+
 /**
  * A queue of received messages, which are read from libzmq in batches ("drained") and returned one at a time.
+ * A drain always ends between two messages. docs/internals/event-loop.md has the rule for reading ahead.
  */
-export abstract class Inbox implements WaitQueue {
+export abstract class Inbox implements WaitQueue, MessageStore {
   readonly #core: Core
   #frames = sharedSlab
   /** How many more bytes of {@link sharedSlab} this socket may use. */
@@ -88,21 +93,33 @@ export abstract class Inbox implements WaitQueue {
   /** Messages that were drained but not yet returned. */
   #messages: ReceivedMessage[] = []
   #nextIndex = 0
-  /** The first frames of a message that has not been drained completely. */
+  /** During a drain, the first frames of a message that has more. */
   #partial: ReceivedMessage | null = null
+  readonly #readAhead = new ReadAhead()
+  /** The filter for the drained messages, if subscriptions have changed since libzmq filtered them. */
+  #filter: MessageFilter | null = null
   /** The maximum number of messages per drain; 1 turns read-ahead off. */
   prefetchLimit = MAX_PREFETCH
+  /** Whether the program must handle each message before the next is read, so that a batch has only one. */
+  isLockstep = false
   /** The connection properties that are appended to each message. */
   metadataFrames = NO_METADATA
-  #isReadAheadDisabled = false
+  /** Whether other code receives from the C socket too, so that no message may be read ahead. */
+  isReadAheadDisabled = false
   /** Whether the last drain emptied libzmq's queue, rather than stopping at a limit. */
   #isDrained = false
+  /** Whether the last drained message had several frames. */
+  #wasMultipart = true
+  /** Whether a REQ socket has sent a request, and has not read its reply. */
+  awaitsReply = false
 
   constructor(core: Core) {
     this.#core = core
+    core.eventReader.store = this
   }
 
   abstract readonly waiting: boolean
+  abstract readonly awaitedEvents: number
   abstract serve(): void
 
   end(): void {
@@ -112,38 +129,58 @@ export abstract class Inbox implements WaitQueue {
   #clear(): void {
     this.#messages = []
     this.#nextIndex = 0
+    this.#filter = null
   }
 
   /** Whether a message can be taken without asking libzmq. */
   get hasMessage(): boolean {
+    if (this.#filter !== null) this.#skipUnwanted(this.#filter)
     return this.#nextIndex < this.#messages.length
   }
 
+  #skipUnwanted(isWanted: MessageFilter): void {
+    for (let next = this.#messages[this.#nextIndex]; next && !isWanted(next); ) {
+      this.#shift()
+      next = this.#messages[this.#nextIndex]
+    }
+  }
+
   /**
-   * Whether another message may be available. If false, the caller can skip a call to libzmq that would find
-   * nothing.
+   * Whether another message may be available. It is valid only directly after a drain. If false, the caller
+   * can skip a call to libzmq that would find nothing.
    */
-  get mayHaveMore(): boolean {
+  protected get mayHaveMore(): boolean {
     return this.hasMessage || !this.#isDrained
+  }
+
+  /** Returns whether a message can be taken, after asking libzmq if necessary. Throws like {@link take}. */
+  fill(): boolean {
+    if (this.hasMessage) return true
+    if (this.prefetchLimit === 1) return this.#drain(1) > 0
+    const count = this.#drain(this.#readAhead.nextLimit())
+    this.#readAhead.record(count)
+    return count > 0
   }
 
   /**
    * Returns the next message, or undefined if none has arrived. Throws for any libzmq error except `EAGAIN`.
    */
   take(): ReceivedMessage | undefined {
-    while (this.#nextIndex === this.#messages.length) if (!this.#drain()) return undefined
-    const message = this.#shift()
-    if (channels.receive.hasSubscribers) this.#core.publish('receive', { message: message.slice() })
-    return message
+    return this.fill() ? this.#handOver() : undefined
   }
 
   /**
-   * Like {@link take}, but does not publish the message to the diagnostics channel. Use it for messages that
-   * the program does not see.
+   * Returns a message that was read ahead, without publishing it to the diagnostics channel. Use it for
+   * messages that the program does not see.
    */
   takeUntraced(): ReceivedMessage | undefined {
-    while (!this.hasMessage) if (!this.#drain()) return undefined
-    return this.#shift()
+    return this.hasMessage ? this.#shift() : undefined
+  }
+
+  #handOver(): ReceivedMessage {
+    const message = this.#shift()
+    if (channels.receive.hasSubscribers) this.#core.publish('receive', { message: message.slice() })
+    return message
   }
 
   #shift(): ReceivedMessage {
@@ -152,24 +189,49 @@ export abstract class Inbox implements WaitQueue {
     return message
   }
 
+  /** Returns up to `limit` messages, or undefined if none has arrived. Throws like {@link take}. */
+  protected takeBatch(limit: number): ReceivedMessage[] | undefined {
+    if (this.hasMessage) return this.takeMore([this.#handOver()], limit)
+    return this.#drain(limit) > 0 ? this.#append([this.#handOver()], limit) : undefined
+  }
+
   /**
-   * Appends available messages to `messages`, until it has `limit` entries. If receiving fails, the error is
-   * left for the next call to throw, so that the messages already taken are not lost.
+   * Appends the messages that have arrived to `messages`, until it has `limit` entries or the budget is used
+   * up. If receiving fails, the error is left for the next call to throw, so that no message is lost.
    */
   takeMore(messages: ReceivedMessage[], limit: number): ReceivedMessage[] {
-    while (messages.length < limit && this.mayHaveMore && !this.#core.closed && this.#core.takeBudget()) {
-      const message = this.#takeIgnoringErrors()
-      if (message === undefined) break
-      messages.push(message)
+    this.#isDrained = false
+    return this.#core.closed ? messages : this.#append(messages, limit)
+  }
+
+  #append(messages: ReceivedMessage[], limit: number): ReceivedMessage[] {
+    if (this.isLockstep) return messages
+    const { budget } = this.#core
+    for (; messages.length < limit && budget.left > 0; budget.left--) {
+      const wanted = Math.min(limit - messages.length, budget.left)
+      if (!this.hasMessage && (this.#isDrained || !this.#drainQuietly(wanted))) break
+      messages.push(this.#handOver())
     }
     return messages
   }
 
-  #takeIgnoringErrors(): ReceivedMessage | undefined {
+  /** Reads all messages that have arrived, and returns them. They are still handed over as usual. */
+  peekAll(): readonly ReceivedMessage[] {
+    while (this.#drainQuietly(MAX_PREFETCH));
+    this.#core.scheduleServe()
+    return this.#messages.slice(this.#nextIndex)
+  }
+
+  storeNext(): void {
+    this.#drainQuietly(1)
+  }
+
+  /** Returns whether a message was drained. An error is left for the next call to throw. */
+  #drainQuietly(limit: number): boolean {
     try {
-      return this.take()
+      return this.#drain(limit) > 0
     } catch {
-      return undefined
+      return false
     }
   }
 
@@ -178,12 +240,14 @@ export abstract class Inbox implements WaitQueue {
    * has several frames, and undefined if none has arrived.
    */
   takeInto(target: Uint8Array): number | ReceivedMessage | undefined {
-    if (this.hasMessage || this.#partial) return this.take()
+    if (this.hasMessage) return this.#handOver()
+    this.prepareToReceive()
     const result = this.#core.backend.receiveInto(this.#core.pointer, target, moreFlag)
     this.#core.markUsed(this)
+    if (typeof result === 'number' && result < 0) return this.#throwUnlessEmpty(-result)
+    this.awaitsReply = false
     if (typeof result !== 'number') return this.#completeMessage(result)
-    if (result < 0) return this.#throwUnlessEmpty(-result)
-    this.#core.charge(result)
+    this.#core.budget.charge(result)
     if (channels.receive.hasSubscribers)
       this.#core.publish('receive', { message: [target.subarray(0, result)] })
     return result
@@ -191,11 +255,10 @@ export abstract class Inbox implements WaitQueue {
 
   /** Returns the whole message that starts with this frame. */
   #completeMessage(frame: Buffer): ReceivedMessage | undefined {
-    if (moreFlag[0] === 0) {
-      if (channels.receive.hasSubscribers) this.#core.publish('receive', { message: [frame] })
-      return [frame]
-    }
-    this.#partial = [frame]
+    this.#clear()
+    if (moreFlag[0] === 0) this.#messages.push([frame])
+    else this.#partial = [frame]
+    this.#finishPartial()
     return this.take()
   }
 
@@ -216,48 +279,65 @@ export abstract class Inbox implements WaitQueue {
   }
 
   /**
-   * Turns read-ahead off, because other code receives from the socket too. Completes a partly drained
-   * message.
+   * Sets the filter for the messages that were read ahead. Like libzmq's own filter, it is applied only when
+   * a message is asked for, so a subscription that is removed and added again loses nothing.
    */
-  disableReadAhead(): void {
-    if (this.#isReadAheadDisabled) return
-    this.#isReadAheadDisabled = true
-    this.drainPartialMessage()
+  setFilter(isWanted: MessageFilter): void {
+    this.#filter = null
+    if (!this.isReadAheadDisabled) this.#core.eventReader.finishMessage()
+    if (this.hasMessage) this.#filter = isWanted
   }
 
-  /** Reads available frames from libzmq; returns false if there are none. */
-  #drain(): boolean {
+  /**
+   * Call it before receiving from the C socket. libzmq processes commands at every hundredth frame, even in
+   * the middle of a message. If that can damage the message, they are processed beforehand.
+   */
+  prepareToReceive(): void {
+    const { eventReader } = this.#core
+    if (eventReader.mayBreakMessages && !eventReader.hasPeeked) processCommands(this.#core.pointer)
+    eventReader.hasPeeked = false
+  }
+
+  /** Reads up to `wanted` whole messages from libzmq, and returns their number. */
+  #drain(wanted: number): number {
+    if (this.#nextIndex > 0 && this.#nextIndex === this.#messages.length) this.#clear()
+    const before = this.#messages.length
+    const isSingle =
+      this.isReadAheadDisabled || (this.#wasMultipart && this.#core.eventReader.mayBreakMessages)
+    this.prepareToReceive()
+    if (!this.#readFrames(isSingle ? 1 : Math.min(wanted, this.prefetchLimit))) return 0
+    if (this.#partial !== null) this.#finishPartial()
+    const { length } = this.#messages
+    if (length === before) return 0
+    this.awaitsReply = false
+    this.#wasMultipart = (this.#messages[length - 1] as ReceivedMessage).length > 1
+    return length - before
+  }
+
+  /** Reads the remaining frames of a message. If libzmq no longer has them, the message is dropped. */
+  #finishPartial(): void {
+    try {
+      while (this.#partial !== null && this.#readFrames(1));
+    } finally {
+      this.#partial = null
+    }
+  }
+
+  /** Reads the frames of up to `limit` messages, or until the buffers are full. Returns false if there are none. */
+  #readFrames(limit: number): boolean {
     const frames = this.#frames
     if (frames.slab.length - frames.offset < MAX_SMALL_FRAME_SIZE) this.#newSlab()
     // A drain that threw, perhaps on another socket, may have left frames behind
     if (frames.large.length > 0) frames.large = []
     const { backend, pointer } = this.#core
-    const limit = this.#isReadAheadDisabled ? 1 : this.prefetchLimit
     const count =
       this.metadataFrames.length === 0
         ? backend.drain(pointer, frames, limit)
         : drainFrames(pointer, frames, limit, this.metadataFrames)
     this.#core.markUsed(this)
     if (count < 0) return this.#throwUnlessEmpty(-count) ?? false
-    if (!this.hasMessage) this.#clear()
-    this.#assembleMessages(count)
+    this.#assembleMessages(count, this.#messages.length + limit)
     return true
-  }
-
-  /** Drops the drained messages that fail a test. */
-  filter(isWanted: (message: ReceivedMessage) => boolean): void {
-    this.drainPartialMessage()
-    if (!this.hasMessage) return
-    this.#messages = this.#messages.slice(this.#nextIndex).filter(isWanted)
-    this.#nextIndex = 0
-  }
-
-  /**
-   * Drains the remaining frames of a partly received message. Call it before disconnecting, because libzmq
-   * must not end a connection in the middle of a message.
-   */
-  drainPartialMessage(): void {
-    while (this.#partial !== null && this.#drain());
   }
 
   #newSlab(): void {
@@ -269,7 +349,7 @@ export abstract class Inbox implements WaitQueue {
   }
 
   #chargeLarge(): void {
-    for (const frame of this.#frames.large) this.#core.charge(frame.length)
+    for (const frame of this.#frames.large) this.#core.budget.charge(frame.length)
     this.#frames.large = []
     // Prompt V8 to free unused young buffers. It does that only when it allocates a buffer itself, and large
     // frames use libzmq's memory instead. Without this allocation, V8 marks the whole heap every 64 MiB, and
@@ -277,8 +357,8 @@ export abstract class Inbox implements WaitQueue {
     void new ArrayBuffer(1)
   }
 
-  /** Groups `count` drained frames into messages. */
-  #assembleMessages(count: number): void {
+  /** Groups `count` drained frames into messages. The drain has stopped at `maxMessages` in the queue. */
+  #assembleMessages(count: number, maxMessages: number): void {
     const { slab, sizes, large } = this.#frames
     const memory = memoryOf(slab)
     let { offset } = this.#frames
@@ -307,7 +387,7 @@ export abstract class Inbox implements WaitQueue {
       count + MAX_METADATA_FRAMES < sizes.length &&
       slab.length - offset >= MAX_SMALL_FRAME_SIZE &&
       nextLarge === 0
-    this.#isDrained = hadSpace && this.#messages.length < (this.#isReadAheadDisabled ? 1 : this.prefetchLimit)
+    this.#isDrained = hadSpace && this.#messages.length < maxMessages
     if (nextLarge > 0) this.#chargeLarge()
     if (this.#frames === sharedSlab) this.#useAllowance(used)
   }

@@ -21,8 +21,7 @@ export class Readiness implements WaitQueue {
   readonly #core: Core
   readonly #inbox: Inbox
   readonly #watchers = new Set<() => void>()
-  /** `POLLIN` if the socket was not readable at the last check, otherwise 0. */
-  awaitedEvents = 0
+  readonly awaitedEvents: number = POLLIN
 
   constructor(core: Core, inbox: Inbox) {
     this.#core = core
@@ -49,14 +48,19 @@ export class Readiness implements WaitQueue {
   get hasMessage(): boolean {
     if (this.#core.closed || this.#inbox.waiting) return false
     if (this.#inbox.hasMessage) return true
-    this.awaitedEvents = ~this.#core.events() & POLLIN
+    const events = this.#core.events()
     this.#core.markUsed(this)
-    return this.awaitedEvents === 0
+    return (events & POLLIN) !== 0
   }
 
   /** Takes one message from the socket's budget. */
   takeBudget(): void {
-    this.#core.takeBudget()
+    this.#core.budget.take()
+  }
+
+  /** Asks libzmq once more, before a wait times out. */
+  retry(): void {
+    this.#core.onReady()
   }
 
   /** Calls `watcher` once, when the socket is readable or closed. Until then, the process stays alive. */

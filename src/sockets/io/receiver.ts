@@ -1,12 +1,18 @@
 import { AsyncResource } from 'node:async_hooks'
+import { monotonicTime, setImmediate } from '../../common/timers.ts'
 import { Spinner } from '../../event-loop/spinner.ts'
 import { POLLIN } from '../../raw/generated/constants.ts'
+import { TIME_SLICE_MS } from './budget.ts'
 import type { Core } from './core.ts'
-import { Inbox, isOutOfTurn, MAX_PREFETCH, type ReceivedMessage } from './inbox.ts'
+import { Inbox, isOutOfTurn, type ReceivedMessage } from './inbox.ts'
+import { PileUpDetector } from './pile-up.ts'
 import { Queue } from './queue.ts'
+import { MAX_PREFETCH } from './read-ahead.ts'
+import { RequestTracker, replacedRequestError } from './replaced-requests.ts'
 import {
   checkWaitOptions,
   closedWhileWaitingError,
+  type TimedOperation,
   timeoutError,
   Waiter,
   type WaitOptions,
@@ -17,17 +23,19 @@ interface PendingReceive {
   /** Tries to complete the call with a message; returns whether the call is finished. */
   readonly serve: () => boolean
   readonly fail: (reason: unknown) => void
+  /** For a REQ socket, the number of the newest request when the call was made. */
+  readonly request: number
 }
 
 /** Receives without blocking. Calls that have to wait are served in order. */
-export class Receiver extends Inbox {
-  /** Receiving calls always wait for a message. */
-  readonly awaitedEvents = POLLIN
+export class Receiver extends Inbox implements TimedOperation {
   readonly #core: Core
   readonly #pending = new Queue<PendingReceive>()
-  /** The default timeout in milliseconds; -1 means no limit. */
-  timeout = -1
-  #isDelivering = false
+  /** Null until a REQ socket has sent a request. */
+  #requests: RequestTracker | null = null
+  /** The request whose reply must stay in libzmq, because its call may not have been made yet; 0 if none. */
+  #heldRequest = 0
+  readonly #pileUpDetector = new PileUpDetector()
   #spin = 0
   #spinner: Spinner | null = null
 
@@ -39,6 +47,51 @@ export class Receiver extends Inbox {
 
   get waiting(): boolean {
     return this.#pending.size > 0
+  }
+
+  get awaitedEvents(): number {
+    return this.#heldRequest > 0 ? 0 : POLLIN
+  }
+
+  get description(): string {
+    return `${this.#core.name}.receive`
+  }
+
+  retry(): void {
+    this.#heldRequest = 0
+    this.#core.onReady()
+  }
+
+  /** Call it when a REQ socket has sent a request. */
+  onRequest(): void {
+    this.#requests ??= new RequestTracker()
+    const requests = this.#requests
+    if (this.awaitsReply) requests.addReplacement()
+    else requests.addRequest()
+    this.awaitsReply = true
+    if (requests.expectsOldCall || (requests.hasReplaced && this.waiting)) this.#holdReply(requests.newest)
+  }
+
+  /** Gives the sender of the newest request time to call `receive`. Its `send` may wait for the budget. */
+  #holdReply(request: number): void {
+    const release = (): void => {
+      if (this.#heldRequest === request) this.retry()
+    }
+    this.#heldRequest = request
+    void this.#core.waitForBudget().then(() => setImmediate(release))
+  }
+
+  /**
+   * Fails the calls that wait for replaced requests, because the newest request now has a call of its own.
+   * Until then they keep waiting, so that a single reader gets the reply to a request that was sent again.
+   */
+  #failReplacedCalls(requests: RequestTracker): void {
+    const oldestValid = requests.addCall()
+    for (let next = this.#pending.peek(); next && next.request < oldestValid; next = this.#pending.peek()) {
+      this.#pending.shift()
+      next.fail(replacedRequestError())
+      this.#core.scheduleServe()
+    }
   }
 
   /** How many microseconds a waiting call spins before the thread may sleep. */
@@ -69,18 +122,25 @@ export class Receiver extends Inbox {
   receiveWith<Form>(take: () => Form | undefined, options?: WaitOptions): Promise<Form> {
     let timeout = 0
     try {
-      timeout = checkWaitOptions(options, this.timeout)
+      timeout = checkWaitOptions(options, this.#core.timeouts.receive)
       this.#core.checkOpen()
-      if (this.#pending.size === 0 && (this.#core.takeBudget() || timeout === 0)) {
+      if (this.awaitsReply && this.#requests) this.#failReplacedCalls(this.#requests)
+      if (this.mayTakeNow() || (timeout === 0 && !this.waiting)) {
         const message = take()
         if (message !== undefined) return Promise.resolve(message)
       }
-      if (timeout === 0) return Promise.reject(timeoutError())
+      if (timeout === 0) return Promise.reject(timeoutError(this))
       return this.#wait(take, timeout, options?.signal)
     } catch (error) {
       if (timeout !== 0 && isOutOfTurn(error)) return this.#waitForTurn(take, timeout, options)
       return Promise.reject(this.publishIfOutOfTurn(error) as Error)
     }
+  }
+
+  /** Whether a new call may take a message without waiting. If so, it has taken the budget for it. */
+  mayTakeNow(): boolean {
+    this.#pileUpDetector.countCall()
+    return this.#pending.size === 0 && this.#heldRequest === 0 && this.#core.budget.take()
   }
 
   /** Waits until a REQ or REP socket may receive. It is async because a getter of `options` may throw. */
@@ -94,7 +154,19 @@ export class Receiver extends Inbox {
 
   /** Waits for the next message. Call it after {@link take} has returned undefined. */
   waitForNext(signal: AbortSignal): Promise<ReceivedMessage> {
-    return this.timeout === 0 ? this.receive({ signal }) : this.#wait(this.#take, this.timeout, signal)
+    const timeout = this.#core.timeouts.receive
+    if (timeout === 0 || this.awaitsReply) return this.receive({ signal })
+    return this.#wait(this.#take, timeout, signal)
+  }
+
+  readonly #fill = (): true | undefined => this.fill() || undefined
+
+  /**
+   * Waits until a message can be taken, without a timeout. The caller must have found libzmq empty since it
+   * last used the socket, or must schedule a retry.
+   */
+  waitForMessage(signal: AbortSignal): Promise<unknown> {
+    return this.#wait(this.#fill, -1, signal)
   }
 
   /**
@@ -112,6 +184,7 @@ export class Receiver extends Inbox {
         isActive = false
         waiter.reject(error)
       }
+      if (signal?.aborted) isActive = false
       return isActive
     }
     const pending: PendingReceive = {
@@ -120,6 +193,7 @@ export class Receiver extends Inbox {
         return !isActive
       },
       fail: (reason) => (this.#core.closed ? waiter.resolve() : waiter.reject(reason)),
+      request: Number.POSITIVE_INFINITY,
     }
     // Serve once now, because the descriptor does not signal messages that arrived earlier
     this.#core.scheduleServe()
@@ -132,36 +206,38 @@ export class Receiver extends Inbox {
    * notification of a new message.
    */
   #deliver(deliver: (messages: ReceivedMessage[]) => boolean): void {
-    // The callback may use the socket, which can lead back here. Do not call the callback recursively
-    if (this.#isDelivering) return
-    this.#isDelivering = true
-    try {
-      for (let first = this.take(); first; first = this.take()) {
-        this.#spinner?.onMessage()
-        const messages = this.takeMore([first], MAX_PREFETCH)
-        const { useCount } = this.#core
-        if (!deliver(messages) || this.#core.closed || !this.#core.hasBudget) return
-        if (!this.mayHaveMore && useCount === this.#core.useCount) return
-      }
-    } finally {
-      this.#isDelivering = false
-    }
+    const core = this.#core
+    let deadline = 0
+    // `serve` has taken the budget for the first message
+    do {
+      const messages = this.takeBatch(Math.min(MAX_PREFETCH, core.budget.left + 1))
+      if (!messages) return
+      this.#spinner?.onMessage()
+      // The budget reads the clock between messages, and would notice slow batches too late
+      if (messages.length > 1) deadline ||= monotonicTime() + TIME_SLICE_MS
+      const { useCount } = core
+      if (!deliver(messages) || core.closed) return
+      if (!this.mayHaveMore && useCount === core.useCount) return
+      if (deadline > 0 && monotonicTime() > deadline) core.budget.left = 0
+    } while (core.budget.take())
   }
 
   serve(): void {
-    for (let next = this.#pending.peek(); next && this.#core.takeBudget(); next = this.#pending.peek()) {
+    if (this.#heldRequest > 0) return
+    for (let next = this.#pending.peek(); next && this.#core.budget.take(); next = this.#pending.peek()) {
       try {
         if (!next.serve()) break
       } catch (error) {
         if (isOutOfTurn(error)) {
-          // Reading the events makes libzmq process the socket's pending commands. A receive that fails with
-          // EFSM does not, so the descriptor would stay readable
+          // A receive that fails with EFSM does not process the socket's commands, so the descriptor would
+          // stay readable
           this.#core.events()
           break
         }
         next.fail(error)
       }
-      this.#pending.shift()
+      // The function of `consume` may have aborted its own call, or closed the socket
+      if (this.#pending.peek() === next) this.#pending.shift()
       this.#spinner?.onMessage()
     }
     if (this.#pending.size > 0) this.#awaitMessage()
@@ -186,7 +262,10 @@ export class Receiver extends Inbox {
         return message !== undefined
       },
       fail: (reason) => waiter.reject(reason),
+      request: this.#requests?.newest ?? 0,
     }
+    if (timeout < 0 && this.waiting)
+      this.#pileUpDetector.countWaiting(this.#pending.size + 1, this.#core.name)
     return this.#enqueue(pending, waiter, timeout, signal)
   }
 
@@ -198,10 +277,11 @@ export class Receiver extends Inbox {
   ): Promise<Result> {
     this.#pending.push(pending)
     try {
-      waiter.armTimeoutAndSignal(timeout, signal, () => {
+      const remove = (): void => {
         this.#pending.remove(pending)
         this.#core.scheduleServe()
-      })
+      }
+      waiter.armTimeoutAndSignal(timeout, signal, remove, this)
       this.#awaitMessage()
     } catch (error) {
       this.#pending.remove(pending)

@@ -6,12 +6,14 @@ import { transferFailureOf } from '../../guards/failure.ts'
 import { refuseMultipartIfConflating } from '../../guards/sockets.ts'
 import { DONTWAIT, POLLOUT, SNDMORE } from '../../raw/generated/constants.ts'
 import { endBrokenMessage } from '../../raw/io/broken-message.ts'
-import { BYTES_PER_BUDGET_UNIT, type Core, type WaitQueue } from './core.ts'
+import { BYTES_PER_BUDGET_UNIT } from './budget.ts'
+import type { Core, WaitQueue } from './core.ts'
 import { channels } from './diagnostics.ts'
 import { Queue } from './queue.ts'
 import {
   checkWaitOptions,
   closedWhileWaitingError,
+  type TimedOperation,
   timeoutError,
   Waiter,
   type WaitOptions,
@@ -26,18 +28,21 @@ export type MessageLike = ArrayBufferView | ArrayBuffer | SharedArrayBuffer | st
 /** The diagnostics channel for sends. It is cached, because it is checked for every message. */
 const sendChannel = channels.send
 
+/** libzmq's errno for a call out of turn. */
+const EFSM = 156384763
+
 interface PendingSend {
   readonly frames: (Uint8Array | string)[]
   readonly waiter: Waiter<void>
 }
 
 /** Sends without blocking. At the high-water mark, messages are queued in order. */
-export class Sender implements WaitQueue {
+export class Sender implements WaitQueue, TimedOperation {
   /**
    * `POLLOUT` while the socket is not writable. It is 0 if sending would block although the socket is
    * writable, because waiting for `POLLOUT` would not help then.
    */
-  awaitedEvents = 0
+  awaitedEvents: number = POLLOUT
   readonly #core: Core
   /** The native send function. It is created on first use, because that is slow. */
   #send: Send | undefined
@@ -53,8 +58,8 @@ export class Sender implements WaitQueue {
   onMessage: ((message: MessageLike | MessageLike[]) => void) | null = null
   /** Set during close, once libzmq has refused a queued message. */
   #isFull = false
-  /** The default timeout in milliseconds; -1 means no limit. */
-  timeout = -1
+  /** Called after libzmq has accepted a message. */
+  onSent: (() => void) | null = null
   /** Calls of `sendMany` that are waiting for their source. They reject when the socket is closed. */
   sendManyCalls: Set<Waiter<void>> | null = null
 
@@ -67,13 +72,37 @@ export class Sender implements WaitQueue {
     return this.#pending.size > 0
   }
 
+  get description(): string {
+    return `${this.#core.name}.send`
+  }
+
+  retry(): void {
+    this.#flush()
+  }
+
   /**
    * Sends a message if that is possible at once, and returns whether it was sent. Throws for any libzmq error
    * except `EAGAIN`.
    */
   trySend(message: MessageLike | MessageLike[]): boolean {
+    if (this.#pending.size > 0) this.#flush()
+    return this.#sendIfFirst(message)
+  }
+
+  /** Sends the queued messages that wait only for the budget, so that they do not hold up a new one. */
+  #flush(): void {
+    if (this.#core.closed) return
+    if (this.#core.events() & POLLOUT) this.#sendPending(() => true)
+    this.#core.scheduleServe()
+  }
+
+  /** Sends a message if no other is queued and libzmq has room. */
+  #sendIfFirst(message: MessageLike | MessageLike[]): boolean {
     if (this.onMessage !== null) this.onMessage(message)
-    return this.#tryFastPath(message) || this.#tryGeneralPath(message)
+    if (this.#core.eventReader.holdsRequest) this.#throwUnlessFull(EFSM)
+    const isSent = this.#tryFastPath(message) || this.#tryGeneralPath(message)
+    if (isSent && this.onSent !== null) this.onSent()
+    return isSent
   }
 
   /**
@@ -109,12 +138,12 @@ export class Sender implements WaitQueue {
   /** Sends a message, after any that are already queued. */
   send(message: MessageLike | MessageLike[], options?: WaitOptions): Promise<void> {
     try {
-      const timeout = checkWaitOptions(options, this.timeout)
-      const hasBudget = this.#core.takeBudget() || timeout === 0
+      const timeout = checkWaitOptions(options, this.#core.timeouts.send)
+      const hasBudget = this.#core.budget.take()
+      if (timeout === 0) return this.trySend(message) ? SENT_PROMISE : Promise.reject(timeoutError(this))
       // If the socket has used up its budget for this event loop iteration, the message is still sent, and
       // only the promise waits for the next iteration. Queueing the message would cost a copy
-      if (this.trySend(message)) return hasBudget ? SENT_PROMISE : this.#wait(NO_FRAMES, -1, undefined)
-      if (timeout === 0) return Promise.reject(timeoutError())
+      if (this.#sendIfFirst(message)) return hasBudget ? SENT_PROMISE : this.#core.waitForBudget()
       return this.#wait(copyMessage(message), timeout, options?.signal)
     } catch (error) {
       return Promise.reject(error as Error)
@@ -127,18 +156,21 @@ export class Sender implements WaitQueue {
    */
   serve(): void {
     this.#core.events()
-    this.#sendPending()
+    this.#sendPending(this.#takeBudget)
     if (this.#pending.size === 0) return
     this.awaitedEvents = ~this.#core.events() & POLLOUT
-    if (this.awaitedEvents === 0) this.#sendPending()
+    if (this.awaitedEvents === 0) this.#sendPending(this.#takeBudget)
     if (this.#pending.size > 0) this.#core.wait()
   }
 
-  #sendPending(): void {
-    for (let next = this.#pending.peek(); next && this.#core.takeBudget(); next = this.#pending.peek()) {
+  readonly #takeBudget = (): boolean => this.#core.budget.take()
+
+  #sendPending(mayContinue: () => boolean): void {
+    for (let next = this.#pending.peek(); next && mayContinue(); next = this.#pending.peek()) {
       try {
         if (!this.#sendAll(next.frames)) return
         this.#publishSend(next.frames)
+        this.onSent?.()
         next.waiter.resolve()
       } catch (error) {
         next.waiter.reject(error)
@@ -175,7 +207,7 @@ export class Sender implements WaitQueue {
   }
 
   #publishSend(frames: PendingSend['frames']): void {
-    if (sendChannel.hasSubscribers && frames !== NO_FRAMES) this.#core.publish('send', { message: frames })
+    if (sendChannel.hasSubscribers) this.#core.publish('send', { message: frames })
   }
 
   #wait(frames: PendingSend['frames'], timeout: number, signal: AbortSignal | undefined): Promise<void> {
@@ -184,11 +216,12 @@ export class Sender implements WaitQueue {
     const pending = { frames, waiter }
     this.#pending.push(pending)
     try {
-      waiter.armTimeoutAndSignal(timeout, signal, () => {
+      const remove = (): void => {
         this.#pending.remove(pending)
         // The removed message may have held up later ones
         this.#core.scheduleServe()
-      })
+      }
+      waiter.armTimeoutAndSignal(timeout, signal, remove, this)
       this.#core.wait()
     } catch (error) {
       this.#pending.remove(pending)
@@ -214,7 +247,7 @@ export class Sender implements WaitQueue {
         ? callWithFixedArity(this.#sendParts, frames)
         : this.#sendEach(frames)
     if (errno !== undefined) return this.#throwUnlessFull(errno)
-    for (const frame of frames) this.#core.charge(lengthOf(frame))
+    for (const frame of frames) this.#core.budget.charge(lengthOf(frame))
     return true
   }
 
@@ -247,7 +280,7 @@ export class Sender implements WaitQueue {
   #sendFrame(frame: Uint8Array | string): boolean {
     const errno = (this.#send ?? this.#createSend())(frame)
     if (errno !== undefined) return this.#throwUnlessFull(errno)
-    this.#core.charge(lengthOf(frame))
+    this.#core.budget.charge(lengthOf(frame))
     return true
   }
 
@@ -281,8 +314,6 @@ function lengthOf(frame: Uint8Array | string): number {
 
 /** The result of every send that did not wait. It is shared, because creating a promise takes 10 ns. */
 export const SENT_PROMISE = Promise.resolve()
-/** The frames of a call that only waits for the next event loop iteration. */
-const NO_FRAMES: PendingSend['frames'] = []
 const EMPTY_FRAME = new Uint8Array(0)
 
 function frameOf(value: MessageLike | undefined, index = -1): Uint8Array | string {

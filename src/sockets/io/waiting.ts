@@ -15,6 +15,16 @@ export interface WaitOptions {
   timeout?: number | undefined
 }
 
+/** What a call that can time out is doing. */
+export interface TimedOperation {
+  /** The operation, as the error names it: `Pull.receive`. */
+  readonly description: string
+  /** Tries the waiting calls once more, because a busy event loop runs timers before it looks at sockets. */
+  retry?(): void
+}
+
+const UNNAMED_OPERATION: TimedOperation = { description: 'the operation' }
+
 /**
  * The promise of a waiting call. It is settled by the result, the timeout, the signal, or the closing of the
  * socket.
@@ -23,6 +33,7 @@ export class Waiter<T> {
   readonly promise: Promise<T>
   #resolve!: (value: T) => void
   #reject!: (reason: unknown) => void
+  #isSettled = false
   #timer: NodeJS.Timeout | undefined
   #removeAbortListener: (() => void) | undefined
 
@@ -48,12 +59,19 @@ export class Waiter<T> {
    *
    * @throws The signal's reason if the signal is already aborted, because no `abort` event would follow.
    */
-  armTimeoutAndSignal(timeout: number, signal: AbortSignal | undefined, remove: () => void): void {
+  armTimeoutAndSignal(
+    timeout: number,
+    signal: AbortSignal | undefined,
+    remove: () => void,
+    operation: TimedOperation = UNNAMED_OPERATION,
+  ): void {
     signal?.throwIfAborted()
     if (timeout >= 0) {
       this.#timer = setTimeout(() => {
+        operation.retry?.()
+        if (this.#isSettled) return
         remove()
-        this.reject(timeoutError())
+        this.reject(timeoutError(operation, timeout))
       }, timeout)
     }
     if (signal) {
@@ -65,6 +83,7 @@ export class Waiter<T> {
   }
 
   #release(): void {
+    this.#isSettled = true
     if (this.#timer) clearTimeout(this.#timer)
     this.#removeAbortListener?.()
   }
@@ -112,8 +131,9 @@ function listenTo(signal: AbortSignal): AbortListeners {
 }
 
 /** The error for a call that timed out. */
-export function timeoutError(): CzmqError {
-  return new CzmqError('EAGAIN', 'EAGAIN: the operation was not possible or timed out', { errno: EAGAIN })
+export function timeoutError({ description }: TimedOperation = UNNAMED_OPERATION, timeout = 0): CzmqError {
+  const outcome = timeout === 0 ? 'was not possible at once (timeout: 0 ms)' : `timed out after ${timeout} ms`
+  return new CzmqError('EAGAIN', `EAGAIN: ${description} ${outcome}`, { errno: EAGAIN })
 }
 
 /** The error for a call whose socket was closed while it waited. */

@@ -3,7 +3,7 @@ import { REP, REQ } from '../../raw/generated/constants.ts'
 import type { Pointer } from '../../raw/types.ts'
 import { internals, Socket } from '../base/socket.ts'
 import { observerOf } from '../events/observer.ts'
-import { MAX_PREFETCH } from '../io/inbox.ts'
+import { MAX_PREFETCH } from '../io/read-ahead.ts'
 import { closedError } from '../io/waiting.ts'
 import {
   initialValue,
@@ -132,37 +132,48 @@ function rememberValue(socket: Socket, property: OptionProperty, value: OptionVa
 
 /** Applies a changed option to the socket's sender and receiver. */
 function applyToQueues(socket: Socket, property: OptionProperty): void {
-  const { sender, receiver } = internals(socket)
-  if (property === classProperties.sendTimeout) sender.timeout = Number(readOption(socket, '', property))
-  else if (property === classProperties.receiveTimeout)
-    receiver.timeout = Number(readOption(socket, '', property))
+  const { core, sender } = internals(socket)
+  if (property === classProperties.sendTimeout || property === classProperties.receiveTimeout)
+    core.forgetTimeouts()
   else if (property === classProperties.conflate) sender.resetMultipartCheck()
   else if (property === generalProperties.linger) sender.onMessage = null
-  if (property === classProperties.receiveHighWaterMark || NO_READ_AHEAD_OPTIONS.includes(property))
-    limitPrefetch(socket)
+  else if (property === classProperties.handover)
+    core.eventReader.hasHandover = readOption(socket, '', property) === true
+  if (removesConnections(socket, property)) core.eventReader.expectRemovedConnections()
+  if (PREFETCH_OPTIONS.includes(property)) limitPrefetch(socket)
 }
 
-/**
- * The options that keep a socket from reading messages ahead. With `conflate`, a message that was read ahead
- * could not be replaced by a newer one. In manual mode, libzmq applies a subscription to the peer whose
- * message it returned last, which must be the message that the program saw last.
- */
-const NO_READ_AHEAD_OPTIONS: readonly OptionProperty[] = [
+/** Whether an option now lets libzmq remove a connection that has unread messages. */
+function removesConnections(socket: Socket, property: OptionProperty): boolean {
+  const { immediate, reconnectInterval, reconnectStop } = generalProperties
+  if (property === reconnectInterval) return Number(readOption(socket, '', property)) <= 0
+  if (property !== immediate && property !== reconnectStop && property !== classProperties.handover)
+    return false
+  return Boolean(readOption(socket, '', property))
+}
+
+/** The options that {@link limitPrefetch} reads. */
+const PREFETCH_OPTIONS: readonly OptionProperty[] = [
+  classProperties.receiveHighWaterMark,
   classProperties.conflate,
   classProperties.manual,
   classProperties.manualLastValue,
 ]
 
 /**
- * Sets how many messages the socket may read at once: one for REQ, REP and `NO_READ_AHEAD_OPTIONS`; otherwise
- * its high-water mark, up to `MAX_PREFETCH`.
+ * Sets how many messages the socket may read at once: its high-water mark, up to `MAX_PREFETCH`. With
+ * `conflate` it is one, because a message that was read ahead could not be replaced by a newer one.
+ *
+ * REQ and REP must send between two messages. In manual mode, libzmq applies a subscription to the peer whose
+ * message it returned last, which must be the message that the program saw last.
  */
 export function limitPrefetch(socket: Socket): void {
-  const options = writeOnlyValues.get(socket)
-  const single =
-    socket.type === REQ || socket.type === REP || NO_READ_AHEAD_OPTIONS.some((each) => options?.get(each))
-  const mark = readOption(socket, 'receiveHighWaterMark', classProperties.receiveHighWaterMark)
-  internals(socket).receiver.prefetchLimit = single ? 1 : Math.min(MAX_PREFETCH, Number(mark) || MAX_PREFETCH)
+  const { receiver } = internals(socket)
+  const isSet = (property: OptionProperty): boolean => Boolean(writeOnlyValues.get(socket)?.get(property))
+  const { conflate, manual, manualLastValue, receiveHighWaterMark } = classProperties
+  const mark = Number(readOption(socket, 'receiveHighWaterMark', receiveHighWaterMark)) || MAX_PREFETCH
+  receiver.isLockstep = socket.type === REQ || socket.type === REP || isSet(manual) || isSet(manualLastValue)
+  receiver.prefetchLimit = receiver.isLockstep || isSet(conflate) ? 1 : Math.min(MAX_PREFETCH, mark)
 }
 
 /** Returns the libzmq socket; throws if it is closed. */

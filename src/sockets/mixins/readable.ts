@@ -216,7 +216,7 @@ class MessageIteration extends Iteration<ReceivedMessage> {
     const { core, receiver } = this.internals
     if (core.closed) return END
     try {
-      const message = receiver.waiting || !core.takeBudget() ? undefined : receiver.take()
+      const message = receiver.mayTakeNow() ? receiver.take() : undefined
       if (message !== undefined) return Promise.resolve({ value: message, done: false })
     } catch (error) {
       if (!isOutOfTurn(error)) return Promise.reject(error as Error)

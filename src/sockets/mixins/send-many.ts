@@ -4,6 +4,8 @@ import { internals } from '../base/socket.ts'
 import { SENT_PROMISE } from '../io/sender.ts'
 import { checkWaitOptions, Waiter, type WaitOptions } from '../io/waiting.ts'
 
+const WAIT_FOR_ITERABLE = { description: 'the wait of sendMany for its iterable' }
+
 /** Sends one message. */
 type Send<M> = (message: M) => Promise<void>
 
@@ -87,7 +89,7 @@ function nextWithTimeout<M>(messages: AsyncIterator<M>, timeout: number): Promis
   const pending = messages.next()
   if (timeout < 0) return pending
   const waiter = new Waiter<IteratorResult<M>>()
-  waiter.armTimeoutAndSignal(timeout, undefined, () => undefined)
+  waiter.armTimeoutAndSignal(timeout, undefined, () => undefined, WAIT_FOR_ITERABLE)
   Promise.resolve(pending).then(
     (result) => waiter.resolve(result),
     (error: unknown) => waiter.reject(error),

@@ -15,8 +15,8 @@ type PrefixCounts = Map<string, number>
 const subscriptions = new WeakMap<Socket, PrefixCounts>()
 
 /**
- * Records a subscribe or unsubscribe for each of the prefixes; other options are ignored. After an
- * unsubscribe, drops the messages that were read ahead and no longer match.
+ * Records a subscribe or unsubscribe for each of the prefixes; other options are ignored. Messages that
+ * were read ahead are filtered again.
  */
 export function recordSubscriptionChange(
   socket: Socket,
@@ -34,8 +34,7 @@ export function recordSubscriptionChange(
   }
   const { core, receiver } = internals(socket)
   // Do not filter if other code has the handle, because it may have added subscriptions that are unknown here
-  if (option === UNSUBSCRIBE && !core.isHandleShared)
-    receiver.filter(createSubscriptionFilter(socket, counts))
+  if (!core.isHandleShared) receiver.setFilter(createSubscriptionFilter(socket, counts))
 }
 
 function createSubscriptionFilter(

@@ -228,7 +228,7 @@ export class Loop {
     if (this.#entries.size === 0) return
     const run = new Waiter<void>()
     this.#run = run
-    run.armTimeoutAndSignal(timeout, options?.signal, () => void this.#halt())
+    run.armTimeoutAndSignal(timeout, options?.signal, () => void this.#halt(), { description: 'Loop.run' })
     this.#armAll()
     await run.promise
   }

@@ -76,7 +76,7 @@ export class Message {
     checkUnlabelled('socket', socket)
     const parts = internals(socket)
     if (parts.core.closed) throw closedError()
-    parts.receiver.disableReadAhead()
+    parts.receiver.isReadAheadDisabled = true
     return new Message(await parts.receiver.receiveWith(() => takeMessage(parts), options))
   }
 
@@ -221,7 +221,9 @@ function isIterable(value: unknown): value is Iterable<unknown> {
 /** Returns the next message, if any. Messages that were read ahead are returned first. */
 function takeMessage({ core, receiver }: Internals): Zmsg | undefined {
   if (receiver.hasMessage) return createMessage(receiver.take() ?? [])
+  receiver.prepareToReceive()
   const message = zmsg.recvNowait(core.handle) ?? undefined
+  if (message) receiver.awaitsReply = false
   core.markUsed(receiver)
   return message
 }

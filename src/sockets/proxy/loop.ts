@@ -1,6 +1,6 @@
 import { POLLIN, POLLOUT } from '../../raw/generated/constants.ts'
 import type { Internals } from '../base/socket.ts'
-import type { WaitQueue } from '../io/core.ts'
+import type { Core, WaitQueue } from '../io/core.ts'
 import { Forwarder, type Traffic } from './forwarder.ts'
 
 /** The sockets of a proxy. */
@@ -10,6 +10,40 @@ export interface ProxySockets {
   readonly capture: Internals | null
 }
 
+/** The wait of a proxy for one of its sockets. */
+class SocketWait implements WaitQueue {
+  /** The events that the socket lacked when they were last read. */
+  awaitedEvents = POLLIN | POLLOUT
+  readonly core: Core
+  readonly #loop: ProxyLoop
+
+  constructor(core: Core, loop: ProxyLoop) {
+    this.core = core
+    this.#loop = loop
+    core.add(this)
+  }
+
+  get waiting(): boolean {
+    return this.#loop.waiting
+  }
+
+  /** Reads the socket's events, and passes them on to the program's own calls on the socket. */
+  readEvents(): number {
+    const events = this.core.events()
+    this.awaitedEvents = ~events & (POLLIN | POLLOUT)
+    this.core.reportEvents(this, events)
+    return events
+  }
+
+  serve(): void {
+    this.#loop.serve()
+  }
+
+  end(): void {
+    this.#loop.end()
+  }
+}
+
 /**
  * Runs a proxy until one of its sockets is closed or fails. It forwards up to 512 messages in each direction
  * per event loop iteration. Frames stay inside libzmq; JavaScript does not copy them.
@@ -17,10 +51,12 @@ export interface ProxySockets {
  * It runs on the event loop instead of in a thread. That way, no socket is used by two threads, process exit
  * needs no special handling, and capture, pause and statistics need no protocol between threads.
  */
-export class ProxyLoop implements WaitQueue {
+export class ProxyLoop {
   readonly done: Promise<void>
-  readonly #sockets: ProxySockets
-  readonly #socketList: Internals[]
+  readonly #front: SocketWait
+  readonly #back: SocketWait
+  readonly #capture: SocketWait | null
+  readonly #socketList: SocketWait[]
   readonly #toBackEnd: Forwarder
   readonly #toFrontEnd: Forwarder | null
   #resolve: () => void = () => undefined
@@ -30,15 +66,22 @@ export class ProxyLoop implements WaitQueue {
 
   constructor(ends: ProxySockets) {
     const { front, back, capture } = ends
-    this.#sockets = ends
-    this.#socketList = [...new Set(capture ? [front, back, capture] : [front, back])]
+    const waits = new Map<Internals, SocketWait>()
+    const waitFor = (socket: Internals): SocketWait => {
+      const wait = waits.get(socket) ?? new SocketWait(socket.core, this)
+      waits.set(socket, wait)
+      return wait
+    }
+    this.#front = waitFor(front)
+    this.#back = waitFor(back)
+    this.#capture = capture && waitFor(capture)
+    this.#socketList = [...waits.values()]
     this.#toBackEnd = new Forwarder(front, back, capture)
     this.#toFrontEnd = front === back ? null : new Forwarder(back, front, capture)
     this.done = new Promise((resolve, reject) => {
       this.#resolve = resolve
       this.#reject = reject
     })
-    for (const { core } of this.#socketList) core.add(this)
   }
 
   /** The traffic from the front-end to the back-end, and in the opposite direction. */
@@ -80,6 +123,8 @@ export class ProxyLoop implements WaitQueue {
       if (ready.length === 0) return
       idle = ready.filter((forwarder) => forwarder.forward()).length > 0 ? 0 : idle + 1
     }
+    // The peer of a message is full, although its Router is writable
+    this.#front.core.retryLater()
   }
 
   /**
@@ -88,9 +133,9 @@ export class ProxyLoop implements WaitQueue {
    * never be signalled again.
    */
   get #readyForwarders(): Forwarder[] {
-    const front = this.#sockets.front.core.events()
-    const back = this.#sockets.back.core.events()
-    const capture = this.#sockets.capture?.core.events() ?? POLLOUT
+    const front = this.#front.readEvents()
+    const back = this.#back === this.#front ? front : this.#back.readEvents()
+    const capture = this.#capture?.readEvents() ?? POLLOUT
     if (!(capture & POLLOUT)) return []
     const ready = []
     if ((front & POLLIN || this.#toBackEnd.hasPending) && back & POLLOUT) ready.push(this.#toBackEnd)
@@ -119,7 +164,9 @@ export class ProxyLoop implements WaitQueue {
     this.#ended = true
     this.#toBackEnd.destroy()
     this.#toFrontEnd?.destroy()
-    for (const { core } of [this.#sockets.front, this.#sockets.back]) if (!core.closed) core.close()
+    for (const { core } of [this.#front, this.#back]) if (!core.closed) core.close()
+    // Lets the process exit if no other call waits for the capture socket
+    this.#capture?.core.scheduleServe()
     if (error === undefined) this.#resolve()
     else this.#reject(error)
   }

@@ -9,7 +9,7 @@ import {
   type WritableSocket,
 } from '../mixins/checks.ts'
 import type { MessageLike } from '../mixins/writable.ts'
-import { checkStreamOptions, type StreamOptions } from './options.ts'
+import { checkStreamOptions, readBufferSize, type StreamOptions } from './options.ts'
 
 const DEFAULT_HIGH_WATER_MARK = 16
 
@@ -26,8 +26,12 @@ const DEFAULT_HIGH_WATER_MARK = 16
  */
 export function toReadable(socket: ReadableSocket, options?: StreamOptions): Readable {
   checkReadable('socket', socket)
-  const { signal, common } = createCommonOptions(socket, options)
-  return new Readable({ ...common, ...createReadMethod(socket, signal) })
+  const { signal, common, highWaterMark } = createCommonOptions(socket, options)
+  return new Readable({
+    ...common,
+    highWaterMark: readBufferSize(socket, options, highWaterMark),
+    ...createReadMethod(socket, signal),
+  })
 }
 
 /**
@@ -39,8 +43,8 @@ export function toReadable(socket: ReadableSocket, options?: StreamOptions): Rea
  */
 export function toWritable(socket: WritableSocket, options?: StreamOptions): Writable {
   checkWritable('socket', socket)
-  const { signal, common } = createCommonOptions(socket, options)
-  return new Writable({ ...common, ...createWriteMethod(socket, signal) })
+  const { signal, common, highWaterMark } = createCommonOptions(socket, options)
+  return new Writable({ ...common, highWaterMark, ...createWriteMethod(socket, signal) })
 }
 
 /**
@@ -52,8 +56,14 @@ export function toWritable(socket: WritableSocket, options?: StreamOptions): Wri
 export function toDuplex(socket: ReadableSocket & WritableSocket, options?: StreamOptions): Duplex {
   checkReadable('socket', socket)
   checkWritable('socket', socket)
-  const { signal, common } = createCommonOptions(socket, options)
-  return new Duplex({ ...common, ...createReadMethod(socket, signal), ...createWriteMethod(socket, signal) })
+  const { signal, common, highWaterMark } = createCommonOptions(socket, options)
+  return new Duplex({
+    ...common,
+    readableHighWaterMark: readBufferSize(socket, options, highWaterMark),
+    writableHighWaterMark: highWaterMark,
+    ...createReadMethod(socket, signal),
+    ...createWriteMethod(socket, signal),
+  })
 }
 
 type StreamCallback = (error?: Error | null) => void
@@ -71,7 +81,7 @@ function createCommonOptions(socket: Socket, options: StreamOptions | undefined)
     if (autoClose) socket.close()
     done(error)
   }
-  return { signal: abortController.signal, common: { objectMode: true, highWaterMark, destroy } }
+  return { signal: abortController.signal, common: { objectMode: true, destroy }, highWaterMark }
 }
 
 function createReadMethod(socket: Socket, signal: AbortSignal) {
@@ -82,11 +92,26 @@ function createReadMethod(socket: Socket, signal: AbortSignal) {
         (message) => void this.push(message),
         (error: Error) => {
           if (socket.closed) this.push(null)
-          else this.destroy(error)
+          else failWhenEmpty(this, error)
         },
       )
     },
   }
+}
+
+/** Destroys a stream once its reader has taken the buffered messages, which `destroy` would discard. */
+function failWhenEmpty(stream: Readable, error: Error): void {
+  const { read } = stream
+  const failIfEmpty = (): void => {
+    if (stream.readableLength === 0) stream.destroy(error)
+  }
+  // No event reports an empty buffer while a `_read` is unanswered
+  stream.read = (size) => {
+    const message: unknown = read.call(stream, size)
+    failIfEmpty()
+    return message
+  }
+  failIfEmpty()
 }
 
 function createWriteMethod(socket: Socket, signal: AbortSignal) {

@@ -1,11 +1,12 @@
 import { integer } from '../../common/arguments.ts'
 import { invalidType } from '../../common/errors.ts'
+import type { Socket } from '../base/socket.ts'
 
 /** The options of the functions that wrap a socket in a stream. */
 export interface StreamOptions {
   /**
    * The number of messages that the stream buffers in each direction. Default: 16 for a Node stream, 1 for a
-   * web stream.
+   * web stream. A socket with `conflate` has no read buffer by default, and one with `manual` never has one.
    */
   highWaterMark?: number | undefined
   /**
@@ -24,4 +25,18 @@ export function checkStreamOptions(
   integer('options.highWaterMark', highWaterMark, 0)
   if (typeof autoClose !== 'boolean') throw invalidType('options.autoClose', 'a boolean', autoClose)
   return { highWaterMark, autoClose }
+}
+
+/**
+ * Returns the number of received messages that a stream may buffer. With `manual`, the program must handle
+ * each message before the next is received. With `conflate`, a buffered message would not be the latest.
+ */
+export function readBufferSize(
+  socket: Socket & { manual?: boolean; manualLastValue?: boolean; conflate?: boolean },
+  options: StreamOptions | undefined,
+  highWaterMark: number,
+): number {
+  if (socket.closed) return highWaterMark
+  if (socket.manual || socket.manualLastValue) return 0
+  return socket.conflate && options?.highWaterMark === undefined ? 0 : highWaterMark
 }

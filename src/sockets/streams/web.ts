@@ -9,7 +9,7 @@ import {
 } from '../mixins/checks.ts'
 import type { Message } from '../mixins/readable.ts'
 import type { MessageLike } from '../mixins/writable.ts'
-import { checkStreamOptions, type StreamOptions } from './options.ts'
+import { checkStreamOptions, readBufferSize, type StreamOptions } from './options.ts'
 
 const DEFAULT_HIGH_WATER_MARK = 1
 
@@ -33,24 +33,29 @@ export function readableStream(socket: ReadableSocket, options?: StreamOptions):
   const end = (): void => {
     if (autoClose) socket.close()
   }
+  const bufferSize = readBufferSize(socket, options, highWaterMark)
+  let failure: { error: unknown } | undefined
   return new globalThis.ReadableStream<Message[]>(
     {
       async pull(controller) {
         try {
-          controller.enqueue(await receiver.receive({ signal: abortController.signal }))
+          if (!failure) return controller.enqueue(await receiver.receive({ signal: abortController.signal }))
         } catch (error) {
           if (socket.closed) return controller.close()
-          // `cancel` is not called for an errored stream
-          end()
-          throw error
+          failure = { error }
         }
+        // Failing would discard the buffered messages. Each read of one calls `pull` again
+        if ((controller.desiredSize ?? 0) < bufferSize) return
+        // `cancel` is not called for an errored stream
+        end()
+        throw failure.error
       },
       cancel() {
         abortController.abort()
         end()
       },
     },
-    { highWaterMark },
+    { highWaterMark: bufferSize },
   )
 }
 

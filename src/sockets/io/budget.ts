@@ -1,0 +1,92 @@
+import { monotonicTime, setImmediate } from '../../common/timers.ts'
+import { currentIteration } from './iteration.ts'
+
+/** The number of messages that a socket may send and receive before it yields to timers and other I/O. */
+const SOCKET_BUDGET = 512
+/** The total budget, per event loop iteration, that all throttled sockets of a thread share. */
+const THREAD_BUDGET = 4096
+/**
+ * The number of bytes that count as one message. If size did not count, 512 frames of 1 MiB would delay a
+ * timer by a second.
+ */
+export const BYTES_PER_BUDGET_UNIT = 8192
+/** A socket also yields when a whole slice of this length has passed within one iteration. */
+export const TIME_SLICE_MS = 5
+/** While messages follow each other quickly, the clock is read only once for this many. */
+const MAX_CLOCK_STRIDE = 16
+/** After a longer time between two readings, the clock is read for every message. */
+const SLOW_STRIDE_MS = 1
+
+/** The number of sockets that have used up their budget and wait for the next event loop iteration. */
+let throttledSockets = 0
+
+/** Limits the messages and the time that a socket may use in one event loop iteration. */
+export class Budget {
+  /** The number of messages that are left; zero or less if the socket must yield. */
+  left = SOCKET_BUDGET
+  #isThrottled = false
+  #stride = 1
+  #untilClock = 1
+  #clockReadAt = 0
+  #sliceStart = 0
+  /** The iteration in which the current slice began; -1 if it began before the last refill. */
+  #sliceIteration = -1
+  #refilled: Promise<void> | null = null
+  #resolveRefilled: (() => void) | null = null
+
+  /** Takes one message; returns false if the budget is used up. */
+  take(): boolean {
+    if (--this.#untilClock === 0) this.#readClock()
+    return this.left-- > 0
+  }
+
+  /**
+   * Takes extra units for a large frame. Such frames take time to copy, and are freed only between event loop
+   * iterations.
+   */
+  charge(bytes: number): void {
+    if (bytes >= BYTES_PER_BUDGET_UNIT) this.left -= Math.trunc(bytes / BYTES_PER_BUDGET_UNIT)
+  }
+
+  #readClock(): void {
+    const now = monotonicTime()
+    this.#stride = now - this.#clockReadAt > SLOW_STRIDE_MS ? 1 : Math.min(2 * this.#stride, MAX_CLOCK_STRIDE)
+    this.#untilClock = this.#stride
+    this.#clockReadAt = now
+    if (now - this.#sliceStart < TIME_SLICE_MS) return
+    const iteration = currentIteration()
+    if (iteration === this.#sliceIteration) this.left = 0
+    this.#sliceIteration = iteration
+    this.#sliceStart = now
+  }
+
+  refill(): void {
+    this.left = Math.min(SOCKET_BUDGET, Math.ceil(THREAD_BUDGET / Math.max(1, throttledSockets)))
+    this.#sliceIteration = -1
+    if (this.#resolveRefilled === null) return
+    this.#resolveRefilled()
+    this.#refilled = null
+    this.#resolveRefilled = null
+  }
+
+  /** Resolves at the next refill. */
+  get refilled(): Promise<void> {
+    this.#refilled ??= new Promise((resolve) => {
+      this.#resolveRefilled = resolve
+    })
+    return this.#refilled
+  }
+
+  /** Refills the budget in an immediate, which runs after timers and I/O, and then calls `resume`. */
+  throttle(resume: () => void): void {
+    if (this.#isThrottled) return
+    this.#isThrottled = true
+    throttledSockets++
+    setImmediate(() => {
+      this.#isThrottled = false
+      this.refill()
+      throttledSockets--
+      resume()
+    })
+  }
+}

@@ -1,0 +1,56 @@
+import { constants } from 'node:os'
+import { CzmqError } from '../../common/errors.ts'
+
+/**
+ * Matches the receiving calls of a relaxed REQ socket with its requests. A replaced request gets no reply, so
+ * its call would take the reply to a newer request, and every later call would be one reply behind.
+ */
+export class RequestTracker {
+  /** The number of the newest request. */
+  newest = 0
+  /** Whether any request was ever replaced. */
+  hasReplaced = false
+  /** Whether a call was made for the newest request. */
+  #hasCall = false
+  /** The number of replaced requests whose senders have not made their call yet. */
+  #missingCalls = 0
+
+  /** Whether the sender of a replaced request may still make its call. */
+  get expectsOldCall(): boolean {
+    return this.#missingCalls > 0
+  }
+
+  /** Records a request that was sent after the last reply had been read. */
+  addRequest(): void {
+    this.newest++
+    this.#hasCall = false
+    this.#missingCalls = 0
+  }
+
+  /** Records a request that was sent while a reply was awaited. */
+  addReplacement(): void {
+    this.newest++
+    this.hasReplaced = true
+    if (!this.#hasCall) this.#missingCalls++
+    this.#hasCall = false
+  }
+
+  /**
+   * Records a call that is made while a reply is awaited. Returns the number of the oldest request whose
+   * waiting calls may stay. If several senders make their calls, they are taken to do so in the order of their
+   * requests.
+   */
+  addCall(): number {
+    const replacesCall = this.#hasCall && this.expectsOldCall
+    this.#hasCall = true
+    if (!replacesCall) return this.hasReplaced ? this.newest : 0
+    this.#missingCalls--
+    return this.newest + 1
+  }
+}
+
+/** The error for a call that waited for the reply to a request which a newer one has replaced. */
+export function replacedRequestError(): CzmqError {
+  const message = 'ECANCELED: a newer request has replaced the one that this call waited for'
+  return new CzmqError('ECANCELED', message, { errno: constants.errno.ECANCELED })
+}

@@ -1,6 +1,5 @@
-import { Dealer, Push } from '../index.ts'
-import { interrupted, releaseSignals } from './ending.ts'
-import { closeImmediately, type OpenedSocket } from './opening.ts'
+import { releaseSignals } from './ending.ts'
+import type { OpenedSocket } from './opening.ts'
 import { printNotice } from './output.ts'
 import { Failure } from './problems.ts'
 
@@ -28,12 +27,6 @@ export async function flushAndClose({ socket, peers, sent }: OpenedSocket): Prom
     'waiting until all messages are sent; use --linger to limit the time',
   )
   noticeTimer.unref()
-  const keepsQueue = linger < 0 && sent.messages > 0 && (socket instanceof Push || socket instanceof Dealer)
-  if (keepsQueue && socket.securityMechanism !== null && peers.settled) {
-    // If the socket were closed between a rejection and its event, libzmq would keep the queue forever
-    await Promise.race([peers.settled, peers.ended, interrupted])
-    if (peers.isRefused) closeImmediately(socket)
-  }
   // No cleanup is left once the socket is closed, so a signal may kill the process immediately
   releaseSignals()
   socket.close()

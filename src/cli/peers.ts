@@ -3,6 +3,7 @@ import type { Event, Socket } from '../index.ts'
 import { interruption } from './ending.ts'
 import { printNotice } from './output.ts'
 import { Failure } from './problems.ts'
+import { timeoutFailure } from './timeout.ts'
 
 const HANDSHAKE_FAILED_MESSAGE =
   'a connection was made, but the handshake failed; check --server-key, --certificate and the types of the sockets'
@@ -27,12 +28,9 @@ export class Peers {
   #isRefused = false
   #hasGivenUp = false
   #wake: () => void = () => undefined
-  #settle: () => void = () => undefined
 
   /** Resolves once the socket is closed and has nothing left to send. */
   readonly ended: Promise<void>
-  /** Resolves once the only peer has accepted or refused the socket. Null if there may be several peers. */
-  readonly settled: Promise<void> | null
 
   /**
    * Starts tracking. If the socket has only one peer and that peer rejects it, the socket is closed, because
@@ -41,10 +39,6 @@ export class Peers {
   constructor(socket: Socket, { hasSinglePeer, verbose }: PeersOptions) {
     const { events } = socket
     this.ended = new Promise((resolve) => events.on('end', () => resolve()))
-    const settled = new Promise<void>((resolve) => {
-      this.#settle = resolve
-    })
-    this.settled = hasSinglePeer ? settled : null
     events.on('handshake', () => this.#onHandshake())
     events.on('disconnect', () => this.#disconnectCount++)
     events.on('connect', ({ address }) => this.#outgoing.add(address))
@@ -96,21 +90,17 @@ export class Peers {
   }
 
   #createTimeoutError(min: number): Failure {
-    const missing = min > 1 ? `: ${this.#handshakeCount} of ${min} peers connected` : `: ${this.reason}`
-    return new Failure(`timed out${missing}`)
+    return timeoutFailure(min > 1 ? `${this.#handshakeCount} of ${min} peers connected` : this.reason)
   }
 
   #onHandshake(): void {
     this.#handshakeCount++
-    this.#settle()
     this.#wake()
   }
 
   #recordRefusal(message: string, address: string | null): void {
     this.#refusalMessage ??= message
-    if (address === null || !this.#outgoing.has(address)) return
-    this.#isRefused = true
-    this.#settle()
+    if (address !== null && this.#outgoing.has(address)) this.#isRefused = true
   }
 
   #giveUp(socket: Socket): void {

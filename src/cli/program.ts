@@ -30,6 +30,7 @@ import {
   getDefaultAction,
 } from './socket-command.ts'
 import { SOCKET_TYPES, type TypeName } from './socket-types.ts'
+import { parseTimeout } from './timeout.ts'
 
 /** Builds the `czmq` command with all its subcommands. */
 export function createProgram(): Command {
@@ -278,7 +279,7 @@ It connects as an ordinary peer, with a compatible socket type: push for a PULL,
     .option(
       '-t, --timeout <time>',
       'give up if there is no event for this time; attempts to connect are events, too',
-      parseTime,
+      parseTimeout,
     )
     .action(monitor)
 }
@@ -300,7 +301,7 @@ function createBeaconCommand(): Command {
     .option('-j, --json', 'print a JSON object for each announcement')
     .option('-x, --hex', 'print bytes as hexadecimal')
     .option('-n, --count <number>', 'exit after this number of announcements', parseCount)
-    .option('-t, --timeout <time>', 'give up if nothing is announced for this time', parseTime)
+    .option('-t, --timeout <time>', 'give up if nothing is announced for this time', parseTimeout)
     .action(runBeacon)
 }
 

@@ -9,6 +9,7 @@ import {
   parseRate,
   parseTime,
 } from './parsing.ts'
+import { parseTimeout } from './timeout.ts'
 
 /** The options that several commands share, so that their help texts are identical. */
 
@@ -56,7 +57,7 @@ export function addTimeoutOptions(command: Command): Command {
     .option(
       '-t, --timeout <time>',
       'give up if nothing is sent or received for this time: 500ms, 2s, 1m',
-      parseTime,
+      parseTimeout,
     )
     .option(
       '--linger <time>',

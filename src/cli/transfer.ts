@@ -4,8 +4,8 @@ import type { Format } from './formats.ts'
 import type { OpenedSocket } from './opening.ts'
 import { print } from './output.ts'
 import { createRateLimiter } from './pace.ts'
-import { Failure } from './problems.ts'
 import type { ProgressCounter } from './tally.ts'
+import { timeoutFailure } from './timeout.ts'
 
 /** A socket that can send. */
 export type SendingSocket = Socket & Writable
@@ -91,6 +91,6 @@ export async function explainTimeoutWith<T>(call: Promise<T>, reason: string | (
   } catch (error) {
     interruption.throwIfAborted()
     if (!(error instanceof CzmqError) || error.code !== 'EAGAIN') throw error
-    throw new Failure(`timed out: ${typeof reason === 'string' ? reason : reason()}`)
+    throw timeoutFailure(typeof reason === 'string' ? reason : reason())
   }
 }

@@ -1,0 +1,17 @@
+import { parseTime } from './parsing.ts'
+import { Failure } from './problems.ts'
+
+/** Says how long the command has waited, if `--timeout` has no unit: `5` is easily meant as seconds. */
+let unitHint = ''
+
+/** Parses the value of `--timeout`. */
+export function parseTimeout(text: string): number {
+  const milliseconds = parseTime(text)
+  unitHint = /\d$/.test(text) ? ` (--timeout ${text} means ${milliseconds} ms)` : ''
+  return milliseconds
+}
+
+/** The error for a wait that `--timeout` has ended. */
+export function timeoutFailure(reason: string): Failure {
+  return new Failure(`timed out: ${reason}${unitHint}`)
+}

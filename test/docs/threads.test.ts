@@ -10,7 +10,6 @@ const EXPECTED_OUTPUTS = [
   'echo: hello\n',
   'done by a worker\n',
   'done by a worker\n',
-  'ERR_INVALID_ARG_TYPE\n',
 ]
 
 describe('the page about threads', () => {

@@ -40,6 +40,8 @@ s_on_event (monitor_t *self, uint16_t event, uint32_t value, const char *address
         s_on_server_event (self, event, value);
     else if (self->role == CLIENT && event == SUCCEEDED)
         monitor_forget_rejection (self, address);
+    else if (self->role == CLIENT && event == FAILED_OTHER)
+        monitor_count_failure (self, address);
     else if (self->role == CLIENT && event == FAILED_AUTH)
         monitor_warn (self, address, value == 300? "status 300": value == 400? "status 400": "status 500");
     else if (self->role == CLIENT && event == FAILED_PROTOCOL && value == MECHANISM_MISMATCH)

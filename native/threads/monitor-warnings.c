@@ -7,7 +7,11 @@
 
 static text_t *s_warnings;
 
-//  Must match the message in src/endpoints/rejections.ts.
+//  The limits and messages must match those in src/endpoints/rejections.ts.
+enum { MIN_FAILURES = 3, MIN_FAILING_TIME_MS = 20000 };
+static const char s_failures_text [] =
+    ": every handshake has failed for 20 s, and this client keeps retrying. The server refuses it temporarily, "
+    "for example because its handler throws, or the server's key is wrong. Read the server's warnings.";
 static const char s_rejection_text [] = ": the server rejected this client (";
 static const char s_advice [] =
     "). Messages that were queued for it are lost, and the socket does not connect to it again. "
@@ -39,7 +43,7 @@ monitor_write_warnings (int64_t now, const instance_t *owner)
             link = &each->next;
             continue;
         }
-        text_t *line = s_text_new ((const char *[]) { "czmq: [CZMQ_REJECTED] ", each->text, "\n", NULL });
+        text_t *line = s_text_new ((const char *[]) { "czmq: [", each->code, "] ", each->text, "\n", NULL });
         if (line)
             system_write_stderr (line->text, strlen (line->text));
         *link = each->next;
@@ -50,9 +54,8 @@ monitor_write_warnings (int64_t now, const instance_t *owner)
 }
 
 static text_t **
-s_find_rejection (monitor_t *self, const char *address)
+s_find_address (text_t **link, const char *address)
 {
-    text_t **link = &self->rejected_by;
     while (*link && strcmp ((*link)->text, address) != 0)
         link = &(*link)->next;
     return link;
@@ -67,16 +70,17 @@ monitor_remove_text (text_t **link)
     free (found);
 }
 
-void
-monitor_warn (monitor_t *self, const char *address, const char *reason)
+static void
+s_queue_warning (monitor_t *self, const char *code, const char *const *parts)
 {
-    text_t **link = s_find_rejection (self, address);
-    if (*link)
+    text_t **link = &s_warnings;
+    while (*link)
+        link = &(*link)->next;
+    text_t *warning = *link = s_text_new (parts);
+    if (!warning)
         return;
-    *link = s_text_new ((const char *[]) { address, NULL });
-    for (link = &s_warnings; *link; link = &(*link)->next);
-    text_t *warning = *link = s_text_new ((const char *[]) { address, s_rejection_text, reason, s_advice, NULL });
-    if (warning && self->owner && napi_call_threadsafe_function (self->listener, NULL, napi_tsfn_nonblocking) == napi_ok) {
+    warning->code = code;
+    if (self->owner && napi_call_threadsafe_function (self->listener, NULL, napi_tsfn_nonblocking) == napi_ok) {
         warning->owner = self->owner;
         warning->write_at = addon_now () + self->delay;
     }
@@ -84,9 +88,33 @@ monitor_warn (monitor_t *self, const char *address, const char *reason)
 }
 
 void
+monitor_warn (monitor_t *self, const char *address, const char *reason)
+{
+    text_t **link = s_find_address (&self->rejected_by, address);
+    if (*link)
+        return;
+    *link = s_text_new ((const char *[]) { address, NULL });
+    s_queue_warning (self, "CZMQ_REJECTED", (const char *[]) { address, s_rejection_text, reason, s_advice, NULL });
+}
+
+void
+monitor_count_failure (monitor_t *self, const char *address)
+{
+    text_t **link = s_find_address (&self->failing_with, address);
+    if (!*link && (*link = s_text_new ((const char *[]) { address, NULL })))
+        (*link)->write_at = addon_now () + MIN_FAILING_TIME_MS;
+    text_t *server = *link;
+    if (!server || server->write_at == INT64_MAX || ++server->failures < MIN_FAILURES || addon_now () < server->write_at)
+        return;
+    server->write_at = INT64_MAX;
+    s_queue_warning (self, "CZMQ_HANDSHAKE", (const char *[]) { address, s_failures_text, NULL });
+}
+
+void
 monitor_forget_rejection (monitor_t *self, const char *address)
 {
-    monitor_remove_text (s_find_rejection (self, address));
+    monitor_remove_text (s_find_address (&self->rejected_by, address));
+    monitor_remove_text (s_find_address (&self->failing_with, address));
 }
 
 text_t **

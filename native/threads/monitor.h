@@ -20,11 +20,13 @@ enum { UNSEEN_HANDSHAKE_DELAY_MS = 250 };
 typedef enum { NO_ROLE, CLIENT, CONNECTING_SERVER } role_t;
 typedef enum { NO_OUTCOME, HAS_SUCCEEDED, HAS_FAILED } outcome_t;
 
-//  A warning, or the address of a server that has rejected a client.
+//  A warning, or the address of a server with which a client's handshakes have failed.
 typedef struct text_s text_t;
 struct text_s {
     const instance_t *owner;
+    const char *code;
     int64_t write_at;
+    int failures;                       //  Handshakes in a row that have ended without a result
     text_t *next;
     char text [];
 };
@@ -49,6 +51,7 @@ struct monitor_s {
     int connects;                       //  Connection attempts in progress
     int64_t retry_due;                  //  If the peer is still absent, another event is due by this time
     text_t *rejected_by;
+    text_t *failing_with;
     monitor_t *next;
 };
 
@@ -74,6 +77,9 @@ bool
 //  Warns of a rejection, unless this address has rejected the socket before.
 void
     monitor_warn (monitor_t *self, const char *address, const char *reason);
+//  Counts a handshake that has ended without a result, and warns once if that keeps happening.
+void
+    monitor_count_failure (monitor_t *self, const char *address);
 void
     monitor_forget_rejection (monitor_t *self, const char *address);
 int64_t

@@ -57,6 +57,8 @@ s_remove (monitor_t **link)
         system_write_stderr (s_loss_warning, sizeof (s_loss_warning) - 1);
     while (self->rejected_by)
         monitor_remove_text (&self->rejected_by);
+    while (self->failing_with)
+        monitor_remove_text (&self->failing_with);
     free (self);
 }
 

@@ -8,11 +8,15 @@ import type { Pointer } from '../raw/types.ts'
 import { decodeEventHeader } from './event-header.ts'
 
 /**
- * Detects that a server has rejected a client socket, and emits a warning. This is the JavaScript counterpart
- * of `native/threads/monitors.c`, which does the same in the addon.
+ * Detects that a server has rejected a client socket, or keeps refusing it, and emits a warning. This is the
+ * JavaScript counterpart of `native/threads/monitor-warnings.c`, which does the same in the addon.
  */
 
-const WARNING_CODE = 'CZMQ_REJECTED'
+/** A client warns when this many handshakes in a row have failed, over at least this time. */
+const MIN_FAILURES = 3
+const MIN_FAILING_TIME_MS = 20_000
+const FAILURES_TEXT =
+  ": every handshake has failed for 20 s, and this client keeps retrying. The server refuses it temporarily, for example because its handler throws, or the server's key is wrong. Read the server's warnings."
 const READ_INTERVAL_MS = 500
 /** The time that libzmq may need to act on an event. */
 const SETTLING_TIME_MS = 100
@@ -26,13 +30,14 @@ const MECHANISM_MISMATCH = 0x11000002
 
 /** Emits the warning. If the thread exits before Node has printed it, it is written to stderr. */
 export function emitRejection(text: string): void {
-  const hook = { end: () => void writeSync(2, `czmq: [${WARNING_CODE}] ${text}\n`) }
+  const code = text.endsWith(FAILURES_TEXT) ? 'CZMQ_HANDSHAKE' : 'CZMQ_REJECTED'
+  const hook = { end: () => void writeSync(2, `czmq: [${code}] ${text}\n`) }
   if (isExiting()) {
     hook.end()
     return
   }
   addExitHook(hook)
-  process.emitWarning(text, { type: 'CzmqWarning', code: WARNING_CODE })
+  process.emitWarning(text, { type: 'CzmqWarning', code })
   process.nextTick(removeExitHook, hook)
 }
 
@@ -41,6 +46,7 @@ export function emitRejection(text: string): void {
  */
 export class Rejections {
   readonly #addresses = new Set<string>()
+  readonly #failures = new Map<string, { count: number; warnAt: number }>()
 
   /**
    * Warns of a rejection, unless the address has already caused a warning.
@@ -56,7 +62,20 @@ export class Rejections {
     )
   }
 
+  /** Counts a handshake that has ended without a result, which is how a client sees status 300. */
+  addFailure(address: string): void {
+    const failures = this.#failures.get(address) ?? {
+      count: 0,
+      warnAt: monotonicTime() + MIN_FAILING_TIME_MS,
+    }
+    this.#failures.set(address, failures)
+    if (++failures.count < MIN_FAILURES || monotonicTime() < failures.warnAt) return
+    failures.warnAt = Number.POSITIVE_INFINITY
+    emitRejection(address + FAILURES_TEXT)
+  }
+
   delete(address: string): void {
+    this.#failures.delete(address)
     this.#addresses.delete(address)
   }
 }
@@ -114,6 +133,7 @@ export class RejectionReader {
         isFailure || event === zmq.EVENT_CONNECT_DELAYED ? monotonicTime() + SETTLING_TIME_MS : 0
 
     if (isSuccess) this.#rejections.delete(address)
+    if (event === zmq.EVENT_HANDSHAKE_FAILED_NO_DETAIL) this.#rejections.addFailure(address)
     if (event === zmq.EVENT_HANDSHAKE_FAILED_AUTH) this.#rejections.add(address, value)
     if (event === zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL && value === MECHANISM_MISMATCH)
       this.#rejections.add(address, null)

@@ -13,6 +13,7 @@ import {
   SUBSCRIBE,
   TCP_ACCEPT_FILTER,
   UNSUBSCRIBE,
+  ZAP_DOMAIN,
 } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { readInteger, writeBytes } from '../raw/io/socket-option-access.ts'
@@ -20,6 +21,7 @@ import { probePacketPriority } from '../raw/system/privileges.ts'
 import { noteLinger } from '../raw/threads/exit-wait.ts'
 import type { Pointer } from '../raw/types.ts'
 import { addAcceptFilter } from './accept-filter.ts'
+import { domainNames } from './domain-names.ts'
 import { failureOf } from './failure.ts'
 import { copyOf } from './option-values.ts'
 import { refuseLateOption, refuseLongSubscription } from './sockets.ts'
@@ -46,6 +48,11 @@ export function writeOption(socket: Pointer, option: number, name: string, value
   if (option === PRIORITY && value?.length === 4) refusePacketPriority(socket, name, value)
   if (isAlreadyDisabled(socket, option, value)) return 0
   if (!value?.length) return C.zmq_setsockopt(socket, option, value, 0)
+  const domainName = option === ZAP_DOMAIN ? domainNames.get(socket) : undefined
+  if (domainName) {
+    domainName.write(Buffer.from(value).toString())
+    return 0
+  }
   if (option === LINGER) return writeLinger(socket, value)
   if (option !== TCP_ACCEPT_FILTER) return writeBytes(socket, option, value, value.length)
   addAcceptFilter(socket, name, value)

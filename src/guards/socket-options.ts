@@ -18,6 +18,7 @@ import type { OptionName, OptionsOf, SocketOption } from '../raw/io/socket-optio
 import { socketOptions } from '../raw/io/socket-options.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import type { Pointer } from '../raw/types.ts'
+import { domainNames } from './domain-names.ts'
 import { failure, failureOf } from './failure.ts'
 import { notePendingId, refuseTakenId } from './named-peers.ts'
 import { copyOf, encode, toArgumentName } from './option-values.ts'
@@ -54,6 +55,8 @@ export function readBigintOption(socket: Pointer, name: OptionsOf<'uint64', 'r'>
 export function readTextOption(socket: Pointer, name: OptionsOf<'text' | 'bytes' | 'key', 'r'>): string {
   const { type, unreadable }: SocketOption = socketOptions[name]
   if (unreadable) throw new CzmqError('ENOTSUP', `libzmq does not allow reading the option ${name}`)
+  const domainName = name === 'zap_domain' ? domainNames.get(socket) : undefined
+  if (domainName) return domainName.read()
   const value = readBytes(socket, getOptionNumber(name), type === 'key' ? [KEY_TEXT_SIZE] : undefined)
   if (value === null) throw createOptionError('zmq_getsockopt', name)
   return decode(name, type !== 'bytes' && value.at(-1) === 0 ? value.subarray(0, -1) : value)

@@ -1,8 +1,7 @@
 import { C } from '../raw/index.ts'
 import type { LentSocket } from '../raw/threads/thread-end.ts'
-import type { AgentCommand, AgentLink, PasswordSource } from '../raw/threads/zap-commands.ts'
+import type { AgentCommand, AgentLink, KeySource, PasswordSource } from '../raw/threads/zap-commands.ts'
 import { type ServerRole, serverName } from '../raw/threads/zap-servers.ts'
-import { isPrivateDomain } from '../zap/domains.ts'
 import { type AllowedKeys, ANY_KEY, KeyDirectory, KeyMap } from '../zap/keys.ts'
 import type { DecisionReply, DecisionReport, HandlerScope, Warn } from '../zap/link.ts'
 import { PasswordFile } from '../zap/password-file.ts'
@@ -30,7 +29,6 @@ interface PendingRequest {
 
 const COUNTER_BY_STATUS = { 200: 'accepted', 300: 'later', 400: 'refused', 500: 'failed' } as const
 const DEFAULT_MAX_PENDING = 1000
-const MAX_QUIET_DOMAINS = 10_000
 const NO_KEYS_WARNING =
   'A socket set up by curveServer temporarily refuses all clients, because the current authenticator has no keys for it. ' +
   'Call authenticator.curve(clients, { domain: socket.zapDomain })'
@@ -63,10 +61,8 @@ export class Agent {
    * context. It is null if there is no such handler.
    */
   #timeout: number | null = null
-  /** Milliseconds to wait for the handler of a CURVE server, by its domain. */
-  readonly #serverTimeouts = new Map<string, number>()
-  /** Domains whose missing keys need no warning, because it was already emitted or their socket is closed. */
-  readonly #quietDomains = new Set<string>()
+  /** The names of the servers whose missing keys have been reported. */
+  readonly #reportedNames = new Set<string>()
   #maxPending = DEFAULT_MAX_PENDING
   #rateLimit = new RateLimit(Number.POSITIVE_INFINITY)
   readonly #pending = new Map<number, PendingRequest>()
@@ -109,8 +105,7 @@ export class Agent {
         this.#policy.passwords.set(command.domain, createPasswordChecker(command.source, this.#warn))
         break
       case 'curve':
-        this.#policy.keys.set(command.domain, createAllowedKeys(command, this.#warn))
-        this.#policy.awaitedDomains.delete(command.domain)
+        this.#policy.curve.setKeys(command.domain, createAllowedKeys(command.source, this.#warn))
         break
       case 'verbose':
         this.#verbose = command.verbose
@@ -118,16 +113,17 @@ export class Agent {
       case 'ask':
         this.#timeout = command.timeout
         break
-      case 'server':
-        this.#policy.awaitedDomains.add(command.domain)
-        if (command.timeout === null) this.#serverTimeouts.delete(command.domain)
-        else this.#serverTimeouts.set(command.domain, command.timeout)
+      case 'server': {
+        const { domain, name, isOpen, source, timeout } = command
+        const keys = createAllowedKeys(source, this.#warn)
+        this.#policy.curve.add({ domain, name, isOpen, keys, handler: timeout })
+        break
+      }
+      case 'update':
+        this.#policy.curve.update(command.domain, command)
         break
       case 'retire':
-        this.#policy.keys.set(command.domain, null)
-        this.#serverTimeouts.delete(command.domain)
-        this.#policy.awaitedDomains.delete(command.domain)
-        this.#suppressWarning(command.domain)
+        this.#policy.curve.retire(command.domain)
         break
       case 'limit':
         this.#maxPending = command.pending
@@ -187,33 +183,37 @@ export class Agent {
   /**
    * Returns the program's handlers that must decide on a request, and the timeout of each. Normally, handlers
    * see only requests that the agent itself would accept. The shared handler also gets requests whose
-   * mechanism has not been configured, unless the domain is private to one socket.
+   * mechanism has not been configured, unless the domain belongs to `curveServer`.
    */
   #handlerTimeouts(request: ZapRequest, { status }: Verdict): Map<HandlerScope, number> {
     const { domain, credentials } = request
     const timeouts = new Map<HandlerScope, number>()
+    const curve = credentials.mechanism === 'CURVE' ? this.#policy.curve : null
     const isUndecided =
-      this.#timeout !== null && !isPrivateDomain(domain) && this.#policy.isUnconfiguredFor(request)
+      this.#timeout !== null && !curve?.isReserved(domain) && this.#policy.isUnconfiguredFor(request)
     if (status !== 200 && !isUndecided) return timeouts
     if (this.#timeout !== null) timeouts.set('shared', this.#timeout)
-    const serverTimeout = credentials.mechanism === 'CURVE' ? this.#serverTimeouts.get(domain) : undefined
-    if (serverTimeout !== undefined) timeouts.set('server', serverTimeout)
+    const server = curve?.resolve(domain).server
+    if (server?.handler) timeouts.set({ server: server.domain }, server.handler)
     return timeouts
   }
 
   #replyWithoutHandler(envelope: Buffer[], request: ZapRequest, verdict: Verdict): void {
     const lacksKeys = verdict.status === 300 && !this.#isClosing && this.#policy.isUnconfiguredFor(request)
-    if (lacksKeys && !this.#quietDomains.has(request.domain)) {
-      this.#suppressWarning(request.domain)
-      this.#warn(NO_KEYS_WARNING)
-    }
+    if (lacksKeys) this.#warnOfMissingKeys(request.domain)
     this.#reply(envelope, request, verdict)
   }
 
-  #suppressWarning(domain: string): void {
-    this.#quietDomains.add(domain)
-    const [oldest = ''] = this.#quietDomains
-    if (this.#quietDomains.size > MAX_QUIET_DOMAINS) this.#quietDomains.delete(oldest)
+  #warnOfMissingKeys(domain: string): void {
+    const name = this.#policy.curve.nameOf(domain)
+    if (this.#policy.curve.isRetired(domain) || this.#reportedNames.has(name)) return
+    this.#reportedNames.add(name)
+    this.#warn(NO_KEYS_WARNING)
+  }
+
+  /** Returns a request with its domain as the program knows it. */
+  #withName(request: ZapRequest): ZapRequest {
+    return { ...request, domain: this.#policy.curve.nameOf(request.domain) }
   }
 
   #refuseOverLimit(envelope: Buffer[], request: ZapRequest): void {
@@ -235,7 +235,12 @@ export class Agent {
       this.#completeRequest({ question, verdict: TRY_LATER_VERDICT })
     }, timeout)
     this.#pending.set(question, { envelope, request, timer })
-    this.#link.requestDecision({ question, request, verdict, handlers: [...timeouts.keys()] })
+    this.#link.requestDecision({
+      question,
+      request: this.#withName(request),
+      verdict,
+      handlers: [...timeouts.keys()],
+    })
   }
 
   #warnOnce(message: string): void {
@@ -262,8 +267,8 @@ export class Agent {
     const closes = verdict.status === 300 && this.#roleOf(request) === 'binds'
     const route = closes ? envelope.with(-1, CLOSING_DELIMITER) : envelope
     this.#socket?.send([...route, ...encodeReply(request.requestId, verdict)])
-    this.#link.reportDecision(() => ({ ...toDecisionReport(request, verdict), question }))
-    if (this.#verbose) logDecision(request, verdict)
+    this.#link.reportDecision(() => ({ ...toDecisionReport(this.#withName(request), verdict), question }))
+    if (this.#verbose) logDecision(this.#withName(request), verdict)
   }
 }
 
@@ -272,13 +277,8 @@ function createPasswordChecker(source: PasswordSource, warn: Warn): PasswordChec
   return 'file' in source ? new PasswordFile(source, warn) : new PasswordMap(source.passwords)
 }
 
-function createAllowedKeys(
-  { domain, source }: AgentCommand & { do: 'curve' },
-  warn: Warn,
-): AllowedKeys | null {
-  // A private domain belongs to one socket, and does not fall back to the keys for all domains. So without
-  // keys of its own, it allows no client
-  if (source === null) return isPrivateDomain(domain) ? new KeyMap(new Map()) : null
+function createAllowedKeys(source: KeySource, warn: Warn): AllowedKeys | null {
+  if (source === null) return null
   if (source === 'any') return ANY_KEY
   return 'directory' in source ? new KeyDirectory(source.directory, warn) : new KeyMap(source.keys)
 }

@@ -1,23 +1,37 @@
 import { randomUUID } from 'node:crypto'
 
+/**
+ * A ZAP request identifies its socket only by the domain. So each socket of `curveServer` has a private
+ * domain in libzmq, which no other socket has. If the program has named the socket's domain, the private
+ * domain begins with that name and a NUL. C code then reads only the name, and any agent can find it.
+ */
+
 /** The wildcard domain, whose settings apply to all domains. */
 export const ALL_DOMAINS = '*'
 
-const PRIVATE_DOMAIN_PREFIX = 'czmq.private.'
+const PRIVATE_PREFIX = 'czmq.private.'
+const NAME_END = `\0${PRIVATE_PREFIX}`
+const MAX_DOMAIN_BYTES = 255
 
-/**
- * Returns a unique, unguessable ZAP domain for one socket. The settings for all domains do not apply to it.
- */
-export function newPrivateDomain(): string {
-  return PRIVATE_DOMAIN_PREFIX + randomUUID()
+/** Returns a unique, unguessable ZAP domain for one socket. A name that is too long to fit is left out. */
+export function newPrivateDomain(name: string | null): string {
+  const unnamed = PRIVATE_PREFIX + randomUUID()
+  const named = `${name}\0${unnamed}`
+  return name === null || Buffer.byteLength(named) > MAX_DOMAIN_BYTES ? unnamed : named
 }
 
 /**
  * Whether a domain came from {@link newPrivateDomain}, even in another thread or for a socket that is now
- * closed.
+ * closed. The settings for all domains do not apply to it.
  */
 export function isPrivateDomain(domain: string): boolean {
-  return domain.startsWith(PRIVATE_DOMAIN_PREFIX)
+  return domain.startsWith(PRIVATE_PREFIX) || domain.includes(NAME_END)
+}
+
+/** Returns the name that a private domain begins with. Any other domain is its own name. */
+export function nameInDomain(domain: string): string {
+  const end = domain.indexOf(NAME_END)
+  return end === -1 ? domain : domain.slice(0, end)
 }
 
 /**
@@ -34,8 +48,15 @@ export class DomainMap<T> {
   }
 
   get(domain: string): T | null {
-    const own = this.#entries.get(domain)
-    if (own !== undefined || isPrivateDomain(domain)) return own ?? null
-    return this.#entries.get(ALL_DOMAINS) ?? null
+    return this.getOwn(domain) ?? (isPrivateDomain(domain) ? null : this.getOwn(ALL_DOMAINS))
+  }
+
+  /** Like {@link get}, but never falls back. */
+  getOwn(domain: string): T | null {
+    return this.#entries.get(domain) ?? null
+  }
+
+  clear(): void {
+    this.#entries.clear()
   }
 }

@@ -39,6 +39,9 @@ export class KeyMap implements AllowedKeys {
   }
 }
 
+/** Allows no client. */
+export const NO_KEYS: AllowedKeys = new KeyMap(new Map())
+
 /** Error codes that mean that a file is not a certificate, as opposed to being unreadable. */
 const NOT_CERTIFICATE_CODES = new Set<unknown>(['EISDIR', 'EINVAL', 'EFBIG'])
 /**

@@ -14,8 +14,8 @@ export interface DecisionRequest {
   readonly handlers: readonly HandlerScope[]
 }
 
-/** Selects the authenticator's shared handler, or the handler of the request's server. */
-export type HandlerScope = 'shared' | 'server'
+/** Selects the authenticator's shared handler, or the handler of the server with a private domain. */
+export type HandlerScope = 'shared' | { readonly server: string }
 
 /** The program's reply to a {@link DecisionRequest}. */
 export interface DecisionReply {

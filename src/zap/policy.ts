@@ -1,6 +1,7 @@
 import { AddressSet } from './addresses.ts'
-import { DomainMap, isPrivateDomain } from './domains.ts'
-import type { AllowedKeys } from './keys.ts'
+import { CurveSettings } from './curve-settings.ts'
+import { DomainMap } from './domains.ts'
+import { type AllowedKeys, NO_KEYS } from './keys.ts'
 import type { PasswordChecker } from './passwords.ts'
 import { acceptedVerdict, REJECTED_VERDICT, TRY_LATER_VERDICT, type Verdict } from './reply.ts'
 import type { ZapRequest } from './request.ts'
@@ -15,9 +16,8 @@ export class Policy {
   readonly allowed: AddressSet = new AddressSet()
   readonly denied: AddressSet = new AddressSet()
   readonly passwords: DomainMap<PasswordChecker> = new DomainMap<PasswordChecker>()
-  readonly keys: DomainMap<AllowedKeys> = new DomainMap<AllowedKeys>()
-  /** The domains of servers whose keys this agent has not been given yet. */
-  readonly awaitedDomains: Set<string> = new Set()
+  /** The CURVE settings. A server's handler is represented by its timeout in milliseconds. */
+  readonly curve: CurveSettings<AllowedKeys, number> = new CurveSettings(NO_KEYS)
 
   /** Decides on a request; see {@link AllowedKeys} for `batchId`. */
   decide(request: ZapRequest, batchId: number): Verdict {
@@ -28,7 +28,7 @@ export class Policy {
   isUnconfiguredFor({ address, domain, credentials: { mechanism } }: ZapRequest): boolean {
     if (!this.#allowsAddress(address)) return false
     if (mechanism === 'PLAIN') return this.passwords.get(domain) === null
-    return mechanism === 'CURVE' && this.keys.get(domain) === null
+    return mechanism === 'CURVE' && this.curve.resolve(domain).keys === null
   }
 
   #allowsAddress(address: string): boolean {
@@ -55,14 +55,13 @@ export class Policy {
   }
 
   /**
-   * Decides on a CURVE client. If the domain belongs to a single socket but has no keys, the client is only
+   * Decides on a CURVE client. If the domain belongs to `curveServer` but has no keys, the client is only
    * temporarily refused. That happens while the socket is closing, or if its keys were given to an earlier
    * authenticator.
    */
   #decideByKey(domain: string, publicKey: string, batchId: number): Verdict {
-    const keys = this.keys.get(domain)
-    if (!keys)
-      return isPrivateDomain(domain) || this.awaitedDomains.has(domain) ? TRY_LATER_VERDICT : REJECTED_VERDICT
+    const { keys } = this.curve.resolve(domain)
+    if (!keys) return this.curve.isReserved(domain) ? TRY_LATER_VERDICT : REJECTED_VERDICT
     const metadata = keys.lookup(publicKey, batchId)
     if (metadata) return acceptedVerdict(publicKey, metadata)
     return keys.isComplete ? REJECTED_VERDICT : TRY_LATER_VERDICT

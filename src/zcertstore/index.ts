@@ -14,6 +14,7 @@
  * @module
  */
 
+import { resolve } from 'node:path'
 import { text } from '../common/arguments.ts'
 import { checkAbsent, checkFormat } from '../common/c-arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
@@ -36,7 +37,8 @@ export type { Loader } from './source.ts'
  * C: `zcertstore_new`
  * @param location - A directory of certificates, including subdirectories. It is checked on each access, so
  *   it may change and need not exist yet. Hidden files and invalid certificates are ignored. If two files
- *   have the same key, the first by name is used. `null` creates an empty store in memory.
+ *   have the same key, the first by name is used. A relative path is resolved at once. `null` creates an
+ *   empty store in memory.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
  */
 function create(location: string | null): Zcertstore
@@ -45,7 +47,7 @@ function create(location: string | null, ...extra: unknown[]): Zcertstore {
   const directory = location === null ? null : text('location', location)
   if (directory === '') throw invalidValue('location', 'must not be empty')
   const self = adopt(zcertstoreKind, C.zcertstore_new(null))
-  source.open(self, directory)
+  source.open(self, directory && resolve(directory))
   return self
 }
 

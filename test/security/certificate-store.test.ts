@@ -147,6 +147,21 @@ describe('CertificateStore', () => {
       assert.deepEqual(readdirSync(path('a/b')), ['joe.txt'])
     })
 
+    it('keeps its directory if the working directory changes, as zcertstore does', async () => {
+      const code = `
+        import { mkdirSync, writeFileSync } from 'node:fs'
+        import { isAbsolute, join } from 'node:path'
+        import { Certificate, CertificateStore, zcertstore } from '$src/index.ts'
+        const [store, handle, ada] = [new CertificateStore('clients'), zcertstore.new('clients'), Certificate.generate()]
+        await store.add(ada)
+        writeFileSync('clients/notes', 'text')
+        console.log(store.directory, (await store.problems())[0].path === join('clients', 'notes'))
+        mkdirSync('work')
+        process.chdir('work')
+        console.log(isAbsolute(store.directory), zcertstore.certs(handle).length, await store.remove(ada.publicKey))`
+      assert.equal((await runCode(code, { cwd: folder() })).stdout, 'clients true\ntrue 1 true\n')
+    })
+
     itWithC("is compatible with C's zcertstore", async () => {
       const store = new CertificateStore(folder())
       const joe = generateNamed('Joe')

@@ -6,7 +6,6 @@ import {
   curveClient,
   curveServer,
   types,
-  zauth,
 } from '../../src/index.ts'
 import { isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
@@ -111,71 +110,6 @@ describe('curveServer()', () => {
       await assert.rejects(scene.serve({ allow: '*', handler: null as never }), {
         code: 'ERR_INVALID_ARG_TYPE',
       })
-    })
-  })
-
-  describe('in a shared domain', () => {
-    const shop = { zapDomain: 'shop' }
-    const conflict = {
-      code: 'ERR_INVALID_ARG_VALUE',
-      message: /another open socket with the zapDomain "shop"/,
-    }
-
-    it("throws and changes nothing if allow or handler differs from the first server's", async () => {
-      const { address } = await scene.serve({ allow: [ada] }, shop)
-      const second = scene.pull(shop)
-      for (const other of [
-        { allow: '*' },
-        { allow: [ada, guest] },
-        { allow: [ada], handler: allowOnly(ada) },
-      ])
-        assert.throws(() => curveServer(second, { certificate: service, ...other }), conflict)
-      assert.equal(second.curveServer, false)
-      assert.deepEqual(await statuses(address), [200, 400])
-    })
-
-    it("throws instead of removing another server's handler", async () => {
-      await scene.serve({ allow: '*', handler: allowOnly(ada) }, shop)
-      await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
-    })
-
-    it('throws instead of restoring a key that was removed', async () => {
-      const { authenticator } = await scene.serve({ allow: [ada, guest] }, shop)
-      authenticator.curve([ada], { domain: 'shop' })
-      await assert.rejects(scene.serve({ allow: [ada, guest] }, shop), conflict)
-    })
-
-    it('throws instead of widening access to a server configured through socket options', async () => {
-      new Authenticator({ context: scene.context, curve: [ada] })
-      scene.pull({ ...shop, curveServer: true, curveSecretKey: service.secretKey })
-      await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
-    })
-
-    it('throws instead of overriding zauth.configureCurve() or authenticator.curve(null)', async () => {
-      const { authenticator } = await scene.serve({ allow: '*' }, shop)
-      zauth.configureCurve(authenticator.handle, 'shop', [ada.publicKey])
-      await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
-      authenticator.curve(null, { domain: 'shop' })
-      await assert.rejects(scene.serve({ allow: '*' }, shop), conflict)
-    })
-
-    it('warns if allow also affects a server that had no allowed clients', async () => {
-      scene.pull({ ...shop, curveServer: true, curveSecretKey: service.secretKey })
-      await scene.serve({ allow: '*' }, shop)
-      await scene.warning(/also applies to another open socket with the zapDomain "shop"/)
-    })
-
-    it('accepts an equivalent allow list in a different form', async () => {
-      const handler = allowOnly(ada)
-      await scene.serve({ allow: [ada, guest], handler }, shop)
-      const allow = new Set([guest.publicKey, ada.publicKey]).values()
-      assert.deepEqual(await statuses((await scene.serve({ allow, handler }, shop)).address), [200, 400])
-    })
-
-    it('accepts different settings once the other server is closed', async () => {
-      const { server } = await scene.serve({ allow: [ada], handler: allowOnly(ada) }, shop)
-      server.close()
-      assert.deepEqual(await statuses((await scene.serve({ allow: [guest] }, shop)).address), [400, 200])
     })
   })
 

@@ -203,6 +203,15 @@ export class ZapAgent {
     if (command.do === 'curve') this.onKeys?.(command.domain, command.source)
   }
 
+  /** Like {@link execute}, but does nothing if the agent cannot accept clients any more. */
+  tryExecute(command: AgentCommand): void {
+    try {
+      if (!this.#closed && !this.#worker.ended) this.execute(command)
+    } catch {
+      // A thread that has ended accepts no clients, and one that is stalled runs the command when it resumes
+    }
+  }
+
   /** Like {@link execute}, but does not wait, and may be called after the agent was closed. */
   post(command: AgentCommand): void {
     this.#worker.post(this.#id, command)

@@ -47,14 +47,14 @@ export type AgentSetting =
    */
   | { do: 'ask'; timeout: number | null }
   /**
-   * Announces the ZAP domain of a socket that `curveServer` has set up, before the domain's keys are set.
-   * `timeout` is how long to wait for that server's own handler, in milliseconds; null if it has none.
+   * Announces a socket of `curveServer` by its private domain. `source` is null if the socket's keys were
+   * given to an earlier agent. `timeout` is how long to wait for its handler, in milliseconds; null if it has
+   * none.
    */
-  | { do: 'server'; domain: string; timeout: number | null }
-  /**
-   * Removes the CURVE settings of a domain that belonged to a single socket, after that socket has been
-   * closed.
-   */
+  | { do: 'server'; domain: string; name: string; isOpen: boolean; source: KeySource; timeout: number | null }
+  /** Reports that such a socket has another name, or has been closed. */
+  | { do: 'update'; domain: string; name: string; isOpen: boolean }
+  /** Removes the settings of such a socket. */
   | { do: 'retire'; domain: string }
   | { do: 'limit'; pending: number; rate: number }
 

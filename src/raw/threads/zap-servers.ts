@@ -47,6 +47,9 @@ const MECHANISMS: Readonly<Record<number, { name: string; option: number }>> = {
 const roles = new Map<string, ServerRole>()
 let listener: RoleListener | undefined
 
+/** The functions to call whenever a server is about to bind or connect. */
+export const attachListeners: Set<(server: ZapServer) => void> = new Set()
+
 /** Whether the socket is the side that authenticates its peers. With the NULL mechanism, both sides do. */
 export function isServer(socket: Pointer): boolean {
   const mechanism = MECHANISMS[readInteger(socket, MECHANISM) ?? 0]
@@ -70,6 +73,7 @@ export function serverName({ mechanism, domain }: ZapServer): string {
 export function noteRole(socket: Pointer, address: string, role: ServerRole): void {
   const server = address.startsWith('inproc://') ? null : zapServerOf(socket)
   if (!server) return
+  for (const each of attachListeners) each(server)
   const name = serverName(server)
   const known = roles.get(name)
   if (known === role || known === 'connects') return

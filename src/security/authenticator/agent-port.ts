@@ -5,6 +5,7 @@ import type { AgentMessage, DecisionReply, DecisionReport, DecisionRequest } fro
 import { TRY_LATER_VERDICT, type Verdict } from '../../zap/reply.ts'
 import type { Decision } from './decisions.ts'
 import { DecisionQueue } from './decisions.ts'
+import { HandlerBackoff } from './handler-backoff.ts'
 import { HandlerErrors } from './handler-errors.ts'
 import { type AuthenticationRequest, toHandlerRequest, userIdOf } from './request.ts'
 import { type Ruling, toVerdict } from './ruling.ts'
@@ -39,6 +40,7 @@ export class AgentPort {
   /** The errors that handlers have thrown, by request number. Each is kept until its decision is reported. */
   readonly #errors = new Map<number, unknown>()
   readonly #handlerErrors = new HandlerErrors()
+  readonly #backoff = new HandlerBackoff()
   readonly #serverHandlers: ServerHandlers | null
   #handler: Handler | null = null
   #reportsSinceRefill = 0
@@ -63,6 +65,7 @@ export class AgentPort {
   /** Sets the handler for all servers; null removes it. */
   set handler(handler: Handler | null) {
     this.#handler = handler
+    this.#backoff.clear()
   }
 
   count(index: number): number {
@@ -111,14 +114,22 @@ export class AgentPort {
    * to the client.
    */
   async #handleRequest(message: DecisionRequest): Promise<void> {
-    const { question } = message
+    const { question, request } = message
+    const pause = this.#backoff.findPause(request)
+    if (pause) return this.#refuse(question, pause.error)
     try {
       this.#send({ question, verdict: await this.#decide(message) })
+      this.#backoff.noteDecision(request)
     } catch (error) {
-      this.#storeError(question, error)
-      this.#send({ question, verdict: TRY_LATER_VERDICT })
+      this.#backoff.noteFailure(request, error)
+      this.#refuse(question, error)
       this.#handlerErrors.report(error)
     }
+  }
+
+  #refuse(question: number, error: unknown): void {
+    this.#storeError(question, error)
+    this.#send({ question, verdict: TRY_LATER_VERDICT })
   }
 
   /**
@@ -128,7 +139,7 @@ export class AgentPort {
   async #decide({ request, verdict: initial, handlers }: DecisionRequest): Promise<Verdict> {
     let verdict = { ...initial, userId: userIdOf(request.credentials) }
     for (const scope of handlers) {
-      const handler = scope === 'shared' ? this.#handler : this.#serverHandlers?.handlerOf(request.domain)
+      const handler = scope === 'shared' ? this.#handler : this.#serverHandlers?.handlerOf(scope.server)
       // The handler was removed after the agent sent the request
       if (!handler) return TRY_LATER_VERDICT
       verdict = toVerdict(await handler(toHandlerRequest(request, verdict)), verdict)
@@ -154,7 +165,7 @@ export class AgentPort {
 
   close(): void {
     this.#end()
-    this.#handler = null
+    this.handler = null
     this.#port.close()
   }
 

@@ -197,18 +197,17 @@ export class Authenticator {
     const source = clients === null ? null : curveSource('clients', clients)
     const domain = this.#resolveDomain(options)
     this.#execute({ do: 'curve', domain, source })
-    const domains = serverDomainsOf(this.#context)
     // Do not warn about an explicit domain, which may be meant for a socket that does not exist yet
     const isDefault = domain === ALL_DOMAINS || options.domain === undefined
-    if (isDefault && domains.isBypassed(domain, listOpenServers(this.#context)))
-      this.#warnOnce(NO_EFFECT_WARNING)
+    if (isDefault && serverDomainsOf(this.#context).isBypassed(domain)) this.#warnOnce(NO_EFFECT_WARNING)
   }
 
   /**
    * Sets a handler that decides on clients that have passed the address lists and the configuration. It also
    * decides on PLAIN and CURVE clients whose domain has no configuration. If it throws or returns an invalid
-   * decision, the client is temporarily refused (300), with a warning. It runs on this thread: while the
-   * thread is blocked, clients wait, up to the timeout. `null` removes the handler.
+   * decision, the client is temporarily refused (300), with a warning; if that keeps happening, it is called
+   * less often for that client. It runs on this thread: while the thread is blocked, clients wait, up to the
+   * timeout. `null` removes the handler.
    *
    * There is one such handler for **all** sockets of the context, so replacing it causes a warning if several
    * servers are open. The option `handler` of `curveServer` decides for one server, and is called if this

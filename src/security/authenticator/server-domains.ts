@@ -1,11 +1,12 @@
 import { AsyncResource } from 'node:async_hooks'
 import { isDeepStrictEqual } from 'node:util'
 import { ownedSockets } from '../../handles/handle.ts'
-import type { ZapAgent } from '../../raw/threads/zap-agent.ts'
+import { warnOfAuthentication, type ZapAgent } from '../../raw/threads/zap-agent.ts'
 import type { AgentSetting, KeySource } from '../../raw/threads/zap-commands.ts'
-import { forgetRole, type ZapServer, zapServerOf } from '../../raw/threads/zap-servers.ts'
+import { attachListeners, forgetRole, type ZapServer, zapServerOf } from '../../raw/threads/zap-servers.ts'
 import type { Context } from '../../sockets/context/index.ts'
-import { ALL_DOMAINS, isPrivateDomain } from '../../zap/domains.ts'
+import { type CurveServer, CurveSettings } from '../../zap/curve-settings.ts'
+import { ALL_DOMAINS, isPrivateDomain, newPrivateDomain } from '../../zap/domains.ts'
 import type { Handler } from './agent-port.ts'
 import { DEFAULT_HANDLER_TIMEOUT_MS } from './options.ts'
 
@@ -23,37 +24,43 @@ interface ServerHandler {
   readonly bound: Handler
 }
 
+type Keys = NonNullable<KeySource>
+type Server = CurveServer<Keys, ServerHandler>
+
 /** The maximum number of closed servers that keep their settings because they may still linger. */
 const MAX_LINGERING_SERVERS = 1000
 
 const domainsByContext = new WeakMap<Context, ServerDomains>()
 
 /**
- * The CURVE settings of a context's ZAP domains. They outlive the authenticator, so that the next
- * authenticator cannot bypass a server's handler. Open message ports keep this object alive, so it must not
- * reference the context; otherwise the context could not be garbage-collected.
+ * The sockets of `curveServer` in a context. They outlive the authenticator, so that the next authenticator
+ * cannot bypass a server's handler. Open message ports keep this object alive, so it references the context
+ * only weakly; otherwise the context could not be garbage-collected.
  */
 export class ServerDomains {
+  readonly #context: WeakRef<Context>
   /** The agent of the latest authenticator, which answers authentication requests in another thread. */
   #agent: ZapAgent | null = null
-  /** The allowed clients, by domain. */
-  readonly #sources = new Map<string, KeySource>()
-  /** The domains that `curveServer` has configured, and their handlers. */
-  readonly #handlers = new Map<string, ServerHandler | null>()
+  readonly #settings = new CurveSettings<Keys, ServerHandler>({ keys: new Map() })
   readonly #lingeringDomains: string[] = []
+  /** The names that the program has given to open servers, and whether a conflict has been reported. */
+  readonly #names = new Map<string, { hasWarned: boolean }>()
+  readonly #onAttach = ({ mechanism, domain }: ZapServer): void => {
+    if (mechanism === 'CURVE') this.#warnOfConflict(domain)
+  }
 
-  /** Returns the handler of the server in a domain. */
+  constructor(context: Context) {
+    this.#context = new WeakRef(context)
+  }
+
+  /** Returns the handler of the server with a private domain. */
   handlerOf(domain: string): Handler | null {
-    return this.#handlers.get(domain)?.bound ?? null
+    return this.#settings.serverOf(domain)?.handler?.bound ?? null
   }
 
   /** Returns the commands that announce the servers and their handlers to a new agent. */
   serverCommands(): AgentSetting[] {
-    return [...this.#handlers.keys()].map((domain) => this.#serverCommand(domain))
-  }
-
-  #serverCommand(domain: string): AgentSetting {
-    return { do: 'server', domain, timeout: this.handlerOf(domain) && DEFAULT_HANDLER_TIMEOUT_MS }
+    return this.#settings.list().map((each) => serverCommand(each, null))
   }
 
   /**
@@ -62,78 +69,138 @@ export class ServerDomains {
    */
   attach(agent: ZapAgent, settings: readonly AgentSetting[]): void {
     this.#agent = agent
-    agent.onKeys = (domain, source) => this.#recordSource(domain, source)
-    for (const each of settings) if (each.do === 'curve') this.#recordSource(each.domain, each.source)
+    this.#settings.clearKeys()
+    agent.onKeys = (domain, source) => this.#recordKeys(domain, source)
+    for (const each of settings) if (each.do === 'curve') this.#recordKeys(each.domain, each.source)
   }
 
-  #recordSource(domain: string, source: KeySource): void {
-    if (source === null) this.#sources.delete(domain || ALL_DOMAINS)
-    else this.#sources.set(domain || ALL_DOMAINS, source)
-  }
-
-  /** Whether any allowed clients are set for a domain. */
-  hasSource(domain: string): boolean {
-    return this.#sources.has(domain) || this.#sources.has(ALL_DOMAINS)
+  #recordKeys(domain: string, source: KeySource): void {
+    this.#settings.setKeys(domain, source)
+    const isShared = domain === ALL_DOMAINS || domain === ''
+    if (isShared && this.#names.size > 0)
+      for (const each of new Set(this.#otherDomains())) this.#warnOfConflict(each)
+    else this.#warnOfConflict(domain)
   }
 
   /**
-   * Compares new settings with the current ones of a domain. Returns the name of the `curveServer` option
-   * that differs, or null if the new settings would not change who may connect.
+   * Whether a setting for the domain `name` would have no effect on any open CURVE server. Always false if
+   * `curveServer` has set up none of them.
    */
-  changedOption(domain: string, { source, handler }: ServerSettings): 'allow' | 'handler' | null {
-    const current = this.#sources.get(domain) ?? this.#sources.get(ALL_DOMAINS)
-    const isConfigured = current !== undefined || this.#handlers.has(domain)
-    if (isConfigured && !isDeepStrictEqual(current, source)) return 'allow'
-    return (this.#handlers.get(domain)?.original ?? null) === handler ? null : 'handler'
+  isBypassed(name: string): boolean {
+    const own = this.#settings.list().filter(({ isOpen }) => isOpen)
+    const fallsBack = (each: string) => !this.#settings.hasKeys(each) && !isPrivateDomain(each)
+    const isReached = (each: string) => each === name || (name === ALL_DOMAINS && fallsBack(each))
+    return own.length > 0 && !own.some((each) => each.name === name) && !this.#otherDomains().some(isReached)
+  }
+
+  /** Returns the domains of the open CURVE servers that `curveServer` has not set up. */
+  #otherDomains(): string[] {
+    const context = this.#context.deref()
+    return (context ? listOpenServers(context) : [])
+      .filter(({ mechanism, domain }) => mechanism === 'CURVE' && !this.#settings.serverOf(domain))
+      .map(({ domain }) => domain)
+  }
+
+  /** Adds a server whose domain the program has called `name`, if anything. Returns its private domain. */
+  add(name: string | null, { source, handler }: ServerSettings): string {
+    const domain = newPrivateDomain(name)
+    const server: Server = {
+      domain,
+      name: name ?? domain,
+      keys: source,
+      handler: handler && { original: handler, bound: AsyncResource.bind(handler) },
+      isOpen: true,
+    }
+    this.#agent?.execute(serverCommand(server, source))
+    this.#settings.add(server)
+    if (name !== null) this.#addName(name)
+    return domain
+  }
+
+  /** Returns the domain of a server as the program knows it. */
+  nameOf(domain: string): string {
+    return this.#settings.nameOf(domain)
+  }
+
+  /** Gives an open server another name. It keeps its settings. */
+  rename(domain: string, name: string): void {
+    const server = this.#settings.serverOf(domain)
+    if (!server || server.name === name) return
+    this.#update(server, { name, isOpen: true })
+    this.#addName(name)
   }
 
   /**
-   * Whether a setting for `domain` would have no effect on any CURVE server in `servers`. Always false if
-   * `curveServer` has configured none of these servers.
-   */
-  isBypassed(domain: string, servers: readonly ZapServer[]): boolean {
-    const domains = servers.filter(({ mechanism }) => mechanism === 'CURVE').map((each) => each.domain)
-    const fallsBack = (each: string) => each === '' || !(this.#sources.has(each) || isPrivateDomain(each))
-    const isReached = (each: string) => each === domain || (domain === ALL_DOMAINS && fallsBack(each))
-    return domains.some((each) => this.#handlers.has(each)) && !domains.some(isReached)
-  }
-
-  /**
-   * Configures a server's domain. The handler is set before the keys, so that no client is accepted before
-   * the handler can check it.
-   */
-  configure(domain: string, { source, handler }: ServerSettings): void {
-    this.#handlers.set(domain, handler && { original: handler, bound: AsyncResource.bind(handler) })
-    this.#agent?.execute(this.#serverCommand(domain))
-    this.#agent?.execute({ do: 'curve', domain, source })
-  }
-
-  /**
-   * Removes the settings of a domain that `curveServer` created for one socket, when that socket is closed.
-   * If the socket connects and lingers, the settings are kept, because it still authenticates peers while it
-   * delivers its queued messages. Only the latest `MAX_LINGERING_SERVERS` such domains are kept.
+   * Removes the settings of a server, when its socket is closed. If the socket connects and lingers, it keeps
+   * them for itself, because it still authenticates peers while it delivers its queued messages. Only the
+   * latest `MAX_LINGERING_SERVERS` such servers are kept.
    */
   release(domain: string, linger: number | null): void {
+    const server = this.#settings.serverOf(domain)
+    if (server) this.#update(server, { name: server.name, isOpen: false })
     const connects = forgetRole({ mechanism: 'CURVE', domain }) === 'connects'
     if (connects && linger !== 0) this.#lingeringDomains.push(domain)
     else this.#retire(domain)
-    for (const each of this.#lingeringDomains.splice(
-      0,
-      this.#lingeringDomains.length - MAX_LINGERING_SERVERS,
-    ))
-      this.#retire(each)
+    if (this.#lingeringDomains.length > MAX_LINGERING_SERVERS)
+      this.#retire(this.#lingeringDomains.shift() ?? '')
   }
 
   #retire(domain: string): void {
-    this.#sources.delete(domain)
-    this.#handlers.delete(domain)
+    this.#settings.remove(domain)
     this.#agent?.post({ do: 'retire', domain })
+  }
+
+  /** Ends a server's use of its present name. */
+  #update(server: Server, state: Pick<Server, 'name' | 'isOpen'>): void {
+    const { domain, name } = server
+    this.#settings.update(domain, state)
+    const command = { do: 'update', domain, ...state } as const
+    // Another socket may have used the server's settings, and must not accept one more client with them
+    if (this.#names.has(name) || state.isOpen) this.#agent?.tryExecute(command)
+    else this.#agent?.post(command)
+    if (this.#names.has(name) && this.#settings.listOpen(name).length === 0) this.#names.delete(name)
+    if (this.#names.size === 0) attachListeners.delete(this.#onAttach)
+  }
+
+  #addName(name: string): void {
+    if (!this.#names.has(name)) this.#names.set(name, { hasWarned: false })
+    attachListeners.add(this.#onAttach)
+    this.#warnOfConflict(name)
+    const isOldest = this.#settings.listOpen(name).length === 1
+    if (isOldest && this.#settings.keysOf(name) === null && this.#otherDomains().includes(name))
+      warnOfAuthentication(
+        `The option allow of curveServer also applies to another open socket with the zapDomain ${JSON.stringify(name)}, which had no allowed clients`,
+      )
+  }
+
+  /** Warns once if the open CURVE servers with a name have different settings. */
+  #warnOfConflict(name: string): void {
+    const state = this.#names.get(name)
+    if (!state || state.hasWarned || !this.#hasConflict(name)) return
+    state.hasWarned = true
+    warnOfAuthentication(
+      `Open CURVE servers with the zapDomain ${JSON.stringify(name)} have different allowed clients or handlers. Each keeps its own, but a later authenticator.curve for that domain applies to all of them. Give each socket its own zapDomain, or none`,
+    )
+  }
+
+  #hasConflict(name: string): boolean {
+    const sockets = this.#settings.listOpen(name).map(({ domain }) => domain)
+    if (this.#otherDomains().includes(name)) sockets.push(name)
+    const [first, ...others] = sockets
+      .map((each) => this.#settings.resolve(each))
+      .filter(({ keys }) => keys !== null)
+      .map(({ keys, server }) => [keys, server?.handler?.original])
+    return others.some((each) => !isDeepStrictEqual(each, first))
   }
 }
 
-/** Returns the settings of a context's domains. */
+function serverCommand({ domain, name, isOpen, handler }: Server, source: KeySource): AgentSetting {
+  return { do: 'server', domain, name, isOpen, source, timeout: handler && DEFAULT_HANDLER_TIMEOUT_MS }
+}
+
+/** Returns the sockets of `curveServer` in a context. */
 export function serverDomainsOf(context: Context): ServerDomains {
-  const domains = domainsByContext.get(context) ?? new ServerDomains()
+  const domains = domainsByContext.get(context) ?? new ServerDomains(context)
   domainsByContext.set(context, domains)
   return domains
 }

@@ -1,3 +1,4 @@
+import { join, relative, resolve } from 'node:path'
 import { isKey } from '../../certificates/curve-keys.ts'
 import { integer, text } from '../../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
@@ -47,7 +48,8 @@ const FILE_NAME_PATTERN = /^(?!.*_secret$)[A-Za-z0-9_@+-][A-Za-z0-9_@+.-]{0,199}
  * ```
  */
 export class CertificateStore implements AsyncIterable<Certificate> {
-  readonly #directory: string | null
+  /** The directory as the program has named it, and its absolute path. */
+  readonly #directory: { readonly name: string; readonly path: string } | null
   readonly #storage: CertificateStorage
   /** Serialises the calls that change the store. */
   #lastChange: Promise<unknown> = Promise.resolve()
@@ -57,20 +59,26 @@ export class CertificateStore implements AsyncIterable<Certificate> {
    *
    * @param directory - The directory of the certificates, including subdirectories. It need not exist yet,
    *   and may change at any time. Hidden files and names that end with `_secret` are ignored. If two files
-   *   have the same key, the first by name is used. Without a directory, the store is in memory and starts
-   *   empty.
+   *   have the same key, the first by name is used. A relative path is resolved at once. Without a directory,
+   *   the store is in memory and starts empty.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
    */
   constructor(directory?: string) {
     if (directory !== undefined && text('directory', directory) === '')
       throw invalidValue('directory', 'must not be empty')
-    this.#directory = directory ?? null
-    this.#storage = directory === undefined ? new MemoryStorage() : new DirectoryStorage(directory)
+    this.#directory = directory === undefined ? null : { name: directory, path: resolve(directory) }
+    this.#storage =
+      this.#directory === null ? new MemoryStorage() : new DirectoryStorage(this.#directory.path)
   }
 
-  /** The directory of the certificates; `null` for an in-memory store. */
+  /**
+   * The directory of the certificates; `null` for an in-memory store. It is the path that the store was given,
+   * or the absolute path if the working directory has changed since.
+   */
   get directory(): string | null {
-    return this.#directory
+    if (this.#directory === null) return null
+    const { name, path } = this.#directory
+    return resolve(name) === path ? name : path
   }
 
   /**
@@ -104,7 +112,11 @@ export class CertificateStore implements AsyncIterable<Certificate> {
    */
   async problems(): Promise<CertificateProblem[]> {
     await this.#storage.read()
-    return [...this.#storage.problems()]
+    const [root, shown] = [this.#directory?.path ?? '', this.directory ?? '']
+    return [...this.#storage.problems()].map((each) => ({
+      ...each,
+      path: join(shown, relative(root, each.path)),
+    }))
   }
 
   /**

@@ -1,21 +1,22 @@
 import { readdirSync } from 'node:fs'
 import { certificateFileError } from '../../certificates/file.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import { domainNames } from '../../guards/domain-names.ts'
+import { failure } from '../../guards/failure.ts'
 import { onDestroy } from '../../handles/handle.ts'
-import { LINGER, MECHANISM } from '../../raw/generated/constants.ts'
+import { LINGER, MECHANISM, ZAP_DOMAIN } from '../../raw/generated/constants.ts'
 import { C } from '../../raw/index.ts'
-import { readInteger } from '../../raw/io/socket-option-access.ts'
-import { warnOfAuthentication } from '../../raw/threads/zap-agent.ts'
+import { readInteger, writeBytes } from '../../raw/io/socket-option-access.ts'
 import type { KeySource } from '../../raw/threads/zap-commands.ts'
 import type { Socket } from '../../sockets/base/socket.ts'
 import { internals, isSocket } from '../../sockets/base/socket.ts'
 import { closedError } from '../../sockets/io/waiting.ts'
 import type { SecurityOptions } from '../../sockets/options/security.ts'
-import { ALL_DOMAINS, newPrivateDomain } from '../../zap/domains.ts'
+import { ALL_DOMAINS } from '../../zap/domains.ts'
 import { curveKeypair } from '../../zmq/curve.ts'
 import { type CurveClients, curveSource } from '../authenticator/clients.ts'
 import { type AuthenticationHandler, Authenticator, authenticatorOf } from '../authenticator/index.ts'
-import { listOpenServers, type ServerSettings, serverDomainsOf } from '../authenticator/server-domains.ts'
+import { type ServerSettings, serverDomainsOf } from '../authenticator/server-domains.ts'
 import { CertificateStore } from '../certificate-store/index.ts'
 import { type Identity, resolveIdentity, resolveServerKey, type ServerKey } from './keys.ts'
 
@@ -53,7 +54,8 @@ type SecureSocket = Socket & SecurityOptions
 /**
  * Makes a socket a CURVE server: connections are encrypted, and only allowed clients are accepted. Call it
  * before `bind` and `connect`. Messages carry the client's public key as `'User-Id'`, and the metadata of its
- * certificate. If the authenticator is closed, no new client is accepted until you configure another one with
+ * certificate. `allow` and `handler` belong to this socket, whatever its `zapDomain` is, and end with it. If
+ * the authenticator is closed, no new client is accepted until you configure another one with
  * `curve(…, { domain: socket.zapDomain })`. `docs/guide/security.md` explains each step, and why a client may
  * be rejected.
  *
@@ -70,8 +72,7 @@ type SecureSocket = Socket & SecurityOptions
  * client.connect(address)
  * ```
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for a certificate without a secret
- *   key, keys that do not belong together, a socket that uses a mechanism already, and a `zapDomain` in which
- *   another open CURVE server has a different `allow` or `handler`.
+ *   key, keys that do not belong together, and a socket that uses a mechanism already.
  * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE; `EBUSY` when the socket is bound
  *   or connected, `EBADF` when it is closed; `ERR_CZMQ_EXPOSED` when every user of the system can read the
  *   secret key, `ENOENT`, `EACCES`, `EBADMSG`, … for files; `EADDRINUSE` when something else authenticates in
@@ -86,11 +87,8 @@ export function curveServer(socket: Socket, options: CurveServerOptions): Authen
   if (handler !== undefined && typeof handler !== 'function')
     throw invalidType('options.handler', 'a function', handler)
   const settings = { source: checkAllowed(allow), handler: handler ?? null }
-  refuseSharedDomain(secure, settings)
   const authenticator = authenticatorOf(socket.context) ?? new Authenticator({ context: socket.context })
-  const domain = secure.zapDomain ?? createPrivateDomain(secure)
-  serverDomainsOf(socket.context).configure(domain, settings)
-  secure.zapDomain = domain
+  assignPrivateDomain(secure, settings)
   secure.zapEnforceDomain = true
   secure.curveSecretKey = secretKey
   secure.curveServer = true
@@ -143,30 +141,6 @@ function requireUnusedSocket(socket: unknown): SecureSocket {
   return socket as SecureSocket
 }
 
-/**
- * Throws if the settings conflict with those of another server in the same domain, because they would apply
- * to both sockets.
- */
-function refuseSharedDomain({ context, zapDomain }: SecureSocket, settings: ServerSettings): void {
-  if (zapDomain === null) return
-  if (
-    !listOpenServers(context).some(({ mechanism, domain }) => mechanism === 'CURVE' && domain === zapDomain)
-  )
-    return
-  const domains = serverDomainsOf(context)
-  const option = domains.changedOption(zapDomain, settings)
-  const other = `another open socket with the zapDomain ${JSON.stringify(zapDomain)}`
-  if (option !== null)
-    throw invalidValue(
-      `options.${option}`,
-      `conflicts with the setting of ${other}, and would apply to both sockets; give this socket another zapDomain, or none`,
-    )
-  if (!domains.hasSource(zapDomain))
-    warnOfAuthentication(
-      `The option allow of curveServer also applies to ${other}, which had no allowed clients`,
-    )
-}
-
 /** Validates `allow`. An unreadable directory is reported now, while the caller can still catch the error. */
 function checkAllowed(allow: unknown): KeySource {
   if (allow === undefined || allow === null)
@@ -186,15 +160,19 @@ function checkAllowed(allow: unknown): KeySource {
   return source
 }
 
-/**
- * Creates a ZAP domain that only this socket uses, and that is released when the socket is closed. Settings
- * for all domains do not apply to it. So after the socket's authenticator is closed, no client is accepted,
- * even if a later authenticator allows that client in all domains.
- */
-function createPrivateDomain(socket: Socket): string {
-  const domain = newPrivateDomain()
+/** Gives a socket a private ZAP domain with these settings, which end when the socket is closed. */
+function assignPrivateDomain(socket: SecureSocket, settings: ServerSettings): void {
   const domains = serverDomainsOf(socket.context)
   const { handle, pointer } = internals(socket).core
-  onDestroy(handle, () => domains.release(domain, readInteger(pointer, LINGER)))
-  return domain
+  const domain = domains.add(socket.zapDomain, settings)
+  onDestroy(handle, () => {
+    domainNames.delete(pointer)
+    domains.release(domain, readInteger(pointer, LINGER))
+  })
+  const bytes = Buffer.from(domain)
+  if (writeBytes(pointer, ZAP_DOMAIN, bytes, bytes.length) === -1) throw failure('zmq_setsockopt')
+  domainNames.set(pointer, {
+    read: () => domains.nameOf(domain),
+    write: (name) => domains.rename(domain, name),
+  })
 }

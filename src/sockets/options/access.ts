@@ -1,10 +1,11 @@
 import { isUtf8 } from 'node:buffer'
 import { types } from 'node:util'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import { domainNames } from '../../guards/domain-names.ts'
 import { failure } from '../../guards/failure.ts'
 import { copyOf, encode } from '../../guards/option-values.ts'
 import { writeOption } from '../../guards/option-writing.ts'
-import { MECHANISM } from '../../raw/generated/constants.ts'
+import { MECHANISM, ZAP_DOMAIN } from '../../raw/generated/constants.ts'
 import { C } from '../../raw/index.ts'
 import { KEY_TEXT_SIZE, readBytes, readInt64, readInteger } from '../../raw/io/socket-option-access.ts'
 import type { SocketOption } from '../../raw/io/socket-options.ts'
@@ -48,6 +49,8 @@ function readText(
   name: string,
   { option, binary }: OptionProperty,
 ): string | Buffer | null {
+  const domainName = option.number === ZAP_DOMAIN ? domainNames.get(pointer) : undefined
+  if (domainName) return domainName.read()
   const value = readBytes(pointer, numberOf(option), option.type === 'key' ? [KEY_TEXT_SIZE] : undefined)
   if (value === null) throw optionError('zmq_getsockopt', name, option)
   const content = option.type !== 'bytes' && value.at(-1) === 0 ? value.subarray(0, -1) : value

@@ -32,6 +32,12 @@ export class Program {
     return value
   }
 
+  /** Writes a line to its stdin, and returns the next line. */
+  ask(line: string): Promise<string> {
+    this.#child.stdin?.write(`${line}\n`)
+    return this.waitForLine()
+  }
+
   /** Closes its stdin, which ends it, and kills it if that fails. */
   async end(): Promise<void> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
@@ -52,10 +58,13 @@ let program = ''
 
 /** Returns the path of the executable for peer.c, which is compiled on first use. */
 export function compilePeer(): string {
-  if (program) return program
-  const folder = temporaryFolder()
-  program = join(folder, 'peer')
-  const source = join(import.meta.dirname, 'peer.c')
-  execFileSync('cc', ['-Wall', '-Werror', source, '-o', program, '-lczmq', '-lzmq'], { stdio: 'inherit' })
+  program ||= compileProgram(join(import.meta.dirname, 'peer.c'))
   return program
+}
+
+/** Compiles a C program that uses CZMQ, and returns the path of the executable. */
+export function compileProgram(source: string): string {
+  const executable = join(temporaryFolder(), 'peer')
+  execFileSync('cc', ['-Wall', '-Werror', source, '-o', executable, '-lczmq', '-lzmq'], { stdio: 'inherit' })
+  return executable
 }

@@ -1,0 +1,57 @@
+import { createHash } from 'node:crypto'
+import { monotonicTime } from '../../common/timers.ts'
+import type { ZapRequest } from '../../zap/request.ts'
+
+/** The number of failures in a row that cause no pause. */
+const FREE_FAILURES = 2
+const FIRST_PAUSE_MS = 200
+const MAX_PAUSE_MS = 5000
+/** The maximum number of clients that are tracked. The one that failed longest ago is forgotten first. */
+const MAX_CLIENTS = 10_000
+
+/** A client for which the handlers keep failing. */
+interface Failures {
+  readonly count: number
+  readonly error: unknown
+  readonly pauseEnd: number
+}
+
+/**
+ * Spares handlers that keep failing for a client. A temporarily refused client retries ten times a second,
+ * and each call of a handler may query a database. The pause between calls doubles with each failure.
+ */
+export class HandlerBackoff {
+  readonly #clients = new Map<string, Failures>()
+
+  /** Returns the last failure, if the handlers must not be called for this client yet. */
+  findPause(request: ZapRequest): { readonly error: unknown } | null {
+    const failures = this.#clients.size > 0 ? this.#clients.get(identifyClient(request)) : undefined
+    return failures && monotonicTime() < failures.pauseEnd ? failures : null
+  }
+
+  noteFailure(request: ZapRequest, error: unknown): void {
+    const client = identifyClient(request)
+    const count = (this.#clients.get(client)?.count ?? 0) + 1
+    const doublings = count - FREE_FAILURES - 1
+    const pause = doublings < 0 ? 0 : Math.min(FIRST_PAUSE_MS * 2 ** doublings, MAX_PAUSE_MS)
+    this.#clients.delete(client)
+    this.#clients.set(client, { count, error, pauseEnd: monotonicTime() + pause })
+    const [oldest = ''] = this.#clients.keys()
+    if (this.#clients.size > MAX_CLIENTS) this.#clients.delete(oldest)
+  }
+
+  noteDecision(request: ZapRequest): void {
+    if (this.#clients.size > 0) this.#clients.delete(identifyClient(request))
+  }
+
+  clear(): void {
+    this.#clients.clear()
+  }
+}
+
+/** Returns a hash of what a handler knows about a client, so that no password is kept. */
+function identifyClient({ domain, address, credentials }: ZapRequest): string {
+  return createHash('sha256')
+    .update(JSON.stringify([domain, address, credentials]))
+    .digest('base64')
+}

@@ -1,0 +1,131 @@
+import { Certificate } from '../../../src/index.ts'
+
+/** Whom a server admits, according to `docs/guide/security.md`. */
+
+export const PEOPLE = {
+  ada: Certificate.generate(),
+  bob: Certificate.generate(),
+  cyd: Certificate.generate(),
+  eve: Certificate.generate(),
+} as const
+export type Person = keyof typeof PEOPLE
+export type Mechanism = 'NULL' | 'PLAIN' | 'CURVE'
+
+/** A certificate file: its owner and the metadata `name`. */
+export type Entry = { readonly person: Person; readonly name: string } | 'damaged'
+export type Clients =
+  | { readonly any: true }
+  | { readonly folder: string }
+  | { readonly list: readonly Entry[] }
+
+export interface Client {
+  readonly mechanism: Mechanism
+  readonly person: Person
+  readonly password: string
+}
+
+export interface Server {
+  readonly mechanism: Mechanism
+  readonly domain: string
+  readonly enforces: boolean
+  /** The settings of `curveServer`. `allow` is null once their authenticator is closed. */
+  readonly own: { allow: Clients | null; readonly rejects: Person | null } | null
+}
+
+export interface AuthenticatorState {
+  readonly allowed: string[]
+  readonly denied: string[]
+  /** The names of password files, by domain. */
+  readonly plain: Map<string, string>
+  readonly curve: Map<string, Clients>
+  /** The person whom the handler rejects; null if there is no handler. */
+  rejects: Person | null
+}
+
+export interface State {
+  authenticator: AuthenticatorState | null
+  /** The open servers, oldest first. */
+  readonly servers: Server[]
+  /** The files of each directory of clients that exists. */
+  readonly folders: Map<string, Map<string, Entry>>
+  /** The lines of each password file that exists. */
+  readonly passwords: Map<string, [Person, string][]>
+}
+
+/** The result of a connection attempt. For an accepted client, it has what the server sees. */
+export type Result =
+  | { readonly status: 200; readonly user: string; readonly name: string }
+  | { readonly status: number }
+
+/** The status of a client whose connection is closed without a reason, which is also how it sees 300. */
+export const CLOSED = 300
+/** The ranges of addresses that scripts allow and deny, and whether they include the clients' address. */
+export const RANGES = { '127.0.0.1': true, '192.0.2.1': false, '127.0.0.0/30': true, '127.0.0.2/31': false }
+
+export function expectedResult(state: State, server: Server, client: Client): Result {
+  const { authenticator } = state
+  const anonymous = { status: 200, user: '', name: '' } as const
+  if (client.mechanism !== server.mechanism) return { status: CLOSED }
+  if (!authenticator) return server.mechanism === 'PLAIN' || server.enforces ? { status: CLOSED } : anonymous
+  if (server.mechanism === 'NULL' && server.domain === '') return anonymous
+  if (!allowsAddress(authenticator)) return { status: 400 }
+  if (server.mechanism === 'NULL') return anonymous
+  const decide = server.mechanism === 'PLAIN' ? decidePlain : decideCurve
+  const result = decide({ ...state, authenticator }, server, client)
+  return result.status === 200 && authenticator.rejects === client.person ? { status: 400 } : result
+}
+
+type AuthenticatedState = State & { authenticator: AuthenticatorState }
+
+function allowsAddress({ allowed, denied }: AuthenticatorState): boolean {
+  const includesClient = (ranges: string[]) => ranges.some((each) => RANGES[each as keyof typeof RANGES])
+  return allowed.length > 0 ? includesClient(allowed) : !includesClient(denied)
+}
+
+function decidePlain(
+  { authenticator, passwords }: AuthenticatedState,
+  { domain }: Server,
+  client: Client,
+): Result {
+  const accepted = { status: 200, user: client.person, name: '' } as const
+  const file = authenticator.plain.get(domain) ?? authenticator.plain.get('*')
+  if (file === undefined) return authenticator.rejects ? accepted : { status: 400 }
+  const lines = passwords.get(file)
+  if (!lines) return { status: 300 }
+  return new Map(lines).get(client.person) === client.password ? accepted : { status: 400 }
+}
+
+function decideCurve(state: AuthenticatedState, server: Server, { person }: Client): Result {
+  const user = PEOPLE[person].publicKey
+  const settings = curveSettings(state, server)
+  if (!settings) return state.authenticator.rejects ? { status: 200, user, name: '' } : { status: 400 }
+  const { allow, rejects } = settings
+  const entries = allow && ('any' in allow ? [{ person, name: '' }] : entriesOf(state, allow))
+  if (!entries) return { status: 300 }
+  const found = entries.find((each) => each !== 'damaged' && each.person === person)
+  if (found === undefined || found === 'damaged') return { status: entries.includes('damaged') ? 300 : 400 }
+  return rejects === person ? { status: 400 } : { status: 200, user, name: found.name }
+}
+
+function curveSettings(
+  { authenticator, servers }: AuthenticatedState,
+  { own, domain }: Server,
+): Server['own'] {
+  if (own) return own
+  const allow = authenticator.curve.get(domain) ?? authenticator.curve.get('*')
+  const shared = servers.find((each) => each.own && each.domain === domain)?.own ?? null
+  if (!allow) return shared
+  return shared?.allow === allow ? shared : { allow, rejects: null }
+}
+
+/** Returns the certificates that count, in the order of their file names; null if their directory is missing. */
+export function entriesOf({ folders }: State, clients: Clients): readonly Entry[] | null {
+  if ('any' in clients) return []
+  if ('list' in clients) return clients.list
+  const files = folders.get(clients.folder)
+  if (!files) return null
+  return [...files]
+    .filter(([name]) => !name.startsWith('.') && !name.endsWith('_secret'))
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, entry]) => entry)
+}

@@ -41,9 +41,10 @@ export interface GossipTuple {
 const registry = new FinalizationRegistry<Core>((core) => core.close())
 
 /**
- * A node of a gossip network. Nodes in any topology exchange keys and values until every node has all of
- * them. The node runs in its own thread, and is compatible with CZMQ's `zgossip`. A pending call keeps the
- * process alive; an idle node does not, and is closed when it is garbage-collected.
+ * A node of a gossip network. Nodes exchange keys and values until every node has the latest ones. The node
+ * runs in its own thread, and is compatible with CZMQ's `zgossip`; `docs/guide/discovery.md` has the limits of
+ * that. A pending call keeps the process alive; an idle node does not, and is closed when it is
+ * garbage-collected.
  *
  * @example
  * ```ts
@@ -117,7 +118,7 @@ export class Gossip {
 
   /**
    * Publishes a key and its value to all nodes, including this one. A pair that is already known is not
-   * published again.
+   * delivered again.
    *
    * @param key - 1 to 255 bytes.
    * @param value - Up to 1 MiB.

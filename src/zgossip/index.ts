@@ -1,10 +1,11 @@
 /**
- * Gossip nodes in any topology exchange keys and values until every node has all of them. Use them for data
+ * Gossip nodes exchange keys and values until every node has the latest value of every key. Use them for data
  * that changes slowly, such as configuration, membership or service addresses. A key can get a new value, but
  * cannot be removed.
  *
- * This implementation is compatible with CZMQ's nodes, but does not use CZMQ's actor. Any unauthenticated
- * peer can abort that actor with four bytes, and it hangs the program if its updates are not received.
+ * This implementation is compatible with CZMQ's nodes, within the limits in `docs/guide/discovery.md`, but does
+ * not use CZMQ's actor. Any unauthenticated peer can abort that actor with four bytes, and it hangs the
+ * program if its updates are not received.
  *
  * @example
  * ```ts
@@ -125,7 +126,7 @@ function requireKeyPair(publicKey: string | undefined, secretKey: string | undef
 
 /**
  * Publishes a key and its value to all nodes, including this one. A pair that is already known is not
- * published again.
+ * delivered again.
  *
  * C: `PUBLISH`
  * @param key - 1 to 255 bytes.

@@ -1,7 +1,7 @@
 // The entry point of an agent, which is a worker thread that runs a proxy or a gossip node.
 // raw/threads/agents.ts starts the thread and sends it commands.
 
-import { workerData } from 'node:worker_threads'
+import { parentPort, workerData } from 'node:worker_threads'
 import { errnoName } from '../../common/errors.ts'
 import * as zmq from '../generated/constants.ts'
 import { C } from '../index.ts'
@@ -26,7 +26,9 @@ const data = workerData as AgentData
 const context = C.zctx_shadow_zmq_ctx(data.context as Pointer)
 const control = connectPair(data.control)
 const engine: Engine =
-  data.agent === 'proxy' ? new ProxyEngine(context) : new GossipEngine(context, connectPair(data.updates))
+  data.agent === 'proxy'
+    ? new ProxyEngine(context)
+    : new GossipEngine(context, connectPair(data.updates), (text) => parentPort?.postMessage(text))
 
 bindEarly(context, data.control)
 poll([{ socket: control, fd: 0, events: zmq.POLLIN, revents: 0 }], 0)

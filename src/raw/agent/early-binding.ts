@@ -1,5 +1,6 @@
 import * as zmq from '../generated/constants.ts'
 import { C } from '../index.ts'
+import { writeInteger } from '../io/socket-option-access.ts'
 import { eventsOf } from '../io/socket-state.ts'
 import { receiveMultipart, sendMultipart } from '../threads/agent-link.ts'
 import { closeAtThreadEnd } from '../threads/thread-end.ts'
@@ -17,6 +18,7 @@ export function bindEarly(context: Pointer<'zctx_t'>, control: string): void {
   for (const each of [front, back]) closeAtThreadEnd(each)
   const lane = new ProxyLane()
   setOptions(front, { zapDomain: 'x' })
+  writeInteger(front, zmq.SNDHWM, 0)
   bindTo(front, address)
   C.zmq_connect(back, address)
   C.zsock_last_endpoint(front)

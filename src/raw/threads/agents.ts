@@ -118,10 +118,18 @@ function close(socket: Pointer): void {
   else closeSocket(socket)
 }
 
-/** Starts an agent's thread. Its errors are ignored, because the caller notices the missing reply. */
+/**
+ * Starts an agent's thread. Its errors are ignored, because the caller notices the missing reply. Its messages
+ * are the warnings of a gossip node.
+ */
 function launch(data: AgentData): ProgramThread {
   const thread = new ProgramThread('agent-program', { workerData: data, name: `czmq ${data.agent}` })
   thread.worker.on('error', () => undefined)
+  thread.worker.on('message', (text: string) =>
+    process.emitWarning(text, { type: 'CzmqWarning', code: 'CZMQ_GOSSIP' }),
+  )
+  // Unref again, because adding a message listener makes the worker keep the process alive
+  thread.worker.unref()
   return thread
 }
 

@@ -1,0 +1,191 @@
+import { POLLIN, POLLOUT } from '../generated/constants.ts'
+import { eventsOf } from '../io/socket-state.ts'
+import { AgentFailure, sendMultipart } from '../threads/agent-link.ts'
+import type { Pointer, PollItem } from '../types.ts'
+import { encodeGossip, type GossipMessage } from './gossip-codec.ts'
+import { currentVersion, type GossipStore, nameOf, ORIGIN, type Pair, type Tuple } from './gossip-store.ts'
+import type { UnversionedValues } from './gossip-unversioned.ts'
+
+/**
+ * The pause before libzmq reconnects. The socket is not writable meanwhile, so a node that looks more often
+ * notices every reconnection.
+ */
+export const RECONNECT_INTERVAL_MS = 250
+/** The interval between pings. CZMQ's server forgets a client that has sent nothing for a second. */
+const PING_INTERVAL_MS = 400
+/** After such a pause between two replies, CZMQ's server may have forgotten this node. It does not say so. */
+const MAX_PONG_GAP_MS = 900
+/** The maximum number of changes that are kept for the first connection. Beyond it, only the latest are sent. */
+const MAX_BACKLOG = 10_000
+const NOTHING_CONFIRMED = -1
+
+/** What a connection needs from its node. */
+export interface RemoteHost {
+  readonly store: GossipStore
+  readonly unversioned: UnversionedValues
+  /** Opens and connects a DEALER that is writable only while it has a connection. */
+  readonly open: () => Pointer
+  readonly close: (socket: Pointer) => void
+}
+
+/**
+ * The connection of a gossip node to a server. It begins with HELLO and PING. The server lists its values,
+ * and PONG marks the end of that list. Only then does this node send the values that the server lacks, so the
+ * two never swap values. If the server may have forgotten this node, it starts again with a new socket, so
+ * that no old message is mistaken for a reply.
+ */
+export class GossipRemote {
+  readonly #host: RemoteHost
+  #socket: Pointer
+  #state: 'connecting' | 'listing' | 'synchronised' | 'lost' = 'connecting'
+  #hasVersions = false
+  /** The changes since `connect`, until the server has got them once. */
+  #backlog: Tuple[] | null
+  /** For each key that the server has listed, the last change of this node that the server does not need. */
+  readonly #listed = new Map<string, number>()
+  /** For each ping without a reply, the last change that was sent before it. */
+  #pings: number[] = []
+  /** The last change that the server is known to have received. */
+  #confirmed = NOTHING_CONFIRMED
+  #mayHaveReconnected = false
+  #openedAt = performance.now()
+  #checkedAt = 0
+  #pingedAt = 0
+  #pongedAt = 0
+
+  constructor(host: RemoteHost) {
+    this.#host = host
+    this.#socket = host.open()
+    this.#backlog = host.store.list()
+  }
+
+  get socket(): Pointer {
+    return this.#socket
+  }
+
+  get pollItem(): PollItem {
+    return {
+      socket: this.#socket,
+      fd: 0,
+      events: this.#state === 'connecting' ? POLLOUT : POLLIN,
+      revents: 0,
+    }
+  }
+
+  /** Notices a new or lost connection, and sends pings. */
+  maintain(): void {
+    const now = performance.now()
+    const isConnected = (eventsOf(this.#socket) & POLLOUT) !== 0
+    if (now - this.#checkedAt >= RECONNECT_INTERVAL_MS) this.#mayHaveReconnected = true
+    this.#checkedAt = now
+    if (this.#state === 'connecting') {
+      if (isConnected) this.#sendHello()
+    } else if (this.#state === 'lost' || !isConnected) this.#reopen()
+    else if (now - this.#pingedAt >= PING_INTERVAL_MS) this.#ping()
+  }
+
+  #reopen(): void {
+    this.#state = 'lost'
+    if (performance.now() - this.#openedAt < RECONNECT_INTERVAL_MS) return
+    this.#openedAt = performance.now()
+    try {
+      const previous = this.#socket
+      this.#socket = this.#host.open()
+      this.#host.close(previous)
+      this.#state = 'connecting'
+    } catch (error) {
+      // No socket is free, so the next call tries again
+      if (!(error instanceof AgentFailure)) throw error
+    }
+  }
+
+  #sendHello(): void {
+    this.#state = 'listing'
+    this.#mayHaveReconnected = false
+    this.#listed.clear()
+    this.#pings = []
+    this.#send({ type: 'HELLO', hasVersions: true })
+    this.#ping()
+  }
+
+  #ping(): void {
+    this.#pingedAt = performance.now()
+    this.#pings.push(this.#state === 'synchronised' ? this.#host.store.sequence : this.#confirmed)
+    this.#send({ type: 'PING' })
+  }
+
+  /** Sends a change of this node, now or after the server's list. */
+  forward(tuple: Tuple, isNewValue: boolean): void {
+    if (this.#state === 'synchronised') {
+      if (isNewValue || this.#hasVersions) this.#sendTuple(tuple)
+    } else if (isNewValue && this.#backlog && this.#backlog.length < MAX_BACKLOG) this.#backlog.push(tuple)
+  }
+
+  #sendTuple({ key, value, version }: Tuple): void {
+    this.#send({ type: 'PUBLISH', key, value, version: this.#hasVersions ? version : null })
+  }
+
+  #send(message: GossipMessage): void {
+    if (!sendMultipart(this.#socket, [encodeGossip(message)])) this.#state = 'lost'
+  }
+
+  receive(message: GossipMessage): void {
+    const { store, unversioned } = this.#host
+    if (this.#state === 'lost') return
+    if (message.type === 'INVALID') this.#state = 'lost'
+    else if (message.type === 'PONG') this.#onPong(message.hasVersions === true)
+    else if (message.type !== 'PUBLISH') return
+    else if (this.#state === 'listing') this.#onListed(message, message.version)
+    else if (message.version === null) unversioned.receive(message, ORIGIN.forwarded, this)
+    else store.merge(message, message.version, this)
+  }
+
+  #onListed(pair: Pair, version: number | null): void {
+    const { store } = this.#host
+    const current = store.get(pair.key)
+    if (version === null) {
+      if (!current || !this.#isNewer(current, pair)) store.adopt(pair, ORIGIN.listed, this)
+    } else if (
+      this.#backlog &&
+      current?.source === null &&
+      version > Math.max(currentVersion(), current.version)
+    )
+      // The clocks disagree, so the versions do not show which value is newer
+      store.publish(current, version)
+    else store.merge(pair, version, this)
+    const kept = store.get(pair.key)
+    const isKnown = kept?.value.equals(pair.value) && (version === null || version === kept.version)
+    if (kept && isKnown) this.#listed.set(nameOf(pair.key), kept.sequence)
+    else this.#listed.delete(nameOf(pair.key))
+  }
+
+  /**
+   * Whether this node's value is newer than one that the server has listed without a version. That is so if
+   * it has changed while the two were apart, or if this node has itself replaced the listed value.
+   */
+  #isNewer(current: Tuple, listed: Pair): boolean {
+    const isOwn = current.source === null
+    const isReplaced = this.#host.store.findEarlier(listed) !== undefined
+    const isUnconfirmed = current.source !== this && current.sequence > this.#confirmed
+    if (!isUnconfirmed) return isOwn && isReplaced
+    return isOwn || isReplaced || this.#confirmed !== NOTHING_CONFIRMED
+  }
+
+  #onPong(hasVersions: boolean): void {
+    const isLate = this.#state === 'synchronised' && performance.now() - this.#pongedAt > MAX_PONG_GAP_MS
+    this.#pongedAt = performance.now()
+    if (this.#state === 'listing') this.#synchronise(hasVersions)
+    // A server with versions replies INVALID to a client that it does not know
+    if (!this.#hasVersions && (isLate || this.#mayHaveReconnected)) this.#state = 'lost'
+    else this.#confirmed = this.#pings.shift() ?? this.#confirmed
+  }
+
+  #synchronise(hasVersions: boolean): void {
+    this.#state = 'synchronised'
+    this.#hasVersions = hasVersions
+    for (const each of new Set([...(this.#backlog ?? []), ...this.#host.store.list()]))
+      if (each.sequence > (this.#listed.get(nameOf(each.key)) ?? 0)) this.#sendTuple(each)
+    this.#backlog = null
+    this.#listed.clear()
+  }
+}

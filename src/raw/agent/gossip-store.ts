@@ -1,0 +1,141 @@
+import { createHash } from 'node:crypto'
+
+/**
+ * The values of a gossip node. Each has a version: the time of its publication in microseconds, but always
+ * more than the version that it replaced. The greater version wins at every node, so all nodes agree in the
+ * end, and no value circulates. A value from a node without versions gets one when it arrives.
+ */
+
+/** How a value got its version. The origin is stored in the two lowest bits of the version. */
+export const ORIGIN = {
+  /** Its publisher has versions. */
+  published: 0,
+  /** A node without versions has forwarded it. */
+  forwarded: 1,
+  /** A node without versions has listed it after connecting, so it may be outdated. */
+  listed: 2,
+} as const
+export type Origin = (typeof ORIGIN)[keyof typeof ORIGIN]
+
+const ORIGIN_COUNT = 4
+/** The number of earlier values that are remembered for each key, as hashes. */
+const MAX_EARLIER_VALUES = 64
+
+/** A key and a value. */
+export interface Pair {
+  readonly key: Buffer
+  readonly value: Buffer
+}
+
+/** A value that this node has stored. */
+export interface Tuple extends Pair {
+  readonly version: number
+  /** The peer that has sent it; null if this node has published it. */
+  readonly source: object | null
+  /** Counts the changes of this node. */
+  readonly sequence: number
+}
+
+/** A value that a key no longer has. */
+export interface EarlierValue {
+  readonly origin: Origin
+  readonly replacedAt: number
+}
+
+export class GossipStore {
+  readonly #tuples = new Map<string, Tuple>()
+  readonly #earlierValues = new Map<string, Map<string, EarlierValue>>()
+  readonly #onChange: (tuple: Tuple, previous: Tuple | undefined) => void
+  #sequence = 0
+
+  constructor(onChange: (tuple: Tuple, previous: Tuple | undefined) => void) {
+    this.#onChange = onChange
+  }
+
+  get size(): number {
+    return this.#tuples.size
+  }
+
+  /** The sequence number of the latest change. */
+  get sequence(): number {
+    return this.#sequence
+  }
+
+  get(key: Buffer): Tuple | undefined {
+    return this.#tuples.get(nameOf(key))
+  }
+
+  list(): Tuple[] {
+    return [...this.#tuples.values()]
+  }
+
+  /** Returns when a key last had this value, if it is one of its earlier ones. */
+  findEarlier({ key, value }: Pair): EarlierValue | undefined {
+    return this.#earlierValues.get(nameOf(key))?.get(hash(value))
+  }
+
+  /** Stores a value of this node, with a version above `minimum`. */
+  publish(pair: Pair, minimum = 0): void {
+    this.#put(pair, this.#nextVersion(pair, ORIGIN.published, minimum), null)
+  }
+
+  /** Stores a value without a version as the newest one, unless the key already has it. */
+  adopt(pair: Pair, origin: Origin, source: object): void {
+    if (!this.get(pair.key)?.value.equals(pair.value))
+      this.#put(pair, this.#nextVersion(pair, origin, 0), source)
+  }
+
+  /**
+   * Stores a value if its version is the greater one. But if a node without versions has only listed a value
+   * that this node has replaced, this node publishes its own again.
+   */
+  merge(pair: Pair, version: number, source: object): void {
+    const current = this.get(pair.key)
+    if (current && (version - current.version || pair.value.compare(current.value)) <= 0) return
+    const isOutdated =
+      current?.source === null && originOf(version) === ORIGIN.listed && this.findEarlier(pair)
+    if (isOutdated) this.publish(current, version)
+    else this.#put(pair, version, source)
+  }
+
+  #nextVersion({ key }: Pair, origin: Origin, minimum: number): number {
+    const replaced = Math.max(this.get(key)?.version ?? 0, minimum)
+    return Math.max(currentVersion(), replaced - originOf(replaced) + ORIGIN_COUNT) + origin
+  }
+
+  #put({ key, value }: Pair, version: number, source: object | null): void {
+    const previous = this.get(key)
+    const tuple = { key, value, version, source, sequence: ++this.#sequence }
+    this.#tuples.set(nameOf(key), tuple)
+    if (previous && !previous.value.equals(value)) this.#remember(previous, value)
+    this.#onChange(tuple, previous)
+  }
+
+  #remember({ key, value, version }: Tuple, replacement: Buffer): void {
+    const values = this.#earlierValues.get(nameOf(key)) ?? new Map<string, EarlierValue>()
+    this.#earlierValues.set(nameOf(key), values)
+    values.delete(hash(replacement))
+    const [oldest = ''] = values
+      .set(hash(value), { origin: originOf(version), replacedAt: performance.now() })
+      .keys()
+    if (values.size > MAX_EARLIER_VALUES) values.delete(oldest)
+  }
+}
+
+/** Returns the version of a value that is published now. */
+export function currentVersion(): number {
+  return Date.now() * 1000
+}
+
+/** Returns a key as a string that can index a map. */
+export function nameOf(key: Buffer): string {
+  return key.toString('latin1')
+}
+
+function originOf(version: number): Origin {
+  return (version % ORIGIN_COUNT) as Origin
+}
+
+function hash(value: Buffer): string {
+  return createHash('sha256').update(value).digest('base64')
+}

@@ -1,0 +1,86 @@
+import { type GossipStore, nameOf, ORIGIN, type Origin, type Pair, type Tuple } from './gossip-store.ts'
+
+/** A value that has been replaced within this time may be an echo, or may have come round a cycle. */
+const ECHO_TIME_MS = 5000
+/** How long such a value waits for the peer to send a later one. */
+const HOLD_TIME_MS = 1000
+/** A key is flipping if it returns to recent values this often within `ECHO_TIME_MS`. */
+const MAX_RETURNS = 50
+
+/** A value that is accepted later, unless the peer or this node gets another one first. */
+interface HeldValue {
+  readonly pair: Pair
+  readonly origin: Origin
+  readonly current: Tuple
+  readonly until: number
+}
+
+/**
+ * Receives values from peers that have no versions, such as CZMQ's nodes. Those send each new value back to
+ * where it came from. So a recent value may be an echo, or a real change back. It is held for a moment,
+ * because an echo is followed by the echo of the current value.
+ */
+export class UnversionedValues {
+  readonly #store: GossipStore
+  readonly #warn: (text: string) => void
+  readonly #held = new Map<object, Map<string, HeldValue>>()
+  /** How often each key has returned to a recent value, in the current period. */
+  readonly #returns = new Map<string, number>()
+  #periodEnd = 0
+  #hasWarned = false
+
+  constructor(store: GossipStore, warn: (text: string) => void) {
+    this.#store = store
+    this.#warn = warn
+  }
+
+  receive(pair: Pair, origin: Origin, peer: object): void {
+    this.#held.get(peer)?.delete(nameOf(pair.key))
+    const current = this.#store.get(pair.key)
+    const earlier = this.#store.findEarlier(pair)
+    // The peer has only learned this value, and gets the current one in reply to its HELLO
+    if (origin === ORIGIN.listed && earlier?.origin === ORIGIN.published) return
+    const isRecent = earlier !== undefined && performance.now() - earlier.replacedAt < ECHO_TIME_MS
+    const isFlipping = isRecent && this.#countReturn(pair.key)
+    const mayBeEcho = isRecent && current?.source !== peer
+    const mayBeOutdated = earlier !== undefined && origin === ORIGIN.listed
+    if (current && (isFlipping || mayBeEcho || mayBeOutdated)) this.#hold(peer, { pair, origin, current })
+    else this.#store.adopt(pair, origin, peer)
+  }
+
+  #hold(peer: object, value: Omit<HeldValue, 'until'>): void {
+    const values = this.#held.get(peer) ?? new Map<string, HeldValue>()
+    values.set(nameOf(value.pair.key), { ...value, until: performance.now() + HOLD_TIME_MS })
+    this.#held.set(peer, values)
+  }
+
+  /** Accepts the values that have been held long enough. */
+  release(): void {
+    for (const [peer, values] of this.#held) {
+      for (const [name, { pair, origin, current, until }] of values) {
+        if (performance.now() < until) break
+        values.delete(name)
+        // The peer may have taken this node's value meanwhile. As it is not named as the source, it gets its own back
+        if (this.#store.get(pair.key)?.value.equals(current.value)) this.#store.adopt(pair, origin, this)
+      }
+      if (values.size === 0) this.#held.delete(peer)
+    }
+  }
+
+  /** Counts the return of a key to a recent value. Returns whether the key is flipping. */
+  #countReturn(key: Buffer): boolean {
+    if (performance.now() >= this.#periodEnd) {
+      this.#returns.clear()
+      this.#periodEnd = performance.now() + ECHO_TIME_MS
+    }
+    const count = (this.#returns.get(nameOf(key)) ?? 0) + 1
+    this.#returns.set(nameOf(key), count)
+    if (count < MAX_RETURNS) return false
+    if (!this.#hasWarned)
+      this.#warn(
+        `The gossip key ${JSON.stringify(String(key))} keeps flipping between its values, so this node delays them. Old values can circulate in a cycle that includes nodes without versions, such as CZMQ's. Connect those nodes without a cycle`,
+      )
+    this.#hasWarned = true
+    return true
+  }
+}

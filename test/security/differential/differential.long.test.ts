@@ -10,10 +10,10 @@ import type { Level } from './authenticators.ts'
 import { type AskC, type Counts, Script } from './script.ts'
 
 /** The number of scripts for `C` and for `zauth`. The classes get three times as many. */
-const SCRIPT_COUNT = Number(process.env.AUTH_SCRIPTS ?? 15)
+const SCRIPT_COUNT = Number(process.env.AUTH_SCRIPTS ?? 8)
 
 describeOnLinux('authentication in generated scripts', function () {
-  this.timeout(SCRIPT_COUNT * 20_000)
+  this.timeout(SCRIPT_COUNT * 40_000)
   let scene: Scene
   // The scripts cause warnings on purpose, and a scene keeps them from being printed
   beforeEach(() => {

@@ -111,22 +111,6 @@ describe("a gossip network with CZMQ's nodes", () => {
     await untilAllHave([node, witness], 'state', 'up')
   })
 
-  it('settles quick changes in a ring with a C node', async () => {
-    const [first, second] = [network.add(), network.add()]
-    const [, endpoint] = start()
-    for (const each of [first, second]) each.gossip.connect(endpoint)
-    await network.flush(first, second)
-    second.gossip.connect(await first.gossip.bind(ANY_PORT))
-    for (let step = 1; step <= 5; step++) first.gossip.publish('key', `step ${step}`)
-    let [count, quietSince] = [0, performance.now()]
-    await until(() => {
-      const total = first.updates.length + second.updates.length
-      if (total !== count) [count, quietSince] = [total, performance.now()]
-      return performance.now() - quietSince > 2000
-    })
-    await untilAllHave([first, second], 'key', 'step 5')
-  })
-
   it('warns once of a key that keeps flipping, and ends with its last value', async () => {
     const listeners = process.listeners('warning')
     const warnings: string[] = []

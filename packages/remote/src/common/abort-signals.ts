@@ -39,6 +39,28 @@ function listenTo(signal: AbortSignal): AbortListeners {
   return listeners
 }
 
+/** Removes the listeners of targets that were garbage-collected. */
+const listenerFinalizer = new FinalizationRegistry<() => void>((remove) => remove())
+
+/**
+ * Aborts a stream with a signal, now or later. The signal does not keep the stream alive. Returns a function
+ * that stops listening.
+ */
+export function abortWeakly(signal: AbortSignal, stream: { abort(error: Error): void }): () => void {
+  const reference = new WeakRef(stream)
+  const abort = (): void => reference.deref()?.abort(createAbortError(signal.reason))
+  if (signal.aborted) {
+    abort()
+    return () => undefined
+  }
+  const remove = onAbort(signal, abort)
+  listenerFinalizer.register(stream, remove, reference)
+  return () => {
+    remove()
+    listenerFinalizer.unregister(reference)
+  }
+}
+
 const sourcesBySignal = new WeakMap<AbortSignal, readonly AbortSignal[]>()
 
 /**

@@ -1,4 +1,4 @@
-import { anySignal } from '../../common/abort-signals.ts'
+import { abortWeakly } from '../../common/abort-signals.ts'
 import { RemoteError } from '../../common/errors.ts'
 import type { CallOptions } from '../../session/route.ts'
 import { DAEMON, type Message } from '../message.ts'
@@ -26,14 +26,16 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
   readonly #run: (task: Task) => Promise<unknown>
   readonly #options: StreamOptions
   readonly #endController = new AbortController()
-  readonly #signal: AbortSignal
+  /** The error for the next read, after the call's signal has closed the stream. */
+  #abortError: Error | undefined
+  readonly #removeAbortListener: (() => void) | undefined
 
   constructor(id: string, run: (task: Task) => Promise<unknown>, options: StreamOptions) {
     const { signal } = options
     this.#options = options
     this.#id = id
     this.#run = run
-    this.#signal = signal ? anySignal(signal, this.#endController.signal) : this.#endController.signal
+    this.#removeAbortListener = signal && abortWeakly(signal, this)
   }
 
   async next(): Promise<IteratorResult<unknown>> {
@@ -43,11 +45,11 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
       return connection.decodeResult(reply)
     }
     try {
-      return { value: await this.#run({ run, signal: this.#signal }), done: false }
+      return { value: await this.#run({ run, signal: this.#endController.signal }), done: false }
     } catch (error) {
-      if (this.#endController.signal.aborted) return DONE
+      if (this.#endController.signal.aborted) return this.#takeEnd()
       if (error instanceof RemoteError && error.type === 'StopIteration') {
-        this.#endController.abort()
+        this.#end()
         return { value: (error.data as unknown[])[0], done: true }
       }
       await this.return()
@@ -55,10 +57,28 @@ export class PyroStream implements AsyncIterableIterator<unknown> {
     }
   }
 
+  #takeEnd(): IteratorResult<unknown> {
+    const error = this.#abortError
+    this.#abortError = undefined
+    if (error) throw error
+    return DONE
+  }
+
+  #end(): void {
+    this.#removeAbortListener?.()
+    this.#endController.abort()
+  }
+
+  /** Closes the stream, even if no read is pending. The reader gets `error`. */
+  abort(error: Error): void {
+    void this.return()
+    this.#abortError = error
+  }
+
   /** Closes the stream. If a read is pending, this also closes the connection. */
   async return(): Promise<IteratorResult<unknown>> {
     if (this.#endController.signal.aborted) return DONE
-    this.#endController.abort()
+    this.#end()
     const run: Task['run'] = (connection) => connection.send(this.#request('close_stream'))
     // Ignore a failure: the daemon discards the stream anyway, 30 s after the connection has ended
     this.#run({ run, isOneway: () => true, isSessionless: true }).catch(() => undefined)

@@ -1,4 +1,4 @@
-import { createAbortError, onAbort } from '../../common/abort-signals.ts'
+import { abortWeakly } from '../../common/abort-signals.ts'
 import { BadRequest, ConnectionLost, type RemoteError } from '../../common/errors.ts'
 import { decodeCallError, rejectWithCallerStack } from '../../protocol/error-codec.ts'
 import type { Header } from '../../protocol/messages.ts'
@@ -43,14 +43,6 @@ export interface InflowOwner {
   adopt(inflow: Inflow): void
   /** Called when items arrive, and when one is read. */
   noteProgress?(inflow: Inflow): void
-}
-
-/** Removes the abort listeners of streams that were garbage-collected without being read. */
-const listenerFinalizer = new FinalizationRegistry<() => void>((remove) => remove())
-
-/** Aborts a stream with a signal, which does not keep the stream alive. Returns a function that undoes it. */
-function abortWith(signal: AbortSignal, inflow: WeakRef<Inflow>): () => void {
-  return onAbort(signal, () => inflow.deref()?.abort(createAbortError(signal.reason)))
 }
 
 /**
@@ -112,12 +104,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
 
   /** Sets the signal that ends the stream at both ends. */
   setSignal(signal: AbortSignal): void {
-    if (signal.aborted) {
-      this.abort(createAbortError(signal.reason))
-      return
-    }
-    this.#removeAbortListener = abortWith(signal, new WeakRef(this))
-    listenerFinalizer.register(this, this.#removeAbortListener, this)
+    this.#removeAbortListener = abortWeakly(signal, this)
   }
 
   /** Whether the stream is open, and no item was requested. */
@@ -299,7 +286,6 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   #settle(error: Error | null): void {
     if (this.#end) return
     this.#removeAbortListener?.()
-    if (this.#removeAbortListener) listenerFinalizer.unregister(this)
     const [first, ...others] = this.#waiting.splice(0)
     this.#end = error !== null && !first ? error : 'done'
     this.#isFinished ||= first !== undefined

@@ -41,7 +41,7 @@ export function createClientLink(
     caller: { key: key ?? null, token: null, address: null },
     endpoint,
     stub: createClientStubFactory(outbox, timeout),
-    onOnewayUpload: (delivery) => void outbox.addCast(delivery),
+    onOnewayUpload: (delivery) => outbox.addUpload(delivery),
     token,
     peerScope: scope,
     reach: scope,

@@ -1,5 +1,9 @@
-import { setLongTimeout } from '../common/timer.ts'
+import { Timeout } from '../common/errors.ts'
+import { isUnlimited, setLongTimeout } from '../common/timer.ts'
 import { quoteReason, warnOfLostCast } from '../protocol/delivery-warning.ts'
+
+/** How long a context without a timeout waits for the streams of one-way calls, which may never end. */
+const UPLOAD_TIMEOUT_MS = 5000
 
 /**
  * Tracks the one-way calls of a context whose delivery is not confirmed yet. Callers cannot await these
@@ -10,6 +14,8 @@ export class Outbox {
   /** The errors of calls that failed since the context began to close; null before that. */
   #failures: unknown[] | null = null
   #isDrained = false
+  /** The functions that give up the wait for each stream. */
+  readonly #uploads = new Set<(error: Error) => void>()
 
   get isEmpty(): boolean {
     return this.#deliveries.size === 0
@@ -37,6 +43,20 @@ export class Outbox {
     return delivery
   }
 
+  /** Like {@link addCast}, for a stream in the arguments of a one-way call. */
+  addUpload(delivery: Promise<void>): void {
+    const limited = new Promise((resolve, reject) => {
+      this.#uploads.add(reject)
+      void delivery.then(resolve, reject).then(() => this.#uploads.delete(reject))
+    })
+    void this.addCast(limited)
+  }
+
+  #giveUpUploads(): void {
+    for (const reject of this.#uploads)
+      reject(new Timeout(`A stream did not end within ${UPLOAD_TIMEOUT_MS} ms`))
+  }
+
   /**
    * Waits up to `timeout` milliseconds for all deliveries, and warns if calls may not have arrived. When the
    * outbox first becomes empty, `confirm` is called, and the deliveries that it adds are awaited too.
@@ -46,7 +66,9 @@ export class Outbox {
     this.#failures = failures
     let timer: NodeJS.Timeout | undefined
     const expiry = new Promise<void>((resolve) => {
-      timer = setLongTimeout(timeout, resolve)
+      timer = isUnlimited(timeout)
+        ? setInterval(() => this.#giveUpUploads(), UPLOAD_TIMEOUT_MS)
+        : setLongTimeout(timeout, resolve)
     })
     await Promise.race([
       this.#waitUntilEmpty()

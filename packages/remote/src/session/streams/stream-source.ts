@@ -1,4 +1,4 @@
-import { Readable } from 'node:stream'
+import { Duplex, Readable, Transform } from 'node:stream'
 import { ReadableStream } from 'node:stream/web'
 import { types } from 'node:util'
 import { Gone } from '../../common/errors.ts'
@@ -74,7 +74,7 @@ export class StreamSource implements AnyIterator {
   /** Undoes {@link hold}, and closes the stream if nothing else uses it. */
   release(): void {
     this.#holdCount--
-    if (this.#holdCount === 0 && this.#outflowCount === 0 && !this.#hasOtherReader) void this.#close()
+    if (this.#holdCount === 0 && this.#outflowCount === 0 && !this.#hasOtherUser) void this.#close()
   }
 
   /** Undoes {@link hold}, but leaves the stream open for the program. */
@@ -82,10 +82,12 @@ export class StreamSource implements AnyIterator {
     this.#holdCount--
   }
 
-  /** Whether the program reads the stream itself. `pipe`, for example, returns a stream that is in use. */
-  get #hasOtherReader(): boolean {
+  /** Whether the program uses the stream itself. `pipe` and `socket.end`, for example, return such streams. */
+  get #hasOtherUser(): boolean {
     const stream = this.#stream
     if (this.#iterator) return false
+    // What is written to a `Transform` is only for its reader
+    if (stream instanceof Duplex && !(stream instanceof Transform) && stream.writableLength > 0) return true
     return stream instanceof Readable
       ? stream.readableFlowing !== null
       : stream instanceof ReadableStream && stream.locked

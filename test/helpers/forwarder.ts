@@ -25,8 +25,8 @@ export class Forwarder {
   }
 
   /** Starts to listen, and resolves to the address for clients, such as `tcp://127.0.0.1:5555`. */
-  async start(): Promise<string> {
-    await once(this.#server.listen(0, '127.0.0.1'), 'listening')
+  async start(port: number = 0): Promise<string> {
+    await once(this.#server.listen(port, '127.0.0.1'), 'listening')
     return `tcp://127.0.0.1:${(this.#server.address() as AddressInfo).port}`
   }
 

@@ -3,8 +3,8 @@ import { createOnewayProxy, type Oneway } from './proxy.ts'
 
 /**
  * As a decorator, exposes a method whose callers wait only until their call has arrived, and must await that:
- * `@oneway log(line: string)`. Given a proxy, returns
- * a proxy whose calls do not wait for a reply: `oneway(stock).log('opened')`.
+ * `@oneway log(line: string)`. Given a proxy, returns a proxy whose calls do not wait for a reply:
+ * `oneway(stock).log('opened')`.
  */
 export function oneway<This, Args extends unknown[]>(
   value: (this: This, ...args: Args) => unknown,

@@ -179,6 +179,8 @@ describe('the command czmq-remote', () => {
     const call = (...args: string[]): string[] => ['call', ...args, '-n', names]
     assert.equal(await readOutput(call('com.foo.stock', 'price', 'ZMQ', '2')), '6\n')
     assert.equal(await readOutput(call('com.foo.stock', 'price', 'count=3', 'symbol=ZMQ', '--named')), '9\n')
+    const unnamed = await run(call('com.foo.stock', 'price', 'symbol=ZMQ'))
+    assert.match(unnamed.err, /symbol=… is passed as a string. To set the parameter symbol, add --named/)
     await fails(1, /BadRequest: .* has no version here/, ...call('com.foo.instance', 'name', '--wants', '1'))
     const byEnvironment = { CZMQ_REMOTE_NAMESERVER: names }
     assert.equal(

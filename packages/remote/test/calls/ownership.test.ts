@@ -1,0 +1,141 @@
+// Cases of calls with streams and references that are not cells of the matrix in `../matrix`.
+
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { Duplex, PassThrough, Readable } from 'node:stream'
+import { until } from '../../../../test/helpers/until.ts'
+import { Busy, type ContextOptions, call, current, expose, oneway, ping } from '../../src/index.ts'
+import { withStoppedClock } from '../helpers/clock.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { recordDeliveryWarnings, recordWarnings } from '../helpers/warnings.ts'
+
+type Upload = AsyncIterable<unknown>
+
+async function collect(upload: Upload): Promise<unknown[]> {
+  const items: unknown[] = []
+  for await (const each of upload) items.push(each)
+  return items
+}
+
+describe('the owner of a call', () => {
+  const { daemon: start, context } = useFixtures()
+  const deliveryWarnings = recordDeliveryWarnings()
+  const streamWarnings = recordWarnings('StreamWarning')
+
+  const serve = async <T extends object>(methods: T, options?: ContextOptions) => {
+    const [daemon, com] = [await start(), context(options)]
+    daemon.provide('com.foo.owner', methods)
+    const proxy = com.connect<T>(daemon.address, 'com.foo.owner')
+    await ping(proxy, { timeout: 60_000 })
+    return { daemon, com, proxy }
+  }
+
+  it("gives objects and functions by reference the context's timeout", async () => {
+    const remaining = (): number => current().remaining
+    const { proxy } = await serve(
+      { open: () => expose({ remaining }), get: () => remaining },
+      { timeout: 600_000 },
+    )
+    assert((await (await proxy.open()).remaining()) > 500_000)
+    assert((await (await proxy.get())()) > 500_000)
+  })
+
+  it('keeps the token in a chain whose first call is already answered', async () => {
+    const { com, proxy } = await serve({ open: () => expose({ token: () => current().caller.token }) })
+    com.token = 'admin'
+    const opened = call(proxy, { token: 'guest' }).open()
+    await opened
+    assert.equal(await opened.token(), 'guest')
+  })
+
+  it('restarts the timeout at both ends with each item of an upload', async () => {
+    const source = new PassThrough({ objectMode: true })
+    const remaining: number[] = []
+    const { proxy } = await serve({
+      async put(upload: Upload) {
+        for await (const _ of upload) remaining.push(Math.round(current().remaining))
+      },
+    })
+    await withStoppedClock(async (advance) => {
+      const result = call(proxy, { timeout: 100 }).put(source)
+      for (let count = 1; count <= 3; count++) {
+        source.write(count)
+        await until(() => remaining.length === count)
+        advance(40)
+      }
+      // The caller checks its deadlines only when a timer fires, so let another call time out
+      const other = call(proxy, { timeout: 1 }).put(new PassThrough())
+      advance(10)
+      await assert.rejects(other, { name: 'Timeout' })
+      source.end()
+      await result
+    })
+    assert.deepEqual(remaining, [100, 100, 100])
+  })
+
+  it('sends the whole upload if a hook repeats a refused call', async () => {
+    const { daemon, com, proxy } = await serve({ collect })
+    let count = 0
+    daemon.use((_, next) => (count++ === 0 ? Promise.reject(new Busy('Not yet')) : next()))
+    com.use((_, next) => next().catch(next))
+    assert.deepEqual(await call(proxy, { retries: 0 }).collect(Readable.from([1, 2, 3])), [1, 2, 3])
+  })
+
+  it('closes an upload whose signal was aborted before the call', async () => {
+    const { proxy } = await serve({ collect })
+    const source = Readable.from([1])
+    await assert.rejects(call(proxy, { signal: AbortSignal.abort() }).collect(source), { name: 'Cancelled' })
+    await until(() => source.destroyed)
+  })
+
+  it('lets a method read its upload after it has returned, and warns once if many are unread', async () => {
+    const kept: Upload[] = []
+    const { proxy } = await serve({ keep: (upload: Upload) => void kept.push(upload) })
+    const keep = (count: number): Promise<unknown> =>
+      Promise.all(Array.from({ length: count }, () => proxy.keep(Readable.from([1, 2]))))
+    await keep(99)
+    assert.equal(streamWarnings.length, 0)
+    await keep(3)
+    assert.match(streamWarnings.join('\n'), /^Methods have returned without reading 100 streams[^\n]*$/)
+    assert.deepEqual(await collect(kept[0] as Upload), [1, 2])
+  })
+
+  it('aborts `ending` in a plain method that has returned a stream', async () => {
+    const { daemon, proxy } = await serve({
+      news() {
+        const news = new PassThrough({ objectMode: true })
+        current().ending.addEventListener('abort', () => news.end('bye'))
+        return news as Upload
+      },
+    })
+    const items = collect(await proxy.news())
+    await ping(proxy)
+    const closed = daemon.close()
+    assert.deepEqual(await items, ['bye'])
+    await closed
+  })
+
+  it('leaves a connection open that a one-way method returns while writing to it', async () => {
+    const written = deferred<() => void>()
+    const socket = new Duplex({
+      read: () => undefined,
+      write: (_chunk, _encoding, done) => written.resolve(done),
+    })
+    const { proxy } = await serve({ send: (text: string) => socket.end(text) })
+    oneway(proxy).send('hello')
+    const finishWrite = await written.promise
+    await ping(proxy)
+    assert.equal(socket.destroyed, false)
+    finishWrite()
+    await once(socket, 'finish')
+  })
+
+  it('warns if a context closes before the upload of a one-way call has ended', async () => {
+    const { com, proxy } = await serve({ collect }, { timeout: 20 })
+    const source = new PassThrough()
+    oneway(proxy).collect(source)
+    await com.close()
+    await until(() => source.destroyed && deliveryWarnings.length > 0)
+    assert.match(deliveryWarnings[0] ?? '', /one-way calls may not have arrived/)
+  })
+})

@@ -40,6 +40,9 @@ export interface Devices {
   watch(options?: { signal?: AbortSignal }): AsyncIterable<KnownChange>
 }
 
+/** One object for each context and name, because that object keeps the order of calls and their state. */
+const proxiesByContext = new WeakMap<Context, Map<string, Device>>()
+
 /**
  * Returns the devices of all agents that are registered at the context's nameservers.
  *
@@ -48,7 +51,8 @@ export interface Devices {
  * console.log(await all.get('sw7')('show clock'))
  */
 export function devices(context: Context): Devices {
-  const proxies = new Map<string, Device>()
+  const proxies = proxiesByContext.get(context) ?? new Map<string, Device>()
+  proxiesByContext.set(context, proxies)
   return {
     get: (name) => {
       if (typeof name !== 'string' || name === '')

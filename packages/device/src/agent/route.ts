@@ -34,9 +34,9 @@ export class Route {
     madeAt: number,
     signal?: AbortSignal,
   ): Promise<T> {
-    const end = (madeAt < this.#gaveUpAt ? madeAt : performance.now()) + LOOKUP_TIMEOUT_MS
+    let end = (madeAt < this.#gaveUpAt ? madeAt : performance.now()) + LOOKUP_TIMEOUT_MS
     let isKnown = false
-    for (;;) {
+    for (let isFirst = true; ; isFirst = false) {
       try {
         if (signal?.aborted) throw new Cancelled('The signal was aborted', { device: this.#name })
         this.#agent ??= await this.#locate()
@@ -46,6 +46,8 @@ export class Route {
       } catch (error) {
         if (!isUndelivered(error)) throw deserializeError(error, this.#name, signal)
         this.#agent = null
+        // The call may have waited long at that agent, behind another client's
+        if (isFirst && error instanceof Moved) end = performance.now() + LOOKUP_TIMEOUT_MS
         if (error instanceof ServiceNotFound && !isKnown) isKnown = await this.#checkKnown()
         if (performance.now() > end) {
           this.#gaveUpAt = performance.now()

@@ -81,6 +81,9 @@ describe('devices used through an agent', () => {
     equal(sw7.mode, 'privileged')
   })
 
+  it('are one object for each context, so that their calls keep their order and state', () =>
+    equal(devices(context).get('sw7'), sw7))
+
   it('fail with the same error classes as local devices', async () => {
     await rejects(sw7('bogus'), (error) => {
       ok(error instanceof CommandFailed)

@@ -1,17 +1,21 @@
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Context, Nameserver } from '@czmq/remote'
+import { Context, type Hook, Nameserver } from '@czmq/remote'
 import { until } from '../../../../test/helpers/until.ts'
 import { chooseAgent } from '../../src/agent/choice.ts'
 import { type Devices, devices } from '../../src/agent.ts'
 import { ConnectionLost } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
+import { withDaemonHook } from '../bed/daemon-hook.ts'
 import { testFolder } from '../bed/folder.ts'
 
-const LEASE_MS = 3000
+/** No lease or heartbeat expires by itself. The tests advance an agent's clock, and remove its records. */
+const LEASE_MS = 600_000
+const heartbeat = { timeout: LEASE_MS }
+const CLOCK = new URL('../bed/agent-clock.mjs', import.meta.url).href
 /** The built command. Loading the TypeScript sources would take most of the time. */
 const PROGRAM = join(import.meta.dirname, '../../dist/cli/main.js')
 
@@ -23,9 +27,24 @@ describe('agents that share devices', function () {
   let boxes: Box[]
   let context: Context
   let all: Devices
+  /** The uptime that the nameserver reports. */
+  let uptime = LEASE_MS
+  let uptimeRequests = 0
+
+  const controlUptime: Hook = async ({ method }, next) => {
+    if (method !== 'stat') return next()
+    uptimeRequests++
+    return { ...Object(await next()), uptime }
+  }
+  const startNameserver = (): Promise<Nameserver> =>
+    withDaemonHook(controlUptime, () =>
+      Nameserver.start({ address: `ipc://${folder}/names`, grace: 10, heartbeat }),
+    )
+  const clockFileOf = (agent: ChildProcess | undefined) =>
+    join(folder, `clock-${agents.findIndex(({ pid }) => pid === agent?.pid)}`)
 
   before(async () => {
-    names = await Nameserver.start({ address: `ipc://${folder}/names`, grace: 10 })
+    names = await startNameserver()
     boxes = await Promise.all(
       Array.from({ length: 30 }, () =>
         startBox({ prompt: 'sw#', commands: { wait: () => new Promise(() => {}) } }),
@@ -33,7 +52,6 @@ describe('agents that share devices', function () {
     )
     const lines = boxes.map(({ port }, index) => `box${index},telnet://127.0.0.1:${port}\n`)
     writeFileSync(`${folder}/boxes.csv`, `name,url\n${lines.join('')}`)
-    const heartbeat = { interval: 200, timeout: 1500 }
     context = new Context({ nameserver: names.address, heartbeat, timeout: 60_000 })
     all = devices(context)
     for (const each of [0, 1, 2]) agents.push(start(each))
@@ -59,7 +77,12 @@ describe('agents that share devices', function () {
       '--lease',
       `${LEASE_MS}ms`,
     ]
-    return spawn(process.execPath, [PROGRAM, ...args], { stdio: ['ignore', 'ignore', 'inherit'] })
+    const env = { ...process.env, CLOCK_OFFSET_FILE: join(folder, `clock-${index}`) }
+    writeFileSync(env.CLOCK_OFFSET_FILE, '0')
+    return spawn(process.execPath, ['--import', CLOCK, PROGRAM, ...args], {
+      env,
+      stdio: ['ignore', 'ignore', 'inherit'],
+    })
   }
 
   /**
@@ -81,9 +104,51 @@ describe('agents that share devices', function () {
 
   const conflicts = (): string => boxes.flatMap((each) => each.conflicts).join()
 
-  /** Waits until each device has answered. An agent that stalls loses its lease, and with it a command. */
+  /** Runs a command on each device, as a new client, which has no call pending at a suspended agent. */
   const areUsable = async (): Promise<void> => {
-    await Promise.all(boxes.map((_, index) => until(() => runCommand(all, `box${index}`))))
+    await using own = new Context({ nameserver: names.address, heartbeat, timeout: 60_000 })
+    const client = devices(own)
+    const texts = await Promise.all(boxes.map((_, index) => client.get(`box${index}`)('version')))
+    for (const text of texts) ok(text.startsWith('Version 1'))
+  }
+
+  const suspend = (agent: ChildProcess | undefined): Promise<void> => {
+    agent?.kill('SIGUSR2')
+    return until(() => existsSync(`${clockFileOf(agent)}.suspended`))
+  }
+
+  const resume = (agent: ChildProcess | undefined): Promise<void> =>
+    until(() => agent?.kill('SIGCONT') === true && !existsSync(`${clockFileOf(agent)}.suspended`))
+
+  const advanceClock = (agent: ChildProcess | undefined, ms: number): void => {
+    const file = clockFileOf(agent)
+    writeFileSync(`${file}.new`, String(Number(readFileSync(file, 'utf8')) + ms))
+    renameSync(`${file}.new`, file)
+  }
+
+  /** Lets the lease of a killed or suspended agent expire, and waits until the others drive all devices. */
+  const expire = async (
+    agent: ChildProcess | undefined,
+    others: readonly (ChildProcess | undefined)[],
+  ): Promise<void> => {
+    advanceClock(agent, LEASE_MS)
+    const removeRecords = async () => {
+      for (const { service, boot, data } of await context.list({}))
+        if (pidOf(String(data?.agent ?? service)) === String(agent?.pid))
+          await context.nameserver().unregister(service, boot)
+    }
+    // A renewal that was under way can bring a record back
+    let isDone = false
+    const driven = areDrivenBy(others).finally(() => {
+      isDone = true
+    })
+    await Promise.all([driven, until(() => removeRecords().then(() => isDone), { interval: 100 })])
+  }
+
+  /** Waits until an agent has made a whole pass over its devices, in which it asks for the uptime. */
+  const awaitChecks = async (): Promise<void> => {
+    const wanted = uptimeRequests + 3
+    await until(() => uptimeRequests >= wanted)
   }
 
   it('never control one device from two agents at once, even if an agent fails', async () => {
@@ -97,11 +162,11 @@ describe('agents that share devices', function () {
     first?.kill('SIGKILL')
     // The command may have run, so it is not sent again
     await rejects(asked, { name: 'ConnectionLost', device: `box${dying}`, delivered: 'unknown' })
-    await areDrivenBy([second, third])
-    second?.kill('SIGSTOP')
-    await areDrivenBy([third])
+    await expire(first, [second, third])
+    await suspend(second)
+    await expire(second, [third])
     await areUsable()
-    second?.kill('SIGCONT')
+    await resume(second)
     await areDrivenBy([second, third])
     await areUsable()
     ended.abort()
@@ -116,15 +181,22 @@ describe('agents that share devices', function () {
 
   it('respect existing leases after the nameserver has lost its records', async () => {
     const [, second, third] = agents
-    await areDrivenBy([second, third])
-    const stopped = performance.now()
-    second?.kill('SIGSTOP')
-    const { address } = names
+    const agentOf = await areDrivenBy([second, third])
+    await suspend(second)
     await names.close()
-    names = await Nameserver.start({ address, grace: 10 })
+    uptime = 0
+    names = await startNameserver()
+    await awaitChecks()
+    advanceClock(third, LEASE_MS)
+    await awaitChecks()
+    uptime = LEASE_MS - 1
+    await awaitChecks()
+    const taken = (await all.list()).filter(({ name }) => pidOf(agentOf.get(name)) === String(second?.pid))
+    deepEqual(taken, [])
+    uptime = LEASE_MS
+    advanceClock(second, LEASE_MS)
     await areDrivenBy([third])
-    ok(performance.now() - stopped > (LEASE_MS * 2) / 3)
-    second?.kill('SIGCONT')
+    await resume(second)
     await areDrivenBy([second, third])
     equal(conflicts(), '')
   })

@@ -1,0 +1,56 @@
+import { deepEqual, equal } from 'node:assert/strict'
+import { EventEmitter, once } from 'node:events'
+import type { Hook } from '@czmq/remote'
+import { type AgentApi, DEVICE_INTERFACE } from '../../src/agent/messages.ts'
+import { withDaemonHook } from '../bed/daemon-hook.ts'
+import { failureOf } from './cell.ts'
+import { describeMatrix, untilExists } from './matrix.ts'
+
+/** Makes an agent reply like one of version 2, which knows nothing of its callers' state. */
+const hideCallers: Hook = async ({ method }, next) => {
+  if (method === 'version') return 2
+  const result = await next()
+  return Object.hasOwn(Object(result), 'caller') ? { ...Object(result), caller: undefined } : result
+}
+
+describeMatrix('a client of agents', (scenario) => {
+  scenario('learns of the loss of its directory if an older agent takes over', ['agent'], async (cell) => {
+    const host = await cell.createDevice()
+    await host(`cd ${cell.far}`)
+    await withDaemonHook(hideCallers, () => cell.replaceAgent())
+    equal((await failureOf(host('pwd'), 'ConnectionLost')).delivered, false)
+    deepEqual(await Promise.all([host(`cd ${cell.near}`), host('pwd')]), ['', cell.near])
+  })
+
+  scenario('that sends no state keeps its directory after a cut', ['agent'], async (cell) => {
+    await cell.createDevice()
+    const service = `/device/${cell.name}`
+    const agent = await cell.createContext().locate<AgentApi>(DEVICE_INTERFACE, { service })
+    await agent.call(cell.name, `cd ${cell.far}`)
+    const running = agent.call(cell.name, 'touch began; cat').then(null, () => 'failed')
+    await untilExists(`${cell.far}/began`)
+    cell.link.cut()
+    deepEqual([await running, (await agent.call(cell.name, 'pwd')).value], ['failed', cell.far])
+  })
+
+  scenario('looks for the next agent, however long it has waited at the last', ['agent'], async (cell) => {
+    const [host, other, calls] = [await cell.createDevice(), cell.createClient(), new EventEmitter()]
+    const announce: Hook = ({ method }, next) => {
+      calls.emit(method)
+      return next()
+    }
+    await withDaemonHook(announce, () => cell.replaceAgent())
+    const running = failureOf(host(`touch ${cell.far}/began; cat`), 'ConnectionLost')
+    await untilExists(`${cell.far}/began`)
+    const [arrived, waiting] = [once(calls, 'run'), other.run('echo next')]
+    await arrived
+    const now = performance.now.bind(performance)
+    performance.now = () => now() + 31_000
+    try {
+      const [{ text }] = await Promise.all([waiting, running, cell.replaceAgent()])
+      equal(text, 'next')
+    } finally {
+      Reflect.deleteProperty(performance, 'now')
+    }
+  })
+})

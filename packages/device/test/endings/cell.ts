@@ -1,0 +1,167 @@
+// One cell of the matrix: its folders, servers and devices, which it reaches in one of several ways.
+
+import { ok } from 'node:assert/strict'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Context, Nameserver } from '@czmq/remote'
+import { isLinux } from '../../../../test/helpers/linux.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { Agent, type AgentOptions, devices } from '../../src/agent.ts'
+import { type Device, device, Inventory, type Place } from '../../src/index.ts'
+import { describeChildProcesses } from '../bed/processes.ts'
+import { Router } from '../bed/router.ts'
+import { Link } from './link.ts'
+
+export type Way = 'openssh' | 'ssh2' | 'telnet' | 'jump' | 'jump-ssh2' | 'agent'
+export type DriverName = 'linux' | 'cisco-ios' | 'junos'
+
+/** The servers that all cells of a suite share. */
+export interface Servers {
+  readonly folder: string
+  readonly sshd: { readonly port: number; readonly place: Place }
+  readonly telnetd: { readonly port: number }
+}
+
+/** While this file names a port, a login to sshd leads to the router at that port, instead of to a shell. */
+export const ROUTER_PORT_FILE = 'router-port'
+/** No limit expires by itself, however slow the machine is. */
+const PATIENT = { connectTimeout: 60_000, timeout: 60_000 }
+const heartbeat = { timeout: 60_000 }
+let cellCount = 0
+
+export class Cell {
+  readonly way: Way
+  readonly name: string = `cell${++cellCount}x`
+  /** A folder on the device, and one on the caller's machine. */
+  readonly far: string
+  readonly near: string
+  readonly link: Link = new Link()
+  router: Router = new Router()
+  readonly agents: Agent[] = []
+  readonly #servers: Servers
+  readonly #cleanups: (() => unknown)[] = []
+  #target: Place = { url: '' }
+  #nameserver = ''
+  #handover: Promise<unknown> = Promise.resolve()
+
+  constructor(way: Way, servers: Servers) {
+    this.way = way
+    this.#servers = servers
+    this.far = join(servers.folder, `${this.name}-far`)
+    this.near = join(servers.folder, `${this.name}-near`)
+    for (const each of [this.far, this.near]) mkdirSync(each)
+  }
+
+  /** Starts the link, and the router unless the driver is `linux`. Resolves to the device's target. */
+  async createTarget(driver: DriverName = 'linux'): Promise<Place> {
+    const { sshd, telnetd, folder } = this.#servers
+    const { name, way, link } = this
+    if (driver !== 'linux') {
+      this.router = await new Router(driver).start()
+      writeFileSync(join(folder, ROUTER_PORT_FILE), String(this.router.port))
+    }
+    if (way === 'telnet') {
+      const port = await link.open(driver === 'linux' ? telnetd.port : this.router.port)
+      return { url: `telnet://127.0.0.1:${port}`, name, driver }
+    }
+    const login = { ...sshd.place, knownHosts: join(folder, `known-${name}`) }
+    const linked = { ...login, url: `ssh://127.0.0.1:${await link.open(sshd.port)}` }
+    // With `jump`, the link to the jump host fails. With `jump-ssh2`, the link behind it does
+    if (way === 'jump') return { ...login, name, driver, jump: [linked] }
+    if (way === 'jump-ssh2') return { ...linked, name, driver, transport: 'ssh2', jump: [login] }
+    return { ...linked, name, driver, transport: way === 'ssh2' ? 'ssh2' : 'openssh' }
+  }
+
+  /** Resolves to a device that is reached in this cell's way. */
+  async createDevice(
+    driver: DriverName = 'linux',
+    agentOptions: Partial<AgentOptions> = {},
+  ): Promise<Device> {
+    this.#target = await this.createTarget(driver)
+    if (this.way !== 'agent') return this.#closeLater(device(this.#target, PATIENT))
+    await this.startNameserver()
+    await this.startAgent(agentOptions)
+    return this.createClient()
+  }
+
+  async createInventory(count: number): Promise<Inventory> {
+    const target = await this.createTarget()
+    const targets = Array.from({ length: count }, (_, at) => ({ ...target, name: `h${at}` }))
+    const inventory = Inventory.of(targets, { defaults: PATIENT })
+    for (const { name } of inventory) this.#closeLater(inventory.get(name))
+    return inventory
+  }
+
+  async startNameserver(): Promise<string> {
+    const address = `ipc://${this.#servers.folder}/${this.name}`
+    this.#nameserver = this.#closeLater(await Nameserver.start({ address, heartbeat, grace: 10 })).address
+    return this.#nameserver
+  }
+
+  createContext(): Context {
+    return this.#closeLater(new Context({ ...PATIENT, nameserver: this.#nameserver, heartbeat }))
+  }
+
+  createClient(name: string = this.name): Device {
+    return devices(this.createContext()).get(name)
+  }
+
+  async startAgent(options: Partial<AgentOptions> = {}): Promise<void> {
+    const name = `${this.name}-${this.agents.length}`
+    const agent = await Agent.start({
+      nameserver: this.#nameserver,
+      service: `/agent/${name}`,
+      address: `ipc://${this.#servers.folder}/${name}`,
+      devices: Inventory.of([this.#target], { defaults: PATIENT }),
+      ...{ grace: 1, lease: 600_000, heartbeat, ...options },
+    })
+    this.agents.push(this.#closeLater(agent))
+    await agent.registered
+  }
+
+  /** Stops the agent, even during a command, and starts another. */
+  replaceAgent(): Promise<unknown> {
+    this.#handover = Promise.resolve(this.agents.at(-1)?.close()).then(() => this.startAgent())
+    return this.#handover
+  }
+
+  #closeLater<T extends { close(): unknown }>(resource: T): T {
+    this.#cleanups.push(() => resource.close())
+    return resource
+  }
+
+  /** Closes the devices, and waits until the router has read all that was sent to it. */
+  async drain(): Promise<void> {
+    await this.#handover
+    for (const cleanUp of this.#cleanups.splice(0).reverse()) await cleanUp()
+    this.link.cutStalled()
+    await until(() => this.router.sessions.size === 0)
+  }
+
+  /** Ends everything, and checks that no ssh process is left. */
+  async end(): Promise<void> {
+    try {
+      await this.drain()
+      if (isLinux)
+        await until(() => !describeChildProcesses().includes(`known-${this.name}`), { interval: 50 })
+    } finally {
+      this.link.close()
+      this.router.stop()
+      for (const each of [this.far, this.near, join(this.#servers.folder, ROUTER_PORT_FILE)])
+        rmSync(each, { recursive: true, force: true })
+    }
+  }
+}
+
+/** Resolves to the error of a call that must fail with one of these names. */
+export async function failureOf(
+  call: Promise<unknown>,
+  ...names: string[]
+): Promise<Error & { delivered: unknown }> {
+  const outcome = await call.then(
+    (value) => ({ name: `the result ${JSON.stringify(value)}` }),
+    (error) => error,
+  )
+  ok(names.includes(outcome.name), `Expected ${names.join(' or ')}, not ${outcome.name}: ${outcome.message}`)
+  return outcome
+}

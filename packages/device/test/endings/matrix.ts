@@ -1,0 +1,133 @@
+// A matrix of what is done with a device, how it ends, and the way in which the device is reached. Hosts are a
+// real sshd or busybox's telnetd with bash. Routers are mocks behind the same sshd.
+//
+// Each scenario runs in two of its ways, which rotate. DEVICE_MATRIX=all runs it in all of them.
+
+import { existsSync } from 'node:fs'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { SEED } from '../../../../test/helpers/random.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { HAS_FILE_SERVER } from '../bed/file-server.ts'
+import { testFolder } from '../bed/folder.ts'
+import { startSshd } from '../bed/sshd.ts'
+import { HAS_BUSYBOX, startTelnetd } from '../bed/telnetd.ts'
+import { Cell, ROUTER_PORT_FILE, type Servers, type Way } from './cell.ts'
+
+export const DIRECT: readonly Way[] = ['openssh', 'telnet', 'ssh2', 'jump', 'jump-ssh2']
+export const SSH: readonly Way[] = ['openssh', 'agent', 'ssh2', 'jump', 'jump-ssh2']
+export const ALL: readonly Way[] = [...DIRECT, 'agent']
+const WAYS_PER_SCENARIO = process.env.DEVICE_MATRIX === 'all' ? ALL.length : 2
+
+export type AddScenario = (title: string, ways: readonly Way[], run: (cell: Cell) => Promise<void>) => void
+
+/** Defines a suite, in which `body` adds scenarios. */
+export function describeMatrix(title: string, body: (scenario: AddScenario) => void): void {
+  describeWith('sshd or busybox', HAS_FILE_SERVER && HAS_BUSYBOX, title, function () {
+    this.timeout(120_000)
+    const { path: folder, remove } = testFolder()
+    const stops: (() => unknown)[] = []
+    let servers: Servers
+    before(async () => {
+      const shell = `export HOME=${folder} PS1='ada@web1:~$ '; cd`
+      const port = `${folder}/${ROUTER_PORT_FILE}`
+      const router = `[ ! -f ${port} ] || { stty raw -echo; exec busybox nc 127.0.0.1 $(cat ${port}); }`
+      const command = `${router}; ${shell}; eval "\${SSH_ORIGINAL_COMMAND:-exec bash --norc}"`
+      const sftp = 'Subsystem sftp /usr/lib/openssh/sftp-server'
+      const sshd = await startSshd([sftp, 'KexAlgorithms curve25519-sha256'], () => command)
+      const telnetd = await startTelnetd(`#!/bin/sh\n${shell}; exec bash --norc\n`)
+      stops.push(sshd.stop, telnetd.stop)
+      servers = { folder, sshd, telnetd }
+    })
+    after(async () => {
+      for (const stop of [...stops, remove]) await stop()
+    })
+    let turn = SEED
+    body((scenario, ways, run) => {
+      turn++
+      const step = Math.max(1, ways.length >> 1)
+      const chosen = [turn, turn + step].map((at) => ways[at % ways.length])
+      for (const way of ways.filter((each) => ways.length <= WAYS_PER_SCENARIO || chosen.includes(each)))
+        it(`${scenario} (${way})`, async () => {
+          const cell = new Cell(way, servers)
+          try {
+            await run(cell)
+          } finally {
+            await cell.end()
+          }
+        })
+    })
+  })
+}
+
+export const ENDINGS = [
+  'a signal',
+  'a cut link',
+  'an ended link',
+  'a stalled link',
+  'a timeout',
+  'a stopped agent',
+] as const
+export type EndingName = (typeof ENDINGS)[number]
+
+/** One way in which a call ends. */
+export interface Ending {
+  /** Runs the call with the options that the ending needs. */
+  run<T>(call: (options: { signal?: AbortSignal; timeout?: number }) => Promise<T>): Promise<T>
+  /** Ends the call. */
+  act(): unknown
+  /** The names of the errors that are right. */
+  readonly errors: readonly string[]
+}
+
+export function waysFor(ending: EndingName, ways: readonly Way[]): readonly Way[] {
+  return ending === 'a stopped agent' ? ['agent'] : ways
+}
+
+export function createEnding(name: EndingName, cell: Cell): Ending {
+  if (name === 'a timeout' || name === 'a stalled link')
+    return createTimeout(() => name === 'a stalled link' && cell.link.stall())
+  const controller = new AbortController()
+  const endings = {
+    'a signal': { act: () => controller.abort(), errors: ['Cancelled'] },
+    'a cut link': { act: () => cell.link.cut(), errors: ['ConnectionLost', 'TransferFailed'] },
+    'an ended link': { act: () => cell.link.end(), errors: ['ConnectionLost', 'TransferFailed'] },
+    'a stopped agent': { act: () => cell.replaceAgent(), errors: ['ConnectionLost'] },
+  }
+  return { ...endings[name], run: (call) => call(name === 'a signal' ? { signal: controller.signal } : {}) }
+}
+
+/** The `timeout` of a call. It is far longer than any other timer, so its timers can be recognised. */
+const CONTROLLED_TIMEOUT_MS = 2_000_000_000
+
+/** Returns a timeout that expires only after `act`, so that a slow machine cannot make it end an earlier step. */
+function createTimeout(prepare: () => unknown): Ending {
+  let isDue = false
+  return {
+    errors: ['Timeout'],
+    act: () => {
+      prepare()
+      isDue = true
+    },
+    run: async (call) => {
+      const { setTimeout: original } = globalThis
+      let expire = () => {}
+      const spy = (callback: () => void, ms: number, ...rest: []) => {
+        if (ms >= CONTROLLED_TIMEOUT_MS) expire = callback
+        return original(callback, ms, ...rest)
+      }
+      Object.assign(globalThis, { setTimeout: spy })
+      // Data that is still under way restarts the timeout, so it may have to expire again
+      const timer = setInterval(() => isDue && expire(), 20)
+      try {
+        return await call({ timeout: CONTROLLED_TIMEOUT_MS })
+      } finally {
+        clearInterval(timer)
+        Object.assign(globalThis, { setTimeout: original })
+      }
+    },
+  }
+}
+
+export function untilExists(file: string): Promise<void> {
+  return until(() => existsSync(file), { description: file })
+}

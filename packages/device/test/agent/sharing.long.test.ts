@@ -1,6 +1,6 @@
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
+import { EventEmitter, once } from 'node:events'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Context, type Hook, Nameserver } from '@czmq/remote'
@@ -31,13 +31,18 @@ describe('agents that share devices', function () {
   let uptime = LEASE_MS
   let uptimeRequests = 0
 
-  const controlUptime: Hook = async ({ method }, next) => {
+  /** Claims and renewals wait for this. */
+  let registrationsAllowed: Promise<unknown> = Promise.resolve()
+  const events = new EventEmitter()
+
+  const controlNameserver: Hook = async ({ method }, next) => {
+    if (method === 'register') await registrationsAllowed
     if (method !== 'stat') return next()
     uptimeRequests++
     return { ...Object(await next()), uptime }
   }
   const startNameserver = (): Promise<Nameserver> =>
-    withDaemonHook(controlUptime, () =>
+    withDaemonHook(controlNameserver, () =>
       Nameserver.start({ address: `ipc://${folder}/names`, grace: 10, heartbeat }),
     )
   const clockFileOf = (agent: ChildProcess | undefined) =>
@@ -45,9 +50,10 @@ describe('agents that share devices', function () {
 
   before(async () => {
     names = await startNameserver()
+    const pause = async () => void (await once(events, 'reply'))
     boxes = await Promise.all(
       Array.from({ length: 30 }, () =>
-        startBox({ prompt: 'sw#', commands: { wait: () => new Promise(() => {}) } }),
+        startBox({ prompt: 'sw#', commands: { wait: () => new Promise(() => {}), pause } }),
       ),
     )
     const lines = boxes.map(({ port }, index) => `box${index},telnet://127.0.0.1:${port}\n`)
@@ -163,10 +169,17 @@ describe('agents that share devices', function () {
     // The command may have run, so it is not sent again
     await rejects(asked, { name: 'ConnectionLost', device: `box${dying}`, delivered: 'unknown' })
     await expire(first, [second, third])
+    const paused = boxes.findIndex((_, index) => pidOf(agentOf.get(`box${index}`)) === String(second?.pid))
+    const script = rejects(all.get(`box${paused}`)('pause\nversion', { timeout: LEASE_MS }), ConnectionLost)
+    await until(() => boxes[paused]?.typed.includes('pause') === true)
     await suspend(second)
     await expire(second, [third])
     await areUsable()
+    // The resumed agent gets the prompt for its next line. Only its clock can tell it that the lease is over
+    registrationsAllowed = script.catch(() => {})
+    events.emit('reply')
     await resume(second)
+    await script
     await areDrivenBy([second, third])
     await areUsable()
     ended.abort()

@@ -112,8 +112,10 @@ function createTimeout(prepare: () => unknown): Ending {
       const { setTimeout: original } = globalThis
       let expire = () => {}
       const spy = (callback: () => void, ms: number, ...rest: []) => {
-        if (ms >= CONTROLLED_TIMEOUT_MS) expire = callback
-        return original(callback, ms, ...rest)
+        if (ms < CONTROLLED_TIMEOUT_MS) return original(callback, ms, ...rest)
+        expire = callback
+        // The package does not clear a timer that it believes to have expired
+        return original(callback, ms).unref()
       }
       Object.assign(globalThis, { setTimeout: spy })
       // Data that is still under way restarts the timeout, so it may have to expire again

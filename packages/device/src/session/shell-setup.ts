@@ -65,7 +65,8 @@ const SETUPS: Readonly<Record<Dialect, (mark: string) => string>> = {
     const restore = [
       'command unset PROMPT_COMMAND PS0 MAILCHECK',
       `PS1=$_czmq_ps1 PS2=${mark}+:> '`,
-      `[ "\${BASH-}" ] && PROMPT_COMMAND='{ PS1=$_czmq_ps1; } 2>&-'`,
+      // A startup file that is read again may have turned these on
+      `[ "\${BASH-}" ] && set +H +o emacs +o vi && PROMPT_COMMAND='{ PS1=$_czmq_ps1; } 2>&-'`,
     ].join('; ')
     const options = [
       `_czmq=$(id -u):$([ "\${BASH-}" ] && echo 2 || { (set +o emacs) && echo 0; } || echo 1)`,

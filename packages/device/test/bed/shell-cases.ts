@@ -140,6 +140,7 @@ export const STATEFUL: readonly ShellCase[] = [
   ...each(['sleep 0.1 &', AFTER_JOB, 'echo 7'], `(sleep 0.1; exit 3) &\n${AFTER_JOB}; echo 7`),
   ...each(`for i in 1 2; do sleep 0.1; done &\nprintf a; ${AFTER_JOB}; echo 7`),
   gives(['/bin/bash', 'echo "in!side"', 'exit', 'echo "out!side"'], 'out!side'),
+  ...only(['bash'], ...each(['. ./vi-mode', 'echo "a!b\tc"'])),
   gives(['stty -echo', 'echo a'], 'a'),
   { steps: ['set -ex', '. /dev/null; echo traced'], part: /^traced$|_czmq|write error/m },
 ]

@@ -38,6 +38,7 @@ const FILES: Readonly<Record<string, string>> = {
   'slow-profile': "printf 'Loading $ '\nsleep 0.4\necho done\n",
   activate: `PS1="(venv) \${PS1-}"\nexport PS1\n`,
   theme: "PS1='theme$ '\nPROMPT_COMMAND='echo hook'\n",
+  'vi-mode': 'set -H -o vi\n',
   // Without this folder, fish reads all manual pages in the background
   '.local/share/fish/generated_completions/none': '',
 }

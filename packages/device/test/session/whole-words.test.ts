@@ -43,6 +43,7 @@ describe('a backup', () => {
   it('hides the secrets next to such names', async () => {
     const lines = [
       'username TURKEY secret 0 @',
+      'event manager environment API_TOKEN @',
       ' ip pim hello-authentication ah-md5 3 @',
       'snmp host 192.0.2.1 enable version 2c @',
     ]

@@ -40,7 +40,7 @@ const NAMING_WORD = [
 export const notKeywords: readonly RegExp[] = [
   new RegExp(String.raw`(?<=(?:^|\s)(?:${NAMING_WORD}) )(?!(?:password|secret|key) )[\w.-]+(?= )`, 'gm'),
   // Devices show their keywords in lower case, but a variable may be in upper case
-  /(?<=[a-z].{0,200} )(?<!\b(?:env|setenv|export|define|set) )(?=[A-Z\d_-]{0,64}(?:KEY|TOKEN|PASS(?![WPC])|COMMUNITY|CIPHER|CREDENTIAL))(?!KEY |TOKEN |COMMUNITY )[A-Z\d_-]{4,64}(?= )/g,
+  /(?<=[a-z].{0,200} )(?<!\b(?:env|environment|setenv|export|define|set|var|variable) )(?=[A-Z\d_-]{0,64}(?:KEY|TOKEN|PASS(?![WPC])|COMMUNITY|CIPHER|CREDENTIAL))(?!KEY |TOKEN |COMMUNITY )[A-Z\d_-]{4,64}(?= )/g,
   /(?<=\b(?:description|comments?|location|contact|message)[ =])"(?:\\.|[^"\\\n]){0,4096}"/g,
   /(?<=^ {0,64}(?:(?:neighbor \S{1,64} )?description|(?:access-list \S{1,64} |\d{1,10} )?remark|snmp-server (?:location|contact)|banner (?:motd|login|exec|asdm)) )[^"\n].*/gm,
 ]

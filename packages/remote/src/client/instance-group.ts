@@ -5,7 +5,7 @@ import { isInterrupted } from '../session/interruption.ts'
 import type { Channel } from './channel.ts'
 import type { ClientHook, Instances } from './instances.ts'
 import { type Balance, Balancer, measureLatencies } from './load-balancing.ts'
-import type { FoundInstances } from './locator.ts'
+import type { Exclusion, FoundInstances } from './locator.ts'
 import { LookupWait } from './lookup-wait.ts'
 import type { Outbox } from './outbox.ts'
 
@@ -30,8 +30,8 @@ const [WAITING_REFRESH_MS, FAILING_REFRESH_MS] = [200, 1000]
 
 interface LookupResult {
   channels: Channel[]
-  /** The addresses of all instances, including those without a channel. */
-  endpoints: ReadonlySet<string>
+  /** The addresses of all instances, including those without a channel, and the names of their services. */
+  endpoints: ReadonlyMap<string, string>
   /** When this result was received, or when a later lookup began. */
   fetchedAt: number
 }
@@ -39,7 +39,7 @@ interface LookupResult {
 /** The options of an {@link InstanceGroup}. */
 export interface InstanceGroupOptions {
   /** Looks up the services that currently provide the interface. */
-  find: (exclude: (endpoints: ReadonlySet<string>) => void) => Promise<FoundInstances>
+  find: (exclude: (isExcluded: Exclusion) => void) => Promise<FoundInstances>
   /** Whether the connections to all nameservers were lost. */
   areNameserversLost: () => boolean
   /** Whether the services are selected by their tags. */
@@ -54,9 +54,9 @@ export interface InstanceGroupOptions {
 
 /**
  * The instances of an interface, as a nameserver last reported them. If it reports none, it may have lost its
- * records, so the known instances are kept, except those that it lists as not matching. An instance that does not respond is
- * avoided as long as others respond. It gets calls again when a nameserver reports a new daemon at its
- * address.
+ * records, so the known instances are kept, except those that it lists as not matching or at another address.
+ * An instance that does not respond is avoided as long as others respond. It gets calls again when a
+ * nameserver reports a new daemon at its address.
  *
  * If all known instances are failing, a call first asks the nameserver for new ones, because the known ones
  * may never recover. The client does not reconnect to a service that has shut down gracefully, and a crashed
@@ -74,7 +74,7 @@ export class InstanceGroup implements Instances {
   readonly #balancer: Balancer
   readonly #cacheMs: number
   readonly #uri: () => string
-  #lastLookup: LookupResult = { channels: [], endpoints: new Set(), fetchedAt: Number.NEGATIVE_INFINITY }
+  #lastLookup: LookupResult = { channels: [], endpoints: new Map(), fetchedAt: Number.NEGATIVE_INFINITY }
   #pendingRefresh: Promise<void> | null = null
   #lookupWait: LookupWait | null = null
 
@@ -103,16 +103,17 @@ export class InstanceGroup implements Instances {
   }
 
   async #refresh(): Promise<void> {
-    const { channels, endpoints } = await this.#find((excluded) => this.#exclude(excluded))
+    const { channels, endpoints } = await this.#find((isExcluded) => this.#exclude(isExcluded))
     if (this.#balance === 'latency') void measureLatencies(channels)
     this.#lastLookup = { channels, endpoints, fetchedAt: performance.now() }
   }
 
-  #exclude(excluded: ReadonlySet<string>): void {
-    const { channels, endpoints, fetchedAt } = this.#lastLookup
+  #exclude(isExcluded: Exclusion): void {
+    const { channels, endpoints: known, fetchedAt } = this.#lastLookup
+    const endpoints = new Map([...known].filter(([endpoint, service]) => !isExcluded(endpoint, service)))
     this.#lastLookup = {
-      channels: channels.filter((each) => !excluded.has(each.endpoint)),
-      endpoints: new Set([...endpoints].filter((each) => !excluded.has(each))),
+      channels: channels.filter((each) => endpoints.has(each.endpoint)),
+      endpoints,
       fetchedAt,
     }
   }

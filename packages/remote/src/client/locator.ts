@@ -21,9 +21,12 @@ const MAX_CALLED_INSTANCES = 32
 export interface FoundInstances {
   /** The channels to the instances that this client calls. */
   readonly channels: Channel[]
-  /** The addresses of all instances. */
-  readonly endpoints: ReadonlySet<string>
+  /** The addresses of all instances, each with the name of its service. */
+  readonly endpoints: ReadonlyMap<string, string>
 }
+
+/** Whether a lookup shows that an instance from an earlier lookup must not be called any more. */
+export type Exclusion = (endpoint: string, service: string) => boolean
 
 /**
  * Sorts records by rendezvous hashing. Adding or removing a record does not change the order of the others.
@@ -56,25 +59,30 @@ export class Locator {
    * Finds the instances of an interface, and opens channels to all of them, or to a subset if there are many.
    * Rejects with {@link ServiceNotFound}.
    *
-   * @param exclude - Called after each lookup without a match, with the addresses of the services that provide
-   *   the interface but do not match the options.
+   * @param exclude - Called after each lookup without a match, to exclude the services that are listed but
+   *   do not match the options, and the former addresses of listed services.
    */
   async find(
     name: string,
     options: LocateOptions,
-    exclude: (endpoints: ReadonlySet<string>) => void,
+    exclude: (isExcluded: Exclusion) => void,
   ): Promise<FoundInstances> {
     const end = performance.now() + (options.lookupDelay ?? 0)
     for (;;) {
       const providers = await this.lookup(name)
       const matches = providers.filter((each) => matchesOptions(each, options))
-      const bareServices = matches.length > 0 ? [] : await this.#lookupBareService(options)
+      const named =
+        matches.length > 0 || options.service === undefined ? [] : await this.lookup(options.service)
+      // A service that has registered no interfaces is assumed to provide any
+      const bareServices = named.filter((each) => each.interfaces.length === 0)
       const records = [...matches, ...bareServices.filter((each) => matchesOptions(each, options))]
       if (records.length > 0) {
-        const endpoints = new Set(records.flatMap((each) => each.address))
+        const endpoints = new Map(
+          records.flatMap(({ address, service }) => address.map((each) => [each, service])),
+        )
         return { channels: await this.#selectChannels(records, options.balance), endpoints }
       }
-      exclude(new Set([...providers, ...bareServices].flatMap((each) => each.address)))
+      exclude(createExclusion([...providers, ...bareServices], named))
       const remainingMs = end - performance.now()
       if (remainingMs <= 0) throw await this.#createNotFoundError(name, providers.length > 0)
       await new Promise((resolve) => setTimeout(resolve, Math.min(LOOKUP_RETRY_MS, remainingMs)))
@@ -101,16 +109,6 @@ export class Locator {
       [...channels].filter((each) => !each.isFailing).length < MAX_CALLED_INSTANCES / 2
     )
     return [...channels]
-  }
-
-  /**
-   * Looks up the service in `options.service`, and returns it only if it has registered no interfaces. Such a
-   * service is assumed to provide any interface.
-   */
-  async #lookupBareService({ service }: LocateOptions): Promise<NameRecord[]> {
-    if (service === undefined) return []
-    const records = await this.lookup(service)
-    return records.filter((each) => each.interfaces.length === 0)
   }
 
   async #createNotFoundError(name: string, isProvidedByOthers: boolean): Promise<ServiceNotFound> {
@@ -150,6 +148,13 @@ function getOnlyInterface(records: readonly NameRecord[], uri: string): string {
     )
   if (others.length === 0) return first
   throw new ConfigurationError(`${uri} provides ${[...names].join(', ')}: choose one, as in ${first}@${uri}`)
+}
+
+/** @param others - Records that say only where their services are now. */
+function createExclusion(mismatches: readonly NameRecord[], others: readonly NameRecord[]): Exclusion {
+  const excluded = new Set(mismatches.flatMap((each) => each.address))
+  const addresses = new Map([...mismatches, ...others].map((each) => [each.service, each.address]))
+  return (endpoint, service) => excluded.has(endpoint) || addresses.get(service)?.includes(endpoint) === false
 }
 
 function matchesOptions(record: NameRecord, { service, tags = [] }: LocateOptions): boolean {

@@ -7,6 +7,7 @@ import {
   type Context,
   call,
   type Daemon,
+  type LocateOptions,
   Nameserver,
   oneway,
   ServiceNotAvailable,
@@ -95,6 +96,20 @@ describe('a located proxy', () => {
         assert.deepEqual([await db.write(), await db.write()], ['/db/1', '/db/1'])
       }
     }))
+
+  for (const [what, options, interfaces] of [
+    ['other tags', { tags: ['primary'] }, ['com.foo.db']],
+    ['other interfaces', { service: '/db/1' }, ['com.foo.other']],
+  ] satisfies [string, LocateOptions, string[]][])
+    it(`stops calling an address once its name is registered for another one, with ${what}`, () =>
+      withStoppedClock(async (advance) => {
+        await serve('/db/1', 'primary')
+        const db = await com.locate<Database>('com.foo.db', options)
+        await com.nameserver().unregister('/db/1')
+        await com.nameserver().register(await freeAddress(), interfaces, '/db/1')
+        advance(11_000)
+        await assert.rejects(async () => db.write(), ServiceNotAvailable)
+      }))
 
   it('waits for a new lookup after a long pause, and keeps the order of the calls', () =>
     withStoppedClock(async (advance) => {

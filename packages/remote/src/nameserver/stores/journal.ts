@@ -25,7 +25,10 @@ export interface JournalOptions {
    * survives the exit of the process, but a power loss can lose it.
    */
   sync?: SyncPolicy
-  /** The file is compacted when it reaches `2 * records + slack` lines. Recent removals count as records. Default: 1000. */
+  /**
+   * The file is compacted when it reaches `2 * records + slack` lines. Recent removals count as records.
+   * Default: 1000.
+   */
   slack?: number
 }
 

@@ -21,7 +21,7 @@ import { useFixtures } from '../helpers/fixtures.ts'
 import { startTypeScript } from '../helpers/programs.ts'
 import { record } from '../helpers/records.ts'
 
-const HEARTBEAT = { interval: 200, timeout: 2000 }
+const HEARTBEAT = { interval: 200, timeout: 60_000 }
 
 /** Repeats a request until it succeeds with an acceptable result, and resolves to that result. */
 async function repeatUntil<T>(
@@ -346,8 +346,15 @@ describe('peered nameservers', () => {
       () => names(com, 'b'),
       (list) => list.length === 2,
     )
+    // A watch that waited for its session to resume would not continue
+    const watcher = context({ nameserver, linger: 3_600_000 })
+    const changes = watcher.watch({ interface: 'com.foo.other' })
+    assert.equal((await changes.next()).value?.type, 'registered')
     await one.close()
     assert.equal((await com.lookup('com.foo.other')).length, 1, 'the other one knows the lease')
+    await ask(com, 'b').set_metadata('/com/foo/other', ['draining'])
+    assert.equal((await changes.next()).value?.type, 'changed', 'the watch continues with the other one')
+    await watcher.close()
     one = program('a', 'b')
     await one.readLine()
     assert.deepEqual(await names(com, 'a'), ['/com/foo', '/com/foo/other'], 'it has caught up')

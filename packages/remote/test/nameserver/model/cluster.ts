@@ -58,10 +58,10 @@ export class Cluster {
     this.#members.set(index, { server, com, api: com.connect(address, NAMESERVER) })
   }
 
-  /** Waits until the running nameservers replicate from each other. */
-  waitForPeers(): Promise<void> {
+  /** Waits until these nameservers replicate from all others that are running. */
+  waitForPeers(indexes = this.running): Promise<void> {
     const expected = this.#setup.store === 'etcd' ? 0 : this.#members.size - 1
-    return until(() => [...this.#members.values()].every(({ server }) => server.peers.heard === expected))
+    return until(() => indexes.every((index) => this.#members.get(index)?.server.peers.heard === expected))
   }
 
   async stop(index: number): Promise<void> {

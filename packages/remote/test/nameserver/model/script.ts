@@ -27,6 +27,8 @@ const HOUR_MS = 3_600_000
 const IDLE_MS = 300
 /** After this time, a call may give up on a lookup and use the known instances. */
 const LOOKUP_TIMEOUT_MS = 2000
+/** After this time, a starting nameserver may give up on its peers' records. */
+const PEER_TIMEOUT_MS = 900
 
 interface Service extends Entry {
   /** The daemon, unless the name was registered by hand or by a service that has crashed. */
@@ -68,6 +70,8 @@ class Script {
   readonly #proxies: { query: Query; proxy: Who }[] = []
   /** The services that a watcher may see disappear, because no nameserver has had them for a while. */
   readonly #forgotten = new Set<Service>()
+  /** Whether a stall may have made a nameserver serve calls without its peers' records. */
+  #wasStartSlow = false
 
   constructor(seed: number, setup: Setup, addresses: string[]) {
     this.#random = new Random(seed).fork()
@@ -98,7 +102,7 @@ class Script {
     await this.#checkProxies()
     await this.#settle()
     assert.deepEqual(
-      this.#watchers.flatMap((each) => each.problems),
+      this.#watchers.flatMap((each) => [...each.problems, ...(this.#wasStartSlow ? [] : each.wronglyGone)]),
       [],
     )
   }
@@ -287,11 +291,13 @@ class Script {
 
   async #start(index: number): Promise<void> {
     this.log.push(`start nameserver ${index}`)
+    const start = performance.now()
     await this.#cluster.start(index)
-    await Promise.all([
-      this.#cluster.waitForPeers(),
-      ...this.#select((each) => each.daemon).map((each) => this.#renew(each)),
-    ])
+    const renewals = this.#select((each) => each.daemon).map((each) => this.#renew(each))
+    const synced = this.#cluster.waitForPeers([index]).then(() => {
+      this.#wasStartSlow ||= performance.now() - start > PEER_TIMEOUT_MS
+    })
+    await Promise.all([synced, this.#cluster.waitForPeers(), ...renewals])
   }
 
   async #renew({ daemon }: Service): Promise<void> {

@@ -6,6 +6,7 @@ export class Watcher {
   readonly filter: NameFilter
   readonly entries: Map<string, Entry> = new Map()
   readonly problems: string[] = []
+  readonly wronglyGone: string[] = []
   readonly #stop = new AbortController()
   readonly #ended: Promise<void>
 
@@ -21,7 +22,7 @@ export class Watcher {
       const { service } = entry
       if ((type === 'registered') === this.entries.has(service))
         this.problems.push(`${type} ${service} is out of order`)
-      if (type === 'gone' && mustStay(entry)) this.problems.push(`${service} is reported as gone`)
+      if (type === 'gone' && mustStay(entry)) this.wronglyGone.push(`${service} is reported as gone`)
       if (type === 'gone') this.entries.delete(service)
       else this.entries.set(service, entry)
     }

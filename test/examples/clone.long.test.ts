@@ -1,12 +1,21 @@
 import assert from 'node:assert/strict'
 import { Context, Dealer, Push, Subscriber } from '../../src/index.ts'
+import { SharedClock } from '../helpers/shared-clock.ts'
 import { createIpcAddresses, endPrograms, start } from './program.ts'
 
 const INTERVAL_MS = 500
 const TIMEOUT_MS = 3000
 
-describe('the clone example', () => {
-  afterEach(endPrograms)
+describe('the clone example', function () {
+  this.timeout(180_000)
+  let clock: SharedClock
+  beforeEach(() => {
+    clock = new SharedClock()
+  })
+  afterEach(async () => {
+    await endPrograms()
+    clock.close()
+  })
 
   it('replicates values to all clients, and supports sub-trees and expiring keys', async () => {
     const [folder = ''] = createIpcAddresses(1)
@@ -56,8 +65,7 @@ describe('the clone example', () => {
     await second.line(/^server: active$/)
     await client.line(/follows .*-10$/)
     await Promise.all([client, watcher].map((each) => each.line(/^c = 3$/)))
-    // With this interval, it does not take over if the active server is slow
-    const restarted = start('clone/server', one, 60_000, two)
+    const restarted = start('clone/server', one, INTERVAL_MS, two)
     await restarted.line(/^server: follows/)
     client.say('d 4')
     await Promise.all([client, watcher].map((each) => each.line(/^d = 4$/)))

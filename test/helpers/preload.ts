@@ -12,9 +12,14 @@ import { hasCompiler } from './tools.ts'
 export function preload(context: Mocha.Context, source: string): NodeJS.ProcessEnv {
   skipUnlessLinux(context)
   if (!hasCompiler()) skipWithout(context, 'a C compiler')
+  return { LD_PRELOAD: compileLibrary(source) }
+}
+
+/** Compiles a library for LD_PRELOAD, and returns its path. It needs Linux and a compiler. */
+export function compileLibrary(source: string): string {
   const library = join(temporaryFolder(), 'preloaded.so')
   // Without a dependency on glibc, it also loads in a Node that uses musl
   const options = ['-shared', '-fPIC', '-nostdlib', '-fno-builtin', '-fno-stack-protector']
   execFileSync('cc', [...options, '-o', library, '-xc', '-'], { input: source })
-  return { LD_PRELOAD: library }
+  return library
 }

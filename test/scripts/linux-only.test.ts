@@ -11,6 +11,7 @@ const LINUX_HELPERS = [
   ...[
     'test/helpers/epoll.ts',
     'test/helpers/preload.ts',
+    'test/helpers/shared-clock.ts',
     'test/helpers/system.ts',
     'test/zbeacon/network.ts',
   ],

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Dealer } from 'czmq'
 import { freshFolder } from '../../../test/helpers/folder.ts'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
+import { itWithSharedClock, resume, suspend } from '../../../test/helpers/shared-clock.ts'
 import { until } from '../../../test/helpers/until.ts'
 import {
   Busy,
@@ -52,7 +53,7 @@ interface Worker {
 
 const SERVICE = join(import.meta.dirname, 'helpers/service.ts')
 const HEARTBEAT = { interval: 200, timeout: 60_000 }
-/** Only for tests of the heartbeat timeout, because a stalled process exceeds it too. */
+/** Only for tests with the shared clock, because a stalled process would exceed this timeout. */
 const SHORT_HEARTBEAT = { interval: 200, timeout: 2000 }
 
 describe('service failures', function () {
@@ -91,20 +92,23 @@ describe('service failures', function () {
     }, ConnectionLost)
   })
 
-  it('the heartbeat detects a service that is suspended, but does not treat a busy service as dead', async () => {
-    const peer = program()
-    const worker = client({ heartbeat: SHORT_HEARTBEAT }).connect<Worker>(
-      await peer.readLine(),
-      'com.foo.worker',
-    )
-    assert.equal(await worker.busy(2500), 'done')
-    const flying = call(worker, { timeout: 60_000 }).never()
-    await ping(worker)
-    peer.process.kill('SIGSTOP')
-    await assert.rejects(async () => flying, ConnectionLost)
-    peer.process.kill('SIGCONT')
-    assert.equal(await call(worker, { timeout: 60_000 }).pid(), peer.process.pid)
-  })
+  itWithSharedClock(
+    'the heartbeat detects a service that is suspended, but does not treat a busy service as dead',
+    async () => {
+      const peer = program()
+      const worker = client({ heartbeat: SHORT_HEARTBEAT }).connect<Worker>(
+        await peer.readLine(),
+        'com.foo.worker',
+      )
+      assert.equal(await worker.busy(2500), 'done')
+      const flying = call(worker, { timeout: 60_000 }).never()
+      await ping(worker)
+      suspend(peer.process)
+      await assert.rejects(async () => flying, ConnectionLost)
+      resume(peer.process)
+      assert.equal(await call(worker, { timeout: 60_000 }).pid(), peer.process.pid)
+    },
+  )
 
   it('a service that receives SIGTERM shuts down gracefully and unregisters', async () => {
     const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
@@ -516,13 +520,14 @@ describe('resources of a lost client', function () {
     const client = also(startTypeScript(join(import.meta.dirname, 'helpers/caller.ts'), [daemon.address]))
     assert.equal(await client.readLine(), 'ready')
     assert.deepEqual([daemon.statistics.sessions, daemon.statistics.running], [1, 1])
-    client.process.kill(signal)
+    if (signal === 'SIGSTOP') suspend(client.process)
+    else client.process.kill(signal)
     await until(() => daemon.statistics.sessions === 0 && events.length === 5)
     assert.deepEqual(events.sort(), ['aborted', 'released', 'released', 'stream ended', 'stream ended'])
   }
 
   it('are all released when a client is killed', ends('SIGKILL'))
-  it('are all released when a client is suspended', ends('SIGSTOP'))
+  itWithSharedClock('are all released when a client is suspended', ends('SIGSTOP'))
 })
 
 describe('when a daemon shuts down', function () {

@@ -1,4 +1,4 @@
-// A client in a child process. Usage: `fault-client.ts ADDRESS`.
+// A client in a child process. Usage: `fault-client.ts ADDRESS [HEARTBEAT-TIMEOUT]`.
 // Reads commands of the form `patient|impatient METHOD TOKEN NUMBER` from stdin. For each command, prints
 // `TOKEN ok`, or `TOKEN` and the name of the error.
 
@@ -7,8 +7,8 @@ import { collectGarbage } from '../../../test/helpers/gc.ts'
 import { Context, type Remote, RemoteError } from '../src/index.ts'
 import type { Faults } from './fault-worker.ts'
 
-const [, , address = ''] = process.argv
-const heartbeat = { interval: 200, timeout: 2000 }
+const [, , address = '', timeout = '60000'] = process.argv
+const heartbeat = { interval: 200, timeout: Number(timeout) }
 const clientOf = (patience: number): Context =>
   new Context({ heartbeat, patience, timeout: 60_000, connectTimeout: 60_000, linger: 60_000 })
 const clients = new Map([

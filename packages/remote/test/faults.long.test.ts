@@ -8,6 +8,7 @@ import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { collectGarbage } from '../../../test/helpers/gc.ts'
 import { itOnLinux } from '../../../test/helpers/linux.ts'
 import { Random } from '../../../test/helpers/random.ts'
+import { itWithSharedClock, SharedClock } from '../../../test/helpers/shared-clock.ts'
 import { skipWithout } from '../../../test/helpers/skip.ts'
 import { until } from '../../../test/helpers/until.ts'
 import {
@@ -37,7 +38,7 @@ import { Program, RUNNER, startTypeScript } from './helpers/programs.ts'
 const IS_LONG_RUN = process.env.REMOTE_FAULTS === 'long'
 const WORKER = join(import.meta.dirname, 'fault-worker.ts')
 const HEARTBEAT = { interval: 200, timeout: 60_000 }
-/** Only for tests of the heartbeat timeout, because a stalled process exceeds it too. */
+/** Only for tests with the shared clock, because a stalled process would exceed this timeout. */
 const SHORT_HEARTBEAT = { interval: 200, timeout: 2000 }
 /** The outcome of a one-way call, which may not have been executed yet. */
 const ONEWAY_SENT = 'told'
@@ -141,9 +142,10 @@ describe('@czmq/remote under faults', function () {
       const path = join(import.meta.dirname, file)
       return also(new Program(ip, [...on, process.execPath, RUNNER, path, ...args]))
     }
+    also(new SharedClock())
     const options = JSON.stringify({ heartbeat: SHORT_HEARTBEAT })
     const serving = run('a', 'fault-worker.ts', [`tcp://${network.address}:*`, journal, options])
-    const asking = run('b', 'fault-client.ts', [await serving.readLine()])
+    const asking = run('b', 'fault-client.ts', [await serving.readLine(), String(SHORT_HEARTBEAT.timeout)])
     assert.equal(await asking.readLine(), 'ready')
     for (const each of ['patient slowly one 1', 'impatient slowly two 1']) asking.writeLine(each)
     assert.deepEqual(
@@ -292,7 +294,7 @@ describe('@czmq/remote under faults', function () {
     assert.deepEqual(done(), ['before', 'lost', 'after'])
   })
 
-  it('does not mistake a client with a blocked event loop for dead', async () => {
+  itWithSharedClock('does not mistake a client with a blocked event loop for dead', async () => {
     const peer = worker(undefined, { heartbeat: SHORT_HEARTBEAT })
     const faults = client({ heartbeat: SHORT_HEARTBEAT, patience: 0 }).connect<Faults>(
       await peer.readLine(),

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
-import { existsSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
@@ -48,10 +48,12 @@ function mountOptions({ source, target, isWritable }: Mount): string[] {
 
 function sandboxOptions({ folder }: Site, { mounts, environment }: Unit): string[] {
   const system = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/etc/ld.so.cache', '/etc/alternatives']
+  // bwrap cannot mount on a symbolic link
+  const CZMQ_LIBRARY = isAbsolute(library.path) ? realpathSync(library.path) : library.path
   // Node may have libraries beside its folder
-  const programs = [dirname(dirname(process.execPath)), ROOT, library.path].filter(isAbsolute)
+  const programs = [dirname(dirname(process.execPath)), ROOT, CZMQ_LIBRARY].filter(isAbsolute)
   const PATH = (environment.PATH ?? '$PATH').replace('$PATH', `${dirname(process.execPath)}:/usr/bin:/bin`)
-  const variables = { ...environment, PATH, CZMQ_LIBRARY: library.path }
+  const variables = { ...environment, PATH, CZMQ_LIBRARY }
   return [
     ['--unshare-pid', '--as-pid-1', '--die-with-parent', '--clearenv', '--proc', '/proc', '--dev', '/dev'],
     // Before the repository and Node, which may be in /tmp

@@ -1,5 +1,5 @@
 // A nameserver in a child process. Usage: `nameserver.ts ADDRESS [PEER…]`. With ANNOUNCE=PORT, it announces
-// itself. Prints its address, and then reads commands from stdin:
+// itself. HEARTBEAT_TIMEOUT is in milliseconds. Prints its address, and then reads commands from stdin:
 // - `register SERVICE BOOT` registers a service with this nameserver.
 // - `list` prints its records.
 // - `memory` prints its memory use.
@@ -10,7 +10,7 @@ import { Context, NAMESERVER, Nameserver, type NameserverApi } from '../../src/i
 import { measureMemory } from './memory.ts'
 
 const [, , address = 'tcp://127.0.0.1:*', ...peers] = process.argv
-const heartbeat = { interval: 200, timeout: 2000 }
+const heartbeat = { interval: 200, timeout: Number(process.env.HEARTBEAT_TIMEOUT ?? 60_000) }
 const port = Number(process.env.ANNOUNCE ?? 0)
 const names = await Nameserver.start({
   address,

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Beacon, Certificate } from 'czmq'
 import { describeOnLinux } from '../../../../test/helpers/linux.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
+import { SharedClock } from '../../../../test/helpers/shared-clock.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import {
@@ -16,7 +17,7 @@ import {
 import { freeAddress } from '../helpers/address.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 import { Network } from '../helpers/network.ts'
-import { Program } from '../helpers/programs.ts'
+import { Program, RUNNER } from '../helpers/programs.ts'
 
 describeOnLinux('discovery', () => {
   const { daemon, context, also } = useFixtures()
@@ -130,6 +131,7 @@ describeOnLinux('discovery', () => {
 describeOnLinux('nameservers in a partitioned network', function () {
   this.timeout(180_000)
   let network: Network | null = null
+  let clock: SharedClock | undefined
   const programs: Program[] = []
   before(function () {
     network = Network.make()
@@ -138,15 +140,17 @@ describeOnLinux('nameservers in a partitioned network', function () {
       const [file, ...args] = network.on(each)
       execFileSync(file, [...args, 'ip', 'link', 'set', 'lo', 'up'])
     }
+    clock = new SharedClock()
   })
   after(async () => {
     for (const each of programs) await each.close()
+    clock?.close()
     network?.close()
   })
   const start = (host: 'a' | 'b', peer: string): Program => {
     const [file = '', ...on] = network?.on(host) ?? []
     const program = join(import.meta.dirname, '../helpers/nameserver.ts')
-    const args = [...on, 'env', 'ANNOUNCE=9092', process.execPath, '--import', 'tsx', program]
+    const args = [...on, 'env', 'ANNOUNCE=9092', 'HEARTBEAT_TIMEOUT=2000', process.execPath, RUNNER, program]
     const made = new Program(file, [...args, 'tcp://0.0.0.0:2012', `tcp://${peer}:2012`])
     programs.push(made)
     return made

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
+import { itWithSharedClock } from '../../../../test/helpers/shared-clock.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Cancelled, call, NAMESERVER, Nameserver, type NameserverApi, TooLarge } from '../../src/index.ts'
 import { type Frame, MAX_ATTACHMENTS, type Packet, pack, unpack } from '../../src/protocol/messages.ts'
@@ -281,8 +282,8 @@ describe('fragmentation of large frames', function () {
     await assert.rejects(async () => old.size(Buffer.alloc(1001)), TooLarge)
   })
 
-  it('does not block heartbeats, however slow the connection is', async () => {
-    // At first, a whole frame would take over 8 s. The timeout is shorter, but leaves room for a stall
+  itWithSharedClock('does not block heartbeats, however slow the connection is', async () => {
+    // At first, a whole frame would take over 8 s, which is longer than the timeout
     let bytesPerMs = 1000
     const heartbeat = { interval: 200, timeout: 7000 }
     const daemon = await start({ heartbeat, maxMessageSize: 8 * MEGABYTE, grace: 90_000 })

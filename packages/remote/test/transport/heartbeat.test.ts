@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict'
-import { connect } from 'node:net'
 import { Dealer, Router } from 'czmq'
-import { portOf } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { DEALER, encodeParts } from '../../../../test/helpers/zmtp.ts'
-import { PROTOCOL_VERSION, pack, splitAddress, unpack } from '../../src/protocol/messages.ts'
+import { splitAddress, unpack } from '../../src/protocol/messages.ts'
 import {
   parseRequestedInterval,
   resolveHeartbeat,
@@ -12,6 +9,7 @@ import {
 } from '../../src/transport/heartbeat.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 import { TRANSPORTS } from '../helpers/transports.ts'
+import { connectSilentClient } from './silent-client.ts'
 
 describe('the heartbeat of a socket', () => {
   for (const [what, heartbeat, timeToLive] of [
@@ -78,19 +76,6 @@ describe('the heartbeat interval that a client requests', () => {
       assert.deepEqual([command, header.heartbeat], ['HELLO', interval])
     })
 
-  /** Connects a client that sends HELLO, never replies, and collects the bytes that it receives. */
-  async function client(address: string, header: object): Promise<{ bytes: Buffer }> {
-    const hello = pack('HELLO', { version: PROTOCOL_VERSION, ...header })
-    const socket = connect(portOf(address), '127.0.0.1')
-    also({ close: () => socket.destroy() })
-    const peer = { bytes: Buffer.alloc(0) }
-    socket.on('error', () => undefined).write(DEALER.opening)
-    socket.on('data', (chunk: Buffer) => (peer.bytes = Buffer.concat([peer.bytes, chunk])))
-    await until(() => peer.bytes.includes('READY'))
-    socket.write(Buffer.concat(encodeParts(hello, 3)))
-    return peer
-  }
-
   /** Counts the ZMTP heartbeats, or the session's own PINGs, since the welcome message. */
   const pings = ({ bytes }: { bytes: Buffer }, form: string): number =>
     bytes.toString('latin1').split('session_id')[1]?.split(form).length ?? 0
@@ -99,17 +84,10 @@ describe('the heartbeat interval that a client requests', () => {
     it(`slows the daemon's heartbeats for that client only (${name})`, async () => {
       const form = name === 'direct' ? '\x04\x07\x04PING' : '\x01\x04PING'
       const { address } = await daemon({ ...options, heartbeat: { interval: 50, timeout: 60_000 } })
-      const slow = await client(address, { heartbeat: 10_000 })
+      const slow = await connectSilentClient(also, address, { heartbeat: 10_000 })
       await until(() => pings(slow, form) > 0)
-      const usual = await client(address, {})
+      const usual = await connectSilentClient(also, address, {})
       await until(() => pings(usual, form) > 8)
       assert.ok(pings(slow, form) < 5)
-    })
-
-  for (const { name, options } of TRANSPORTS)
-    it(`does not keep the session of an unresponsive client alive (${name})`, async () => {
-      const service = await daemon({ ...options, heartbeat: { interval: 50, timeout: 500 }, linger: 0 })
-      const peer = await client(service.address, { heartbeat: 200 })
-      await until(() => peer.bytes.includes('session_id') && service.statistics.sessions === 0)
     })
 })

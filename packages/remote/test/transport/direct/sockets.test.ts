@@ -20,19 +20,13 @@ import {
   OPENINGS,
   ROUTER,
 } from '../../../../../test/helpers/zmtp.ts'
-import { Connector } from '../../../src/transport/connector.ts'
-import { toHeartbeatOptions } from '../../../src/transport/heartbeat.ts'
-import type { ServerSocketOptions } from '../../../src/transport/server-socket.ts'
-import { bindServerSocket, transportTo } from '../../../src/transport/sockets.ts'
+import { bindServerSocket } from '../../../src/transport/sockets.ts'
 import { blockEventLoop } from '../../helpers/block.ts'
 import { useFixtures } from '../../helpers/fixtures.ts'
 import { Program } from '../../helpers/programs.ts'
 import { hasDirectSockets } from '../../helpers/transports.ts'
+import { createSocketFactories, LIBZMQ_OPTIONS, NO_HEARTBEAT, TCP } from './factories.ts'
 
-const TCP = 'tcp://127.0.0.1:*'
-const NO_HEARTBEAT = { interval: 0, timeout: 0 }
-const FAST_HEARTBEAT = { interval: 100, timeout: 1500 }
-const LIBZMQ_OPTIONS = { linger: 0, sendHighWaterMark: 0, receiveHighWaterMark: 0 }
 /** A frame that is larger than the kernel's socket buffers. */
 const LARGE_FRAME = Buffer.alloc(12 * 2 ** 20, randomBytes(1021))
 const MESSAGES = [
@@ -52,47 +46,7 @@ function busyUntil(condition: () => boolean): void {
 suite('direct sockets', () => {
   const { also, context, daemon } = useFixtures()
   const folder = freshFolder()
-
-  async function echoServer(address = TCP, options: Partial<ServerSocketOptions> = {}) {
-    const defaults = {
-      legacyAddress: undefined,
-      heartbeat: NO_HEARTBEAT,
-      maxMessageSize: -1,
-      context: undefined,
-    }
-    const socket = also(await bindServerSocket({ addresses: [address], ...defaults, ...options }))
-    assert.equal(socket.transport, options.context ? 'libzmq' : 'direct')
-    void socket.serve((messages) => {
-      for (const { frames } of messages) socket.send(frames)
-    })
-    return socket.addresses[0] ?? ''
-  }
-
-  function client(endpoint: string, heartbeat = NO_HEARTBEAT) {
-    const events: string[] = []
-    const messages: Buffer[][] = []
-    const socket = new Connector(
-      {
-        endpoint,
-        key: undefined,
-        certificate: undefined,
-        context: undefined,
-        heartbeat,
-        reach: 'process',
-      },
-      {
-        ready: () => events.push('ready'),
-        received: (frames) => messages.push(frames),
-        lost: () => events.push('lost'),
-        failed: () => events.push('failed'),
-        refused: () => events.push('refused'),
-      },
-    )
-    also({ close: () => socket.stop() })
-    assert.equal(transportTo(endpoint, { key: undefined, context: undefined, heartbeat }), 'direct')
-    socket.start()
-    return { socket, events, messages, ready: () => until(() => events.includes('ready')) }
-  }
+  const { echoServer, client } = createSocketFactories(also)
 
   function recordSocket(socket: Socket) {
     const peer = { socket, bytes: Buffer.alloc(0), close: () => socket.destroy() }
@@ -202,25 +156,6 @@ suite('direct sockets', () => {
     socket.send(['hi'])
     await until(() => peers[1]?.bytes.includes('hi') === true)
     assert.deepEqual(peers[1]?.bytes, bytesOf(`${start}\x03\x05\0\0\0\x02hi`))
-  })
-
-  it("reply to libzmq's heartbeats even if JavaScript is blocked from the start", async () => {
-    const dealer = also(
-      new Dealer({ ...LIBZMQ_OPTIONS, ...toHeartbeatOptions(FAST_HEARTBEAT), reconnectInterval: -1 }),
-    )
-    const [ours, theirs] = [
-      await echoServer(),
-      await echoServer(TCP, { context: shared, heartbeat: FAST_HEARTBEAT }),
-    ]
-    dealer.connect(ours)
-    const { socket, messages, events, ready } = client(theirs)
-    blockEventLoop(FAST_HEARTBEAT.timeout + 700)
-    await ready()
-    socket.send(['alive'])
-    await dealer.send('alive')
-    assert.equal(String(await dealer.receive()), 'alive')
-    await until(() => messages.length > 0)
-    assert.deepEqual(events, ['ready'])
   })
 
   it('disconnect a peer that does not reply to heartbeats', async () => {

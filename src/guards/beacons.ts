@@ -1,6 +1,8 @@
 import { isIPv6 } from 'node:net'
 import os from 'node:os'
 import { CzmqError, invalidValue } from '../common/errors.ts'
+import { C } from '../raw/index.ts'
+import type { Ref } from '../raw/types.ts'
 
 /**
  * Rejects network settings that would make libczmq's `zbeacon` abort the process (`zbeacon.c:149` to `254`).
@@ -28,6 +30,23 @@ export function checkBeaconNetwork({ interface: name, ipv6Address, ipv6McastAddr
   checkIpv6Address('ipv6McastAddress', ipv6McastAddress)
   if (isLinkLocal(ipv6Address) && !ipv6Address.includes('%') && !NON_INTERFACE_NAME.test(name))
     requireInterface(name)
+}
+
+/**
+ * Rejects `ZSYS_IPV4_MCAST_ADDRESS` where libczmq 4.2.1 aborts with it: with IPv6 (`zsys.c:1144`), or on a
+ * single interface (`zsys.c:1349`).
+ *
+ * @throws {@link CzmqError} `ENOTSUP`
+ */
+export function checkIpv4Multicast(): void {
+  if (process.env.ZSYS_IPV4_MCAST_ADDRESS === undefined) return
+  const version: [Ref<number>, Ref<number>, Ref<number>] = [[0], [0], [0]]
+  C.zsys_version(...version)
+  if (version.join('.') !== '4.2.1' || (C.zsys_interface() === '*' && C.zsys_ipv6() === 0)) return
+  throw new CzmqError(
+    'ENOTSUP',
+    "This CZMQ supports ZSYS_IPV4_MCAST_ADDRESS only with the interface '*' and without IPv6. Use Beacon with the option group",
+  )
 }
 
 function checkIpv6Address(name: string, value: string): void {

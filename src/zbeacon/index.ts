@@ -22,7 +22,7 @@ import { integer } from '../common/arguments.ts'
 import { checkSize } from '../common/c-arguments.ts'
 import { CzmqError } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
-import { checkBeaconNetwork } from '../guards/beacons.ts'
+import { checkBeaconNetwork, checkIpv4Multicast } from '../guards/beacons.ts'
 import { failureOf, handleFailedReceive } from '../guards/failure.ts'
 import { adopt, borrow, destroyHandle, isHandle, pointerOf } from '../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
@@ -91,6 +91,7 @@ function start(context: Pointer<'zctx_t'>, port: number): Pointer<'zbeacon_t'> {
     ipv6Address: C.zsys_ipv6_address(),
     ipv6McastAddress: C.zsys_ipv6_mcast_address(),
   })
+  checkIpv4Multicast()
   const self = C.zbeacon_new(context, port)
   if (self) return self
   if (platform.isWindows) throw new CzmqError('ENOTSUP', WINDOWS_MESSAGE)

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
-import { type ChildProcess, execFileSync } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { networkInterfaces } from 'node:os'
 import { Beacon, type BeaconOptions, zbeacon, zsocket, zsys } from '../../src/index.ts'
 import { type Outcome, runChild, runCode } from '../helpers/child.ts'
+import { itIf, skipWithout } from '../helpers/skip.ts'
+import { until } from '../helpers/until.ts'
 import {
   describeNetwork,
   enter,
@@ -29,6 +34,18 @@ const NEIGHBOUR_PROGRAM = `
     if (heard.size === 3) console.log([...heard].sort().join())
   }
 `
+
+/** Creates the point-to-point interface tun0, and keeps it open until stdin ends. */
+const TUNNEL_PROGRAM = `
+import fcntl, os, struct, sys
+TUNSETIFF, IFF_TUN = 0x400454CA, 1
+fcntl.ioctl(os.open('/dev/net/tun', os.O_RDWR), TUNSETIFF, struct.pack('16sH22x', b'tun0', IFF_TUN))
+print(flush=True)
+sys.stdin.read()`
+
+function untilListed(name: string): Promise<void> {
+  return until(() => name in networkInterfaces())
+}
 
 describeNetwork('Beacon in a network', () => {
   let made: Beacon[]
@@ -144,6 +161,64 @@ describeNetwork('Beacon in a network', () => {
       execFileSync('ip', ['link', 'del', 'more0'])
     }
   })
+
+  it("hears all networks of its interface, and with '*' announces in them", async () => {
+    const second = ['10.79.0.1/24', 'dev', INTERFACE]
+    const [unnamed, named, all] = [beacon(), beacon({ interface: INTERFACE }), beacon({ interface: '*' })]
+    execFileSync('ip', ['addr', 'add', ...second])
+    try {
+      all.publish('everywhere', { interval: 20 })
+      for (const each of [unnamed, named, all]) {
+        each.subscribe()
+        const addresses = new Set<string>()
+        while (addresses.size < 2) addresses.add((await each.receive(waitOptions)).address)
+        assert.deepEqual([[...addresses].sort(), each.hostname], [['10.77.0.1', '10.79.0.1'], '10.77.0.1'])
+      }
+    } finally {
+      execFileSync('ip', ['addr', 'del', ...second])
+    }
+  })
+
+  it('is recommended by zbeacon for an IPv4 group on which libczmq would abort', async function () {
+    if (Object.values(zsys.version()).join('.') !== '4.2.1') skipWithout(this, 'CZMQ 4.2.1')
+    const { code, stdout } = await runCode(
+      `import { zbeacon } from '$src/index.ts'
+      try { zbeacon.new(${PORT}) } catch (error) { console.log(error.code) }`,
+      { env: { ZSYS_IPV4_MCAST_ADDRESS: '239.1.2.3' } },
+    )
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: 'ENOTSUP\n' })
+  })
+
+  it("selects an interface by its position in CZMQ's list", () => {
+    assert.equal(beacon({ interface: '0' }).hostname, '10.77.0.1')
+    assert.throws(() => beacon({ interface: '7' }), { code: 'ENODEV' })
+  })
+
+  itIf('python3', spawnSync('python3', ['--version']).status === 0)(
+    'prefers the LAN to a tunnel, and uses a tunnel if there is nothing else',
+    async function () {
+      if (!existsSync('/dev/net/tun')) skipWithout(this, '/dev/net/tun')
+      unplug(host(0))
+      const vpn = spawn('python3', ['-c', TUNNEL_PROGRAM], { stdio: ['pipe', 'pipe', 'inherit'] })
+      try {
+        try {
+          await once(vpn.stdout, 'data')
+          execFileSync('ip', ['addr', 'add', '10.8.0.5/24', 'dev', 'tun0'])
+          execFileSync('ip', ['link', 'set', 'tun0', 'up'])
+          await untilListed('tun0')
+          assert.equal(beacon().hostname, '10.8.0.5')
+        } finally {
+          plugIn(host(0))
+        }
+        await untilListed(INTERFACE)
+        for (const group of [undefined, '239.1.2.3']) assert.equal(beacon({ group }).hostname, '10.77.0.1')
+        assert.equal(beacon({ interface: 'tun0' }).hostname, '10.8.0.5')
+      } finally {
+        vpn.stdin.end()
+        await once(vpn, 'exit')
+      }
+    },
+  )
 
   for (const group of ['239.1.2.3', 'ff02::77', 'ff15::77']) {
     it(`discovers other beacons in the multicast group ${group}`, async () => {

@@ -39,6 +39,7 @@ export class BeaconCore {
   readonly #owner: WeakRef<object>
   #strongOwner: object | undefined
   readonly #listener: Listener
+  #links: Link[] = []
   #senders: Sender[] = []
   readonly #refreshTimer: NodeJS.Timeout | undefined
   #announceTimer: NodeJS.Timeout | undefined
@@ -95,18 +96,19 @@ export class BeaconCore {
     try {
       return findLinks(this.#address.interface, this.#address.group)
     } catch {
-      return this.#senders.map(({ link }) => link)
+      return this.#links
     }
   }
 
   #openLinks(links: Link[]): void {
+    this.#links = links
     for (const link of links) {
       if (this.closed) return
       this.#listener.join(link)
       if (this.#senders.some((each) => isSameLink(each.link, link))) continue
       // Errors are ignored, because the next refresh creates the sender again
       this.#senders.push(new Sender(link, this.#address.group, () => undefined))
-      this.hostname = link.address
+      if (link.isPrimary) this.hostname = link.address
     }
   }
 
@@ -141,7 +143,7 @@ export class BeaconCore {
     const filter = this.#filter
     if (!filter || data.length === 0 || data.length > MAX_ANNOUNCEMENT_BYTES) return
     if (!data.subarray(0, filter.length).equals(filter)) return
-    if (!this.#senders.some((each) => each.link.isInNetwork(from.address))) return
+    if (!this.#links.some((each) => each.isInNetwork(from.address))) return
     if (this.noEcho && this.#senders.some((each) => each.isSourceOf(from))) return
     this.inbox.put({ address: from.address, data: Buffer.from(data) })
   }

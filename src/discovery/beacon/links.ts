@@ -1,6 +1,7 @@
 import { isIPv4 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { failureOf } from '../../guards/failure.ts'
+import { interfaces as listBroadcastInterfaces } from '../../ziflist/index.ts'
 
 /** An address of a network interface, from which announcements are sent. */
 export interface Link {
@@ -9,9 +10,14 @@ export interface Link {
   readonly address: string
   /** The broadcast or multicast address to send to. */
   readonly target: string
-  /** Whether an address may belong to this link's network. */
+  /** Whether an address may belong to a network that is heard through this link. */
   readonly isInNetwork: (address: string) => boolean
+  /** Whether this is the interface's first usable address. */
+  readonly isPrimary: boolean
 }
+
+/** An address, and the name of its interface. */
+type Address = NetworkInterfaceInfo & { readonly name: string }
 
 /** The wildcard that selects all interfaces. */
 export const ALL_INTERFACES = '*'
@@ -19,22 +25,63 @@ export const ALL_INTERFACES = '*'
 /**
  * Returns the links to send on.
  *
- * @param wanted - An interface's name or address, {@link ALL_INTERFACES}, or `''` for the first that is not
- *   the loopback.
+ * @param wanted - An interface's name, address or index in `ziflist`, {@link ALL_INTERFACES}, or `''` for the
+ *   default. An address selects only its own network.
  * @param group - The multicast group; null for broadcast.
  * @throws {@link CzmqError} `EMFILE` if the interfaces cannot be listed.
  */
 export function findLinks(wanted: string, group: string | null): Link[] {
   const family = group === null || isIPv4(group) ? 'IPv4' : 'IPv6'
-  const links = Object.entries(listInterfaces()).flatMap(([name, addresses = []]) =>
-    sortLinkLocalLast(addresses)
-      .filter(
-        (each) => each.family === family && isWanted(wanted, name, each) && (group || canBroadcast(each)),
-      )
-      .slice(0, 1)
-      .map((each) => createLink(name, each, group)),
+  const all = Object.entries(listInterfaces()).flatMap(([name, addresses = []]) =>
+    sortLinkLocalLast(addresses).map((each) => ({ ...each, name })),
   )
-  return wanted === ALL_INTERFACES ? links : links.slice(0, 1)
+  const selector = resolveIndex(wanted, all)
+  const usable = all.filter((each) => each.family === family && (group || canBroadcast(each)))
+  const matching = usable.filter((each) => isWanted(selector, each))
+  if (selector === ALL_INTERFACES)
+    return matching
+      .filter((each) => each === matching.find((other) => isSameNetwork(each, other)))
+      .map((each) => ({
+        ...createLink(each, group, [each]),
+        isPrimary: each === matching.find(({ name }) => name === each.name),
+      }))
+  const chosen = selector === '' ? chooseDefault(matching, all) : matching[0]
+  if (!chosen) return []
+  // Linux lists an address with a label, such as eth0:1, as an interface of its own
+  const siblings = usable.filter(({ name }) => name === chosen.name || name.startsWith(`${chosen.name}:`))
+  return [createLink(chosen, group, selector === chosen.address ? [chosen] : siblings)]
+}
+
+/** As in CZMQ, a digit selects an interface by its position. */
+function resolveIndex(wanted: string, all: readonly Address[]): string {
+  if (!/^\d$/.test(wanted) || all.some(({ name }) => name === wanted)) return wanted
+  const { address } = listBroadcastInterfaces()[Number(wanted)] ?? {}
+  return all.find((each) => each.address === address)?.name ?? wanted
+}
+
+/**
+ * Returns the first address that CZMQ would use, or else the first of all. CZMQ skips interfaces that are
+ * point-to-point or cannot broadcast; Node does not report these flags. CZMQ lists only IPv4, so otherwise a
+ * tunnel is recognised by its lack of a MAC address.
+ */
+function chooseDefault(candidates: readonly Address[], all: readonly Address[]): Address | undefined {
+  if (candidates.length < 2) return candidates[0]
+  const listed = new Set(listBroadcastInterfaces().map(({ address }) => address))
+  const isLan = ({ name, mac }: Address) => {
+    const ipv4 = all.filter((each) => each.name === name && each.family === 'IPv4')
+    return ipv4.length > 0 ? ipv4.some(({ address }) => listed.has(address)) : /[^0:]/.test(mac)
+  }
+  return candidates.find(isLan) ?? candidates[0]
+}
+
+/** Whether one announcement reaches the networks of both addresses. With IPv6, it reaches the whole link. */
+function isSameNetwork(one: Address, other: Address): boolean {
+  if (one.name !== other.name) return false
+  return one.family === 'IPv6' || (one.netmask === other.netmask && contains(one, other.address))
+}
+
+function contains({ address, netmask }: Address, other: string): boolean {
+  return ((ipv4ToNumber(address) ^ ipv4ToNumber(other)) & ipv4ToNumber(netmask)) === 0
 }
 
 let hasWarnedOfLoopback = false
@@ -66,7 +113,7 @@ function sortLinkLocalLast(addresses: NetworkInterfaceInfo[]): NetworkInterfaceI
   return [...addresses].sort((one, other) => isLocal(one) - isLocal(other))
 }
 
-function isWanted(wanted: string, name: string, { address, internal }: NetworkInterfaceInfo): boolean {
+function isWanted(wanted: string, { name, address, internal }: Address): boolean {
   return wanted === '' || wanted === ALL_INTERFACES ? !internal : wanted === name || wanted === address
 }
 
@@ -75,21 +122,26 @@ function canBroadcast({ netmask }: NetworkInterfaceInfo): boolean {
 }
 
 function createLink(
-  name: string,
-  { address, netmask, family }: NetworkInterfaceInfo,
+  { name, address, netmask, family }: Address,
   group: string | null,
+  heard: readonly Address[],
 ): Link {
   if (family === 'IPv6') {
     const scope = address.startsWith('fe80:') ? `%${name}` : ''
-    return { name, address: address + scope, target: `${group}%${name}`, isInNetwork: () => true }
+    return {
+      name,
+      address: address + scope,
+      target: `${group}%${name}`,
+      isInNetwork: () => true,
+      isPrimary: true,
+    }
   }
-  const mask = ipv4ToNumber(netmask)
-  const network = ipv4ToNumber(address) & mask
   return {
     name,
     address,
-    target: group ?? numberToIpv4(network | ~mask),
-    isInNetwork: (other) => (ipv4ToNumber(other) & mask) === network,
+    target: group ?? numberToIpv4(ipv4ToNumber(address) | ~ipv4ToNumber(netmask)),
+    isInNetwork: (other) => heard.some((each) => contains(each, other)),
+    isPrimary: true,
   }
 }
 

@@ -14,6 +14,12 @@ export type Pointer<Name extends string = string> = bigint & {
 }
 
 /**
+ * A `void *` that C returns. As in C, it can be compared with any pointer, which the second member allows.
+ * Anything else needs a {@link cast}.
+ */
+export type VoidPointer = Pointer<'void'> | Pointer<never>
+
+/**
  * A C out parameter: an array whose first element the C function reads, writes, or both.
  * Destructors write `null` into it, as they do in C: `C.zframe_destroy([frame])`.
  */

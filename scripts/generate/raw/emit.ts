@@ -54,6 +54,7 @@ function emitImports(body: string): string {
     'CString',
     'Memory',
     'MessageMemory',
+    'VoidPointer',
     'NativeFunction',
     'Pointer',
     'PollItem',

@@ -140,6 +140,7 @@ function toTsReturnType(type: string, note: Note): string {
   const nullable = note.neverNull ? '' : ' | null'
   if (isText(type)) return `string${nullable}`
   const pointer = /^(?:const )?(\w+) \*(\*?)$/.exec(type)
+  if (pointer?.[1] === 'void' && !pointer[2]) return `VoidPointer${nullable}`
   if (pointer) return `Pointer<'${pointer[1]}${pointer[2] ? ' *' : ''}'>${nullable}`
   if (isCallback(type)) return `Pointer${nullable}`
   if (type === 'void') return 'void'

@@ -203,3 +203,15 @@ describe('strings in containers', () => {
     C.zhash_destroy([table])
   })
 })
+
+describe('C.free', () => {
+  it('refuses a string constant that a container has stored', () => {
+    const list = C.zlist_new()
+    C.zlist_append(list, 'constant')
+    assert.throws(() => C.free(C.zlist_pop(list)), {
+      code: 'ERR_INVALID_ARG_VALUE',
+      message: /string constant/,
+    })
+    C.zlist_destroy([list])
+  })
+})

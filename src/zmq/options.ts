@@ -63,23 +63,33 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
  * C: `zmq_setsockopt`
  * @param option - `zmq.LINGER`, … `USE_FD`, `SOCKS_PROXY` and `CONNECT_ROUTING_ID` are refused, because a bad
  *   value aborts the process later.
- * @param value - Copied.
+ * @param value - Copied. An option that is not a number also takes a string, as UTF-8.
  * @throws {@link CzmqError} `EINVAL` for an invalid option or value; `ERR_CZMQ_SOCKET_TYPE` if the option
  *   does not apply to this socket type; `EBUSY` for a high-water mark once the socket is bound or connected,
  *   with a system's libzmq; `ETERM`.
  */
-export function setsockopt(socket: AnySocket, option: number, value: Uint8Array): void
-export function setsockopt(socket: AnySocket, option: number, value: Uint8Array, ...extra: unknown[]): void {
+export function setsockopt(socket: AnySocket, option: number, value: Uint8Array | string): void
+export function setsockopt(
+  socket: AnySocket,
+  option: number,
+  value: Uint8Array | string,
+  ...extra: unknown[]
+): void {
   checkSize('zmq.setsockopt(socket, option, data)', value, extra)
   const pointer = socketOf(socket, 'socket')
   const checked = integer('option', option)
-  const data = copyOf(bytes('value', value))
+  const data =
+    typeof value === 'string' && takesText(checked) ? Buffer.from(value) : copyOf(bytes('value', value))
   if (UNSAFE_OPTIONS.includes(checked))
     throw invalidValue('option', 'can abort the process; set it through C.zmq_setsockopt')
   checkSocketType(pointer, checked)
   checkNumberRange(checked, data)
   if (checked === SUBSCRIBE || checked === UNSUBSCRIBE) refuseLongSubscription('value', data)
   if (writeOption(pointer, checked, 'value', data) === -1) throw failure('zmq_setsockopt')
+}
+
+function takesText(option: number): boolean {
+  return ['text', 'bytes', 'key'].includes(findOption(option)?.type ?? '')
 }
 
 function findOption(option: number): SocketOption | undefined {

@@ -1,3 +1,4 @@
+import { constants } from 'node:os'
 import { integer, milliseconds } from '../common/arguments.ts'
 import { CzmqError, invalidType, invalidValue, outOfRange } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
@@ -7,6 +8,7 @@ import type { AnySocket } from '../handles/socket-kinds.ts'
 import { POLLERR, POLLIN, POLLOUT, POLLPRI } from '../raw/generated/constants.ts'
 import { waitInterruptibly } from '../raw/io/interruptible.ts'
 import { openFilesLimit, poll as pollItems } from '../raw/io/poll.ts'
+import { lastErrno } from '../raw/library/errno.ts'
 import type { PollItem } from '../raw/types.ts'
 
 /** A socket or file descriptor to poll. */
@@ -90,11 +92,11 @@ function toNativeItem({ socket, fd, events }: Snapshot, name: string): PollItem 
  *   that cannot be polled.
  */
 export function poll(items: Pollable[], timeout: number): number
-/** Polls the first `count` items, as C's signature does. */
+/** Polls the first `count` items, as C's signature does. As in C, it returns -1 if a signal interrupts it. */
 export function poll(items: Pollable[], count: number, timeout: number): number
 export function poll(items: Pollable[], timeout: number, ...extra: unknown[]): number {
   if (!Array.isArray(items)) throw invalidType('items', 'an array', items)
-  if (extra[0] === undefined) return pollAll(items, timeout)
+  if (extra[0] === undefined) return Math.max(0, pollAll(items, timeout))
   return pollAll(items.slice(0, integer('count', timeout, 0, items.length)), extra[0])
 }
 
@@ -110,15 +112,11 @@ function pollAll(items: Pollable[], timeout: unknown): number {
   const polled = given.map(([, item], index) => toNativeItem(item, `items[${index}]`))
   const wait = (slice: number) => pollItems(polled, slice)
   const ready = waitInterruptibly(limit, wait, (count) => count === 0)
-  if (ready === -1) return handlePollFailure()
+  // A wait in time slices reports an interrupt as a timeout with this errno
+  const isInterrupted = ready <= 0 && lastErrno() === constants.errno.EINTR
+  if (ready === -1 && !isInterrupted) throw failure('zmq_poll')
   given.forEach(([item], index) => {
-    item.revents = polled[index]?.revents ?? 0
+    item.revents = isInterrupted ? 0 : (polled[index]?.revents ?? 0)
   })
-  return ready
-}
-
-function handlePollFailure(): 0 {
-  const error = failure('zmq_poll')
-  if (error.code === 'EINTR') return 0
-  throw error
+  return isInterrupted ? -1 : ready
 }

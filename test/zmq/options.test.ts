@@ -32,6 +32,13 @@ describe('zmq.getsockopt and zmq.setsockopt', () => {
     }
   })
 
+  it('take a string, unless the option is a number', () => {
+    zmq.setsockopt(socket, zmq.ROUTING_ID, 'Ada')
+    assert.equal(String(zmq.getsockopt(socket, zmq.ROUTING_ID)), 'Ada')
+    zmq.setsockopt(zsocket.new(context, zmq.SUB), zmq.SUBSCRIBE, '')
+    assert.throws(() => zmq.setsockopt(socket, zmq.LINGER, '1000'), { code: 'ERR_INVALID_ARG_TYPE' })
+  })
+
   it('get strings with a trailing NUL', () => {
     const address = `inproc://${'x'.repeat(200)}`
     zsocket.bind(socket, address)

@@ -8,9 +8,22 @@ type Task = (...args: unknown[]) => unknown
 /** Exports whose names clash with globals. A task function sees them only as properties of `czmq`. */
 const GLOBAL_NAMES = ['Proxy', 'Request']
 
+/** Exports whose names a module may well use for variables of its own. */
+const EVERYDAY_NAMES = [
+  'capability',
+  'context',
+  'diagnostics',
+  'library',
+  'poll',
+  'proxy',
+  'socket',
+  'types',
+  'version',
+]
+
 /** Compiles or imports a task. */
-export async function loadTask(task: ActorData['task']): Promise<Task> {
-  return 'url' in task ? importTask(new URL(task.url)) : compileTask(task.source)
+export async function loadTask(task: ActorData['task'], warn: (message: string) => void): Promise<Task> {
+  return 'url' in task ? importTask(new URL(task.url)) : compileTask(task.source, warn)
 }
 
 async function importTask(url: URL): Promise<Task> {
@@ -21,8 +34,27 @@ async function importTask(url: URL): Promise<Task> {
   return found as Task
 }
 
-function compileTask(source: string): Task {
-  const exported = Object.entries(czmq).filter(([name]) => name !== 'default' && !GLOBAL_NAMES.includes(name))
+/**
+ * Provides an export as a global that warns when it is first read. The task's own variables hide it, so only
+ * a use that the task has not declared causes the warning.
+ */
+function defineWithWarning(name: string, value: unknown, warn: (message: string) => void): void {
+  const set = (next: unknown) => Object.defineProperty(globalThis, name, { value: next, writable: true })
+  const get = () => {
+    warn(
+      `A task uses '${name}', which is czmq's export: a task does not see the variables around it. Pass your own value in args, or write czmq.${name}`,
+    )
+    set(value)
+    return value
+  }
+  Object.defineProperty(globalThis, name, { get, set, configurable: true })
+}
+
+function compileTask(source: string, warn: (message: string) => void): Task {
+  for (const [name, value] of Object.entries(czmq))
+    if (EVERYDAY_NAMES.includes(name) && source.includes(name)) defineWithWarning(name, value, warn)
+  const excluded = ['default', ...GLOBAL_NAMES, ...EVERYDAY_NAMES]
+  const exported = Object.entries(czmq).filter(([name]) => !excluded.includes(name))
   // A task's source may have been compiled to CommonJS. TypeScript, esbuild and Babel then refer to the czmq
   // import by the first three names, and tsx inserts calls to `__name`
   const generated = { czmq_1: czmq, import_czmq: czmq, _czmq: czmq, __name: (value: unknown) => value }
@@ -52,6 +84,8 @@ export function suggestFix(task: ActorData['task'], error: unknown): string {
     (error instanceof SyntaxError && task.source.includes('import.meta'))
   )
     return "\nAn actor's function sees only globals and the exports of czmq. Pass values as args, or pass the URL of a module."
+  if (error instanceof Error && 'code' in error && error.code === 'ERR_MODULE_NOT_FOUND')
+    return "\nAn actor's function cannot import relative to your module. Pass an absolute URL as args, or pass the URL of a module as the task."
   const name = GLOBAL_NAMES.find((each) => task.source.includes(`new ${each}(`))
   return name
     ? `\nIn an actor's function, ${name} is the global. For the class of czmq, write czmq.${name}.`

@@ -45,7 +45,7 @@ const MIN_SOCKETS_FOR_ADVICE = 50
 function explainLimitError(errno: number): string {
   const count = errnoName(errno) === 'EMFILE' ? liveHandles('zsocket') + liveHandles('zsock') : 0
   if (count < MIN_SOCKETS_FOR_ADVICE) return ''
-  return `this thread has ${count} open sockets. Destroy those that you no longer need, because sockets are not garbage-collected while the program blocks`
+  return `this thread has ${count} open sockets. Destroy or close those that you no longer need. Dropped sockets are not garbage-collected while memory is plentiful, or while the event loop is blocked`
 }
 
 /** Explains why libzmq rejected an address. Returns an empty string if the cause is unknown. */

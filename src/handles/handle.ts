@@ -1,6 +1,7 @@
 import { CzmqError, illegalConstructor, invalidType } from '../common/errors.ts'
 import { isOwnedByOtherThread } from '../raw/threads/socket-owners.ts'
 import type { Pointer } from '../raw/types.ts'
+import type { ActorPipe } from './actor-pipe.ts'
 import { captureCreationStack, isDebugging } from './leak-reports.ts'
 import {
   createBorrowedError,
@@ -24,6 +25,8 @@ export { type DestroyReason, diagnostics, type Kind, liveHandles } from './objec
  */
 
 let stateOf: (value: unknown) => ObjectState | undefined
+let readActorPipe: (value: unknown) => ActorPipe | null
+let writeActorPipe: (handle: AnyHandle, pipe: ActorPipe | null) => void
 let constructHandle: (state: ObjectState, owner: AnyHandle | null) => AnyHandle
 
 /**
@@ -36,8 +39,17 @@ export class Handle<Name extends string = string> {
   readonly #state: ObjectState
   /** Keeps the owner from being garbage-collected before this object. */
   readonly #owner: AnyHandle | null
+  /** It is not part of the state, because it refers to this handle. */
+  #actorPipe: ActorPipe | null = null
 
   static {
+    readActorPipe = (value) =>
+      typeof value === 'object' && value !== null && #state in value && value.#state.pointer !== null
+        ? value.#actorPipe
+        : null
+    writeActorPipe = (handle, pipe) => {
+      handle.#actorPipe = pipe
+    }
     stateOf = (value) =>
       typeof value === 'object' && value !== null && #state in value ? value.#state : undefined
     constructHandle = (state, owner) => new Handle(CONSTRUCTOR_TOKEN, state, owner)
@@ -91,6 +103,7 @@ export class Handle<Name extends string = string> {
     const state = this.#state
     if (state.ownership === 'borrowed' && state.owner) throw createBorrowedError(state)
     destroyObject(state, 'asked')
+    state.kind.releaseHandle?.(this)
   }
 
   /** Calls {@link destroy} at the end of a `using` block. */
@@ -241,6 +254,17 @@ export function socketOf(value: unknown, name: string): Pointer {
   if (state?.kind.socket === undefined)
     throw invalidType(name, `a socket: a zsocket, a zsock or a zactor${getWrapperHint(value)}`, value)
   return requireLivePointer(state)
+}
+
+/** Returns the pipe of an actor that has not been destroyed; null for any other value. */
+export function actorPipeOf(value: unknown): ActorPipe | null {
+  return readActorPipe(value)
+}
+
+/** Makes the namespaces send to and receive from a handle through `pipe`. Returns the handle. */
+export function withActorPipe<Self extends AnyHandle>(handle: Self, pipe: ActorPipe | null): Self {
+  writeActorPipe(handle, pipe)
+  return handle
 }
 
 /**

@@ -16,7 +16,7 @@ export function taskStart(task: unknown, args: unknown): TaskStart {
     if (holdsCObject(value))
       throw invalidValue(
         'args',
-        'contains a handle or a socket, which only this thread can use. Pass an endpoint instead',
+        'contains a handle or a socket, which only this thread can use. Pass an endpoint instead, or for a certificate its path or its keys',
       )
     for (const each of value instanceof Map || value instanceof Set ? value.values() : Object.values(value))
       if (typeof each === 'object') values.add(each)

@@ -22,7 +22,10 @@ import { checkSize } from '../common/c-arguments.ts'
 import { invalidType } from '../common/errors.ts'
 import { failure, handleFailedReceive, transferFailure } from '../guards/failure.ts'
 import { refuseMultipartIfConflating } from '../guards/sockets.ts'
+import type { ActorFrame } from '../handles/actor-pipe.ts'
+import type { Handle } from '../handles/handle.ts'
 import {
+  actorPipeOf,
   adopt,
   destroyHandle,
   isHandle,
@@ -34,7 +37,7 @@ import {
 import { type Zframe, zframeKind } from '../handles/message-kinds.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { retryOnEintr } from '../raw/binding/eintr.ts'
-import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
+import { RCVTIMEO, SNDTIMEO, DONTWAIT as ZMQ_DONTWAIT } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { callInterruptibly, prepareSend } from '../raw/io/interruptible.ts'
 import { cast, type Pointer } from '../raw/types.ts'
@@ -110,6 +113,8 @@ export function destroy(self: Zframe | null): void {
  * @throws {@link CzmqError} `ETERM` if the context is terminating, `EFSM`, `ENOTSUP`.
  */
 export function recv(source: AnySocket): Zframe | null {
+  const fromActor = actorPipeOf(source)?.receive(0)
+  if (fromActor !== undefined) return fromActor && toFrame(fromActor)
   const socket = socketOf(source, 'source')
   const frame = callInterruptibly(() => C.zframe_recv(socket), socket, RCVTIMEO)
   return frame ? adopt(zframeKind, frame) : handleFailedReceive('zframe_recv', socket)
@@ -122,9 +127,17 @@ export function recv(source: AnySocket): Zframe | null {
  * @throws {@link CzmqError} As {@link recv}.
  */
 export function recvNowait(source: AnySocket): Zframe | null {
+  const fromActor = actorPipeOf(source)?.receive(ZMQ_DONTWAIT)
+  if (fromActor !== undefined) return fromActor && toFrame(fromActor)
   const socket = socketOf(source, 'source')
   const frame = C.zframe_recv_nowait(socket)
   return frame ? adopt(zframeKind, frame) : handleFailedReceive('zframe_recv_nowait', socket)
+}
+
+function toFrame({ data, hasMore }: ActorFrame): Zframe {
+  const frame = newFrame(data)
+  C.zframe_set_more(frame, Number(hasMore))
+  return adopt(zframeKind, frame)
 }
 
 /**
@@ -138,17 +151,29 @@ export function recvNowait(source: AnySocket): Zframe | null {
  *   arrived; `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`; `ERR_CZMQ_BORROWED`. The frame was not sent and is
  *   unchanged.
  */
-export function send(self: Zframe, dest: AnySocket, flags = 0): void {
+export function send(self: Zframe, dest: AnySocket | Handle<'zproxy'>, flags = 0): void {
   const checked = integer('flags', flags, 0, MORE + REUSE + DONTWAIT)
   const reused = (checked & REUSE) !== 0
   const frame = reused ? pointer(self) : cast<'zframe_t'>(ownedPointerOf(zframeKind, self))
-  const socket = socketOf(dest, 'dest')
+  const pipe = actorPipeOf(dest)
+  if (pipe) {
+    pipe.send({
+      frames: () => [readContent(frame)],
+      hasMore: (checked & MORE) !== 0,
+      isNonblocking: (checked & DONTWAIT) !== 0,
+      send: (socket) => sendToSocket(frame, socket, checked | REUSE),
+    })
+    if (!reused) C.zframe_destroy([frame])
+  } else sendToSocket(frame, socketOf(dest, 'dest'), checked)
+  if (!reused) markTaken(self)
+}
+
+function sendToSocket(frame: Pointer<'zframe_t'>, socket: Pointer, checked: number): void {
   if (checked & MORE) refuseMultipartIfConflating(socket)
   const call = () => C.zframe_send([frame], socket, checked)
   prepareSend(socket, (checked & MORE) !== 0)
   const result = checked & DONTWAIT ? retryOnEintr(call)() : callInterruptibly(call, socket, SNDTIMEO)
   if (result === -1) throw transferFailure('zframe_send', socket)
-  if (!reused) markTaken(self)
 }
 
 /**

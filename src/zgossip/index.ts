@@ -21,12 +21,21 @@
  */
 
 import { boundedText, text } from '../common/arguments.ts'
+import { warnOnceNow } from '../common/blocking-warning.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { checkAgentIpcPath } from '../endpoints/ipc-paths.ts'
 import { checkAgentEndpoint } from '../guards/agent-endpoints.ts'
 import { checkCurveKey } from '../guards/agent-security.ts'
+import { CommandPipe, type CommandTable } from '../guards/command-pipe.ts'
 import { handleFailedReceive } from '../guards/failure.ts'
-import { type AnyHandle, adopt, destroyHandle, pointerOf, socketOf } from '../handles/handle.ts'
+import {
+  type AnyHandle,
+  adopt,
+  destroyHandle,
+  pointerOf,
+  socketOf,
+  withActorPipe,
+} from '../handles/handle.ts'
 import { globalContext, type Zgossip } from '../handles/socket-kinds.ts'
 import { MAX_KEY_SIZE, MAX_VALUE_SIZE } from '../raw/agent/gossip-codec.ts'
 import type { AgentSecurityOptions } from '../raw/agent/socket-set-up.ts'
@@ -67,7 +76,8 @@ function create(name = 'zgossip'): Zgossip {
   const checked = boundedText('name', name, 255)
   const self = adopt(zgossipKind, startAgent('gossip', globalContext()).control)
   request(self.pointer, 'name', checked)
-  return self
+  const reply = (frames: readonly string[]) => void request(pointer(self), 'reply', ...frames)
+  return withActorPipe(self, new CommandPipe(self, COMMANDS, { reply, onUnknown: warnOfUnknownCommand }))
 }
 
 /**
@@ -248,4 +258,24 @@ function getSecurityOptions(self: Zgossip): AgentSecurityOptions {
  */
 export function verbose(self: Zgossip): void {
   request(pointer(self), 'verbose')
+}
+
+const COMMANDS: CommandTable<Zgossip> = {
+  VERBOSE: { min: 0, max: 0, run: verbose },
+  BIND: { min: 1, max: 1, run: bind },
+  CONNECT: { min: 1, max: 2, run: connect },
+  PUBLISH: { min: 2, max: 2, run: publish },
+  STATUS: { min: 0, max: 0, reply: 'result', run: status },
+  PORT: { min: 0, max: 0, reply: 'result', run: port },
+  'SET PUBLICKEY': { min: 1, max: 1, run: setPublickey },
+  'SET SECRETKEY': { min: 1, max: 1, run: setSecretkey },
+  'ZAP DOMAIN': { min: 1, max: 1, run: zapDomain },
+}
+
+/** CZMQ's actor, too, only logs a command that it does not know. */
+function warnOfUnknownCommand(): void {
+  warnOnceNow(
+    'CZMQ_IGNORED_COMMAND',
+    `A gossip node has ignored a command. It supports only ${Object.keys(COMMANDS).join(', ')}`,
+  )
 }

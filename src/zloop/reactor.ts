@@ -7,7 +7,7 @@ import { C } from '../raw/index.ts'
 import { waitInterruptibly } from '../raw/io/interruptible.ts'
 import { poll } from '../raw/io/poll.ts'
 import { isCtrlCPending } from '../raw/io/signals.ts'
-import { hasFailedTwice, type Source, Sources } from './sources.ts'
+import { hasEnded, hasFailedTwice, type Source, Sources } from './sources.ts'
 import { type ScheduledCall, TimerHeap } from './timer-heap.ts'
 
 /** The result of a run: -1 if a handler stopped it, or 0 if it was interrupted or had nothing left to do. */
@@ -126,7 +126,7 @@ export class Reactor {
   #callSources(sources: readonly Source[]): Outcome | null {
     for (const each of sources) {
       const { revents } = each.item
-      if (revents === 0 || each.isRemoved) continue
+      if (revents === 0 || hasEnded(each)) continue
       if (hasFailedTwice(each, revents)) {
         this.sources.end((other) => other === each)
         this.log("can't poll: removed after errors")

@@ -5,6 +5,9 @@
  * Unread events are queued without limit. CZMQ's actor is not used, because it blocks the socket if its
  * events are not read.
  *
+ * `zstr.recvx` and the other general receivers return libzmq's two frames for an event. If the monitor comes
+ * from `zactor.new` or has got a command, they return CZMQ's three strings: name, value and endpoint.
+ *
  * @example
  * ```ts
  * const monitor = zmonitor.new(server)
@@ -17,16 +20,30 @@
  *
  * @module
  */
+
+import { constants } from 'node:os'
 import { checkAbsent, isIteration } from '../common/c-arguments.ts'
 import { CzmqError } from '../common/errors.ts'
 import { startOwnMonitor } from '../endpoints/handshake-watch.ts'
 import { openPair, sourceOf } from '../endpoints/monitors.ts'
+import { CommandPipe, type CommandTable } from '../guards/command-pipe.ts'
 import { handleFailedReceive } from '../guards/failure.ts'
-import { type AnyHandle, adopt, destroyHandle, pointerOf, socketOf } from '../handles/handle.ts'
+import type { ActorFrame } from '../handles/actor-pipe.ts'
+import {
+  type AnyHandle,
+  adopt,
+  destroyHandle,
+  type HandleStatus,
+  pointerOf,
+  socketOf,
+  statusOf,
+  withActorPipe,
+} from '../handles/handle.ts'
 import type { AnySocket, Zmonitor } from '../handles/socket-kinds.ts'
 import * as zmq from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { hasMoreFrames, receiveBytes } from '../raw/io/messages.ts'
+import { setErrno } from '../raw/library/errno.ts'
 import type { Pointer } from '../raw/types.ts'
 import { decodeEvent, toEventMask, type ZmonitorEvent, type ZmonitorEventName } from './events.ts'
 import { sources, zmonitorKind } from './kind.ts'
@@ -44,11 +61,16 @@ interface MonitorState {
   /** Whether MONITOR_STOPPED has been received. */
   ended: boolean
   verbose: boolean
+  /**
+   * The value of an event whose name has been received as a string; null once the value has been received,
+   * too. The endpoint stays in the socket until its turn, so that polling and `rcvmore` work.
+   */
+  unreadValue?: string | null | undefined
 }
 
 const states = new WeakMap<AnyHandle, MonitorState>()
 /** The active monitor of each socket. libzmq supports only one at a time. */
-const monitors = new WeakMap<AnyHandle, WeakRef<Zmonitor>>()
+const monitors = new WeakMap<AnyHandle, HandleStatus>()
 
 function pointer(self: Zmonitor): Pointer {
   return pointerOf(zmonitorKind, self, 'self')
@@ -81,7 +103,11 @@ function create(socket: AnySocket, ...extra: unknown[]): Zmonitor {
   sources.set(pair, source)
   const self = adopt(zmonitorKind, pair, socket.owner)
   states.set(self, { socket, mask: 0, started: false, ended: false, verbose: false })
-  return self
+  const pipe: CommandPipe<Zmonitor> = new CommandPipe(self, COMMANDS, {
+    receive: (flags) => (pipe.isUsedAsActor ? receiveString(self, flags) : undefined),
+    flush: () => dropPartialEvent(self),
+  })
+  return withActorPipe(self, pipe)
 }
 
 /**
@@ -127,15 +153,10 @@ export function start(self: Zmonitor): void {
   if (state.started) throw alreadyStartedError('The monitor has already started')
   if (state.mask === 0)
     throw new CzmqError('EINVAL', 'The monitor has no events to report; call zmonitor.listen first')
-  if (findMonitor(state.socket)) throw new CzmqError('EBUSY', 'This socket already has a monitor')
+  if (monitors.get(state.socket)?.pointer) throw new CzmqError('EBUSY', 'This socket already has a monitor')
   startOwnMonitor(sourceOf(state.socket), pointer(self), state.mask | zmq.EVENT_MONITOR_STOPPED)
   state.started = true
-  monitors.set(state.socket, new WeakRef(self))
-}
-
-function findMonitor(socket: AnySocket): Zmonitor | null {
-  const found = monitors.get(socket)?.deref()
-  return found && !found.destroyed ? found : null
+  monitors.set(state.socket, statusOf(self))
 }
 
 /**
@@ -162,9 +183,41 @@ export function recvNowait(self: Zmonitor): ZmonitorEvent | null {
 function receiveEvent(self: Zmonitor, flags: number): ZmonitorEvent | null {
   const state = getState(self)
   if (!state.started || state.ended) return null
+  dropPartialEvent(self)
   const frames = receiveFrames(pointer(self), flags)
-  if (frames === null) return null
-  const event = decodeEvent(frames)
+  return frames && noteEvent(state, decodeEvent(frames))
+}
+
+/** Returns the next frame that CZMQ's actor would send. */
+function receiveString(self: Zmonitor, flags: number): ActorFrame | null {
+  const state = getState(self)
+  const { unreadValue } = state
+  if (typeof unreadValue === 'string') {
+    state.unreadValue = null
+    return { data: Buffer.from(unreadValue), hasMore: true }
+  }
+  const data = receiveBytes(pointer(self), flags)
+  if (data === null) return handleFailedReceive('zmq_msg_recv')
+  state.unreadValue = undefined
+  if (unreadValue === null) return { data, hasMore: false }
+  const event = noteEvent(state, decodeEvent([data]))
+  if (event) {
+    state.unreadValue = String(event.value)
+    return { data: Buffer.from(event.event), hasMore: true }
+  }
+  C.zsock_flush(pointer(self))
+  setErrno(constants.errno.EAGAIN)
+  return null
+}
+
+function dropPartialEvent(self: Zmonitor): void {
+  const state = getState(self)
+  if (state.unreadValue !== undefined) C.zsock_flush(pointer(self))
+  state.unreadValue = undefined
+}
+
+/** Logs an event and notes the last one. Returns null if the program has not asked for it. */
+function noteEvent(state: MonitorState, event: ZmonitorEvent): ZmonitorEvent | null {
   if (state.verbose) C.zsys_info('%s', `zmonitor: ${event.event} ${event.value} ${event.address}`)
   if (event.event !== 'MONITOR_STOPPED') return event
   state.ended = true
@@ -188,4 +241,14 @@ function receiveFrames(socket: Pointer, flags: number): Buffer[] | null {
  */
 export function verbose(self: Zmonitor): void {
   getState(self).verbose = true
+}
+
+const COMMANDS: CommandTable<Zmonitor> = {
+  VERBOSE: { min: 0, max: 0, run: verbose },
+  LISTEN: {
+    min: 1,
+    max: Infinity,
+    run: (self, ...events) => listen(self, ...(events as ZmonitorEventName[])),
+  },
+  START: { min: 0, max: 0, reply: 'signal', run: start },
 }

@@ -1,17 +1,22 @@
 import { constants as system } from 'node:os'
 import { handleFailedReceive, transferFailureOf } from '../guards/failure.ts'
 import { refuseMultipartIfConflating } from '../guards/sockets.ts'
-import { adopt, markTaken, ownedPointerOf, socketOf } from '../handles/handle.ts'
+import { receiveFromActor } from '../handles/actor-pipe.ts'
+import type { Handle } from '../handles/handle.ts'
+import { actorPipeOf, adopt, markTaken, ownedPointerOf, socketOf } from '../handles/handle.ts'
 import { type Zmsg, zmsgKind } from '../handles/message-kinds.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
-import { RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
+import { DONTWAIT, RCVTIMEO, SNDTIMEO } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { endBrokenMessage } from '../raw/io/broken-message.ts'
 import { callInterruptibly, prepareSend } from '../raw/io/interruptible.ts'
 import { lastErrno } from '../raw/library/errno.ts'
+import type { Pointer } from '../raw/types.ts'
 import { cast } from '../raw/types.ts'
+import { readContent } from '../zframe/content.ts'
+import { buildMessage } from './assemble.ts'
 import { invalidateSentFrames } from './lent.ts'
-import { listFrames } from './pointer.ts'
+import { listFrames, pointer } from './pointer.ts'
 
 /**
  * Blocks until a whole message arrives, and returns it. Returns `null` if the socket's `rcvtimeo` expires, or
@@ -21,6 +26,8 @@ import { listFrames } from './pointer.ts'
  * @throws {@link CzmqError} `ETERM` if the context is terminating, `EFSM`, `ENOTSUP`.
  */
 export function recv(source: AnySocket): Zmsg | null {
+  const frames = receiveFromActor(actorPipeOf(source), 0)
+  if (frames !== undefined) return frames && toMessage(frames)
   const socket = socketOf(source, 'source')
   const message = callInterruptibly(() => C.zmsg_recv(socket), socket, RCVTIMEO)
   return message ? adopt(zmsgKind, message) : handleFailedReceive('zmsg_recv', socket)
@@ -33,6 +40,8 @@ export function recv(source: AnySocket): Zmsg | null {
  * @throws {@link CzmqError} As {@link recv}.
  */
 export function recvNowait(source: AnySocket): Zmsg | null {
+  const frames = receiveFromActor(actorPipeOf(source), DONTWAIT)
+  if (frames !== undefined) return frames && toMessage(frames)
   const socket = socketOf(source, 'source')
   const message = C.zmsg_recv_nowait(socket)
   return message ? adopt(zmsgKind, message) : handleFailedReceive('zmsg_recv_nowait', socket)
@@ -51,7 +60,7 @@ export function recvNowait(source: AnySocket): Zmsg | null {
  * @throws {@link CzmqError} `EAGAIN` when `sndtimeo` has expired; `EINTR` when a signal arrived;
  *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`, `EINVAL`.
  */
-export function send(self: Zmsg, dest: AnySocket): void {
+export function send(self: Zmsg, dest: AnySocket | Handle<'zproxy'>): void {
   sendMessage(self, dest, 'zmsg_send')
 }
 
@@ -62,13 +71,30 @@ export function send(self: Zmsg, dest: AnySocket): void {
  * C: `zmsg_sendm`
  * @throws {@link CzmqError} As {@link send}.
  */
-export function sendm(self: Zmsg, dest: AnySocket): void {
+export function sendm(self: Zmsg, dest: AnySocket | Handle<'zproxy'>): void {
   sendMessage(self, dest, 'zmsg_sendm')
 }
 
-function sendMessage(self: Zmsg, dest: AnySocket, call: 'zmsg_send' | 'zmsg_sendm'): void {
+function sendMessage(self: Zmsg, dest: AnySocket | Handle<'zproxy'>, call: 'zmsg_send' | 'zmsg_sendm'): void {
   const message = cast<'zmsg_t'>(ownedPointerOf(zmsgKind, self))
-  const socket = socketOf(dest, 'dest')
+  const pipe = actorPipeOf(dest)
+  if (!pipe) {
+    sendToSocket(self, socketOf(dest, 'dest'), call)
+    return
+  }
+  pipe.send({
+    frames: () => listFrames(message).map(readContent),
+    hasMore: call === 'zmsg_sendm',
+    send: (socket) => sendToSocket(self, socket, call),
+  })
+  if (self.destroyed) return
+  // The actor has only read the message
+  markTaken(self)
+  C.zmsg_destroy([message])
+}
+
+function sendToSocket(self: Zmsg, socket: Pointer, call: 'zmsg_send' | 'zmsg_sendm'): void {
+  const message = pointer(self)
   const size = C.zmsg_size(message)
   if (size > 1) refuseMultipartIfConflating(socket)
   prepareSend(socket, call === 'zmsg_sendm')
@@ -83,4 +109,10 @@ function sendMessage(self: Zmsg, dest: AnySocket, call: 'zmsg_send' | 'zmsg_send
     invalidateSentFrames(self, listFrames(message))
   }
   throw transferFailureOf(errno, call, socket)
+}
+
+function toMessage(frames: readonly Buffer[]): Zmsg {
+  return buildMessage((append) => {
+    for (const each of frames) append(each)
+  })
 }

@@ -16,20 +16,17 @@
 import { constants } from 'node:os'
 import { flag, milliseconds } from '../common/arguments.ts'
 import { invalidValue } from '../common/errors.ts'
-import { adopt, destroyHandle, type Handle, onDestroy, pointerOf, socketOf } from '../handles/handle.ts'
+import { adopt, destroyHandle, onDestroy, pointerOf, socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { C } from '../raw/index.ts'
 import { waitInterruptibly } from '../raw/io/interruptible.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import { cast, type Pointer } from '../raw/types.ts'
-import { type Zpoller, zpollerKind } from './kind.ts'
+import { readersByPoller, type Zpoller, zpollerKind } from './kind.ts'
 import { checkPollable, Readers } from './readers.ts'
 
 export type { Zpoller } from './kind.ts'
 export { create as new }
-
-/** The only strong reference to each poller's readers, so that they are released together with the poller. */
-const readersByPoller = new WeakMap<Handle, Readers>()
 
 function pointer(self: Zpoller): Pointer<'zpoller_t'> {
   return cast<'zpoller_t'>(pointerOf(zpollerKind, self))

@@ -10,11 +10,11 @@ import type { Pointer } from '../raw/types.ts'
 /**
  * The sockets of a poller. A destroy callback on each socket removes it from the poller, and a destroy
  * callback on the poller unregisters those. The finalization registry keeps all these callbacks alive. They
- * must therefore refer to `#handles` only weakly, or the sockets would never be garbage-collected.
+ * must therefore not refer to a handle, or the sockets would never be garbage-collected.
  */
 export class Readers {
   readonly #poller: Pointer<'zpoller_t'>
-  readonly #handles = new Map<Pointer, AnySocket>()
+  readonly #added = new Map<Pointer, AnySocket>()
   readonly #watches = new Map<Pointer, () => void>()
   /**
    * Whether the last wait was interrupted. This is tracked here because libczmq does not always report it. It
@@ -25,6 +25,13 @@ export class Readers {
 
   constructor(poller: Pointer<'zpoller_t'>) {
     this.#poller = poller
+  }
+
+  /** The readers, without those that were destroyed. */
+  get #handles(): Map<Pointer, AnySocket> {
+    if (this.#added.size > this.#watches.size)
+      for (const each of this.#added.keys()) if (!this.#watches.has(each)) this.#added.delete(each)
+    return this.#added
   }
 
   get isEmpty(): boolean {
@@ -48,21 +55,19 @@ export class Readers {
   add(reader: AnySocket, socket: Pointer): void {
     if (C.zpoller_add(this.#poller, socket) === -1) throw failure('zpoller_add')
     this.#handles.set(socket, reader)
-    const handles = new WeakRef(this.#handles)
-    this.#watches.set(socket, onDestroy(reader, createRemover(this.#poller, socket, this.#watches, handles)))
+    this.#watches.set(socket, onDestroy(reader, createRemover(this.#poller, socket, this.#watches)))
   }
 
   remove(socket: Pointer): void {
-    createRemover(this.#poller, socket, this.#watches, new WeakRef(this.#handles))()
+    createRemover(this.#poller, socket, this.#watches)()
+    this.#added.delete(socket)
   }
 
   /** A function that unregisters the readers' destroy callbacks. Call it when the poller is destroyed. */
   get cleanup(): () => void {
     const watches = this.#watches
-    const handles = new WeakRef(this.#handles)
     return () => {
       for (const unwatch of watches.values()) unwatch()
-      handles.deref()?.clear()
     }
   }
 }
@@ -72,13 +77,11 @@ function createRemover(
   poller: Pointer<'zpoller_t'>,
   socket: Pointer,
   watches: Map<Pointer, () => void>,
-  handles: WeakRef<Map<Pointer, AnySocket>>,
 ): () => void {
   return () => {
     C.zpoller_remove(poller, socket)
     watches.get(socket)?.()
     watches.delete(socket)
-    handles.deref()?.delete(socket)
   }
 }
 

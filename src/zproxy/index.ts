@@ -22,11 +22,13 @@ import { CzmqError, invalidValue } from '../common/errors.ts'
 import { checkAgentIpcPath } from '../endpoints/ipc-paths.ts'
 import { checkAgentEndpoint, parseAgentEndpoints } from '../guards/agent-endpoints.ts'
 import { checkCurveKey } from '../guards/agent-security.ts'
-import { adopt, destroyHandle, pointerOf } from '../handles/handle.ts'
+import { CommandPipe, type CommandTable } from '../guards/command-pipe.ts'
+import { adopt, destroyHandle, pointerOf, withActorPipe } from '../handles/handle.ts'
 import { globalContext } from '../handles/socket-kinds.ts'
 import * as zmq from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { request, startAgent } from '../raw/threads/agents.ts'
+import { parseSide, parseSocketType } from './command-arguments.ts'
 import { type Zproxy, zproxyKind } from './kind.ts'
 import { checkDomain, checkSide, checkType, getSettings, type Side } from './settings.ts'
 
@@ -71,7 +73,8 @@ function create(): Zproxy
 function create(...extra: unknown[]): Zproxy {
   if (!isIteration(extra[0], extra.slice(1)))
     checkAbsent('context', extra[0], 'zproxy.new(), then zproxy.frontend and zproxy.backend')
-  return adopt(zproxyKind, startAgent('proxy', globalContext()).control)
+  const self = adopt(zproxyKind, startAgent('proxy', globalContext()).control)
+  return withActorPipe(self, new CommandPipe(self, COMMANDS))
 }
 
 /**
@@ -224,4 +227,39 @@ export function curve(self: Zproxy, side: Side, publicKey: string, secretKey: st
  */
 export function verbose(self: Zproxy): void {
   request(pointerOf(zproxyKind, self, 'self'), 'verbose')
+}
+
+const COMMANDS: CommandTable<Zproxy> = {
+  VERBOSE: { min: 0, max: 0, reply: 'signal', run: verbose },
+  FRONTEND: {
+    min: 2,
+    max: Infinity,
+    reply: 'signal',
+    run: (self, type = '', endpoints = '', ...topics) =>
+      frontend(self, parseSocketType(type), endpoints, ...topics),
+  },
+  BACKEND: {
+    min: 2,
+    max: Infinity,
+    reply: 'signal',
+    run: (self, type = '', endpoints = '', ...topics) =>
+      backend(self, parseSocketType(type), endpoints, ...topics),
+  },
+  CAPTURE: { min: 1, max: 1, reply: 'signal', run: capture },
+  PAUSE: { min: 0, max: 0, reply: 'signal', run: pause },
+  RESUME: { min: 0, max: 0, reply: 'signal', run: resume },
+  DOMAIN: {
+    min: 2,
+    max: 2,
+    reply: 'signal',
+    run: (self, side = '', name = '') => domain(self, parseSide(side), name),
+  },
+  PLAIN: { min: 1, max: 1, reply: 'signal', run: (self, side = '') => plain(self, parseSide(side)) },
+  CURVE: {
+    min: 3,
+    max: 3,
+    reply: 'signal',
+    run: (self, side = '', publicKey = '', secretKey = '') =>
+      curve(self, parseSide(side), publicKey, secretKey),
+  },
 }

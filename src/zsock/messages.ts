@@ -1,5 +1,6 @@
 import { checkOutputs } from '../common/c-arguments.ts'
 import { handleFailedReceive } from '../guards/failure.ts'
+import type { Handle } from '../handles/handle.ts'
 import { socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { pack, parseBrecvPicture, unpack } from './binary.ts'
@@ -26,12 +27,11 @@ import { decodeOrThrow } from './reader.ts'
  *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`.
  */
 export function send<const Picture extends string>(
-  dest: AnySocket,
+  dest: AnySocket | Handle<'zproxy'>,
   picture: Picture & CheckedPicture<Picture, SendValues<Picture>>,
   ...values: SendValues<Picture>
 ): void {
-  const socket = socketOf(dest, 'dest')
-  sendFrames(socket, encode(picture, values), 'zsock_send')
+  sendFrames(dest, () => encode(picture, values), 'zsock_send')
 }
 
 /**
@@ -57,7 +57,7 @@ export function recv<const Picture extends string>(
   checkOutputs('values = zsock.recv(socket, picture)', picture, extra)
   const socket = socketOf(source, 'source')
   const letters = parseRecvPicture(picture)
-  const frames = receiveFrames(socket)
+  const frames = receiveFrames(source, 'zsock_recv')
   if (frames === null) return handleFailedReceive('zsock_recv', socket)
   return decodeOrThrow(picture, frames, 'zsock_recv', () => decode(letters, frames)) as RecvValues<Picture>
 }
@@ -75,12 +75,11 @@ export function recv<const Picture extends string>(
  * @throws As {@link send}.
  */
 export function bsend<const Picture extends string>(
-  dest: AnySocket,
+  dest: AnySocket | Handle<'zproxy'>,
   picture: Picture & CheckedPicture<Picture, BsendValues<Picture>>,
   ...values: BsendValues<Picture>
 ): void {
-  const socket = socketOf(dest, 'dest')
-  sendFrames(socket, pack(picture, values), 'zsock_bsend')
+  sendFrames(dest, () => pack(picture, values), 'zsock_bsend')
 }
 
 /**
@@ -102,7 +101,7 @@ export function brecv<const Picture extends string>(
   checkOutputs('values = zsock.brecv(socket, picture)', picture, extra)
   const socket = socketOf(source, 'source')
   const letters = parseBrecvPicture(picture)
-  const frames = receiveFrames(socket)
+  const frames = receiveFrames(source, 'zsock_brecv')
   if (frames === null) return handleFailedReceive('zsock_brecv', socket)
   return decodeOrThrow(picture, frames, 'zsock_brecv', () => unpack(letters, frames)) as BrecvValues<Picture>
 }

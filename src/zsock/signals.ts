@@ -1,14 +1,14 @@
 import { integer } from '../common/arguments.ts'
 import { transferFailure } from '../guards/failure.ts'
 import { refuseLateOption } from '../guards/sockets.ts'
-import { isHandle, socketOf } from '../handles/handle.ts'
+import type { Handle } from '../handles/handle.ts'
+import { actorPipeOf, isHandle, socketOf } from '../handles/handle.ts'
 import { type AnySocket, type Zsock, zsockKind } from '../handles/socket-kinds.ts'
 import { SNDHWM } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
-import { sendBytes } from '../raw/io/messages.ts'
 import { signalFrame, signalStatusOf } from '../raw/io/signal-frame.ts'
 import type { Pointer } from '../raw/types.ts'
-import { receiveFrames } from './frames.ts'
+import { receiveFrames, sendFrames } from './frames.ts'
 import { zsockPointer } from './pointer.ts'
 
 /**
@@ -20,24 +20,21 @@ import { zsockPointer } from './pointer.ts'
  *   arrived, `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`.
  */
 export function signal(dest: AnySocket, status: number): void {
-  const socket = socketOf(dest, 'dest')
-  const frame = signalFrame(integer('status', status, 0, 255))
-  if (sendBytes(socket, frame, frame.length, 0) === -1) throw transferFailure('zsock_signal', socket)
+  sendFrames(dest, () => [signalFrame(integer('status', status, 0, 255))], 'zsock_signal')
 }
 
 /**
  * Waits for a signal and returns its status, 0 to 255. Blocks. Messages that arrive first and are not signals
- * are dropped.
+ * are dropped. Returns 255 for an actor whose task has failed.
  *
  * C: `zsock_wait`
  * @throws {@link CzmqError} `EAGAIN` when `rcvtimeo` has expired, `EINTR` when an operating system signal
  *   arrived, `ENOTSUP`, `EFSM`, `ETERM`.
  */
-export function wait(source: AnySocket): number {
-  const socket = socketOf(source, 'source')
+export function wait(source: AnySocket | Handle<'zproxy'>): number {
   for (;;) {
-    const frames = receiveFrames(socket)
-    if (frames === null) throw transferFailure('zsock_wait', socket)
+    const frames = receiveFrames(source, 'zsock_wait')
+    if (frames === null) throw transferFailure('zsock_wait', socketOf(source, 'source'))
     const status = signalStatusOf(frames)
     if (status !== null) return status
   }
@@ -49,6 +46,7 @@ export function wait(source: AnySocket): number {
  * C: `zsock_flush`
  */
 export function flush(source: AnySocket): void {
+  actorPipeOf(source)?.flush?.()
   C.zsock_flush(socketOf(source, 'source'))
 }
 

@@ -22,7 +22,7 @@ import { checkedUnbind } from '../endpoints/bound-endpoints.ts'
 import { withNumericHost } from '../endpoints/host-names.ts'
 import { failure, transferFailure } from '../guards/failure.ts'
 import { refuseDisconnect, refuseMultipartIfConflating, socketType } from '../guards/sockets.ts'
-import { borrowSocket, destroyHandle, isHandle, pointerOf } from '../handles/handle.ts'
+import { actorPipeOf, borrowSocket, destroyHandle, isHandle, pointerOf } from '../handles/handle.ts'
 import { type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
 import { retryOnEintr } from '../raw/binding/eintr.ts'
 import { DYNAMIC_PORTS } from '../raw/compat/zsocket.ts'
@@ -368,6 +368,18 @@ export function sendmem(socket: Zsocket, data: Uint8Array, flags = 0, ...extra: 
   const pointer = pointerOfSocket(socket)
   const checked = bytes('data', data)
   const options = integer('flags', extra[0] ?? flags, 0, ALL_FRAME_FLAGS)
+  const pipe = actorPipeOf(socket)
+  if (!pipe) sendMemory(pointer, checked, options)
+  else
+    pipe.send({
+      frames: () => [checked],
+      hasMore: (options & FRAME_MORE) !== 0,
+      isNonblocking: (options & FRAME_DONTWAIT) !== 0,
+      send: () => sendMemory(pointer, checked, options),
+    })
+}
+
+function sendMemory(pointer: Pointer, checked: Uint8Array, options: number): void {
   if (options & FRAME_MORE) refuseMultipartIfConflating(pointer)
   const send = () => C.zsocket_sendmem(pointer, checked, sizeOf(checked), options)
   prepareSend(pointer, (options & FRAME_MORE) !== 0)
@@ -394,8 +406,13 @@ const FRAME_DONTWAIT = 4
  */
 export function signal(socket: Zsocket): void {
   const pointer = pointerOfSocket(socket)
-  if (callInterruptibly(() => C.zsocket_signal(pointer), pointer, SNDTIMEO) === -1)
-    throw transferFailure('zsocket_signal', pointer)
+  const send = () => {
+    if (callInterruptibly(() => C.zsocket_signal(pointer), pointer, SNDTIMEO) === -1)
+      throw transferFailure('zsocket_signal', pointer)
+  }
+  const pipe = actorPipeOf(socket)
+  if (pipe) pipe.send({ frames: () => [''], send })
+  else send()
 }
 
 /**
@@ -407,6 +424,8 @@ export function signal(socket: Zsocket): void {
  */
 export function wait(socket: Zsocket): void {
   const pointer = pointerOfSocket(socket)
-  if (callInterruptibly(() => C.zsocket_wait(pointer), pointer, RCVTIMEO) === -1)
+  const frame = actorPipeOf(socket)?.receive(0)
+  if (frame) return
+  if (frame === null || callInterruptibly(() => C.zsocket_wait(pointer), pointer, RCVTIMEO) === -1)
     throw transferFailure('zsocket_wait', pointer)
 }

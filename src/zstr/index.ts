@@ -14,12 +14,16 @@ import { text } from '../common/arguments.ts'
 import { checkFormat, checkOutputs } from '../common/c-arguments.ts'
 import { handleFailedReceive, transferFailure } from '../guards/failure.ts'
 import { refuseMultipartIfConflating } from '../guards/sockets.ts'
-import { socketOf } from '../handles/handle.ts'
+import type { ActorPipe } from '../handles/actor-pipe.ts'
+import { receiveFromActor } from '../handles/actor-pipe.ts'
+import type { Handle } from '../handles/handle.ts'
+import { actorPipeOf, socketOf } from '../handles/handle.ts'
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { DONTWAIT, SNDMORE } from '../raw/generated/constants.ts'
 import { endBrokenMessage } from '../raw/io/broken-message.ts'
 import { hasMoreFrames, receiveText as receiveTextFrame } from '../raw/io/messages.ts'
 import { receiveText, sendText } from '../raw/io/text.ts'
+import type { Pointer } from '../raw/types.ts'
 
 /**
  * Blocks until a frame arrives, and returns it as a string. Returns `null` if the socket's `rcvtimeo`
@@ -31,6 +35,8 @@ import { receiveText, sendText } from '../raw/io/text.ts'
  *   than a string can hold.
  */
 export function recv(source: AnySocket): string | null {
+  const frame = actorPipeOf(source)?.receive(0)
+  if (frame !== undefined) return frame && String(frame.data)
   const socket = socketOf(source, 'source')
   return receiveText(socket, 0) ?? handleFailedReceive('zstr_recv', socket)
 }
@@ -42,6 +48,8 @@ export function recv(source: AnySocket): string | null {
  * @throws {@link CzmqError} As {@link recv}.
  */
 export function recvNowait(source: AnySocket): string | null {
+  const frame = actorPipeOf(source)?.receive(DONTWAIT)
+  if (frame !== undefined) return frame && String(frame.data)
   const socket = socketOf(source, 'source')
   return receiveText(socket, DONTWAIT) ?? handleFailedReceive('zstr_recv_nowait', socket)
 }
@@ -54,11 +62,26 @@ export function recvNowait(source: AnySocket): string | null {
  * @throws {@link CzmqError} `EINTR` when a signal arrived, `EAGAIN` when `sndtimeo` has expired,
  *   `EHOSTUNREACH`, `EFSM`, `ENOTSUP`, `ETERM`; the text was not sent.
  */
-export function send(dest: AnySocket, string: string): void
-export function send(dest: AnySocket, string: string, ...extra: unknown[]): void {
+export function send(dest: AnySocket | Handle<'zproxy'>, string: string): void
+export function send(dest: AnySocket | Handle<'zproxy'>, string: string, ...extra: unknown[]): void {
   if (extra.length > 0) checkFormat('zstr.send(socket, string)', string, extra)
-  const socket = socketOf(dest, 'dest')
-  if (sendText(socket, text('string', string), 0) === -1) throw transferFailure('zstr_send', socket)
+  const pipe = actorPipeOf(dest)
+  if (pipe) sendToActor(pipe, text('string', string), 0)
+  else sendFrame(socketOf(dest, 'dest'), text('string', string), 0)
+}
+
+function sendToActor(pipe: ActorPipe, string: string, flags: number): void {
+  pipe.send({
+    frames: () => [string],
+    hasMore: flags === SNDMORE,
+    send: (socket) => sendFrame(socket, string, flags),
+  })
+}
+
+function sendFrame(socket: Pointer, string: string, flags: number): void {
+  if (flags === SNDMORE) refuseMultipartIfConflating(socket)
+  if (sendText(socket, string, flags) === -1)
+    throw transferFailure(flags === SNDMORE ? 'zstr_sendm' : 'zstr_send', socket)
 }
 
 /**
@@ -67,12 +90,12 @@ export function send(dest: AnySocket, string: string, ...extra: unknown[]): void
  * C: `zstr_sendm`
  * @throws As {@link send}.
  */
-export function sendm(dest: AnySocket, string: string): void
-export function sendm(dest: AnySocket, string: string, ...extra: unknown[]): void {
+export function sendm(dest: AnySocket | Handle<'zproxy'>, string: string): void
+export function sendm(dest: AnySocket | Handle<'zproxy'>, string: string, ...extra: unknown[]): void {
   if (extra.length > 0) checkFormat('zstr.sendm(socket, string)', string, extra)
-  const socket = socketOf(dest, 'dest')
-  refuseMultipartIfConflating(socket)
-  if (sendText(socket, text('string', string), SNDMORE) === -1) throw transferFailure('zstr_sendm', socket)
+  const pipe = actorPipeOf(dest)
+  if (pipe) sendToActor(pipe, text('string', string), SNDMORE)
+  else sendFrame(socketOf(dest, 'dest'), text('string', string), SNDMORE)
 }
 
 /**
@@ -82,9 +105,14 @@ export function sendm(dest: AnySocket, string: string, ...extra: unknown[]): voi
  * C: `zstr_sendx`
  * @throws As {@link send}, in which case nothing was sent.
  */
-export function sendx(dest: AnySocket, ...strings: string[]): void {
-  const socket = socketOf(dest, 'dest')
+export function sendx(dest: AnySocket | Handle<'zproxy'>, ...strings: string[]): void {
+  const target = actorPipeOf(dest) ?? socketOf(dest, 'dest')
   const checked = strings.map((each, index) => text(`strings[${index}]`, each))
+  if (typeof target === 'bigint') sendStrings(target, checked)
+  else target.send({ frames: () => checked, send: (socket) => sendStrings(socket, checked) })
+}
+
+function sendStrings(socket: Pointer, checked: readonly string[]): void {
   if (checked.length > 1) refuseMultipartIfConflating(socket)
   checked.forEach((each, index) => {
     const flags = index < checked.length - 1 ? SNDMORE : 0
@@ -103,6 +131,8 @@ export function sendx(dest: AnySocket, ...strings: string[]): void {
 export function recvx(source: AnySocket): string[] | null
 export function recvx(source: AnySocket, ...extra: unknown[]): string[] | null {
   checkOutputs('strings = zstr.recvx(socket)', source, extra)
+  const frames = receiveFromActor(actorPipeOf(source), 0)
+  if (frames !== undefined) return frames?.map(String) ?? null
   const socket = socketOf(source, 'source')
   const strings: string[] = []
   do {

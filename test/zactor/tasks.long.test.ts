@@ -6,13 +6,30 @@ import { skipWithout } from '../helpers/skip.ts'
 /** Runs a program in which `attempt` prints the code and the message of an error. */
 async function run(body: string): Promise<Outcome> {
   return runCode(`
-    import { C, zactor, zctx, zsock, zstr, zthread } from '$src/index.ts'
+    import { C, zactor, zctx, zframe, zmsg, zsock, zsocket, zstr, zthread } from '$src/index.ts'
     const attempt = (call) => { try { call() } catch (error) { console.log(error.code, error.message) } }
     const moduleOf = (text) => 'data:text/javascript,' + encodeURIComponent(text)
     ${body}`)
 }
 
 describe('starting an actor task', () => {
+  it('warns once if the task uses an export with an everyday name, but not of its own variable', async () => {
+    const { code, stdout, stderr } = await run(`
+      const version = 'mine'
+      const task = (pipe) => { const socket = pipe; zsock.signal(socket, 0); zstr.send(socket, version); czmq.poll }
+      for (const actor of [zactor.new(task), zactor.new(task)]) console.log(zstr.recv(actor) === 'mine')
+      process.exit()`)
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: 'false\nfalse\n' })
+    assert.deepEqual(stderr.match(/A task uses '\w+'/g), ["A task uses 'version'"])
+  })
+
+  it('says how to start an actor of C, and why a relative import fails', async () => {
+    const { stdout } = await run(`
+      attempt(() => zactor.new(C.zauth, null))
+      attempt(() => zactor.new(() => import('./absent.js')))`)
+    assert.match(stdout, /^ERR_INVALID_ARG_VALUE .*C\.zactor_new.*cannot import relative to your module/s)
+  })
+
   it('throws, without printing, if the task fails to load or fails before zsock.signal', async () => {
     const { code, stdout, stderr } = await run(`
       const outer = 1
@@ -63,6 +80,33 @@ describe('an actor task that throws after startup', () => {
     assert.equal(code, 0)
     assert.match(stdout, /^255\nERR_CZMQ_ACTOR An actor has failed: Error: too late\n(\s+at .*\n)+$/)
     assert.equal(stderr.match(/czmq: an actor has failed: Error: too late/g)?.length, 1)
+  })
+
+  it('makes every sender and receiver throw, after its earlier messages', async () => {
+    const { code, stdout } = await run(`
+      const codeOf = (call) => { try { return call() } catch (error) { return error.code } }
+      const actor = zactor.new((pipe) => { zsock.signal(pipe, 0); zstr.sendx(pipe, 'a', 'b'); throw new Error('too late') })
+      const pipe = zthread.fork(zctx.new(), () => { throw new Error('too late') })
+      console.log(String(zstr.recvx(actor)))
+      const calls = [
+        zstr.recv, zstr.recvNowait, zstr.recvx, zmsg.recv, zmsg.recvNowait, zframe.recv, zframe.recvNowait,
+        (each) => zsock.recv(each, 's'), (each) => zstr.send(each, 'a'), (each) => zstr.sendx(each, 'a', 'b'),
+        (each) => zsock.signal(each, 0), (each) => zmsg.send(zmsg.new(), each), (each) => zframe.send(zframe.new(), each),
+      ]
+      const results = [actor, pipe, zactor.sock(actor)].flatMap((each) => calls.map((call) => codeOf(() => call(each))))
+      results.push(codeOf(() => zsocket.wait(pipe)), codeOf(() => zactor.recv(actor)))
+      console.log(...new Set(results), zsock.wait(actor), codeOf(() => zactor.destroy(actor)))`)
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: 'a,b\nERR_CZMQ_ACTOR 255 ERR_CZMQ_ACTOR\n' })
+  })
+
+  it('ends a send that waits at the high-water mark, and a receive that gets no signal', async () => {
+    const { stdout } = await run(`
+      const slow = zactor.new((pipe) => { zsock.signal(pipe, 0); C.zclock_sleep(500); throw new Error('too late') })
+      attempt(() => { for (;;) zstr.send(slow, 'more') })
+      const mute = zactor.new((pipe) => { zsock.signal(pipe, 0); zstr.recv(pipe); pipe.destroy(); throw new Error('too late') })
+      zstr.send(mute, 'go')
+      attempt(() => zstr.recv(mute))`)
+    assert.equal(stdout.match(/^ERR_CZMQ_ACTOR An actor has failed: Error: too late/gm)?.length, 2)
   })
 
   for (const [where, body] of [

@@ -48,6 +48,8 @@ export class GossipEngine implements Engine {
         return this.#connect(args as [string, AgentSecurityOptions])
       case 'publish':
         return this.#store.publish({ key: Buffer.from(String(args[0])), value: Buffer.from(String(args[1])) })
+      case 'reply':
+        return sendMultipart(this.#updates, args.map(String))
       case 'status':
         return this.#store.size
       case 'port':

@@ -92,11 +92,16 @@ export function destroyActor(self: Pointer<'zactor_t'>, reason: 'asked' | 'colle
  * Starts a thread with a shadow of a context. `pipe` is a new PAIR socket in that context, and becomes the
  * caller's end of the thread's pipe.
  */
-export function forkThread(self: Pointer, pipe: Pointer, { task, ...call }: TaskStart): void {
+export function forkThread(self: Pointer, pipe: Pointer, { task, ...call }: TaskStart): ActorThread {
   const { underlying, linger, pipehwm, sndhwm, rcvhwm } = contextOf(self)
   // The sockets of a context without a linger keep libzmq's default
   const context = { underlying: underlying as bigint, linger: linger ?? -1, pipehwm, sndhwm, rcvhwm }
-  new ActorThread(task, { ...call, starter: 'zthread_fork', endpoint: bindPipe(pipe, pipehwm), context })
+  return new ActorThread(task, {
+    ...call,
+    starter: 'zthread_fork',
+    endpoint: bindPipe(pipe, pipehwm),
+    context,
+  })
 }
 
 /** Starts a thread without a pipe. */

@@ -3,6 +3,7 @@
 import { constants as system } from 'node:os'
 import { inspect } from 'node:util'
 import { MessageChannel, type MessagePort, receiveMessageOnPort, workerData } from 'node:worker_threads'
+import { warnOnceNow } from '../../common/blocking-warning.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { monotonicTime } from '../../common/timers.ts'
 import { POLLIN } from '../generated/constants.ts'
@@ -56,8 +57,10 @@ export class ActorThread {
   readonly #thread: ProgramThread
   readonly #flags = new Int32Array(new SharedArrayBuffer(4 * Object.keys(FLAG).length))
   readonly #port: MessagePort
+  readonly #warnings: MessagePort
   #failure: string | undefined
   #hasThrown = false
+  #hasReported = false
 
   /**
    * Starts the thread. Blocks until the task is loaded, and with `pipe` until the task has sent a signal.
@@ -67,13 +70,17 @@ export class ActorThread {
    */
   constructor(task: unknown, call: TaskCall, pipe?: Pointer) {
     const { port1, port2: port } = new MessageChannel()
-    const shared = { flags: this.#flags, unthrownFailures, port }
+    const { port1: warnings, port2: warningPort } = new MessageChannel()
+    const shared = { flags: this.#flags, unthrownFailures, port, warningPort }
+    this.#warnings = warnings
     this.#port = port1
     this.#thread = launch({ ...call, ...shared, task: describeTask(task), isCzmqActor: true })
     this.#thread.worker.on('error', (error) => this.#recordThreadFailure(inspect(error)))
+    warnings.on('message', emitTaskWarning).unref()
     watchExit()
     if (!this.#waitUntilLoaded() || (pipe && !this.#waitForSignal(pipe))) this.#abortStart()
     if (!setFlag(this.#flags, FLAG.settled)) printFailure(this.#readFailure())
+    this.#emitWarnings()
   }
 
   /**
@@ -93,6 +100,7 @@ export class ActorThread {
       pipe,
       deadline: exitDeadline ?? Infinity,
     })
+    this.#emitWarnings()
     if (reason !== 'exit') return
     if (!this.#hasEnded()) warn('an actor has not returned after "$TERM", and is terminated')
     setFailureExitCode()
@@ -113,10 +121,33 @@ export class ActorThread {
    * @throws {@link CzmqError} `ERR_CZMQ_ACTOR` if the actor has failed.
    */
   throwIfFailed(): void {
-    if (this.#hasThrown || !hasFlag(this.#flags, FLAG.failed)) return
+    if (this.#hasReported || !this.hasFailed) return
+    this.#hasReported = true
+    throw this.takeFailure()
+  }
+
+  /** Whether the actor is known to have failed. Also emits its warnings, because the program may be blocking. */
+  get hasFailed(): boolean {
+    if (hasFlag(this.#flags, FLAG.warned)) this.#emitWarnings()
+    return hasFlag(this.#flags, FLAG.failed)
+  }
+
+  /** Like {@link hasFailed}, but also notices a thread that has died without a report. That takes longer. */
+  checkForFailure(): boolean {
+    this.#hasEnded()
+    return this.hasFailed
+  }
+
+  /** Returns the error of a failed actor. The caller must throw it, because it no longer sets the exit code. */
+  takeFailure(): CzmqError {
+    if (!this.#hasThrown) Atomics.sub(unthrownFailures, 0, 1)
     this.#hasThrown = true
-    Atomics.sub(unthrownFailures, 0, 1)
-    throw new CzmqError('ERR_CZMQ_ACTOR', `An actor has failed: ${this.#readFailure()}`)
+    return new CzmqError('ERR_CZMQ_ACTOR', `An actor has failed: ${this.#readFailure()}`)
+  }
+
+  #emitWarnings(): void {
+    for (let next = receiveMessageOnPort(this.#warnings); next; next = receiveMessageOnPort(this.#warnings))
+      emitTaskWarning(next.message)
   }
 
   #waitUntilLoaded(): boolean {
@@ -215,7 +246,7 @@ function launch(data: ActorData): ProgramThread {
   const inheritsOptions =
     'url' in data.task && !process.execArgv.some((each) => each.startsWith('--input-type'))
   try {
-    const options = { workerData: data, transferList: [data.port], name: 'czmq actor' }
+    const options = { workerData: data, transferList: [data.port, data.warningPort], name: 'czmq actor' }
     return new ProgramThread('actor-program', { ...options, inheritsOptions })
   } catch (error) {
     if ((error as Error).name !== 'DataCloneError') throw error
@@ -227,6 +258,10 @@ function launch(data: ActorData): ProgramThread {
 function discardMessage(pipe: Pointer): false {
   receiveMultipart(pipe)
   return false
+}
+
+function emitTaskWarning(message: string): void {
+  warnOnceNow('CZMQ_TASK_NAME', message)
 }
 
 function warn(text: string): void {

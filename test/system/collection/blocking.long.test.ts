@@ -7,7 +7,7 @@ import { hasAddon } from '../../helpers/tools.ts'
 async function run(body: string): Promise<string> {
   const { code, stdout, stderr } = await runCode(
     `import assert from 'node:assert/strict'
-    import { C, liveHandles, zarmour, zcert, zchunk, zconfig, zctx, ziflist, zmq, zsocket, zstr, zuuid } from '$src/index.ts'
+    import { C, liveHandles, zarmour, zcert, zchunk, zconfig, zctx, ziflist, zloop, zmq, zpoller, zsocket, zstr, zuuid } from '$src/index.ts'
     const makeSweepDue = () => zchunk.destroy(zchunk.new(5 << 20))
     const sweep = () => { gc(); makeSweepDue(); zuuid.destroy(zuuid.new()) }
     ${body}`,
@@ -60,6 +60,21 @@ describeIf('the addon', hasAddon)('while a program blocks', () => {
       const names = []
       zconfig.execute(tree(), (item) => { sweep(); names.push(zconfig.name(item)) })
       assert.deepEqual(names, ['root', 'a', 'b'])`)
+  })
+
+  it('destroyed pollers and loops leave no memory behind', async () => {
+    await run(`
+      const socket = zsocket.new(zctx.new(), zmq.PULL)
+      const uses = {
+        zpoller() { const poller = zpoller.new(socket); zpoller.remove(poller, socket); zpoller.add(poller, socket); poller.destroy() },
+        zloop() { const loop = zloop.new(); zloop.reader(loop, socket, () => 0); zloop.timer(loop, 1, 1, () => 0); loop.destroy() },
+      }
+      for (const [name, use] of Object.entries(uses)) {
+        const heapAfter = (count) => { while (count--) use(); gc(); gc(); return process.memoryUsage().heapUsed }
+        const before = heapAfter(5000)
+        const bytes = (heapAfter(20_000) - before) / 20_000
+        assert.ok(bytes < 40, bytes + ' bytes of each ' + name)
+      }`)
   })
 
   it('EMFILE explains that sockets are not garbage-collected', async () => {

@@ -1,0 +1,54 @@
+import type { Pointer } from '../raw/types.ts'
+
+/** A frame that an {@link ActorPipe} returns in place of its socket. */
+export interface ActorFrame {
+  readonly data: Buffer
+  readonly hasMore: boolean
+}
+
+/** What a function of the namespaces is about to send. */
+export interface Outgoing {
+  /** Returns the frames, for an actor that runs commands. */
+  frames(): readonly (string | Uint8Array)[]
+  /** Whether more frames of the message follow. */
+  readonly hasMore?: boolean
+  /** Whether the call must not block. */
+  readonly isNonblocking?: boolean
+  /** Sends the frames to a socket, or throws. */
+  send(socket: Pointer): void
+}
+
+/**
+ * The connection to an actor, where a plain socket would not behave like the pipe of CZMQ's actor. Every
+ * function of the namespaces that sends or receives asks for it first (`actorPipeOf`).
+ */
+export interface ActorPipe {
+  send(outgoing: Outgoing): void
+  /**
+   * Returns the next frame, or null with errno set if none has arrived. Returns undefined if the caller must
+   * receive from the socket itself; that never happens in the middle of a message.
+   *
+   * @param flags - 0 or `DONTWAIT`.
+   * @param isSignalExpected - Whether the caller is `zsock.wait`.
+   */
+  receive(flags: number, isSignalExpected?: boolean): ActorFrame | null | undefined
+  /** Drops the frames of a message that was received in part. */
+  flush?(): void
+}
+
+/** Like {@link ActorPipe.receive}, for a whole message. */
+export function receiveFromActor(
+  pipe: ActorPipe | null,
+  flags: number,
+  isSignalExpected = false,
+): Buffer[] | null | undefined {
+  let frame = pipe?.receive(flags, isSignalExpected)
+  if (!frame) return frame
+  const frames = [frame.data]
+  while (frame.hasMore) {
+    frame = pipe?.receive(flags, isSignalExpected)
+    if (!frame) return null
+    frames.push(frame.data)
+  }
+  return frames
+}

@@ -148,6 +148,7 @@ function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | 
   const { core, receiver } = internals(socket)
   const joined = joinedGroups.get(socket) ?? new Set<string>()
   joinedGroups.set(socket, joined)
+  if (action === 'leave') receiver.mayHaveUnwanted = true
   // Code that has the handle may have joined groups that are unknown here
   if (!core.isHandleShared) receiver.setFilter(([, group]) => joined.has(group?.toString('latin1') ?? ''))
   for (const each of checked) {

@@ -98,6 +98,11 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   readonly #readAhead = new ReadAhead()
   /** The filter for the drained messages, if subscriptions have changed since libzmq filtered them. */
   #filter: MessageFilter | null = null
+  /**
+   * Whether libzmq may have messages that no longer match. It would discard them during a read ahead, although
+   * the program may subscribe to them again before their turn.
+   */
+  mayHaveUnwanted = false
   /** The maximum number of messages per drain; 1 turns read-ahead off. */
   prefetchLimit = MAX_PREFETCH
   /** Whether the program must handle each message before the next is read, so that a batch has only one. */
@@ -157,7 +162,8 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   fill(): boolean {
     if (this.hasMessage) return true
     if (this.prefetchLimit === 1) return this.#drain(1) > 0
-    const count = this.#drain(this.#readAhead.nextLimit())
+    const count = this.#drain(this.mayHaveUnwanted ? 1 : this.#readAhead.nextLimit())
+    if (count === 0) this.mayHaveUnwanted = false
     this.#readAhead.record(count)
     return count > 0
   }

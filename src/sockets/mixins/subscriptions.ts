@@ -19,7 +19,7 @@ const subscriptions = new WeakMap<Socket, PrefixCounts>()
  * were read ahead are filtered again.
  */
 export function recordSubscriptionChange(
-  socket: Socket,
+  socket: Socket & { invertMatching?: boolean },
   option: number | null,
   prefixes: readonly (Uint8Array | string)[],
 ): void {
@@ -33,6 +33,7 @@ export function recordSubscriptionChange(
     else counts.delete(key)
   }
   const { core, receiver } = internals(socket)
+  if (option === (socket.invertMatching ? SUBSCRIBE : UNSUBSCRIBE)) receiver.mayHaveUnwanted = true
   // Do not filter if other code has the handle, because it may have added subscriptions that are unknown here
   if (!core.isHandleShared) receiver.setFilter(createSubscriptionFilter(socket, counts))
 }

@@ -39,7 +39,8 @@ describe('reading ahead', () => {
       await nextIteration()
     }
     await quiet.send('quiet')
-    await nextIteration()
+    // Without the addon, an idle socket would notice the message only after 50 ms
+    assert.ok(pull.readable)
     assert.ok((await pull.receiveMany(2)).map(String).includes('quiet'))
   })
 

@@ -1,0 +1,3 @@
+import { describeScripts } from './suite.ts'
+
+describeScripts(5)

@@ -35,7 +35,8 @@ ENGINE = 32  # where the number of the engine is
 RECORD = struct.Struct('<2d')  # in the control pipe: kind, task
 
 UNTIL_READY = 60.0  # seconds after which an interpreter that does not begin is taken for something else
-TRIES = 3  # for an engine that ends before it is ready
+RESTART_DELAYS = (0.0, 0.2, 1.0)  # seconds before each restart in a row; after these, the engine is given up
+HEALTHY_UPTIME = 10.0  # seconds after which a process counts as healthy, even without a task
 UNTIL_INTERRUPT, UNTIL_KILL = 0.1, 1.0  # seconds that an unwanted task has to end by itself, and after an interrupt
 LONGEST_EXIT = 5.0  # seconds in which an engine must have ended
 LONGEST_IMPORT = 30.0  # seconds for which an import delays an interrupt
@@ -175,16 +176,19 @@ class Engine:
         self.was_ready = self.stopped = False
         self.unseen = 0  # deaths that the program may not know of yet: what it sends is for an engine before
         self.failures = 0
+        self.restarting: Any = None  # the timer of a delayed restart
         self.launch()
 
     def launch(self) -> None:
+        self.restarting = None
         self.process: Any = None
         self.unanswered: dict[float, None] = {}
         self.unwanted: dict[float, Any] = {}  # with the timer of those that run
         self.interrupted: dict[float, float] = {}  # when
         self.deadline: Any = None  # set when it is ending
         self.begun: list[float] = []  # tasks whose answers came when it was ending
-        self.is_ready = False
+        self.is_ready = self.has_worked = False
+        self.ready_time = 0.0
         self.last = ''
         self.broken: dict[str, str] = {}  # why it was killed, unless a user wanted that
         self.starting = loop.call_later(UNTIL_READY, self.give_up)
@@ -270,6 +274,10 @@ class Engine:
 
     def stop(self) -> None:
         self.stopped = True
+        if self.restarting:
+            self.restarting.cancel()
+            self.restarting = None
+            self.died({'signal': None, 'exitCode': None, 'begun': []})
         self.end()
 
     def end(self) -> None:
@@ -337,12 +345,13 @@ class Engine:
         """Passes on what the engine says."""
         for kind, task, _, message in messages:
             struct.pack_into('<d', message, ENGINE, self.number)
+            self.has_worked = self.has_worked or task != 0
             if kind in ANSWERS:
                 self.unanswered.pop(task, None)
                 if self.unwanted:
                     self.forget(task)
                     self.watch()
-            if self.deadline:
+                if self.deadline:
                     self.begun += [] if kind == DROPPED else [task]
                     if not self.unanswered:
                         self.requests.close()
@@ -352,7 +361,7 @@ class Engine:
                 continue
             elif kind == READY:
                 self.is_ready = True
-                self.was_ready, self.failures = True, 0
+                self.was_ready, self.ready_time = True, loop.time()
                 self.starting.cancel()
             elif kind == OUTPUT:
                 self.remember(*body_of(message))
@@ -383,15 +392,16 @@ class Engine:
         self.process = None
         self.starting.cancel()
         shutil.rmtree(self.folder, ignore_errors=True)
-        self.failures += 1
-        final = self.stopped or not self.was_ready or self.failures > TRIES
+        was_healthy = self.is_ready and (self.has_worked or death['begun'] or loop.time() - self.ready_time > HEALTHY_UPTIME)
+        self.failures = 1 if was_healthy or self.deadline else self.failures + 1
+        final = self.stopped or not self.was_ready or self.failures > len(RESTART_DELAYS)
         self.host.output.write(pack(DIED, self.number, {'output': self.last.rstrip(), **death, 'final': final}))
         if final:
             del self.host.engines[self.number]
             self.host.leave_if_done()
         else:
             self.unseen += 1
-            self.launch()
+            self.restarting = loop.call_later(RESTART_DELAYS[self.failures - 1], self.launch)
 
 
 class Host:
@@ -426,7 +436,7 @@ class Host:
         """The program has ended: so do its engines, and then this process."""
         self.is_ending = True
         loop.remove_reader(0)
-        for engine in self.engines.values():
+        for engine in list(self.engines.values()):
             engine.stop()
         self.leave_if_done()
 

@@ -114,6 +114,34 @@ describeWithPython('Engines.ssh with a local shell instead of ssh', () => {
     deepEqual(await engines.map(python<(n: number) => number>('lambda n: n + 1'), [1, 2]).toArray(), [2, 3])
   })
 
+  it('forwards what a Python engine prints while it exits', async () => {
+    const lines: string[] = []
+    const engines = await Engines.ssh(['n1'], {
+      ...createShellOptions(RUN_LOCALLY_SCRIPT),
+      language: 'python',
+      output: ({ text }) => lines.push(text),
+    })
+    await engines.at(0)?.execute("import atexit; atexit.register(int, 'a'); atexit.register(print, 'saved')")
+    await engines.close()
+    match(lines.join('\n'), /saved.*ValueError/s)
+  })
+
+  it('gives up on a Python engine whose processes keep dying without a task', async () => {
+    await using engines = await Engines.ssh(['n1'], {
+      ...createShellOptions(RUN_LOCALLY_SCRIPT),
+      language: 'python',
+    })
+    const engine = engines.at(0) as Engine
+    const killed = new Set<number>()
+    await until(() => {
+      const { pid } = engine.info
+      if (!killed.has(pid)) process.kill(pid, 'SIGKILL')
+      killed.add(pid)
+      return engines.length === 0
+    })
+    equal(killed.size, 4)
+  })
+
   it('reports the output of an interpreter that exits immediately', async () => {
     const options: SshOptions = {
       ...createShellOptions(RUN_LOCALLY_SCRIPT),

@@ -85,7 +85,12 @@ export class EngineGroup {
   leave(program: EngineUser, engine: SharedEngine): void {
     for (const task of engine.leave(program))
       this.#host.send({ kind: KIND.CANCEL, task, body: 'null', engine: engine.number })
-    if (!this.#isShared) this.#stopEngine(engine)
+    if (this.#isShared) this.#closeAbandonedStreams(engine)
+    else this.#stopEngine(engine)
+  }
+
+  #closeAbandonedStreams(engine: SharedEngine): void {
+    for (const request of engine.closeAbandonedStreams()) this.#host.send(request)
   }
 
   /** Stops all engines. */
@@ -95,7 +100,9 @@ export class EngineGroup {
   }
 
   #receive(message: IncomingMessage): void {
-    this.#engines.get(message.engine)?.forwardFromEngine(message)
+    const engine = this.#engines.get(message.engine)
+    engine?.forwardFromEngine(message)
+    if (engine !== undefined && this.#isShared) this.#closeAbandonedStreams(engine)
     if (message.kind !== KIND.DIED) return
     const { final } = JSON.parse(String(message.frames[0])) as DeathBody
     if (final) this.#engines.delete(message.engine)

@@ -101,7 +101,7 @@ export class ProgramConnection {
     engine: SharedEngine,
   ): void {
     const number = TASK_KINDS.has(kind)
-      ? engine.addTask(this, task, this.#names.getName(kind, body))
+      ? engine.addTask(this, task, this.#names.describe(kind, body))
       : this.#translateNumber(kind, task, engine)
     if (number === undefined || (kind === KIND.INTERRUPT && engine.isBusyForOthers(this))) return
     if (kind === KIND.DEFINE) this.#names.define(task, body)

@@ -10,6 +10,7 @@ import {
 } from '../message/message.ts'
 import type { EngineOptions } from './options.ts'
 import type { TaskCounts, TaskMetrics } from './task-metrics.ts'
+import type { TaskDescription } from './task-names.ts'
 
 /** The callbacks through which an engine reaches a program. */
 export interface EngineUser {
@@ -18,12 +19,10 @@ export interface EngineUser {
 }
 
 /** A task that has no reply yet. */
-interface PendingTask {
+interface PendingTask extends TaskDescription {
   readonly program: EngineUser
   /** The program's number for the task. */
   readonly task: number
-  /** The name of the task's function. */
-  readonly name: string
   /** The start time from `performance.now()`; null while the task is queued. */
   startTime: number | null
   /** The reason why the task is being stopped, if it is. */
@@ -50,6 +49,8 @@ export class SharedEngine {
   readonly #programs = new Map<EngineUser, number>()
   /** The tasks without a reply, in the order in which they were sent. */
   readonly #pendingTasks = new Map<number, PendingTask>()
+  /** The program of each stream that may be open, keyed by the stream's key. */
+  readonly #streams = new Map<string, EngineUser>()
   /** The body of the last READY message; null while the engine is not ready. */
   #readyBody: Buffer | null = null
   readonly #metrics: TaskMetrics
@@ -57,6 +58,7 @@ export class SharedEngine {
   /** The number of running tasks. They are always the oldest pending tasks. */
   #runningCount = 0
   #lastTask = 0
+  #mayHaveAbandonedStreams = false
 
   /** @param number the host's number for the engine */
   constructor(number: number, options: EngineOptions, metrics: TaskMetrics) {
@@ -102,6 +104,7 @@ export class SharedEngine {
         problem: 'It was closed',
       })
     this.#programs.delete(program)
+    this.#mayHaveAbandonedStreams = true
     const others = tasks.slice(this.options.concurrency).filter(belongsToProgram)
     return others.map(([task]) => task)
   }
@@ -116,10 +119,38 @@ export class SharedEngine {
   }
 
   /** Records a program's task, and returns the host's number for it. */
-  addTask(program: EngineUser, task: number, name: string): number {
-    this.#pendingTasks.set(++this.#lastTask, { program, task, name, startTime: null, stopReason: null })
+  addTask(program: EngineUser, task: number, description: TaskDescription): number {
+    if (description.stream?.step === 'open') this.#streams.set(description.stream.key, program)
+    this.#pendingTasks.set(++this.#lastTask, {
+      program,
+      task,
+      ...description,
+      startTime: null,
+      stopReason: null,
+    })
     this.#beginNext()
     return this.#lastTask
+  }
+
+  /**
+   * Returns the requests that close the streams of programs that have left. A stream with a pending request
+   * is closed once that has its reply.
+   */
+  closeAbandonedStreams(): OutgoingMessage[] {
+    const requests: OutgoingMessage[] = []
+    if (!this.#mayHaveAbandonedStreams) return requests
+    this.#mayHaveAbandonedStreams = false
+    for (const [key, program] of this.#streams) {
+      if (this.#programs.has(program)) continue
+      if ([...this.#pendingTasks.values()].some(({ stream }) => stream?.key === key)) {
+        this.#mayHaveAbandonedStreams = true
+        continue
+      }
+      this.#streams.delete(key)
+      const task = this.addTask(program, 0, { name: 'close' })
+      requests.push({ kind: KIND.CALL, task, body: JSON.stringify(['close', key]), engine: this.number })
+    }
+    return requests
   }
 
   #beginNext(): void {
@@ -185,11 +216,22 @@ export class SharedEngine {
     if (pending === undefined) return
     if (REPLY_KINDS.has(kind)) {
       this.#pendingTasks.delete(task)
+      this.#forgetEndedStream(pending, message)
       this.#countReply(pending, message)
       this.#beginNext()
     }
     const engine = this.#programs.get(pending.program)
     if (engine !== undefined) pending.program.send({ kind, task: pending.task, time, body, frames, engine })
+  }
+
+  #forgetEndedStream({ stream }: PendingTask, { kind, frames: [body] }: IncomingMessage): void {
+    if (stream === undefined) return
+    const hasEnded = {
+      open: kind !== KIND.VALUE,
+      pull: kind === KIND.VALUE && String(body) === 'true',
+      close: kind !== KIND.DROPPED,
+    }
+    if (hasEnded[stream.step]) this.#streams.delete(stream.key)
   }
 
   #countReply(pending: PendingTask, answer: IncomingMessage): void {
@@ -216,6 +258,7 @@ export class SharedEngine {
     }
     this.#readyBody = null
     this.#pendingTasks.clear()
+    this.#streams.clear()
     for (const [program, engine] of this.#programs) {
       const tasks = begun.filter((pending) => pending.program === program).map(({ task }) => task)
       program.reportDeath(engine, { ...death, begun: tasks })

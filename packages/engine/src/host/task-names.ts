@@ -1,5 +1,5 @@
-// Extracts the names of a program's tasks, for the host's metrics and tables. Only the start of each message
-// is parsed.
+// Extracts the names of a program's tasks, for the host's metrics and tables, and the keys of its streams. Only
+// the start of each message is parsed.
 
 import { KIND } from '../message/message.ts'
 
@@ -10,6 +10,13 @@ const MAX_NAME_LENGTH = 80
 const MAX_STREAMS = 1000
 /** The name used for programs of version 0.1.0, which do not send function names. */
 const FALLBACK_NAME = '(unnamed)'
+
+export interface TaskDescription {
+  /** The name of the task's function. */
+  readonly name: string
+  /** Present if the task is a request of a stream. */
+  readonly stream?: { readonly key: string; readonly step: 'open' | 'pull' | 'close' }
+}
 
 export class TaskNames {
   /** The functions, keyed by the program's function id. */
@@ -29,18 +36,20 @@ export class TaskNames {
       })
   }
 
-  /** Returns the task name for a RUN, LIST or CALL message. */
-  getName(kind: number, body: Buffer): string {
+  /** Describes the task of a RUN, LIST or CALL message. */
+  describe(kind: number, body: Buffer): TaskDescription {
     if (kind === KIND.CALL) {
       const [, call = FALLBACK_NAME, key = ''] =
         /^\["(\w{1,20})"(?:,"([\w-]+)")?/.exec(body.toString('latin1', 0, HEAD_BYTES)) ?? []
-      return ((call === 'pull' || call === 'close') && this.#streams.get(key)) || call
+      if (call !== 'pull' && call !== 'close') return { name: call }
+      return { name: this.#streams.get(key) ?? call, stream: { key, step: call } }
     }
     const { name = FALLBACK_NAME, isStream } =
       this.#functions.get(Number(body.toString('latin1', 1, body.indexOf(',')))) ?? {}
-    if (isStream)
-      this.#rememberStream(/"([\w-]+)"/.exec(body.toString('latin1', 0, HEAD_BYTES))?.[1] ?? '', name)
-    return name
+    if (!isStream) return { name }
+    const key = /"([\w-]+)"/.exec(body.toString('latin1', 0, HEAD_BYTES))?.[1] ?? ''
+    this.#rememberStream(key, name)
+    return { name, stream: { key, step: 'open' } }
   }
 
   #rememberStream(key: string, name: string): void {

@@ -56,7 +56,15 @@ export class Engine {
 
   /** The number of the running task, or 0. */
   get current(): number {
-    return this.#current.get()?.number ?? 0
+    const number = this.#current.get()?.number ?? 0
+    // A host drops the messages of a task that has ended
+    return this.#running.has(number) ? number : 0
+  }
+
+  /** Closes the open streams, so that their `finally` blocks run before the process exits. */
+  closeStreams(): void {
+    for (const [key, task] of this.#streams.tasks)
+      this.#current.run(task, () => this.#streams.close(key)).catch((error) => console.error(error))
   }
 
   receive(messages: readonly IncomingMessage[]): void {
@@ -215,9 +223,9 @@ export class Engine {
     const value = callOnce(callee, work, args)
     const { use } = callee.definition
     if (use !== 'setup' && use !== 'stream') return value
-    return Promise.resolve(value).then((source) => {
-      if (use === 'stream') this.#streams.open(args[0] as string, source, task)
-    })
+    return Promise.resolve(value).then((source) =>
+      use === 'stream' ? this.#streams.open(args[0] as string, source, task) : undefined,
+    )
   }
 
   #call(name: string, args: unknown[]): unknown {
@@ -239,6 +247,7 @@ export class Engine {
       this.#fail(task, error)
       return
     }
+    task.hasReturned = !task.isAborted && !task.isStream
     this.#end(task.number)
     sendToHost({ kind: kind === KIND.LIST ? KIND.VALUES : KIND.VALUE, task: task.number, body, frames, time })
     reportMemory(task.start + time)

@@ -42,7 +42,10 @@ redirectOutput(() => engine.current)
 process.on('SIGINT', () => {})
 host.on('data', (piece) => engine.receive(messages.read(piece)))
 // Exit when the host closes the message pipe
-host.on('close', exitWhenDone)
+host.on('close', () => {
+  engine.closeStreams()
+  exitWhenDone()
+})
 host.on('error', () => {})
 
 const info: ReadyBody = {

@@ -1,6 +1,7 @@
 // The generators behind `stream()`. A generator runs only when the program requests more items, so other
 // tasks can run in between.
 
+import type { Readable } from 'node:stream'
 import { describeValue } from '../message/describe-value.ts'
 import { encodeText } from '../message/encode.ts'
 import { KIND } from '../message/message.ts'
@@ -22,6 +23,7 @@ const [MAX_PULL_ITEMS, MAX_PULL_BYTES, MAX_PULL_MS] = [32, 1_000_000, 5]
 const [MIN_SHORT_STEPS, SHORT_STEP_MS] = [100, 2]
 
 interface OpenStream {
+  readonly source: object | null
   readonly iterator: AnyIterator
   readonly task: RunningTask
   /**
@@ -36,7 +38,7 @@ interface OpenStream {
 export class Streams {
   readonly #openStreams = new Map<string, OpenStream>()
 
-  open(key: string, source: unknown, task: RunningTask): void {
+  async open(key: string, source: unknown, task: RunningTask): Promise<void> {
     const iterable = (typeof source === 'object' ? source : null) as
       | (Iterable<unknown> & Partial<AsyncIterable<unknown>>)
       | null
@@ -50,7 +52,17 @@ export class Streams {
           : describeValue(iterable)
       throw new TypeError(`stream() needs a generator, but the function returned ${what}`)
     }
-    this.#openStreams.set(key, { iterator, task, isRunning: false, shortSteps: 0 })
+    // The iterator of a Readable listens only from its first step on, and then reports an earlier error
+    if (isReadable(source)) source.on('error', () => {})
+    this.#openStreams.set(key, { source: iterable, iterator, task, isRunning: false, shortSteps: 0 })
+    task.isStream = true
+    // The stream was cancelled while its function was starting
+    if (task.isAborted) await this.close(key)
+  }
+
+  /** The keys and tasks of the open streams. */
+  get tasks(): [string, RunningTask][] {
+    return [...this.#openStreams].map(([key, { task }]) => [key, task])
   }
 
   /** Returns a stream's task. The generator keeps one task object, although each request has a new number. */
@@ -87,7 +99,15 @@ export class Streams {
       Promise.resolve()
         .then(() => stream.iterator.return?.())
         .catch(() => {})
+    // The iterator of a Readable destroys it only between two steps
+    if (isReadable(stream.source)) stream.source.destroy()
   }
+}
+
+/** Also recognises the streams of other packages, such as readable-stream. */
+function isReadable(source: unknown): source is Readable {
+  const { on, destroy, pipe } = Object(source) as Partial<Readable>
+  return [on, destroy, pipe].every((method) => typeof method === 'function')
 }
 
 async function readNext(stream: OpenStream): Promise<IteratorResult<unknown>> {

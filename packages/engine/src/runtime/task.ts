@@ -40,6 +40,10 @@ export function task(): Task {
 export class RunningTask implements Task {
   number: number
   start: number = performance.now()
+  /** Whether the task has ended with a result, so that its function is no longer running. */
+  hasReturned = false
+  /** Whether the task runs a generator, which lives on between its requests. */
+  isStream = false
   readonly #report: (task: number, value: unknown) => void
   // Created lazily, because most tasks never read `signal`
   #controller: AbortController | null = null
@@ -77,28 +81,34 @@ export class RunningTask implements Task {
   }
 }
 
-/** Tracks the running task. With concurrent tasks, it uses AsyncLocalStorage to find the caller's task. */
+/**
+ * Finds the calling code's task with AsyncLocalStorage. One variable would not do even without `concurrency`,
+ * because an `async` function goes on after its task was interrupted, beside the next task.
+ */
 export class CurrentTask {
-  readonly #storage: AsyncLocalStorage<RunningTask> | null
-  #task: RunningTask | undefined
+  readonly #storage = new AsyncLocalStorage<RunningTask>()
+  readonly #isSerial: boolean
+  /** The running task, if the engine runs one at a time. */
+  #onlyTask: RunningTask | undefined
 
   /** @param concurrency the maximum number of concurrent tasks */
   constructor(concurrency: number) {
-    this.#storage = concurrency > 1 ? new AsyncLocalStorage() : null
+    this.#isSerial = concurrency === 1
     Object.defineProperty(globalThis, CURRENT_TASK_KEY, { value: () => this.get() })
   }
 
   get(): RunningTask | undefined {
-    return this.#storage === null ? this.#task : this.#storage.getStore()
+    const own = this.#storage.getStore()
+    // The callbacks of a connection that an earlier task or `setup` has opened work for the running task
+    return this.#isSerial && (own === undefined || own.hasReturned) ? this.#onlyTask : own
   }
 
   run<T>(task: RunningTask, work: () => T): T {
-    if (this.#storage !== null) return this.#storage.run(task, work)
-    this.#task = task
-    return work()
+    if (this.#isSerial) this.#onlyTask = task
+    return this.#storage.run(task, work)
   }
 
   end(): void {
-    this.#task = undefined
+    this.#onlyTask = undefined
   }
 }

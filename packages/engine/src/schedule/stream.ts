@@ -3,6 +3,7 @@
 
 import { randomUUID } from 'node:crypto'
 import { anySignal } from '../common/any-signal.ts'
+import { onAbort } from '../common/on-abort.ts'
 import { decodeBody } from '../message/decode.ts'
 import { type IncomingMessage, KIND } from '../message/message.ts'
 import type { EngineQueue } from './engine-queue.ts'
@@ -69,6 +70,9 @@ export class Stream implements AsyncIterableIterator<unknown> {
   #elapsedMs = 0
   #end: { error: unknown } | 'done' | null = null
   #closing: Promise<void> | null = null
+  /** Whether the reader has left, or was given an error. */
+  #hasReaderLeft = false
+  #removeAbortListener: () => void = () => {}
   readonly #waiting: (() => void)[] = []
 
   /** @throws TypeError if the function or an argument cannot be sent */
@@ -94,7 +98,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
 
   async #next(): Promise<IteratorResult<unknown>> {
     const { signal } = this.#opener.options
-    while (this.#closing === null) {
+    while (!this.#hasReaderLeft) {
       if (signal?.aborted) throw getAbortReason(signal)
       const item = this.#items.shift()
       this.#requestMore()
@@ -108,7 +112,8 @@ export class Stream implements AsyncIterableIterator<unknown> {
 
   /** Closes the generator. Resolves when its `finally` has run. */
   async return(): Promise<IteratorResult<unknown>> {
-    const isFirst = this.#closing === null
+    const isFirst = !this.#hasReaderLeft
+    this.#hasReaderLeft = true
     this.#closing ??= this.#close()
     this.#wake()
     if (isFirst) await this.#closing
@@ -135,7 +140,32 @@ export class Stream implements AsyncIterableIterator<unknown> {
       this.#owner = { engineQueue, process: engineQueue.currentProcess }
       engineQueue.currentProcess.streams++
     }
-    await this.#run(request, this.#parts.queue)
+    try {
+      await this.#run(request, this.#parts.queue)
+    } catch (error) {
+      const wasStopped = this.#signal.aborted || error instanceof DOMException
+      if (wasStopped && request.engineQueue !== null) this.#closeAbandoned(request.engineQueue)
+      throw error
+    }
+    const { signal } = this.#opener.options
+    if (signal !== undefined) this.#removeAbortListener = onAbort(signal, () => this.#closeUnread())
+  }
+
+  /** Closes the generator after an abort, even if the reader never asks for another item. */
+  #closeUnread(): void {
+    this.#closing ??= this.#close()
+    // The reader gets the signal's reason instead
+    this.#closing.catch(() => {})
+  }
+
+  /** Closes a generator that the engine may have opened before it learnt of the cancellation. */
+  #closeAbandoned(engineQueue: EngineQueue): void {
+    if (engineQueue.isGone) return
+    const request = new StreamRequest({ ...this.#buildCall('close'), options: {} })
+    this.#parts
+      .getTaskQueue(engineQueue)
+      .run(request)
+      .catch(() => {})
   }
 
   async #pull(): Promise<void> {
@@ -223,6 +253,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
   #release(): void {
     const owner = this.#owner
     this.#owner = null
+    this.#removeAbortListener()
     owner?.engineQueue.release(owner.process)
   }
 

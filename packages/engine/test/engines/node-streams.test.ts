@@ -1,4 +1,4 @@
-import { equal, ok } from 'node:assert/strict'
+import { equal, ok, rejects } from 'node:assert/strict'
 import { collect } from '../items.ts'
 import { describeEngines } from '../started.ts'
 
@@ -23,5 +23,14 @@ describeEngines('a stream of a Node.js engine', { count: 1 }, (engines) => {
     const counts = await collect(engines().stream(scriptCounts, 300))
     ok((counts[50] ?? 0) >= 50)
     equal(new Set(counts.slice(150)).size, 1)
+  })
+
+  it('fails with the error that a Readable emits before the first read, and keeps its engine', async () => {
+    const open = async () => {
+      const { Readable } = await import('node:stream')
+      return new Readable().destroy(new Error('It cannot be opened'))
+    }
+    await rejects(collect(engines().stream(open)), { name: 'TaskError', message: 'It cannot be opened' })
+    equal(engines().at(0)?.statistics.died, 0)
   })
 })

@@ -1,0 +1,42 @@
+import { deepEqual, rejects } from 'node:assert/strict'
+import type { Engine } from '../../src/index.ts'
+import { describeEngines } from '../started.ts'
+
+describeEngines('task() in a Node.js engine without concurrency', { count: 1 }, (engines) => {
+  /** Runs code as a task, and returns its result and its reports. */
+  async function evaluate(code: string): Promise<unknown[]> {
+    const reports: unknown[] = []
+    const engine = engines().at(0) as Engine
+    return [await engine.with({ report: (value) => reports.push(value) }).evaluate(code), reports]
+  }
+
+  it('stays the own task of a function that goes on after it was cancelled', async () => {
+    const stop = new AbortController()
+    const engine = (engines().at(0) as Engine).with({ signal: stop.signal, report: () => stop.abort() })
+    const abandoned = engine.evaluate(`globalThis.late = (async () => {
+      task().report('begun')
+      await new Promise((resolve) => { globalThis.resume = resolve })
+      task().report('late')
+      return task().signal.aborted
+    })()`)
+    await rejects(abandoned, { name: 'AbortError' })
+    deepEqual(await evaluate('resume(), late'), [true, []])
+  })
+
+  it('stays the own task of work that goes on after its task has failed', async () => {
+    const failed = evaluate(`
+      globalThis.late = new Promise((resolve) => { globalThis.resume = resolve }).then(() => task().report('late'))
+      Promise.all([late, Promise.reject(new Error('boom'))])`)
+    await rejects(failed, /boom/)
+    deepEqual(await evaluate('resume(), late'), [undefined, []])
+  })
+
+  it('is the running task in the callbacks of a port that an earlier task has opened', async () => {
+    await evaluate('globalThis.channel = new MessageChannel(), channel.port1.unref(), 0')
+    const code = `new Promise((resolve) => {
+      channel.port1.once('message', (value) => resolve(task().report(value)))
+      channel.port2.postMessage('row')
+    })`
+    deepEqual(await evaluate(code), [undefined, ['row']])
+  })
+})

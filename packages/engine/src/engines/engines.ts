@@ -23,7 +23,7 @@ import { buildStreamOpener, buildTask } from './build-task.ts'
 import type { Result, Speed, Yielded } from './calls.ts'
 import { createEach, type Each } from './each.ts'
 import { Engine, getTaskQueue } from './engine.ts'
-import { HostSearch } from './find.ts'
+import { DEFAULT_CONNECT_TIMEOUT_MS, HostSearch } from './find.ts'
 import { checkFindOptions, type FindOptions } from './find-options.ts'
 import { Results } from './results.ts'
 import { checkSshArguments, type SshOptions, startOverSsh } from './ssh.ts'
@@ -121,8 +121,9 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
 
   /**
    * Finds engines on other machines, whose hosts (`czmq-engine`) are registered with a nameserver. Engines
-   * join and leave with their hosts, even during a `map`. They stop on `close`, unless they belong to a
-   * `session`. Until `close`, they keep the program alive.
+   * join and leave with their hosts, even during a `map`. While there are none, tasks wait for up to
+   * `connectTimeout`. The engines stop on `close`, unless they belong to a `session`. Until `close`, they keep
+   * the program alive.
    *
    * @throws Error if no host has accepted this program within `connectTimeout`; the message lists the reasons
    * @example
@@ -134,6 +135,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     checkFindOptions(options)
     const engines = new Engines()
     engines.#state.search = await HostSearch.start(options, engines)
+    engines.#state.pool.setJoinTimeout(options.connectTimeout ?? DEFAULT_CONNECT_TIMEOUT_MS)
     return engines
   }
 
@@ -182,9 +184,13 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
     this.add(engines)
   }
 
-  /** @internal Returns a new task queue that sends no work in advance, and the options set by `with`. */
-  newQueue(): { queue: TaskQueue; options: TaskOptions } {
-    return { queue: new TaskQueue(this.#state.pool, 0), options: this.#options }
+  /**
+   * @internal Returns a new task queue, its pool, and the options set by `with`.
+   * @param ahead how many milliseconds of work each engine is sent in advance
+   */
+  newQueue(ahead: number): { pool: Pool; queue: TaskQueue; options: TaskOptions } {
+    const { pool } = this.#state
+    return { pool, queue: new TaskQueue(pool, ahead), options: this.#options }
   }
 
   /** Adds engines, which immediately take part in running work. */
@@ -271,7 +277,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
 
   #map<T>(callee: RegisteredFunction, items: Items, options: MapOptions, origin: CallOrigin): Results<T> {
     const { pool } = this.#state
-    if (![...pool.engineQueues].some((each) => canRun(callee, each)))
+    if (!pool.expectsEngines && ![...pool.engineQueues].some((each) => canRun(callee, each)))
       throw createNoEngineError(callee, pool.engineQueues)
     return new Results(new MapRun(pool, callee, items, mergeOptions(this.#options, options), origin))
   }
@@ -337,6 +343,7 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
    */
   async close(): Promise<void> {
     const started = this.#state.started.splice(0)
+    this.#state.pool.setJoinTimeout(0)
     await Promise.all([this.#state.search?.close(), ...started.map((engine) => engine.close())])
     this.remove(started)
   }

@@ -17,7 +17,10 @@ export interface FindOptions extends StartOptions {
    * no program uses them.
    */
   session?: string | undefined
-  /** How long to wait for the first host to accept this program, in milliseconds; 5000 by default. */
+  /**
+   * How long to wait for a host to accept this program, in milliseconds; 5000 by default. It applies to the
+   * first host, and to tasks while no host is left.
+   */
   connectTimeout?: number | undefined
   /**
    * The reconnect grace period in milliseconds; 1000 by default. If a host stays disconnected for longer, its

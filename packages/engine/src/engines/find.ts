@@ -17,7 +17,7 @@ interface Container {
   remove(engines: Iterable<Engine>): void
 }
 
-const DEFAULT_CONNECT_TIMEOUT_MS = 5000
+export const DEFAULT_CONNECT_TIMEOUT_MS = 5000
 const DEFAULT_PATIENCE_MS = 1000
 /**
  * How long to wait for a host to report that its engines have exited. The host kills them after 5 seconds.
@@ -143,7 +143,7 @@ export class HostSearch {
     const { count: wanted = Number.POSITIVE_INFINITY } = this.#options
     const hosts = [...this.#knownHosts.values()]
     for (const host of hosts) {
-      const missing = wanted - hosts.reduce((sum, { enginesInUse }) => sum + enginesInUse, 0)
+      const missing = wanted - hosts.reduce((sum, each) => sum + each.enginesInUse - each.enginesLeaving, 0)
       const count = Math.min(missing, host.countAvailable(this.#options))
       if (count > 0 && !this.#closed.signal.aborted) void this.#useHost(host, count)
     }
@@ -186,9 +186,9 @@ export class HostSearch {
     known.problem = problem
   }
 
-  async #attach({ service }: KnownHost, count: number, id: string): Promise<void> {
+  async #attach(known: KnownHost, count: number, id: string): Promise<void> {
     const { session } = this.#options
-    const host = await RemoteHost.attach(this.#context, service, session ? { id, session } : { id })
+    const host = await RemoteHost.attach(this.#context, known.service, session ? { id, session } : { id })
     this.#attachedHosts.set(host, [])
     let engines: Engine[] = []
     try {
@@ -200,11 +200,24 @@ export class HostSearch {
       this.#firstJoin = null
       await host.ending
       this.#engines.remove(engines)
-      await Promise.race([host.ended, Promise.all(engines.map((engine) => engine.idle()))])
+      await this.#drain(
+        known,
+        count,
+        Promise.race([host.ended, Promise.all(engineQueues.map((each) => each.drained()))]),
+      )
     } finally {
       await host.leave()
       this.#attachedHosts.delete(host)
     }
+  }
+
+  /** Waits for the last tasks and streams of a host that is stopping. Other hosts replace its engines meanwhile. */
+  async #drain(known: KnownHost, count: number, drained: Promise<unknown>): Promise<void> {
+    known.enginesLeaving += count
+    this.#requestEngines()
+    await drained.finally(() => {
+      known.enginesLeaving -= count
+    })
   }
 
   /** Rejects `start` if the timeout has passed and no attempt is still in progress. */

@@ -9,6 +9,8 @@ export class KnownHost {
   record: NameRecord
   /** The number of the host's engines that are in use or starting. */
   enginesInUse = 0
+  /** The number of those that only finish their work, because the host is stopping. */
+  enginesLeaving = 0
   /**
    * The ids of this program's earlier attachments (connections) to the host. A new attachment reuses one,
    * which makes the host stop any engines left over from the earlier attachment.
@@ -31,7 +33,7 @@ export class KnownHost {
 
   /** Returns the number of additional engines that the host can provide now. */
   countAvailable(options: FindOptions): number {
-    if (this.#timer !== null || this.describeMismatch(options) !== null) return 0
+    if (this.#timer !== null || this.enginesLeaving > 0 || this.describeMismatch(options) !== null) return 0
     // Attach to a session only once, because a second attachment would get the same engines
     if (options.session !== undefined && this.enginesInUse > 0) return 0
     return (this.#data?.count ?? 0) - this.enginesInUse

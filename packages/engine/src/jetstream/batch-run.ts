@@ -1,26 +1,34 @@
 // Runs a batch in the program that submits it. More items are submitted as the program reads results.
-//
-// Results arrive as plain NATS messages, which are lost if the connection drops. So after each reconnect, and
-// every 30 seconds, the run fetches missing results and resubmits tasks that no longer exist.
 
-import { setTimeout as delay } from 'node:timers/promises'
 import type { ResultRun } from '../engines/results.ts'
 import type { CallOrigin } from '../schedule/errors.ts'
 import { ProgressMeter } from '../schedule/progress.ts'
 import { ItemSource, type Items } from '../schedule/source.ts'
 import { getAbortReason } from '../schedule/stop-reasons.ts'
+import type { BatchExtent } from './batches.ts'
 import { toError } from './failure.ts'
 import { DEFAULTS, type FetchOptions } from './options.ts'
 import { type ItemOutcome, OutcomeBuffer } from './outcome-buffer.ts'
-import { checkSameItem, type TaskRecord, unpackRecord } from './payload.ts'
+import { checkSameItem } from './payload.ts'
+import { type FinalRecord, PendingItems } from './pending-items.ts'
 import type { Store } from './store.ts'
-import { RESUBMIT_DELAY_MS } from './submit.ts'
 
-/** The interval between checks for lost result notifications and deleted tasks. */
-const RECHECK_INTERVAL_MS = 30_000
 /** The memory limit for buffered items and results. */
 const MAX_BUFFERED_BYTES = 64_000_000
 const ITEMS_PER_TAKE = 16
+
+/** The writes of a program that submits a batch. */
+export interface BatchWriter {
+  /** Registers the batch. It is safe to call repeatedly. */
+  prepare(signal: AbortSignal): Promise<void>
+  /** Encodes the task message for an item. */
+  pack(index: number, item: unknown): Uint8Array
+  setCount(count: number, signal: AbortSignal): Promise<void>
+  /** Records how far a failed or cancelled submission has got, if possible. It never rejects. */
+  stop(extent: BatchExtent): Promise<void>
+  /** Withdraws tasks if possible. It never rejects. */
+  withdraw(tasks: readonly number[]): Promise<void>
+}
 
 export interface BatchRunOptions {
   store: Store
@@ -28,22 +36,11 @@ export interface BatchRunOptions {
   batch: string
   items: Items
   options: FetchOptions
-  /** Called before the run starts. */
-  prepare(signal: AbortSignal): Promise<void>
-  /** Encodes the task message for an item. Absent if the run only fetches results. */
-  pack?(index: number, item: unknown): Uint8Array
-  /** Returns whether the batch is older than `keep`, so that some of its results may have expired. */
-  mayHaveExpired?(): boolean
+  /** Absent if the run only reads results. */
+  writer?: BatchWriter
+  /** Called before the run starts. Resolves to the error that follows the last result, if any. */
+  prepare(signal: AbortSignal): Promise<Error | null>
   origin: CallOrigin
-}
-
-/** An item that has no result yet. */
-interface PendingItem {
-  payload: Uint8Array | null
-  /** The sequence number of the task's message; 0 until it is known. */
-  task: number
-  /** A failure that arrived before the task's sequence number was known. */
-  failed: TaskRecord | null
 }
 
 export class BatchRun implements ResultRun {
@@ -52,7 +49,7 @@ export class BatchRun implements ResultRun {
   readonly #progress: ProgressMeter
   readonly #window: number
   readonly #outcomes: OutcomeBuffer
-  readonly #pendingItems = new Map<number, PendingItem>()
+  readonly #pendingItems: PendingItems
   readonly #endController = new AbortController()
   /** The size of the largest message so far, in bytes. */
   #largestMessageBytes = 1
@@ -63,9 +60,9 @@ export class BatchRun implements ResultRun {
   /** Whether all items have been submitted and their count is stored. */
   #isCountStored = false
   #isSubmissionOver = false
+  #isAllTaken = false
   #failure: { error: unknown } | null = null
-  /** Whether the server may have results or tasks for this batch that this run has not seen. */
-  #mayHaveRecords = false
+  #finalError: Error | null = null
 
   constructor(parts: BatchRunOptions) {
     const { items, options } = parts
@@ -74,6 +71,13 @@ export class BatchRun implements ResultRun {
     this.#progress = new ProgressMeter(options.progress, this.#source.total)
     this.#window = options.window ?? DEFAULTS.window
     this.#outcomes = new OutcomeBuffer(options.ordered !== false, () => this.take())
+    const listener = {
+      onOutcome: this.#handleOutcome.bind(this),
+      onRecord: (bytes: number) => this.#recordSize(bytes),
+      onFullCheck: () => this.#failOnRejection(this.#restoreBatch()),
+      onError: (error: unknown) => this.#fail(error),
+    }
+    this.#pendingItems = new PendingItems(parts.store, parts.batch, listener, this.#endController.signal)
   }
 
   begin(isSettling: boolean): void {
@@ -89,20 +93,8 @@ export class BatchRun implements ResultRun {
   }
 
   async #start(): Promise<void> {
-    const { store, batch, prepare } = this.#settings
-    const { signal } = this.#endController
-    await prepare(signal)
-    const unwatch = await store.watch(batch, (index, data) => this.#handleRecord(index, data))
-    const timer = setInterval(() => this.#recheck(), RECHECK_INTERVAL_MS)
-    const stop = store.connection.onReconnect(() => this.#recheck())
-    const release = () => {
-      unwatch()
-      stop()
-      clearInterval(timer)
-    }
-    if (signal.aborted) return release()
-    signal.addEventListener('abort', release, { once: true })
-    if (await store.hasRecords(batch, signal)) this.#mayHaveRecords = true
+    this.#finalError = await this.#settings.prepare(this.#endController.signal)
+    await this.#pendingItems.start()
     this.#isReady = true
     this.#fill()
   }
@@ -123,9 +115,14 @@ export class BatchRun implements ResultRun {
 
   async cancel(reason?: unknown): Promise<void> {
     if (this.#endController.signal.aborted) return
-    const waiting = this.#findSubmittedTasks(() => true)
+    const { writer } = this.#settings
+    const isIncomplete = this.#takenCount > 0 && !this.#isCountStored
     this.#endController.abort(reason)
-    await Promise.all([this.#source.close(), this.#withdraw(waiting)])
+    await Promise.all([
+      this.#source.close(),
+      writer?.withdraw(this.#pendingItems.removeAfter(-1)),
+      isIncomplete && writer?.stop({ count: this.#takenCount, isStopped: !this.#isAllTaken }),
+    ])
     this.#outcomes.wake()
   }
 
@@ -139,6 +136,7 @@ export class BatchRun implements ResultRun {
   #complete(): null {
     this.#progress.end()
     this.#endController.abort()
+    if (this.#finalError !== null) throw this.#finalError
     return null
   }
 
@@ -176,81 +174,51 @@ export class BatchRun implements ResultRun {
 
   async #storeCount(): Promise<void> {
     this.#isSubmissionOver = true
-    const { store, batch, pack } = this.#settings
-    if (pack !== undefined) await store.setCount(batch, this.#takenCount, this.#endController.signal)
+    this.#isAllTaken = true
+    const { writer } = this.#settings
+    if (writer !== undefined) {
+      // Once the count is stored, readers take an item without a task for withdrawn
+      await this.#pendingItems.whenSubmitted()
+      await writer.setCount(this.#takenCount, this.#endController.signal)
+    }
     this.#isCountStored = true
     this.#outcomes.wake()
   }
 
+  /** Stores the batch's record again, in case the server has lost it. */
+  async #restoreBatch(): Promise<void> {
+    const { writer } = this.#settings
+    await writer?.prepare(this.#endController.signal)
+    if (this.#isCountStored) await writer?.setCount(this.#takenCount, this.#endController.signal)
+  }
+
   #submit(index: number, item: unknown): void {
     try {
-      const payload = this.#settings.pack?.(index, item) ?? null
-      const pending = { payload, task: 0, failed: null }
-      this.#largestMessageBytes = Math.max(this.#largestMessageBytes, payload?.byteLength ?? 0)
-      this.#pendingItems.set(index, pending)
-      this.#failOnRejection(this.#ensureTask(index, pending))
+      const payload = this.#settings.writer?.pack(index, item) ?? null
+      this.#recordSize(payload?.byteLength ?? 0)
+      this.#pendingItems.add(index, payload)
     } catch (error) {
       this.#settle({ index, value: error, failed: true })
     }
   }
 
-  /** Ensures that an item has either a stored result or a queued task. It is safe to call repeatedly. */
-  async #ensureTask(index: number, pending: PendingItem): Promise<void> {
-    const { store, batch } = this.#settings
-    const { signal } = this.#endController
-    for (;;) {
-      const stored = this.#mayHaveRecords ? await store.getRecord(batch, index, signal) : null
-      if (stored !== null) this.#applyRecord(index, unpackRecord(stored.data))
-      else if (this.#settings.mayHaveExpired?.() && !(await store.isKnown(batch, index, signal)))
-        this.#failExpired(index)
-      if (pending.payload === null || !this.#pendingItems.has(index)) return
-      const task = await store.submit(batch, index, pending.payload, signal)
-      if (task !== null) return this.#recordSubmission(index, pending, task)
-      this.#mayHaveRecords = true
-      await delay(RESUBMIT_DELAY_MS, undefined, { signal })
-    }
+  #recordSize(bytes: number): void {
+    this.#largestMessageBytes = Math.max(this.#largestMessageBytes, bytes)
   }
 
-  #failExpired(index: number): void {
-    const value = new Error(
-      `The queue has no result for item ${index}: it has expired (see the keep option), or its task was withdrawn`,
-    )
-    if (this.#pendingItems.has(index)) this.#settle({ index, value, failed: true })
-  }
-
-  #recordSubmission(index: number, pending: PendingItem, task: number): void {
-    pending.task = task
-    if (pending.failed !== null) this.#applyRecord(index, pending.failed)
-  }
-
-  #handleRecord(index: number, data: Uint8Array): void {
-    this.#largestMessageBytes = Math.max(this.#largestMessageBytes, data.byteLength)
-    // A record for an item that is not pending comes from another program or from an earlier run. From now
-    // on, look for a stored record before submitting an item
-    if (this.#pendingItems.has(index)) this.#applyRecord(index, unpackRecord(data))
-    else this.#mayHaveRecords = true
-  }
-
-  #applyRecord(index: number, record: TaskRecord): void {
-    const pending = this.#pendingItems.get(index)
-    if (pending === undefined || record.state === 'begun') return
-    if (record.state === 'value') {
-      try {
-        if (pending.payload !== null) checkSameItem(index, pending.payload, record.item)
-        this.#settle(decodeOutcome(index, record.value))
-      } catch (error) {
-        this.#fail(error)
-      }
+  /** @throws Error if the stored result belongs to a different item */
+  #handleOutcome(index: number, record: FinalRecord | null, payload: Uint8Array | null): void {
+    if (record?.state === 'value') {
+      if (payload !== null) checkSameItem(index, payload, record.item)
+      this.#settle(decodeOutcome(index, record.value))
       return
     }
-    // Hold back a failure of a different task. Either it is from an earlier run and must be ignored, or this
-    // run's sequence number is not known yet and `#recordSubmission` checks it again
-    if (pending.payload !== null && record.task !== pending.task) pending.failed = record
-    else this.#settle({ index, value: toError(record.failure, this.#settings.origin, index), failed: true })
+    const value =
+      record === null ? createMissingError(index) : toError(record.failure, this.#settings.origin, index)
+    this.#settle({ index, value, failed: true })
   }
 
   #settle(outcome: ItemOutcome): void {
-    this.#pendingItems.delete(outcome.index)
     if (outcome.failed && !this.#isSettling) this.#withdrawAfter(outcome.index)
     this.#progress.add(outcome.failed)
     this.#outcomes.add(outcome)
@@ -263,30 +231,15 @@ export class BatchRun implements ResultRun {
   #withdrawAfter(failed: number): void {
     this.#source.close().catch(() => {})
     this.#isSubmissionOver = true
-    const unwanted = [...this.#pendingItems.keys()].filter((index) => index > failed)
-    void this.#withdraw(this.#findSubmittedTasks((index) => index > failed))
-    for (const index of unwanted) this.#pendingItems.delete(index)
+    const tasks = this.#pendingItems.removeAfter(failed)
+    void this.#settings.writer?.withdraw(tasks)
   }
+}
 
-  #findSubmittedTasks(isUnwanted: (index: number) => boolean): number[] {
-    return [...this.#pendingItems].flatMap(([index, { task }]) =>
-      task > 0 && isUnwanted(index) ? [task] : [],
-    )
-  }
-
-  /**
-   * Withdraws tasks on a best-effort basis. If the server is unreachable, they still run, and their results
-   * are stored.
-   */
-  async #withdraw(tasks: readonly number[]): Promise<void> {
-    if (this.#settings.pack === undefined || tasks.length === 0) return
-    await this.#settings.store.withdraw(tasks, AbortSignal.timeout(DEFAULTS.timeout)).catch(() => {})
-  }
-
-  #recheck(): void {
-    this.#mayHaveRecords = true
-    for (const [index, pending] of this.#pendingItems) this.#failOnRejection(this.#ensureTask(index, pending))
-  }
+function createMissingError(index: number): Error {
+  return new Error(
+    `The queue has no result for item ${index}: it has expired (see the keep option), or its task was withdrawn`,
+  )
 }
 
 /** Decodes a result. If JavaScript cannot represent it, only this item fails. */

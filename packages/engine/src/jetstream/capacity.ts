@@ -1,8 +1,7 @@
-import { Engine } from '../engines/engine.ts'
-import type { Engines } from '../engines/engines.ts'
+import type { Pool } from '../schedule/pool.ts'
 
 /** The maximum number of tasks that an engine is given in advance. */
-const MAX_PREFETCH = 16
+const MAX_PREFETCH = 64
 /** The fraction of its time that an engine may be idle before it is given tasks in advance. */
 const MAX_IDLE_FRACTION = 0.05
 
@@ -11,18 +10,17 @@ const MAX_IDLE_FRACTION = 0.05
  * the round trip to the server.
  */
 export class Capacity {
-  readonly #engines: Engines
+  readonly #pool: Pool
   #prefetch = 0
 
-  constructor(engines: Engines) {
-    this.#engines = engines
+  constructor(pool: Pool) {
+    this.#pool = pool
   }
 
   get size(): number {
-    return [...this.#engines]
-      .map(Engine.queueOf)
-      .filter((engineQueue) => !engineQueue.isGone)
-      .reduce((sum, engineQueue) => sum + engineQueue.concurrency * (1 + this.#prefetch), 0)
+    let places = 0
+    for (const { isGone, concurrency } of this.#pool.engineQueues) if (!isGone) places += concurrency
+    return places * (1 + this.#prefetch)
   }
 
   /**

@@ -3,31 +3,52 @@
 import { setMaxListeners } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { JetStreamClient, JetStreamManager } from '@nats-io/jetstream'
-import type { NatsConnection, NodeConnectionOptions } from '@nats-io/transport-node'
+import type { JetStreamManager } from '@nats-io/jetstream'
+import type { MsgHdrs, NatsConnection, NodeConnectionOptions, Status } from '@nats-io/transport-node'
+import { onAbort } from '../common/on-abort.ts'
 import { DEFAULTS, type QueueOptions } from './options.ts'
+import { Requester } from './requester.ts'
+import { describeTemporary } from './server-errors.ts'
+import { monitorSilence } from './silence-monitor.ts'
+import { QUIET_WAIT_MS, type Wait, Waits } from './waits.ts'
 
-/** The delay before a request is retried. */
-const RETRY_DELAY_MS = 250
+/** The delay before a request is retried. It doubles with each attempt. */
+const [MIN_RETRY_DELAY_MS, MAX_RETRY_DELAY_MS] = [50, 1000]
 /** How long `close` waits for unsent messages. */
 const FLUSH_TIMEOUT_MS = 1000
 
-/** The errors that go away once the server is back, or the cluster has elected a leader. */
-const TEMPORARY_ERRORS = new Set(['TimeoutError', 'NoResponders', 'JetStreamNotEnabled', 'Reconnected'])
+/** The rejection of a request whose response cannot arrive any more. It is retried without a delay. */
+const CONNECTION_CHANGED = new Error('The connection to NATS has changed')
+
+type Transport = typeof import('@nats-io/transport-node')
 
 export class Connection {
   readonly nats: NatsConnection
-  readonly client: JetStreamClient
   readonly manager: JetStreamManager
+  readonly requester: Requester
+  readonly waits: Waits
+  readonly #transport: Transport
+  readonly #options: QueueOptions
   /** Callbacks that reject the pending requests after a reconnect, because their responses are lost. */
-  readonly #pendingRequests = new Set<() => void>()
-  readonly #listeners = new Set<() => void>()
+  readonly #pendingRequests = new Set<(error: Error) => void>()
+  readonly #listeners = { reconnect: new Set<() => void>(), disconnect: new Set<() => void>() }
+  /** The wait for a reconnect; null while connected. */
+  #outage: { wait: Wait; timer: NodeJS.Timeout } | null = null
+  #stopMonitor: () => void = () => {}
 
-  private constructor(nats: NatsConnection, client: JetStreamClient, manager: JetStreamManager) {
+  private constructor(
+    nats: NatsConnection,
+    manager: JetStreamManager,
+    transport: Transport,
+    options: QueueOptions,
+  ) {
     this.nats = nats
-    this.client = client
     this.manager = manager
-    void this.#watchReconnects()
+    this.#transport = transport
+    this.#options = options
+    this.waits = new Waits(options.name)
+    this.requester = new Requester(nats, this.createInbox())
+    void this.#watchStatus()
   }
 
   /** @throws Error if the NATS packages are missing, no server responds, or JetStream is not enabled */
@@ -49,7 +70,7 @@ export class Connection {
       // Only this first request gets the long timeout. Later requests are retried instead
       await jetstream.jetstreamManager(nats, { timeout })
       const manager = await jetstream.jetstreamManager(nats, { checkAPI: false })
-      return new Connection(nats, jetstream.jetstream(nats), manager)
+      return new Connection(nats, manager, transport, options)
     } catch (cause) {
       await nats.close()
       throw new Error(`The NATS server ${server} ${describeFailure(cause as Error, timeout)}`, { cause })
@@ -61,75 +82,134 @@ export class Connection {
     return (this.nats.info?.max_payload ?? 1_048_576) - 512
   }
 
-  /** Calls the listener after each reconnect. Returns a function that removes it. */
-  onReconnect(listener: () => void): () => void {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
+  get isConnected(): boolean {
+    return this.#outage === null && !this.nats.isClosed()
+  }
+
+  createInbox(): string {
+    return this.#transport.createInbox(this.#options.inboxPrefix)
+  }
+
+  createHeaders(): MsgHdrs {
+    return this.#transport.headers()
+  }
+
+  /** Calls the listener after each such event. Returns a function that removes it. */
+  on(event: 'reconnect' | 'disconnect', listener: () => void): () => void {
+    this.#listeners[event].add(listener)
+    return () => this.#listeners[event].delete(listener)
+  }
+
+  /** Leaves a server that is silent for about this long, unless the user controls pings or limits reconnects. */
+  limitSilence(milliseconds: number): void {
+    const { pingInterval, reconnect, maxReconnectAttempts = -1 } = this.#options
+    if (pingInterval !== undefined || reconnect === false || maxReconnectAttempts !== -1) return
+    this.#stopMonitor = monitorSilence(this.nats, milliseconds, () => this.isConnected)
+  }
+
+  /** @throws Error with the client's reason, such as a rejected password */
+  async throwClosed(): Promise<never> {
+    const cause = await this.nats.closed()
+    if (!cause) throw new Error('The connection to NATS is closed')
+    throw new Error(`The connection to NATS is closed: ${cause.message}`, { cause })
   }
 
   /**
-   * Makes a request, and retries until a server responds. The request must be idempotent.
+   * Makes a request, and retries it after temporary errors. The request must be idempotent.
    *
-   * @throws the signal's reason, or an Error if the connection was closed
+   * @param signal one of this package's own signals, because its listener limit is lifted
+   * @throws a final error of the request, the signal's reason, or an Error if the connection was closed
    */
-  async retry<T>(request: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    for (;;) {
-      signal?.throwIfAborted()
-      if (this.nats.isClosed()) throw new Error('The connection to NATS is closed')
-      try {
-        return await this.#attempt(request, signal)
-      } catch (error) {
-        if (!isTemporary(error)) throw error
-        if (!(error instanceof Reconnected))
-          await delay(RETRY_DELAY_MS, undefined, { signal }).catch(() => {})
+  async retry<T>(request: () => Promise<T>, signal: AbortSignal): Promise<T> {
+    const start = performance.now()
+    let wait: Wait | undefined
+    try {
+      for (let delayMs = MIN_RETRY_DELAY_MS; ; delayMs = Math.min(2 * delayMs, MAX_RETRY_DELAY_MS)) {
+        if (signal.aborted) throw signal.reason
+        if (this.nats.isClosed()) await this.throwClosed()
+        try {
+          const response = await this.#attempt(request, signal)
+          wait?.end('over')
+          return response
+        } catch (error) {
+          if (signal.aborted || this.nats.isClosed()) continue
+          const reason = describeTemporary(error)
+          if (reason === null && error !== CONNECTION_CHANGED) throw error
+          // A lost connection has its own warning, so its duration does not count
+          if (reason === null || !this.isConnected) {
+            wait ??= this.waits.begin()
+            continue
+          }
+          wait ??= this.waits.begin(start)
+          wait.report(reason)
+          setMaxListeners(0, signal)
+          await delay(delayMs, undefined, { signal }).catch(() => {})
+        }
       }
+    } finally {
+      wait?.end('abandoned')
     }
   }
 
-  #attempt<T>(request: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  /** Makes a request. While the connection is down, only waits for it to change. */
+  #attempt<T>(request: () => Promise<T>, signal: AbortSignal): Promise<T> {
     return new Promise((resolve, reject) => {
-      const onReconnect = () => reject(new Reconnected())
-      const abort = () => reject(signal?.reason)
       const cleanUp = () => {
-        this.#pendingRequests.delete(onReconnect)
-        signal?.removeEventListener('abort', abort)
+        this.#pendingRequests.delete(fail)
+        removeListener()
       }
-      this.#pendingRequests.add(onReconnect)
-      // Many concurrent requests share the signal, so lift its listener limit. The signal is this package's
-      // own, never the user's
-      if (signal !== undefined) setMaxListeners(0, signal)
-      signal?.addEventListener('abort', abort, { once: true })
-      request().then(resolve, reject).finally(cleanUp)
+      const fail = (error: unknown) => {
+        cleanUp()
+        reject(error)
+      }
+      const removeListener = onAbort(signal, () => fail(signal.reason))
+      this.#pendingRequests.add(fail)
+      if (this.#outage !== null) return
+      request().then((response) => {
+        cleanUp()
+        resolve(response)
+      }, fail)
     })
   }
 
-  async #watchReconnects(): Promise<void> {
-    for await (const { type } of this.nats.status()) {
-      if (type !== 'reconnect') continue
-      for (const onReconnect of this.#pendingRequests) onReconnect()
-      for (const listener of this.#listeners) listener()
-    }
+  async #watchStatus(): Promise<void> {
+    for await (const status of this.nats.status()) this.#handleStatus(status)
+    await this.nats.closed()
+    this.#stopMonitor()
+    this.#endOutage('abandoned')
+  }
+
+  #handleStatus(status: Status): void {
+    if (status.type === 'disconnect') this.#beginOutage(status.server)
+    else if (status.type === 'reconnect') this.#endOutage('over')
+    else if (status.type === 'error' && status.error instanceof this.#transport.PermissionViolationError)
+      this.requester.refuse(status.error.subject, status.error)
+    if (status.type === 'disconnect' || status.type === 'reconnect')
+      for (const listener of this.#listeners[status.type]) listener()
+  }
+
+  #beginOutage(server: string): void {
+    if (this.#outage !== null) return
+    const wait = this.waits.begin()
+    const report = () =>
+      wait.report(`the connection to ${server} is lost, and no NATS server accepts a new one`)
+    this.#outage = { wait, timer: setInterval(report, QUIET_WAIT_MS / 5).unref() }
+  }
+
+  #endOutage(outcome: 'over' | 'abandoned'): void {
+    clearInterval(this.#outage?.timer)
+    this.#outage?.wait.end(outcome)
+    this.#outage = null
+    for (const fail of [...this.#pendingRequests]) fail(CONNECTION_CHANGED)
   }
 
   async close(): Promise<void> {
+    this.requester.flush()
     // Limit the wait, because flush() never settles while the server is unreachable
     const flushed = this.nats.flush().catch(() => {})
     await Promise.race([flushed, delay(FLUSH_TIMEOUT_MS, undefined, { ref: false })])
     await this.nats.close()
   }
-}
-
-class Reconnected extends Error {
-  override name = 'Reconnected'
-}
-
-function isTemporary(error: unknown): boolean {
-  const { name, status, cause } = error as Error & { status?: number }
-  return (
-    TEMPORARY_ERRORS.has(name) ||
-    status === 503 ||
-    (cause instanceof Error && TEMPORARY_ERRORS.has(cause.name))
-  )
 }
 
 /** Describes why the first JetStream request failed. */

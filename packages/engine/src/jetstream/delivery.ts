@@ -5,7 +5,7 @@
 // tasks without starting them. The record also reveals duplicate deliveries, which nats-server 2.9 makes
 // after a worker was killed.
 
-import type { JsMsg } from '@nats-io/jetstream'
+import { mustRunAlone } from '../schedule/isolation.ts'
 import { parseSubject } from './names.ts'
 import {
   computeFingerprint,
@@ -20,6 +20,7 @@ import {
   type WorkerName,
 } from './payload.ts'
 import type { Store } from './store.ts'
+import type { TaskMessage } from './task-message.ts'
 
 /**
  * What to do with a delivered task:
@@ -42,12 +43,6 @@ const UNREADABLE_TASK: TaskBody = {
   args: { args: '[]', frames: [] },
 }
 
-/**
- * The number of attempts after which a task whose worker disappeared runs alone on its next worker. With 1, a
- * single crashed machine would force all of its tasks to run one at a time.
- */
-const SUSPECT_ATTEMPTS = 2
-
 export class Delivery {
   readonly task: TaskBody
   /** The reason why the task's message could not be decoded, or null. */
@@ -58,17 +53,21 @@ export class Delivery {
   /** The location of the worker that last started the task. */
   place = ''
   readonly #store: Store
-  readonly #message: JsMsg
+  readonly #message: TaskMessage
   readonly #worker: WorkerName
+  readonly #batch: string
   readonly #subject: string
   /** The sequence number of the current record, which the next write replaces. */
   #recordSequence = 0
+  /** Whether `begin` was interrupted, so that the server may or may not have its record. */
+  #isBeginning = false
 
-  constructor(store: Store, message: JsMsg, worker: WorkerName) {
+  constructor(store: Store, message: TaskMessage, worker: WorkerName) {
     const { batch, index } = parseSubject(message.subject)
     this.#store = store
     this.#message = message
     this.#worker = worker
+    this.#batch = batch
     this.#subject = store.names.resultSubject(batch, index)
     try {
       this.task = unpackTask(message.data)
@@ -84,20 +83,26 @@ export class Delivery {
     return `${this.task.name} of item ${this.index}`
   }
 
+  /** Whether the task may have started before. */
+  get isRedelivered(): boolean {
+    return this.#message.deliveryCount > 1
+  }
+
   /**
-   * Returns whether so many workers have disappeared during this task that it must run alone. The task may be
-   * crashing workers, or may only have run alongside a task that does.
+   * Returns whether so many attempts were lost that the task must run alone. The task may be crashing its
+   * process, or may only have run alongside a task that does.
+   *
+   * @param shared `engine` if tasks share engines here. Otherwise only the loss of a worker affects others
    */
-  async isSuspect(signal: AbortSignal): Promise<boolean> {
-    const { seq, info } = this.#message
-    if (info.deliveryCount === 1) return false
-    const stored = await this.#store.getLastResult(this.#subject, signal)
+  async isSuspect(shared: 'engine' | 'worker', signal: AbortSignal): Promise<boolean> {
+    const { seq, deliveryCount } = this.#message
+    const stored = await this.#store.getRecord(this.#batch, this.index, signal)
     const record = stored && unpackRecord(stored.data)
     if (record?.state !== 'begun' || record.task !== seq) return false
     const { attempts, delivery } = record.begun
     const { retries } = this.task
-    const wasLost = delivery > 0 && delivery < info.deliveryCount
-    return wasLost && attempts >= Math.min(SUSPECT_ATTEMPTS, retries) && attempts <= retries
+    if (delivery >= deliveryCount || (delivery === 0 && shared === 'worker')) return false
+    return attempts <= retries && mustRunAlone(attempts, retries)
   }
 
   /**
@@ -105,12 +110,16 @@ export class Delivery {
    * reading, because there is usually no earlier record.
    */
   async begin(signal: AbortSignal): Promise<Decision> {
-    while (!(await this.#writeStartRecord(this.attempts + 1, signal))) {
-      const decision = this.#decide(await this.#readRecord(signal))
-      if (decision !== null) return decision
+    this.#isBeginning = true
+    let decision: Decision | null = null
+    while (decision === null) {
+      if (await this.#writeStartRecord(this.attempts + 1, signal)) {
+        this.attempts++
+        decision = 'run'
+      } else decision = this.#decide(await this.#readRecord(signal))
     }
-    this.attempts++
-    return 'run'
+    this.#isBeginning = false
+    return decision
   }
 
   /** Decides what to do with an existing record. Returns null if a new attempt may start. */
@@ -120,7 +129,7 @@ export class Delivery {
     if (record?.task !== this.#message.seq) return null
     if (record.state === 'failed') return 'done'
     const { attempts, delivery, worker } = record.begun
-    const { deliveryCount } = this.#message.info
+    const { deliveryCount } = this.#message
     this.attempts = attempts
     this.place = worker.place
     // This worker wrote the record, but the server's response was lost
@@ -131,7 +140,7 @@ export class Delivery {
   }
 
   async #readRecord(signal: AbortSignal): Promise<TaskRecord | null> {
-    const stored = await this.#store.getLastResult(this.#subject, signal)
+    const stored = await this.#store.getRecord(this.#batch, this.index, signal)
     this.#recordSequence = stored?.seq ?? 0
     return stored === null ? null : unpackRecord(stored.data)
   }
@@ -139,7 +148,7 @@ export class Delivery {
   async #writeStartRecord(
     attempts: number,
     signal: AbortSignal,
-    delivery = this.#message.info.deliveryCount,
+    delivery = this.#message.deliveryCount,
   ): Promise<boolean> {
     const data = packStartRecord(this.#message.seq, { attempts, delivery, worker: this.#worker })
     const record = await this.#store.put(this.#subject, data, this.#recordSequence, signal)
@@ -170,9 +179,13 @@ export class Delivery {
   }
 
   async #finish(data: Uint8Array, signal: AbortSignal): Promise<void> {
-    while ((await this.#store.put(this.#subject, data, this.#recordSequence, signal)) === null)
-      if (this.#decide(await this.#readRecord(signal)) === 'done') break
-    this.acknowledge()
+    const write = async () =>
+      (await this.#store.put(this.#subject, data, this.#recordSequence, signal)) !== null
+    if (await write()) return this.acknowledge()
+    while (this.#decide(await this.#readRecord(signal)) !== 'done' && !(await write()));
+    // If the streams were lost and created again, the acknowledgement would remove an unrelated task
+    const queued = await this.#store.getTask(this.#batch, this.index, signal)
+    if (queued?.seq === this.#message.seq) this.acknowledge()
   }
 
   /** Acknowledges a task that has a result, which removes it from the queue. */
@@ -185,6 +198,8 @@ export class Delivery {
    * `countsAsAttempt` is true.
    */
   async requeue(countsAsAttempt: boolean, signal: AbortSignal): Promise<void> {
+    // Find out whether an interrupted `begin` has counted an attempt
+    if (this.#isBeginning && (await this.begin(signal).catch(() => null)) !== 'run') this.attempts = 0
     const attempts = countsAsAttempt ? this.attempts : Math.max(0, this.attempts - 1)
     // Update the start record with a delivery count of 0, which marks the task as returned rather than lost
     // with its worker

@@ -36,6 +36,18 @@ export class QueueNames {
     return [`${this.#prefix}.result.*.*`, `${this.#prefix}.batch.*`]
   }
 
+  get pullSubject(): string {
+    return `$JS.API.CONSUMER.MSG.NEXT.${this.taskStream}.${this.consumer}`
+  }
+
+  get consumerInfoSubject(): string {
+    return `$JS.API.CONSUMER.INFO.${this.taskStream}.${this.consumer}`
+  }
+
+  isTaskSubject(subject: string): boolean {
+    return subject.startsWith(`${this.#prefix}.task.`)
+  }
+
   /** @param index the item's index, or * for all items */
   taskSubject(batch: string, index: number | '*'): string {
     return `${this.#prefix}.task.${batch}.${index}`
@@ -51,6 +63,11 @@ export class QueueNames {
 
   batchSubject(batch: string): string {
     return `${this.#prefix}.batch.${batch}`
+  }
+
+  /** The subject that marks a stopped submission. No batch has this subject, because ids have `!` encoded. */
+  stopSubject(batch: string): string {
+    return `${this.batchSubject(batch)}!stopped`
   }
 }
 

@@ -211,6 +211,11 @@ export function packStartRecord(task: number, begun: StartRecord): Buffer {
   return packJson({ kind: KIND.STATUS, task }, begun)
 }
 
+/** Returns whether a record only marks the start of a task, without decoding it. */
+export function isStartRecord(data: Uint8Array): boolean {
+  return readMessage(data).kind === KIND.STATUS
+}
+
 export function unpackRecord(data: Uint8Array): TaskRecord {
   const { kind, task, time, frames } = readMessage(data)
   if (kind === KIND.VALUE) return { state: 'value', task, item: time, value: () => decodeBody(frames) }

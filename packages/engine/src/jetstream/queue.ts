@@ -5,7 +5,8 @@ import { Results } from '../engines/results.ts'
 import { captureOrigin } from '../schedule/errors.ts'
 import { type AnyFunction, bindFunction } from '../tasks/known.ts'
 import { resolveFunction } from '../tasks/source.ts'
-import { BatchRun, type BatchRunOptions } from './batch-run.ts'
+import { BatchRun, type BatchRunOptions, type BatchWriter } from './batch-run.ts'
+import { Batches } from './batches.ts'
 import { Connection } from './connection.ts'
 import { encodeBatchId, QueueNames } from './names.ts'
 import {
@@ -31,8 +32,8 @@ type ItemTask<Item> = (item: Item, ...rest: never[]) => unknown
 /** The parts of a batch that `map` and `submit` share. */
 interface Batch {
   batch: string
-  prepare(signal: AbortSignal): Promise<void>
-  pack(index: number, item: unknown): Uint8Array
+  writer: BatchWriter
+  prepare(signal: AbortSignal): Promise<null>
 }
 
 /**
@@ -51,9 +52,13 @@ export class JetStreamQueue implements AsyncDisposable {
   readonly #store: Store
   readonly #closing = new AbortController()
   readonly #workers = new Set<Promise<void>>()
+  readonly #batches: Batches
+  /** The writes that cancelled batches have yet to finish. */
+  readonly #cleanups = new Set<Promise<unknown>>()
 
-  private constructor(store: Store) {
+  private constructor(store: Store, batches: Batches) {
     this.#store = store
+    this.#batches = batches
   }
 
   /**
@@ -69,12 +74,13 @@ export class JetStreamQueue implements AsyncDisposable {
     const connection = await Connection.open(options)
     const store = new Store(connection, names, options)
     try {
-      await store.prepare(options)
+      await store.streams.prepareTasks()
     } catch (error) {
       await connection.close()
       throw error
     }
-    return new JetStreamQueue(store)
+    connection.limitSilence(store.streams.ackWaitMs)
+    return new JetStreamQueue(store, new Batches(store, options.replicas ?? DEFAULTS.replicas))
   }
 
   /**
@@ -118,42 +124,47 @@ export class JetStreamQueue implements AsyncDisposable {
     items: Iterable<Item> | AsyncIterable<Item>,
     options: Omit<BatchOptions, 'ordered' | 'window' | 'progress'>,
   ): Promise<number> {
-    const { batch, pack, prepare } = this.#createBatch(task as AnyFunction, options)
+    const { batch, writer } = this.#createBatch(task as AnyFunction, options)
     const signal = this.#withCloseSignal(options.signal)
-    await prepare(signal)
-    return submitAll({ store: this.#store, batch, items, pack, signal })
+    await writer.prepare(signal)
+    const onStopped = (count: number) => void (count > 0 && writer.stop({ count, isStopped: true }))
+    const count = await submitAll({ store: this.#store, batch, items, pack: writer.pack, onStopped, signal })
+    await writer.setCount(count, signal)
+    return count
   }
 
   /**
    * Reads the results of a batch that this or another program has submitted completely. Waits for results
-   * that are not ready yet.
+   * that are not ready yet. An item whose task was withdrawn fails.
    *
    * @param id the id of the batch
    */
   results<T = unknown>(id: string, options: FetchOptions = {}): Results<T, SettledItem<T>> {
     checkOptions(options, FETCH_OPTIONS)
     const batch = encodeBatchId(id)
-    let hasExpired = false
-    let count: number | null | undefined
+    let count = 0
     const prepare = async (signal: AbortSignal) => {
-      count = await this.#store.awaitCount(batch, signal)
-      hasExpired = count === undefined
-      count ??= await this.#store.getExpiredCount(batch, signal)
-      if (count === undefined)
+      await Promise.all(this.#cleanups)
+      const extent = await this.#batches.awaitExtent(batch, signal)
+      if (extent === null)
         throw new Error(
           `The queue has no batch ${JSON.stringify(id)}: it was not submitted, or its results have expired (see the keep option)`,
         )
+      count = extent.count
+      if (!extent.isStopped) return null
+      return new Error(
+        `The batch ${JSON.stringify(id)} was stopped after ${extent.count} items had been submitted. Run it again to submit the others`,
+      )
     }
     // The generator is lazy, so `prepare` has set `count` before the first item is taken
     const items = (function* () {
-      for (let index = 0; index < (count ?? 0); index++) yield index
+      for (let index = 0; index < count; index++) yield index
     })()
     return this.#createResults({
       batch,
       prepare,
       items,
       options,
-      mayHaveExpired: () => hasExpired,
       origin: captureOrigin(this.results),
     })
   }
@@ -183,18 +194,39 @@ export class JetStreamQueue implements AsyncDisposable {
     const known = resolveFunction(task)
     const callee = use === 'starmap' || options.args?.length ? bindFunction(known, use, options.args) : known
     const batch = encodeBatchId(options.id)
-    return {
-      batch,
+    const [store, batches] = [this.#store, this.#batches]
+    const writer: BatchWriter = {
       prepare: async (signal) => {
-        await this.#store.connection.retry(() => this.#store.prepareResults(keep), signal)
-        await this.#store.announce(batch, signal)
+        await store.connection.retry(() => store.streams.prepareResults(keep), signal)
+        await batches.announce(batch, signal)
       },
       pack: (index, item) => {
         const payload = packTask(callee, index, item, { retries, timeout })
-        checkSize(`item ${index}`, payload, this.#store.connection.maxPayloadBytes)
+        checkSize(`item ${index}`, payload, store.connection.maxPayloadBytes)
         return payload
       },
+      setCount: (count, signal) => batches.setCount(batch, count, signal),
+      stop: ({ count, isStopped }) =>
+        this.#cleanUp((signal) =>
+          isStopped ? batches.markStopped(batch, count, signal) : batches.setCount(batch, count, signal),
+        ),
+      withdraw: async (tasks) => {
+        if (tasks.length > 0) await this.#cleanUp((signal) => store.withdraw(tasks, signal))
+      },
     }
+    return { batch, writer, prepare: (signal) => writer.prepare(signal).then(() => null) }
+  }
+
+  /**
+   * Cleans up after a cancelled batch on a best-effort basis. If the server is unreachable, or the batch ends
+   * because the queue is closed, its tasks still run, and their results are stored.
+   */
+  async #cleanUp(work: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
+    if (this.#closing.signal.aborted) return
+    const cleanup = work(AbortSignal.timeout(DEFAULTS.timeout)).catch(() => {})
+    this.#cleanups.add(cleanup)
+    await cleanup
+    this.#cleanups.delete(cleanup)
   }
 
   #createResults<T>(parts: Omit<BatchRunOptions, 'store'>): Results<T, SettledItem<T>> {
@@ -211,6 +243,7 @@ export class JetStreamQueue implements AsyncDisposable {
   async close(): Promise<void> {
     this.#closing.abort(new Error('The queue was closed'))
     await Promise.allSettled(this.#workers)
+    if (this.#store.connection.isConnected) await Promise.all(this.#cleanups)
     await this.#store.connection.close()
   }
 

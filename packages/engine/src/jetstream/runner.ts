@@ -1,12 +1,12 @@
 // Runs a queue's tasks on engines. Items and results stay encoded, because decoding would lose the values
 // that JavaScript lacks, such as named arguments, tuples and whole floats.
 
-import { anySignal } from '../common/any-signal.ts'
-import { Engine } from '../engines/engine.ts'
+import { onAbort } from '../common/on-abort.ts'
 import type { Engines } from '../engines/engines.ts'
+import { DeadlineTimer } from '../host/deadline-timer.ts'
 import { KIND } from '../message/message.ts'
-import { createNoEngineError, supportsLanguage } from '../schedule/languages.ts'
-import { mergeOptions, type TaskOptions } from '../schedule/options.ts'
+import type { TaskOptions } from '../schedule/options.ts'
+import type { Pool } from '../schedule/pool.ts'
 import type { TaskQueue } from '../schedule/queue.ts'
 import { Task } from '../schedule/task.ts'
 import { bindEncoded, type EncodedArgs, type RegisteredFunction, register } from '../tasks/known.ts'
@@ -16,6 +16,11 @@ import type { TaskBody } from './payload.ts'
  * How long a task waits for a local engine before it returns to the queue, where another worker can take it.
  */
 const MAX_ENGINE_WAIT_MS = 1000
+/**
+ * How many milliseconds of work an engine is sent in advance. It saves a round trip for each short task, and
+ * leaves longer tasks to the first engine that is free.
+ */
+const AHEAD_MS = 1
 
 /** The error for a task that found no free engine in time. */
 export class NoEngineFree extends Error {}
@@ -41,58 +46,66 @@ class EncodedTask extends Task {
 }
 
 export class Runner {
-  readonly #engines: Engines
-  /**
-   * The queue in which tasks wait until an engine is free. They are not sent to an engine in advance, where
-   * they could be stuck behind a task that never ends.
-   */
+  readonly pool: Pool
   readonly #queue: TaskQueue
   readonly #options: TaskOptions
   readonly #boundFunctions = new Set<BoundFunction>()
 
   constructor(engines: Engines) {
-    const { queue, options } = engines.newQueue()
-    this.#engines = engines
+    const { pool, queue, options } = engines.newQueue(AHEAD_MS)
+    this.pool = pool
     this.#queue = queue
     this.#options = options
   }
 
-  /** @throws TypeError if no engine runs the task's language */
-  checkLanguage(body: TaskBody): void {
-    const known = registerTaskFunction(body)
-    const engineQueues = [...this.#engines].map(Engine.queueOf)
-    if (!engineQueues.some((engineQueue) => supportsLanguage(known, engineQueue)))
-      throw createNoEngineError(known, engineQueues)
+  /** Whether any engine runs several tasks at once. */
+  get sharesEngines(): boolean {
+    return [...this.pool.engineQueues].some(({ concurrency }) => concurrency > 1)
   }
 
-  /** @throws NoEngineFree, or the task's error */
+  /** @throws NoEngineFree, the task's error, or TypeError if no engine runs the task's language */
   async run(body: TaskBody, signal: AbortSignal): Promise<RunResult> {
+    signal.throwIfAborted()
     const known = registerTaskFunction(body)
     const bound = body.use && this.#bind(known, body.use, body.args)
     const callee = bound?.callee ?? known
-    const waitTimeout = new AbortController()
-    const taskOptions = { signal: anySignal(signal, waitTimeout.signal), timeout: body.timeout ?? undefined }
     const task = new EncodedTask({
-      ...{
-        kind: KIND.RUN,
-        name: callee.name,
-        callee,
-        origin: {},
-        options: mergeOptions(this.#options, taskOptions),
-      },
-      ...{ body: `[${callee.id},[${body.item}]]`, frames: body.frames },
+      kind: KIND.RUN,
+      name: callee.name,
+      callee,
+      origin: {},
+      options: { ...this.#options, timeout: body.timeout ?? undefined },
+      body: `[${callee.id},[${body.item}]]`,
+      frames: body.frames,
     })
-    const timer = setTimeout(
-      () => task.engineQueue === null && waitTimeout.abort(new NoEngineFree()),
-      MAX_ENGINE_WAIT_MS,
-    )
+    // An AbortSignal for each task would cost more than a short task does
+    const removeListener = onAbort(signal, () => this.#queue.abort(task, signal.reason))
+    let timer: DeadlineTimer | undefined
     try {
-      const frames = (await this.#queue.run(task)) as readonly Buffer[]
-      return { frames, averageMs: callee.averageMs ?? Number.POSITIVE_INFINITY }
+      const frames = await new Promise((resolve, reject) => {
+        this.#queue.run(task).then(resolve, reject)
+        const check = (isFirst: boolean) => {
+          const turns = task.engineQueue?.countTurnsBefore(task) ?? Number.POSITIVE_INFINITY
+          if (turns === 0) return
+          // The next task may start before its cancellation arrives, so it waits until the engine seems stuck
+          if (turns === 1 && isFirst) timer = new DeadlineTimer(MAX_ENGINE_WAIT_MS, () => check(false))
+          else this.#giveUp(task, reject)
+        }
+        timer = new DeadlineTimer(MAX_ENGINE_WAIT_MS, () => check(true))
+      })
+      return { frames: frames as readonly Buffer[], averageMs: callee.averageMs ?? Number.POSITIVE_INFINITY }
     } finally {
-      clearTimeout(timer)
+      timer?.clear()
+      removeListener()
       if (bound) bound.tasks--
     }
+  }
+
+  /** Does not wait for the engine to drop the task, because it may be stuck in another one. */
+  #giveUp(task: Task, reject: (error: Error) => void): void {
+    const error = new NoEngineFree()
+    this.#queue.abort(task, error)
+    reject(error)
   }
 
   #bind(base: RegisteredFunction, use: 'map' | 'starmap', args: EncodedArgs): BoundFunction {
@@ -113,7 +126,7 @@ export class Runner {
     for (const bound of this.#boundFunctions) {
       if (bound.tasks > 0) continue
       this.#boundFunctions.delete(bound)
-      for (const engine of this.#engines) Engine.queueOf(engine).forget(bound.callee)
+      for (const engineQueue of this.pool.engineQueues) engineQueue.forget(bound.callee)
     }
   }
 }

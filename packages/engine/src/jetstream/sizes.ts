@@ -4,6 +4,7 @@
 
 import type { Connection } from './connection.ts'
 import type { QueueNames } from './names.ts'
+import { describeTemporary, ERROR_CODES, getErrorCode } from './server-errors.ts'
 
 /**
  * The size limit of the stream, enough for about 10,000 batches. Beyond it, the oldest counts are dropped.
@@ -24,13 +25,17 @@ export class BatchSizes {
 
   /** @param count the number of items, or null while they are being submitted */
   async set(batch: string, count: number | null, signal: AbortSignal): Promise<void> {
-    this.#exists ??= this.#create()
-    if (!(await this.#exists)) return
-    const { client } = this.#connection
-    await this.#connection.retry(
-      () => client.publish(this.#names.sizeSubject(batch), JSON.stringify(count)),
-      signal,
-    )
+    const store = async () => {
+      this.#exists ??= this.#create()
+      if (await this.#exists)
+        await this.#connection.requester.request(this.#names.sizeSubject(batch), JSON.stringify(count))
+    }
+    // Check the stream again after a failure, because the server may have lost it
+    const forgetStream = (error: unknown) => {
+      this.#exists = undefined
+      throw error
+    }
+    await this.#connection.retry(() => store().catch(forgetStream), signal)
   }
 
   /**
@@ -47,6 +52,12 @@ export class BatchSizes {
       .then(
         () => true,
         (error: Error) => {
+          const code = getErrorCode(error)
+          if (
+            describeTemporary(error) !== null &&
+            (code === undefined || code === ERROR_CODES.clusterUnavailable)
+          )
+            throw error
           process.emitWarning(
             `The stream ${name} could not be created (${error.message}), so results(id) cannot find a batch that was submitted longer ago than the keep option`,
           )

@@ -1,97 +1,40 @@
-// Accesses a queue's two main streams: unfinished tasks, and their results.
+// Reads and writes the messages of a queue's two main streams: unfinished tasks, and their results.
 
-import { setTimeout as delay } from 'node:timers/promises'
-import type { Consumer, StreamConfig } from '@nats-io/jetstream'
 import type { Connection } from './connection.ts'
 import { parseSubject, type QueueNames } from './names.ts'
-import { DEFAULTS, type QueueOptions } from './options.ts'
-import { BatchSizes } from './sizes.ts'
+import type { QueueOptions } from './options.ts'
+import { QueueStreams } from './queue-streams.ts'
+import { ERROR_CODES, getErrorCode, isNotFound, Unavailable } from './server-errors.ts'
 
-const ERROR_CODES = {
-  consumerNotFound: 10014,
-  streamNotFound: 10059,
-  wrongLastSequence: 10071,
-  maxBytesRequired: 10113,
-}
-
-/** The interval for polling whether all items of a batch have been submitted. */
-const COUNT_POLL_MS = 500
+/** An upper estimate of the bytes that a stored record takes beyond its subject and data. */
+const RECORD_OVERHEAD_BYTES = 100
 
 /** A stored message. */
 export interface StoredMessage {
   seq: number
-  data: Uint8Array
+  data: Buffer
+}
+
+/** The task of one item. */
+export interface NewTask {
+  batch: string
+  index: number
+  payload: Uint8Array
+  /** The sequence number of the item's earlier task, if that has failed. */
+  failedTask?: number | undefined
 }
 
 export class Store {
   readonly connection: Connection
   readonly names: QueueNames
-  /** The settings that the task and result streams share. */
-  readonly #limits: Partial<StreamConfig>
-  readonly #sizes: BatchSizes
+  readonly streams: QueueStreams
 
-  constructor(
-    connection: Connection,
-    names: QueueNames,
-    { replicas = DEFAULTS.replicas, maxBytes }: QueueOptions,
-  ) {
+  constructor(connection: Connection, names: QueueNames, options: QueueOptions) {
     this.connection = connection
     this.names = names
-    // A full stream refuses new messages, and never drops tasks or results
-    this.#limits = { num_replicas: replicas, ...(maxBytes && { max_bytes: maxBytes, discard: 'new' }) }
-    this.#sizes = new BatchSizes(connection, names, replicas)
-  }
-
-  /** Creates the task stream and its consumer if they are missing. Existing ones keep their configuration. */
-  async prepare({ ackWait = DEFAULTS.ackWait }: QueueOptions): Promise<void> {
-    const { streams, consumers } = this.connection.manager
-    const { taskStream: tasks, taskSubjects, consumer } = this.names
-    await findOrCreate(
-      () => streams.info(tasks),
-      () =>
-        streams.add({
-          name: tasks,
-          subjects: [taskSubjects],
-          retention: 'workqueue',
-          ...this.#limits,
-        }),
-    )
-    await findOrCreate(
-      () => consumers.info(tasks, consumer),
-      () =>
-        consumers.add(tasks, {
-          durable_name: consumer,
-          ack_policy: 'explicit',
-          ack_wait: toNanoseconds(ackWait),
-          // Workers count attempts themselves, because not every delivery is an attempt
-          max_deliver: -1,
-          max_ack_pending: -1,
-          max_waiting: 8192,
-        }),
-    )
-  }
-
-  /** Ensures that the result stream exists, and keeps results for at least `keep` milliseconds. */
-  async prepareResults(keep: number): Promise<void> {
-    const { streams } = this.connection.manager
-    const { resultStream: results, resultSubjects } = this.names
-    const { config } = await findOrCreate(
-      () => streams.info(results),
-      () =>
-        streams.add({
-          name: results,
-          subjects: resultSubjects,
-          max_age: toNanoseconds(keep),
-          max_msgs_per_subject: 1,
-          ...this.#limits,
-        }),
-    )
-    if (config.max_age !== 0 && config.max_age < toNanoseconds(keep))
-      await streams.update(results, { max_age: toNanoseconds(keep) })
-  }
-
-  getConsumer(): Promise<Consumer> {
-    return this.connection.client.consumers.get(this.names.taskStream, this.names.consumer)
+    this.streams = new QueueStreams(connection, names, options)
+    // Errors are ignored here, because a request that needs a missing stream tries again
+    connection.on('reconnect', () => void this.streams.restore().catch(() => {}))
   }
 
   /**
@@ -102,20 +45,16 @@ export class Store {
    * @returns the sequence number of the task's message, or null if a worker holds a task with the same
    *   subject but a different function or item
    */
-  async submit(
-    batch: string,
-    index: number,
-    payload: Uint8Array,
-    signal: AbortSignal,
-  ): Promise<number | null> {
-    const subject = this.names.taskSubject(batch, index)
-    for (;;) {
-      const seq = await this.put(subject, payload, 0, signal)
+  async submit({ batch, index, payload, failedTask }: NewTask, signal: AbortSignal): Promise<number | null> {
+    for (let isFirst = true; ; isFirst = false) {
+      const seq = await this.put(this.names.taskSubject(batch, index), payload, 0, signal)
       if (seq !== null) return seq
-      const waiting = await this.#getLastMessage(this.names.taskStream, subject, signal)
+      const waiting = await this.getTask(batch, index, signal)
       if (waiting === null) continue
-      if (Buffer.compare(waiting.data, payload) === 0) return waiting.seq
-      if ((await this.withdraw([waiting.seq], signal)) === 0) return null
+      // The failed task's acknowledgement is still on its way, or was lost
+      if (waiting.seq === failedTask && isFirst) await this.#removeTasks([waiting.seq], signal)
+      else if (waiting.data.equals(payload)) return waiting.seq
+      else if ((await this.withdraw([waiting.seq], signal)) === 0) return null
     }
   }
 
@@ -125,87 +64,77 @@ export class Store {
    * @returns the number of tasks removed
    */
   async withdraw(tasks: readonly number[], signal: AbortSignal): Promise<number> {
-    const { manager } = this.connection
+    const { taskStream, consumer } = this.names
     const { delivered } = await this.connection.retry(
-      () => manager.consumers.info(this.names.taskStream, this.names.consumer),
+      () =>
+        this.connection.manager.consumers.info(taskStream, consumer).catch((error) => this.#restore(error)),
       signal,
     )
-    const waiting = tasks.filter((seq) => seq > delivered.stream_seq)
-    const remove = (seq: number) =>
-      this.connection.retry(() => manager.streams.deleteMessage(this.names.taskStream, seq, false), signal)
-    // Ignore failures, because a worker may have just finished some of these tasks
-    await Promise.allSettled(waiting.map(remove))
-    return waiting.length
-  }
-
-  /** Returns the stored record of a task. */
-  getRecord(batch: string, index: number, signal: AbortSignal): Promise<StoredMessage | null> {
-    return this.getLastResult(this.names.resultSubject(batch, index), signal)
-  }
-
-  getLastResult(subject: string, signal: AbortSignal): Promise<StoredMessage | null> {
-    return this.#getLastMessage(this.names.resultStream, subject, signal)
-  }
-
-  /** Returns whether any task of a batch has a record. */
-  hasRecords(batch: string, signal: AbortSignal): Promise<boolean> {
-    return this.#hasMessage(this.names.resultStream, this.names.resultSubject(batch, '*'), signal)
-  }
-
-  /** Returns whether an item still has a task or a record. `*` matches any item. */
-  async isKnown(batch: string, index: number | '*', signal: AbortSignal): Promise<boolean> {
-    const { taskStream: tasks, resultStream: results } = this.names
-    // Check tasks first, because a task is removed only after its result is stored
-    return (
-      (await this.#hasMessage(tasks, this.names.taskSubject(batch, index), signal)) ||
-      this.#hasMessage(results, this.names.resultSubject(batch, index), signal)
+    return this.#removeTasks(
+      tasks.filter((seq) => seq > delivered.stream_seq),
+      signal,
     )
   }
 
-  async #hasMessage(stream: string, subject: string, signal: AbortSignal): Promise<boolean> {
+  async #removeTasks(tasks: readonly number[], signal: AbortSignal): Promise<number> {
     const { streams } = this.connection.manager
-    const query = { seq: 1, next_by_subj: subject }
-    return (await this.connection.retry(() => streams.getMessage(stream, query), signal)) !== null
+    const remove = (seq: number) =>
+      this.connection.retry(() => streams.deleteMessage(this.names.taskStream, seq, false), signal)
+    // Ignore failures, because a worker may have just finished some of these tasks
+    const outcomes = await Promise.allSettled(tasks.map(remove))
+    return outcomes.filter(({ status }) => status === 'fulfilled').length
   }
 
-  /** Returns the item count of a batch whose record has expired, if any of its tasks or results remain. */
-  async getExpiredCount(batch: string, signal: AbortSignal): Promise<number | undefined> {
-    const stored = await this.#getLastMessage(this.names.sizeStream, this.names.sizeSubject(batch), signal)
-    if (stored === null || !(await this.isKnown(batch, '*', signal))) return undefined
-    return (JSON.parse(String(Buffer.from(stored.data))) as number | null) ?? undefined
+  /** Returns an item's unfinished task. */
+  getTask(batch: string, index: number, signal: AbortSignal): Promise<StoredMessage | null> {
+    return this.getLast(this.names.taskStream, this.names.taskSubject(batch, index), signal)
   }
 
-  /**
-   * Returns the item count of a batch: null while items are being submitted, and undefined if the batch does
-   * not exist.
-   */
-  async getCount(batch: string, signal: AbortSignal): Promise<number | null | undefined> {
-    const stored = await this.#getLastMessage(this.names.resultStream, this.names.batchSubject(batch), signal)
-    return stored === null ? undefined : (JSON.parse(String(Buffer.from(stored.data))) as number | null)
+  /** Returns the stored record of an item's task. */
+  getRecord(batch: string, index: number, signal: AbortSignal): Promise<StoredMessage | null> {
+    return this.getLast(this.names.resultStream, this.names.resultSubject(batch, index), signal)
   }
 
-  /** Like `getCount`, but waits until all items have been submitted. */
-  async awaitCount(batch: string, signal: AbortSignal): Promise<number | undefined> {
-    for (;;) {
-      const count = await this.getCount(batch, signal)
-      if (count !== null) return count
-      await delay(COUNT_POLL_MS, undefined, { signal })
+  getLast(stream: string, subject: string, signal: AbortSignal): Promise<StoredMessage | null> {
+    return this.#get(stream, { last_by_subj: subject }, signal)
+  }
+
+  async hasTasks(batch: string, signal: AbortSignal): Promise<boolean> {
+    const query = { seq: 1, next_by_subj: this.names.taskSubject(batch, '*') }
+    return (await this.#get(this.names.taskStream, query, signal)) !== null
+  }
+
+  async hasRecords(batch: string, signal: AbortSignal): Promise<boolean> {
+    const query = { seq: 1, next_by_subj: this.names.resultSubject(batch, '*') }
+    return (await this.#get(this.names.resultStream, query, signal)) !== null
+  }
+
+  /** Returns whether the result stream's `maxBytes` leaves no room for a record of this size. */
+  async isTooFullFor(batch: string, bytes: number, signal: AbortSignal): Promise<boolean> {
+    const { streams } = this.connection.manager
+    const { config, state } = await this.connection.retry(
+      () => streams.info(this.names.resultStream).catch((error) => this.#restore(error, 'results')),
+      signal,
+    )
+    const needed = bytes + this.names.resultSubject(batch, '*').length + RECORD_OVERHEAD_BYTES
+    return config.max_bytes > 0 && state.bytes + needed >= config.max_bytes
+  }
+
+  async #get(stream: string, query: object, signal: AbortSignal): Promise<StoredMessage | null> {
+    type Response = { message: { seq: number; data?: string } }
+    const request = () =>
+      this.connection.requester.request<Response>(`$JS.API.STREAM.MSG.GET.${stream}`, JSON.stringify(query))
+    try {
+      const { seq, data = '' } = (await this.connection.retry(request, signal)).message
+      return { seq, data: Buffer.from(data, 'base64') }
+    } catch (error) {
+      if (getErrorCode(error) === ERROR_CODES.messageNotFound || isNotFound(error)) return null
+      throw error
     }
   }
 
-  /** Registers a batch before its items are submitted. */
-  async announce(batch: string, signal: AbortSignal): Promise<void> {
-    const isNew = (await this.put(this.names.batchSubject(batch), Buffer.from('null'), 0, signal)) !== null
-    if (isNew) await this.#sizes.set(batch, null, signal)
-  }
-
-  async setCount(batch: string, count: number, signal: AbortSignal): Promise<void> {
-    await this.put(this.names.batchSubject(batch), Buffer.from(JSON.stringify(count)), null, signal)
-    await this.#sizes.set(batch, count, signal)
-  }
-
   /**
-   * Stores a message.
+   * Stores a message in the task or result stream.
    *
    * @param expected the sequence number of the message to replace; 0 if there must be none, null to skip the
    *   check
@@ -213,68 +142,50 @@ export class Store {
    */
   async put(
     subject: string,
-    data: Uint8Array,
+    data: Uint8Array | string,
     expected: number | null,
     signal: AbortSignal,
   ): Promise<number | null> {
-    const options = expected === null ? {} : { expect: { lastSubjectSequence: expected } }
+    const headers = expected === null ? undefined : this.connection.createHeaders()
+    headers?.append('Nats-Expected-Last-Subject-Sequence', String(expected))
+    const request = () =>
+      this.connection.requester
+        .request<{ seq: number }>(subject, data, headers)
+        .catch((error) => this.#restore(error, this.names.isTaskSubject(subject) ? 'tasks' : 'results'))
     try {
-      const { client } = this.connection
-      return (await this.connection.retry(() => client.publish(subject, data, options), signal)).seq
+      return (await this.connection.retry(request, signal)).seq
     } catch (error) {
       if (getErrorCode(error) === ERROR_CODES.wrongLastSequence) return null
       throw error
     }
   }
 
+  /** Rethrows a request's error. If a stream may be missing, restores it first, so that a retry succeeds. */
+  async #restore(error: unknown, stream: 'tasks' | 'results' = 'tasks'): Promise<never> {
+    // A write to a missing stream times out if a reader subscribes to its subject
+    if (!(error instanceof Unavailable) && !isNotFound(error)) throw error
+    await (stream === 'tasks' ? this.streams.restore() : this.streams.restoreResults())
+    throw new Unavailable((error as Error).message)
+  }
+
   /**
-   * Calls the listener for each new record of a batch. Records stored while the connection is down are
-   * missed.
+   * Calls the listener whenever a worker sends a record of the batch. The server may still refuse the record,
+   * and records that are sent while the connection is down are missed.
    */
-  async watch(batch: string, listener: (index: number, data: Uint8Array) => void): Promise<() => void> {
+  async watch(
+    batch: string,
+    listener: (index: number, data: Uint8Array) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { nats } = this.connection
+    if (nats.isClosed()) await this.connection.throwClosed()
+    signal.throwIfAborted()
     const subscription = nats.subscribe(this.names.resultSubject(batch, '*'), {
-      callback: (error, { subject, data }) => {
-        if (error === null) listener(parseSubject(subject).index, data)
+      callback: (error, message) => {
+        if (error === null) listener(parseSubject(message.subject).index, message.data)
       },
     })
-    await this.connection.retry(() => nats.flush())
-    return () => subscription.unsubscribe()
+    signal.addEventListener('abort', () => subscription.unsubscribe(), { once: true })
+    await this.connection.retry(() => nats.flush(), signal)
   }
-
-  async #getLastMessage(stream: string, subject: string, signal: AbortSignal): Promise<StoredMessage | null> {
-    const { streams } = this.connection.manager
-    try {
-      return await this.connection.retry(() => streams.getMessage(stream, { last_by_subj: subject }), signal)
-    } catch (error) {
-      if (getErrorCode(error) === ERROR_CODES.streamNotFound) return null
-      throw error
-    }
-  }
-}
-
-async function findOrCreate<T>(find: () => Promise<T>, create: () => Promise<T>): Promise<T> {
-  try {
-    return await find()
-  } catch (error) {
-    const code = getErrorCode(error)
-    if (code !== ERROR_CODES.streamNotFound && code !== ERROR_CODES.consumerNotFound) throw error
-  }
-  // Another program may be creating it concurrently, with different options
-  return create().catch((error) =>
-    find().catch(() => {
-      if (getErrorCode(error) !== ERROR_CODES.maxBytesRequired) throw error
-      throw new Error('This NATS account requires a size limit for each stream. Set the maxBytes option', {
-        cause: error,
-      })
-    }),
-  )
-}
-
-function getErrorCode(error: unknown): unknown {
-  return (error as { code?: unknown }).code
-}
-
-function toNanoseconds(milliseconds: number): number {
-  return milliseconds * 1_000_000
 }

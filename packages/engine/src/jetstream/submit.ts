@@ -1,12 +1,55 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Items } from '../schedule/source.ts'
-import { checkSameItem, unpackRecord } from './payload.ts'
-import type { Store } from './store.ts'
+import { checkSameItem, type TaskRecord, unpackRecord } from './payload.ts'
+import type { NewTask, Store } from './store.ts'
+import type { Wait } from './waits.ts'
 
 /** The delay before retrying a submission while a worker holds an earlier task for the same item. */
-export const RESUBMIT_DELAY_MS = 250
+const RESUBMIT_DELAY_MS = 250
 /** The maximum number of submissions in flight. */
 const MAX_IN_FLIGHT = 256
+
+export type ValueRecord = TaskRecord & { state: 'value' }
+
+/**
+ * Submits an item's task, unless the item has a result. The task replaces one that has failed.
+ *
+ * @param record the item's stored record, if any
+ * @returns the task's sequence number, or the result
+ */
+export async function submitItem(
+  store: Store,
+  task: NewTask,
+  record: TaskRecord | null,
+  signal: AbortSignal,
+): Promise<number | ValueRecord> {
+  let wait: Wait | undefined
+  try {
+    for (let known = record; ; known = await readRecord(store, task, signal)) {
+      const newTask = known?.state === 'failed' ? { ...task, failedTask: known.task } : task
+      const outcome = known?.state === 'value' ? known : await store.submit(newTask, signal)
+      if (outcome !== null) {
+        wait?.end('over')
+        return outcome
+      }
+      wait ??= store.connection.waits.begin()
+      wait.report(`a worker has yet to finish a task from an earlier run of the batch ${task.batch}`)
+      // Without the signal, which would get a listener for each item
+      await delay(RESUBMIT_DELAY_MS)
+    }
+  } finally {
+    wait?.end('abandoned')
+  }
+}
+
+async function readRecord(
+  store: Store,
+  { batch, index }: { batch: string; index: number },
+  signal: AbortSignal,
+): Promise<TaskRecord | null> {
+  const stored = await store.getRecord(batch, index, signal)
+  return stored && unpackRecord(stored.data)
+}
 
 export interface Submission {
   store: Store
@@ -14,6 +57,8 @@ export interface Submission {
   batch: string
   items: Items
   pack(index: number, item: unknown): Uint8Array
+  /** Called with the number of items taken so far, if the submission fails. */
+  onStopped(count: number): void
   signal: AbortSignal
 }
 
@@ -22,31 +67,48 @@ export interface Submission {
  *
  * @returns the number of items
  */
-export async function submitAll({ store, batch, items, pack, signal }: Submission): Promise<number> {
-  const hasRecords = await store.hasRecords(batch, signal)
-  const active = new Set<Promise<void>>()
+export async function submitAll({
+  store,
+  batch,
+  items,
+  pack,
+  onStopped,
+  signal,
+}: Submission): Promise<number> {
   const failures: unknown[] = []
-  const submit = async (index: number, payload: Uint8Array) => {
-    for (;;) {
-      const stored = hasRecords ? await store.getRecord(batch, index, signal) : null
-      const record = stored && unpackRecord(stored.data)
-      if (record?.state === 'value') return checkSameItem(index, payload, record.item)
-      if ((await store.submit(batch, index, payload, signal)) !== null) return
-      await delay(RESUBMIT_DELAY_MS, undefined, { signal })
+  let [count, inFlight] = [0, 0]
+  let wake = () => {}
+  const waitForFewer = async (limit: number) => {
+    while (inFlight >= limit)
+      await new Promise<void>((resolve) => {
+        wake = resolve
+      })
+  }
+  const submit = async (task: NewTask, hasRecords: boolean) => {
+    const record = hasRecords ? await readRecord(store, task, signal) : null
+    const outcome = await submitItem(store, task, record, signal)
+    if (typeof outcome !== 'number') checkSameItem(task.index, task.payload, outcome.item)
+  }
+  try {
+    const hasRecords = await store.hasRecords(batch, signal)
+    for await (const item of items) {
+      const task = { batch, index: count, payload: pack(count, item) }
+      count++
+      inFlight++
+      void submit(task, hasRecords)
+        .catch((error) => failures.push(error))
+        .then(() => {
+          inFlight--
+          wake()
+        })
+      if (inFlight === MAX_IN_FLIGHT) await waitForFewer(MAX_IN_FLIGHT)
+      if (failures.length > 0) break
     }
+    await waitForFewer(1)
+    if (failures.length > 0) throw failures[0]
+    return count
+  } catch (error) {
+    onStopped(count)
+    throw error
   }
-  let count = 0
-  for await (const item of items) {
-    const index = count++
-    const one = submit(index, pack(index, item))
-      .catch((error) => failures.push(error))
-      .then(() => void active.delete(one))
-    active.add(one)
-    if (active.size === MAX_IN_FLIGHT) await Promise.race(active)
-    if (failures.length > 0) break
-  }
-  await Promise.all(active)
-  if (failures.length > 0) throw failures[0]
-  await store.setCount(batch, count, signal)
-  return count
 }

@@ -4,8 +4,8 @@ import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { hostname } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Consumer, JsMsg } from '@nats-io/jetstream'
 import type { Engines } from '../engines/engines.ts'
+import { ISOLATION_WAIT_MS } from '../schedule/isolation.ts'
 import { createNoEngineError } from '../schedule/languages.ts'
 import { Capacity } from './capacity.ts'
 import { Delivery } from './delivery.ts'
@@ -15,13 +15,11 @@ import type { WorkerName } from './payload.ts'
 import { checkSize } from './payload.ts'
 import { PullRequests } from './requests.ts'
 import { NoEngineFree, Runner } from './runner.ts'
+import { Unavailable } from './server-errors.ts'
 import type { Store } from './store.ts'
+import type { TaskMessage } from './task-message.ts'
+import type { Wait } from './waits.ts'
 
-/**
- * How long a task that must run alone waits for the running tasks to finish. The wait is limited because they
- * might never finish.
- */
-const ISOLATION_WAIT_MS = 10_000
 /** The delay before retrying a failed pull request. */
 const RETRY_DELAY_MS = 250
 /** The timeout for returning a task to the queue. If that fails, the server redelivers it after `ackWait`. */
@@ -33,13 +31,13 @@ export class Worker {
   readonly #runner: Runner
   readonly #graceMs: number
   readonly #capacity: Capacity
-  readonly #requests = new PullRequests()
+  readonly #requests: PullRequests
   /** One promise for each running task, which resolves when the task ends. */
   readonly #runningTasks = new Set<Promise<void>>()
   /** The task that must run alone. No other task starts while it is set. */
   #isolatedTask: Delivery | null = null
-  /** The tasks that this worker holds, keyed by sequence number. */
-  readonly #heldMessages = new Map<number, JsMsg>()
+  /** The tasks that this worker holds, keyed by id. */
+  readonly #heldMessages = new Map<string, TaskMessage>()
   /** Aborted when the worker stops accepting tasks. */
   readonly #pullController = new AbortController()
   /** Aborted when the running tasks must stop as well. */
@@ -47,15 +45,18 @@ export class Worker {
   /** The number of tasks that are held or requested. */
   #reservedCount = 0
   #failure: { error: unknown } | null = null
+  /** The wait for the server to accept pull requests again. */
+  #refusal: Wait | null = null
   #resolveStopped: () => void = () => {}
 
   constructor(store: Store, engines: Engines, { grace = DEFAULTS.grace }: ServeOptions) {
     this.#store = store
     this.#runner = new Runner(engines)
     this.#graceMs = grace
-    this.#capacity = new Capacity(engines)
-    // Lift the listener limit, because each running task adds a listener
-    setMaxListeners(0, this.#taskController.signal)
+    this.#capacity = new Capacity(this.#runner.pool)
+    this.#requests = new PullRequests(store)
+    // Lift the listener limit, because each pull request that is retried adds a listener
+    setMaxListeners(0, this.#pullController.signal)
   }
 
   /** Resolves when the signal has been aborted and the worker holds no more tasks. */
@@ -63,22 +64,21 @@ export class Worker {
     if (signal.aborted) return
     const stop = () => this.#beginShutdown()
     signal.addEventListener('abort', stop, { once: true })
-    const consumer = await this.#store.connection.retry(() => this.#store.getConsumer(), signal)
-    const { config } = await consumer.info(true)
-    const report = () => this.#sendHeartbeats(consumer)
-    const timer = setInterval(report, (config.ack_wait ?? 30e9) / 3e6)
-    const unsubscribe = this.#store.connection.onReconnect(() => {
-      report()
-      // Close the pull requests, so that new ones are made. The server may have lost them, and the NATS
-      // client would be slow to notice
-      this.#requests.close()
-    })
+    const { connection, streams } = this.#store
+    const timer = setInterval(() => this.#sendHeartbeats(), streams.ackWaitMs / 3)
+    const removeListeners = [
+      connection.on('reconnect', () => this.#sendHeartbeats()),
+      // The server forgets the pull requests of a lost connection
+      connection.on('disconnect', () => this.#requests.close()),
+    ]
     await new Promise<void>((resolve) => {
       this.#resolveStopped = resolve
-      this.#refill(consumer)
+      this.#refill()
     })
     clearInterval(timer)
-    unsubscribe()
+    for (const remove of removeListeners) remove()
+    connection.requester.flush()
+    this.#refusal?.end('abandoned')
     this.#runner.release()
     this.#taskController.abort()
     signal.removeEventListener('abort', stop)
@@ -91,6 +91,7 @@ export class Worker {
     this.#requests.drain()
     const timer = setTimeout(() => this.#taskController.abort(), this.#graceMs)
     this.#taskController.signal.addEventListener('abort', () => clearTimeout(timer))
+    this.#refill()
   }
 
   #fail(error: unknown): void {
@@ -99,79 +100,120 @@ export class Worker {
   }
 
   /** Sends the server a heartbeat for each held task. */
-  #sendHeartbeats(consumer: Consumer): void {
+  #sendHeartbeats(): void {
     for (const message of this.#heldMessages.values()) message.working()
     // Engines may have been added in the meantime
-    this.#refill(consumer)
+    this.#refill()
   }
 
   /** Requests as many tasks as the worker has capacity for. */
-  #refill(consumer: Consumer): void {
+  #refill(): void {
     if (this.#pullController.signal.aborted) {
       if (this.#reservedCount === 0) this.#resolveStopped()
       return
     }
     if (this.#isolatedTask !== null) return
+    const { pool } = this.#runner
     const room = this.#capacity.getRoom(this.#reservedCount)
-    if (room > 0) void this.#pull(consumer, room)
-    else if (this.#capacity.size === 0) this.#fail(createNoEngineError(null, []))
+    if (room > 0) void this.#pull(room)
+    else if (this.#capacity.size === 0 && !pool.waitsForEngine(this, () => this.#refill()))
+      this.#fail(createNoEngineError(null, pool.engineQueues))
+  }
+
+  #release(places: number): void {
+    this.#reservedCount -= places
+    this.#refill()
   }
 
   /** Pulls `count` tasks, or fewer if the request expires first. */
-  async #pull(consumer: Consumer, count: number): Promise<void> {
+  async #pull(count: number): Promise<void> {
     let unused = count
-    const release = (places: number) => {
-      this.#reservedCount -= places
-      this.#refill(consumer)
-    }
     this.#reservedCount += count
     try {
-      const request = await this.#requests.add(consumer, count)
-      if (this.#pullController.signal.aborted || this.#isolatedTask !== null) this.#requests.drain()
-      for await (const message of request) {
+      if (!this.#store.connection.isConnected) throw new Error('The connection to NATS is down')
+      await this.#requests.pull(count, (message) => {
         unused--
-        void this.#run(message).finally(() => release(1))
-      }
+        this.#endRefusal()
+        void this.#run(message)
+      })
+      this.#endRefusal()
     } catch (error) {
-      if (this.#store.connection.nats.isClosed()) this.#fail(error)
-      await delay(RETRY_DELAY_MS, undefined, { signal: this.#pullController.signal }).catch(() => {})
+      await this.#recover(error)
     }
-    release(unused)
+    this.#release(unused)
   }
 
-  async #run(message: JsMsg): Promise<void> {
+  #endRefusal(): void {
+    this.#refusal?.end('over')
+    this.#refusal = null
+  }
+
+  /** Waits until pull requests can succeed again. The consumer may have lost its leader, or no longer exist. */
+  async #recover(error: unknown): Promise<void> {
+    const { connection, streams } = this.#store
+    const { signal } = this.#pullController
+    if (error instanceof Unavailable) {
+      this.#refusal ??= connection.waits.begin()
+      this.#refusal.report(error.message)
+    }
+    try {
+      await connection.retry(() => streams.restore(), signal)
+      await delay(RETRY_DELAY_MS, undefined, { signal })
+    } catch (final) {
+      if (!signal.aborted) this.#fail(final)
+    }
+  }
+
+  async #run(message: TaskMessage): Promise<void> {
     // Servers occasionally deliver a message twice
-    if (this.#heldMessages.has(message.seq)) return
-    this.#heldMessages.set(message.seq, message)
+    if (this.#heldMessages.has(message.id)) return this.#release(1)
+    this.#heldMessages.set(message.id, message)
     const delivery = new Delivery(this.#store, message, this.#name)
     try {
-      if (this.#pullController.signal.aborted)
-        await delivery.requeue(false, AbortSignal.timeout(REQUEUE_TIMEOUT_MS))
-      else await this.#admit(delivery)
+      await this.#admit(delivery)
     } catch (error) {
       // Stop pulling first, or the returned task would be delivered here again
       if (!this.#taskController.signal.aborted) this.#fail(error)
-      await delivery.requeue(false, AbortSignal.timeout(REQUEUE_TIMEOUT_MS))
-    } finally {
-      this.#heldMessages.delete(message.seq)
-      if (this.#isolatedTask === delivery) this.#isolatedTask = null
+      await this.#returnTask(delivery)
     }
+    this.#heldMessages.delete(message.id)
+    if (this.#isolatedTask === delivery) this.#isolatedTask = null
+    this.#release(1)
+  }
+
+  /** Returns a task that has not run. If the server is unreachable, it redelivers the task after `ackWait`. */
+  async #returnTask(delivery: Delivery): Promise<void> {
+    const isStopping = this.#pullController.signal.aborted
+    if (isStopping && !this.#store.connection.isConnected) return
+    const signal = isStopping ? AbortSignal.timeout(REQUEUE_TIMEOUT_MS) : this.#taskController.signal
+    await Promise.race([this.#requests.whenDrained(), delay(REQUEUE_TIMEOUT_MS, undefined, { ref: false })])
+    await delivery.requeue(false, signal)
   }
 
   async #admit(delivery: Delivery): Promise<void> {
-    const { signal } = this.#taskController
-    const isSuspect = await delivery.isSuspect(signal)
-    if (this.#isolatedTask !== null) return delivery.requeue(false, signal)
+    const { signal } = this.#pullController
+    if (signal.aborted) return this.#returnTask(delivery)
+    const isSuspect =
+      delivery.isRedelivered &&
+      (await delivery.isSuspect(
+        this.#runner.sharesEngines ? 'engine' : 'worker',
+        this.#taskController.signal,
+      ))
+    if (this.#isolatedTask !== null) return this.#returnTask(delivery)
     if (isSuspect) {
       this.#isolatedTask = delivery
       this.#requests.drain()
-      const timeout = delay(ISOLATION_WAIT_MS, undefined, { signal: this.#pullController.signal, ref: false })
+      const timeout = delay(ISOLATION_WAIT_MS, undefined, { signal, ref: false })
       await Promise.race([Promise.allSettled(this.#runningTasks), timeout.catch(() => {})])
-      if (this.#pullController.signal.aborted) return delivery.requeue(false, signal)
+      if (signal.aborted) return this.#returnTask(delivery)
     }
     const running = this.#handle(delivery)
     this.#runningTasks.add(running)
-    await running.finally(() => this.#runningTasks.delete(running))
+    try {
+      await running
+    } finally {
+      this.#runningTasks.delete(running)
+    }
   }
 
   async #handle(delivery: Delivery): Promise<void> {
@@ -183,11 +225,10 @@ export class Worker {
     if (decision === 'spent') return delivery.fail(createLossFailure(delivery), signal)
     if (delivery.decodeProblem !== null)
       return delivery.fail({ kind: 'travel', message: delivery.decodeProblem }, signal)
-    // This throws if no engine runs the task's language. The worker then stops, so that it does not keep
-    // taking such tasks from workers that can run them
-    this.#runner.checkLanguage(delivery.task)
     const begun = performance.now()
     try {
+      // If no engine runs the task's language, this throws. The worker then stops, so that it does not keep
+      // taking such tasks from workers that can run them
       const { frames, averageMs } = await this.#runner.run(delivery.task, signal)
       const ran = performance.now() - begun
       await delivery.succeed(
@@ -208,7 +249,7 @@ export class Worker {
     if (error instanceof NoEngineFree) {
       this.#capacity.reset()
       this.#requests.drain()
-      return delivery.requeue(false, signal)
+      return this.#returnTask(delivery)
     }
     const death = toDeathFailure(error, delivery)
     if (death !== null && delivery.attempts <= delivery.task.retries) return delivery.requeue(true, signal)

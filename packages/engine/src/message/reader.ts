@@ -4,6 +4,7 @@ import { HEADER_FIELDS, type IncomingMessage } from './message.ts'
 /** Messages of at least this size get their own buffers, so that each chunk is copied only once. */
 const LARGE_MESSAGE_BYTES = 65_536
 const MAX_FRAMES = 1_000_000
+const EMPTY = Buffer.alloc(0)
 
 /** A large message whose frames are being filled. */
 interface PartialMessage {
@@ -14,7 +15,7 @@ interface PartialMessage {
 
 /** Reassembles messages from the chunks of a byte stream. */
 export class MessageReader {
-  #remainder: Buffer = Buffer.alloc(0)
+  #remainder: Buffer = EMPTY
   #partialMessage: PartialMessage | null = null
 
   /**
@@ -53,7 +54,7 @@ export class MessageReader {
       at = this.#fill(data, body, found)
     }
     // Copy the remainder, so that a few bytes do not keep a whole chunk alive
-    return at < data.length ? Buffer.from(data.subarray(at)) : Buffer.alloc(0)
+    return at < data.length ? Buffer.from(data.subarray(at)) : EMPTY
   }
 
   /** Copies data into the unfinished message, and returns the offset of the next message. */

@@ -15,6 +15,7 @@ import {
 import type { RegisteredFunction } from '../tasks/known.ts'
 import { EngineDied } from './errors.ts'
 import { IdleWaiters } from './idle-waiters.ts'
+import { Isolation } from './isolation.ts'
 import type { Job as AnyJob, JobSource as AnyJobSource, StreamOwner } from './job.ts'
 import { JobSources } from './job-sources.ts'
 import { Lifetime, type Limits, warnOfOutdatedHost } from './lifetime.ts'
@@ -54,10 +55,8 @@ export class EngineQueue {
   readonly #startSuccessor: (number: number) => number
   readonly #link: Link
   readonly #setup: Setup | undefined
-  readonly #sources = new JobSources<EngineQueue>(this, {
-    hasRoom: (ahead) => this.#hasRoom(ahead),
-    send: (job) => this.#send(job),
-  })
+  readonly #sources: JobSources<EngineQueue>
+  readonly #isolation: Isolation<Job> | null
   readonly #sentFunctions = new SentFunctions()
   readonly #spinner: Spinner | null
   /**
@@ -66,6 +65,9 @@ export class EngineQueue {
    */
   readonly #idleWaiters = new IdleWaiters(
     () => this.pending === 0 && (this.#processState.isReady || this.isGone),
+  )
+  readonly #drainWaiters = new IdleWaiters(
+    () => this.isGone || (this.pending === 0 && this.#processes.all.every(({ streams }) => streams === 0)),
   )
 
   constructor(
@@ -83,6 +85,13 @@ export class EngineQueue {
     this.protocol = protocol
     this.language = info.language as 'node' | 'python'
     this.concurrency = settings.concurrency
+    const engine = { isIdle: () => this.#sentJobs.size === 0, onTimeout: () => this.pullJobs() }
+    this.#isolation = this.concurrency > 1 ? new Isolation(engine) : null
+    this.#sources = new JobSources<EngineQueue>(this, {
+      hasRoom: (ahead) => this.#hasRoom(ahead),
+      send: (job) => this.#send(job),
+      isolation: this.#isolation,
+    })
     this.lifetime = new Lifetime(settings)
     this.#setup = settings.setup
     this.#spinner = createSpinner(settings.spin)
@@ -207,6 +216,7 @@ export class EngineQueue {
     if (owner.death !== null) return
     this.#processes.release(owner)
     this.pullJobs()
+    this.#checkWaiters()
   }
 
   #hasRoom(ahead: number): boolean {
@@ -254,6 +264,22 @@ export class EngineQueue {
     return this.#idleWaiters.wait(signal)
   }
 
+  /** Resolves when the engine has neither jobs nor open streams. */
+  drained(): Promise<void> {
+    return this.#drainWaiters.wait()
+  }
+
+  #checkWaiters(): void {
+    this.#idleWaiters.check()
+    this.#drainWaiters.check()
+  }
+
+  /** Returns how many turns a job must still wait: 0 if it is running, 1 if it starts next, and so on. */
+  countTurnsBefore(job: Job): number {
+    const position = [...this.#sentJobs.values()].findIndex((sent) => sent.job === job)
+    return Math.floor(Math.max(0, position) / this.concurrency)
+  }
+
   /** Returns a task's name, for errors and output lines. */
   getTaskName(task: number): string | undefined {
     return this.#processes.findJob(task)?.name
@@ -297,7 +323,7 @@ export class EngineQueue {
     if (!death.final) this.statistics.died++
     settleLost(process.jobs.takeAll(), death, this)
     this.pullJobs()
-    this.#idleWaiters.check()
+    this.#checkWaiters()
   }
 
   #handleStatus(bytes: number): void {
@@ -329,7 +355,7 @@ export class EngineQueue {
   #markReady(): void {
     this.#processState.markReady()
     this.pullJobs()
-    this.#idleWaiters.check()
+    this.#checkWaiters()
   }
 
   /** Replaces or closes a process whose setup failed, so that the process never receives tasks. */
@@ -347,16 +373,18 @@ export class EngineQueue {
     if (this.#sentJobs.size > 0) this.#spinner?.begin()
     if (this.#processState.isReady && process === this.currentProcess)
       this.lifetime.recordMemory(this.statistics.memory)
+    this.#isolation?.end(sent.job)
     settleWithReply(sent, message, this)
     process.jobs.startTimers()
     this.pullJobs()
-    this.#idleWaiters.check()
+    this.#checkWaiters()
   }
 
   #handleExit(process: Process<EngineQueue>, cause: DeathBody): void {
     this.#spinner?.end()
     this.#sentFunctions.clear()
     this.lifetime.reset()
+    this.#isolation?.end()
     if (!this.#processState.isEnding) this.statistics.died++
     this.#processState.recordDeath(cause, (death) => {
       this.#processes.recordDeath(process, death)
@@ -366,6 +394,6 @@ export class EngineQueue {
       for (const source of [...this.#sources.all]) source.onEngineLeft()
       this.#processes.stopRetired()
     }
-    this.#idleWaiters.check()
+    this.#checkWaiters()
   }
 }

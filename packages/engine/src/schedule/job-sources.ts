@@ -1,5 +1,6 @@
 // The maps and queues from which an engine takes jobs, in round-robin order.
 
+import type { Isolation } from './isolation.ts'
 import type { Job, JobSource, StreamOwner } from './job.ts'
 
 /** The recipient of the jobs. */
@@ -7,6 +8,8 @@ export interface JobSink<Engine> {
   /** @param ahead how many milliseconds of work the engine may be sent in advance */
   hasRoom(ahead: number): boolean
   send(job: Job<Engine>): void
+  /** Null if the engine runs one job at a time anyway. */
+  readonly isolation: Isolation<Job<Engine>> | null
 }
 
 export class JobSources<Engine> {
@@ -23,7 +26,7 @@ export class JobSources<Engine> {
   /** Sends jobs while the engine has capacity. */
   sendJobs(): void {
     let refused = 0
-    while (refused < this.all.size) {
+    while (refused < this.all.size && !this.#isolate()) {
       const [source] = this.all
       if (source === undefined) return
       this.all.delete(source)
@@ -35,6 +38,23 @@ export class JobSources<Engine> {
         this.#sink.send(job)
       }
     }
+  }
+
+  /** Starts a job that must run alone, if it is time. Returns whether all other jobs must wait. */
+  #isolate(): boolean {
+    const { isolation } = this.#sink
+    if (isolation === null) return false
+    if (isolation.isRunning) return true
+    for (const source of this.all) {
+      if (!source.isNextSuspect(this.#engine)) continue
+      const job = isolation.mayStart() && this.#sink.hasRoom(0) ? source.next(this.#engine) : null
+      if (job === null) return true
+      isolation.start(job)
+      this.#sink.send(job)
+      return true
+    }
+    isolation.stopWaiting()
+    return false
   }
 
   /**

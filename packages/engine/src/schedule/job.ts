@@ -48,6 +48,8 @@ export interface JobSource<Engine> {
   readonly ahead: number
   /** Returns the next job for an engine, or null if none is available now. */
   next(engine: Engine): Job<Engine> | null
+  /** Returns whether the next job for an engine must run alone. See isolation.ts. */
+  isNextSuspect(engine: Engine): boolean
   /** Returns the next request to an open stream in a process that `isWanted` accepts. */
   nextRequest?(engine: Engine, isWanted: (owner: StreamOwner) => boolean): Job<Engine> | null
   /** Called when an engine stops taking jobs. Fails the jobs that no remaining engine can run. */

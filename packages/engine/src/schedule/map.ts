@@ -6,6 +6,7 @@ import type { RegisteredFunction } from '../tasks/known.ts'
 import { invokeCallback } from './callbacks.ts'
 import type { EngineQueue, Job, JobSource } from './engine-queue.ts'
 import { type CallOrigin, EngineDied, setCallSite } from './errors.ts'
+import { mustRunAlone } from './isolation.ts'
 import { ItemBatch, type ItemListener } from './item-batch.ts'
 import { canRun, createNoEngineError } from './languages.ts'
 import type { MapOptions } from './options.ts'
@@ -142,6 +143,11 @@ export class MapRun implements JobSource, ItemListener {
     return items
   }
 
+  isNextSuspect(engineQueue: EngineQueue): boolean {
+    const deaths = this.#requeuedBatches[0]?.deaths ?? 0
+    return mustRunAlone(deaths, this.#options.retries ?? 0) && canRun(this.#callee, engineQueue)
+  }
+
   /** Takes the next batch from the source, sized for this engine. */
   #takeItems(engineQueue: EngineQueue): ItemBatch | null {
     for (;;) {
@@ -267,16 +273,17 @@ export class MapRun implements JobSource, ItemListener {
     this.#scheduleOffer()
   }
 
-  /** Fails the map if items remain that no engine can run. */
+  /** Fails the map if items remain that no engine can run, unless an engine may still join. */
   #checkEngines(): void {
     if (
       this.#hasEnded ||
       [...this.#pool.engineQueues].some((engineQueue) => canRun(this.#callee, engineQueue))
     )
       return
-    if (this.#requeuedBatches.length > 0 || (this.#getRoom() > 0 && this.#source.take(1).length > 0))
-      this.fail(createNoEngineError(this.#callee, this.#pool.engineQueues))
-    else if (this.#source.error !== null) this.fail(this.#source.error.error)
+    if (this.#requeuedBatches.length > 0 || (this.#getRoom() > 0 && this.#source.hasItem())) {
+      if (!this.#pool.waitsForEngine(this, () => this.#scheduleOffer()))
+        this.fail(createNoEngineError(this.#callee, this.#pool.engineQueues))
+    } else if (this.#source.error !== null) this.fail(this.#source.error.error)
     else if (this.#isComplete()) this.#readers.wake()
   }
 

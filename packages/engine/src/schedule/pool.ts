@@ -5,15 +5,59 @@ import type { EngineQueue, JobSource } from './engine-queue.ts'
 export class Pool {
   readonly #engineQueues = new Set<EngineQueue>()
   readonly #sources = new Set<JobSource>()
+  /** How long work waits for an engine while the pool has none, in milliseconds. */
+  #joinTimeout = 0
+  /** The work that is waiting for an engine. Its timer is null once the time is up. */
+  readonly #waiters = new Map<object, { timer: NodeJS.Timeout | null; recheck(): void }>()
 
   get engineQueues(): ReadonlySet<EngineQueue> {
     return this.#engineQueues
+  }
+
+  /** Whether the pool has no engine now, but may get one. */
+  get expectsEngines(): boolean {
+    return this.#joinTimeout > 0 && [...this.#engineQueues].every(({ isGone }) => isGone)
+  }
+
+  setJoinTimeout(milliseconds: number): void {
+    this.#joinTimeout = milliseconds
+    this.#wakeWaiters()
+  }
+
+  /**
+   * Returns whether work that no engine can run should wait for one to join, instead of failing.
+   *
+   * @param recheck called when an engine has joined, or the time is up
+   */
+  waitsForEngine(work: object, recheck: () => void): boolean {
+    if (!this.expectsEngines) return false
+    const known = this.#waiters.get(work)
+    if (known?.timer === null) this.#waiters.delete(work)
+    if (known !== undefined) return known.timer !== null
+    const expire = () => {
+      this.#waiters.set(work, { timer: null, recheck })
+      recheck()
+      // A map checks in a microtask. Work that has ended meanwhile does not check at all
+      setImmediate(() => this.#waiters.get(work)?.timer === null && this.#waiters.delete(work))
+    }
+    this.#waiters.set(work, { timer: setTimeout(expire, this.#joinTimeout).unref(), recheck })
+    return true
+  }
+
+  #wakeWaiters(): void {
+    const waiters = [...this.#waiters.values()]
+    this.#waiters.clear()
+    for (const { timer, recheck } of waiters) {
+      clearTimeout(timer ?? undefined)
+      recheck()
+    }
   }
 
   add(engineQueue: EngineQueue): void {
     this.#engineQueues.add(engineQueue)
     for (const source of this.#sources) engineQueue.addSource(source)
     engineQueue.pullJobs()
+    this.#wakeWaiters()
   }
 
   remove(engineQueue: EngineQueue): void {

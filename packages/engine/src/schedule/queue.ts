@@ -38,7 +38,7 @@ export class TaskQueue implements JobSource {
       task.fail(getAbortReason(signal))
       return task.result
     }
-    if (!this.#canRun(task)) {
+    if (!this.#mayWait(task)) {
       task.fail(createNoEngineError(task.callee, this.#pool.engineQueues))
       return task.result
     }
@@ -54,15 +54,27 @@ export class TaskQueue implements JobSource {
   }
 
   next(engineQueue: EngineQueue): Job | null {
-    // Find the first task that this engine can run. It is nearly always the first in the queue
-    for (let index = this.#nextIndex; index < this.#waitingTasks.length; index++) {
-      const task = this.#waitingTasks[index]
-      if (task === undefined || !canRun(task.callee, engineQueue)) continue
-      this.#remove(index)
-      task.engineQueue = engineQueue
-      return task
-    }
-    return null
+    const index = this.#findNext(engineQueue)
+    const task = this.#waitingTasks[index]
+    if (task === undefined) return null
+    this.#remove(index)
+    task.engineQueue = engineQueue
+    return task
+  }
+
+  isNextSuspect(engineQueue: EngineQueue): boolean {
+    return this.#waitingTasks[this.#findNext(engineQueue)]?.isSuspect ?? false
+  }
+
+  /** Finds the first task that an engine can run. It is nearly always the first in the queue. */
+  #findNext(engineQueue: EngineQueue): number {
+    let index = this.#nextIndex
+    while (
+      index < this.#waitingTasks.length &&
+      !canRun(this.#waitingTasks[index]?.callee ?? null, engineQueue)
+    )
+      index++
+    return index
   }
 
   nextRequest(engineQueue: EngineQueue, isWanted: (owner: StreamOwner) => boolean): Job | null {
@@ -76,16 +88,19 @@ export class TaskQueue implements JobSource {
   }
 
   onEngineLeft(): void {
-    for (const task of this.#waitingTasks.slice(this.#nextIndex)) {
-      if (task === undefined || this.#canRun(task)) continue
-      this.#remove(this.#waitingTasks.indexOf(task, this.#nextIndex))
-      task.fail(createNoEngineError(task.callee, this.#pool.engineQueues))
-    }
+    for (const task of this.#waitingTasks.slice(this.#nextIndex)) if (task !== undefined) this.#check(task)
   }
 
-  #canRun({ callee }: Task): boolean {
-    for (const engineQueue of this.#pool.engineQueues) if (canRun(callee, engineQueue)) return true
-    return false
+  /** Fails a waiting task that no engine will run. */
+  #check(task: Task): void {
+    if (task.engineQueue !== null || this.#mayWait(task)) return
+    if (this.#withdraw(task)) task.fail(createNoEngineError(task.callee, this.#pool.engineQueues))
+  }
+
+  /** Returns whether an engine can run the task, or one may still join. */
+  #mayWait(task: Task): boolean {
+    for (const engineQueue of this.#pool.engineQueues) if (canRun(task.callee, engineQueue)) return true
+    return this.#pool.waitsForEngine(task, () => this.#check(task))
   }
 
   /** Puts a task whose engine has died back at the front of the queue. */
@@ -115,17 +130,20 @@ export class TaskQueue implements JobSource {
   }
 
   #watchSignal(signal: AbortSignal, task: Task): void {
-    const removeListener = onAbort(signal, () => this.#abort(task, getAbortReason(signal)))
+    const removeListener = onAbort(signal, () => this.abort(task, getAbortReason(signal)))
     task.result.then(removeListener, removeListener)
   }
 
-  #abort(task: Task, reason: unknown): void {
+  /** Cancels a task, whether it is waiting here or was sent to an engine. */
+  abort(task: Task, reason: unknown): void {
+    if (this.#withdraw(task)) task.fail(reason)
+    else task.engineQueue?.stop(task, reason)
+  }
+
+  /** Removes a task. Returns false if it is not waiting here. */
+  #withdraw(task: Task): boolean {
     const index = this.#waitingTasks.indexOf(task, this.#nextIndex)
-    if (index !== -1) {
-      this.#remove(index)
-      task.fail(reason)
-      return
-    }
-    task.engineQueue?.stop(task, reason)
+    if (index !== -1) this.#remove(index)
+    return index !== -1
   }
 }

@@ -59,6 +59,14 @@ export class ItemSource {
     return taken
   }
 
+  /** Returns whether an item can be taken without waiting. */
+  hasItem(): boolean {
+    if (this.#isAsync) this.#readAhead(1)
+    else this.#read(1)
+    this.isEmpty = this.#hasEnded && this.#buffer.length === 0
+    return this.#buffer.length > 0
+  }
+
   /** Closes the source. Waits for its cleanup, unless a read is pending, which might never finish. */
   async close(): Promise<void> {
     if (this.#hasEnded) return

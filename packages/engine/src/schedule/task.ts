@@ -6,6 +6,7 @@ import type { RegisteredFunction } from '../tasks/known.ts'
 import { invokeCallback } from './callbacks.ts'
 import type { EngineQueue, Job } from './engine-queue.ts'
 import { type CallOrigin, countPending, EngineDied, setCallSite } from './errors.ts'
+import { mustRunAlone } from './isolation.ts'
 import type { StreamOwner } from './job.ts'
 import type { TaskOptions } from './options.ts'
 import { toTaskError } from './task-error.ts'
@@ -63,6 +64,11 @@ export class Task implements Job {
 
   get timeout(): number | undefined {
     return this.options.timeout
+  }
+
+  /** Whether the task must have its engine to itself. */
+  get isSuspect(): boolean {
+    return mustRunAlone(this.#deathCount, this.options.retries ?? 0)
   }
 
   get calls(): number {

@@ -11,7 +11,7 @@ import { JetStreamQueue, type QueueOptions } from '../../src/jetstream.ts'
 /** A real local NATS server. Its stored data survives a restart. */
 export class Nats {
   readonly #folder = mkdtempSync(join(tmpdir(), 'czmq-nats-'))
-  readonly #flags: readonly string[]
+  #flags: readonly string[]
   #port = -1
   #process: ChildProcess | null = null
   #queues = 0
@@ -34,8 +34,11 @@ export class Nats {
 
   /**
    * Starts the server, always on the same port. It writes a ports file once it is listening.
+   *
+   * @param flags replace the earlier flags
    */
-  async start(): Promise<void> {
+  async start(flags: readonly string[] = this.#flags): Promise<void> {
+    this.#flags = flags
     const ports = mkdtempSync(join(this.#folder, 'ports-'))
     const place = ['-a', '127.0.0.1', '-p', String(this.#port), '--ports_file_dir', ports]
     const store = ['-sd', join(this.#folder, 'store')]
@@ -65,10 +68,20 @@ export class Nats {
     return JetStreamQueue.open(this.createQueueOptions(options))
   }
 
-  async kill(): Promise<void> {
+  /** Pauses or continues the server. */
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#process?.kill(signal)
+  }
+
+  /** Deletes the data of a server that is not running. */
+  wipe(): void {
+    rmSync(join(this.#folder, 'store'), { recursive: true, force: true })
+  }
+
+  async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     if (this.#process === null) return
     const ended = once(this.#process, 'exit')
-    if (this.#process.kill('SIGKILL')) await ended
+    if (this.#process.kill(signal)) await ended
     this.#process = null
   }
 
@@ -78,10 +91,15 @@ export class Nats {
   }
 }
 
+/** `describe` for tests that start their own NATS servers. */
+export function describeWithNats(title: string, body: (this: Mocha.Suite) => void): void {
+  const isThere = spawnSync('nats-server', ['--version']).status === 0
+  describeWith('nats-server (Debian has it in the package of that name)', isThere, title, body)
+}
+
 /** `describe` for tests that need a NATS server with JetStream. */
 export function describeNats(title: string, body: (this: Mocha.Suite, nats: () => Nats) => void): void {
-  const isThere = spawnSync('nats-server', ['--version']).status === 0
-  describeWith('nats-server (Debian has it in the package of that name)', isThere, title, function () {
+  describeWithNats(title, function () {
     let nats: Nats
     before(async () => {
       nats = await Nats.make('-js')

@@ -1,4 +1,5 @@
 import { deepEqual, equal } from 'node:assert/strict'
+import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { portOf } from '../../../../test/helpers/port.ts'
 import { Engines } from '../../src/index.ts'
@@ -52,6 +53,39 @@ describeNats('workers of a queue', function (nats) {
     await queue.close()
     await Promise.all(served)
     equal(count, 129)
+  })
+
+  it('run a task that has gone back to the queue without waiting for ackWait', async () => {
+    await using queue = await nats().open({ ackWait })
+    await using engines = await Engines.start({ count: 1 })
+    void queue.serve(engines)
+    // Short tasks make the worker keep a request for more open
+    await queue.map((value: number) => value, range(50), { id: 'short' }).toArray()
+    const busy = engines.run(() => new Promise((resolve) => setTimeout(resolve, 2500)))
+    deepEqual(await queue.map((value: number) => 2 * value, [1], { id: 'a' }).toArray(), [2])
+    await busy
+  })
+
+  it('share long tasks evenly, even after short ones', async () => {
+    const options = nats().createQueueOptions({ ackWait })
+    await using first = await JetStreamQueue.open(options)
+    await using second = await JetStreamQueue.open(options)
+    await using engines = await Engines.start({ count: 2 })
+    void first.serve(engines.slice(0, 1))
+    void second.serve(engines.slice(1))
+    // A long task ends only when the other one of its pair has started
+    const work = async (item: number, folder: string) => {
+      if (folder === '') return process.pid
+      const { existsSync, writeFileSync } = await import('node:fs')
+      writeFileSync(`${folder}/${item}`, '')
+      while (!existsSync(`${folder}/${item ^ 1}`)) await new Promise((resolve) => setTimeout(resolve, 10))
+      return process.pid
+    }
+    await first.map(work, range(500), { id: 'short', args: [''] }).toArray()
+    const pids = await first
+      .map(work, range(6), { id: 'long', args: [temporaryFolder()], window: 2 })
+      .toArray()
+    equal(pids.filter((pid) => pid === pids[0]).length, 3)
   })
 
   it('retry each task in isolation after a worker dies, so that only the task that kills workers fails', async () => {

@@ -1,0 +1,95 @@
+// Stores the number of items of each batch. The batch's record in the result stream is null while items are
+// being submitted, and then their count.
+
+import { setTimeout as delay } from 'node:timers/promises'
+import { BatchSizes } from './sizes.ts'
+import type { Store, StoredMessage } from './store.ts'
+
+/** The interval for polling whether all items of a batch have been submitted. */
+const COUNT_POLL_MS = 500
+/** The number of polls for which a reader waits for a stopped submission to be resumed. */
+const RESUME_POLLS = 4
+
+/** The items of a batch that a reader can expect. */
+export interface BatchExtent {
+  count: number
+  /** Whether the submission was stopped, so that the batch may have more items. */
+  isStopped: boolean
+}
+
+export class Batches {
+  readonly #store: Store
+  readonly #sizes: BatchSizes
+
+  constructor(store: Store, replicas: number) {
+    this.#store = store
+    this.#sizes = new BatchSizes(store.connection, store.names, replicas)
+  }
+
+  /** Registers a batch before its items are submitted, or before a stopped submission is resumed. */
+  async announce(batch: string, signal: AbortSignal): Promise<void> {
+    const { names } = this.#store
+    const isNew = (await this.#store.put(names.batchSubject(batch), 'null', 0, signal)) !== null
+    if (isNew) await this.#sizes.set(batch, null, signal)
+    if ((await this.#getStop(batch, signal)) !== null)
+      await this.#store.put(names.stopSubject(batch), 'null', null, signal)
+  }
+
+  async setCount(batch: string, count: number, signal: AbortSignal): Promise<void> {
+    await this.#store.put(this.#store.names.batchSubject(batch), String(count), null, signal)
+    await this.#sizes.set(batch, count, signal)
+  }
+
+  /** Records that the submission has ended early, after `count` items. */
+  async markStopped(batch: string, count: number, signal: AbortSignal): Promise<void> {
+    await this.#store.put(this.#store.names.stopSubject(batch), String(count), null, signal)
+  }
+
+  /**
+   * Waits until all items of the batch are submitted, unless the submission was stopped before this call and
+   * is not resumed at once. After a later stop, it keeps waiting, because the program may be restarting.
+   *
+   * @returns null if the batch does not exist
+   */
+  async awaitExtent(batch: string, signal: AbortSignal): Promise<BatchExtent | null> {
+    const { names, connection } = this.#store
+    const wait = connection.waits.begin()
+    try {
+      let stop = await this.#getStop(batch, signal)
+      for (let polls = 0; ; polls++) {
+        const stored = await this.#store.getLast(names.resultStream, names.batchSubject(batch), signal)
+        const count = stored === null ? await this.#getExpiredCount(batch, signal) : parseCount(stored)
+        if (polls === RESUME_POLLS && stop !== null) stop = await this.#getStop(batch, signal)
+        const known = count ?? (stored === null || polls === RESUME_POLLS ? stop : null)
+        if (known !== null || stored === null) {
+          wait.end('over')
+          return known === null ? null : { count: known, isStopped: count === null }
+        }
+        wait.report(`the batch ${batch} is not submitted completely. If its program has ended, run it again`)
+        await delay(COUNT_POLL_MS, undefined, { signal })
+      }
+    } finally {
+      wait.end('abandoned')
+    }
+  }
+
+  async #getStop(batch: string, signal: AbortSignal): Promise<number | null> {
+    const { names } = this.#store
+    return parseCount(await this.#store.getLast(names.resultStream, names.stopSubject(batch), signal))
+  }
+
+  /** Returns the item count of a batch whose record has expired, if any of its tasks or results remain. */
+  async #getExpiredCount(batch: string, signal: AbortSignal): Promise<number | null> {
+    const store = this.#store
+    const count = parseCount(
+      await store.getLast(store.names.sizeStream, store.names.sizeSubject(batch), signal),
+    )
+    if (count === null) return null
+    // Check tasks first, because a task is removed only after its result is stored
+    return (await store.hasTasks(batch, signal)) || (await store.hasRecords(batch, signal)) ? count : null
+  }
+}
+
+function parseCount(stored: StoredMessage | null): number | null {
+  return stored === null ? null : (JSON.parse(String(stored.data)) as number | null)
+}

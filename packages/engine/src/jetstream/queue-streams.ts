@@ -1,0 +1,150 @@
+// Creates a queue's streams and its consumer, and creates them again if the server has lost them.
+
+import type { ConsumerConfig, StreamConfig, StreamInfo } from '@nats-io/jetstream'
+import type { Connection } from './connection.ts'
+import type { QueueNames } from './names.ts'
+import { DEFAULTS, type QueueOptions } from './options.ts'
+import { describeTemporary, ERROR_CODES, getErrorCode, isNotFound, Unavailable } from './server-errors.ts'
+
+/** How much the creation times that the servers of a cluster report for one stream may differ. */
+const CREATION_TOLERANCE_MS = 2000
+
+export class QueueStreams {
+  /** The consumer's settings, as the server last reported them. */
+  consumer: Pick<ConsumerConfig, 'ack_wait' | 'max_batch' | 'max_expires'>
+  readonly #connection: Connection
+  readonly #names: QueueNames
+  readonly #options: QueueOptions
+  /** The streams as they were last seen. A lost stream is created again with the same limits. */
+  readonly #known = new Map<string, StreamInfo>()
+  /** The longest `keep` that this program has requested; null if it has submitted no batch. */
+  #keep: number | null = null
+  #needsResults = false
+  #restoring: Promise<void> | null = null
+
+  constructor(connection: Connection, names: QueueNames, options: QueueOptions) {
+    this.#connection = connection
+    this.#names = names
+    this.#options = options
+    this.consumer = { ack_wait: toNanoseconds(options.ackWait ?? DEFAULTS.ackWait) }
+  }
+
+  get ackWaitMs(): number {
+    return (this.consumer.ack_wait ?? toNanoseconds(DEFAULTS.ackWait)) / 1_000_000
+  }
+
+  /** Creates the task stream and its consumer if they are missing. Existing ones keep their configuration. */
+  async prepareTasks(): Promise<void> {
+    const { consumers } = this.#connection.manager
+    const { taskStream, taskSubjects, consumer } = this.#names
+    await this.#prepareStream(taskStream, { subjects: [taskSubjects], retention: 'workqueue' })
+    const { config } = await findOrCreate(
+      () => consumers.info(taskStream, consumer),
+      () =>
+        consumers.add(taskStream, {
+          durable_name: consumer,
+          ack_policy: 'explicit',
+          ack_wait: toNanoseconds(this.ackWaitMs),
+          // Workers count attempts themselves, because not every delivery is an attempt
+          max_deliver: -1,
+          max_ack_pending: -1,
+          max_waiting: 8192,
+        }),
+    )
+    this.consumer = config
+  }
+
+  /** Ensures that the result stream exists, and keeps results for at least `keep` milliseconds. */
+  async prepareResults(keep: number): Promise<void> {
+    this.#keep = Math.max(keep, this.#keep ?? 0)
+    const max_age = toNanoseconds(keep)
+    const { config } = await this.#prepareResultStream(keep)
+    if (config.max_age !== 0 && config.max_age < max_age)
+      await this.#connection.manager.streams.update(this.#names.resultStream, { max_age })
+  }
+
+  /**
+   * Creates whatever is missing. Concurrent calls share one attempt.
+   *
+   * @throws Unavailable with the reason, so that the request that needs the streams is retried
+   */
+  restore(): Promise<void> {
+    this.#restoring ??= this.#restore()
+      .catch((error: Error) => {
+        throw new Unavailable(describeTemporary(error) ?? `its streams cannot be restored (${error.message})`)
+      })
+      .finally(() => {
+        this.#restoring = null
+      })
+    return this.#restoring
+  }
+
+  /** Like `restore`, for a worker that finds no result stream. A worker does not know the batches' `keep`. */
+  restoreResults(): Promise<void> {
+    this.#needsResults = true
+    return this.restore()
+  }
+
+  async #restore(): Promise<void> {
+    await this.prepareTasks()
+    if (this.#keep !== null) await this.prepareResults(this.#keep)
+    else if (this.#needsResults) await this.#prepareResultStream(DEFAULTS.keep, this.#names.taskStream)
+  }
+
+  #prepareResultStream(keep: number, model?: string): Promise<StreamInfo> {
+    const { resultStream, resultSubjects: subjects } = this.#names
+    const config = { subjects, max_age: toNanoseconds(keep), max_msgs_per_subject: 1 }
+    return this.#prepareStream(resultStream, config, model)
+  }
+
+  /** @param model the stream whose limits apply if this program has not seen the stream itself */
+  async #prepareStream(name: string, config: Partial<StreamConfig>, model = name): Promise<StreamInfo> {
+    const { streams } = this.#connection.manager
+    const known = this.#known.get(name) ?? this.#known.get(model)
+    let isCreated = false
+    const info = await findOrCreate(
+      () => streams.info(name),
+      () => {
+        isCreated = true
+        return streams.add({ name, ...config, ...this.#getLimits(known) })
+      },
+    )
+    const previous = this.#known.get(name)
+    const isReplaced =
+      previous && Date.parse(info.created) - Date.parse(previous.created) > CREATION_TOLERANCE_MS
+    this.#known.set(name, info)
+    if (isReplaced || (isCreated && known !== undefined))
+      this.#connection.waits.warn(
+        `has lost the stream ${name} with its content. The stream was created again`,
+      )
+    return info
+  }
+
+  #getLimits(known: StreamInfo | undefined): Partial<StreamConfig> {
+    const replicas = known?.config.num_replicas ?? this.#options.replicas ?? DEFAULTS.replicas
+    const maxBytes = known?.config.max_bytes ?? this.#options.maxBytes ?? -1
+    // A full stream refuses new messages, and never drops tasks or results
+    return { num_replicas: replicas, ...(maxBytes > 0 && { max_bytes: maxBytes, discard: 'new' }) }
+  }
+}
+
+async function findOrCreate<T>(find: () => Promise<T>, create: () => Promise<T>): Promise<T> {
+  try {
+    return await find()
+  } catch (error) {
+    if (!isNotFound(error)) throw error
+  }
+  // Another program may be creating it concurrently, with different options
+  return create().catch((error) =>
+    find().catch(() => {
+      if (getErrorCode(error) !== ERROR_CODES.maxBytesRequired) throw error
+      throw new Error('This NATS account requires a size limit for each stream. Set the maxBytes option', {
+        cause: error,
+      })
+    }),
+  )
+}
+
+function toNanoseconds(milliseconds: number): number {
+  return milliseconds * 1_000_000
+}

@@ -1,0 +1,58 @@
+// Warns when a queue has waited for several seconds, and again when the wait is over. Waits with the same
+// reason share one pair of warnings.
+
+/** How long a wait lasts before it is reported. */
+export const QUIET_WAIT_MS = 5000
+
+/** Something that a queue is waiting for. */
+export interface Wait {
+  /** Records that the wait goes on. Warns if it has lasted long enough. */
+  report(reason: string): void
+  /** @param outcome `abandoned` if the caller has stopped waiting, so that the reason may still hold */
+  end(outcome: 'over' | 'abandoned'): void
+}
+
+export class Waits {
+  readonly #queue: string
+  /** The reported reasons, with the number of their waits and the start of the first one. */
+  readonly #reported = new Map<string, { count: number; start: number }>()
+
+  constructor(queue: string) {
+    this.#queue = queue
+  }
+
+  /** @param start the time from `performance.now()` at which the wait began */
+  begin(start: number = performance.now()): Wait {
+    const reasons = new Set<string>()
+    return {
+      report: (reason) => {
+        if (reasons.has(reason) || performance.now() - start < QUIET_WAIT_MS) return
+        reasons.add(reason)
+        this.#add(reason, start)
+      },
+      end: (outcome) => {
+        for (const reason of reasons) this.#remove(reason, outcome)
+        reasons.clear()
+      },
+    }
+  }
+
+  #add(reason: string, start: number): void {
+    const entry = this.#reported.get(reason) ?? { count: 0, start }
+    this.#reported.set(reason, entry)
+    if (entry.count++ === 0) this.warn(`is waiting: ${reason}`)
+  }
+
+  #remove(reason: string, outcome: 'over' | 'abandoned'): void {
+    const entry = this.#reported.get(reason)
+    if (entry === undefined || --entry.count > 0) return
+    this.#reported.delete(reason)
+    const seconds = Math.round((performance.now() - entry.start) / 1000)
+    if (outcome === 'over') this.warn(`has resumed after ${seconds} s. It was waiting because ${reason}`)
+  }
+
+  /** @param text the rest of a sentence whose subject is the queue */
+  warn(text: string): void {
+    process.emitWarning(`The queue ${this.#queue} ${text}`, 'QueueWarning')
+  }
+}

@@ -1,0 +1,153 @@
+// Runs a batch on a cluster of three servers, while servers, workers and the producer are restarted, killed and
+// paused. Each fault occurs once, in a random order. For a longer run, set QUEUE_FAULT_ROUNDS and SEED.
+
+import { deepEqual, equal, match } from 'node:assert/strict'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { Random, SEED } from '../../../../test/helpers/random.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { type Program, useMachines } from '../hosts/machines.ts'
+import { range } from '../items.ts'
+import { Cluster } from './cluster.ts'
+import { describeWithNats, type Nats } from './nats.ts'
+
+const ROUNDS = Number(process.env.QUEUE_FAULT_ROUNDS ?? 1)
+const TARGETS = ['server', 'worker', 'producer'] as const
+const SIGNALS = ['SIGTERM', 'SIGKILL', 'SIGSTOP'] as const
+/** More than the producer's window, so that these results need new tasks. */
+const RESULTS_PER_STEP = 50
+
+type Signal = (typeof SIGNALS)[number]
+
+const readLines = ({ out }: Program) => out.split('\n').slice(0, -1)
+
+/** The cluster's programs, and the faults that they and the servers suffer. */
+class Deployment {
+  /** Each producer so far. The last one is running. */
+  readonly producers: Program[] = []
+  readonly #workers: Program[]
+  readonly #cluster: Cluster
+  readonly #random: Random
+  readonly #launch: (role: string, ...args: string[]) => Program
+
+  constructor(cluster: Cluster, random: Random, launch: (role: string, ...args: string[]) => Program) {
+    this.#cluster = cluster
+    this.#random = random
+    this.#launch = launch
+    this.#workers = [launch('worker'), launch('worker')]
+    this.producers.push(launch('producer'))
+  }
+
+  get #producer(): Program {
+    return this.producers.at(-1) as Program
+  }
+
+  /** The number of items that have been read. */
+  get readCount(): number {
+    return Math.max(...this.producers.map((producer) => readLines(producer).length))
+  }
+
+  /** Waits for new results, and fails if a program has ended by itself. */
+  async progress(fault: string): Promise<void> {
+    const wanted = this.readCount + RESULTS_PER_STEP
+    const hasProgressed = () => {
+      for (const { process, err } of [...this.#workers, this.#producer])
+        if (!process.killed) equal(process.exitCode ?? process.signalCode, null, `After ${fault}: ${err}`)
+      return this.readCount >= wanted
+    }
+    await until(hasProgressed, { timeout: 120_000, interval: 50, description: `results after ${fault}` })
+  }
+
+  /** The batch must go on without the server. */
+  async server(signal: Signal): Promise<void> {
+    const server = this.#cluster.servers[this.#random.below(3)] as Nats
+    if (signal === 'SIGSTOP') server.signal(signal)
+    else await server.kill(signal)
+    await this.progress(`${signal} of a server`)
+    if (signal === 'SIGSTOP') server.signal('SIGCONT')
+    else await server.start()
+    await this.#cluster.whenHealthy()
+  }
+
+  /** The other worker must take over the tasks. */
+  async worker(signal: Signal): Promise<void> {
+    await until(() => this.#workers.every(({ out }) => out !== ''), { timeout: 120_000 })
+    const index = this.#random.below(2)
+    const worker = this.#workers[index] as Program
+    if (signal === 'SIGSTOP') await pause(worker, () => this.progress('SIGSTOP of a worker'))
+    else {
+      await end(worker, signal)
+      this.#workers[index] = this.#launch('worker')
+    }
+  }
+
+  /** A new producer must resume the batch. */
+  async producer(signal: Signal): Promise<void> {
+    if (signal === 'SIGSTOP') await pause(this.#producer, () => delay(500))
+    else {
+      await end(this.#producer, signal)
+      this.producers.push(this.#launch('producer'))
+    }
+  }
+
+  /** Replaces the producer by one whose items end, and resolves to their count when it has read them. */
+  async finish(): Promise<number> {
+    await end(this.#producer, 'SIGKILL')
+    const count = this.readCount + 2 * RESULTS_PER_STEP
+    this.producers.push(this.#launch('producer', String(count)))
+    equal(await this.#producer.ended, 0, this.#producer.err)
+    for (const worker of this.#workers) if (worker.out !== '') await end(worker, 'SIGTERM')
+    return count
+  }
+}
+
+/** Uses `process.kill`, so that the program does not count as killed. */
+async function pause(
+  { process: { pid = Number.NaN } }: Program,
+  meanwhile: () => Promise<void>,
+): Promise<void> {
+  process.kill(pid, 'SIGSTOP')
+  await meanwhile().finally(() => process.kill(pid, 'SIGCONT'))
+}
+
+async function end(program: Program, signal: Signal): Promise<void> {
+  equal(await program.kill(signal), signal === 'SIGTERM' ? 0 : null, program.err)
+}
+
+function planFaults(random: Random) {
+  const faults = TARGETS.flatMap((target) => SIGNALS.map((signal) => ({ target, signal })))
+  return range(ROUNDS)
+    .flatMap(() => faults.map((fault) => ({ ...fault, order: random.next() })))
+    .sort((one, other) => one.order - other.order)
+}
+
+describeWithNats('a JetStreamQueue on a cluster', function () {
+  this.timeout(ROUNDS * 600_000)
+  const { program } = useMachines()
+
+  it('gives each item one result, whatever happens to servers, workers and the producer', async () => {
+    const random = new Random(SEED)
+    await using cluster = await Cluster.start()
+    await cluster.whenHealthy()
+    const servers = cluster.servers.map(({ address }) => address).join()
+    const launch = (role: string, ...args: string[]) =>
+      program(join(import.meta.dirname, 'cluster-member.ts'), role, servers, ...args)
+    const deployment = new Deployment(cluster, random, launch)
+    await deployment.progress('the start')
+    for (const { target, signal } of planFaults(random)) {
+      await deployment[target](signal)
+      await deployment.progress(`${signal} of a ${target}`)
+    }
+    const count = await deployment.finish()
+
+    const reader = launch('reader')
+    equal(await reader.ended, 0, reader.err)
+    const stored = readLines(reader)
+    equal(stored.length, count)
+    for (const [item, line] of stored.entries())
+      match(line, new RegExp(item % 50 === 7 ? `^${item} .*item ${item}$` : `^${item} \\{"item":${item},`))
+    // Each producer has read the stored results, in order, and not those of another run of a task
+    for (const lines of deployment.producers.map(readLines)) deepEqual(lines, stored.slice(0, lines.length))
+    equal(readLines(deployment.producers.at(-1) as Program).length, count)
+  })
+})

@@ -26,7 +26,7 @@ interface Mathematics {
 const ARRAY_OF_32_MB = new Float64Array(4_000_000).fill(1.5)
 const ROWS = 1_000_000
 
-async function measureRate(count: number, work: () => Promise<unknown>): Promise<number> {
+export async function measureRate(count: number, work: () => Promise<unknown>): Promise<number> {
   const start = performance.now()
   await work()
   return (count / (performance.now() - start)) * 1000
@@ -159,7 +159,7 @@ def by_json(text):
 }
 
 /** Imports a package that only this benchmark installs, and whose types are therefore unavailable. */
-function importUntyped<T>(name: string): Promise<T> {
+export function importUntyped<T>(name: string): Promise<T> {
   return import(name) as Promise<T>
 }
 

@@ -5,7 +5,8 @@ import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { formatInteger, formatTable, installPeers, median } from '../measure.ts'
-import { engineContestants, type Measurement, otherContestants } from './contestants.ts'
+import { type Contestants, engineContestants, type Measurement, otherContestants } from './contestants.ts'
+import { bullMqContestants, queueContestants } from './queues.ts'
 import { ROWS, type Row } from './rows.ts'
 
 const HEAD = ['measurement', 'engines', 'other', 'times as fast']
@@ -18,7 +19,12 @@ function formatRow({ title, unit, ours, other }: Row, samples: ReadonlyMap<strin
   if (!others?.length) return [title, format(median(own)), '—', '—']
   const [mine, theirs] = [median(own), median(others)]
   const ratio = unit === 'ms' ? theirs / mine : mine / theirs
-  return [title, format(mine), format(theirs), ratio.toFixed(other.startsWith('base ') ? 2 : 1)]
+  return [
+    title,
+    format(mine),
+    format(theirs),
+    ratio.toFixed(other.startsWith('base ') || other === 'bullmq' ? 2 : 1),
+  ]
 }
 
 /** Orders the measurements so that each is followed by its counterpart in the base checkout. */
@@ -40,14 +46,19 @@ async function main(): Promise<void> {
   if (base !== undefined && !existsSync(join(base, 'packages/engine/dist/index.js')))
     throw new Error(`--base needs a checkout that is built, but ${base} has no packages/engine/dist`)
   if (base === undefined) installPeers(import.meta.dirname)
-  const [own, other] = [
-    await engineContestants(),
-    await (base ? engineContestants(base) : otherContestants()),
-  ]
-  const all = base
-    ? interleaveWithBase(own.measurements, other.measurements)
-    : [...own.measurements, ...other.measurements]
   const only = values.only?.split(',')
+  const isQueue = (name: string) => name === 'queue' || name === 'bullmq'
+  const [own, other]: [Contestants[], Contestants[]] = [[], []]
+  if (!only?.every(isQueue)) {
+    own.push(await engineContestants())
+    other.push(await (base ? engineContestants(base) : otherContestants()))
+  }
+  if (only?.some(isQueue) ?? true) {
+    own.push(await queueContestants())
+    other.push(await (base ? queueContestants(base) : bullMqContestants()))
+  }
+  const merge = (list: Contestants[]) => new Map(list.flatMap(({ measurements }) => [...measurements]))
+  const all = base ? interleaveWithBase(merge(own), merge(other)) : [...merge([...own, ...other])]
   const chosen = all.filter(([name]) => only?.includes(name.replace(/^base /, '')) ?? true)
   const samples = new Map<string, number[]>(chosen.map(([name]) => [name, []]))
   for (const [, measure] of chosen) await measure()
@@ -55,7 +66,7 @@ async function main(): Promise<void> {
     // Alternate the order, because each measurement pays for the previous one's garbage
     for (const [name, measure] of run % 2 === 0 ? chosen : chosen.toReversed())
       samples.get(name)?.push(await measure())
-  await Promise.all([own.end(), other.end()])
+  await Promise.all([...own, ...other].map((each) => each.end()))
   console.log(
     `${availableParallelism()} cores, load ${loadavg()[0]?.toFixed(1)}, medians of ${values.runs} runs`,
   )

@@ -55,5 +55,11 @@ export const ROWS: readonly Row[] = [
     ours: 'table',
     other: 'table json',
   },
+  {
+    title: 'x * 2 through a durable queue: JetStream vs BullMQ',
+    unit: 'per second',
+    ours: 'queue',
+    other: 'bullmq',
+  },
   { title: 'interrupting an endless loop', unit: 'ms', ours: 'interrupt', other: '' },
 ]

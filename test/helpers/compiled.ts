@@ -177,7 +177,9 @@ function importedSources(files: File[], isCompiled: (file: File) => boolean): Re
   const names = files
     .filter(([name]) => name.startsWith('test'))
     .flatMap((file) => [
-      ...file[1].matchAll(isCompiled(file) ? /[/$](src\/[\w/-]+)\.ts\b/g : /\$(src\/[\w/-]+)\.ts\b/g),
+      ...file[1].matchAll(
+        isCompiled(file) ? /(?<!packages\/[\w-]+)[/$](src\/[\w/-]+)\.ts\b/g : /\$(src\/[\w/-]+)\.ts\b/g,
+      ),
     ])
     .map(([, name = '']) => name)
     .sort()

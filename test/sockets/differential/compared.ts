@@ -1,8 +1,8 @@
 // Scripts whose logs must be the same with czmq and with zeromq.js. No step depends on time: `inproc://` has
-// delivered a message when `send` returns, and over TCP, a script waits only for messages that must arrive.
+// delivered a message when `send` returns.
 
 import assert from 'node:assert/strict'
-import type { Dish, Radio, Subscriber } from '../../../src/index.ts'
+import type { Subscriber } from '../../../src/index.ts'
 import { nextIteration, upTo } from '../ends.ts'
 import { pickShape } from './ledger.ts'
 import { EXACT_STYLES, READ, type ReadStyle, receiveWithoutOptions } from './reading.ts'
@@ -153,50 +153,4 @@ export async function topics(script: Script): Promise<void> {
     else await nextIteration()
     log.push(`${action}: ${[...subscribed]}`)
   }
-}
-
-/** A Dish changes its groups while it has a backlog. It stays in the group `control`. */
-export async function groups(script: Script): Promise<void> {
-  const { random, log } = script
-  const radio = script.open('Radio', { sendHighWaterMark: 0, linger: 60_000 }) as unknown as Radio
-  const dish = script.open('Dish', { receiveHighWaterMark: 0, reconnectInterval: 600_000 }) as unknown as Dish
-  const joined = new Set(['A', 'B'])
-  const events = script.closeAtEnd(dish.events)
-  const disconnected = new Promise((resolve) => events.on('disconnect', resolve))
-  dish.connect(await script.bind(radio, 'tcp'))
-  // Only a message that arrives shows that the Radio knows of a group
-  for (const group of [...joined, 'control']) {
-    dish.join(group)
-    let hasArrived = false
-    script.start(receiveUntil(dish, `joined ${group}`).then(() => (hasArrived = true)))
-    while (!hasArrived) {
-      await radio.send(`joined ${group}`, { group })
-      await new Promise((resolve) => setTimeout(resolve, 1))
-    }
-  }
-  await radio.send('start', { group: 'control' })
-  for (const number of upTo(200)) await radio.send(String(number), { group: random.pick('A', 'B') })
-  await radio.send('end', { group: 'control' })
-  // The end of the connection shows that the whole backlog has arrived
-  radio.close()
-  await disconnected
-  await receiveUntil(dish, 'start')
-  for (;;) {
-    const [message, { group }] = await dish.receive()
-    log.push(`${group} ${message}`)
-    if (String(message) === 'end') return
-    if (random.chance(5)) await nextIteration()
-    while (random.chance(10)) {
-      const changed = random.pick('A', 'B')
-      if (joined.delete(changed)) dish.leave(changed)
-      else {
-        joined.add(changed)
-        dish.join(changed)
-      }
-    }
-  }
-}
-
-async function receiveUntil(dish: Dish, text: string): Promise<void> {
-  while (String((await dish.receive())[0]) !== text);
 }

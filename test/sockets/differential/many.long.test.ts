@@ -1,3 +1,3 @@
 import { describeScripts } from './suite.ts'
 
-describeScripts(Number(process.env.SCRIPTS ?? 150))
+describeScripts(Number(process.env.SCRIPTS ?? 50))

@@ -4,7 +4,8 @@ import { capability } from '../../../src/index.ts'
 import { SEED } from '../../helpers/random.ts'
 import { itIf } from '../../helpers/skip.ts'
 import { collectWarnings } from '../../helpers/warnings.ts'
-import { exchange, fairQueueing, groups, topics, turns } from './compared.ts'
+import { exchange, fairQueueing, topics, turns } from './compared.ts'
+import { groups } from './groups.ts'
 import { bothDirections, endingPeers, requests, routing } from './overlapping.ts'
 import { type Library, Script } from './script.ts'
 import { version5 } from './version-5.ts'
@@ -18,7 +19,7 @@ const REPORTED_LOG_LINES = 40
 function loadZeromq(): Library | null {
   const require = createRequire(import.meta.url)
   try {
-    return { ...require('zeromq'), ...(capability.draft && require('zeromq/draft')) } as Library
+    return require('zeromq') as Library
   } catch {
     return null
   }
@@ -74,12 +75,10 @@ export function describeScripts(count: number): void {
         assert.deepEqual(actual, expected, `SEED=${seed} SCRIPTS=1 gives other results after:\n${before}`)
       })
     const itWithZeromq = itIf('zeromq.js for this platform', zeromq !== null)
-    const itWithDrafts = capability.draft ? itWithZeromq : itIf('draft sockets', false)
     itWithZeromq('for two sockets that send to each other', compare(exchange))
     itWithZeromq('for a Request and a Reply', compare(turns))
     itWithZeromq('for a slow reader with two peers', compare(fairQueueing))
     itWithZeromq('for a Subscriber that changes its topics', compare(topics))
-    itWithDrafts('for a Dish that changes its groups', compare(groups))
   })
 
   describe('generated scripts deliver each message whole, once and in order', () => {
@@ -87,6 +86,7 @@ export function describeScripts(count: number): void {
     it('in both directions, also through a proxy', check(bothDirections))
     it('between a Router and its peers', check(routing))
     it('while peers end or are disconnected', check(endingPeers))
+    itIf('draft sockets', capability.draft === true)('to a Dish that changes its groups', check(groups))
     it('as the reply to its own request', check(requests))
     it('with version 5 sockets that pause', check(version5))
   })

@@ -10,7 +10,7 @@ import type { Level } from './authenticators.ts'
 import { type AskC, type Counts, Script } from './script.ts'
 
 /** The number of scripts for `C` and for `zauth`. The classes get three times as many. */
-const SCRIPT_COUNT = Number(process.env.AUTH_SCRIPTS ?? 8)
+const SCRIPT_COUNT = Number(process.env.AUTH_SCRIPTS ?? 15)
 
 describeOnLinux('authentication in generated scripts', function () {
   this.timeout(SCRIPT_COUNT * 40_000)

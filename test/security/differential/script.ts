@@ -271,6 +271,8 @@ export class Script {
   async #probe(server: OpenServer, isComparable: boolean): Promise<void> {
     const { counts } = this.#options
     const client = this.#pickClient(server)
+    // libzmq leaves such a handshake open until it times out after 30 s
+    if (server.mechanism === 'NULL' && server.enforces && !this.#state.authenticator) return
     const ours = await attempt(this.#clientContext, client, server.ours)
     const describe = (judge: string, result: object) =>
       `${this.#log.join('\n')}\n${JSON.stringify(client)} to server ${server.id}: ${JSON.stringify(ours)}; ${judge}: ${JSON.stringify(result)}`

@@ -212,7 +212,8 @@ export const ENDINGS: Readonly<Record<string, Ending>> = {
     repeats: true,
     context: { connectTimeout: 20 },
     prepare: ({ forwarder }) => forwarder.cut(),
-    appliesTo: canRepeatUpload,
+    // Without pipelining, a chain fails again at its first call, before the stream is looked at
+    appliesTo: (payload) => canRepeatUpload(payload) && !payload.usesObject,
   },
 
   'the caller aborts': {

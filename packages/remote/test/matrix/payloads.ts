@@ -143,7 +143,11 @@ export const PAYLOADS: Readonly<Record<string, Payload>> = {
     call: (service) => service.open().open().value(),
   },
   'a chain, with a hook': { usesObject: true, hasHook: true, call: (service) => service.open().value() },
-  'a chain with an upload': { upload: 'file', call: (service, caller) => service.open().put(caller.file()) },
+  'a chain with an upload': {
+    usesObject: true,
+    upload: 'file',
+    call: (service, caller) => service.open().put(caller.file()),
+  },
   'a chain with a stream as result': {
     gateways: PYRO,
     result: 'generator',

@@ -43,7 +43,7 @@ export interface CallReply {
   readonly annotations: Record<string, unknown>
 }
 
-/** The owner of a call's streams. @internal */
+/** The owner of a call's streams. */
 export interface CallOwner {
   /** Takes charge of the streams in a method's result, which is not sent at once. */
   keepResult(value: unknown): void

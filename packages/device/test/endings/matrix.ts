@@ -39,7 +39,8 @@ export function describeMatrix(title: string, body: (scenario: AddScenario) => v
       servers = { folder, sshd, telnetd }
     })
     after(async () => {
-      for (const stop of [...stops, remove]) await stop()
+      for (const stop of stops) await stop()
+      remove()
     })
     let turn = SEED
     body((scenario, ways, run) => {

@@ -41,7 +41,7 @@ describeNats('a JetStreamQueue whose server does not serve it', function (nats) 
     const full = (name: string) => `The queue ${name} is waiting: NATS reports "maximum bytes exceeded"`
     const countWarnings = (name: string) => warnings.all.filter((text) => text === full(name)).length
     await until(() => countWarnings(options.name) === 2 && countWarnings(idleOptions.name) === 1)
-    equal(await Promise.race([read, submitted, 'waiting']), 'waiting')
+    equal(await Promise.race([read, submitted, Promise.resolve('waiting')]), 'waiting')
 
     await manage(async ({ streams }) => {
       await streams.update(`czmq-${options.name}-results`, { max_bytes: 1_000_000 })

@@ -167,7 +167,7 @@ class Script {
     const isProvided = others.length < service.interfaces.length
     this.log.push(`${isProvided ? 'withdraw' : 'provide'} ${name} at ${service.service}`)
     service.interfaces = isProvided ? others : [...others, name]
-    if (isProvided) await service.daemon.unprovide(name)
+    if (isProvided) service.daemon.unprovide(name)
     else service.daemon.provide(name, { who: () => service.address })
   }
 

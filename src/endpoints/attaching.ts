@@ -95,7 +95,8 @@ export function checkedConnect(attachable: AttachTarget, address: string, connec
 
 function warnOfOptions(target: AttachTarget, address: string): void {
   warn(target, takeHeartbeatWarning(target.socket, address))
-  warn(target, takeConflateWarning(target.socket))
+  // An asynchronous socket checks again when it receives
+  warn(target, takeConflateWarning(target.socket, !target.isAsync))
 }
 
 /**

@@ -13,16 +13,19 @@ const givenWarnings = new Set<string>()
 /**
  * Returns a warning if `conflate` may not work for this socket; otherwise null. Each thread gets a warning at
  * most once. It has to be given in advance, because libzmq does not report that it has dropped a frame.
+ *
+ * @param mayReceive Whether the socket may receive before the next check.
  */
-export function takeConflateWarning(socket: Pointer): Error | null {
-  const message = readInteger(socket, zmq.CONFLATE) === 1 ? findProblem(readInteger(socket, zmq.TYPE)) : null
+export function takeConflateWarning(socket: Pointer, mayReceive: boolean): Error | null {
+  if (readInteger(socket, zmq.CONFLATE) !== 1) return null
+  const message = findProblem(readInteger(socket, zmq.TYPE), mayReceive)
   if (message === null || givenWarnings.has(message)) return null
   givenWarnings.add(message)
   return Object.assign(new Error(message), { name: 'CzmqWarning', code: 'CZMQ_CONFLATE' })
 }
 
-function findProblem(type: number | null): string | null {
+function findProblem(type: number | null, mayReceive: boolean): string | null {
   if (type === zmq.GATHER || type === zmq.SCATTER) return NO_EFFECT_WARNING
   const receives = type === zmq.SUB || type === zmq.PULL || type === zmq.DEALER
-  return receives && !isPatched() ? MULTIPART_WARNING : null
+  return receives && mayReceive && !isPatched() ? MULTIPART_WARNING : null
 }

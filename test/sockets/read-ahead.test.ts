@@ -193,7 +193,11 @@ describe('conflate', () => {
   it('causes one warning, unless libzmq keeps whole messages', async () => {
     const { code, stderr } = await runCode(`
       import { Pull } from '$src/index.ts'
-      for (const name of ['a', 'b']) await new Pull({ conflate: true }).bind('inproc://' + name)`)
+      for (const name of ['a', 'b']) {
+        const pull = new Pull({ conflate: true })
+        await pull.bind('inproc://' + name)
+        pull.tryReceive()
+      }`)
     assert.equal(code, 0)
     assert.equal(stderr.match(/\[CZMQ_CONFLATE\].*conflate/g)?.length ?? 0, isPatched ? 0 : 1)
   })

@@ -7,6 +7,7 @@ import {
   MAX_METADATA_FRAMES,
   MAX_SMALL_FRAME_SIZE,
 } from '../../event-loop/index.ts'
+import { takeConflateWarning } from '../../guards/conflate.ts'
 import { transferFailureOf } from '../../guards/failure.ts'
 import { drainFrames } from '../../raw/io/drain.ts'
 import { processCommands } from '../../raw/io/socket-state.ts'
@@ -31,8 +32,8 @@ const FastBuffer = Reflect.get(Buffer, Symbol.species) as BufferClass
 const hasFastBuffer = typeof FastBuffer === 'function' && (FastBuffer as unknown) !== Buffer
 
 /**
- * Returns the first argument for {@link sliceOf}. Call it once per batch, not per frame, because reading
- * `slab.buffer` takes 15 ns.
+ * Returns the first argument for {@link sliceOf}. Call it once per slab, because reading `slab.buffer` takes
+ * 15 ns.
  */
 const memoryOf = hasFastBuffer
   ? (slab: Buffer): ArrayBufferLike => slab.buffer
@@ -55,8 +56,14 @@ const moreFlag = new Int32Array(1)
 const sharedSlab = newFrames()
 const SHARED_SLAB_ALLOWANCE = 4096
 
-function newFrames(): Frames {
-  return { slab: Buffer.alloc(0), offset: 0, sizes: frameSizes, large: [] }
+interface SlabFrames extends Frames {
+  /** The result of {@link memoryOf} for the slab. */
+  memory: ArrayBufferLike | Buffer
+}
+
+function newFrames(): SlabFrames {
+  const slab = Buffer.alloc(0)
+  return { slab, memory: memoryOf(slab), offset: 0, sizes: frameSizes, large: [] }
 }
 
 const NO_METADATA: readonly string[] = []
@@ -90,9 +97,13 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   #frames = sharedSlab
   /** How many more bytes of {@link sharedSlab} this socket may use. */
   #allowance = SHARED_SLAB_ALLOWANCE
-  /** Messages that were drained but not yet returned. */
+  /**
+   * From `#nextIndex` to `#endIndex`, the messages that were drained but not yet returned. The array is
+   * reused, because most drains are small, and would spend much of their time on growing a new one.
+   */
   #messages: ReceivedMessage[] = []
   #nextIndex = 0
+  #endIndex = 0
   /** During a drain, the first frames of a message that has more. */
   #partial: ReceivedMessage | null = null
   readonly #readAhead = new ReadAhead()
@@ -107,6 +118,8 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   prefetchLimit = MAX_PREFETCH
   /** Whether the program must handle each message before the next is read, so that a batch has only one. */
   isLockstep = false
+  /** Whether the next receive is the first with `conflate`. */
+  mustCheckConflate = false
   /** The connection properties that are appended to each message. */
   metadataFrames = NO_METADATA
   /** Whether other code receives from the C socket too, so that no message may be read ahead. */
@@ -128,26 +141,26 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   abstract serve(): void
 
   end(): void {
-    this.#clear()
+    this.#messages = []
+    this.#rewind()
   }
 
-  #clear(): void {
-    this.#messages = []
+  /** Call it only when no message is left. */
+  #rewind(): void {
     this.#nextIndex = 0
+    this.#endIndex = 0
     this.#filter = null
   }
 
   /** Whether a message can be taken without asking libzmq. */
   get hasMessage(): boolean {
     if (this.#filter !== null) this.#skipUnwanted(this.#filter)
-    return this.#nextIndex < this.#messages.length
+    return this.#nextIndex < this.#endIndex
   }
 
   #skipUnwanted(isWanted: MessageFilter): void {
-    for (let next = this.#messages[this.#nextIndex]; next && !isWanted(next); ) {
+    while (this.#nextIndex < this.#endIndex && !isWanted(this.#messages[this.#nextIndex] as ReceivedMessage))
       this.#shift()
-      next = this.#messages[this.#nextIndex]
-    }
   }
 
   /**
@@ -225,7 +238,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   peekAll(): readonly ReceivedMessage[] {
     while (this.#drainQuietly(MAX_PREFETCH));
     this.#core.scheduleServe()
-    return this.#messages.slice(this.#nextIndex)
+    return this.#messages.slice(this.#nextIndex, this.#endIndex)
   }
 
   storeNext(): void {
@@ -261,8 +274,8 @@ export abstract class Inbox implements WaitQueue, MessageStore {
 
   /** Returns the whole message that starts with this frame. */
   #completeMessage(frame: Buffer): ReceivedMessage | undefined {
-    this.#clear()
-    if (moreFlag[0] === 0) this.#messages.push([frame])
+    this.#rewind()
+    if (moreFlag[0] === 0) this.#messages[this.#endIndex++] = [frame]
     else this.#partial = [frame]
     this.#finishPartial()
     return this.take()
@@ -302,22 +315,29 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     const { eventReader } = this.#core
     if (eventReader.mayBreakMessages && !eventReader.hasPeeked) processCommands(this.#core.pointer)
     eventReader.hasPeeked = false
+    if (this.mustCheckConflate) this.#checkConflate()
+  }
+
+  #checkConflate(): void {
+    this.mustCheckConflate = false
+    const warning = takeConflateWarning(this.#core.pointer, true)
+    if (warning) process.emitWarning(warning)
   }
 
   /** Reads up to `wanted` whole messages from libzmq, and returns their number. */
   #drain(wanted: number): number {
-    if (this.#nextIndex > 0 && this.#nextIndex === this.#messages.length) this.#clear()
-    const before = this.#messages.length
+    if (this.#nextIndex === this.#endIndex) this.#rewind()
+    const before = this.#endIndex
     const isSingle =
       this.isReadAheadDisabled || (this.#wasMultipart && this.#core.eventReader.mayBreakMessages)
     this.prepareToReceive()
     if (!this.#readFrames(isSingle ? 1 : Math.min(wanted, this.prefetchLimit))) return 0
     if (this.#partial !== null) this.#finishPartial()
-    const { length } = this.#messages
-    if (length === before) return 0
+    const end = this.#endIndex
+    if (end === before) return 0
     this.awaitsReply = false
-    this.#wasMultipart = (this.#messages[length - 1] as ReceivedMessage).length > 1
-    return length - before
+    this.#wasMultipart = (this.#messages[end - 1] as ReceivedMessage).length > 1
+    return end - before
   }
 
   /** Reads the remaining frames of a message. If libzmq no longer has them, the message is dropped. */
@@ -342,7 +362,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
         : drainFrames(pointer, frames, limit, this.metadataFrames)
     this.#core.markUsed(this)
     if (count < 0) return this.#throwUnlessEmpty(-count) ?? false
-    this.#assembleMessages(count, this.#messages.length + limit)
+    this.#assembleMessages(count, this.#endIndex + limit)
     return true
   }
 
@@ -351,6 +371,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     // Transferring one frame's memory to another thread would detach all frames of the slab. Node protects
     // its Buffer pool in the same way
     markAsUntransferable?.(this.#frames.slab.buffer)
+    this.#frames.memory = memoryOf(this.#frames.slab)
     this.#frames.offset = 0
   }
 
@@ -365,8 +386,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
 
   /** Groups `count` drained frames into messages. The drain has stopped at `maxMessages` in the queue. */
   #assembleMessages(count: number, maxMessages: number): void {
-    const { slab, sizes, large } = this.#frames
-    const memory = memoryOf(slab)
+    const { slab, memory, sizes, large } = this.#frames
     let { offset } = this.#frames
     let message = this.#partial
     let nextLarge = 0
@@ -382,7 +402,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
       if (message) message.push(frame)
       else message = [frame]
       if (!(entry & FRAME_MORE)) {
-        this.#messages.push(message)
+        this.#messages[this.#endIndex++] = message
         message = null
       }
     }
@@ -393,7 +413,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
       count + MAX_METADATA_FRAMES < sizes.length &&
       slab.length - offset >= MAX_SMALL_FRAME_SIZE &&
       nextLarge === 0
-    this.#isDrained = hadSpace && this.#messages.length < maxMessages
+    this.#isDrained = hadSpace && this.#endIndex < maxMessages
     if (nextLarge > 0) this.#chargeLarge()
     if (this.#frames === sharedSlab) this.#useAllowance(used)
   }

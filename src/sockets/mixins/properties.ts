@@ -173,6 +173,7 @@ export function limitPrefetch(socket: Socket): void {
   const { conflate, manual, manualLastValue, receiveHighWaterMark } = classProperties
   const mark = Number(readOption(socket, 'receiveHighWaterMark', receiveHighWaterMark)) || MAX_PREFETCH
   receiver.isLockstep = socket.type === REQ || socket.type === REP || isSet(manual) || isSet(manualLastValue)
+  receiver.mustCheckConflate = isSet(conflate)
   receiver.prefetchLimit = receiver.isLockstep || isSet(conflate) ? 1 : Math.min(MAX_PREFETCH, mark)
 }
 

@@ -1,5 +1,5 @@
 import { Engines } from '@czmq/engine'
 
-await using engines = await Engines.start()
-const squares = engines.map((value: number) => value ** 2, [1, 2, 3])
-for await (const square of squares) console.log(square)
+const engines = await Engines.start()
+for await (const square of engines.map((value) => value ** 2, [1, 2, 3])) console.log(square)
+await engines.close()

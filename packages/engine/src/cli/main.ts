@@ -1,9 +1,10 @@
 #!/usr/bin/env node
+// The entry point of the `czmq-engine` command.
+
 import { CommanderError } from 'commander'
 import { completeFileWrites, flushStdout } from 'czmq/text'
 import { createProgram } from './program.ts'
 
-/** The entry point of the `czmq-engine` command. */
 const [EXIT_FAILURE, EXIT_USAGE] = [1, 2]
 
 function reportError(error: unknown): number {

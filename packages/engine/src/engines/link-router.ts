@@ -25,7 +25,7 @@ interface Member {
 }
 
 /** The last number used for each name prefix, which keeps engine names unique in this process. */
-const lastNumbers: Record<string, number> = {}
+const lastNumberByPrefix: Record<string, number> = {}
 
 export class LinkRouter {
   readonly #output: Output
@@ -43,8 +43,8 @@ export class LinkRouter {
    */
   join(link: Link, number: number, language: string, settings: QueueSettings): Promise<EngineQueue> {
     const kind = link.host === undefined ? language : `${link.host}-${language}`
-    lastNumbers[kind] = (lastNumbers[kind] ?? 0) + 1
-    const name = `${kind}-${lastNumbers[kind]}`
+    lastNumberByPrefix[kind] = (lastNumberByPrefix[kind] ?? 0) + 1
+    const name = `${kind}-${lastNumberByPrefix[kind]}`
     return new Promise((resolve, reject) => {
       const member: Member = {
         ...{ name, link, settings, engineQueue: null, printer: null, onReady: resolve },

@@ -119,7 +119,7 @@ export class EngineQueue {
     return this.#processes.current.number
   }
 
-  /** The current process, which owns any stream that is opened now. */
+  /** The engine's newest process. New streams open in it. */
   get currentProcess(): StreamOwner {
     return this.#processes.current
   }

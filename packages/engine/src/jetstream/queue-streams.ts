@@ -33,6 +33,12 @@ export class QueueStreams {
     return (this.consumer.ack_wait ?? toNanoseconds(DEFAULTS.ackWait)) / 1_000_000
   }
 
+  /** The number of replicas for a new stream. Without the option, it is that of the task stream. */
+  get replicas(): number {
+    const tasks = this.#known.get(this.#names.taskStream)
+    return this.#options.replicas ?? tasks?.config.num_replicas ?? DEFAULTS.replicas
+  }
+
   /** Creates the task stream and its consumer if they are missing. Existing ones keep their configuration. */
   async prepareTasks(): Promise<void> {
     const { consumers } = this.#connection.manager
@@ -121,7 +127,7 @@ export class QueueStreams {
   }
 
   #getLimits(known: StreamInfo | undefined): Partial<StreamConfig> {
-    const replicas = known?.config.num_replicas ?? this.#options.replicas ?? DEFAULTS.replicas
+    const replicas = known?.config.num_replicas ?? this.replicas
     const maxBytes = known?.config.max_bytes ?? this.#options.maxBytes ?? -1
     // A full stream refuses new messages, and never drops tasks or results
     return { num_replicas: replicas, ...(maxBytes > 0 && { max_bytes: maxBytes, discard: 'new' }) }

@@ -80,7 +80,7 @@ export class JetStreamQueue implements AsyncDisposable {
       throw error
     }
     connection.limitSilence(store.streams.ackWaitMs)
-    return new JetStreamQueue(store, new Batches(store, options.replicas ?? DEFAULTS.replicas))
+    return new JetStreamQueue(store, new Batches(store, store.streams.replicas))
   }
 
   /**

@@ -4,8 +4,11 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { jetstreamManager } from '@nats-io/jetstream'
+import { connect } from '@nats-io/transport-node'
 import { Random, SEED } from '../../../../test/helpers/random.ts'
 import { until } from '../../../../test/helpers/until.ts'
+import { JetStreamQueue } from '../../src/jetstream.ts'
 import { type Program, useMachines } from '../hosts/machines.ts'
 import { range } from '../items.ts'
 import { Cluster } from './cluster.ts'
@@ -149,5 +152,18 @@ describeWithNats('a JetStreamQueue on a cluster', function () {
     // Each producer has read the stored results, in order, and not those of another run of a task
     for (const lines of deployment.producers.map(readLines)) deepEqual(lines, stored.slice(0, lines.length))
     equal(readLines(deployment.producers.at(-1) as Program).length, count)
+  })
+
+  it('replicates all streams if only the program that has created the queue sets replicas', async () => {
+    await using cluster = await Cluster.start()
+    await cluster.whenHealthy()
+    const options = (cluster.servers[0] as Nats).createQueueOptions()
+    await (await JetStreamQueue.open({ ...options, replicas: 3 })).close()
+    await using queue = await JetStreamQueue.open(options)
+    await queue.submit((value: number) => value, [1], { id: 'a' })
+    await using nats = await connect({ servers: options.servers as string })
+    const { streams } = await jetstreamManager(nats)
+    for (const kind of ['tasks', 'results', 'sizes'])
+      equal((await streams.info(`czmq-${options.name}-${kind}`)).config.num_replicas, 3, kind)
   })
 })

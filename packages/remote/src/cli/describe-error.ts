@@ -1,13 +1,31 @@
-import { RemoteError } from '../common/errors.ts'
+import { ConfigurationError, RemoteError } from '../common/errors.ts'
 import { isError } from '../common/realms.ts'
+
+/** The library's messages name options. These are the flags that set them; the first match applies. */
+const FLAGS_BY_MESSAGE: readonly (readonly [RegExp, string])[] = [
+  [/insecure: true/, '--certificate or --insecure'],
+  [/Set advertise/, '--advertise'],
+  [/option clients/, '--clients with --certificate'],
+  [/option authentication/, '--policy or --authenticator'],
+  [/gateway a key, or tls/, '--pyro-key'],
+  [/gateway a key/, '--http-key'],
+  [/origins in cors/, '--http-key or --http-cors'],
+  [/write it in cors/, '--http-cors'],
+]
 
 /**
  * Formats remote and system errors as one line. Any other error is probably a bug, so its stack is printed.
  */
 export function describeError(error: unknown): string {
   if (!isError(error)) return String(error)
+  if (error instanceof ConfigurationError) return `${describeRemoteError(error)}${suggestFlags(error)}`
   if (error instanceof RemoteError) return describeRemoteError(error)
   return 'code' in error ? error.message : (error.stack ?? error.message)
+}
+
+function suggestFlags({ message }: ConfigurationError): string {
+  const flags = FLAGS_BY_MESSAGE.find(([pattern]) => pattern.test(message))?.[1]
+  return flags === undefined ? '' : ` (use ${flags})`
 }
 
 function describeRemoteError({ name, type, code, message, data }: RemoteError): string {

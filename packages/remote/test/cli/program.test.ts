@@ -547,6 +547,17 @@ describe('the command czmq-remote', () => {
     }
   })
 
+  it('names the flag for an option that an error mentions', async () => {
+    await fails(1, /\(use --certificate or --insecure\)$/m, 'echo', '--address', 'tcp://0.0.0.0:*')
+    await fails(1, /\(use --clients with --certificate\)$/m, 'echo', '--clients', import.meta.dirname)
+    const names = await begin('ns', '-a', 'tcp://127.0.0.1:*').address()
+    const http = ['http', '-n', names, '--http-port', '0']
+    await fails(1, /\(use --http-key\)$/m, ...http, '--http-host', '0.0.0.0')
+    await fails(1, /\(use --http-key or --http-cors\)$/m, ...http, '--http-cors', '*')
+    await fails(1, /\(use --http-cors\)$/m, ...http, '--http-cors', 'no origin')
+    await fails(1, /\(use --pyro-key\)$/m, 'pyro', '-n', names, '--pyro-port', '0', '--pyro-host', '0.0.0.0')
+  })
+
   it('prints help, and reports usage errors', async () => {
     assert.match(
       await readOutput(['--help']),

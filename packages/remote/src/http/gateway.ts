@@ -16,6 +16,7 @@ import { checkHasNameserver, checkPort } from '../gateway/access.ts'
 import { InterfaceLocator } from '../gateway/services.ts'
 import { discardBody, hasUnreadBody } from './body.ts'
 import { Dashboard } from './dashboard/index.ts'
+import { statusOf } from './failure.ts'
 import { Guard, type GuardOptions } from './guard.ts'
 import { allowHalfClosed } from './half-closed.ts'
 import { HealthCheck } from './health.ts'
@@ -64,6 +65,7 @@ const OPTIONS: OptionSchema<HttpGatewayOptions> = {
   timeout: TIME_OPTION,
 }
 const DEFAULT_TIMEOUT_MS = 5000
+const WARNING_INTERVAL_MS = 60_000
 const COMMON_HEADERS = {
   'x-content-type-options': 'nosniff',
   'referrer-policy': 'no-referrer',
@@ -87,6 +89,7 @@ export class HttpGateway {
   readonly #dashboard: Dashboard
   readonly #graceMs: number
   readonly #statusCounts = new Map<number, number>()
+  #nextWarningAt = 0
   #closing: Promise<void> | undefined
 
   private constructor(permit: typeof FROM_FACTORY, options: HttpGatewayOptions) {
@@ -166,10 +169,23 @@ export class HttpGateway {
       await this.#routes.handle(request, response, disconnected.signal)
       this.#countStatus(response)
     } catch (error) {
+      if (statusOf(error) === 502) this.#warnOfLostCall(request)
       if (!response.destroyed) writeFailure(request, response, error)
       this.#countStatus(response)
       await this.#endAfterBody(request, response)
     }
+  }
+
+  /** A service that has crashed cannot log the call that it lost, so the gateway reports it. */
+  #warnOfLostCall({ url = '' }: IncomingMessage): void {
+    if (performance.now() < this.#nextWarningAt) return
+    this.#nextWarningAt = performance.now() + WARNING_INTERVAL_MS
+    // The query has the caller's arguments, which may be secret
+    const path = JSON.stringify(url.replace(/\?.*/s, '').slice(0, 200))
+    process.emitWarning(
+      `The request for ${path} got a 502, because the connection to a service was lost. The call may have been made. This is reported at most once a minute`,
+      { type: 'GatewayWarning' },
+    )
   }
 
   #countStatus({ statusCode }: ServerResponse): void {

@@ -36,7 +36,7 @@ describe('when a remote method closes its own daemon', () => {
     await daemon.close()
   })
 
-  it('concurrent calls that await close(), even in a nested call, get their replies after all other calls finish', async () => {
+  it('replies to calls that await close() after all other calls', async () => {
     const [gate, together] = [deferred(), deferred()]
     let stopping = 0
     let isDone = false

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { ConnectionLost, Moved, type RemoteError, ServiceNotAvailable } from '../common/errors.ts'
+import { CODES, ConnectionLost, Moved, type RemoteError, ServiceNotAvailable } from '../common/errors.ts'
 import { setLongTimeout } from '../common/timer.ts'
 import { checkWelcome, decodeRefusal, packHello } from '../protocol/handshake.ts'
 import {
@@ -286,13 +286,13 @@ export class ClientSession {
   #dispatch(packet: Packet): void {
     const { command, header } = packet
     if (this.#onClosed) {
-      if (command === 'BYE' || (command === 'FAIL' && header.code === 6)) this.#onClosed()
+      if (command === 'BYE' || (command === 'FAIL' && header.code === CODES.SESSION_EXPIRED)) this.#onClosed()
     } else if (command === 'BYE') this.#handleBye(header)
     else if (command === 'HELLO') this.#handleDaemonUpdate(header)
     else if (command === 'OK' && !this.#isWelcomed && header.id === undefined) this.#handleWelcome(packet)
     else if (command === 'FAIL' && header.refused === true)
       this.#refuse(decodeRefusal(packet), decodeRefusal(packet))
-    else if (command === 'FAIL' && header.code === 6) this.#handleUnknownSession(header)
+    else if (command === 'FAIL' && header.code === CODES.SESSION_EXPIRED) this.#handleUnknownSession(header)
     else this.link.receivePacket(packet)
   }
 

@@ -5,7 +5,7 @@ import { checkInterfaceName } from '../interface/expose.ts'
 import { AUTHENTICATOR, type AuthenticatorApi } from '../services/authenticator.ts'
 import type { NameChange, NameFilter, NameRecord, NameserverApi } from '../services/nameserver-api.ts'
 import { NAMESERVER } from '../services/nameserver-api.ts'
-import type { Route } from '../session/route.ts'
+import { DEFAULT_TIMEOUT_MS, type Route } from '../session/route.ts'
 import { resolveKey, resolveKeys } from '../transport/address-key.ts'
 import { splitKey } from '../transport/curve.ts'
 import { resolveHeartbeat } from '../transport/heartbeat.ts'
@@ -139,7 +139,7 @@ export class Context {
       throw new ConfigurationError(
         `'${address}' is not an address: use tcp://host:port, ipc://path or inproc://name, followed by #key for CURVE`,
       )
-    const { timeout = 5000 } = this.#options
+    const { timeout = DEFAULT_TIMEOUT_MS } = this.#options
     if (options.version === '1.0')
       return makeProxy(this.#createLegacyRoute(endpoint, name, options.key ?? key), { timeout }) as Remote<T>
     const channel = this.#channels.get(endpoint, options.key ?? key)
@@ -208,7 +208,7 @@ export class Context {
       const { name, of } = await locator.resolveUri(place)
       return this.#locate(locator, name, of)
     })
-    return makeProxy(route, { timeout: this.#options.timeout ?? 5000 }) as Remote<T>
+    return makeProxy(route, { timeout: this.#options.timeout ?? DEFAULT_TIMEOUT_MS }) as Remote<T>
   }
 
   #checkOpen(): void {
@@ -227,7 +227,7 @@ export class Context {
     const options = checkKnownOptions('locate()', given, LOCATE_OPTIONS)
     checkInterfaceName(name)
     const route = await this.#locate(this.#locators.ownLocator, name, options)
-    const { timeout = 5000 } = this.#options
+    const { timeout = DEFAULT_TIMEOUT_MS } = this.#options
     return makeProxy(route, { timeout, wants: options.wants }) as Remote<T>
   }
 
@@ -380,7 +380,7 @@ export class Context {
       for (const each of this.#channels) each.confirmCasts()
     }
     confirm()
-    if (!this.#outbox.isEmpty) await this.#outbox.drain(this.#options.timeout ?? 5000, confirm)
+    if (!this.#outbox.isEmpty) await this.#outbox.drain(this.#options.timeout ?? DEFAULT_TIMEOUT_MS, confirm)
     this.#isClosed = true
     this.#locators.close()
     for (const each of this.#watches) void each.return()

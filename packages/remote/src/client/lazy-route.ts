@@ -2,11 +2,16 @@ import { withTimeout } from '../common/waiting.ts'
 import { outsideCalls } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import type { BatchOptions, CallOptions, Route, RoutedCall } from '../session/route.ts'
+import {
+  type BatchOptions,
+  type CallOptions,
+  DEFAULT_TIMEOUT_MS,
+  type Route,
+  type RoutedCall,
+} from '../session/route.ts'
 import { sendBatch, sendCall, sendCast, sendIntrospect } from '../session/traced-calls.ts'
 import type { Outbox } from './outbox.ts'
 
-const DEFAULT_TIMEOUT_MS = 5000
 const NO_TIMEOUT: CallOptions = { timeout: Number.POSITIVE_INFINITY }
 
 /** A route that is looked up by its first call. If the lookup fails, the next call repeats it. */

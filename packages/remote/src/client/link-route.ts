@@ -9,9 +9,14 @@ import type { Link } from '../session/link.ts'
 import type { Batch, CallTarget, LinkCall, StartedCall } from '../session/outgoing-call.ts'
 import { closeStreams } from '../session/references/held-streams.ts'
 import { retryOf } from '../session/reply.ts'
-import type { BatchOptions, Callee, CallOptions, Route, RoutedCall } from '../session/route.ts'
-
-const DEFAULT_TIMEOUT_MS = 5000
+import {
+  type BatchOptions,
+  type Callee,
+  type CallOptions,
+  DEFAULT_TIMEOUT_MS,
+  type Route,
+  type RoutedCall,
+} from '../session/route.ts'
 
 /**
  * Creates an outgoing call from its options. If it is made while an incoming call is running, it inherits

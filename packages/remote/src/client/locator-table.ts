@@ -1,4 +1,5 @@
 import { NAMESERVER, type NameserverApi } from '../services/nameserver-api.ts'
+import { DEFAULT_TIMEOUT_MS } from '../session/route.ts'
 import { checkNameservers } from '../transport/curve.ts'
 import type { ChannelTable } from './channel-table.ts'
 import type { ConnectOptions, ContextOptions } from './context-options.ts'
@@ -70,7 +71,7 @@ export class LocatorTable {
   }
 
   #createLocator(addresses: readonly string[]): Locator {
-    const { timeout = 5000, discovery = {}, certificate } = this.#options
+    const { timeout = DEFAULT_TIMEOUT_MS, discovery = {}, certificate } = this.#options
     const { client, channels } = this.#owner
     checkNameservers(addresses, certificate)
     const nameservers = new Nameservers({

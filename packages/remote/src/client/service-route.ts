@@ -11,7 +11,14 @@ import { createSessionExpiredError } from '../session/pending-calls.ts'
 import { releaseReceived } from '../session/references/received-references.ts'
 import type { SentReferences } from '../session/references/sent-references.ts'
 import { Reply } from '../session/reply.ts'
-import type { BatchOptions, Callee, CallOptions, Route, RoutedCall } from '../session/route.ts'
+import {
+  type BatchOptions,
+  type Callee,
+  type CallOptions,
+  DEFAULT_TIMEOUT_MS,
+  type Route,
+  type RoutedCall,
+} from '../session/route.ts'
 import { refusedBatches } from '../session/settle.ts'
 import type { Channel } from './channel.ts'
 import type { Instances, OutgoingCall } from './instances.ts'
@@ -19,7 +26,6 @@ import { asOnewayBatch, createLinkCall, LinkRoute } from './link-route.ts'
 
 const DEFAULT_RETRIES = 2
 const NO_CHANNELS: ReadonlySet<Channel> = new Set()
-const DEFAULT_TIMEOUT_MS = 5000
 
 /** The parts of a call that all its attempts share. */
 interface CallRequest {
@@ -318,7 +324,7 @@ export class ServiceRoute implements Route {
     return outbox.addCast(link.startCallOrThrow(call, batch).result)
   }
 
-  async ping({ timeout = 5000 }: CallOptions): Promise<number> {
+  async ping({ timeout = DEFAULT_TIMEOUT_MS }: CallOptions): Promise<number> {
     return (await this.#pickChannel(timeout)).link.ping(timeout)
   }
 

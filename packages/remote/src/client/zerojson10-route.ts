@@ -12,7 +12,13 @@ import { checkPlainJson } from '../protocol/decoder.ts'
 import { errorFromJson, isReceived } from '../protocol/error-codec.ts'
 import { type Header, parseHeader, splitAddress } from '../protocol/messages.ts'
 import { createClosedError, createUnavailableError } from '../session/pending-calls.ts'
-import type { Callee, CallOptions, Route, RoutedCall } from '../session/route.ts'
+import {
+  type Callee,
+  type CallOptions,
+  DEFAULT_TIMEOUT_MS,
+  type Route,
+  type RoutedCall,
+} from '../session/route.ts'
 import { isIpv6, secureClient } from '../transport/curve.ts'
 import { ListenerSearch } from '../transport/listener-search.ts'
 import { isResolved } from '../transport/network-scope.ts'
@@ -39,7 +45,7 @@ interface TimedOptions extends CallOptions {
 }
 
 function withDeadline(options: CallOptions): TimedOptions {
-  const { timeout = 5000, trace = currentOrNone()?.traceFields } = options
+  const { timeout = DEFAULT_TIMEOUT_MS, trace = currentOrNone()?.traceFields } = options
   return { ...options, trace, timeout, deadline: performance.now() + timeout }
 }
 

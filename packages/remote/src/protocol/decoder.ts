@@ -93,7 +93,7 @@ export class Decoder {
 
   #decodePythonValue(value: unknown): Float | Tuple {
     if (!this.#references.pythonTypes?.here)
-      throw new BadRequest('The tag "python" is only for Pyro gateways')
+      throw new BadRequest('float() and tuple() can be sent only to and from a Pyro gateway')
     return typeof value === 'number' ? new Float(value) : new Tuple(expectArray(value))
   }
 

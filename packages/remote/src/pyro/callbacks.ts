@@ -13,7 +13,7 @@ import { Listener } from './serving/listener.ts'
 import { type ReferenceIndex, References } from './serving/references.ts'
 import { createReferenceTarget } from './serving/target.ts'
 import { isWildcard, resolveAdvertised, stripBrackets } from './uri.ts'
-import type { Importer } from './values/builder.ts'
+import type { ProxyImporter } from './values/builder.ts'
 import type { Dict } from './values/python.ts'
 
 /**
@@ -33,7 +33,7 @@ export interface PyroCallbackOptions {
 
 interface CallbacksOptions extends PyroCallbackOptions {
   readonly maxMessageSize: number
-  readonly createImporter: (caller: Pick<Caller, 'isRemote'>) => Importer
+  readonly createImporter: (caller: Pick<Caller, 'isRemote'>) => ProxyImporter
 }
 
 /**

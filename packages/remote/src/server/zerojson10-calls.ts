@@ -158,7 +158,7 @@ function splitResult(
 /** Throws for a value that can be sent only by reference. */
 function requireJson(value: unknown): unknown {
   if (typeof value === 'function' || isByReference(value))
-    throw new BadRequest('This result needs ZeroJSON 2.0')
+    throw new BadRequest('A ZeroJSON 1.0 client cannot receive a function, a stream or a remote object')
   return value
 }
 

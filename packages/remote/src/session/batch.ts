@@ -20,7 +20,7 @@ export interface CallExecutor {
   /** Ends a call that has failed. Emits a warning if its method never ran, and no caller waits. */
   failCall(served: ServedCall, error: unknown): void
   /** Releases the references in the arguments of skipped calls. */
-  releaseUnread(calls: unknown): void
+  releaseUnusedReferences(calls: unknown): void
 }
 
 /** Executes the calls of a batch in order. Returns their outcomes, or a promise of them. */
@@ -39,7 +39,7 @@ export function executeBatch(
     entries.push(entry)
     if ('failure' in entry && stop !== false) break
   }
-  executor.releaseUnread(calls.slice(entries.length))
+  executor.releaseUnusedReferences(calls.slice(entries.length))
   return entries
 }
 
@@ -56,7 +56,7 @@ async function continueBatch(
     entries.push(entry)
     if (entries.length === calls.length) return entries
     if ('failure' in entry && served.header.stop !== false) {
-      executor.releaseUnread(calls.slice(entries.length))
+      executor.releaseUnusedReferences(calls.slice(entries.length))
       return entries
     }
     entry = await executeBatchCall(served, calls[entries.length], executor)

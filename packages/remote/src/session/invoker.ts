@@ -107,8 +107,8 @@ export class Invoker implements CallExecutor {
     warnOfFailedDelivery(this.host.draining, 'A one-way call was not executed', reason)
   }
 
-  releaseUnread(calls: unknown): void {
-    this.#table.releaseUnread(calls)
+  releaseUnusedReferences(calls: unknown): void {
+    this.#table.releaseUnusedReferences(calls)
   }
 }
 

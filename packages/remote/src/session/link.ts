@@ -323,14 +323,14 @@ export class Link implements ReferencePort {
   /** Discards a call that was cancelled before it could start. */
   skipCall({ header }: Packet): void {
     if (header.parts !== undefined) this.fragments.clear()
-    this.runningCalls.releaseUnread(header)
+    this.runningCalls.releaseUnusedReferences(header)
   }
 
   #handleResponse(packet: Packet): void {
     const { command, header } = packet
     const pending = this.pendingCalls.take(header.id)
     if (!pending) {
-      if (this.pendingCalls.takeAbandoned(header)) this.table.releaseUnread(header)
+      if (this.pendingCalls.takeAbandoned(header)) this.table.releaseUnusedReferences(header)
       this.#ackTimer ??= this.#scheduleAck()
       return
     }

@@ -3,6 +3,9 @@ import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { Annotated } from './pending-calls.ts'
 
+/** The timeout of a call, unless the call or its context sets another. */
+export const DEFAULT_TIMEOUT_MS = 5000
+
 /** Options of calls. Times are in milliseconds. */
 export interface CallOptions extends Along {
   /**

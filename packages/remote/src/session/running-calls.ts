@@ -152,7 +152,7 @@ export class RunningCalls {
       // Do not report `Moved` as a failure, because the caller simply uses another instance
       if (!(refusal instanceof Moved)) this.#host.onRefused?.(header, refusal, delay?.waited ?? 0)
       if (this.#shouldOmitRefusal()) return
-      this.releaseUnread(header)
+      this.releaseUnusedReferences(header)
       if (lateRefusal) this.#responder.sendRefusal(id, lateRefusal)
       else this.#responder.sendError(id, refusal)
       return
@@ -162,8 +162,8 @@ export class RunningCalls {
   }
 
   /** Releases the references in the arguments of a call that is not executed. */
-  releaseUnread({ args, calls }: Header): void {
-    this.#table.releaseUnread([args, calls])
+  releaseUnusedReferences({ args, calls }: Header): void {
+    this.#table.releaseUnusedReferences([args, calls])
   }
 
   #findRefusal(header: Header): Error | null {
@@ -232,7 +232,7 @@ export class RunningCalls {
       const refusal = this.#createBusyError()
       this.#host.onRefused?.(header, refusal, 0)
       this.#invoker.warnOfDroppedCast(refusal)
-      this.releaseUnread(header)
+      this.releaseUnusedReferences(header)
       return
     }
     const context = this.#createContext({ id: header.id, extensions: header.extensions }, attachments)

@@ -63,7 +63,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
       this.#args = new Decoder(this.attachments, this).decode(this.header.args ?? [])
       return this.#args
     } catch (error) {
-      this.#table.releaseUnread(this.header.args)
+      this.#table.releaseUnusedReferences(this.header.args)
       throw error
     }
   }
@@ -136,7 +136,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
   /** Ends a call that has no result for its caller. */
   fail(): void {
     this.#hasEnded = true
-    if (!this.isDecoded) this.#table.releaseUnread([this.header.args, this.header.calls])
+    if (!this.isDecoded) this.#table.releaseUnusedReferences([this.header.args, this.header.calls])
     if (this.#uploads || this.#parts) this.abortUploads(createEndedError())
     if (this.#results || this.#parts) releaseAll(this.#takeResults())
     if (!this.#batch) this.context.end()

@@ -40,7 +40,7 @@ export function settleCall(
   } catch (error) {
     // The decoder works in place, so a result that has failed is partly decoded
     releaseReceived(value ?? result)
-    if (value === undefined) table.releaseUnread(result)
+    if (value === undefined) table.releaseUnusedReferences(result)
     pending.reject(error)
   }
 }

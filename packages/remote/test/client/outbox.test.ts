@@ -119,7 +119,7 @@ describe('a one-way call that cannot be delivered', () => {
     await assertOneWarning(/no credentials/)
   })
 
-  it("makes close() warn with the daemon's reason for refusing the session, shortened to one line", async () => {
+  it("close() warns with the first line of the daemon's refusal", async () => {
     const handshake = (): never => {
       throw new AccessDenied('a\n'.repeat(10_000))
     }

@@ -133,7 +133,11 @@ describe('a daemon that serves ZeroJSON 1.0', () => {
       ['CALL', demo('echo', { y: 1 })],
       `{"code":4,"error":"Method 'echo' has no argument 'y'"}`,
     ],
-    ['a stream', ['CALL', demo('stream')], '{"code":4,"error":"This result needs ZeroJSON 2.0"}'],
+    [
+      'a stream',
+      ['CALL', demo('stream')],
+      '{"code":4,"error":"A ZeroJSON 1.0 client cannot receive a function, a stream or a remote object"}',
+    ],
     [
       'an expired session',
       ['CALL', call({ interface: 'a.b', method: 'count', session_id: 'no' })],

@@ -16,7 +16,7 @@ import {
 } from '../message.ts'
 import { membersFromMetadata } from '../metadata.ts'
 import { type DirectUri, toEndpoint } from '../uri.ts'
-import { createMalformedError, type Importer, ValueBuilder } from '../values/builder.ts'
+import { createMalformedError, type ProxyImporter, ValueBuilder } from '../values/builder.ts'
 import { dict, isRecord, type PythonValue, Tuple } from '../values/python.ts'
 import { MARSHAL_ID, type Serializer } from '../values/serializers.ts'
 
@@ -49,7 +49,7 @@ export class Connection {
   /** Whether the connection was lost between two calls, so that no call has reported the loss. */
   isLostUnnoticed = false
   members: Members = new Map()
-  importer: Importer | undefined
+  importer: ProxyImporter | undefined
   readonly #object: string
   readonly #options: ConnectionOptions
   readonly #reader = new MessageReader((size) => checkSize(size, this.#options.maxMessageSize))

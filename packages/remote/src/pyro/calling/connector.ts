@@ -6,7 +6,7 @@ import { NAMING_ERROR } from '../errors.ts'
 import { NAMESERVER } from '../message.ts'
 import { DEFAULT_HANDSHAKE } from '../metadata.ts'
 import { type DirectUri, formatLocation, formatUri, type Location, parseUri, type Uri } from '../uri.ts'
-import { createMalformedError, type Importer } from '../values/builder.ts'
+import { createMalformedError, type ProxyImporter } from '../values/builder.ts'
 import { Converter } from '../values/converter.ts'
 import { isRecord } from '../values/python.ts'
 import { Connection, type ConnectionOptions } from './connection.ts'
@@ -41,7 +41,7 @@ export interface ConnectorOptions extends ConnectionOptions {
 interface Attempt extends ConnectorOptions {
   readonly signal: AbortSignal
   /** Creates the function that turns the Pyro proxies in a daemon's replies into local proxies. */
-  readonly createImporter: (origin: Origin) => Importer
+  readonly createImporter: (origin: Origin) => ProxyImporter
 }
 
 /** Resolves a URI, connects, and performs the handshake. */

@@ -3,7 +3,7 @@ import { ConfigurationError } from '../../common/errors.ts'
 import { outsideCalls } from '../../interface/call-context.ts'
 import { CALL_METHOD } from '../metadata.ts'
 import { parseUri } from '../uri.ts'
-import { createMalformedError, type Importer, type ProxyState } from '../values/builder.ts'
+import { createMalformedError, type ProxyImporter, type ProxyState } from '../values/builder.ts'
 import { CallQueue, createClosedError } from './call-queue.ts'
 import type { Connection } from './connection.ts'
 import { type ConnectorOptions, connectTo, type Origin } from './connector.ts'
@@ -44,7 +44,7 @@ export class ProxyFactory {
   }
 
   /** Returns a function that turns the Pyro proxies that a peer sends into local values. */
-  createImporter(origin: Origin): Importer {
+  createImporter(origin: Origin): ProxyImporter {
     return (state) =>
       this.#findExported(state) ?? makeProxy(this.#createImportedRoute(state, origin), this.#callOptions)
   }

@@ -1,7 +1,7 @@
 // The types that a gateway or a callback server uses to authorise the connections to its `Listener`.
 import type { BatchOptions } from '../../session/route.ts'
 import type { TcpLocation } from '../uri.ts'
-import type { Importer } from '../values/builder.ts'
+import type { ProxyImporter } from '../values/builder.ts'
 import type { Exporter } from '../values/converter.ts'
 import type { Serializer } from '../values/serializers.ts'
 import type { Target } from './target.ts'
@@ -32,7 +32,7 @@ export interface Access {
    */
   readonly isAnonymous?: boolean
   readonly exporter?: Exporter
-  readonly importer?: Importer
+  readonly importer?: ProxyImporter
   /** Wraps each call, and each read of a stream. */
   readonly around?: (run: () => unknown, options: BatchOptions) => unknown
   /** Called once, after the connection has ended and its one-way calls have been made. */

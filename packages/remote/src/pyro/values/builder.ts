@@ -14,7 +14,7 @@ export interface ProxyState {
 }
 
 /** Creates the local value for a proxy that a peer has sent. */
-export type Importer = (state: ProxyState) => unknown
+export type ProxyImporter = (state: ProxyState) => unknown
 
 /**
  * The nesting levels that Pyro's protocol can add to a user's value, on top of `MAX_VALUE_DEPTH`. They come
@@ -49,10 +49,10 @@ export function toStringList(value: unknown): string[] {
 
 /** Builds the values of one decoded message, and enforces the limits on their number and depth. */
 export class ValueBuilder {
-  readonly #importer: Importer | undefined
+  readonly #importer: ProxyImporter | undefined
   #remainingCost = MAX_VALUES
 
-  constructor(importer?: Importer) {
+  constructor(importer?: ProxyImporter) {
     this.#importer = importer
   }
 

@@ -224,7 +224,7 @@ export class ReferenceTable implements References {
   }
 
   /** Releases the references in a received value that will not be decoded, so that the peer can free them. */
-  releaseUnread(json: unknown): void {
+  releaseUnusedReferences(json: unknown): void {
     for (const { function: callable, object, stream } of findReferences(json)) {
       const id = callable ?? object
       if (typeof id === 'number') this.#port.drop(id, 1)
@@ -238,10 +238,10 @@ export class ReferenceTable implements References {
     if (receivedCount === undefined) return
     if (!Array.isArray(values)) {
       this.#endedStreams.delete(id as number)
-      this.releaseUnread(result)
+      this.releaseUnusedReferences(result)
       return
     }
-    this.releaseUnread(values.slice(Math.max(0, receivedCount - Number(seq))))
+    this.releaseUnusedReferences(values.slice(Math.max(0, receivedCount - Number(seq))))
     this.#endedStreams.set(id as number, Math.max(receivedCount, Number(seq) + values.length))
   }
 
@@ -277,7 +277,7 @@ export class ReferenceTable implements References {
       if (this.#endedStreams.size > MAX_ENDED_STREAMS) this.#endedStreams.delete(oldest as number)
     },
     onDiscard: releaseReceived,
-    onSkip: (values) => this.releaseUnread(values),
+    onSkip: (values) => this.releaseUnusedReferences(values),
   }
 
   #markAsRead(inflow: Inflow): void {

@@ -39,7 +39,7 @@ interface Service extends Entry {
   hasCrashed?: boolean
 }
 
-type Who = Remote<{ who(): string }>
+type WhoAmIProxy = Remote<{ who(): string }>
 
 /** Repeats a check until it passes, and throws its last failure otherwise. */
 async function eventually(check: () => Promise<void>): Promise<void> {
@@ -67,7 +67,7 @@ class Script {
   readonly #com: Context
   readonly #services = new Map<string, Service>()
   readonly #watchers: Watcher[] = []
-  readonly #proxies: { query: Query; proxy: Who }[] = []
+  readonly #proxies: { query: Query; proxy: WhoAmIProxy }[] = []
   /** The services that a watcher may see disappear, because no nameserver has had them for a while. */
   readonly #forgotten = new Set<Service>()
   /** Whether a stall may have made a nameserver serve calls without its peers' records. */
@@ -339,7 +339,7 @@ class Script {
   }
 
   /** Checks that calls reach all matching instances, and no other. */
-  async #checkCalls(query: Query, proxy: Who): Promise<void> {
+  async #checkCalls(query: Query, proxy: WhoAmIProxy): Promise<void> {
     const expected = this.#findAddresses(query)
     const unreached = new Set(expected)
     this.log.push(`call ${JSON.stringify(query)}`)

@@ -1,4 +1,4 @@
-import { batch, Context, call, RemoteError } from '@czmq/remote'
+import { batch, Context, call } from '@czmq/remote'
 import type { Stock } from './service.ts'
 
 const [, , nameserver = 'tcp://127.0.0.1:2012', certificate] = process.argv
@@ -13,13 +13,6 @@ for await (const quote of stock.quotes('ZMQ')) {
 await stock.watch(100, (quote) => console.log('notified', quote))
 console.log('watched', await stock.watched)
 console.log('order', await stock.order('ZMQ').total())
-console.log('bytes', await stock.size(new Uint8Array(1_000_000)))
 console.log('batch', await batch(stock, (each) => [each.price('A'), each.price('AB')]))
 console.log('in time', await call(stock, { timeout: 10_000, retries: 1 }).price('Z'))
-try {
-  const nobody = com.connect<{ price(): void }>('tcp://127.0.0.1:1', 'com.foo.stock')
-  await call(nobody, { timeout: 500 }).price()
-} catch (error) {
-  if (error instanceof RemoteError) console.log('error', error.name)
-}
 await stock.log('goodbye')

@@ -1,16 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { AccessDenied, Context, Daemon, JournalStore, Nameserver, type Rule } from '@czmq/remote'
+import { Context, Daemon, JournalStore, Nameserver, type Rule } from '@czmq/remote'
 import { Certificate } from 'czmq'
 
-// Two replicating nameservers, each with a journal. Only the stock service's key may register its names.
-const [one, two, stock, ada] = [
-  Certificate.generate(),
-  Certificate.generate(),
-  Certificate.generate(),
-  Certificate.generate(),
-]
+const [one, two, stock] = [Certificate.generate(), Certificate.generate(), Certificate.generate()]
 const folder = await mkdtemp(join(tmpdir(), 'names-'))
 const nameserver = [`ipc://${folder}/1#${one.publicKey}`, `ipc://${folder}/2#${two.publicKey}`]
 const rules: Rule<'register' | 'lookup'>[] = [
@@ -36,15 +30,11 @@ const daemon = await Daemon.start({
 daemon.provide('com.stock', { price: () => 42 })
 // Resolves when both nameservers have the name
 await daemon.registered
-const com = new Context({ nameserver, certificate: ada })
+const com = new Context({ nameserver })
 for await (const { type, record } of com.watch({ prefix: '/com/stock' })) {
   console.log(type, record.service)
   break
 }
-
-await Promise.resolve(com.nameserver().register('tcp://127.0.0.1:1', ['com.stock'], '/com/stock/2')).catch(
-  (error) => console.log(error instanceof AccessDenied && error.message),
-)
 
 await first.close()
 console.log(await (await com.locate<{ price(): number }>('com.stock')).price())

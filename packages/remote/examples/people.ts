@@ -1,4 +1,4 @@
-import { Context, call, current, Daemon, TokenAuthenticator } from '@czmq/remote'
+import { Context, current, Daemon, TokenAuthenticator } from '@czmq/remote'
 
 const people = new TokenAuthenticator({
   // With real passwords, compare digests in constant time
@@ -16,6 +16,3 @@ const desk = com.connect<{ who(): string }>(daemon.address, 'com.foo.desk')
 await desk.who().catch((error: Error) => console.log(error.message))
 await com.authenticate('ada', 'enchantress', daemon.address)
 console.log(await desk.who())
-await call(desk, { token: 'forged' })
-  .who()
-  .catch((error: Error) => console.log(error.message))

@@ -21,10 +21,6 @@ export class Stock {
     return expose({ total: () => `a ${symbol} is 42` })
   }
 
-  size(csv: Uint8Array): number {
-    return csv.length
-  }
-
   get watched(): number {
     return this.#watched
   }
@@ -49,7 +45,6 @@ daemon.provide('com.foo.stock', Stock, {
     quotes: {},
     watch: {},
     order: {},
-    size: {},
     watched: {},
     log: { oneway: true },
   },

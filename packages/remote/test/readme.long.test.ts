@@ -39,8 +39,8 @@ describe('the manual of @czmq/remote', function () {
     assert.equal(/<!-- shop.module.ts -->\n```typescript\n(.*?)```/s.exec(manual)?.[1], module)
   })
 
-  it('uses no decorators in its first three examples, so they need no compiler', () => {
-    for (const { name, text } of shown.slice(0, 3)) assert.doesNotMatch(text, /^\s*@\w/m, name)
+  it('uses no decorators in its README, so they need no compiler', () => {
+    for (const { name, text } of shown.slice(0, 4)) assert.doesNotMatch(text, /^\s*@\w/m, name)
   })
 
   it('names an existing test for each documented failure', () => {
@@ -147,42 +147,24 @@ describe('the manual of @czmq/remote', function () {
     }))
   })
 
-  it('has working examples of progress, errors, users, schemas, the gateway, tracing, tests and nameservers', async () => {
-    const names = [
-      'progress',
-      'errors',
-      'people',
-      'checked',
-      'gateway',
-      'testing',
-      'tracing',
-      'broker',
-      'nameservers',
-    ]
+  it('has working examples of a call, hooks, users, schemas, the gateway, tests and nameservers', async () => {
+    const names = ['adder', 'hooks', 'people', 'checked', 'gateway', 'testing', 'nameservers']
     // Run all examples in one process
     const program = also(startTypeScript(join(import.meta.dirname, 'helpers/in-turn.ts'), names))
     const expected = [
-      '1 of 3',
-      '2 of 3',
-      '3 of 3',
-      'no order 7 404',
+      '3',
+      'calling read',
+      'text',
+      'calling remove',
+      'AccessDenied',
       'The call needs a token: authenticate first',
       'ada, trader',
-      'The token could not be validated',
       'paid 3',
       "Method 'pay' does not take these arguments: 0: must be positive",
       'The interface com.foo.till has version 1.4 here, but 2 is required',
       '3',
-      '1 2 3',
-      '{"code":2,"type":"MethodNotFound","error":"Method \'ad\' not found in interface com.foo.adder; did you mean \'add\'?"}',
-      'true',
-      'true',
       'all is well',
-      'greet is part of 0af7…',
-      'hello, 0af7…',
-      'hahaha',
       'registered /com/stock/1',
-      'The caller may not register /com/stock/2',
       '42',
     ]
     for (const line of expected) assert.equal(await program.readLine(), line)

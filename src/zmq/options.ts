@@ -1,6 +1,7 @@
 import { bytes, integer } from '../common/arguments.ts'
 import { checkOutputs, checkSize } from '../common/c-arguments.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
+import { domainNames } from '../guards/domain-names.ts'
 import { failure, failureOf } from '../guards/failure.ts'
 import { copyOf, describeRange, isInRange } from '../guards/option-values.ts'
 import { writeOption } from '../guards/option-writing.ts'
@@ -13,6 +14,7 @@ import {
   SUBSCRIBE,
   UNSUBSCRIBE,
   USE_FD,
+  ZAP_DOMAIN,
 } from '../raw/generated/constants.ts'
 import { C } from '../raw/index.ts'
 import { type SocketOption, socketOptions } from '../raw/io/socket-options.ts'
@@ -45,6 +47,8 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
   checkOutputs('value = zmq.getsockopt(socket, option)', option, extra)
   const pointer = socketOf(socket, 'socket')
   const checked = integer('option', option)
+  const domainName = checked === ZAP_DOMAIN ? domainNames.get(pointer) : undefined
+  if (domainName) return Buffer.from(`${domainName.read()}\0`)
   const value = Buffer.alloc(4096)
   for (const capacity of BUFFER_SIZES) {
     const size: Ref<number> = [capacity]

@@ -5,6 +5,7 @@ import {
   type Certificate,
   curveServer,
   zauth,
+  zmq,
   zsocket,
 } from '../../src/index.ts'
 import { until } from '../helpers/until.ts'
@@ -47,6 +48,7 @@ describe('curveServer() with a named zapDomain', () => {
       const { value } = await decisions.next()
       assert.deepEqual([server.zapDomain, value?.domain, ...seen], [name, name, name])
       assert.equal(zsocket.zapDomain(server.handle), name)
+      assert.equal(String(zmq.getsockopt(server.handle, zmq.ZAP_DOMAIN)), `${name}\0`)
     })
 
   it('keeps its settings if the domain is named after the call', async () => {

@@ -7,13 +7,11 @@
 
 import { types } from 'node:util'
 import { sizeOf } from './arguments.ts'
+import { warnOnceNow } from './blocking-warning.ts'
 import { invalidValue } from './errors.ts'
 
 /** Matches a conversion of `printf`, and captures its letter. `93% full` and `a%20b` have none. */
 const CONVERSION = /%(?![2-7][\da-f])[-+#0]*(?:\d+|\*)?(?:\.(?:\d+|\*))?(?:hh|ll|[hlzjtL])?([diouxXeEfgGcsp])/
-
-/** The calls for which a warning has been emitted. */
-const reportedForms = new Set<string>()
 
 /**
  * Checks a `size` that follows `data`.
@@ -75,14 +73,7 @@ export function checkAbsent(name: string, value: unknown, form: string): void {
 }
 
 function warnOfIgnored(name: string, advice: string): void {
-  if (reportedForms.has(advice)) return
-  reportedForms.add(advice)
-  const warning = Object.assign(new Error(`The additional argument (${name}) is ignored. Use ${advice}`), {
-    name: 'CzmqWarning',
-    code: 'CZMQ_IGNORED_ARGUMENT',
-  })
-  // `emitWarning` waits for the next tick, which a program with blocking calls may never reach
-  if (!process.emit('warning', warning)) process.emitWarning(warning)
+  warnOnceNow('CZMQ_IGNORED_ARGUMENT', `The additional argument (${name}) is ignored. Use ${advice}`)
 }
 
 type Check = (...args: never[]) => unknown

@@ -246,6 +246,19 @@ describe('a process with a proxy', () => {
     assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: 'done\n', stderr: '' })
   })
 
+  it('exits after the proxy has ended, although its capture socket is open', async () => {
+    const { code, stdout, stderr } = await runCode(`
+      import { Publisher, Pull, Push } from '$src/sockets/classes/index.ts'
+      import { Proxy } from '$src/sockets/proxy/index.ts'
+      const capture = new Publisher()
+      const proxy = new Proxy(new Pull(), new Push(), { capture })
+      for (const each of [capture, proxy.frontEnd, proxy.backEnd]) each.bindSync('${ANY_ENDPOINT}')
+      setTimeout(() => proxy.terminate(), 50)
+      await proxy.run()
+      process.once('beforeExit', () => console.log(capture.closed))`)
+    assert.deepEqual({ code, stdout, stderr }, { code: 0, stdout: 'false\n', stderr: '' })
+  })
+
   it('exits on process.exit(), or by itself if the proxy is paused', async () => {
     const exit = await runCode(`${PROXY}setImmediate(() => process.exit(3))`)
     assert.deepEqual({ code: exit.code, stderr: exit.stderr }, { code: 3, stderr: '' })

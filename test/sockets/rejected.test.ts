@@ -18,6 +18,7 @@ const service = Certificate.generate()
 describe('a client that fails authentication', () => {
   const reports = new EventEmitter()
   let context: Context
+  let server: Pull
   let address: string
   let warnings: string[]
   let listeners: NodeJS.WarningListener[]
@@ -42,7 +43,7 @@ describe('a client that fails authentication', () => {
       reports.emit('warning', warning.message)
     })
     context = new Context()
-    const server = open(new Pull({ context }))
+    server = open(new Pull({ context }))
     curveServer(server, { certificate: service, allow: [] })
     address = await server.bind('tcp://127.0.0.1:*')
   })
@@ -109,6 +110,24 @@ describe('a client that fails authentication', () => {
       return (await ended) !== undefined
     })
     assert.deepEqual(await Promise.all(ends), Array(20).fill(true))
+  })
+
+  it('does not linger if it is closed before its events have reported the rejection', async () => {
+    using monitor = zmonitor.new(server.handle)
+    zmonitor.listen(monitor, 'DISCONNECTED')
+    zmonitor.start(monitor)
+    for (let count = 0; count < 20; count++) {
+      const socket = client()
+      socket.linger = -1
+      socket.events.on('handshake:error:auth', () => undefined)
+      const ended = new Promise((resolve) => socket.events.on('end', resolve))
+      socket.connect(address)
+      assert.ok(socket.trySend('lost'))
+      // Blocks until the client has been rejected, so that the event is still unread
+      assert.equal(zmonitor.recv(monitor)?.event, 'DISCONNECTED')
+      socket.close()
+      await ended
+    }
   })
 
   it('warns about a wrong PLAIN password', async () => {

@@ -48,7 +48,7 @@ describe('the migration page for pyczmq', () => {
 })
 
 describe('the migration page for C', () => {
-  const rows = rowsOf('coming-from-c.md').filter((row) => row.length === 6 && /^`z\w+`/.test(row[0] ?? ''))
+  const rows = rowsOf('coming-from-c.md').filter((row) => row.length === 4 && /^`z\w+`/.test(row[0] ?? ''))
 
   it('lists all stable classes of libczmq 4', () => {
     const listed = rows.flatMap(([name]) => namesIn(name))
@@ -59,7 +59,7 @@ describe('the migration page for C', () => {
   })
 
   it('names only exported namespaces and classes', () => {
-    for (const [from, , , , here, asynchronous] of rows)
+    for (const [from, , here, asynchronous] of rows)
       for (const name of [...namesIn(here), ...namesIn(asynchronous)])
         if (/^(z\w+|[A-Z]\w+|types\.\w+)$/.test(name) && !BUILT_IN.includes(name))
           assert.ok(isExported(name), `${from}: ${name}`)

@@ -85,9 +85,8 @@ export interface RoutingIdOptions {
 /** An option of sockets that can discard all messages except the last. */
 export interface ConflateOption {
   /**
-   * Whether only the last message is kept, which must have one frame; `false` by default. Sending more frames
-   * is refused. If a peer sends more frames, the receiving process aborts: `!_more (fq.cpp:112)` in libzmq
-   * 4.3.4.
+   * Whether only the last message is kept; `false` by default. Sending several frames is refused. If a peer
+   * sends several, the native package keeps them all, but a system's libzmq loses frames or aborts the process.
    *
    * C: `ZMQ_CONFLATE`
    */

@@ -194,14 +194,20 @@ export function recvNowait(self: Zgossip): ZgossipTuple | null {
 
 function receive(self: Zgossip, flags: number): ZgossipTuple | null {
   const socket = socketOf(pointer(self) && self, 'self')
-  const frames: string[] = []
-  do {
-    const frame = receiveBytes(socket, flags)
-    if (frame === null) return handleFailedReceive('zmq_msg_recv')
-    frames.push(frame.toString())
-  } while (hasMoreFrames())
-  const [, key = '', value = ''] = frames
-  return { key, value }
+  for (;;) {
+    const frames: string[] = []
+    do {
+      const frame = receiveBytes(socket, flags)
+      if (frame === null) return handleFailedReceive('zmq_msg_recv')
+      frames.push(frame.toString())
+    } while (hasMoreFrames())
+    const [name, key = '', value = ''] = frames
+    if (name === 'DELIVER') return { key, value }
+    warnOnceNow(
+      'CZMQ_IGNORED_REPLY',
+      `zgossip.recv has discarded the reply to ${name}. Send that command with zactor.send, which returns the reply`,
+    )
+  }
 }
 
 /**

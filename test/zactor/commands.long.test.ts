@@ -101,6 +101,17 @@ describe("the commands of CZMQ's actors", () => {
     assert.deepEqual(zstr.recvx(node), ['PORT', '0'])
   })
 
+  it('do not make zgossip.recv return their reply as a key', async () => {
+    const { code, stdout, stderr } = await runCode(`
+      import { zgossip, zstr } from '$src/index.ts'
+      const node = zgossip.new()
+      zstr.send(node, 'STATUS')
+      zgossip.publish(node, 'key', 'value')
+      console.log(JSON.stringify(zgossip.recv(node)))`)
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: '{"key":"key","value":"value"}\n' })
+    assert.match(stderr, /discarded the reply to STATUS/)
+  })
+
   it('cause one warning if gossip does not know them', async () => {
     const { code, stderr } = await runCode(`
       import { zactor, zstr } from '$src/index.ts'

@@ -289,6 +289,13 @@ const cases: readonly Case[] = [
     'router bgp 1| no neighbor a shutdown| neighbor a shutdown| neighbor a passive|exit',
   ],
   [
+    'brings a neighbour up if only its limit of the round-trip time remains',
+    'frr',
+    'router bgp 1| neighbor a shutdown',
+    'router bgp 1| neighbor a shutdown rtt 100 count 1',
+    'router bgp 1| neighbor a shutdown rtt 100 count 1| no neighbor a shutdown|exit',
+  ],
+  [
     'tells the two limits of paths apart',
     'frr',
     'router bgp 1| maximum-paths 2| maximum-paths ibgp 4',

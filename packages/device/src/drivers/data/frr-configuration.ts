@@ -3,6 +3,9 @@ import type { Grammar } from '../../config/grammar.ts'
 import { misplaced, sideEffects } from './ios-family-grammar.ts'
 import { percentLine } from './replies.ts'
 
+/** `shutdown rtt` is a separate setting, which shuts a neighbour down only if it becomes slow. */
+const neighbourShutdown = /^neighbor \S+ shutdown(?=$| message )/
+
 /** Single-valued settings whose `no` form does not accept the value. */
 const singleValuedSettings: readonly RegExp[] = [
   // Negating the whole line would remove only the option, such as `detail` or `no-summary`
@@ -53,7 +56,8 @@ const grammar: Grammar = {
     ...singleValuedSettings,
     /^(hostname|domainname|(enable )?password) /,
     /^neighbor \S+ (interface )?remote-as /,
-    /^neighbor \S+ (description |password |update-source |shutdown\b)/,
+    /^neighbor \S+ (description|password|update-source) /,
+    neighbourShutdown,
     /^area \S+ virtual-link \S+ hello-interval /,
     /^match (ip|ipv6) (address|next-hop) prefix-list /,
     /^match (as-path|community|extcommunity|large-community|interface|metric|tag) /,
@@ -67,7 +71,7 @@ const grammar: Grammar = {
     /^segment-routing global-block /,
     /^(exec-timeout|detect-multiplier|(echo |echo-)?((receive|transmit)-)?interval) /,
   ],
-  keepsOptions: [/^neighbor \S+ shutdown\b/],
+  keepsOptions: [neighbourShutdown],
   short: [...singleValuedSettings, /^area \S+ range \S+(?= )/],
   owners: [
     /^(neighbor \S+) (?:(?:interface (?:v6only )?)?peer-group(?: (\S+))?$|interface\b|remote-as )/,

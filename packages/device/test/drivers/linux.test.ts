@@ -1,18 +1,31 @@
 import { equal, rejects } from 'node:assert/strict'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Device, device, secret } from '../../src/index.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
 
-/** Behaves as `sudo`, which asks for a password and has another prompt. */
-const SUDO = `sudo() { read -rsp "[sudo] password for ada: " word; echo; [ "$word" = lovelace ] && PS1='root# ' bash --norc || echo 'Sorry.'; }`
+/** Scripts that stand for the real programs, so that the test uses no other account of the machine. */
+const PROGRAMS = {
+  id: 'echo "$USER_ID"',
+  su: `USER_ID=1000 PS1='ada$ ' exec bash --norc`,
+  sudo: `for try in 1 2 3; do
+    read -rsp '[sudo] password for ada: ' word || exit 1; echo
+    [ "$word" = "$(cat ~/password)" ] && USER_ID=0 PS1='root# ' exec bash --norc
+    echo 'Sorry, try again.'
+  done`,
+}
 
 describeWith('sshd', HAS_SSHD, 'a host with Linux', () => {
   let server: Sshd
   let host: Device
   before(async () => {
-    server = await startSshd()
-    const secrets = { password: secret('lovelace') }
-    host = device({ ...server.place, driver: 'linux', secrets })
+    server = await startSshd([], (home) => {
+      for (const [name, text] of Object.entries(PROGRAMS))
+        writeFileSync(join(home, name), `#!/usr/bin/env bash\n${text}\n`, { mode: 0o755 })
+      return `HOME=${home} PATH=${home}:$PATH USER_ID=0 exec bash --norc`
+    })
+    host = device({ ...server.place, driver: 'linux', secrets: { password: secret('lovelace') } })
   })
   after(async () => {
     await host.close()
@@ -20,18 +33,23 @@ describeWith('sshd', HAS_SSHD, 'a host with Linux', () => {
   })
 
   it('is in privileged mode as root and in exec mode otherwise, including after su and sudo', async () => {
-    const isRoot = (await host('id -u')) === '0'
-    equal(host.mode, isRoot ? 'privileged' : 'exec')
-    if (!isRoot) return
-    await host('su -s /bin/bash nobody', { newPrompt: true })
+    await host('echo lovelace >~/password')
+    equal(host.mode, 'privileged')
+    await host('su -s /bin/bash ada', { newPrompt: true })
     equal(host.mode, 'exec')
     equal((await host.run('sh -c "exit 3"')).status, 3)
-    await rejects(host.enter('privileged'), { name: 'AuthenticationFailed', message: /sudo/ })
-    await host(SUDO)
     await host('sudo -i')
+    equal(host.mode, 'privileged')
     equal(await host('echo a'), 'a')
     await host.run('exit')
+    equal(host.mode, 'exec')
     await host.run('exit')
     equal(host.mode, 'privileged')
+  })
+
+  it('does not enter privileged mode if sudo refuses the password', async () => {
+    await host('echo other >~/password')
+    await host('su ada')
+    await rejects(host.enter('privileged'), { name: 'AuthenticationFailed', message: /sudo/ })
   })
 })

@@ -85,8 +85,8 @@ export function serializeError(error: unknown, caller: Caller | null = null): un
 }
 
 /**
- * Throws the first warning as an error if the client ignores warnings, as early builds of 0.1.0 do. This is
- * for calls that return no value, where such a client would otherwise assume success.
+ * Throws the first warning as an error if the client ignores warnings, as older clients do. This is for
+ * calls that return no value, where such a client would otherwise assume success.
  */
 export function throwUnreadWarning(
   device: string,

@@ -22,7 +22,7 @@ export interface AgentResult<T> {
   readonly value: T
   readonly mode: string | null
   readonly reached: string | null
-  /** Warnings for the client to emit. Early builds of 0.1.0 send none. */
+  /** Warnings for the client to emit. Older agents send none. */
   readonly warnings?: readonly Warning[]
   /** What the client sends as `caller` with its next call. An error has it, too. */
   readonly caller?: Caller

@@ -78,6 +78,6 @@ export function guardTransport(transport: Transport, guard: Guard): Transport {
       transport.write(text, options)
     },
     close: () => transport.close(),
-    keepAlive: (isNeeded) => transport.keepAlive(isNeeded),
+    keepProcessAlive: (isNeeded) => transport.keepProcessAlive(isNeeded),
   }
 }

@@ -7,10 +7,7 @@ export interface Platform {
   readonly hostname: string
 }
 
-/**
- * The data fields of a reply. `unclear` is optional, because agents from early builds of 0.1.0 do not send
- * it.
- */
+/** The data fields of a reply. `unclear` is optional, because older agents do not send it. */
 type Fields = Omit<Reply, 'toString' | 'rows' | 'unclear'> & { readonly unclear?: boolean }
 
 /** The serialisable fields of a {@link Reply}. */

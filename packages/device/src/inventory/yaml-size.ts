@@ -30,7 +30,7 @@ export function checkSize({ file, text }: Source): void {
     const lines = brackets.length === 0 ? (blocks.at(-1)?.count ?? 0) : 0
     if (Math.max(names.size, lines, brackets.at(-1) ?? 0) > MAX_NAMES)
       throw new InvalidInventory(
-        `${file} has more than ${MAX_NAMES} entries. At most ${MAX_DEVICES} devices are allowed`,
+        `${file} has more than ${MAX_NAMES} names of devices, groups and fields. Split the file`,
       )
   }
 }

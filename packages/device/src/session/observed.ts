@@ -53,9 +53,9 @@ export function observeTransport(
       isClosedLocally = true
       return transport.close()
     },
-    keepAlive(isNeeded) {
+    keepProcessAlive(isNeeded) {
       isOutputExpected = isNeeded
-      transport.keepAlive(isNeeded)
+      transport.keepProcessAlive(isNeeded)
     },
   }
 }

@@ -91,8 +91,8 @@ function characterPattern(letter: string): string {
 }
 
 /**
- * Returns a pattern for an incomplete form of a character, or an incomplete line wrap before it. `length` is
- * the minimum length to match.
+ * Returns a pattern for output that ends inside a character's encoding, or inside a line wrap before it.
+ * `length` is the minimum length to match.
  */
 function partialCharacterPattern(letter: string, length: 0 | 1): string {
   const encoded = percentEncode(letter)

@@ -109,7 +109,7 @@ export class Terminal implements Listener {
         clearInterval(grace)
         limits.signal?.removeEventListener('abort', cancel)
         this.#waiter = null
-        this.#transport.keepAlive(false)
+        this.#transport.keepProcessAlive(false)
       }
       const fail = (error: Error) => {
         finish()
@@ -140,7 +140,7 @@ export class Terminal implements Listener {
       }
       const waiter: Waiter = { look, fail }
       this.#waiter = waiter
-      this.#transport.keepAlive(true)
+      this.#transport.keepProcessAlive(true)
       if (this.#ended !== null) return fail(new SessionEnded(this.#ended.failure))
       if (limits.signal?.aborted) cancel()
       else limits.signal?.addEventListener('abort', cancel)

@@ -31,6 +31,6 @@ export function transcodeTransport(transport: Transport, encoding: Encoding): Tr
       transport.write(encoding.encode(options?.isLong ? splitIntoPieces(text) : text))
     },
     close: () => transport.close(),
-    keepAlive: (isNeeded) => transport.keepAlive(isNeeded),
+    keepProcessAlive: (isNeeded) => transport.keepProcessAlive(isNeeded),
   }
 }

@@ -19,7 +19,7 @@ export interface Transport {
   /** Resolves when all of the transport's processes and connections have ended. */
   close(): Promise<void>
   /** Sets whether the transport keeps the process alive. It should do so only while a reply is awaited. */
-  keepAlive(isNeeded: boolean): void
+  keepProcessAlive(isNeeded: boolean): void
 }
 
 /** What a session needs to know about the transcript that it replays. */

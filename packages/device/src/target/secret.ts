@@ -72,7 +72,7 @@ export async function readSecret(wanted: Secret, what: string): Promise<string> 
   const source = sources.get(wanted)
   if (source === undefined)
     throw new SecretMissing(
-      `The ${what} is not a secret. Write secret('…'), secret.env, secret.file or secret.command.`,
+      `The ${what} must be wrapped: write secret('…'), secret.env, secret.file or secret.command.`,
     )
   const text = await read(source, what)
   // Text after a line break would be typed as a command

@@ -1,7 +1,4 @@
-/**
- * A repeated part of a pattern that contains groups. The whole repetition is captured in a group named `$`
- * plus its index.
- */
+/** A repeated group, as in `(?:(a)|b)+`. The whole repetition is captured as `$0`, `$1`, …. */
 export type Repetition = RegExp
 
 /**

@@ -103,7 +103,7 @@ class Connection {
     }
     await ssh.open({ data: () => {}, end }, this.#abortController.signal)
     isOpen = true
-    ssh.keepAlive(false)
+    ssh.keepProcessAlive(false)
     return config
   }
 

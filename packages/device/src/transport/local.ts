@@ -73,14 +73,14 @@ export class LocalTransport implements Transport {
   }
 
   close(): Promise<void> {
-    this.keepAlive(true)
+    this.keepProcessAlive(true)
     // SIGKILL ends script at once and closes the terminal, so the shell gets SIGHUP. script would only
     // forward SIGTERM to the shell, which ignores it, and then keep waiting
     this.#child?.kill('SIGKILL')
     return this.#ended
   }
 
-  keepAlive(isNeeded: boolean): void {
+  keepProcessAlive(isNeeded: boolean): void {
     const child = this.#child
     if (child === null) return
     for (const each of [child, child.stdin, child.stdout, child.stderr]) setKeepAlive(each, isNeeded)

@@ -171,7 +171,7 @@ export class Replay implements Transport, Recording {
     this.#end(null)
   }
 
-  keepAlive(isNeeded: boolean): void {
+  keepProcessAlive(isNeeded: boolean): void {
     if (!isNeeded && this.#unsolicitedText !== '') setImmediate(() => this.#sendUnsolicited())
   }
 }

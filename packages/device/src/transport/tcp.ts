@@ -72,7 +72,7 @@ export class Tcp implements Stream {
     await new Promise((resolve) => socket.destroy().once('close', resolve))
   }
 
-  keepAlive(isNeeded: boolean): void {
+  keepProcessAlive(isNeeded: boolean): void {
     if (isNeeded) this.#socket?.ref()
     else this.#socket?.unref()
   }

@@ -30,7 +30,7 @@ export class Telnet implements Transport {
     return this.#stream.close()
   }
 
-  keepAlive(isNeeded: boolean): void {
-    this.#stream.keepAlive(isNeeded)
+  keepProcessAlive(isNeeded: boolean): void {
+    this.#stream.keepProcessAlive(isNeeded)
   }
 }

@@ -122,8 +122,8 @@ export class TypedHop implements Transport {
     return this.#hopTransport.close()
   }
 
-  keepAlive(isNeeded: boolean): void {
-    this.#hopTransport.keepAlive(isNeeded)
+  keepProcessAlive(isNeeded: boolean): void {
+    this.#hopTransport.keepProcessAlive(isNeeded)
   }
 }
 
@@ -187,8 +187,8 @@ class SwitchableTransport implements Transport {
     return this.#transport.close()
   }
 
-  keepAlive(isNeeded: boolean): void {
-    this.#transport.keepAlive(isNeeded)
+  keepProcessAlive(isNeeded: boolean): void {
+    this.#transport.keepProcessAlive(isNeeded)
   }
 }
 

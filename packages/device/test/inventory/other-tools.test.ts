@@ -82,7 +82,7 @@ describe('a YAML file of devices', () => {
   it('is rejected before parsing if it has more than 200000 entries', async () => {
     const names = Array.from({ length: 200_002 }, (_, index) => `d${index}`)
     for (const text of [`${names.join(':\n')}:`, `- ${names.join('\n- ')}`, `[${names}]`])
-      await rejects(read({ 'a.yml': text }), /more than 200000 entries\. At most 100000 devices/)
+      await rejects(read({ 'a.yml': text }), /more than 200000 names of devices, .* Split the file/)
   })
 })
 

@@ -33,7 +33,7 @@ async function download(
     ...{
       close: async () => {},
       flushed: async () => {},
-      keepAlive: () => {},
+      keepProcessAlive: () => {},
       pause: () => {},
       isLoggedIn: true,
       errors: '',

@@ -208,7 +208,7 @@ export class SshProcess implements Channel {
   }
 
   close(): Promise<void> {
-    this.keepAlive(true)
+    this.keepProcessAlive(true)
     this.#kill()
     return this.#ended
   }
@@ -226,7 +226,7 @@ export class SshProcess implements Channel {
     }
   }
 
-  keepAlive(isNeeded: boolean): void {
+  keepProcessAlive(isNeeded: boolean): void {
     const child = this.#child
     if (child === null) return
     for (const each of [child, child.stdin, child.stdout]) setKeepAlive(each, isNeeded)

@@ -171,13 +171,13 @@ export class Ssh2 implements Channel {
   }
 
   async close(): Promise<void> {
-    this.keepAlive(true)
+    this.keepProcessAlive(true)
     this.#client?.destroy()
     await this.#ended
     await this.#stream?.close()
   }
 
-  keepAlive(isNeeded: boolean): void {
-    this.#stream?.keepAlive(isNeeded)
+  keepProcessAlive(isNeeded: boolean): void {
+    this.#stream?.keepProcessAlive(isNeeded)
   }
 }

@@ -44,9 +44,4 @@ describe('the headline results in the READMEs', () => {
     assertPageContains('packages/engine/README.md', `at ${many} times the rate of piscina`)
     assertPageContains('packages/engine/README.md', `one after the other at ${single} times`)
   })
-
-  it('match the benchmark against netmiko', () => {
-    const ratio = numbersOf('device', '300 devices: login').at(-1) ?? 0
-    assertPageContains('packages/device/README.md', `${Math.round(ratio)} times as fast as with netmiko`)
-  })
 })

@@ -70,7 +70,8 @@ describeNeeding(SSH_LOGIN, 'the documentation of @czmq/device', function () {
     const [file, config] = [join(folder, 'hosts.csv'), join(folder, 'ssh.conf')]
     writeFileSync(file, hosts.replace('host.example.org', `127.0.0.1:${server.port}`))
     writeFileSync(config, `UserKnownHostsFile ${folder}/known_hosts\n`)
-    const lines = [...readme.matchAll(/^npx --no-install czmq-device ((?:run .*--password-env|check) .*)$/gm)]
+    const page = readFileSync(join(ROOT, 'docs/command-line.md'), 'utf8')
+    const lines = [...page.matchAll(/^npx --no-install czmq-device ((?:run .*--password-env|check) .*)$/gm)]
     const outputs = lines.map(async ([, line = '']) => {
       const args = line.replace('hosts.csv', file).split(' ')
       const more = args[0] === 'run' ? ['--ssh-config', config] : []

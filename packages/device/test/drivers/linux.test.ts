@@ -26,6 +26,8 @@ describeWith('sshd', HAS_SSHD, 'a host with Linux', () => {
       return `HOME=${home} PATH=${home}:$PATH USER_ID=0 exec bash --norc`
     })
     host = device({ ...server.place, driver: 'linux', secrets: { password: secret('lovelace') } })
+    // In a folder that forbids executing, the shell would find the real programs
+    await host('test -x ~/su && test -x ~/sudo')
   })
   after(async () => {
     await host.close()

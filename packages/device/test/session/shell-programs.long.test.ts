@@ -1,7 +1,7 @@
 // Programs that ask for a password or start another shell. Scripts stand for su and sudo, which need accounts.
 
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Device, device, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
@@ -29,6 +29,8 @@ for (const shell of ['bash --norc', 'dash', 'zsh -f'])
       folder = testFolder()
       const { path } = folder
       for (const [name, text] of Object.entries(FILES)) writeFileSync(join(path, name), text, { mode: 0o755 })
+      // In a folder that forbids executing, the shell would find the real programs
+      accessSync(join(path, 'su'), constants.X_OK)
       host = device({
         url: `local:///usr/bin/env -i -C ${path} HOME=${path} TERM=dumb PATH=${path}:/usr/bin:/bin ${shell}`,
         driver: 'linux',

@@ -240,7 +240,10 @@ let hasWarnedOfNull = false
 function warnOfNull(): void {
   if (hasWarnedOfNull) return
   hasWarnedOfNull = true
-  process.emitWarning(`A frame that is null is sent as the text "null". For an empty frame, send ''`, 'CzmqWarning')
+  process.emitWarning(
+    `A frame that is null is sent as the text "null". For an empty frame, send ''`,
+    'CzmqWarning',
+  )
 }
 
 /** Copies a frame, because the caller may reuse its memory while the frame is queued. */

@@ -164,7 +164,9 @@ function describeShells(shells: readonly Shell[], define: (compare: Comparison) 
     after(() => Promise.all([...hosts.values()].map((host) => host.stop())))
 
     define(async (cases, [only, startup] = [shells, '']) => {
-      const results = await Promise.allSettled(only.map(async (shell) => hosts.get(shell)?.compare(cases, startup)))
+      const results = await Promise.allSettled(
+        only.map(async (shell) => hosts.get(shell)?.compare(cases, startup)),
+      )
       const failures = results.flatMap((each, at) =>
         each.status === 'rejected' ? `In ${only[at]}: ${each.reason.stack}` : [],
       )

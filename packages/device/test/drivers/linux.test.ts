@@ -1,5 +1,5 @@
 import { equal, rejects } from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Device, device, secret } from '../../src/index.ts'
@@ -21,13 +21,14 @@ describeWith('sshd', HAS_SSHD, 'a host with Linux', () => {
   let host: Device
   before(async () => {
     server = await startSshd([], (home) => {
+      mkdirSync(join(home, 'bin'))
       for (const [name, text] of Object.entries(PROGRAMS))
-        writeFileSync(join(home, name), `#!/usr/bin/env bash\n${text}\n`, { mode: 0o755 })
-      return `HOME=${home} PATH=${home}:$PATH USER_ID=0 exec bash --norc`
+        writeFileSync(join(home, 'bin', name), `#!/usr/bin/env bash\n${text}\n`, { mode: 0o755 })
+      return `HOME=${home} PATH=${home}/bin:$PATH USER_ID=0 exec bash --norc`
     })
     host = device({ ...server.place, driver: 'linux', secrets: { password: secret('lovelace') } })
     // In a folder that forbids executing, the shell would find the real programs
-    await host('test -x ~/su && test -x ~/sudo')
+    await host('test -x ~/bin/su && test -x ~/bin/sudo')
   })
   after(async () => {
     await host.close()
@@ -52,6 +53,9 @@ describeWith('sshd', HAS_SSHD, 'a host with Linux', () => {
   it('does not enter privileged mode if sudo refuses the password', async () => {
     await host('echo other >~/password')
     await host('su ada')
-    await rejects(host.enter('privileged'), { name: 'AuthenticationFailed', message: /sudo/ })
+    await rejects(host.enter('privileged'), {
+      name: 'AuthenticationFailed',
+      message: /password .* was not accepted/,
+    })
   })
 })

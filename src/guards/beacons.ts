@@ -2,6 +2,7 @@ import { isIPv6 } from 'node:net'
 import os from 'node:os'
 import { CzmqError, invalidValue } from '../common/errors.ts'
 import { C } from '../raw/index.ts'
+import { isPatched } from '../raw/io/libzmq-build.ts'
 import type { Ref } from '../raw/types.ts'
 
 /**
@@ -33,8 +34,8 @@ export function checkBeaconNetwork({ interface: name, ipv6Address, ipv6McastAddr
 }
 
 /**
- * Rejects `ZSYS_IPV4_MCAST_ADDRESS` where libczmq 4.2.1 aborts with it: with IPv6 (`zsys.c:1144`), or on a
- * single interface (`zsys.c:1349`).
+ * Rejects `ZSYS_IPV4_MCAST_ADDRESS` where libczmq 4.2.1 aborts with it: with IPv6 (`zsys.c:1144`), or, without
+ * this project's patches, on a single interface (`zsys.c:1349`).
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */
@@ -42,7 +43,8 @@ export function checkIpv4Multicast(): void {
   if (process.env.ZSYS_IPV4_MCAST_ADDRESS === undefined) return
   const version: [Ref<number>, Ref<number>, Ref<number>] = [[0], [0], [0]]
   C.zsys_version(...version)
-  if (version.join('.') !== '4.2.1' || (C.zsys_interface() === '*' && C.zsys_ipv6() === 0)) return
+  const hasUsableInterface = isPatched() || C.zsys_interface() === '*'
+  if (version.join('.') !== '4.2.1' || (hasUsableInterface && C.zsys_ipv6() === 0)) return
   throw new CzmqError(
     'ENOTSUP',
     "This CZMQ supports ZSYS_IPV4_MCAST_ADDRESS only with the interface '*' and without IPv6. Use Beacon with the option group",

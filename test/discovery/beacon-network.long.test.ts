@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { Beacon, type BeaconOptions, zbeacon, zsocket, zsys } from '../../src/index.ts'
 import { type Outcome, runChild, runCode } from '../helpers/child.ts'
+import { isPatched } from '../helpers/patched.ts'
 import { itIf, skipWithout } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
 import {
@@ -180,7 +181,8 @@ describeNetwork('Beacon in a network', () => {
   })
 
   it('is recommended by zbeacon for an IPv4 group on which libczmq would abort', async function () {
-    if (Object.values(zsys.version()).join('.') !== '4.2.1') skipWithout(this, 'CZMQ 4.2.1')
+    if (Object.values(zsys.version()).join('.') !== '4.2.1' || isPatched)
+      skipWithout(this, 'an unpatched CZMQ 4.2.1')
     const { code, stdout } = await runCode(
       `import { zbeacon } from '$src/index.ts'
       try { zbeacon.new(${PORT}) } catch (error) { console.log(error.code) }`,

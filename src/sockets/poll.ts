@@ -93,6 +93,8 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
     description: 'poll',
     retry: () => {
       for (const { readiness } of [...this.#watching]) readiness.retry()
+      this.#candidates.peek()?.readiness.retry()
+      this.#serve()
     },
   }
 
@@ -144,7 +146,7 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
     while (this.#waiters.size > 0) {
       const member = this.#nextReady()
       if (member) this.#waiters.shift()?.resolve({ value: { socket: member.socket }, done: false })
-      else if (this.#watching.size > 0) return
+      else if (this.#watching.size + this.#candidates.size > 0) return
       else this.#waiters.shift()?.resolve({ value: undefined, done: true })
     }
     this.#scheduleUnwatch()
@@ -155,7 +157,13 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
    * dropped.
    */
   #nextReady(): Member<S> | undefined {
-    for (let member = this.#candidates.shift(); member; member = this.#candidates.shift()) {
+    for (let member = this.#candidates.peek(); member; member = this.#candidates.peek()) {
+      // A throttled socket keeps its turn, so the others wait too
+      if (member.readiness.isThrottled) {
+        void member.readiness.waitForBudget().then(() => this.#serve())
+        break
+      }
+      this.#candidates.shift()
       if (member.readiness.readable) {
         member.readiness.takeBudget()
         this.#candidates.push(member)

@@ -73,6 +73,17 @@ describe('poll', () => {
     assert.match(order, /^(ab)+$|^(ba)+$/)
   })
 
+  it('keeps alternating if handling a message takes longer than a socket may run', async () => {
+    for (let each = 0; each < 40; each++) await Promise.all([toA.send('a'), toB.send('b')])
+    let order = ''
+    for await (const { socket } of poll([a, b])) {
+      order += String(socket.tryReceive())
+      if (order.length % 7 === 0) for (const end = performance.now() + 6; performance.now() < end; );
+      if (order.length === 80) break
+    }
+    assert.match(order, /^(ab)+$|^(ba)+$/)
+  })
+
   it('keeps yielding a socket with an unread message, without starving timers', async () => {
     await toA.send('untouched')
     let fired = false

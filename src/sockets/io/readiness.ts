@@ -53,6 +53,16 @@ export class Readiness implements WaitQueue {
     return (events & POLLIN) !== 0
   }
 
+  /** Whether a message is available, but has to wait for the next event loop iteration. */
+  get isThrottled(): boolean {
+    return !this.#core.hasBudget && this.hasMessage
+  }
+
+  /** Resolves when the socket has a new budget. */
+  waitForBudget(): Promise<void> {
+    return this.#core.waitForBudget()
+  }
+
   /** Takes one message from the socket's budget. */
   takeBudget(): void {
     this.#core.budget.take()

@@ -3,6 +3,7 @@ import type { AnySocket } from '../../src/handles/socket-kinds.ts'
 import { C, type CzmqError, zctx, zmq, zsock, zsocket, zstr } from '../../src/index.ts'
 import { sendBytes } from '../../src/raw/io/messages.ts'
 import { runCode } from '../helpers/child.ts'
+import { isPatched } from '../helpers/patched.ts'
 
 const DEADLINE_MS = 30_000
 
@@ -179,8 +180,8 @@ describe('errors of zstr:', () => {
 
   it('a receive throws ETERM when the context is shut down in the middle of a message', async () => {
     const { code, stdout } = await runCode(`
-      import { C, zctx, zmq, zsock, zsocket, zstr } from '$src/index.ts'
-      for (const call of [(self) => zstr.recvx(self), (self) => zsock.recv(self, 'm')]) {
+      import { C, zctx, zmq, zmsg, zsock, zsocket, zstr } from '$src/index.ts'
+      for (const call of [(self) => zstr.recvx(self).length, (self) => zmsg.size(zsock.recv(self, 'm')[0])]) {
         const context = zctx.new()
         const [output, input] = [zsocket.new(context, zmq.PAIR), zsocket.new(context, zmq.PAIR)]
         zsocket.bind(output, 'inproc://middle')
@@ -188,9 +189,10 @@ describe('errors of zstr:', () => {
         zstr.sendx(output, ...Array.from({ length: 1000 }, String))
         zstr.recv(input)
         C.zmq_ctx_shutdown(zctx.underlying(context))
-        try { call(input) } catch (error) { console.log(error.code) }
+        try { console.log(call(input)) } catch (error) { console.log(error.code) }
       }`)
-    assert.deepEqual({ code, stdout }, { code: 0, stdout: 'ETERM\nETERM\n' })
+    // The patched libzmq processes no commands between two frames, so the message arrives whole
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: isPatched ? '999\n999\n' : 'ETERM\nETERM\n' })
   })
 
   for (const [name, call] of Object.entries(zstr) as [string, (...args: unknown[]) => unknown][]) {

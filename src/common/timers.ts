@@ -23,6 +23,7 @@ export const setInterval: typeof timers.setInterval = getOriginal(timers, 'setIn
 export const clearInterval: typeof timers.clearInterval = getOriginal(timers, 'clearInterval')
 export const setImmediate: typeof timers.setImmediate = getOriginal(timers, 'setImmediate')
 export const queueMicrotask: (callback: () => void) => void = getOriginal(globalThis, 'queueMicrotask')
+export const nextTick: (callback: () => void) => void = getOriginal(process, 'nextTick')
 
 /**
  * Returns a monotonic time in milliseconds. It uses `process.uptime`, because fake timers replace

@@ -1,28 +1,37 @@
-import { currentIteration } from './iteration.ts'
+import { nextTick } from '../../common/timers.ts'
 
 /** The maximum number of messages that are read from libzmq before the program asks for them. */
 export const MAX_PREFETCH = 256
-/** The messages in a row that are read without identifying the iteration, which would slow down round trips. */
+/** The messages in a row that are read without scheduling a tick, which would slow down round trips. */
 const UNCOUNTED_MESSAGES = 2
 
 /**
  * Decides how many messages a socket reads when the program asks for one: as many as the program has already
- * taken in this event loop iteration. So a program that awaits other work between messages gets them singly.
+ * taken without returning to the event loop. So a program that awaits other work between messages gets them singly.
  */
 export class ReadAhead {
   /** The number of messages that were read since libzmq last had none. */
   #inRow = 0
-  #iteration = -1
-  /** The number of messages that were read in `#iteration`. */
+  /** The number of messages that were read since counting began. */
   #count = 0
+  #isCounting = false
 
   /** Returns the limit for the next read. Call it only when the program has taken all earlier messages. */
   nextLimit(): number {
     if (this.#inRow < UNCOUNTED_MESSAGES) return 1
-    const iteration = currentIteration()
-    if (iteration !== this.#iteration) this.#count = 0
-    this.#iteration = iteration
+    if (!this.#isCounting) this.#startCounting()
     return Math.max(1, this.#count)
+  }
+
+  /** Counts until the next tick, which follows all microtasks. An immediate would cost a system call. */
+  #startCounting(): void {
+    this.#count = 0
+    this.#isCounting = true
+    nextTick(this.#stopCounting)
+  }
+
+  readonly #stopCounting = (): void => {
+    this.#isCounting = false
   }
 
   /** Records the number of messages that a read has returned. */

@@ -106,7 +106,7 @@ class Cell {
     // The reader of a cancelled stream need not come back
     if (this.#isPaused && ending === 'signal') await this.whenClosed()
     this.#hasActed = true
-    return outcome
+    return await outcome
   }
 
   whenClosed(): Promise<void> {

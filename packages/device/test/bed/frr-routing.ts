@@ -41,7 +41,8 @@ class Choices {
 const PEER_SETTINGS = [
   'description transit|description old peer-group G1 member',
   'shutdown|shutdown message until Monday|shutdown message until Friday',
-  'shutdown rtt 100|shutdown rtt 200 count 3',
+  // Without a count, FRRouting 8.4 shows a line that it does not accept itself
+  'shutdown rtt 100 count 2|shutdown rtt 200 count 3',
   'password one|password two',
   'update-source lo|update-source 10.0.0.1',
   'timers 3 9|timers 5 15',

@@ -296,6 +296,20 @@ const cases: readonly Case[] = [
     'router bgp 1| neighbor a shutdown rtt 100 count 1| no neighbor a shutdown|exit',
   ],
   [
+    'removes a limit of the round-trip time whose count the router would refuse',
+    'frr',
+    'router bgp 1| neighbor a passive| neighbor a shutdown rtt 100 count 0',
+    'router bgp 1| neighbor a passive',
+    'router bgp 1| no neighbor a shutdown rtt|exit',
+  ],
+  [
+    'replaces a limit of the round-trip time',
+    'frr',
+    'router bgp 1| neighbor a shutdown rtt 100 count 1',
+    'router bgp 1| neighbor a shutdown rtt 200 count 3',
+    'router bgp 1| neighbor a shutdown rtt 200 count 3|exit',
+  ],
+  [
     'tells the two limits of paths apart',
     'frr',
     'router bgp 1| maximum-paths 2| maximum-paths ibgp 4',

@@ -19,6 +19,7 @@ const singleValuedSettings: readonly RegExp[] = [
   /^maximum-paths( ibgp)?(?= )/,
   /^(admin-grp|ava-bw|delay|delay-variation|metric|packet-loss|res-bw|use-bw)(?= )/,
   /^neighbor(?= \S+ as )/,
+  /^neighbor \S+ shutdown rtt(?= )/,
   /^tunnel (protection|source)(?= )/,
   /^advertise ipv[46] \S+(?= )/,
 ]

@@ -51,7 +51,9 @@ export class GossipRemote {
   #openedAt = performance.now()
   #checkedAt = 0
   #pingedAt = 0
+  /** When the last PONG arrived, or when HELLO was sent. */
   #pongedAt = 0
+  #wasListLate = false
 
   constructor(host: RemoteHost) {
     this.#host = host
@@ -102,6 +104,7 @@ export class GossipRemote {
   #sendHello(): void {
     this.#state = 'listing'
     this.#mayHaveReconnected = false
+    this.#pongedAt = performance.now()
     this.#listed.clear()
     this.#pings = []
     this.#send({ type: 'HELLO', hasVersions: true })
@@ -172,9 +175,14 @@ export class GossipRemote {
   }
 
   #onPong(hasVersions: boolean): void {
-    const isLate = this.#state === 'synchronised' && performance.now() - this.#pongedAt > MAX_PONG_GAP_MS
+    let isLate = performance.now() - this.#pongedAt > MAX_PONG_GAP_MS
     this.#pongedAt = performance.now()
-    if (this.#state === 'listing') this.#synchronise(hasVersions)
+    if (this.#state === 'listing') {
+      // If the list is late twice in a row, it is long or the link is slow, and starting again would never end
+      isLate &&= !this.#wasListLate
+      this.#wasListLate = isLate
+      this.#synchronise(hasVersions)
+    }
     // A server with versions replies INVALID to a client that it does not know
     if (!this.#hasVersions && (isLate || this.#mayHaveReconnected)) this.#state = 'lost'
     else this.#confirmed = this.#pings.shift() ?? this.#confirmed

@@ -8,7 +8,7 @@ import { isLoopback, type NetworkScope, scopeOf } from './network-scope.ts'
 /** How long a closed socket still sends its messages. */
 export const LINGER_MS = 1000
 
-/** The maximum number of messages that one read returns. If a read returns fewer, no more are waiting. */
+/** The maximum number of messages that one read returns. */
 export const MESSAGES_PER_READ = 256
 
 /** A message, and the public key of its sender. */

@@ -1,5 +1,5 @@
 import { Context, Router, zsocket } from 'czmq'
-import { type Frame, parseCommand } from '../../protocol/messages.ts'
+import { estimateSize, type Frame, parseCommand } from '../../protocol/messages.ts'
 import { isIpv6, secureServer } from '../curve.ts'
 import { toHeartbeatOptions } from '../heartbeat.ts'
 import {
@@ -21,6 +21,8 @@ import { packNoKeyRefusal } from './unauthenticated.ts'
 const COMMAND_INDEX = 2
 /** The libzmq properties that identify the sender of a message. */
 const METADATA_PROPERTIES = ['User-Id', 'Peer-Address']
+/** The socket counts large frames as several messages, so a read of this size may have stopped at its limit. */
+const FULL_READ_BYTES = 2 ** 20
 
 /** A daemon's socket on a libzmq ROUTER. */
 export class LibzmqServerSocket extends ServerSocket {
@@ -83,7 +85,7 @@ export class LibzmqServerSocket extends ServerSocket {
         const incoming = hasMetadata
           ? this.#extractMetadata(messages)
           : messages.map((frames) => ({ frames, key: null }))
-        received(incoming, messages.length >= MESSAGES_PER_READ, 0)
+        received(incoming, isFullRead(messages), 0)
       })
     } catch (cause) {
       const text = `The daemon at ${this.boundAddresses.join(', ')} has stopped receiving, and has closed its socket: ${String(cause)}`
@@ -148,6 +150,11 @@ export class LibzmqServerSocket extends ServerSocket {
     this.#router.close()
     this.#ownContext?.close()
   }
+}
+
+function isFullRead(messages: readonly Buffer[][]): boolean {
+  if (messages.length >= MESSAGES_PER_READ) return true
+  return messages.reduce((bytes, frames) => bytes + estimateSize(frames), 0) >= FULL_READ_BYTES
 }
 
 /**

@@ -36,7 +36,7 @@ describe('the logger example', () => {
     const file = join(newFolder(), 'log')
     const logger = start('logger/logger', file, address)
     const sources = ['a', 'b'].map((name) => start('logger/source', name, 100, 40, address))
-    await Promise.all(sources.map((each) => each.endsWith(0)))
+    await Promise.all(sources.map((each) => each.endsWith(0, { mayWait: true })))
     // The last lines may still be in transit when their source exits
     await until(() => readFileSync(file, 'utf8').split('\n').length > 200 * 40, { interval: 50 })
     await logger.end()
@@ -86,7 +86,7 @@ describe('the logger example', () => {
       writeFileSync(file, cut)
       const logger = start('logger/logger', file, address)
       const source = start('logger/source', 'a', 1, 3, address)
-      await source.endsWith(0)
+      await source.endsWith(0, { mayWait: true })
       await until(() => readFileSync(file, 'utf8').includes('a.1 3 '))
       await logger.end()
       const text = readFileSync(file, 'utf8')

@@ -54,7 +54,7 @@ describe('the examples at large scale', function () {
     const file = join(newFolder(), 'log')
     const logger = start('logger/logger', file, address)
     const sources = ['a', 'b', 'c'].map((name) => start('logger/source', name, 1000, 20, address))
-    await Promise.all(sources.map((each) => each.endsWith(0)))
+    await Promise.all(sources.map((each) => each.endsWith(0, { mayWait: true })))
     // The last lines may still be in transit when their source exits
     await until(() => readFileSync(file, 'utf8').split('\n').length > 3000 * 20, { interval: 100 })
     await logger.end()

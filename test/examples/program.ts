@@ -115,12 +115,17 @@ export class Program {
     await this.endsWith(code)
   }
 
-  /** Waits until it exits by itself, and asserts the exit code. */
-  async endsWith(code: number): Promise<void> {
+  /**
+   * Waits until it exits by itself, and asserts the exit code.
+   *
+   * @param mayWait - Whether it ends with so many queued messages that it may warn about its slow exit.
+   */
+  async endsWith(code: number, { mayWait = false } = {}): Promise<void> {
     const timer = setTimeout(() => this.child.kill('SIGKILL'), DEADLINE_MS)
     const ending = await this.ended
     clearTimeout(timer)
-    assert.deepEqual([...ending, this.stderr], [code, null, ''], `${this.name}: ${this.lines.join('\n')}`)
+    const stderr = mayWait ? this.stderr.replace(/^czmq: waiting for queued messages .*\n/, '') : this.stderr
+    assert.deepEqual([...ending, stderr], [code, null, ''], `${this.name}: ${this.lines.join('\n')}`)
   }
 }
 

@@ -221,3 +221,34 @@ describePatched('conflate with several frames', () => {
     await sending
   })
 })
+
+describePatched('conflate over inproc', () => {
+  afterEach(closeAll)
+
+  it('delivers a message that was sent before the peer had bound', async () => {
+    const [push, pull] = [open(new Push({ conflate: true })), open(new Pull())]
+    push.connect('inproc://conflate-early')
+    await push.send('early')
+    await pull.bind('inproc://conflate-early')
+    assert.deepEqual((await pull.receive({ timeout: 5000 })).map(String), ['early'])
+  })
+
+  it('keeps the routing id of a Dealer', async () => {
+    const [dealer, router] = [open(new Dealer({ conflate: true, routingId: 'ada' })), open(new Router())]
+    await router.bind('inproc://conflate-id')
+    dealer.connect('inproc://conflate-id')
+    await dealer.send('hello')
+    assert.deepEqual((await router.receive({ timeout: 5000 })).map(String), ['ada', 'hello'])
+  })
+
+  it('lets the process exit if no peer ever binds', async () => {
+    const { code, stderr } = await runCode(`
+      import { Dealer, Pull, Push, Subscriber } from '$src/index.ts'
+      for (const Class of [Dealer, Pull, Push, Subscriber]) {
+        const socket = new Class({ conflate: true })
+        socket.connect('inproc://' + Class.name)
+        socket.close()
+      }`)
+    assert.deepEqual([code, stderr], [0, ''])
+  })
+})

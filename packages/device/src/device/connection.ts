@@ -124,7 +124,7 @@ export class Connection {
 
   /** Opens a session without restoring the state of an earlier one. */
   openFresh(): Promise<Session> {
-    if (this.mode === null) this.stateTracker.forget()
+    if (this.mode === null) this.#forgetState()
     else this.stateTracker.dropExpected()
     return this.open()
   }
@@ -139,6 +139,10 @@ export class Connection {
    */
   async open(signal?: AbortSignal, command = ''): Promise<Session> {
     const current = this.mode === null ? null : this.#session
+    const { temporaries } = this.stateTracker
+    if (current === null) temporaries.loseAll()
+    const variable = temporaries.takeLost(command)
+    if (variable !== null) throw this.#stateLostError(`the shell's variable ${variable}`)
     if (current !== null && !this.stateTracker.isCallerOutdated) return current
     if (signal?.aborted)
       throw new Cancelled('The signal was aborted', this.endpoint.describeState(current, false))
@@ -243,8 +247,13 @@ export class Connection {
 
   /** Closes the session, and gives up its state. */
   close(): Promise<void> {
-    this.stateTracker.forget()
+    this.#forgetState()
     return this.disconnect()
+  }
+
+  #forgetState(): void {
+    this.stateTracker.forget()
+    this.stateTracker.temporaries.clear()
   }
 
   /** Closes the session. Its state is restored or reported, as if the device had ended the session. */

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { EXIT_COMMAND } from '../session/exchange.ts'
 import type { Position } from '../session/session.ts'
+import { findChanges } from '../session/shell-changes.ts'
 import {
   describeLostState,
   describeUnrestorable,
@@ -10,11 +11,10 @@ import {
   PLAIN_CD,
   type SessionState,
 } from './session-state.ts'
+import { TemporaryVariables } from './temporary-variables.ts'
 
-/** Matches commands that change a shell's directory or user. */
-const DIRECTORY_OR_USER_COMMAND = /(^|[;&\n])\s*(cd|pushd|popd|su|newgrp|sudo +(su|-[is]))(\s|;|$)/
-/** Matches commands that set variables or options of a shell. */
-const SETTING_COMMAND = /(^|[;&\n])\s*((export|setenv|source|\.|set|unset|umask|alias)\s|\w+=\S*\s*(;|$))/
+/** Matches an assignment like that in `X=1; echo $X`. It counts as lasting, although the command reads it. */
+const SHORT_ASSIGNMENT = /(^|[;&\n]) *\w+=[^\s;]* *;/
 
 /**
  * One of the parties that share a device's session: the program itself, a run, a poll, or a client of an
@@ -44,6 +44,7 @@ export type LostState = SessionState | { readonly what: string }
 export class SessionStateTracker {
   /** A random ID, which changes whenever state is given up. */
   epoch: string = randomUUID()
+  readonly temporaries: TemporaryVariables = new TemporaryVariables()
   /** The mode and prompt after the login, and after the last command. */
   #loginPosition: Position | null = null
   #lastPosition: Position | null = null
@@ -113,12 +114,14 @@ export class SessionStateTracker {
   recordCommand(position: Position | null, command = '', isOk = true): void {
     if (position === null && EXIT_COMMAND.test(command)) this.forget()
     if (position === null) return
-    // A different prompt may mean another user's shell, which has its own directory
-    if (this.#cdCommands.length > 0 && position.prompt !== this.#lastPosition?.prompt)
-      this.#recordUnrepeatable('cd')
+    // After `exit`, or with a different prompt, this may be another shell, which has its own directory
+    const isOtherShell = EXIT_COMMAND.test(command) || position.prompt !== this.#lastPosition?.prompt
+    if (this.#cdCommands.length > 0 && isOtherShell) this.#recordUnrepeatable('cd')
     this.#lastPosition = position
     if (!position.isShell) return
-    const [isSetting, isMove] = [SETTING_COMMAND.test(command), DIRECTORY_OR_USER_COMMAND.test(command)]
+    const { hasChangedDirectoryOrUser: isMove, hasChangedSettings, temporaries } = findChanges(command)
+    const isSetting = hasChangedSettings || (temporaries.length > 0 && SHORT_ASSIGNMENT.test(command))
+    if (!isSetting) this.temporaries.add(temporaries)
     this.#isCallerOwner ||= isSetting || isMove
     this.#hasVariables ||= isSetting
     if (!PLAIN_CD.test(command) || this.#cdCommands.length === MAX_CD_STEPS) {

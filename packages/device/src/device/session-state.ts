@@ -2,6 +2,10 @@ import { createHash } from 'node:crypto'
 
 /** Matches a command that only changes the directory, and is safe to repeat. */
 export const PLAIN_CD: RegExp = /^\s*cd( +([\w~/.@+,:=][\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*"))?\s*$/
+/** Matches `cd -`. A restored session has the right directory, but not always the one before it. */
+const CD_BACK = /\bcd +-(?![^\s;&|])/
+/** Matches `cd ..`, which leads to another directory each time. */
+const CD_UP = /\bcd +[./]*\.\.\/?(?![^\s;&|])/
 /** The maximum number of `cd` commands that are repeated in a new session. */
 export const MAX_CD_STEPS = 64
 
@@ -31,7 +35,9 @@ export function hashCommand(command: string): string {
  * again.
  */
 export function describeUnrestorable(state: SessionState, next: string): string | null {
-  if (state.unrepeatable.some((each) => each !== hashCommand(next))) return "the shell's directory or user"
+  const repeated = CD_UP.test(next) ? null : hashCommand(next)
+  if (state.unrepeatable.some((each) => each !== repeated)) return "the shell's directory or user"
+  if (state.cdCommands.length > 0 && CD_BACK.test(next)) return "the shell's previous directory"
   if (state.hasVariables) return "the shell's variables"
   const prompt = state.unreachablePrompt
   return prompt === null ? null : `the mode with the prompt ${JSON.stringify(prompt)}`

@@ -31,6 +31,8 @@ export async function transfer(
     const checksum = options.checksum === false ? undefined : data?.checksum
     // Throws if the checksum command cannot take this name, so that the file is not copied in vain
     if (checksum) quoteFileName(remote, data)
+    // If the session's state is lost, that error must come before the file is replaced
+    if (checksum && 'source' in end) await connection.open(signal)
     const hash = checksum && createHash(checksum.algorithm)
     const throttled = throttle(progress)
     const report: ProgressCallback = (bytes, total) => {

@@ -21,7 +21,7 @@ const LAUNCHERS: ReadonlyMap<string, RegExp> = new Map([
 const QUIET_COMMANDS = new Set(['', 'cd', 'export', 'unset', 'umask', 'ulimit', 'clear', 'true', 'echo'])
 
 /** A command without its launchers and assignments. */
-interface Program {
+export interface Program {
   /** The name without its folder; empty if the launchers have no command. */
   readonly name: string
   readonly args: readonly string[]
@@ -29,7 +29,7 @@ interface Program {
   readonly launchers: readonly string[]
 }
 
-function findProgram({ words }: SimpleCommand): Program {
+export function findProgram({ words }: SimpleCommand): Program {
   const launchers: string[] = []
   let withValue: RegExp | undefined
   for (let at = 0; at < words.length; at++) {
@@ -69,6 +69,14 @@ function isInteractive({ name, args, launchers }: Program): boolean {
   if (name === 'runuser' && hasOption(/^(-u|--user)/)) return SHELL.test(args.at(-1)?.split('/').at(-1) ?? '')
   const takesUser = ['su', 'runuser', 'login', 'newgrp'].includes(name)
   return takesUser && countOperands(args, /^(-[a-z]*[sgGw]|--(shell|group|supp-group))$/) <= 1
+}
+
+/** Returns whether a program starts a shell of another user or group. */
+export function changesUser(program: Program): boolean {
+  const { name, launchers } = program
+  const isSameUser =
+    (SHELL.test(name) || name === 'vtysh') && !launchers.some((word) => /^(sudo|doas)$/.test(word))
+  return isInteractive(program) && !isSameUser
 }
 
 /** Counts the arguments that are neither options nor their values. */

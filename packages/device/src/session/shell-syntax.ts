@@ -9,6 +9,8 @@ export interface SimpleCommand {
   readonly start: number
   /** Whether its input or output is a file or a pipe instead of the terminal. */
   readonly isRedirected: boolean
+  /** Whether it is inside parentheses or a command substitution. */
+  readonly isInSubshell: boolean
 }
 
 /** The lines that a shell reads before it runs any of them. */
@@ -48,6 +50,7 @@ export function readStatement(script: string, start = 0): Statement {
 interface List {
   /** The keywords and brackets of the open blocks. */
   readonly blocks: string[]
+  openParentheses: number
   command: { words: string[]; start: number; isRedirected: boolean }
   /** Whether an operator such as `&&` still lacks its command. */
   isContinued: boolean
@@ -71,7 +74,7 @@ class Reader {
 
   /** Reads up to the end of the statement, or of the substitution. Returns whether that end exists. */
   readList(depth: number): boolean {
-    const list: List = { blocks: [], command: emptyCommand(), isContinued: false }
+    const list: List = { blocks: [], openParentheses: 0, command: emptyCommand(), isContinued: false }
     if (depth > MAX_DEPTH) this.#cut()
     while (this.at < this.#text.length) {
       if (this.#take(BLANKS) !== null) continue
@@ -81,7 +84,7 @@ class Reader {
       else if (/[<>]/.test(operator)) this.#addRedirection(list, operator, depth)
       else if (this.#addOperator(list, operator, depth)) return !this.#isCut
     }
-    this.#endCommand(list)
+    this.#endCommand(list, depth)
     return depth === 0 && isClosed(list) && !this.#isCut && this.#documents.length === 0
   }
 
@@ -94,12 +97,18 @@ class Reader {
     const isArray = command.words.at(-1)?.endsWith('=')
     command.isRedirected ||= isPipe
     if (isPattern || isFunction) command.words = []
-    this.#endCommand(list)
+    this.#endCommand(list, depth)
     list.command.isRedirected = isPipe
     list.isContinued ||= isPipe || (isFunction && !isArray) || operator === '&&' || operator === '||'
     this.hasJob ||= operator === '&'
-    if (operator === '(' && !isFunction) blocks.push(operator)
-    if (operator === ')' && !isPattern) return blocks.pop() === undefined && depth > 0
+    if (operator === '(' && !isFunction) {
+      blocks.push(operator)
+      list.openParentheses++
+    }
+    if (operator === ')' && !isPattern) {
+      list.openParentheses--
+      return blocks.pop() === undefined && depth > 0
+    }
     if (operator !== '\n') return false
     this.#skipDocuments()
     if (depth > 0 || !isClosed(list)) return false
@@ -131,8 +140,9 @@ class Reader {
     if (/^\d*<<-?$/.test(operator)) this.#documents.push({ delimiter, isIndented: operator.endsWith('-') })
   }
 
-  #endCommand(list: List): void {
-    if (list.command.words.length > 0) this.commands.push(list.command)
+  #endCommand(list: List, depth: number): void {
+    const isInSubshell = depth > 0 || list.openParentheses > 0
+    if (list.command.words.length > 0) this.commands.push({ ...list.command, isInSubshell })
     list.command = emptyCommand()
   }
 

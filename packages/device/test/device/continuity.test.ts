@@ -1,5 +1,6 @@
 import { equal, rejects } from 'node:assert/strict'
-import { device } from '../../src/index.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { type Device, device } from '../../src/index.ts'
 import { itNeeding } from '../bed/programs.ts'
 import { fixedScript, withScript } from '../bed/scripted.ts'
 
@@ -41,4 +42,68 @@ describe('after a session has ended', () => {
       await rejects(host('pwd'), { name: 'ConnectionLost', delivered: false, message: /directory/ })
     },
   )
+})
+
+describe("after a shell's session has been cut", () => {
+  /** Runs the commands, and then kills the shell while it is idle. */
+  async function runAndCut(host: Device, commands: readonly string[]): Promise<void> {
+    for (const command of commands) await host(command)
+    process.kill(Number(await host('echo $$')), 'SIGKILL')
+    await until(() => host.mode === null)
+  }
+
+  const losses: [commands: string[], next: string, lost: RegExp][] = [
+    [['A=$(date +%F)'], 'true', /variables/],
+    [['A="b c"'], 'true', /variables/],
+    [['A=1\necho done'], 'true', /variables/],
+    [['A=1 B=2 && echo $A'], 'true', /variables/],
+    [['A=1; echo $A'], 'true', /variables/],
+    [['PATH="$PATH:/a b"'], 'true', /variables/],
+    [['if true; then export A=1; fi'], 'true', /variables/],
+    [['read A <<END\nb\nEND'], 'true', /variables/],
+    [['eval A=1'], 'true', /variables/],
+    [['ulimit -n 100'], 'true', /variables/],
+    [['A=$(date +%F)\necho $A'], 'echo "$A"', /variable A/],
+    [['if true; then cd /usr; fi'], 'true', /directory/],
+    [['false || cd /usr'], 'true', /directory/],
+    [['(true); { cd /usr; }'], 'true', /directory/],
+    [['sh', 'cd /usr', 'exit'], 'true', /directory/],
+    [['cd /usr', 'cd /'], 'cd -', /previous directory/],
+    [['cd /usr/lib', 'cd .. && pwd'], 'cd .. && pwd', /directory/],
+  ]
+  for (const [commands, next, message] of losses)
+    itNeeding(
+      ['script'],
+      `${JSON.stringify(next)} fails once after ${JSON.stringify(commands)}`,
+      async () => {
+        await using host = device('local:///bin/sh')
+        await runAndCut(host, commands)
+        await rejects(host(next), { name: 'ConnectionLost', delivered: false, message })
+        equal(await host('echo next'), 'next')
+      },
+    )
+
+  for (const [command, next] of [
+    ['A=1 true', 'echo "next$A"'],
+    ['(cd /usr; A=1; export B=2)', 'echo next'],
+    ['echo "$(cd /usr; pwd)" "; cd /"', 'echo next'],
+    ['cat <<END\ncd /usr\nexport A=1\nEND', 'echo next'],
+    ['ulimit -n', 'echo next'],
+    ['A=$(date +%F)\necho $A', 'echo next'],
+    ['A=$(echo next)\necho $A', 'A=$(echo next)\necho $A'],
+    ['A=$(echo next)\necho $A', 'for A in next; do echo $A; done'],
+  ] as const)
+    itNeeding(['script'], `${JSON.stringify(next)} runs after ${JSON.stringify(command)}`, async () => {
+      await using host = device('local:///bin/sh')
+      await runAndCut(host, [command])
+      equal(await host(next), 'next')
+    })
+
+  itNeeding(['script'], "a script's variable is reported as lost when a later command reads it", async () => {
+    await using host = device('local:///bin/sh')
+    await runAndCut(host, ['A=$(echo b c)\necho $A'])
+    await host('true')
+    await rejects(host('echo $A'), { name: 'ConnectionLost', delivered: false, message: /variable A/ })
+    equal(await host('echo "[$A]"'), '[]')
+  })
 })

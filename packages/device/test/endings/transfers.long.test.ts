@@ -130,6 +130,15 @@ describeMatrix('a transfer', (scenario) => {
     assertUnchanged(cell)
   })
 
+  scenario('reports that loss before an upload replaces its file', ['ssh2'], async (cell) => {
+    const host = await cell.createDevice()
+    await host('export A=1')
+    cell.link.cut()
+    await until(() => host.mode === null)
+    const { delivered } = await failureOf(host.upload(...createFiles(cell, 'upload')), 'ConnectionLost')
+    deepEqual([delivered, statSync(`${cell.far}/file`).size], [false, 'good'.length])
+  })
+
   scenario('keeps the local file if progress throws', SSH, async (cell) => {
     const progress = () => {
       throw new RangeError('mine')

@@ -14,6 +14,7 @@ import { adaptDocuments } from '../../scripts/release/pack/documents.mjs'
 import { findBuiltPackages } from '../../scripts/release/pack/tarballs.mjs'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
 import { freshFolder, temporaryFolder } from '../helpers/folder.ts'
+import { isLinux } from '../helpers/linux.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import { makeSandbox } from './sandbox.ts'
 
@@ -175,8 +176,7 @@ the end
   })
 
   it('restores a cached build if the sources and compiler are unchanged', function () {
-    if (thisMachine().platform !== 'linux' || !existsSync('/usr/bin/x86_64-linux-gnu-g++'))
-      skipWithout(this, 'g++ for Linux x64')
+    if (!isLinux || !existsSync('/usr/bin/x86_64-linux-gnu-g++')) skipWithout(this, 'g++ for Linux x64')
     const { machine, said, describe } = project()
     const own = { ...machine, env: { ...machine.env, XDG_CACHE_HOME: join(folder, 'cache') } }
     const target = targetOf('linux-x64')

@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../../helpers/child.ts'
+import { itOnLinux } from '../../helpers/linux.ts'
 
 describe('zproxy and zgossip', () => {
-  it('throw EPIPE at once if their thread ends, and do not time out because the process was suspended', async () => {
-    const { stdout, stderr, code } = await runCode(
-      `
+  // Elsewhere, a thread that blocks cannot see the end of another one
+  itOnLinux(
+    'throw EPIPE at once if their thread ends, and do not time out because the process was suspended',
+    async () => {
+      const { stdout, stderr, code } = await runCode(
+        `
       import { syncBuiltinESMExports } from 'node:module'
       import workerThreads from 'node:worker_threads'
       import { zgossip, zproxy } from '$src/index.ts'
@@ -44,20 +48,21 @@ describe('zproxy and zgossip', () => {
       let readings = 0
       process.uptime = () => uptime() + (++readings > 1 ? 60 : 0)
       attempt('after a stop', () => zproxy.destroy(zproxy.new()))`,
-    )
-    const expected = [
-      'zproxy.new EPIPE soon',
-      'zgossip.new EPIPE soon',
-      'pause EPIPE soon',
-      'resume EPIPE soon',
-      'destroy done soon',
-      'status EPIPE soon',
-      'destroy done soon',
-      'after a stop done soon',
-      '',
-    ]
-    assert.deepEqual({ stdout, stderr, code }, { stdout: expected.join('\n'), stderr: '', code: 0 })
-  })
+      )
+      const expected = [
+        'zproxy.new EPIPE soon',
+        'zgossip.new EPIPE soon',
+        'pause EPIPE soon',
+        'resume EPIPE soon',
+        'destroy done soon',
+        'status EPIPE soon',
+        'destroy done soon',
+        'after a stop done soon',
+        '',
+      ]
+      assert.deepEqual({ stdout, stderr, code }, { stdout: expected.join('\n'), stderr: '', code: 0 })
+    },
+  )
 })
 
 describe("if Node's permission model forbids threads,", () => {

@@ -140,7 +140,7 @@ export async function endingPeers(script: Script): Promise<void> {
   // A socket with a full queue would not notice the end of its peer. Its port may be given to another test
   const socket = script.open(type, { receiveHighWaterMark: 0, reconnectInterval: 600_000, ...option })
   const events = script.closeAtEnd(socket.events)
-  const nextEvent = (name: 'handshake' | 'disconnect'): Promise<unknown> =>
+  const nextEvent = (name: 'handshake' | 'disconnect' | 'connect:retry'): Promise<unknown> =>
     new Promise((resolve) => events.once(name, resolve))
   let sink = socket
   let proxy: MessageProxy | null = null
@@ -184,7 +184,8 @@ export async function endingPeers(script: Script): Promise<void> {
     if (!isPatched) proxy?.pause()
     const disconnects = random.chance(50)
     script.log.push(`after ${style}, ${name} ${disconnects ? 'is disconnected' : 'ends'}`)
-    const ended = nextEvent('disconnect')
+    // libzmq reports a disconnection before it removes the connection, and a retry afterwards
+    const ended = nextEvent('immediate' in option ? 'connect:retry' : 'disconnect')
     if (disconnects) socket.disconnect(address)
     else peer.close()
     if (!disconnects) await ended

@@ -28,7 +28,7 @@ describe('the headline results in the READMEs', () => {
 
   it('match the benchmark against gRPC', () => {
     const [sequential = 0, concurrent = 0] = ['sequential calls', '64 calls in flight'].map((title) => {
-      const [, remote = 0, , grpc = 0] = numbersOf('remote', title)
+      const [remote = 0, grpc = 0] = numbersOf('remote', title)
       return remote / grpc
     })
     for (const page of ['README.md', 'packages/remote/README.md']) {

@@ -29,7 +29,13 @@ describe('an event loop iteration with asynchronous sockets', () => {
   })
 
   it('ends after a few hundred small messages', async () => {
-    const messages = await messagesInOneTurn(1, 2000)
+    // Stop the sockets' clock. On a busy machine, their limit of time would end the iteration first
+    const { uptime } = process
+    const now = uptime()
+    process.uptime = () => now
+    const messages = await messagesInOneTurn(1, 2000).finally(() => {
+      process.uptime = uptime
+    })
     assert.ok(messages > 50 && messages < 2000, `${messages} messages`)
   })
 

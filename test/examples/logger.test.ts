@@ -86,7 +86,7 @@ describe('the logger example', () => {
       writeFileSync(file, cut)
       const logger = start('logger/logger', file, address)
       const source = start('logger/source', 'a', 1, 3, address)
-      await source.endsWith(0, { mayWait: true })
+      await source.endsWith(0)
       await until(() => readFileSync(file, 'utf8').includes('a.1 3 '))
       await logger.end()
       const text = readFileSync(file, 'utf8')

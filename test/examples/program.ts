@@ -118,7 +118,7 @@ export class Program {
   /**
    * Waits until it exits by itself, and asserts the exit code.
    *
-   * @param mayWait - Whether it ends with so many queued messages that it may warn about its slow exit.
+   * @param mayWait - Allows the warning about a slow exit, for a program that ends with many queued messages.
    */
   async endsWith(code: number, { mayWait = false } = {}): Promise<void> {
     const timer = setTimeout(() => this.child.kill('SIGKILL'), DEADLINE_MS)

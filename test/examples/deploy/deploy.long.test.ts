@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Network } from '../../../packages/remote/test/helpers/network.ts'
 import { describeWith } from '../../helpers/describe-with.ts'
 import { skipUnlessLinux } from '../../helpers/linux.ts'
+import { SharedClock } from '../../helpers/shared-clock.ts'
 import { skipWithout } from '../../helpers/skip.ts'
 import { until } from '../../helpers/until.ts'
 import { Deployment } from './deployment.ts'
@@ -25,11 +26,12 @@ let key: string
 function testCommands(unitsOf: (folder: string) => Unit[]): void {
   let network: Network | null = null
   let deployment: Deployment
+  let clock: SharedClock | undefined
   const get = (path: string, ...options: string[]): Promise<string> =>
     deployment
       .runAsAdmin('curl', '--silent', '--write-out', '%{http_code}', ...options, GATEWAY + path)
       .succeeded()
-  /** For responses that depend on the gateway's probes, which give up on a stalled process after 2 s. */
+  /** For responses that depend on the gateway's periodic probes. */
   const waitForResponse = (pattern: RegExp, path: string, ...options: string[]): Promise<void> =>
     until(async () => pattern.test(await get(path, ...options)), {
       description: `${pattern} in ${path}`,
@@ -40,12 +42,18 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     network = Network.make() ?? skipWithout(this, 'root, for network namespaces')
     network.enableLoopback()
     deployment = new Deployment({ network, folder }, unitsOf(folder))
+    // The services keep the example's timeouts and heartbeats, which a stall would exceed
+    clock = new SharedClock()
     await deployment.start()
   })
 
   after(async () => {
-    await deployment?.close()
-    network?.close()
+    try {
+      await deployment?.close()
+    } finally {
+      clock?.close()
+      network?.close()
+    }
   })
 
   it('run the services as a non-root user who cannot modify the program or the secrets', async () => {

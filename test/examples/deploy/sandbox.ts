@@ -48,12 +48,14 @@ function mountOptions({ source, target, isWritable }: Mount): string[] {
 
 function sandboxOptions({ folder }: Site, { mounts, environment }: Unit): string[] {
   const system = ['/usr', '/bin', '/sbin', '/lib', '/lib64', '/etc/ld.so.cache', '/etc/alternatives']
+  const { LD_PRELOAD = '', CZMQ_TEST_CLOCK = '' } = process.env
+  const clockFiles = [...LD_PRELOAD.split(':'), CZMQ_TEST_CLOCK]
   // bwrap cannot mount on a symbolic link
   const CZMQ_LIBRARY = isAbsolute(library.path) ? realpathSync(library.path) : library.path
   // Node may have libraries beside its folder
-  const programs = [dirname(dirname(process.execPath)), ROOT, CZMQ_LIBRARY].filter(isAbsolute)
+  const programs = [dirname(dirname(process.execPath)), ROOT, CZMQ_LIBRARY, ...clockFiles].filter(isAbsolute)
   const PATH = (environment.PATH ?? '$PATH').replace('$PATH', `${dirname(process.execPath)}:/usr/bin:/bin`)
-  const variables = { ...environment, PATH, CZMQ_LIBRARY }
+  const variables = { ...environment, PATH, CZMQ_LIBRARY, LD_PRELOAD, CZMQ_TEST_CLOCK }
   return [
     ['--unshare-pid', '--as-pid-1', '--die-with-parent', '--clearenv', '--proc', '/proc', '--dev', '/dev'],
     // Before the repository and Node, which may be in /tmp

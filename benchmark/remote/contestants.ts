@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { findNativeFile, nativeFile } from '../native-package.ts'
 
 /** A column of the tables. */
 export interface Entry {
@@ -40,7 +41,11 @@ export function contestants(keys: string, base: string | undefined): Record<stri
     title: '@czmq/remote on libzmq',
     isOptional: true,
   })
-  const other = base && { CZMQ_REMOTE: resolve(base, 'packages/remote/dist/index.js'), CZMQ_LIBRARY: '' }
+  const other = base && {
+    CZMQ_REMOTE: resolve(base, 'packages/remote/dist/index.js'),
+    // A native package contains the addon, so each checkout needs its own
+    ...(process.env.CZMQ_LIBRARY === nativeFile && { CZMQ_LIBRARY: findNativeFile(base) ?? '' }),
+  }
   return {
     ...withSecureVariant('raw', 'CURVE', { title: 'sockets alone' }),
     ...withSecureVariant('czmq-remote', 'CURVE', { title: '@czmq/remote' }),

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { keepAwake } from '../keep-awake.ts'
 import { formatInteger, formatTable, installPeers, median, type Program, start } from '../measure.ts'
-import { preferNativePackage } from '../native-package.ts'
+import { findNativeFile, preferNativePackage } from '../native-package.ts'
 import { BASELINES, contestants, type Entry } from './contestants.ts'
 import { readCpuTime } from './cpu-time.ts'
 import { type Measurement, measurements, warmUpCount } from './measurements.ts'
@@ -77,7 +77,8 @@ async function main(): Promise<void> {
     allowPositionals: true,
     options: { runs: { type: 'string', default: '5' }, only: { type: 'string' }, base: { type: 'string' } },
   })
-  preferNativePackage()
+  // Both checkouts must use the same kind of library
+  if (values.base === undefined || findNativeFile(values.base)) preferNativePackage()
   const names = positionals.length > 0 ? positionals : [...Object.keys(measurements), 'pyro']
   const others = names.filter((each) => each !== 'pyro')
   if (others.length > 0) await compare(others, values)

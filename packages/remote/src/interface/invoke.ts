@@ -18,8 +18,7 @@ export function findMember(members: Members, name: string, where: string): Membe
   const wants = memberName === name ? 'method' : 'attribute'
   if (!member) throw createNotFoundError(members, memberName, wants, where)
   if (member.kind !== wants) throw createMisuseError(member, where)
-  if (name.startsWith('=') && !member.settable)
-    throw new BadRequest(`Attribute '${memberName}' cannot be set`)
+  if (name[0] === '=' && !member.settable) throw new BadRequest(`Attribute '${memberName}' cannot be set`)
   return member
 }
 
@@ -44,8 +43,8 @@ function createMisuseError({ name, kind }: Member, where: string): MethodNotFoun
 
 /** Calls a method, or reads or sets an attribute. */
 export function invokeMember(target: object, member: Member, name: string, args: Arguments): unknown {
-  if (name.startsWith('.')) return Reflect.get(target, member.name)
-  if (name.startsWith('=')) return void Reflect.set(target, member.name, Array.isArray(args) ? args[0] : args)
+  if (name[0] === '.') return Reflect.get(target, member.name)
+  if (name[0] === '=') return void Reflect.set(target, member.name, Array.isArray(args) ? args[0] : args)
   const body = Reflect.get(target, member.name) as (...values: unknown[]) => unknown
   const values = member.raw ? [args] : bindArguments(member, args)
   if (!member.schema && !member.onError) return Reflect.apply(body, target, values)

@@ -25,6 +25,8 @@ const MAX_DEPTH = 8
 const STRING_CACHE_SIZE = 512
 const MAX_CACHED_LENGTH = 40
 const stringCache: string[] = new Array<string>(STRING_CACHE_SIZE).fill('')
+/** The bytes of the cached strings, which compare faster than their characters. */
+const cachedBytes = new Uint8Array(STRING_CACHE_SIZE * MAX_CACHED_LENGTH)
 
 let inputBytes: Buffer = Buffer.alloc(0)
 let inputOffset = 0
@@ -65,27 +67,35 @@ function readInteger(): number | undefined {
 
 /** Reads an ASCII string without escapes. */
 function readString(): string | undefined {
-  const start = ++inputOffset
+  // V8 keeps local variables in registers, unlike those of the module
+  const bytes = inputBytes
+  const start = inputOffset + 1
+  let end = start
   let hash = 0
-  let byte = inputBytes[inputOffset] as number
-  while (byte !== QUOTE) {
+  for (let byte = bytes[end] as number; byte !== QUOTE; byte = bytes[++end] as number) {
     if (!(byte >= 0x20 && byte < 0x80) || byte === BACKSLASH) return undefined
-    hash = (hash * 31 + byte) | 0
-    byte = inputBytes[++inputOffset] as number
+    hash = (Math.imul(hash, 31) + byte) | 0
   }
-  return getCachedString(start, inputOffset++, hash & (STRING_CACHE_SIZE - 1))
+  inputOffset = end + 1
+  return getCachedString(bytes, start, end, hash & (STRING_CACHE_SIZE - 1))
 }
 
-function getCachedString(start: number, end: number, slot: number): string {
+function getCachedString(bytes: Buffer, start: number, end: number, slot: number): string {
   const cachedString = stringCache[slot] as string
-  if (matchesBytes(cachedString, start, end)) return cachedString
-  const text = inputBytes.toString('latin1', start, end)
-  if (text.length <= MAX_CACHED_LENGTH) stringCache[slot] = text
+  const shift = slot * MAX_CACHED_LENGTH - start
+  if (cachedString.length === end - start) {
+    let index = start
+    while (index < end && cachedBytes[shift + index] === bytes[index]) index++
+    if (index === end) return cachedString
+  }
+  const text = bytes.toString('latin1', start, end)
+  if (text.length > MAX_CACHED_LENGTH) return text
+  for (let index = start; index < end; index++) cachedBytes[shift + index] = bytes[index] as number
+  stringCache[slot] = text
   return text
 }
 
-function matchesBytes(text: string, start: number, end: number): boolean {
-  if (text.length !== end - start) return false
+function matchesBytes(text: string, start: number): boolean {
   for (let index = 0; index < text.length; index++)
     if (text.charCodeAt(index) !== inputBytes[start + index]) return false
   return true
@@ -146,7 +156,7 @@ const LITERALS: readonly (readonly [text: string, value: boolean | null])[] = [
 
 function readLiteral(): boolean | null | undefined {
   for (const [text, value] of LITERALS) {
-    if (!matchesBytes(text, inputOffset, inputOffset + text.length)) continue
+    if (!matchesBytes(text, inputOffset)) continue
     inputOffset += text.length
     return value
   }

@@ -12,6 +12,7 @@ import type { StreamSource } from './streams/stream-source.ts'
 
 /** While a method reads an upload, its caller is notified at most this many times within its timeout. */
 const REPORTS_PER_TIMEOUT = 10
+const NO_STREAMS: readonly SentStream[] = []
 
 /**
  * The owner of an incoming call: of its context, of the references in its arguments, and of the streams in
@@ -149,10 +150,10 @@ export class ServedCall implements CallOwner, InflowOwner, References {
    */
   succeed(sent?: SentReferences): void {
     this.#hasEnded = true
-    const streams = sent?.streams ?? []
+    const streams = sent?.streams ?? NO_STREAMS
     if (!this.isDecoded && hasReferences(this.header.args)) this.#decodeForLater()
     if (this.#parts) this.#followParts(this.#parts, streams)
-    this.#follow(streams)
+    if (streams.length > 0 || this.#uploads) this.#follow(streams)
     if (sent && sent.ids.length > 0) this.#releaseWith(sent)
     else if (this.#results || this.#parts) releaseAll(this.#takeResults())
     this.context.end(streams.length > 0 ? 'streaming' : 'complete')

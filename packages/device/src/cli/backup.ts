@@ -50,6 +50,7 @@ async function backUpOnce(inventory: Inventory, path: string, flags: BackupFlags
   const toResult = (outcome: Outcome<Change>) => toBackupResult(outcome, time.trim())
   await runOnAll(inventory, work, toResult, {
     ...flags,
+    isImmediate: true,
     summary: (results) => formatBackupSummary(results, time),
   })
   // When hiding secrets, do not commit the files of devices that failed. An earlier run may have written them

@@ -2,7 +2,7 @@ import { collectWarnings } from '../device/guard.ts'
 import type { Reply } from '../device/reply.ts'
 import type { Warning } from '../device/warnings.ts'
 import type { Inventory } from '../inventory/inventory.ts'
-import type { Outcome, Work } from '../inventory/run.ts'
+import { markImmediate, type Outcome, type Work } from '../inventory/run.ts'
 import { Cancelled } from '../target/errors.ts'
 import { type DeviceFlags, loadInventory } from './devices.ts'
 import { interruption, isOnlyReaderGone, markFailure, printDiagnostic, requireOutput } from './ending.ts'
@@ -25,6 +25,7 @@ export async function run(words: readonly string[], flags: OutputFlags & AnswerF
   await runOnAll(await loadInventory(flags), work, (outcome) => toReplyResult(outcome, flags), {
     ...flags,
     effect: 'unknown',
+    isImmediate: true,
   })
 }
 
@@ -34,6 +35,8 @@ interface WorkOptions extends Pick<OutputFlags, 'limit' | 'json'> {
    * never, only after all devices have finished (`unknown`), or at any time (`reads`).
    */
   effect?: 'changes' | 'unknown' | 'reads'
+  /** Whether the work makes all its calls before its first `await`. */
+  isImmediate?: boolean
   /** Returns extra text for the progress line. */
   detail?: () => string
   /** Formats the final output, instead of the default summary. */
@@ -45,7 +48,7 @@ export async function runOnAll<T>(
   inventory: Inventory,
   work: Work<T>,
   toResult: (outcome: Outcome<T>) => Result,
-  { limit, json, detail, summary = formatSummary, effect = 'changes' }: WorkOptions,
+  { limit, json, detail, summary = formatSummary, effect = 'changes', isImmediate }: WorkOptions,
 ): Promise<void> {
   if (effect === 'changes') requireOutput()
   const names = [...inventory].map(({ name }) => name)
@@ -60,7 +63,7 @@ export async function runOnAll<T>(
     )
   }
   const options = { signal: interruption, ...(limit !== undefined && { limit }) }
-  for await (const outcome of inventory.run(watched, options)) {
+  for await (const outcome of inventory.run(isImmediate ? markImmediate(watched) : watched, options)) {
     const result = toResult(outcome)
     if (outcome.error instanceof Cancelled) stopped.push(outcome.error)
     else results.set(outcome.device, result)

@@ -17,6 +17,11 @@ interface Scope {
 export interface TemporaryUse {
   /** Runs a function that calls the device. */
   run<T>(work: () => Promise<T>): Promise<T>
+  /**
+   * Like `run`, for a function that makes all its calls before its first `await`. It needs no
+   * `AsyncLocalStorage`, which slows down every promise of the process before Node.js 24.
+   */
+  runImmediate<T>(work: () => Promise<T>): Promise<T>
   /** Whether this use has opened the session, and has left a trial commit that closing would roll back. */
   readonly hasLeftTrial: boolean
   /** Whether this use has called the device. */
@@ -35,6 +40,8 @@ export class CallQueue {
   readonly #connection: Connection
   readonly #queue: Queue
   readonly #program = createCaller()
+  /** The scope of the function that `runImmediate` is calling. */
+  #immediateScope: Scope | undefined
   #useCount = 0
   #isSessionTemporary = false
   /** The last epoch in which a caller other than a run or poll has set state. */
@@ -46,7 +53,7 @@ export class CallQueue {
   }
 
   run<T>(call: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    const scope = scopes.getStore()
+    const scope = this.#immediateScope ?? scopes.getStore()
     const { caller, isTemporary } =
       scope?.queue === this ? scope : { caller: this.#program, isTemporary: false }
     const tracker = this.#connection.stateTracker
@@ -70,10 +77,19 @@ export class CallQueue {
     const caller = createCaller()
     let hasOpened = false
     this.#useCount++
+    const beginScope = (): Scope => {
+      if (connection.mode === null) hasOpened = this.#isSessionTemporary = true
+      return { queue: this, caller, isTemporary: true }
+    }
     return {
-      run: (work) => {
-        if (connection.mode === null) hasOpened = this.#isSessionTemporary = true
-        return runInScope({ queue: this, caller, isTemporary: true }, work)
+      run: (work) => runInScope(beginScope(), work),
+      runImmediate: (work) => {
+        this.#immediateScope = beginScope()
+        try {
+          return work()
+        } finally {
+          this.#immediateScope = undefined
+        }
       },
       get hasLeftTrial() {
         return hasOpened && caller.state !== null && connection.trial.isHeld
@@ -102,7 +118,6 @@ async function runInScope<T>(scope: Scope, work: () => Promise<T>): Promise<T> {
     return await scopes.run(scope, work)
   } finally {
     scope.queue = null
-    // Before Node.js 24, an enabled storage slows down every promise of the process
     if (--scopeCount === 0) scopes.disable()
   }
 }

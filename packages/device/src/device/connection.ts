@@ -281,7 +281,11 @@ export class Connection {
     const [start, { typedCount }] = [performance.now(), session]
     const { maxOutput = this.#options.maxOutput, timeout = this.#options.timeout } = options
     try {
-      const output = await session.run(command, this.#listRules(), { ...options, maxOutput, timeout })
+      const output = await session.run(
+        command,
+        this.#listRules(),
+        Object.assign({}, options, { maxOutput, timeout }),
+      )
       this.stateTracker.recordCommand(
         session.mode === null ? null : session.position,
         command,

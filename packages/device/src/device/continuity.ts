@@ -83,7 +83,7 @@ export class SessionStateTracker {
       // A call that has not used the session leaves an outdated caller as it is
       if (this.#expected === null) {
         const { state, epoch } = this
-        const isOwner = this.#isCallerOwner || !isDeepStrictEqual(before, state)
+        const isOwner = this.#isCallerOwner || (before !== state && !isDeepStrictEqual(before, state))
         Object.assign(caller, { epoch, state: isOwner ? state : null })
       }
       this.#expected = null

@@ -165,8 +165,12 @@ export function device(target: Target | readonly Target[], options: DeviceOption
     })
   const on: Device['on'] = (event, listener) => connection.observer.on(event, listener)
   const copier: Copier = (...callOptions) => transfer(connection, ...callOptions)
+  const { upload, download } = createFileMethods(connection.name, copier, (work, signal) =>
+    queue.run(work, signal),
+  )
   const parts = {
-    ...createFileMethods(connection.name, copier, (work, signal) => queue.run(work, signal)),
+    upload,
+    download,
     run,
     enter,
     configure: async (text: string | readonly string[], callOptions: ConfigureOptions = {}) => {

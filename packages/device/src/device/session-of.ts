@@ -36,7 +36,6 @@ export function createSession(
   )
   const isLocalShell = address.protocol === 'local' && SHELL_COMMAND.test(address.host)
   const session: Session = new Session({
-    ...context,
     transport: guardTransport(observedTransport, guard),
     behaviour,
     recording: replay,
@@ -45,6 +44,7 @@ export function createSession(
     // program in it
     isShell: () => (replay === null ? isLocalShell && session.mode === null : replay.nextSetup !== null),
     onState: (state) => observer.state(state),
+    ...context,
   })
   return { session, replay }
 }

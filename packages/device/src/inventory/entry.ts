@@ -127,7 +127,7 @@ export function indexByName(
       const other = lines.get(name)
       if (other !== undefined) throw complain(name, [other, line])
       lines.set(name, line)
-      return [name, { ...entry, name, target: { ...entry.target, name } }]
+      return [name, { ...entry, name, target: Object.assign({}, entry.target, { name }) }]
     }),
   )
 }

@@ -40,6 +40,14 @@ export type Outcome<T> =
  */
 export type Work<T> = (device: Device, entry: Entry, signal: AbortSignal) => Promise<T>
 
+const immediateWork = new WeakSet<Work<unknown>>()
+
+/** Declares that a function makes all its calls before its first `await`, which makes it cheaper to run. */
+export function markImmediate<T>(work: Work<T>): Work<T> {
+  immediateWork.add(work)
+  return work
+}
+
 interface Job<T> {
   readonly entries: Iterable<Entry>
   readonly deviceOf: (entry: Entry) => Device
@@ -118,7 +126,8 @@ async function runOnDevice<T>(
     const device = deviceOf(entry)
     use = queueOf(device).beginUse()
     try {
-      const value = await use.run(() => work(device, entry, signal))
+      const call = (): Promise<T> => work(device, entry, signal)
+      const value = await (immediateWork.has(work) ? use.runImmediate(call) : use.run(call))
       if (use.hasLeftTrial)
         throw new DeviceError(`${ROLLED_BACK_MESSAGE}. Call confirm() before the function returns`, {
           device: name,

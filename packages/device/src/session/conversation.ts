@@ -127,14 +127,8 @@ export class Conversation {
       // A rule may have changed the state
       dialogue.enter(this.mode)
       const { lacksCharacters } = exchange.echo
-      return {
-        ...splitEnding(text),
-        status: isShellEnd(end) ? end.shell.status : null,
-        hasFailed,
-        questions,
-        hasPaged,
-        lacksCharacters,
-      }
+      const status = isShellEnd(end) ? end.shell.status : null
+      return { status, hasFailed, questions, hasPaged, lacksCharacters, ...splitEnding(text) }
     } catch (error) {
       return this.#resultWithoutPrompt(input, exchange, error)
     }

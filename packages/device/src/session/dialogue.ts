@@ -135,14 +135,14 @@ export class Dialogue {
     if (next !== null) await this.#runAction(next, line, limits)
   }
 
-  async #runAction(rule: Rule, line: string, limits: Limits): Promise<void> {
+  #runAction(rule: Rule, line: string, limits: Limits): Promise<void> {
     const { send, fail } = rule
     if (fail !== undefined && fail !== 'CommandFailed')
       throw new ERROR_CLASSES[fail](`The device said: ${line.trim()}`)
     this.hasFailed ||= fail !== undefined
     if (fail !== undefined && send === undefined) throw new UnansweredQuestion(line)
     if (rule.wait !== undefined) this.#firedRules.add(rule)
-    await this.#send(rule, line, limits)
+    return this.#send(rule, line, limits)
   }
 
   async #send(rule: Rule, line: string, limits: Limits): Promise<void> {

@@ -117,7 +117,7 @@ export class Session {
     this.#terminal = new Terminal(options.transport)
     const { behaviour, keyring, onState } = options
     this.#dialogue = new Dialogue({ terminal: this.#terminal, keyring, modes: behaviour.modes, onState })
-    this.#conversation = new Conversation({ ...options, terminal: this.#terminal, dialogue: this.#dialogue })
+    this.#conversation = new Conversation({ terminal: this.#terminal, dialogue: this.#dialogue, ...options })
     this.#shellResults = new ShellResults(this.#conversation, this.#terminal)
   }
 

@@ -139,19 +139,16 @@ export function parseDestination(target: Target): Destination {
     throw new InvalidUrl(
       `encoding is ${JSON.stringify(options.encoding)}, not the name of an encoding for terminals, such as 'utf-8', 'latin1' or 'gbk'`,
     )
-  const { password: inUrl, ...address } = parseUrl(url)
-  const own = inUrl === null ? password : secret(inUrl)
-  return {
-    ...options,
+  const address = parseUrl(url)
+  const own = address.password === null ? password : secret(address.password)
+  const all = Object.assign(address.user === null ? {} : { user: secret(address.user) }, secrets)
+  // Not a spread: up to Node.js 20, each object that begins with one and gains a key has its own hidden class
+  return Object.assign(options, {
     address: { ...address, password: null },
     driver: driver ?? address.driver ?? 'common',
-    secrets: {
-      ...(address.user !== null && { user: secret(address.user) }),
-      ...secrets,
-      ...(own !== undefined && { password: own }),
-    },
+    secrets: Object.assign(all, own !== undefined && { password: own }),
     hop: formatHop(address),
-  }
+  })
 }
 
 /**

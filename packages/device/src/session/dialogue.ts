@@ -1,5 +1,4 @@
 import { AuthenticationFailed, ConnectionLost, ConnectionRefused, Timeout } from '../target/errors.ts'
-import type { Secret } from '../target/secret.ts'
 import type { Keyring } from './keyring.ts'
 import { findRuleForEvent, findRuleForLine, pagerLength, type Rule, type Rules } from './machine.ts'
 import type { Modes } from './modes.ts'
@@ -146,7 +145,7 @@ export class Dialogue {
   }
 
   async #send(rule: Rule, line: string, limits: Limits): Promise<void> {
-    const { terminal } = this.#options
+    const { terminal, keyring } = this.#options
     const { screen } = terminal
     const sending = typeof rule.send === 'function' ? rule.send(line) : rule.send
     if (rule.hide) this.hidden.push(screen.count)
@@ -155,15 +154,11 @@ export class Dialogue {
     else screen.markAnswered()
     if (isKey(rule.send)) this.hasPaged = true
     else this.questions.push(line)
-    if (sending !== undefined) terminal.type(await this.#resolveInput(sending), limits)
-  }
-
-  async #resolveInput(sending: string | { key: string } | { secret: string } | Secret): Promise<string> {
-    if (typeof sending === 'string') return `${sending}\r`
-    if ('key' in sending) return sending.key
-    const { keyring } = this.#options
+    if (sending === undefined) return
+    if (typeof sending === 'string') return terminal.type(`${sending}\r`, limits)
+    if ('key' in sending) return terminal.type(sending.key, limits)
     const text = 'secret' in sending ? keyring.take(sending.secret) : keyring.reveal(sending, 'answer')
-    return `${await text}\r`
+    terminal.type(`${await text}\r`, limits)
   }
 }
 

@@ -100,8 +100,8 @@ export class Exchange {
     const { terminal, dialogue } = this.#parts
     const start = this.#wrappedStart ?? this.echo.start ?? 0
     const all = terminal.screen.lines.slice(start, end === null ? undefined : this.#last.index + 1)
+    if (this.echo.furtherLines.size + dialogue.hidden.length === 0) return all
     const omitted = new Set([...this.echo.furtherLines, ...dialogue.hidden])
-    if (omitted.size === 0) return all
     return all.filter((_, index) => !omitted.has(start + index) || index === all.length - 1)
   }
 

@@ -77,10 +77,8 @@ export function findRuleForEvent(state: string, event: Event, rules: Rules): Rul
 /** Finds the first matching rule. Within each list, rules that name the state take precedence. */
 function findRule(state: string, rules: Rules, matches: (rule: Rule) => boolean): Rule | null {
   for (const list of rules) {
-    const found =
-      list.find((rule) => isIn(rule, state) && matches(rule)) ??
-      list.find((rule) => rule.in === undefined && matches(rule))
-    if (found !== undefined) return found
+    for (const rule of list) if (isIn(rule, state) && matches(rule)) return rule
+    for (const rule of list) if (rule.in === undefined && matches(rule)) return rule
   }
   return null
 }

@@ -95,7 +95,7 @@ export class Observer {
   /** @param isOutputExpected whether output from the device is currently expected */
   received(bytes: Uint8Array, isOutputExpected: boolean): void {
     if (this.#recorder === null && this.#listeners.output.size === 0) return
-    const text = this.#decoder.write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength))
+    const text = this.#decoder.write(bytes)
     if (isOutputExpected !== this.#isOutputExpected) this.#flush()
     this.#isOutputExpected = isOutputExpected
     this.#publish(this.#redaction.push(text))

@@ -206,11 +206,8 @@ export class Screen {
 
   /** All lines. The last one is unfinished, and may be empty. */
   get lines(): string[] {
-    return [
-      ...this.#olderLines.pieces.flatMap((each) => each.split('\n')),
-      ...this.#recentLines,
-      this.#line.shown,
-    ]
+    const older = this.#olderLines.pieces.flatMap((each) => each.split('\n'))
+    return older.concat(this.#recentLines, this.#line.shown)
   }
 
   /** Returns the last `count` lines, at most a few hundred. */

@@ -48,7 +48,7 @@ export class Script {
   #mayEnd = false
 
   constructor(command: string, prompts: Prompts) {
-    this.lines = command.split(/\r?\n/)
+    this.lines = command.includes('\n') ? command.split(/\r?\n/) : [command]
     this.#text = this.lines.join('\n')
     this.#prompts = prompts
   }

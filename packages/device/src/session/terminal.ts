@@ -83,7 +83,7 @@ export class Terminal implements Listener {
   }
 
   data(bytes: Uint8Array): void {
-    const text = this.#decoder.write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength))
+    const text = this.#decoder.write(bytes)
     if (!this.screen.add(text)) return
     this.#chunkCount++
     this.#waiter?.look()

@@ -19,6 +19,9 @@ export interface TcpTarget {
   about: Circumstances
 }
 
+/** All sockets read into this buffer. A `data` listener would cost an allocation of this size for each chunk. */
+const readBuffer = new Uint8Array(65_536)
+
 /** A TCP connection from this machine. */
 export class Tcp implements Stream {
   readonly #target: TcpTarget
@@ -30,7 +33,19 @@ export class Tcp implements Stream {
 
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
     const { host, port, connectTimeout, about } = this.#target
-    const socket = connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 })
+    const callback = (length: number): boolean => {
+      listener.data(Buffer.from(readBuffer.subarray(0, length)))
+      return true
+    }
+    const onread = { buffer: readBuffer, callback }
+    const socket = connect({
+      host,
+      port,
+      noDelay: true,
+      keepAlive: true,
+      keepAliveInitialDelay: 30_000,
+      onread,
+    })
     this.#socket = socket
     const cancel = () => socket.destroy(new Cancelled('The signal was aborted', about))
     const giveUp = () => {
@@ -51,7 +66,6 @@ export class Tcp implements Stream {
       signal.removeEventListener('abort', cancel)
     }
     let failure: DeviceError | null = null
-    socket.on('data', (bytes) => listener.data(bytes))
     socket.on('error', (cause) => {
       failure = new ConnectionLost(`The connection to ${about.hop} was lost: ${cause.message}`, {
         ...about,

@@ -19,7 +19,7 @@ export class TelnetDecoder {
 
   /** Returns the text in a chunk, and the negotiation reply to send. */
   decode(received: Uint8Array): { text: Buffer; reply: Buffer } {
-    const bytes = Buffer.from(received.buffer, received.byteOffset, received.byteLength)
+    const bytes = Buffer.isBuffer(received) ? received : Buffer.from(received)
     if (this.#rest.length === 0 && !bytes.includes(IAC)) return { text: bytes, reply: EMPTY_BUFFER }
     const input = Buffer.concat([this.#rest, bytes])
     const text: Buffer[] = []

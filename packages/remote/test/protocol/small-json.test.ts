@@ -39,6 +39,11 @@ describe('the fast path for small JSON', () => {
     )
   })
 
+  it('tells apart names that have the same hash and length', () => {
+    const names = ['Aa', 'BB', 'Aa', 'AaBB', 'BBAa', 'AaAa', 'BB']
+    assert.deepStrictEqual(read(JSON.stringify(names)), names)
+  })
+
   it('parses the headers of calls and replies without JSON.parse', () => {
     const call = {
       id: 9_007_199_254_740,

@@ -124,7 +124,7 @@ export class Connection {
 
   /** Opens a session without restoring the state of an earlier one. */
   openFresh(): Promise<Session> {
-    if (this.mode === null) this.#forgetState()
+    if (this.mode === null) this.stateTracker.startAfresh()
     else this.stateTracker.dropExpected()
     return this.open()
   }
@@ -247,13 +247,8 @@ export class Connection {
 
   /** Closes the session, and gives up its state. */
   close(): Promise<void> {
-    this.#forgetState()
+    this.stateTracker.startAfresh()
     return this.disconnect()
-  }
-
-  #forgetState(): void {
-    this.stateTracker.forget()
-    this.stateTracker.temporaries.clear()
   }
 
   /** Closes the session. Its state is restored or reported, as if the device had ended the session. */

@@ -112,7 +112,7 @@ export class SessionStateTracker {
    * @param position null if the command ended the session, as `exit` does
    */
   recordCommand(position: Position | null, command = '', isOk = true): void {
-    if (position === null && EXIT_COMMAND.test(command)) this.forget()
+    if (position === null && EXIT_COMMAND.test(command)) this.startAfresh()
     if (position === null) return
     // After `exit`, or with a different prompt, this may be another shell, which has its own directory
     const isOtherShell = EXIT_COMMAND.test(command) || position.prompt !== this.#lastPosition?.prompt
@@ -135,6 +135,12 @@ export class SessionStateTracker {
   #recordUnrepeatable(command: string): void {
     if (this.#unrepeatable.length < 2)
       this.#unrepeatable = [...new Set([...this.#unrepeatable, hashCommand(command)])]
+  }
+
+  /** Like {@link forget}, at the caller's request, so that no loss is reported later. */
+  startAfresh(): void {
+    this.forget()
+    this.temporaries.clear()
   }
 
   /** Gives up the state, with the current caller's knowledge. */

@@ -56,6 +56,16 @@ describe('callers that share a session', () => {
     deepEqual([ended?.error, await r1('where')], [undefined, 'at r1(config)# now'])
   })
 
+  it('are told apart if a run has a command instead of a function', async () => {
+    const runCommand = async (command: string) => {
+      for await (const { error } of inventory.run(command)) equal(error, undefined)
+    }
+    await runCommand('enable')
+    equal(r1.mode, null)
+    await Promise.all([runCommand('where'), r1.enter('config')])
+    equal(await r1('where'), 'at r1(config)# now')
+  })
+
   it('keep their mode when a run has restored it', async () => {
     await r1.enter('privileged')
     await hangUp()

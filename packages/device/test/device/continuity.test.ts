@@ -106,4 +106,11 @@ describe("after a shell's session has been cut", () => {
     await rejects(host('echo $A'), { name: 'ConnectionLost', delivered: false, message: /variable A/ })
     equal(await host('echo "[$A]"'), '[]')
   })
+
+  itNeeding(['script'], "a script's variable is not reported as lost after a plain exit", async () => {
+    await using host = device('local:///bin/sh')
+    await host('A=$(echo b c)\necho $A')
+    await host('exit')
+    equal(await host('echo "[$A]"'), '[]')
+  })
 })

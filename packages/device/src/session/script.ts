@@ -1,8 +1,9 @@
 import { SU_MARK } from './password-question.ts'
 import type { Prompts } from './prompts.ts'
 import { findSuCommands, mayChangePrompt, mayEndShell, startsShell } from './shell-programs.ts'
-import { wrapStatement } from './shell-setup.ts'
+import { PIPE_FUNCTION, wrapStatement } from './shell-setup.ts'
 import { readStatement, type SimpleCommand, type Statement } from './shell-syntax.ts'
+import type { Recording } from './transport.ts'
 
 /** Matches the control characters that a terminal acts on, other than the tab and the ends of lines. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
@@ -41,16 +42,18 @@ export class Script {
   index = 0
   readonly #text: string
   readonly #prompts: Prompts
+  readonly #recording: Recording | null | undefined
   #position = 0
   #statement: Statement | undefined
   /** The position up to which the last statement was read. No text is read twice, to keep the time linear. */
   #readUpTo = 0
   #mayEnd = false
 
-  constructor(command: string, prompts: Prompts) {
+  constructor(command: string, prompts: Prompts, recording?: Recording | null) {
     this.lines = command.includes('\n') ? command.split(/\r?\n/) : [command]
     this.#text = this.lines.join('\n')
     this.#prompts = prompts
+    this.#recording = recording
   }
 
   /** @param isContinued whether the shell waits for the rest of a statement */
@@ -76,7 +79,7 @@ export class Script {
     const { isShell, hasBecomeRoot } = this.#prompts
     const statement = this.#statement
     const su = statement === undefined ? [] : findSuCommands(statement, hasBecomeRoot)
-    const wrapped = isContinued || statement === undefined ? undefined : this.#wrap(statement, su)
+    const wrapped = isContinued || statement === undefined ? undefined : this.#wrap(line, statement, su)
     this.#mayEnd ||= isShell && statement !== undefined && mayEndShell(statement)
     return {
       line: wrapped === undefined ? line : (statement?.text ?? line),
@@ -94,19 +97,28 @@ export class Script {
 
   /**
    * Wraps a statement that would be changed by typing it, or after which our prompt may not appear, or in
-   * which the question of `su` must be told from those of other programs.
+   * which the question of `su` must be told from those of other programs, or which ends with a pager.
    */
-  #wrap(statement: Statement, su: readonly SimpleCommand[]): string | undefined {
+  #wrap(line: string, statement: Statement, su: readonly SimpleCommand[]): string | undefined {
     const { kind = null, prompt } = this.#prompts.shell ?? {}
     if (kind === null) return undefined
     const { text, isComplete, commands } = statement
-    const marked = commands.length > 1 ? markSu(text, su) : text
+    // Transcripts of earlier releases have the pager as it was typed
+    const unpaged = this.#recording?.has(line) ? text : pipePager(statement)
+    const marked = commands.length > 1 ? markSu(unpaged, su) : unpaged
     const hasKeys =
       /[!-~]/.test(text) &&
       (CONTROL_CHARACTER.test(text) || (kind === 'with editor' && EDITED_CHARACTER.test(text)))
     const isNeeded = hasKeys || marked !== text || mayChangePrompt(statement)
     return prompt === 'foreign' || (isComplete && isNeeded) ? wrapStatement(marked, kind) : undefined
   }
+}
+
+/** Makes `less` write to a pipe if it is the last command. An alias would change what `command -v` prints. */
+function pipePager({ text, commands }: Statement): string {
+  const last = commands.at(-1)
+  const isPager = last?.isInSubshell === false && /^less(?![^\s;<])/.test(text.slice(last.start))
+  return isPager ? `${text.slice(0, last.start)}${PIPE_FUNCTION} ${text.slice(last.start)}` : text
 }
 
 /** Makes each of the commands print `SU_MARK` when it starts. */

@@ -237,7 +237,7 @@ export class Session {
   async run(command: string, deviceRules: readonly Rule[], request: Request): Promise<Output> {
     let [text, ending] = ['', '']
     let output: LineOutput = { text, ending, status: null, isComplete: true, isRefused: false }
-    const script = new Script(command, this.#conversation.prompts)
+    const script = new Script(command, this.#conversation.prompts, this.#options.recording)
     const { lines } = script
     if (this.#conversation.prompts.isShell) checkAnswers(request.answers)
     const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)

@@ -6,8 +6,8 @@ const SHELL = /^(r?bash|(da|a|m?k|z|fi|t?c)?sh|\$SHELL|\$\{SHELL\})$/
 const ASSIGNMENT = /^\w+=/
 /** Programs that run their arguments as a command, each with the pattern of its options that take a value. */
 const LAUNCHERS: ReadonlyMap<string, RegExp> = new Map([
-  ['sudo', /^(-[A-Za-z]*[CDghpRrTtUu]|--(user|group|prompt|chdir|chroot|host|role|type))$/],
-  ['doas', /^-[a-z]*[uC]$/],
+  ['sudo', /^(-[ABbEHiknPSs]*[CDghpRrTtUu]|--(user|group|prompt|chdir|chroot|host|role|type))$/],
+  ['doas', /^-[ns]*[auC]$/],
   ['env', /^(-[uC]|--(unset|chdir))$/],
   ['exec', /^-[cl]*a$/],
   ['timeout', /^(\d.*|-[ks])$/],
@@ -17,6 +17,14 @@ const LAUNCHERS: ReadonlyMap<string, RegExp> = new Map([
   ['builtin', /^$/],
   ['time', /^$/],
 ])
+/** Programs with a prompt, each with the number of operands up to which it shows one. */
+const CLIENTS: readonly (readonly [name: RegExp, maxOperands: number])[] = [
+  [/^psql$/, 2],
+  [/^(mysql|mariadb|sqlite3|mongo(sh)?)$/, 1],
+  [/^(python[\d.]*|node|irb|redis-cli)$/, 0],
+]
+/** Matches the options with which these programs run a command instead of showing a prompt. */
+const BATCH_OPTION = /^(-[ABNXqst]*[ceflmV]|--(command|execute|eval|file|list|help|version)\b)/
 /** Commands that may precede the start of a shell, because they leave no line unfinished for long. */
 const QUIET_COMMANDS = new Set(['', 'cd', 'export', 'unset', 'umask', 'ulimit', 'clear', 'true', 'echo'])
 
@@ -48,21 +56,33 @@ export function findProgram({ words }: SimpleCommand): Program {
   return { name: '', args: [], launchers }
 }
 
-/** Returns whether a statement starts an interactive shell, or `vtysh`, and nothing else that takes time. */
+/** Returns whether a statement starts a known program with a prompt, and nothing else that takes time. */
 export function startsShell({ commands, isComplete, hasJob }: Statement): boolean {
-  const at = commands.findIndex((each) => !each.isRedirected && isInteractive(findProgram(each)))
+  const hasPrompt = (program: Program) => isInteractive(program) || isClientInSudoShell(program)
+  const at = commands.findIndex((each) => !each.isRedirected && hasPrompt(findProgram(each)))
   const isQuiet = (each: SimpleCommand) => QUIET_COMMANDS.has(findProgram(each).name)
   return (
     isComplete && !hasJob && at >= 0 && at === commands.length - 1 && commands.slice(0, at).every(isQuiet)
   )
 }
 
+/** Returns whether the launchers include `sudo -i` or `sudo -s`. */
+function hasSudoShell(launchers: readonly string[]): boolean {
+  return [/^(sudo|doas)$/, /^(-[AbEHknPS]*[is]|--(login|shell)$)/].every((pattern) =>
+    launchers.some((word) => pattern.test(word)),
+  )
+}
+
+/** Returns whether a command is like `sudo -i -u postgres psql`. Earlier releases needed no `newPrompt` for it. */
+function isClientInSudoShell({ name, args, launchers }: Program): boolean {
+  const [, maxOperands = -1] = CLIENTS.find(([pattern]) => pattern.test(name)) ?? []
+  const operands = countOperands(args, /^-[adhnpPuU]$/)
+  return hasSudoShell(launchers) && operands <= maxOperands && !args.some((word) => BATCH_OPTION.test(word))
+}
+
 function isInteractive({ name, args, launchers }: Program): boolean {
-  const hasOption = (pattern: RegExp, words = args) => words.some((word) => pattern.test(word))
-  if (name === '')
-    return (
-      hasOption(/^(sudo|doas)$/, launchers) && hasOption(/^(-[AbEHknPS]*[is]|--(login|shell)$)/, launchers)
-    )
+  const hasOption = (pattern: RegExp) => args.some((word) => pattern.test(word))
+  if (name === '') return hasSudoShell(launchers)
   if (hasOption(/^(-[A-Za-z]*c|--(session-)?command|--(help|version)$)/)) return false
   if (SHELL.test(name)) return countOperands(args, /^([-+][a-z]*[oO]|--(rcfile|init-file))$/) === 0
   if (name === 'vtysh') return countOperands(args, /^-[dN]$/) === 0 && !hasOption(/^-[bwCh]/)
@@ -92,7 +112,7 @@ export function findSuCommands({ commands }: Statement, isRoot: boolean): Simple
   return commands.filter((command) => {
     const program = findProgram(command)
     const { name, launchers } = program
-    const hasUser = launchers.some((word) => /^(-[A-Za-z]*u|--user)/.test(word))
+    const hasUser = launchers.some((word) => /^(-[ABbEHiknPSs]*u|--user)/.test(word))
     const runsAsRoot = launchers.includes('sudo') ? !hasUser : isRoot
     return (name === 'su' && !runsAsRoot) || (isInteractive(program) && !SHELL.test(name))
   })

@@ -21,8 +21,9 @@ const RESIZE = 'stty cols 1000 rows 200'
 /** With `LESS`, less neither warns of the terminal nor waits at the end, and has a prompt that rules know. */
 const PAGERS = { PAGER: 'cat', GIT_PAGER: 'cat', SYSTEMD_PAGER: 'cat', MANPAGER: 'cat', LESS: '-dEP--More--' }
 const PAGER_ASSIGNMENTS = Object.entries(PAGERS).map(([name, value]) => `${name}=${value}`)
-/** Makes a pager that a command names itself write to a pipe, so that it only copies. The status is kept. */
-const UNPAGED = `_czmq_pipe() { { set -- $({ { "$@"; echo $? >&4; } | cat >&5; } 4>&1); } 5>&1; return $1; }; alias less='_czmq_pipe less'`
+/** The function that makes a pager write to a pipe, so that it only copies. The status is kept. */
+export const PIPE_FUNCTION = '_czmq_pipe'
+const UNPAGED = `${PIPE_FUNCTION}() { { set -- $({ { "$@"; echo $? >&4; } | cat >&5; } 4>&1); } 5>&1; return $1; }`
 /** The bytes after which a wrapped line is continued on the next one, to stay below any line limit. */
 const MAX_PIECE_BYTES = 700
 

@@ -12,9 +12,13 @@ import { captureWarnings } from '../bed/warnings.ts'
 const asking = (question: string, rest = '', seconds = 50) =>
   `#!/bin/bash\nread -rs -t ${seconds} -p "${question}" word; echo; echo "\${0##*/} $word" >>~/answers\n${rest}\n`
 const RUN_OR_START = `[ "$1" = -c ] && exec sh -c "$2"; PS1='other@web1:~$ ' exec bash --norc`
+const RUN_PROGRAM = 'for word; do case $1 in psql | slow) exec "$@" ;; esac; [ "$1" = -c ] || shift; done'
 const FILES = {
   su: asking('Password: ', RUN_OR_START),
-  sudo: asking('[sudo] password for ada: ', `[ "$1" = true ] && exit; ${RUN_OR_START}`),
+  sudo: asking('[sudo] password for ada: ', `[ "$1" = true ] && exit; ${RUN_PROGRAM}; ${RUN_OR_START}`),
+  psql: `#!/bin/sh\n[ "$1" = -c ] && exec slow\nwhile printf 'postgres=# '; read -r line; do [ "$line" ] && echo "1 row"; done\n`,
+  // The pause is longer than the silence after which a new prompt is accepted
+  slow: `#!/bin/sh\nprintf 'Stopping... '; sleep 0.3; echo stopped; exit 4\n`,
   'sudo-rs': asking('[sudo: authenticate] Password: '),
   other: asking('Password: ', '', 0.3),
   deploy: '#!/bin/sh\nsudo true\n',
@@ -66,6 +70,8 @@ for (const shell of ['bash --norc', 'dash', 'zsh -f'])
         'su - postgres',
         'sudo su - postgres',
         'sudo -iu app',
+        'sudo -uapp -i',
+        'sudo -uroot bash',
         'cd /; su',
         '/bin/dash',
       ]) {
@@ -76,6 +82,15 @@ for (const shell of ['bash --norc', 'dash', 'zsh -f'])
         await host.run('exit')
         equal(await host('echo $level'), 'outer')
       }
+    })
+
+    it('a program under sudo is awaited to its end, unless it is a known client with a prompt', async () => {
+      for (const command of ['sudo -uroot slow -s', 'sudo -i slow', 'sudo -iu postgres psql -c vacuum']) {
+        const { text, status } = await host.run(command)
+        deepEqual([text, status], ['Stopping... stopped', 4], command)
+      }
+      await host('sudo -i -u postgres psql -d shop')
+      equal(await host('select 1;'), '1 row')
     })
   })
 

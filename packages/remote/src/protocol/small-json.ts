@@ -28,19 +28,19 @@ const stringCache: string[] = new Array<string>(STRING_CACHE_SIZE).fill('')
 /** The bytes of the cached strings, which compare faster than their characters. */
 const cachedBytes = new Uint8Array(STRING_CACHE_SIZE * MAX_CACHED_LENGTH)
 
-let inputBytes: Buffer = Buffer.alloc(0)
-let inputOffset = 0
+/** A constant object, because V8 updates its fields faster than variables of the module. */
+const input: { bytes: Buffer; offset: number } = { bytes: Buffer.alloc(0), offset: 0 }
 
 /** Parses small JSON. Returns undefined for invalid or unusual input, which is left to `JSON.parse`. */
 export function readSmallJson(json: Buffer): unknown {
-  inputBytes = json
-  inputOffset = 0
+  input.bytes = json
+  input.offset = 0
   const value = read(0)
-  return inputOffset === json.length ? value : undefined
+  return input.offset === json.length ? value : undefined
 }
 
 function read(depth: number): unknown {
-  const first = inputBytes[inputOffset] as number
+  const first = input.bytes[input.offset] as number
   if (first === QUOTE) return readString()
   if (first === OPEN_OBJECT) return depth < MAX_DEPTH ? readObject(depth + 1) : undefined
   if (first === OPEN_LIST) return depth < MAX_DEPTH ? readList(depth + 1) : undefined
@@ -49,34 +49,33 @@ function read(depth: number): unknown {
 }
 
 function readInteger(): number | undefined {
-  const isNegative = inputBytes[inputOffset] === MINUS
-  if (isNegative) inputOffset++
-  const start = inputOffset
+  const isNegative = input.bytes[input.offset] === MINUS
+  if (isNegative) input.offset++
+  const start = input.offset
   let value = 0
   for (
-    let byte = inputBytes[inputOffset] as number;
+    let byte = input.bytes[input.offset] as number;
     byte >= ZERO && byte <= NINE;
-    byte = inputBytes[++inputOffset] as number
+    byte = input.bytes[++input.offset] as number
   )
     value = value * 10 + byte - ZERO
-  const digits = inputOffset - start
-  if (digits === 0 || digits > MAX_DIGITS || (inputBytes[start] === ZERO && (digits > 1 || isNegative)))
+  const digits = input.offset - start
+  if (digits === 0 || digits > MAX_DIGITS || (input.bytes[start] === ZERO && (digits > 1 || isNegative)))
     return undefined
   return isNegative ? -value : value
 }
 
 /** Reads an ASCII string without escapes. */
 function readString(): string | undefined {
-  // V8 keeps local variables in registers, unlike those of the module
-  const bytes = inputBytes
-  const start = inputOffset + 1
+  const bytes = input.bytes
+  const start = input.offset + 1
   let end = start
   let hash = 0
   for (let byte = bytes[end] as number; byte !== QUOTE; byte = bytes[++end] as number) {
     if (!(byte >= 0x20 && byte < 0x80) || byte === BACKSLASH) return undefined
     hash = (Math.imul(hash, 31) + byte) | 0
   }
-  inputOffset = end + 1
+  input.offset = end + 1
   return getCachedString(bytes, start, end, hash & (STRING_CACHE_SIZE - 1))
 }
 
@@ -97,21 +96,21 @@ function getCachedString(bytes: Buffer, start: number, end: number, slot: number
 
 function matchesBytes(text: string, start: number): boolean {
   for (let index = 0; index < text.length; index++)
-    if (text.charCodeAt(index) !== inputBytes[start + index]) return false
+    if (text.charCodeAt(index) !== input.bytes[start + index]) return false
   return true
 }
 
 function readList(depth: number): unknown[] | undefined {
   const list: unknown[] = []
-  if (inputBytes[++inputOffset] === CLOSE_LIST) {
-    inputOffset++
+  if (input.bytes[++input.offset] === CLOSE_LIST) {
+    input.offset++
     return list
   }
   for (;;) {
     const value = read(depth)
     if (value === undefined) return undefined
     list.push(value)
-    const next = inputBytes[inputOffset++]
+    const next = input.bytes[input.offset++]
     if (next === CLOSE_LIST) return list
     if (next !== COMMA) return undefined
   }
@@ -119,17 +118,17 @@ function readList(depth: number): unknown[] | undefined {
 
 function readObject(depth: number): Record<string, unknown> | undefined {
   const object: Record<string, unknown> = {}
-  if (inputBytes[++inputOffset] === CLOSE_OBJECT) {
-    inputOffset++
+  if (input.bytes[++input.offset] === CLOSE_OBJECT) {
+    input.offset++
     return object
   }
   for (;;) {
-    const key = inputBytes[inputOffset] === QUOTE ? readString() : undefined
-    if (key === undefined || key === '__proto__' || inputBytes[inputOffset++] !== COLON) return undefined
+    const key = input.bytes[input.offset] === QUOTE ? readString() : undefined
+    if (key === undefined || key === '__proto__' || input.bytes[input.offset++] !== COLON) return undefined
     const value = read(depth)
     if (value === undefined) return undefined
     assign(object, key, value)
-    const next = inputBytes[inputOffset++]
+    const next = input.bytes[input.offset++]
     if (next === CLOSE_OBJECT) return object
     if (next !== COMMA) return undefined
   }
@@ -156,8 +155,8 @@ const LITERALS: readonly (readonly [text: string, value: boolean | null])[] = [
 
 function readLiteral(): boolean | null | undefined {
   for (const [text, value] of LITERALS) {
-    if (!matchesBytes(text, inputOffset)) continue
-    inputOffset += text.length
+    if (!matchesBytes(text, input.offset)) continue
+    input.offset += text.length
     return value
   }
   return undefined

@@ -100,13 +100,15 @@ function provideClass(name: unknown, target: AnyClass, options: ProvideOptions):
   const members = getNamedMembers(target, (options.methods ?? {}) as NamedOptions)
   if (members.size === 0) throw createNothingExposedError(target)
   const declaredOptions = resolveOptions(prototype, options)
+  const description = createDescription(name, declaredOptions)
   return {
-    ...createDescription(name, declaredOptions),
     target,
     members,
     mode: declaredOptions.instance ?? 'single',
     createInstance: createInstanceFactory(target, declaredOptions, options.methods && members),
     ownsInstances: true,
+    // In first place, the spread would give each interface its own hidden class, which slows down calls
+    ...description,
   }
 }
 
@@ -163,13 +165,15 @@ function provideObject(name: unknown, target: object, options: ProvideOptions): 
     throw new ConfigurationError(
       'An object is shared by all callers. For an instance per session or call, provide a class',
     )
+  const prototype = Object.getPrototypeOf(target) as object | null
+  const description = createDescription(name, resolveOptions(prototype, options))
   return {
-    ...createDescription(name, resolveOptions(Object.getPrototypeOf(target) as object | null, options)),
     target,
     members: membersOfObject(target, options.methods as NamedOptions | undefined),
     mode: 'single',
     createInstance: () => target,
     ownsInstances: false,
+    ...description,
   }
 }
 

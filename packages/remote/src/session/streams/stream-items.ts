@@ -1,5 +1,6 @@
 import type { TooLarge } from '../../common/errors.ts'
 import { type Frame, packText } from '../../protocol/messages.ts'
+import { stringifyJson } from '../../protocol/small-json.ts'
 import type { ItemEncoder } from './stream-port.ts'
 
 /**
@@ -75,7 +76,7 @@ export class ItemMessage {
     const frameCount = frames.length
     const referenceCount = this.#encoder.countReferences?.()
     try {
-      return JSON.stringify(this.#encoder.encode(value))
+      return stringifyJson(this.#encoder.encode(value))
     } catch (error) {
       frames.length = frameCount
       this.#encoder.revoke?.(referenceCount)

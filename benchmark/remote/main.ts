@@ -99,7 +99,8 @@ async function compare(
   for (let run = 0; run < Number(values.runs); run++) {
     for (const name of names) {
       const measurement = lookUp(measurements, name)
-      for (const [each, entry] of chosen) {
+      // Alternate the order, so that no contestant always follows the same one
+      for (const [each, entry] of run % 2 === 0 ? chosen : chosen.toReversed()) {
         const key = `${name} ${each}`
         const stopLoops = measurement.keepsCoresAwake ? keepAwake() : () => {}
         const taken = await sample(entry, name, measurement).finally(stopLoops)

@@ -30,9 +30,16 @@ const BATCH = 1000
 /** Returns the number of unmeasured warm-up operations. V8 optimises the call path for about 5,000 calls. */
 export const warmUpCount = (count: number): number => Math.ceil(count / 2)
 
+/**
+ * The end of a round runs other code, such as the two-way call after the one-way calls. V8 then discards its
+ * optimised code. With a single round, the measurement would time the compiler.
+ */
+const WARM_UP_ROUNDS = 5
+
 /** Returns the seconds that `count` operations take after a warm-up. */
 async function measureSeconds(work: (count: number) => Promise<unknown>, count: number): Promise<number> {
-  await work(warmUpCount(count))
+  for (let round = 0; round < WARM_UP_ROUNDS; round++)
+    await work(Math.ceil(warmUpCount(count) / WARM_UP_ROUNDS))
   const start = performance.now()
   await work(count)
   return (performance.now() - start) / 1000
@@ -81,7 +88,8 @@ async function inFlight(
 const attachments = (transport: 'tcp' | 'ipc'): Measurement => ({
   title: `attachments of 1 MiB, 8 in flight, ${transport}`,
   unit: 'MB/s',
-  count: 300,
+  // A run must be much longer than one full garbage collection
+  count: 1000,
   transport,
   run: withClient((client) => {
     const bytes = new Uint8Array(MIB)

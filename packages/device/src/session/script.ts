@@ -18,6 +18,9 @@ const LEVEL_COMMAND = /^\s*(su(p|pe|per)?|en(a|ab|abl|able)?)(\s+\S+){0,2}\s*$/
 /** Matches the commands that may start a shell on a network device. There, `sh` means `show`. */
 const DEVICE_SHELL_COMMAND = /^\s*(bash|su|sudo|vtysh)\b/
 
+/** Matches the command `less`, but not the name of a function or a pattern of `case`. */
+const PAGER_COMMAND = /^less(?![^\s;<&])(?![ \t]*([()]|\|(?!\|)))/
+
 /** The text of one exchange, and what to expect of it. */
 export interface Input {
   /** A line of the command, or all lines of a wrapped statement. */
@@ -79,7 +82,8 @@ export class Script {
     const { isShell, hasBecomeRoot } = this.#prompts
     const statement = this.#statement
     const su = statement === undefined ? [] : findSuCommands(statement, hasBecomeRoot)
-    const wrapped = isContinued || statement === undefined ? undefined : this.#wrap(line, statement, su)
+    const wrapped =
+      isContinued || statement === undefined ? undefined : this.#chooseWrapping(line, statement, su)
     this.#mayEnd ||= isShell && statement !== undefined && mayEndShell(statement)
     return {
       line: wrapped === undefined ? line : (statement?.text ?? line),
@@ -95,17 +99,28 @@ export class Script {
     }
   }
 
+  #chooseWrapping(line: string, statement: Statement, su: readonly SimpleCommand[]): string | undefined {
+    const wrapped = this.#wrap(statement, su, findPagers(statement))
+    const recording = this.#recording
+    if (wrapped === undefined || !recording || recording.has(wrapped)) return wrapped
+    // Transcripts of earlier releases have the pager as the program wrote it
+    const earlier = this.#wrap(statement, su, [])
+    return recording.has(earlier ?? line) ? earlier : wrapped
+  }
+
   /**
    * Wraps a statement that would be changed by typing it, or after which our prompt may not appear, or in
-   * which the question of `su` must be told from those of other programs, or which ends with a pager.
+   * which the question of `su` must be told from those of other programs, or which runs a pager.
    */
-  #wrap(line: string, statement: Statement, su: readonly SimpleCommand[]): string | undefined {
+  #wrap(
+    statement: Statement,
+    su: readonly SimpleCommand[],
+    pagers: readonly SimpleCommand[],
+  ): string | undefined {
     const { kind = null, prompt } = this.#prompts.shell ?? {}
     if (kind === null) return undefined
     const { text, isComplete, commands } = statement
-    // Transcripts of earlier releases have the pager as it was typed
-    const unpaged = this.#recording?.has(line) ? text : pipePager(statement)
-    const marked = commands.length > 1 ? markSu(unpaged, su) : unpaged
+    const marked = insertWords(text, commands.length > 1 ? su : [], pagers)
     const hasKeys =
       /[!-~]/.test(text) &&
       (CONTROL_CHARACTER.test(text) || (kind === 'with editor' && EDITED_CHARACTER.test(text)))
@@ -114,15 +129,19 @@ export class Script {
   }
 }
 
-/** Makes `less` write to a pipe if it is the last command. An alias would change what `command -v` prints. */
-function pipePager({ text, commands }: Statement): string {
-  const last = commands.at(-1)
-  const isPager = last?.isInSubshell === false && /^less(?![^\s;<])/.test(text.slice(last.start))
-  return isPager ? `${text.slice(0, last.start)}${PIPE_FUNCTION} ${text.slice(last.start)}` : text
+/** Returns the commands that run `less` on the terminal. An alias would change what `command -v` prints. */
+function findPagers({ text, commands }: Statement): SimpleCommand[] {
+  return commands.filter(
+    ({ start, isInSubshell }) => !isInSubshell && PAGER_COMMAND.test(text.slice(start, start + 32)),
+  )
 }
 
-/** Makes each of the commands print `SU_MARK` when it starts. */
-function markSu(text: string, su: readonly SimpleCommand[]): string {
-  const starts = su.map(({ start }) => start).sort((one, other) => one - other)
-  return [0, ...starts].map((from, at) => text.slice(from, starts[at])).join(`$(echo ${SU_MARK} >&2)`)
+/** Makes each of the commands in `su` print `SU_MARK` when it starts, and each pager write to a pipe. */
+function insertWords(text: string, su: readonly SimpleCommand[], pagers: readonly SimpleCommand[]): string {
+  const insertions = [
+    ...su.map(({ start }) => ({ start, word: `$(echo ${SU_MARK} >&2)` })),
+    ...pagers.map(({ start }) => ({ start, word: `${PIPE_FUNCTION} ` })),
+  ].sort((one, other) => one.start - other.start)
+  const parts = insertions.map(({ start, word }, at) => word + text.slice(start, insertions[at + 1]?.start))
+  return text.slice(0, insertions[0]?.start) + parts.join('')
 }

@@ -54,7 +54,7 @@ export class Keyring {
         `The ${name} of ${this.#owner} was not accepted: the device asks for it again`,
       )
     this.#usedNames.add(name)
-    return await this.#revealByName(name)
+    return this.takeWithoutLimit(name)
   }
 
   /**
@@ -62,10 +62,6 @@ export class Keyring {
    * passphrase.
    */
   async takeWithoutLimit(name: string): Promise<string> {
-    return await this.#revealByName(name)
-  }
-
-  #revealByName(name: string): Promise<string> {
     const what = `${name} of ${this.#owner}`
     const secret = this.#lookUp(name) ?? (this.has(name) ? secretOf(`<${name}>`) : undefined)
     if (secret === undefined) {

@@ -115,7 +115,7 @@ export class Conversation {
     }
     const exchange = this.#createExchange(line, isNew ? 'soon' : null, { isLong, wrapped })
     try {
-      const end = this.#recordEnd(exchange, await exchange.run(rules, limits))
+      const end = await this.#run(exchange, rules, limits)
       let text = this.#extractOutput(line, exchange, end)
       const hasFailed = dialogue.hasFailed || end === 'retyped'
       const { questions, hasPaged } = dialogue
@@ -251,10 +251,7 @@ export class Conversation {
   }
 
   async #run(exchange: Exchange, rules: Rules, limits: Limits): Promise<ReplyEnd> {
-    return this.#recordEnd(exchange, await exchange.run(rules, limits))
-  }
-
-  #recordEnd(exchange: Exchange, end: ReplyEnd): ReplyEnd {
+    const end = await exchange.run(rules, limits)
     const { echo } = exchange
     if (echo.hasLetters && !this.prompts.isShell) this.#echoing = echo.start === null ? 'optional' : 'always'
     if (end === 'retyped') this.#options.terminal.type(ERASE_LINE, { isCleanup: true })

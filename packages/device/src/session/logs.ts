@@ -67,7 +67,7 @@ export function removeLogs(
   command: string,
   logs: readonly RegExp[],
 ): readonly string[] {
-  if (logs.length === 0 || output.length === 0 || STORED_TEXT_COMMAND.test(command)) return output
+  if (logs.length === 0 || STORED_TEXT_COMMAND.test(command)) return output
   const found = new Set<number>()
   for (const [index, line] of output.entries())
     if (isLog(line, logs) && found.add(index).size > MAX_INTERLEAVED_LOGS) return output

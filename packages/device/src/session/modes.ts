@@ -145,7 +145,6 @@ export class Modes {
 
   /** Returns the shortest path between two modes, or null if there is none. */
   findPath(from: string, to: string): readonly Transition[] | null {
-    if (from === to) return []
     const paths = new Map<string, readonly Transition[]>([[from, []]])
     // Iterating over a Map also visits the entries added during the loop
     for (const [mode, path] of paths) {

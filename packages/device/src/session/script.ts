@@ -53,7 +53,7 @@ export class Script {
   #mayEnd = false
 
   constructor(command: string, prompts: Prompts, recording?: Recording | null) {
-    this.lines = command.includes('\n') ? command.split(/\r?\n/) : [command]
+    this.lines = command.split(/\r?\n/)
     this.#text = this.lines.join('\n')
     this.#prompts = prompts
     this.#recording = recording
@@ -109,8 +109,8 @@ export class Script {
   }
 
   /**
-   * Wraps a statement that would be changed by typing it, or after which our prompt may not appear, or in
-   * which the question of `su` must be told from those of other programs, or which runs a pager.
+   * Wraps a statement if typing would change it, if it may replace our prompt, if it runs a pager, or if it
+   * runs both `su` and other programs that may ask for a password.
    */
   #wrap(
     statement: Statement,

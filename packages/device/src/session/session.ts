@@ -366,7 +366,9 @@ export class Session {
     const step: Rule[] = secret === null ? [] : [{ when: SECRET_QUESTION, send: { secret } }]
     // A transcript stops at a question only if it has the answer
     const isSuAllowed = input.asksForSu || recording
-    const inherited = isSuAllowed ? behaviour.rules : behaviour.rules.map(withoutSuRule)
+    const inherited = isSuAllowed
+      ? behaviour.rules
+      : behaviour.rules.map((list) => list.filter((rule) => rule !== SU_RULE))
     const rules = [answers, deviceRules, step, ...inherited]
     const wasShell = prompts.isShell
     const answer = await (wasShell ? this.#shellResults : this.#conversation).exchange(input, rules, request)
@@ -398,8 +400,4 @@ export class Session {
       lacksCharacters,
     }
   }
-}
-
-function withoutSuRule(rules: readonly Rule[]): readonly Rule[] {
-  return rules.includes(SU_RULE) ? rules.filter((rule) => rule !== SU_RULE) : rules
 }

@@ -74,7 +74,7 @@ export async function readSecret(wanted: Secret, what: string): Promise<string> 
     throw new SecretMissing(
       `The ${what} must be wrapped: write secret('…'), secret.env, secret.file or secret.command.`,
     )
-  const text = source.text ?? (await read(source, what))
+  const text = await read(source, what)
   // Text after a line break would be typed as a command
   if (/[\r\n]/.test(text)) throw new SecretMissing(`The ${what} contains a line break.`)
   return text

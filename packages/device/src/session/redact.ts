@@ -3,7 +3,8 @@ const MAX_SECRET_LENGTH = 256
 /** Matches a line wrap, which a terminal may insert even inside a secret. */
 const LINE_WRAP = String.raw`(?:(?:[ \t]*[\r\n]|\x08|\x1b\[[0-?]*[@-~])+[ \t]*)?`
 const PARTIAL_LINE_WRAP = String.raw`[ \t]*(?:\x1b(?:\[[0-?]*)?)?`
-/** A partial secret at the end of the text is hidden if it has at least this many characters. */
+const LINE_WRAPS = new RegExp(`${PARTIAL_LINE_WRAP}$|${LINE_WRAP}`, 'g')
+/** A partial secret at the end of the text is hidden if it has this many characters, without line wraps. */
 const MIN_PARTIAL_LENGTH = 4
 
 interface Patterns {
@@ -53,7 +54,7 @@ export class Redactor {
   #replace(text: string, which: 'whole' | 'begun'): string {
     const { names, [which]: pattern } = this.#compile()
     return text.replace(pattern, (found, ...groups: unknown[]) => {
-      if (which === 'begun' && found.length < MIN_PARTIAL_LENGTH) return found
+      if (which === 'begun' && found.replace(LINE_WRAPS, '').length < MIN_PARTIAL_LENGTH) return found
       return names[groups.findIndex((group) => group !== undefined)] ?? found
     })
   }

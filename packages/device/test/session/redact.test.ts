@@ -49,6 +49,14 @@ describe("secrets in a device's output", () => {
     equal(redaction.push('box l') + redaction.flush(), 'box l')
   })
 
+  it('are not mistaken for one letter before the last line breaks', () => {
+    const redactor = new Redactor()
+    redactor.add('3fa85f64', 'mark')
+    for (const text of ['exit 3\r\n\r\n', 'exit 3\r\n\x1b[?2004l', '3    ', '3\x1b[?20'])
+      equal(redactor.hideAll(text), text)
+    equal(redactor.hideAll('3f\r\na8'), '<mark>')
+  })
+
   it('are found in linear time', () => {
     const redactor = new Redactor()
     redactor.add('a'.repeat(40), 'password')

@@ -158,6 +158,7 @@ export class Dialogue {
     if (typeof sending === 'string') return terminal.type(`${sending}\r`, limits)
     if ('key' in sending) return terminal.type(sending.key, limits)
     const text = 'secret' in sending ? keyring.take(sending.secret) : keyring.reveal(sending, 'answer')
+    terminal.keepOutput()
     terminal.type(`${await text}\r`, limits)
   }
 }

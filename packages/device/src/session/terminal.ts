@@ -5,6 +5,8 @@ import type { Listener, Transport, WriteOptions } from './transport.ts'
 
 /** How long in ms a cleanup step still waits for its reply after its call was cancelled. */
 const CLEANUP_GRACE_MS = 3000
+/** How many characters the screen collects between two commands. They belong to no reply. */
+const MAX_IDLE_LENGTH = 2 ** 20
 
 /** A match on the screen, which is accepted if nothing else is received for `quiet` ms. */
 export interface ScreenMatch<T> {
@@ -56,6 +58,8 @@ export class Terminal implements Listener {
   readonly #decoder = new StringDecoder('utf8')
   #chunkCount = 0
   #waiter: Waiter | null = null
+  /** The number of characters received since the last wait, or null while the screen is in use. */
+  #idleLength: number | null = null
   /**
    * Set when the session has ended. The `SessionEnded` error is created only on demand, because its stack
    * trace is expensive.
@@ -84,9 +88,20 @@ export class Terminal implements Listener {
 
   data(bytes: Uint8Array): void {
     const text = this.#decoder.write(bytes)
+    if (this.#idleLength !== null) this.#limitIdleOutput(this.#idleLength + text.length)
     if (!this.screen.add(text)) return
     this.#chunkCount++
     this.#waiter?.look()
+  }
+
+  #limitIdleOutput(length: number): void {
+    if (length > MAX_IDLE_LENGTH) this.screen.clear()
+    this.#idleLength = length > MAX_IDLE_LENGTH ? 0 : length
+  }
+
+  /** Keeps all output until the next wait has ended, because the reply is not complete. */
+  keepOutput(): void {
+    this.#idleLength = null
   }
 
   end(failure: DeviceError | null, status?: number): void {
@@ -109,6 +124,7 @@ export class Terminal implements Listener {
         clearInterval(grace)
         limits.signal?.removeEventListener('abort', cancel)
         this.#waiter = null
+        this.#idleLength = 0
         this.#transport.keepProcessAlive(false)
       }
       const fail = (error: Error) => {
@@ -140,6 +156,7 @@ export class Terminal implements Listener {
       }
       const waiter: Waiter = { look, fail }
       this.#waiter = waiter
+      this.keepOutput()
       this.#transport.keepProcessAlive(true)
       if (this.#ended !== null) return fail(new SessionEnded(this.#ended.failure))
       if (limits.signal?.aborted) cancel()

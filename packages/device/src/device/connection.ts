@@ -31,6 +31,8 @@ import { emitWarning, type Warning } from './warnings.ts'
 const OPERATIONAL_PREFIX = /^\s*(do|run)\s/
 const NO_STATUS_MESSAGE =
   'The shell has not reported an exit status, so a failed command may count as ok. Check the text of replies whose status is null'
+const MIXED_OUTPUT_MESSAGE =
+  "A background job may have printed while the next line was typed. If so, the reply may lack some output, or contain that line. Put 'job & wait' on one line, or redirect the job's output"
 
 /** The connection to a device. Its session is opened on demand. */
 export class Connection {
@@ -287,6 +289,7 @@ export class Connection {
         output.status === 0,
       )
       if (output.lacksStatus) this.warnOnce('CZMQ_DEVICE_NO_STATUS', NO_STATUS_MESSAGE)
+      if (output.isMixed) this.warnOnce('CZMQ_DEVICE_MIXED_OUTPUT', MIXED_OUTPUT_MESSAGE)
       if (this.mode !== 'config') this.trial.release()
       return { command, output, duration: performance.now() - start }
     } catch (error) {

@@ -33,6 +33,8 @@ export interface LineResult {
   readonly hasFailed?: boolean
   /** Whether the echo shows that the device dropped the non-ASCII characters. */
   readonly lacksCharacters?: boolean
+  /** Whether the output of a job has been mixed with the echo. */
+  readonly isMixed?: boolean
   /** The questions that were answered. They are part of `text`. */
   readonly questions?: readonly string[]
   /** Whether a pager was answered. */
@@ -66,6 +68,8 @@ export class Conversation {
   longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
   /** Whether the peer is taken for a shell, but has refused our prompt. */
   lacksStatus = false
+  /** Whether the terminal's echo has been turned off for a command with a background job. */
+  isEchoOff = false
   readonly #options: ConversationOptions
   readonly #shell = createShellPrompt()
   #behaviour: Behaviour
@@ -93,6 +97,11 @@ export class Conversation {
     this.#options.dialogue.enter(this.mode)
   }
 
+  /** Returns whether a line is expected to lead to an unknown prompt. */
+  changesPrompt({ line, changesPrompt }: Input): boolean {
+    return changesPrompt || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
+  }
+
   /** Sends a line, and waits for the next prompt. */
   async exchange(
     input: Input,
@@ -100,9 +109,8 @@ export class Conversation {
     limits: Limits & { newPrompt?: boolean | undefined },
   ): Promise<LineResult> {
     const { dialogue } = this.#options
-    const { line, wrapped, changesPrompt } = input
-    const isNew =
-      limits.newPrompt || changesPrompt || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
+    const { line, wrapped } = input
+    const isNew = limits.newPrompt || this.changesPrompt(input)
     const isLong =
       this.prompts.isShell && wrapped === undefined && measureLongestLine(line) > SHORT_LINE_BYTES
     // The line editor of fish completes at a tab
@@ -113,7 +121,7 @@ export class Conversation {
       // and truncate it
       if (answer.status !== '+') return { ...answer, status: answer.status || 1, hasFailed: true }
     }
-    const exchange = this.#createExchange(line, isNew ? 'soon' : null, { isLong, wrapped })
+    const exchange = this.#createExchange(line, isNew ? 'soon' : null, { ...input, isLong })
     try {
       const end = await this.#run(exchange, rules, limits)
       let text = this.#extractOutput(line, exchange, end)
@@ -126,9 +134,10 @@ export class Conversation {
         text = await this.#repairPrompt(text, rules, limits)
       // A rule may have changed the state
       dialogue.enter(this.mode)
-      const { lacksCharacters } = exchange.echo
+      const { echo, isMixed } = exchange
+      const { lacksCharacters } = echo
       const status = isShellEnd(end) ? end.shell.status : null
-      return { status, hasFailed, questions, hasPaged, lacksCharacters, ...splitEnding(text) }
+      return { status, hasFailed, questions, hasPaged, lacksCharacters, isMixed, ...splitEnding(text) }
     } catch (error) {
       return this.#resultWithoutPrompt(input, exchange, error)
     }
@@ -229,7 +238,7 @@ export class Conversation {
   #createExchange(
     line: string,
     newPrompt: ExchangeParts['newPrompt'],
-    { isLong = false, wrapped }: Partial<ExchangeParts> = {},
+    { isLong = false, wrapped, isUnfinished, isBesideJob, mayEnd }: Partial<ExchangeParts> = {},
   ): Exchange {
     const { terminal, dialogue } = this.#options
     const { prompts } = this
@@ -246,7 +255,11 @@ export class Conversation {
       echoing,
       newPrompt,
       isLong,
+      isEchoOff: this.isEchoOff && prompts.isShell,
       wrapped,
+      isUnfinished,
+      isBesideJob,
+      mayEnd,
     })
   }
 
@@ -309,8 +322,8 @@ export class Conversation {
     const first = isAnswered ? lines.findIndex((line) => this.#shell.isIn(line)) : -1
     const [last = ''] = lines.splice(first)
     // Output without a trailing newline shares its last line with the prompt
-    if (isShellEnd(end))
-      return (this.#dialect === 'fish' ? lines : [...lines, this.#shell.textBefore(last)]).join('\n')
+    if (isShellEnd(end) && this.#dialect === 'fish') return lines.join('\n')
+    if (isShellEnd(end)) return [...lines, this.#shell.textBefore(last)].join('\n') + exchange.textAfterPrompt
     if (typeof end === 'object' && end.before !== undefined)
       return endLine(extractOutput([...lines, end.before], { command, logs }))
     return endLine(

@@ -74,6 +74,12 @@ export class Echo {
     return this.#typed[0] !== ''
   }
 
+  /** Returns whether lines contain the first typed line, even if other text has interrupted its echo. */
+  isSpreadOver(lines: readonly string[]): boolean {
+    const letters = this.#typed[0] ?? ''
+    return lines.length > 0 && countInOrder(extractVisibleLetters(lines.join('')), letters) === letters.length
+  }
+
   readonly watch: Watcher = (shown, written, index) => {
     const letters = this.#typed[this.#nextLineIndex]
     if (letters === undefined || (shown.length > MAX_ECHO_LENGTH && !this.#isLong)) return

@@ -6,12 +6,15 @@ import type { Rule, Rules } from './machine.ts'
 import { SU_MARK, SU_RULE } from './password-question.ts'
 import { endsLikePrompt } from './prompt.ts'
 import { AMBIGUOUS_SILENCE_MS, CHANGED_PROMPT_SILENCE_MS, type PromptMatch, type Prompts } from './prompts.ts'
-import type { Watcher } from './screen.ts'
+import type { PromptFinder, Watcher } from './screen.ts'
+import type { Input } from './script.ts'
 import type { ShellPrompt, ShellState } from './shell-prompt.ts'
 import type { Limits, ScreenMatch, Terminal } from './terminal.ts'
 
 /** Matches commands after which the peer is expected to end the session. */
 export const EXIT_COMMAND: RegExp = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
+/** Matches what tcsh prints after its last prompt. */
+const CSH_EXIT_MESSAGE = /^(exit|logout)\n?$/
 
 /**
  * How a reply ends:
@@ -22,7 +25,7 @@ export const EXIT_COMMAND: RegExp = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
  */
 export type ReplyEnd = { shell: ShellState } | PromptMatch | 'new' | 'retyped'
 
-export interface ExchangeParts {
+export interface ExchangeParts extends Pick<Input, 'wrapped' | 'isUnfinished' | 'isBesideJob' | 'mayEnd'> {
   readonly terminal: Terminal
   readonly dialogue: Dialogue
   readonly prompts: Prompts
@@ -37,8 +40,8 @@ export interface ExchangeParts {
   readonly newPrompt: 'soon' | 'late' | null
   /** Whether the line is typed in pieces. */
   readonly isLong: boolean
-  /** The text to type instead of the line, if it is a wrapped statement; see `shell-setup.ts`. */
-  readonly wrapped?: string | undefined
+  /** Whether the terminal's echo has been turned off; see `switchEcho` in `shell-setup.ts`. */
+  readonly isEchoOff: boolean
 }
 
 /**
@@ -54,6 +57,8 @@ export class Exchange {
   #wrappedStart: number | null = null
   /** Our prompt, if a shell that keeps its own has printed it as a line. */
   #printedPrompt: LastLine | null = null
+  /** Our prompt, if a background process has printed more text after it, and the time of its arrival. */
+  #followedPrompt: (LastLine & { readonly time: number }) | null = null
 
   constructor(typed: string, parts: ExchangeParts) {
     this.#typed = typed
@@ -66,7 +71,12 @@ export class Exchange {
     const { terminal, dialogue, isLong, wrapped, prompts } = this.#parts
     const mayPrintMarks =
       prompts.isShell || this.#parts.newPrompt === 'late' || EXIT_COMMAND.test(this.#typed)
-    terminal.screen.clear(mayPrintMarks ? this.#watchMarks : this.echo.watch)
+    // fish redraws its prompt within the echo
+    const hasOnePrompt = prompts.isShell && this.#parts.echoing !== 'first line' && !this.#isTypedAhead
+    terminal.screen.clear(
+      mayPrintMarks ? this.#watchMarks : this.echo.watch,
+      hasOnePrompt ? this.#findFollowedPrompt : null,
+    )
     terminal.type(`${wrapped ?? this.#typed}\r`, limits, { isLong })
     const condition = {
       line: () => this.#lastLine(),
@@ -75,6 +85,11 @@ export class Exchange {
       excludes: (rule: Rule, line: string) => this.#excludes(rule, line),
     }
     return dialogue.until(condition, rules, limits)
+  }
+
+  /** Whether several lines are typed at once. Each is either followed by a prompt, or read by a program. */
+  get #isTypedAhead(): boolean {
+    return this.#parts.wrapped === undefined && this.#typed.includes('\r')
   }
 
   /** Returns whether a line that matches a rule is the prompt, or the question of another program than `su`. */
@@ -87,18 +102,77 @@ export class Exchange {
   }
 
   readonly #watchMarks: Watcher = (shown, written, index) => {
-    const { shell, wrapped } = this.#parts
-    if (wrapped === undefined) this.echo.watch(shown, written, index)
-    else if (this.#wrappedStart === null && shell.isBeginning(written ?? shown))
+    const { shell, wrapped, isEchoOff } = this.#parts
+    if (wrapped === undefined && !isEchoOff) this.echo.watch(shown, written, index)
+    if (wrapped !== undefined && this.#wrappedStart === null && shell.isBeginning(written ?? shown))
       this.#wrappedStart = index + 1
     if (shell.read(written ?? shown)?.prompt === 'foreign')
       this.#printedPrompt = { text: written ?? shown, index }
   }
 
-  /** Returns the lines after the echo, up to and including the line of the prompt. */
+  readonly #findFollowedPrompt: PromptFinder = (line, text) => {
+    const { terminal, shell, wrapped, isUnfinished, isEchoOff } = this.#parts
+    const { screen } = terminal
+    const end = shell.findEnd(line, text)
+    if (end < 0 || end === text.length || this.#followedPrompt !== null) return -1
+    const prompt = line + text.slice(0, end)
+    const state = shell.read(prompt)
+    // `set` prints the continuation prompt as the value of PS2
+    if (state?.prompt === 'foreign' || (state?.status === '+' && !isUnfinished)) return -1
+    // A prompt before the echo belongs to an earlier line
+    const isAfterEcho =
+      wrapped === undefined
+        ? isEchoOff || this.echo.start !== null || this.echo.isSpreadOver(screen.lines.slice(0, -1))
+        : this.#wrappedStart !== null
+    if (!isAfterEcho) return -1
+    this.#followedPrompt = { text: prompt, index: screen.count, time: performance.now() }
+    return end
+  }
+
+  /** The text that background processes have printed after the prompt so far. */
+  get textAfterPrompt(): string {
+    const { terminal, shell, dialogue, mayEnd } = this.#parts
+    if (this.#followedPrompt === null) return ''
+    const text = shell.removeMarks(terminal.screen.lines.slice(this.#followedPrompt.index + 1).join('\n'))
+    if (mayEnd && CSH_EXIT_MESSAGE.test(text)) return ''
+    // The return after an answer may have led to an empty line and another prompt
+    return dialogue.isAnswered && text.trim() === '' ? '' : text
+  }
+
+  /** Whether the output of a job may have preceded or interrupted the echo, so that `lines` may be wrong. */
+  get isMixed(): boolean {
+    const { wrapped, isBesideJob, isEchoOff, isLong, echoing } = this.#parts
+    if (!isBesideJob || isEchoOff || isLong || this.#isTypedAhead) return false
+    // The echo of fish is not compared with the line
+    if (echoing === 'first line') return true
+    return wrapped === undefined
+      ? this.echo.start !== 1
+      : this.#wrappedStart !== wrapped.split('\r').length + 1
+  }
+
+  /** Returns the lines of the output, up to and including the line of the prompt. */
   lines(end: ReplyEnd | null): string[] {
-    const { terminal, dialogue } = this.#parts
+    const { shell, prompts, wrapped, isEchoOff } = this.#parts
     const start = this.#wrappedStart ?? this.echo.start ?? 0
+    if (isEchoOff) return this.#removeTyping(this.#linesFrom(0, end), start)
+    if (this.#isTypedAhead && prompts.isShell)
+      return shell.removeMarks(this.#linesFrom(start, end).join('\n')).split('\n')
+    const hasEarlierOutput = this.isMixed && wrapped === undefined && start > 1
+    return hasEarlierOutput ? this.#linesFrom(0, end).toSpliced(start - 1, 1) : this.#linesFrom(start, end)
+  }
+
+  /** Removes the marks before line `start`, and the echo if a program has turned it on again. */
+  #removeTyping(lines: string[], start: number): string[] {
+    const { shell, wrapped } = this.#parts
+    if (wrapped === undefined)
+      return this.echo.hasLetters && lines[0] === this.#typed ? lines.slice(1) : lines
+    if (lines[0]?.includes(wrapped.split('\r', 1)[0] ?? '')) return lines.slice(start)
+    const before = shell.removeMarks(lines.slice(0, start + 1).join('\n'))
+    return before.split('\n').concat(lines.slice(start + 1))
+  }
+
+  #linesFrom(start: number, end: ReplyEnd | null): string[] {
+    const { terminal, dialogue } = this.#parts
     const all = terminal.screen.lines.slice(start, end === null ? undefined : this.#last.index + 1)
     if (this.echo.furtherLines.size + dialogue.hidden.length === 0) return all
     const omitted = new Set([...this.echo.furtherLines, ...dialogue.hidden])
@@ -117,12 +191,13 @@ export class Exchange {
   #lastLine(): string | null {
     const { terminal, shell, logs, echoing, prompts } = this.#parts
     const { screen } = terminal
-    this.#last = this.#printedPrompt ?? findLastLine(screen, prompts.isShell ? [] : logs)
-    if (this.#printedPrompt !== null || this.#wrappedStart !== null) return this.#last.text
+    const prompt = this.#printedPrompt ?? this.#followedPrompt
+    this.#last = prompt ?? findLastLine(screen, prompts.isShell ? [] : logs)
+    if (prompt !== null || this.#wrappedStart !== null) return this.#last.text
     if (this.#parts.wrapped !== undefined) return null
     if (this.echo.start !== null) return this.#last.index >= this.echo.start ? this.#last.text : null
     if (echoing === 'first line') return null
-    if (shell.read(screen.pendingText) !== null) return this.#last.text
+    if (this.#parts.isEchoOff || shell.read(screen.pendingText) !== null) return this.#last.text
     const isAwaited = echoing === 'always' && this.echo.hasLetters
     return isAwaited || screen.count === 0 ? null : this.#last.text
   }
@@ -140,7 +215,7 @@ export class Exchange {
   #findEnd(line: string): ScreenMatch<ReplyEnd> | null {
     const { shell, prompts, newPrompt } = this.#parts
     const state = shell.read(line)
-    if (state !== null) return { value: { shell: state }, quiet: this.#silenceAfterShellPrompt() }
+    if (state !== null) return { value: { shell: state }, quiet: this.#silenceAfterShellPrompt(state) }
     if (line.trim() === '') return null
     if (this.#isRetyped(line)) return { value: 'retyped', quiet: AMBIGUOUS_SILENCE_MS }
     if (newPrompt === 'soon')
@@ -156,16 +231,20 @@ export class Exchange {
   /**
    * Returns the silence in ms to wait for after our shell prompt, because more may follow it. After a syntax
    * error, fish first shows its prompt with the previous exit status, and then the refused line. After an
-   * answered question, an extra prompt may follow.
+   * answered question, an extra prompt may follow. tcsh prints a prompt before it exits.
    */
-  #silenceAfterShellPrompt(): number {
-    const { terminal, dialogue, echoing } = this.#parts
+  #silenceAfterShellPrompt({ kind }: ShellState): number {
+    const { terminal, dialogue, echoing, mayEnd } = this.#parts
     // The shell's own prompt is still to come, unless it is empty
     if (this.#printedPrompt !== null && terminal.screen.pendingText === '') return AMBIGUOUS_SILENCE_MS
+    if (this.#isTypedAhead) return AMBIGUOUS_SILENCE_MS
     const isFish = echoing === 'first line'
     if (isFish && terminal.screen.last(10).some((line) => line.startsWith('fish: ')))
       return AMBIGUOUS_SILENCE_MS
-    return dialogue.isAnswered ? CHANGED_PROMPT_SILENCE_MS : 0
+    // A background process may never fall silent
+    const elapsed = performance.now() - (this.#followedPrompt?.time ?? Number.POSITIVE_INFINITY)
+    const isMoreLikely = dialogue.isAnswered || (mayEnd === true && kind === null)
+    return isMoreLikely && elapsed < AMBIGUOUS_SILENCE_MS ? CHANGED_PROMPT_SILENCE_MS : 0
   }
 
   #isRetyped(line: string): boolean {

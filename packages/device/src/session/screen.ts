@@ -18,6 +18,12 @@ const RECENT_LINE_COUNT = 256
  */
 export type Watcher = (shown: string, written: string | null, index: number) => void
 
+/**
+ * Returns the index in `text` at which a prompt ends, or -1. `line` is the text before it on the same line.
+ * The screen ends the line there, so that further text can neither extend nor overwrite the prompt.
+ */
+export type PromptFinder = (line: string, text: string) => number
+
 /** Renders text into the lines that a terminal would show. */
 export function renderLines(text: string): string[] {
   const screen = new Screen()
@@ -62,6 +68,7 @@ export class Screen {
   /** Whether the line has been erased since the cursor moved up. */
   #isErased = false
   #watcher: Watcher | null = null
+  #findPrompt: PromptFinder | null = null
 
   /** Adds received text. Returns false if it has only bells and NULs, which are keepalives. */
   add(received: string): boolean {
@@ -83,6 +90,13 @@ export class Screen {
   }
 
   #write(text: string): void {
+    const end = this.#findPrompt?.(this.pendingText, text) ?? -1
+    if (end >= 0) {
+      this.#line.write(text.slice(0, end))
+      this.#endLine()
+      this.#write(text.slice(end))
+      return
+    }
     if (this.#row !== this.#rowOfLine && this.#rowOfLine !== null && !this.#line.isEmpty) {
       const row = this.#row
       this.#endLine()
@@ -94,6 +108,7 @@ export class Screen {
   }
 
   #handleControl(control: string, parameters = '', final = ''): void {
+    if (control.length <= 2 && this.#findPrompt?.(this.pendingText, control) === 0) this.#endLine()
     if (control === '\r\n' || control === '\n' || isLineBreak(control)) this.#endLine()
     else if (control === '\r') this.#line.carriageReturn()
     else if (control === '\b') this.#line.moveBy(-1)
@@ -157,13 +172,14 @@ export class Screen {
   }
 
   /** Empties the screen. */
-  clear(watcher: Watcher | null = null): void {
+  clear(watcher: Watcher | null = null, findPrompt: PromptFinder | null = null): void {
     this.#olderLines = new StoredText()
     this.#recentLines = []
     if (this.#textBeforeCursor.size > 0) this.#textBeforeCursor.clear()
     this.#line = new Line()
     this.#head = ''
     this.#watcher = watcher
+    this.#findPrompt = findPrompt
     this.#firstUnanswered = 0
     this.#rowsUp = 0
     this.length = 0

@@ -25,17 +25,23 @@ const PAGER_COMMAND = /^less(?![^\s;<&])(?![ \t]*([()]|\|(?!\|)))/
 export interface Input {
   /** A line of the command, or all lines of a wrapped statement. */
   readonly line: string
-  /** The text to type instead, if the statement is wrapped. */
+  /** The text to type instead, if the statement is wrapped; see `shell-setup.ts`. */
   readonly wrapped?: string | undefined
   /** The statement that the line belongs to, if the peer may be a shell. */
   readonly statement?: Statement | undefined
   /** Whether the shell has been waiting for this line, as the rest of a statement. */
   readonly isContinued?: boolean
+  /** Whether the statement continues after this line. */
+  readonly isUnfinished?: boolean | undefined
+  /** Whether the line, or an earlier one, starts a job that may print while the command is being typed. */
+  readonly isBesideJob?: boolean | undefined
+  /** Whether the terminal's echo must stay on, even beside a job. */
+  readonly needsEcho?: boolean
   readonly changesPrompt?: boolean
   /** Whether `su` is expected to ask for its password. */
   readonly asksForSu?: boolean
   /** Whether the command has asked the shell to end, in this line or an earlier one. */
-  readonly mayEnd?: boolean
+  readonly mayEnd?: boolean | undefined
 }
 
 /** Divides a command into the inputs that are typed one after the other. */
@@ -51,6 +57,7 @@ export class Script {
   /** The position up to which the last statement was read. No text is read twice, to keep the time linear. */
   #readUpTo = 0
   #mayEnd = false
+  #hasJob = false
 
   constructor(command: string, prompts: Prompts, recording?: Recording | null) {
     this.lines = command.split(/\r?\n/)
@@ -66,7 +73,11 @@ export class Script {
     const input = this.#plan(line, isContinued)
     this.index += input.wrapped === undefined ? 1 : (input.statement?.lineCount ?? 1)
     this.#position += input.line.length + 1
-    return input
+    if (!this.#prompts.isShell) return input
+    const { statement } = input
+    this.#hasJob ||= statement?.hasJob === true && /\S/.test(this.#text.slice(this.#readUpTo))
+    const isUnfinished = this.#position <= this.#readUpTo || statement?.isComplete === false
+    return { ...input, isUnfinished, isBesideJob: this.#hasJob }
   }
 
   #read(line: string): Statement | undefined {

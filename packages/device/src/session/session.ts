@@ -75,6 +75,8 @@ export interface Output {
   readonly questions?: readonly string[]
   /** Whether a shell has run the command, but its status is unknown. */
   readonly lacksStatus?: boolean
+  /** Whether the output of a job has been mixed with an echo. */
+  readonly isMixed?: boolean | undefined
 }
 
 /** The output of one line of a command. `ending` is the line break that has been removed from `text`. */
@@ -118,7 +120,7 @@ export class Session {
     const { behaviour, keyring, onState } = options
     this.#dialogue = new Dialogue({ terminal: this.#terminal, keyring, modes: behaviour.modes, onState })
     this.#conversation = new Conversation({ terminal: this.#terminal, dialogue: this.#dialogue, ...options })
-    this.#shellResults = new ShellResults(this.#conversation, this.#terminal)
+    this.#shellResults = new ShellResults(this.#conversation, this.#terminal, options.recording)
   }
 
   get state(): string {
@@ -235,11 +237,13 @@ export class Session {
 
   /** Runs a command of one or more lines, and stops at the first one that fails. */
   async run(command: string, deviceRules: readonly Rule[], request: Request): Promise<Output> {
-    let [text, ending] = ['', '']
+    let [text, ending, isMixed] = ['', '', false]
     let output: LineOutput = { text, ending, status: null, isComplete: true, isRefused: false }
     const script = new Script(command, this.#conversation.prompts, this.#options.recording)
     const { lines } = script
     if (this.#conversation.prompts.isShell) checkAnswers(request.answers)
+    // The echo of an answer is part of the output, and an unknown program may rely on the echo
+    const needsEcho = request.newPrompt || (request.answers ?? []).length + deviceRules.length > 0
     const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)
     for (let index = 0; index < lines.length; index = script.index) {
       // Check the line lengths before the first line, and again if an earlier line may have started another
@@ -251,14 +255,15 @@ export class Session {
           },
         )
       const input = script.take(!output.isComplete)
-      output = await this.#runLine(input, deviceRules, request)
+      output = await this.#runLine(needsEcho ? { ...input, needsEcho } : input, deviceRules, request)
+      if (output.isMixed) isMixed = true
       if (output.text !== '' || output.ending !== '')
         [text, ending] = [text + ending + output.text, output.ending]
       if (output.isRefused || (output.status ?? 0) !== 0 || (input.mayEnd && !this.#terminal.isOpen)) break
     }
     if (!output.isComplete)
       await this.#conversation.interrupt([deviceRules, ...this.#options.behaviour.rules], request)
-    return { ...output, text }
+    return { ...output, text, isMixed }
   }
 
   /** @throws LineTooLong if a line of the command would be truncated */
@@ -398,6 +403,7 @@ export class Session {
       hasFailed,
       questions,
       lacksCharacters,
+      isMixed: answer.isMixed,
     }
   }
 }

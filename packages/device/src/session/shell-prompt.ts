@@ -57,6 +57,10 @@ export interface ShellPrompt {
   read(line: string): ShellState | null
   /** Returns whether a line contains the prompt anywhere. */
   isIn(line: string): boolean
+  /** Returns the index in `text` at which the first prompt ends, or -1. The prompt may begin in `line`. */
+  findEnd(line: string, text: string): number
+  /** Removes all prompts, and the mark of a wrapped statement with its line break. */
+  removeMarks(text: string): string
   /** Returns the text before the prompt, which is output without a trailing newline. */
   textBefore(line: string): string
 }
@@ -87,6 +91,7 @@ export function isMarked(line: string): boolean {
  */
 const PROMPT = /(?:_|(?<!'))([\da-f]{8}):(\d+|\+):(\d*)(?::(\d?):(\d+))?> /g
 const PROMPT_AT_END = new RegExp(`${PROMPT.source}$`)
+const MAX_PROMPT_LENGTH = 64
 
 export function createShellPrompt(): ShellPrompt {
   const id = createMark()
@@ -103,7 +108,8 @@ export function createShellPrompt(): ShellPrompt {
     },
     read(line) {
       if (!line.endsWith('> ')) return null
-      const [, mark, status, user, kind = '', length] = PROMPT_AT_END.exec(line.slice(-64)) ?? []
+      const [, mark, status, user, kind = '', length] =
+        PROMPT_AT_END.exec(line.slice(-MAX_PROMPT_LENGTH)) ?? []
       if (mark !== id) return null
       const isIntact = length === undefined || (kind !== '' && Number(length) === PROMPT_LENGTH)
       return {
@@ -114,6 +120,17 @@ export function createShellPrompt(): ShellPrompt {
       }
     },
     isIn: (line) => line.includes(id) && [...line.matchAll(PROMPT)].some(([, mark]) => mark === id),
+    findEnd(line, text) {
+      const before = line.slice(-MAX_PROMPT_LENGTH)
+      const all = before + text
+      if (!all.includes(id)) return -1
+      for (const { 0: prompt, 1: mark, index } of all.matchAll(PROMPT))
+        if (mark === id && index + prompt.length >= before.length)
+          return index + prompt.length - before.length
+      return -1
+    },
+    removeMarks: (text) =>
+      text.replace(PROMPT, (prompt, mark) => (mark === id ? '' : prompt)).replace(`_${id}::> \n`, ''),
     textBefore(line) {
       const at = line.indexOf(`${id}:`)
       return at < 0 ? line : line.slice(0, at).replace(/_$/, '')

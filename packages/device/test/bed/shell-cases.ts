@@ -125,6 +125,7 @@ export const STATELESS: Readonly<Record<string, readonly ShellCase[]>> = {
     gives(r`printf '\033[31mred\033[0m a\000b\n'`, 'red ab'),
     gives('test -t 0 && test -t 1', ''),
     gives('echo a\nfalse\necho b', 'a', 1),
+    gives(['echo a\recho b', 'echo c'], 'c'),
     { ...gives("printf 'Name? '; read n; echo hi $n", 'Name? ada\nhi ada'), answers: [[/Name\? $/, 'ada']] },
   ],
 }
@@ -145,6 +146,18 @@ export const STATEFUL: readonly ShellCase[] = [
   ...each(['readonly PS1 PS2', 'cd /etc', 'cat <<EOF\n$PWD\nEOF\n(exit 5)']),
   ...each(['sleep 0.1 &', AFTER_JOB, 'echo 7'], `(sleep 0.1; exit 3) &\n${AFTER_JOB}; echo 7`),
   ...each(`for i in 1 2; do sleep 0.1; done &\nprintf a; ${AFTER_JOB}; echo 7`),
+  // busybox keeps its echo, and warns if a job prints into it
+  ...only(
+    ['bash', 'dash', 'zsh'],
+    ...each('cat data/tabs.txt &\nwait', 'cat data/tabs.txt &\n\nwait\n', 'printf abc &\ntrue\nwait'),
+    ...each('seq 9000 &\nfor i in 1 2\ndo\n  :\ndone\nwait', 'seq 9000 &\n. /dev/null\nwait'),
+    ...each("sh -c 'seq 9000; exit 3' &\nwait $!", 'seq 9000 &\nwait\nexit 4'),
+    ...each(['true &\nwait\n(exit 5)', 'echo $?']),
+    gives(['true &\nwait', 'stty -a | grep -o " -*echo "'], ' echo '),
+    gives(['stty -echo', 'true &\nwait', 'stty -a | grep -o " -*echo "'], ' -echo '),
+    gives('true &\nwait\n/bin/bash\necho in\nexit\necho out', 'in\nout'),
+    { steps: ['set -ex', 'true &\nwait\necho traced'], part: /^traced$|_czmq|stty/m },
+  ),
   gives(['/bin/bash', 'echo "in!side"', 'exit', 'echo "out!side"'], 'out!side'),
   ...only(['bash'], ...each(['. ./vi-mode', 'echo "a!b\tc"'])),
   gives(['stty -echo', 'echo a'], 'a'),

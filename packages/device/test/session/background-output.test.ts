@@ -1,0 +1,61 @@
+// Output that arrives around a shell's prompt or echo. The shell is scripted, to fix the order of the bytes.
+
+import { deepEqual, equal, match } from 'node:assert/strict'
+import { findMark } from '../../src/session/shell-prompt.ts'
+import { type Script, withScript } from '../bed/scripted.ts'
+import { captureWarnings } from '../bed/warnings.ts'
+
+/** Returns a shell that sends these texts for a line. In them, `ECHO` and `PROMPT` are replaced. */
+function createShell(outputs: Readonly<Record<string, string>>): Script {
+  return {
+    prompt: 'ada@web1:~$ ',
+    echo() {},
+    reply(line, console) {
+      const mark = findMark(line)
+      if (mark !== null) console.prompt = `_${mark}:0:1000> `
+      const output = outputs[line] ?? 'ECHO\nPROMPT'
+      console.write(output.replace('PROMPT', console.prompt).replace('ECHO', () => line))
+      return null
+    },
+  }
+}
+
+/** Resolves to the texts of the commands, and the warnings. */
+async function run(outputs: Readonly<Record<string, string>>, ...commands: string[]) {
+  const texts: string[] = []
+  const warnings = await captureWarnings(() =>
+    withScript(createShell(outputs), { driver: 'linux' }, async ({ host }) => {
+      for (const command of commands) texts.push(await host(command))
+    }),
+  )
+  return { texts, warnings }
+}
+
+describe('the output of a background job', () => {
+  for (const [after, text] of [
+    ['late', 'early\nlate'],
+    ['late\nlater\n', 'early\nlate\nlater'],
+    ['\r100%\n', 'early\n100%'],
+    ['\n', 'early\n'],
+  ])
+    it(`is kept if it follows the prompt: ${JSON.stringify(after)}`, async () => {
+      const outputs = { first: `ECHO\nearly\nPROMPT${after}`, second: 'ECHO\nnext\nPROMPT' }
+      deepEqual(await run(outputs, 'first', 'second'), { texts: [text, 'next'], warnings: [] })
+    })
+
+  it("does not include tcsh's message after its last prompt", async () => {
+    deepEqual((await run({ 'echo a; exit': 'ECHO\na\nPROMPTexit' }, 'echo a; exit')).texts, ['a'])
+  })
+
+  it('causes no warning if it follows the echo', async () => {
+    deepEqual(await run({ wait: 'ECHO\nline\nPROMPT' }, 'job &\nwait'), { texts: ['line'], warnings: [] })
+  })
+
+  for (const output of ['line\nECHO\nPROMPT', 'waline\nit\nPROMPT'])
+    it(`causes one warning if it is mixed with the echo: ${JSON.stringify(output)}`, async () => {
+      const { texts, warnings } = await run({ wait: output }, 'job &\nwait', 'job &\nwait')
+      match(texts[0] ?? '', /line/)
+      equal(warnings.length, 1)
+      match(warnings[0] ?? '', /A background job may have printed/)
+    })
+})

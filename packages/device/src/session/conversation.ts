@@ -121,7 +121,7 @@ export class Conversation {
       // and truncate it
       if (answer.status !== '+') return { ...answer, status: answer.status || 1, hasFailed: true }
     }
-    const exchange = this.#createExchange(line, isNew ? 'soon' : null, { ...input, isLong })
+    const exchange = this.#createExchange(line, isNew ? 'soon' : null, input, isLong)
     try {
       const end = await this.#run(exchange, rules, limits)
       let text = this.#extractOutput(line, exchange, end)
@@ -137,7 +137,8 @@ export class Conversation {
       const { echo, isMixed } = exchange
       const { lacksCharacters } = echo
       const status = isShellEnd(end) ? end.shell.status : null
-      return { status, hasFailed, questions, hasPaged, lacksCharacters, isMixed, ...splitEnding(text) }
+      const { text: output, ending } = splitEnding(text)
+      return { text: output, ending, status, hasFailed, questions, hasPaged, lacksCharacters, isMixed }
     } catch (error) {
       return this.#resultWithoutPrompt(input, exchange, error)
     }
@@ -238,7 +239,8 @@ export class Conversation {
   #createExchange(
     line: string,
     newPrompt: ExchangeParts['newPrompt'],
-    { isLong = false, wrapped, isUnfinished, isBesideJob, mayEnd }: Partial<ExchangeParts> = {},
+    { wrapped, isUnfinished, isBesideJob, mayEnd }: Partial<Input> = {},
+    isLong = false,
   ): Exchange {
     const { terminal, dialogue } = this.#options
     const { prompts } = this

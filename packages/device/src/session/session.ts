@@ -7,7 +7,7 @@ import { Dialogue } from './dialogue.ts'
 import type { Keyring } from './keyring.ts'
 import { checkAnswers, checkLines } from './line-checks.ts'
 import { LineTooLong, SHORT_LINE_BYTES } from './long-lines.ts'
-import { findRuleForEvent, type Rule } from './machine.ts'
+import { findRuleForEvent, type Rule, type Rules } from './machine.ts'
 import type { Transition } from './modes.ts'
 import { PASSWORD_QUESTION, SECRET_QUESTION, SU_RULE } from './password-question.ts'
 import type { Redactor } from './redact.ts'
@@ -370,10 +370,7 @@ export class Session {
     const secret = behaviour.modes.findSecretName(line)
     const step: Rule[] = secret === null ? [] : [{ when: SECRET_QUESTION, send: { secret } }]
     // A transcript stops at a question only if it has the answer
-    const isSuAllowed = input.asksForSu || recording
-    const inherited = isSuAllowed
-      ? behaviour.rules
-      : behaviour.rules.map((list) => list.filter((rule) => rule !== SU_RULE))
+    const inherited = input.asksForSu || recording ? behaviour.rules : withoutSu(behaviour.rules)
     const rules = [answers, deviceRules, step, ...inherited]
     const wasShell = prompts.isShell
     const answer = await (wasShell ? this.#shellResults : this.#conversation).exchange(input, rules, request)
@@ -406,4 +403,12 @@ export class Session {
       isMixed: answer.isMixed,
     }
   }
+}
+
+const rulesWithoutSu = new WeakMap<Rules, Rules>()
+
+function withoutSu(rules: Rules): Rules {
+  const others = rulesWithoutSu.get(rules) ?? rules.map((list) => list.filter((rule) => rule !== SU_RULE))
+  rulesWithoutSu.set(rules, others)
+  return others
 }

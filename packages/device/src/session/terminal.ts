@@ -172,6 +172,17 @@ export class Terminal implements Listener {
   #runIfStillQuiet(waiter: Waiter, then: () => void): void {
     const received = this.#chunkCount
     const isQuiet = () => this.#chunkCount === received && this.#waiter === waiter
-    setImmediate(() => setImmediate(() => isQuiet() && then()))
+    runAfterInput(() => isQuiet() && then())
   }
+}
+
+const callbacks: (() => void)[] = []
+
+/** Runs a callback after two event loop iterations. All terminals share the immediates. */
+function runAfterInput(callback: () => void): void {
+  if (callbacks.push(callback) === 1) setImmediate(() => setImmediate(runAll, callbacks.splice(0)))
+}
+
+function runAll(due: readonly (() => void)[]): void {
+  for (const callback of due) callback()
 }

@@ -21,9 +21,8 @@ export class Telnet implements Transport {
   }
 
   write(data: string | Uint8Array): void {
-    // A bare CR is followed by NUL, and the byte 255 is doubled (RFC 854)
-    const bytes = Buffer.from(data).toString('latin1').replaceAll('\r', '\r\0').replaceAll('\xff', '\xff\xff')
-    this.#stream.write(Buffer.from(bytes, 'latin1'))
+    // A bare CR is followed by NUL, and the byte 255, which UTF-8 lacks, is doubled (RFC 854)
+    this.#stream.write(typeof data === 'string' ? data.replaceAll('\r', '\r\0') : escapeBytes(data))
   }
 
   close(): Promise<void> {
@@ -33,4 +32,9 @@ export class Telnet implements Transport {
   keepProcessAlive(isNeeded: boolean): void {
     this.#stream.keepProcessAlive(isNeeded)
   }
+}
+
+function escapeBytes(data: Uint8Array): Buffer {
+  const text = Buffer.from(data).toString('latin1')
+  return Buffer.from(text.replaceAll('\r', '\r\0').replaceAll('\xff', '\xff\xff'), 'latin1')
 }

@@ -32,7 +32,7 @@ const OPERATIONAL_PREFIX = /^\s*(do|run)\s/
 const NO_STATUS_MESSAGE =
   'The shell has not reported an exit status, so a failed command may count as ok. Check the text of replies whose status is null'
 const MIXED_OUTPUT_MESSAGE =
-  "A background job may have printed while the next line was typed. If so, the reply may lack some output, or contain that line. Put 'job & wait' on one line, or redirect the job's output"
+  'A background job may have printed while a line was typed. If so, the reply may lack some output, or contain that line. Put a script with jobs in parentheses, or redirect their output'
 
 /** The connection to a device. Its session is opened on demand. */
 export class Connection {

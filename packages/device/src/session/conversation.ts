@@ -33,7 +33,7 @@ export interface LineResult {
   readonly hasFailed?: boolean
   /** Whether the echo shows that the device dropped the non-ASCII characters. */
   readonly lacksCharacters?: boolean
-  /** Whether the output of a job has been mixed with the echo. */
+  /** Whether the echo could not be told from the output of a job. */
   readonly isMixed?: boolean
   /** The questions that were answered. They are part of `text`. */
   readonly questions?: readonly string[]
@@ -68,13 +68,12 @@ export class Conversation {
   longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
   /** Whether the peer is taken for a shell, but has refused our prompt. */
   lacksStatus = false
-  /** Whether the terminal's echo has been turned off for a command with a background job. */
-  isEchoOff = false
   readonly #options: ConversationOptions
   readonly #shell = createShellPrompt()
   #behaviour: Behaviour
   #echoing: EchoMode = 'unknown'
   #dialect: Dialect = 'posix'
+  #hasStartedJob = false
 
   constructor(options: ConversationOptions) {
     this.#options = options
@@ -97,11 +96,6 @@ export class Conversation {
     this.#options.dialogue.enter(this.mode)
   }
 
-  /** Returns whether a line is expected to lead to an unknown prompt. */
-  changesPrompt({ line, changesPrompt }: Input): boolean {
-    return changesPrompt || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
-  }
-
   /** Sends a line, and waits for the next prompt. */
   async exchange(
     input: Input,
@@ -109,8 +103,10 @@ export class Conversation {
     limits: Limits & { newPrompt?: boolean | undefined },
   ): Promise<LineResult> {
     const { dialogue } = this.#options
-    const { line, wrapped } = input
-    const isNew = limits.newPrompt || this.changesPrompt(input)
+    const { line, wrapped, changesPrompt, statement } = input
+    const isNew =
+      limits.newPrompt || changesPrompt || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
+    if (this.prompts.isShell && statement?.hasJob) this.#hasStartedJob = true
     const isLong =
       this.prompts.isShell && wrapped === undefined && measureLongestLine(line) > SHORT_LINE_BYTES
     // The line editor of fish completes at a tab
@@ -239,7 +235,7 @@ export class Conversation {
   #createExchange(
     line: string,
     newPrompt: ExchangeParts['newPrompt'],
-    { wrapped, isUnfinished, isBesideJob, mayEnd }: Partial<Input> = {},
+    { wrapped, isUnfinished, isAfterJob, mayEnd }: Partial<Input> = {},
     isLong = false,
   ): Exchange {
     const { terminal, dialogue } = this.#options
@@ -257,10 +253,10 @@ export class Conversation {
       echoing,
       newPrompt,
       isLong,
-      isEchoOff: this.isEchoOff && prompts.isShell,
+      hasJobs: this.#hasStartedJob && prompts.isShell,
       wrapped,
       isUnfinished,
-      isBesideJob,
+      isAfterJob,
       mayEnd,
     })
   }

@@ -25,7 +25,7 @@ const CSH_EXIT_MESSAGE = /^(exit|logout)\n?$/
  */
 export type ReplyEnd = { shell: ShellState } | PromptMatch | 'new' | 'retyped'
 
-export interface ExchangeParts extends Pick<Input, 'wrapped' | 'isUnfinished' | 'isBesideJob' | 'mayEnd'> {
+export interface ExchangeParts extends Pick<Input, 'wrapped' | 'isUnfinished' | 'isAfterJob' | 'mayEnd'> {
   readonly terminal: Terminal
   readonly dialogue: Dialogue
   readonly prompts: Prompts
@@ -40,8 +40,8 @@ export interface ExchangeParts extends Pick<Input, 'wrapped' | 'isUnfinished' | 
   readonly newPrompt: 'soon' | 'late' | null
   /** Whether the line is typed in pieces. */
   readonly isLong: boolean
-  /** Whether the terminal's echo has been turned off; see `switchEcho` in `shell-setup.ts`. */
-  readonly isEchoOff: boolean
+  /** Whether the shell has started background jobs, which may print at any time. */
+  readonly hasJobs: boolean
 }
 
 /**
@@ -50,6 +50,8 @@ export interface ExchangeParts extends Pick<Input, 'wrapped' | 'isUnfinished' | 
  */
 export class Exchange {
   readonly echo: Echo
+  /** Whether {@link lines} could not tell the echo from the output of jobs. */
+  isMixed = false
   readonly #typed: string
   readonly #parts: ExchangeParts
   #last: LastLine = { text: '', index: 0 }
@@ -57,7 +59,7 @@ export class Exchange {
   #wrappedStart: number | null = null
   /** Our prompt, if a shell that keeps its own has printed it as a line. */
   #printedPrompt: LastLine | null = null
-  /** Our prompt, if a background process has printed more text after it, and the time of its arrival. */
+  /** Our prompt, if a job has printed more text after it, and the time of its arrival. */
   #followedPrompt: (LastLine & { readonly time: number }) | null = null
 
   constructor(typed: string, parts: ExchangeParts) {
@@ -68,14 +70,14 @@ export class Exchange {
 
   /** Types the line, and waits for the end of its reply. */
   run(rules: Rules, limits: Limits): Promise<ReplyEnd> {
-    const { terminal, dialogue, isLong, wrapped, prompts } = this.#parts
+    const { terminal, dialogue, isLong, wrapped, prompts, hasJobs, echoing } = this.#parts
     const mayPrintMarks =
       prompts.isShell || this.#parts.newPrompt === 'late' || EXIT_COMMAND.test(this.#typed)
     // fish redraws its prompt within the echo
-    const hasOnePrompt = prompts.isShell && this.#parts.echoing !== 'first line' && !this.#isTypedAhead
+    const mayFollowPrompt = hasJobs && echoing !== 'first line' && !this.#isTypedAhead
     terminal.screen.clear(
       mayPrintMarks ? this.#watchMarks : this.echo.watch,
-      hasOnePrompt ? this.#findFollowedPrompt : null,
+      mayFollowPrompt ? this.#findFollowedPrompt : null,
     )
     terminal.type(`${wrapped ?? this.#typed}\r`, limits, { isLong })
     const condition = {
@@ -102,34 +104,34 @@ export class Exchange {
   }
 
   readonly #watchMarks: Watcher = (shown, written, index) => {
-    const { shell, wrapped, isEchoOff } = this.#parts
-    if (wrapped === undefined && !isEchoOff) this.echo.watch(shown, written, index)
-    if (wrapped !== undefined && this.#wrappedStart === null && shell.isBeginning(written ?? shown))
+    const { shell, wrapped } = this.#parts
+    if (wrapped === undefined) this.echo.watch(shown, written, index)
+    else if (this.#wrappedStart === null && shell.isBeginning(written ?? shown))
       this.#wrappedStart = index + 1
     if (shell.read(written ?? shown)?.prompt === 'foreign')
       this.#printedPrompt = { text: written ?? shown, index }
   }
 
   readonly #findFollowedPrompt: PromptFinder = (line, text) => {
-    const { terminal, shell, wrapped, isUnfinished, isEchoOff } = this.#parts
+    const { terminal, shell, wrapped, isUnfinished } = this.#parts
     const { screen } = terminal
     const end = shell.findEnd(line, text)
     if (end < 0 || end === text.length || this.#followedPrompt !== null) return -1
     const prompt = line + text.slice(0, end)
     const state = shell.read(prompt)
-    // `set` prints the continuation prompt as the value of PS2
-    if (state?.prompt === 'foreign' || (state?.status === '+' && !isUnfinished)) return -1
+    // A nested shell may have inherited PS1, and `set` prints the continuation prompt as the value of PS2
+    if (state?.prompt !== 'intact' || (state.status === '+' && !isUnfinished)) return -1
     // A prompt before the echo belongs to an earlier line
     const isAfterEcho =
       wrapped === undefined
-        ? isEchoOff || this.echo.start !== null || this.echo.isSpreadOver(screen.lines.slice(0, -1))
+        ? this.echo.start !== null || this.echo.isSpreadOver(screen.lines.slice(0, -1))
         : this.#wrappedStart !== null
     if (!isAfterEcho) return -1
     this.#followedPrompt = { text: prompt, index: screen.count, time: performance.now() }
     return end
   }
 
-  /** The text that background processes have printed after the prompt so far. */
+  /** The text that jobs have printed after the prompt so far. */
   get textAfterPrompt(): string {
     const { terminal, shell, dialogue, mayEnd } = this.#parts
     if (this.#followedPrompt === null) return ''
@@ -139,36 +141,29 @@ export class Exchange {
     return dialogue.isAnswered && text.trim() === '' ? '' : text
   }
 
-  /** Whether the output of a job may have preceded or interrupted the echo, so that `lines` may be wrong. */
-  get isMixed(): boolean {
-    const { wrapped, isBesideJob, isEchoOff, isLong, echoing } = this.#parts
-    if (!isBesideJob || isEchoOff || isLong || this.#isTypedAhead) return false
-    // The echo of fish is not compared with the line
-    if (echoing === 'first line') return true
-    return wrapped === undefined
-      ? this.echo.start !== 1
-      : this.#wrappedStart !== wrapped.split('\r').length + 1
-  }
-
   /** Returns the lines of the output, up to and including the line of the prompt. */
   lines(end: ReplyEnd | null): string[] {
-    const { shell, prompts, wrapped, isEchoOff } = this.#parts
+    const { shell, prompts, hasJobs, isLong } = this.#parts
     const start = this.#wrappedStart ?? this.echo.start ?? 0
-    if (isEchoOff) return this.#removeTyping(this.#linesFrom(0, end), start)
     if (this.#isTypedAhead && prompts.isShell)
       return shell.removeMarks(this.#linesFrom(start, end).join('\n')).split('\n')
-    const hasEarlierOutput = this.isMixed && wrapped === undefined && start > 1
-    return hasEarlierOutput ? this.#linesFrom(0, end).toSpliced(start - 1, 1) : this.#linesFrom(start, end)
+    return (hasJobs && !isLong && this.#linesAroundEcho(end)) || this.#linesFrom(start, end)
   }
 
-  /** Removes the marks before line `start`, and the echo if a program has turned it on again. */
-  #removeTyping(lines: string[], start: number): string[] {
-    const { shell, wrapped } = this.#parts
-    if (wrapped === undefined)
-      return this.echo.hasLetters && lines[0] === this.#typed ? lines.slice(1) : lines
-    if (lines[0]?.includes(wrapped.split('\r', 1)[0] ?? '')) return lines.slice(start)
-    const before = shell.removeMarks(lines.slice(0, start + 1).join('\n'))
-    return before.split('\n').concat(lines.slice(start + 1))
+  /**
+   * Removes the echo from the output of jobs, where the terminal may have inserted it at any character. Returns
+   * null if it is not found in one piece.
+   */
+  #linesAroundEcho(end: ReplyEnd | null): string[] | null {
+    const { shell, wrapped, echoing, isAfterJob = false } = this.#parts
+    const text = this.#linesFrom(0, end).join('\n')
+    const echo = `${(wrapped ?? this.#typed).replaceAll('\r', '\n')}\n`
+    const at = echoing === 'first line' ? -1 : text.indexOf(echo)
+    const isCertain = at === 0 || (at > 0 && !text.includes(echo, at + 1))
+    this.isMixed = isAfterJob ? !isCertain : at < 0 && (this.#wrappedStart ?? this.echo.start) === null
+    if (at < 0 || (!isCertain && !isAfterJob)) return null
+    const output = (isAfterJob ? text.slice(0, at) : '') + text.slice(at + echo.length)
+    return (wrapped === undefined ? output : shell.removeMarks(output)).split('\n')
   }
 
   #linesFrom(start: number, end: ReplyEnd | null): string[] {
@@ -197,7 +192,7 @@ export class Exchange {
     if (this.#parts.wrapped !== undefined) return null
     if (this.echo.start !== null) return this.#last.index >= this.echo.start ? this.#last.text : null
     if (echoing === 'first line') return null
-    if (this.#parts.isEchoOff || shell.read(screen.pendingText) !== null) return this.#last.text
+    if (shell.read(screen.pendingText) !== null) return this.#last.text
     const isAwaited = echoing === 'always' && this.echo.hasLetters
     return isAwaited || screen.count === 0 ? null : this.#last.text
   }
@@ -241,10 +236,10 @@ export class Exchange {
     const isFish = echoing === 'first line'
     if (isFish && terminal.screen.last(10).some((line) => line.startsWith('fish: ')))
       return AMBIGUOUS_SILENCE_MS
-    // A background process may never fall silent
+    // A job may never fall silent
     const elapsed = performance.now() - (this.#followedPrompt?.time ?? Number.POSITIVE_INFINITY)
-    const isMoreLikely = dialogue.isAnswered || (mayEnd === true && kind === null)
-    return isMoreLikely && elapsed < AMBIGUOUS_SILENCE_MS ? CHANGED_PROMPT_SILENCE_MS : 0
+    const mayContinue = dialogue.isAnswered || (mayEnd === true && kind === null)
+    return mayContinue && elapsed < AMBIGUOUS_SILENCE_MS ? CHANGED_PROMPT_SILENCE_MS : 0
   }
 
   #isRetyped(line: string): boolean {

@@ -108,7 +108,8 @@ export class Screen {
   }
 
   #handleControl(control: string, parameters = '', final = ''): void {
-    if (control.length <= 2 && this.#findPrompt?.(this.pendingText, control) === 0) this.#endLine()
+    // Escape sequences are not text, and may be part of a prompt
+    if (control[0] !== '\x1b' && this.#findPrompt?.(this.pendingText, control) === 0) this.#endLine()
     if (control === '\r\n' || control === '\n' || isLineBreak(control)) this.#endLine()
     else if (control === '\r') this.#line.carriageReturn()
     else if (control === '\b') this.#line.moveBy(-1)

@@ -33,10 +33,8 @@ export interface Input {
   readonly isContinued?: boolean
   /** Whether the statement continues after this line. */
   readonly isUnfinished?: boolean | undefined
-  /** Whether the line, or an earlier one, starts a job that may print while the command is being typed. */
-  readonly isBesideJob?: boolean | undefined
-  /** Whether the terminal's echo must stay on, even beside a job. */
-  readonly needsEcho?: boolean
+  /** Whether an earlier statement of the command has started a job, which may print while this line is typed. */
+  readonly isAfterJob?: boolean | undefined
   readonly changesPrompt?: boolean
   /** Whether `su` is expected to ask for its password. */
   readonly asksForSu?: boolean
@@ -75,9 +73,17 @@ export class Script {
     this.#position += input.line.length + 1
     if (!this.#prompts.isShell) return input
     const { statement } = input
-    this.#hasJob ||= statement?.hasJob === true && /\S/.test(this.#text.slice(this.#readUpTo))
     const isUnfinished = this.#position <= this.#readUpTo || statement?.isComplete === false
-    return { ...input, isUnfinished, isBesideJob: this.#hasJob }
+    const isAfterJob = this.#hasJob
+    if (!isUnfinished) this.#hasJob ||= statement?.hasJob === true
+    if (!isUnfinished && this.#hasJob) this.#skipBlankLines()
+    return { ...input, isUnfinished, isAfterJob }
+  }
+
+  /** The echo of a blank line could not be found in a job's output. */
+  #skipBlankLines(): void {
+    while (this.lines[this.index]?.trim() === '')
+      this.#position += (this.lines[this.index++] ?? '').length + 1
   }
 
   #read(line: string): Statement | undefined {

@@ -75,7 +75,7 @@ export interface Output {
   readonly questions?: readonly string[]
   /** Whether a shell has run the command, but its status is unknown. */
   readonly lacksStatus?: boolean
-  /** Whether the output of a job has been mixed with an echo. */
+  /** Whether a line's echo could not be told from the output of a job. */
   readonly isMixed?: boolean | undefined
 }
 
@@ -120,7 +120,7 @@ export class Session {
     const { behaviour, keyring, onState } = options
     this.#dialogue = new Dialogue({ terminal: this.#terminal, keyring, modes: behaviour.modes, onState })
     this.#conversation = new Conversation({ terminal: this.#terminal, dialogue: this.#dialogue, ...options })
-    this.#shellResults = new ShellResults(this.#conversation, this.#terminal, options.recording)
+    this.#shellResults = new ShellResults(this.#conversation, this.#terminal)
   }
 
   get state(): string {
@@ -242,8 +242,6 @@ export class Session {
     const script = new Script(command, this.#conversation.prompts, this.#options.recording)
     const { lines } = script
     if (this.#conversation.prompts.isShell) checkAnswers(request.answers)
-    // The echo of an answer is part of the output, and an unknown program may rely on the echo
-    const needsEcho = request.newPrompt || (request.answers ?? []).length + deviceRules.length > 0
     const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)
     for (let index = 0; index < lines.length; index = script.index) {
       // Check the line lengths before the first line, and again if an earlier line may have started another
@@ -255,7 +253,7 @@ export class Session {
           },
         )
       const input = script.take(!output.isComplete)
-      output = await this.#runLine(needsEcho ? { ...input, needsEcho } : input, deviceRules, request)
+      output = await this.#runLine(input, deviceRules, request)
       if (output.isMixed) isMixed = true
       if (output.text !== '' || output.ending !== '')
         [text, ending] = [text + ending + output.text, output.ending]

@@ -140,19 +140,6 @@ export function wrapStatement(text: string, kind: ShellKind): string {
   return ` ${call('_czmq_begin', dialect)}; ${run} '${quoted}'; ${call('_czmq_end', dialect)}`
 }
 
-/** The line that `switchEcho` prints if it has turned the echo off. */
-export const ECHO_OFF_MARK = '_czmq_off'
-
-/**
- * Returns the command that turns the terminal's echo off, or restores it. It keeps `$?`. The terminal inserts
- * an echo anywhere in the output of a running job, even in pieces, so that the two cannot be separated.
- */
-export function switchEcho(to: 'off' | 'restored', kind: ShellKind): string {
-  const command =
-    to === 'off' ? `_czmq_tty=$(stty -g) && stty -echo && echo _czmq""_off` : `stty \${_czmq_tty:-echo}`
-  return ` ${call(`eval '${command};' "(exit $?)"`, kind === 'zsh' ? 'zsh' : 'posix')}`
-}
-
 function quoteLine(line: string, kind: ShellKind): string {
   let [quoted, bytes] = ['', 0]
   for (const letter of line) {

@@ -5,7 +5,7 @@ import type { Listener, Transport, WriteOptions } from './transport.ts'
 
 /** How long in ms a cleanup step still waits for its reply after its call was cancelled. */
 const CLEANUP_GRACE_MS = 3000
-/** How many characters the screen collects between two commands. They belong to no reply. */
+/** Between two commands, the screen is cleared after this many characters. They belong to no reply. */
 const MAX_IDLE_LENGTH = 2 ** 20
 
 /** A match on the screen, which is accepted if nothing else is received for `quiet` ms. */

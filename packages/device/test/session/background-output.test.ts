@@ -20,11 +20,12 @@ function createShell(outputs: Readonly<Record<string, string>>): Script {
   }
 }
 
-/** Resolves to the texts of the commands, and the warnings. */
+/** Starts a job. Then resolves to the texts of the commands, and the warnings. */
 async function run(outputs: Readonly<Record<string, string>>, ...commands: string[]) {
   const texts: string[] = []
   const warnings = await captureWarnings(() =>
     withScript(createShell(outputs), { driver: 'linux' }, async ({ host }) => {
+      await host('job &')
       for (const command of commands) texts.push(await host(command))
     }),
   )
@@ -47,13 +48,25 @@ describe('the output of a background job', () => {
     deepEqual((await run({ 'echo a; exit': 'ECHO\na\nPROMPTexit' }, 'echo a; exit')).texts, ['a'])
   })
 
-  it('causes no warning if it follows the echo', async () => {
-    deepEqual(await run({ wait: 'ECHO\nline\nPROMPT' }, 'job &\nwait'), { texts: ['line'], warnings: [] })
+  it('is whole and causes no warning, wherever the echo is inserted', async () => {
+    const text = 'one\n\nkey:\n$ two'
+    for (let at = 0; at <= text.length; at++) {
+      const output = `${text.slice(0, at)}ECHO\n${text.slice(at)}PROMPT`
+      deepEqual(await run({ wait: output }, 'job &\n\nwait\n'), { texts: [text], warnings: [] }, output)
+    }
   })
 
-  for (const output of ['line\nECHO\nPROMPT', 'waline\nit\nPROMPT'])
-    it(`causes one warning if it is mixed with the echo: ${JSON.stringify(output)}`, async () => {
-      const { texts, warnings } = await run({ wait: output }, 'job &\nwait', 'job &\nwait')
+  it('belongs to no reply if it precedes the echo of a later command', async () => {
+    deepEqual(await run({ date: '.\n..ECHO\nMonday\nPROMPT' }, 'date'), { texts: ['Monday'], warnings: [] })
+  })
+
+  for (const [command = '', output = ''] of [
+    ['job &\nwait', 'waline\nit\nPROMPT'],
+    ['job &\nwait', 'line: wait\nECHO\nPROMPT'],
+    ['wait', 'waline\nxit\nPROMPT'],
+  ])
+    it(`causes one warning if the echo cannot be told from it: ${JSON.stringify(output)}`, async () => {
+      const { texts, warnings } = await run({ wait: output }, command, command)
       match(texts[0] ?? '', /line/)
       equal(warnings.length, 1)
       match(warnings[0] ?? '', /A background job may have printed/)

@@ -68,12 +68,13 @@ export class Conversation {
   longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
   /** Whether the peer is taken for a shell, but has refused our prompt. */
   lacksStatus = false
+  /** When a shell last ran a statement with a background job, from `performance.now()`; null if it has not. */
+  lastJobTime: number | null = null
   readonly #options: ConversationOptions
   readonly #shell = createShellPrompt()
   #behaviour: Behaviour
   #echoing: EchoMode = 'unknown'
   #dialect: Dialect = 'posix'
-  #hasStartedJob = false
 
   constructor(options: ConversationOptions) {
     this.#options = options
@@ -106,7 +107,8 @@ export class Conversation {
     const { line, wrapped, changesPrompt, statement } = input
     const isNew =
       limits.newPrompt || changesPrompt || this.#behaviour.relearn.some((each) => line.search(each) >= 0)
-    if (this.prompts.isShell && statement?.hasJob) this.#hasStartedJob = true
+    const hasJob = this.prompts.isShell && statement?.hasJob === true
+    if (hasJob) this.lastJobTime = performance.now()
     const isLong =
       this.prompts.isShell && wrapped === undefined && measureLongestLine(line) > SHORT_LINE_BYTES
     // The line editor of fish completes at a tab
@@ -120,6 +122,7 @@ export class Conversation {
     const exchange = this.#createExchange(line, isNew ? 'soon' : null, input, isLong)
     try {
       const end = await this.#run(exchange, rules, limits)
+      if (hasJob) this.lastJobTime = performance.now()
       let text = this.#extractOutput(line, exchange, end)
       const hasFailed = dialogue.hasFailed || end === 'retyped'
       const { questions, hasPaged } = dialogue
@@ -253,7 +256,7 @@ export class Conversation {
       echoing,
       newPrompt,
       isLong,
-      hasJobs: this.#hasStartedJob && prompts.isShell,
+      hasJobs: this.lastJobTime !== null && prompts.isShell,
       wrapped,
       isUnfinished,
       isAfterJob,

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises'
 import { anySignal } from '../common/any-signal.ts'
 import { ModeUnreachable } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
@@ -32,6 +33,8 @@ const MAX_NESTED_LEVELS = 16
  * do ask again, but a startup file may also print such a label before its value.
  */
 const SECOND_LOGIN_SILENCE_MS = 2000
+/** The time that a new job gets before a hang-up. The prompt appears before `nohup` has begun to ignore it. */
+const JOB_START_MS = 250
 
 export interface SessionOptions {
   transport: Transport
@@ -223,7 +226,11 @@ export class Session {
 
   /** Closes the session, after sending the driver's `tearDown` commands if the device is ready for them. */
   async close(): Promise<void> {
-    const { tearDown } = this.#options.behaviour
+    const { behaviour, recording } = this.#options
+    const { tearDown } = behaviour
+    const { lastJobTime } = this.#conversation
+    const delay = lastJobTime === null ? 0 : lastJobTime + JOB_START_MS - performance.now()
+    if (delay > 0 && this.mode !== null && !recording) await setTimeout(delay)
     if (this.mode !== null && tearDown.length > 0) await this.#tearDown(tearDown).catch(() => {})
     await this.abandon()
   }

@@ -1,6 +1,7 @@
 // Programs that ask for a password or start another shell. Scripts stand for su and sudo, which need accounts.
 
 import { deepEqual, equal, match } from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { accessSync, constants, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Device, device, secret } from '../../src/index.ts'
@@ -63,6 +64,14 @@ for (const shell of ['bash --norc', 'dash', 'zsh -f'])
         equal((await host(command ?? '')).includes('_czmq'), false)
         deepEqual(readFileSync(file, 'utf8').split('\n').slice(0, -1), expected, command)
       }
+    })
+
+    it('a job with nohup survives a session that is closed at once', async () => {
+      const ended = `${folder.path}/ended`
+      execFileSync('mkfifo', [ended])
+      await host(`nohup sh -c 'echo alive >ended' >/dev/null 2>&1 &`)
+      await host.close()
+      equal(execFileSync('cat', [ended], { encoding: 'utf8', timeout: 10_000 }), 'alive\n')
     })
 
     it('the usual commands start a new shell, which has statuses', async () => {

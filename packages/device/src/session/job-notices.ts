@@ -27,7 +27,7 @@ export class JobNotices {
       const notice = this.#find(line, statement)
       kept += notice === null ? line : line.slice(0, notice.index)
       if (notice?.[1] !== undefined)
-        at += countFurtherLines(notice[1], lines.slice(at + 1, at + MAX_NOTICE_LINES))
+        at += this.#countFurtherLines(notice[1], lines.slice(at + 1, at + MAX_NOTICE_LINES))
     }
     return kept
   }
@@ -46,19 +46,22 @@ export class JobNotices {
     if (end !== null && this.#words.has(/\w+/.exec(end[1] ?? '')?.[0] ?? '')) return end
     return hasJob ? JOB_START.exec(line.slice(0, -1)) : null
   }
-}
 
-/** Counts the lines that continue a notice. bash prints a loop on several lines. */
-function countFurtherLines(command: string, lines: readonly string[]): number {
-  const isWhole = (count: number) =>
-    readStatement([`${command}\n`, ...lines.slice(0, count)].join('')).isComplete
-  const hasBlock = /^[({ ]*(for|while|until|if|case)\b/.test(command)
-  let count = hasBlock
-    ? Math.max(
-        0,
-        [...lines, ''].findIndex((_, at) => isWhole(at)),
-      )
-    : 0
-  while (FURTHER_LINE.test(lines[count]?.trimEnd() ?? '')) count++
-  return count
+  /** Counts the lines that continue a notice: those of a loop, a quote or a here-document. */
+  #countFurtherLines(command: string, lines: readonly string[]): number {
+    const isWhole = (count: number) =>
+      readStatement([`${command}\n`, ...lines.slice(0, count)].join('')).isComplete
+    const isKnown = (line: string) => (line.match(/\w+/g) ?? []).every((word) => this.#words.has(word))
+    const end = Math.max(
+      0,
+      [...lines, ''].findIndex((_, at) => isWhole(at)),
+    )
+    // dash shortens a command, which may then look unfinished
+    const hasBlock = /^[({ ]*(for|while|until|if|case)\b/.test(command)
+    let count = hasBlock || lines.slice(0, end).every(isKnown) ? end : 0
+    // bash ends a here-document with an empty line
+    if (count > 0 && command.includes('<<') && lines[count] === '\n') count++
+    while (FURTHER_LINE.test(lines[count]?.trimEnd() ?? '')) count++
+    return count
+  }
 }

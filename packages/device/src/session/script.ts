@@ -120,9 +120,10 @@ export class Script {
     const wrapped = this.#wrap(statement, su, findPagers(statement))
     const recording = this.#recording
     if (wrapped === undefined || !recording || recording.has(wrapped)) return wrapped
-    // Transcripts of earlier releases have the pager as the program wrote it
+    // Transcripts of earlier releases have pagers and here-documents as the program wrote them
     const earlier = this.#wrap(statement, su, [])
-    return recording.has(earlier ?? line) ? earlier : wrapped
+    if (earlier !== undefined && recording.has(earlier)) return earlier
+    return recording.has(line) ? undefined : wrapped
   }
 
   /**
@@ -141,7 +142,9 @@ export class Script {
     const hasKeys =
       /[!-~]/.test(text) &&
       (CONTROL_CHARACTER.test(text) || (kind === 'with editor' && EDITED_CHARACTER.test(text)))
-    const isNeeded = hasKeys || marked !== text || mayChangePrompt(statement)
+    // bash prints no prompt after a continued line of a here-document
+    const lacksPrompt = kind === 'bash' && text.includes('<<') && text.includes('\\\n')
+    const isNeeded = hasKeys || lacksPrompt || marked !== text || mayChangePrompt(statement)
     return prompt === 'foreign' || (isComplete && isNeeded) ? wrapStatement(marked, kind) : undefined
   }
 }

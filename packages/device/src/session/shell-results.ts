@@ -4,11 +4,13 @@ import type { Rules } from './machine.ts'
 import { splitEnding } from './output.ts'
 import { SU_MARK } from './password-question.ts'
 import { type Input, Script } from './script.ts'
+import { mayEndShell } from './shell-programs.ts'
 import type { Statement } from './shell-syntax.ts'
 import type { Limits, Terminal } from './terminal.ts'
 
 /** Matches the warning that less prints before its first question, if `LESS` has not reached it. */
 const LESS_WARNING = /^WARNING: terminal is not fully functional\n\n/gm
+const FINAL_EXIT_NOTICE = /(?<=^|\n)(exit|logout)\n$/
 
 /** Corrects the results of an interactive shell to those that `sh -c` would give. */
 export class ShellResults {
@@ -33,6 +35,9 @@ export class ShellResults {
     const hasEnded = !this.#terminal.isOpen
     if (exitStatus !== null || (hasEnded && kind === 'bash' && statement.commands.some(isExit)))
       text = removeExitNotice(text)
+    // A function or a trap may have called `exit`
+    else if (hasEnded && kind === 'bash' && !mayEndShell(statement))
+      text = text.replace(FINAL_EXIT_NOTICE, '')
     // A line without a command leaves `$?` as it is
     const isBlank = !isContinued && /^\s*(#.*)?$/.test(input.line) && typeof result.status === 'number'
     const status = isBlank ? 0 : hasEnded ? (exitStatus ?? result.status) : result.status

@@ -66,8 +66,8 @@ const SETUPS: Readonly<Record<Dialect, (mark: string) => string>> = {
     const restore = [
       'command unset PROMPT_COMMAND PS0 MAILCHECK',
       `PS1=$_czmq_ps1 PS2=${mark}+:> '`,
-      // A startup file that is read again may have turned these on
-      `[ "\${BASH-}" ] && set +H +o emacs +o vi && PROMPT_COMMAND='{ PS1=$_czmq_ps1; } 2>&-'`,
+      // A startup file that is read again may have turned these on. After `set -a`, assignments are exported
+      `[ "\${BASH-}" ] && set +H +o emacs +o vi && PROMPT_COMMAND='{ export -n PS1=$_czmq_ps1 PS2 PROMPT_COMMAND; } 2>&-'`,
     ].join('; ')
     const options = [
       `_czmq=$(id -u):$([ "\${BASH-}" ] && echo 2 || { (set +o emacs) && echo 0; } || echo 1)`,
@@ -96,7 +96,7 @@ const SETUPS: Readonly<Record<Dialect, (mark: string) => string>> = {
     ].join('; ')
     return [
       ' [[ -o restricted ]] && _czmq=- || _czmq=/dev/null',
-      `_czmq_ps() { { psvar=($EUID 3) PS1=${mark}%?:%1v:%2v:${PROMPT_LENGTH}> ' PS2=${mark}+:> ' RPS1= } ${QUIET.zsh} }`,
+      `_czmq_ps() { { setopt localoptions noallexport; psvar=($EUID 3) PS1=${mark}%?:%1v:%2v:${PROMPT_LENGTH}> ' PS2=${mark}+:> ' RPS1= } ${QUIET.zsh} }`,
       defineFunctions(mark, restore, '$EUID:3'),
       'unsetopt zle banghist printexitvalue; setopt interactivecomments; unset MAILCHECK REPORTTIME',
       `export ${PAGER_ASSIGNMENTS.join(' ')}`,

@@ -244,4 +244,27 @@ describe('calls that wait for a lookup', () => {
     assert.equal(getEventListeners(signal, 'abort').length, 1)
     await Promise.all(calls)
   })
+
+  it('can be cancelled while their retry waits for a lost nameserver', async () => {
+    const names = await Nameserver.start({ address: 'tcp://127.0.0.1:*' })
+    const service = await daemon({ nameserver: names.address })
+    service.provide('test.notes', { note() {} })
+    service.provide('test.other', { note() {} })
+    await service.registered
+    const com = context({ nameserver: names.address })
+    const proxy = await com.locate<{ note(): void }>('test.notes')
+    await names.close()
+    void service.unprovide('test.notes')
+    const [controller, outcomes] = [new AbortController(), [] as string[]]
+    for (const signal of [controller.signal, new AbortController().signal])
+      call(proxy, { signal })
+        .note()
+        .catch(({ name }: Error) => outcomes.push(name))
+    // After a round trip, both calls have been refused
+    const roundTrip = () => ping(com.connect(service.address, 'test.other'))
+    await roundTrip()
+    controller.abort()
+    await roundTrip()
+    assert.deepEqual(outcomes, ['Cancelled'])
+  })
 })

@@ -7,7 +7,6 @@ import { isRefusal, rejectWithCallerStack } from '../protocol/error-codec.ts'
 import { isInterrupted } from '../session/interruption.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, LinkCall } from '../session/outgoing-call.ts'
-import { createSessionExpiredError } from '../session/pending-calls.ts'
 import { releaseReceived } from '../session/references/received-references.ts'
 import type { SentReferences } from '../session/references/sent-references.ts'
 import { Reply } from '../session/reply.ts'
@@ -23,6 +22,7 @@ import { refusedBatches } from '../session/settle.ts'
 import type { Channel } from './channel.ts'
 import type { Instances, OutgoingCall } from './instances.ts'
 import { asOnewayBatch, createLinkCall, LinkRoute } from './link-route.ts'
+import { SessionCheck } from './session-check.ts'
 
 const DEFAULT_RETRIES = 2
 const NO_CHANNELS: ReadonlySet<Channel> = new Set()
@@ -92,6 +92,19 @@ async function waitForRetryDelay(error: unknown, { options, deadline }: CallRequ
   return true
 }
 
+/** Resolves to null at the call's deadline, and rejects as soon as the call is cancelled. */
+function limitToCall(
+  picked: Promise<Channel | null>,
+  { options, deadline }: CallRequest,
+): Promise<Channel | null> {
+  return withTimeout(picked, Math.max(0, deadline - performance.now()), options.signal).catch(
+    (error: unknown) => {
+      if (error instanceof ServiceNotAvailable) return null
+      throw error
+    },
+  )
+}
+
 /** Settles a call that is not retried. A batch whose calls were all refused reports their outcomes. */
 function giveUp(error: unknown): unknown {
   return refusedBatches.get(error as object) ?? rejectWithCallerStack(error)
@@ -102,14 +115,13 @@ export class ServiceRoute implements Route {
   readonly #interface: string
   readonly #target: { interface: string }
   readonly #instances: Instances
-  /** The channel's session number at the last call; -1 before the first call. */
-  #lastSessionNumber = -1
-  #lastChannel: Channel | null = null
+  readonly #session: SessionCheck
 
   constructor(name: string, instances: Instances) {
     this.#interface = name
     this.#target = { interface: name }
     this.#instances = instances
+    this.#session = new SessionCheck(name, instances)
   }
 
   get label(): string {
@@ -183,32 +195,12 @@ export class ServiceRoute implements Route {
     call.idempotent = options.idempotent ?? this.#isIdempotent(channel, method)
     call.canUseOthers = this.#instances.hasSeveral
     if (!channel.isConnected) call.shouldRedirect = this.#createRedirectCheck(channel, options)
-    call.inSession = this.#isInSession(channel)
+    call.inSession = this.#session.checkCall(channel)
     return call
   }
 
   #createRedirectCheck(channel: Channel, { retries }: CallOptions): () => boolean {
     return () => (retries === 0 && channel.isDraining) || this.#instances.canRedirect?.(channel) === true
-  }
-
-  /**
-   * Whether the interface keeps session state for this client. Throws {@link SessionExpired} once if that
-   * state was lost.
-   */
-  #isInSession(channel: Channel): boolean {
-    const { hasSeveral, inSession } = this.#instances
-    const hasSession = !hasSeveral && (inSession ?? channel.meta(this.#interface)?.session === true)
-    const isSame =
-      this.#lastSessionNumber === -1 ||
-      (this.#lastSessionNumber === channel.session && this.#lastChannel === channel)
-    this.#rememberSession(channel)
-    if (hasSession && !isSame) throw createSessionExpiredError()
-    return hasSession
-  }
-
-  #rememberSession(channel: Channel): void {
-    this.#lastSessionNumber = channel.session
-    this.#lastChannel = channel
   }
 
   #isIdempotent(channel: Channel, method: string): boolean {
@@ -242,11 +234,11 @@ export class ServiceRoute implements Route {
   async #retry(error: unknown, attempt: FailedAttempt, sent: SentReferences | undefined): Promise<unknown> {
     const { channel } = attempt
     const request = isRefusal(error) ? restartCastTimeout(attempt.request) : attempt.request
-    if (error instanceof SessionExpired) this.#rememberSession(channel)
+    if (error instanceof SessionExpired) this.#session.remember(channel)
     const { retries = { tried: new Set(), left: request.options.retries ?? DEFAULT_RETRIES } } = attempt
     if (retries.left <= 0 || !this.#mayRetry(error, channel, request)) return giveUp(error)
     retries.tried.add(channel)
-    const next = await this.#pickNextChannel(error, request, retries)
+    const next = await limitToCall(this.#pickNextChannel(error, request, retries), request)
     if (!next || performance.now() >= request.deadline || sent?.canResend === false) return giveUp(error)
     return this.#startAttempt(next, withTimeLeft(request), retries).result
   }
@@ -313,6 +305,7 @@ export class ServiceRoute implements Route {
     } catch (error) {
       return outbox.addCast(Promise.reject(error as Error))
     }
+    this.#session.checkCast(channel)
     // If the interface was withdrawn, use a batch, whose refusal makes the call move to another instance
     const canCast = channel.isUsable && channel.meta(this.#interface)?.withdrawn !== true
     if (canCast && link.cast(createLinkCall(this.#target, method, args, options))) return undefined

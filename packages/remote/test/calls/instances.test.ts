@@ -12,6 +12,7 @@ import {
 } from '../../src/index.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 import { Stock, stockEvents } from '../helpers/stock.ts'
+import { recordDeliveryWarnings } from '../helpers/warnings.ts'
 
 interface Untyped {
   [name: string]: (...args: unknown[]) => unknown
@@ -26,6 +27,7 @@ let inprocs = 0
 
 describe('instances of a service class', () => {
   const { daemon: start, context } = useFixtures()
+  const warnings = recordDeliveryWarnings()
 
   beforeEach(() => {
     stockEvents.length = 0
@@ -52,6 +54,24 @@ describe('instances of a service class', () => {
     await assert.rejects(async () => one?.count(), SessionExpired)
     await assert.rejects(async () => batch(other as Remote<Stock>, (each) => [each.count()]), SessionExpired)
     assert.deepEqual([await one?.count(), await other?.count()], [1, 2])
+  })
+
+  it('are reported as lost by a warning if the calls are one-way', async () => {
+    const address = `inproc://instances-${++inprocs}`
+    const [first, com] = [await start({ address }), context()]
+    first.provide(Stock)
+    const connect = () => com.connect<Stock>(address, 'com.foo.stock')
+    const [mixed, onlyOneway] = [connect(), connect()]
+    oneway(onlyOneway).count()
+    assert.equal(await mixed.count(), 2)
+    await first.close()
+    const second = await start({ address })
+    second.provide(Stock)
+    assert.equal(await connect().count(), 1)
+    oneway(mixed).count()
+    await assert.rejects(async () => mixed.count(), SessionExpired)
+    assert.equal(await onlyOneway.count(), 3)
+    assert.equal(warnings.filter((each) => each.includes('goes to a new session')).length, 2)
   })
 
   it('are disposed of when the client closes', async () => {

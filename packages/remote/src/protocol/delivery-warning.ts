@@ -43,3 +43,14 @@ export function warnOfUnreadUploads(source: object, count: number): void {
     { type: 'StreamWarning' },
   )
 }
+
+const streamWarnings = new Set<string>()
+
+/** Emits a `StreamWarning` about an argument that may lack items, once for each reason. */
+export function warnOfPartialUpload(reason: string): void {
+  if (streamWarnings.has(reason)) return
+  streamWarnings.add(reason)
+  process.emitWarning(`A stream in the arguments of a call ${reason}. Create a new one for each call`, {
+    type: 'StreamWarning',
+  })
+}

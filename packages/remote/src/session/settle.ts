@@ -24,8 +24,11 @@ export function settleCall(
   }
   let value: unknown
   try {
-    const { signal } = pending
-    const decoder = new Decoder(attachments, signal ? receiveFor(createSignalOwner(signal), table) : table)
+    const hasStreamOptions = pending.signal !== undefined || pending.ahead !== undefined
+    const decoder = new Decoder(
+      attachments,
+      hasStreamOptions ? receiveFor(createOwner(pending), table) : table,
+    )
     const decode = (data: unknown): unknown => decoder.decode(data)
     const annotations = pending.annotated && decodeAnnotations(header, decode)
     if (annotations) pending.annotated?.(annotations)
@@ -45,12 +48,13 @@ export function settleCall(
   }
 }
 
-/** Returns an owner that ends all streams of a result, and those in their items, with the call's signal. */
-function createSignalOwner(signal: AbortSignal): InflowOwner {
+/** Returns an owner that applies the call's options to all streams of a result, and to those in their items. */
+function createOwner({ signal, ahead }: PendingCall): InflowOwner {
   const owner: InflowOwner = {
     adopt(inflow) {
       inflow.owner = owner
-      inflow.setSignal(signal)
+      if (signal) inflow.setSignal(signal)
+      if (ahead !== undefined && Number.isInteger(ahead) && ahead >= 0) inflow.limitPrefetch(ahead)
     },
   }
   return owner

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { Duplex, PassThrough, Readable } from 'node:stream'
 import { until } from '../../../../test/helpers/until.ts'
-import { Busy, type ContextOptions, call, current, expose, oneway, ping } from '../../src/index.ts'
+import { Busy, batch, type ContextOptions, call, current, expose, oneway, ping } from '../../src/index.ts'
 import { withStoppedClock } from '../helpers/clock.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
 import { recordDeliveryWarnings, recordWarnings } from '../helpers/warnings.ts'
@@ -137,5 +137,58 @@ describe('the owner of a call', () => {
     await com.close()
     await until(() => source.destroyed && deliveryWarnings.length > 0)
     assert.match(deliveryWarnings[0] ?? '', /one-way calls may not have arrived/)
+  })
+
+  it('warns once if calls share a source, and fails all of them if it throws', async () => {
+    const { proxy } = await serve({ collect })
+    async function* failing(): AsyncGenerator<number> {
+      await ping(proxy)
+      yield* [1, 2, 3]
+      throw new Error('The disk has failed')
+    }
+    for (const source of [failing(), Readable.from(failing())]) {
+      const outcomes = await Promise.allSettled([1, 2, 3].map(() => proxy.collect(source)))
+      assert.deepEqual(
+        outcomes.map(({ status }) => status),
+        ['rejected', 'rejected', 'rejected'],
+      )
+    }
+    assert.equal(streamWarnings.length, 1)
+    assert.match(streamWarnings[0] ?? '', /is being sent by another call/)
+  })
+
+  it('warns if the program has read a source to its end', async () => {
+    const { proxy } = await serve({ collect })
+    const source = Readable.from([1, 2])
+    await collect(source)
+    assert.deepEqual(await proxy.collect(source), [])
+    assert.match(streamWarnings.join(), /has been read to its end/)
+  })
+
+  it('refuses to upload a remote stream that has failed, or that the program has left', async () => {
+    const { proxy } = await serve({
+      collect,
+      *failing() {
+        yield 1
+        throw new Error('The disk has failed')
+      },
+    })
+    const [left, failed] = [await proxy.failing(), await proxy.failing()]
+    for await (const _ of left) break
+    await assert.rejects(collect(failed), /The disk has failed/)
+    for (const source of [left, failed]) await assert.rejects(async () => proxy.collect(source), TypeError)
+  })
+
+  it('applies `ahead` to the streams inside a result and a batch', async () => {
+    let count = 0
+    function* jobs(): Generator<number> {
+      for (;;) yield ++count
+    }
+    const { proxy } = await serve({ jobs, open: () => ({ jobs: jobs() }) })
+    const queue = call(proxy, { ahead: 0 })
+    const [inBatch] = await batch(queue, (each) => [each.jobs()])
+    for (const stream of [inBatch, (await queue.open()).jobs]) await stream?.next()
+    await ping(proxy)
+    assert.equal(count, 2)
   })
 })

@@ -2,6 +2,7 @@ import { Duplex, Readable, Transform } from 'node:stream'
 import { ReadableStream } from 'node:stream/web'
 import { types } from 'node:util'
 import { Gone } from '../../common/errors.ts'
+import { warnOfPartialUpload } from '../../protocol/delivery-warning.ts'
 import { Inflow } from './inflow.ts'
 import type { AnyIterator } from './outflow.ts'
 import { getStreamIterator } from './stream-iterators.ts'
@@ -25,6 +26,12 @@ function isSingleUse(stream: object): boolean {
   return types.isGeneratorObject(stream) || stream instanceof Inflow || !(Symbol.asyncIterator in stream)
 }
 
+/** Whether the program has read all items of a stream, and there were some. */
+function isExhausted(stream: object): boolean {
+  if (stream instanceof Inflow) return stream.isFinished && stream.receivedCount > 0
+  return stream instanceof Readable && stream.readableEnded && stream.readableDidRead
+}
+
 /**
  * A stream of the program that is to be sent. Calls *hold* it while they may still send it, and outflows are
  * *attached* while they send it. It is closed when its last outflow has left. If it is still unread, that
@@ -40,6 +47,8 @@ export class StreamSource implements AnyIterator {
   #end: 'complete' | 'cut' | undefined
   #holdCount = 0
   #outflowCount = 0
+  /** Whether several calls have uploaded the stream at the same time. */
+  #isShared = false
 
   private constructor(stream: object, iterator: AnyIterator | null, earlier: StreamSource | undefined) {
     this.#stream = stream
@@ -101,15 +110,39 @@ export class StreamSource implements AnyIterator {
    */
   attach(role: 'argument' | 'result'): void {
     if (role === 'result' && this.#earlierEnd === 'complete') this.#earlierEnd = undefined
-    if (role === 'argument' && this.#earlierEnd && isSingleUse(this.#stream)) throw createUsedError()
+    if (role === 'argument') this.#checkUnused()
     this.#iterator ??= getStreamIterator(this.#stream)
     this.#outflowCount++
+  }
+
+  /** Only warns where a program may be right: it can share work among calls, or send the rest of a stream. */
+  #checkUnused(): void {
+    const stream = this.#stream
+    if ((this.#earlierEnd && isSingleUse(stream)) || (stream instanceof Inflow && stream.isCut))
+      throw createUsedError()
+    if (isExhausted(stream)) warnOfPartialUpload('has been read to its end, and arrives empty')
+    if (this.#outflowCount === 0) return
+    this.#isShared = true
+    warnOfPartialUpload('is being sent by another call, so each gets only a part of the items')
   }
 
   next(): ReturnType<AnyIterator['next']> {
     this.isRead = true
     const next = (this.#iterator as AnyIterator).next()
-    return this.#earlierEnd ? this.#checkNotEmpty(next) : next
+    if (this.#earlierEnd) return this.#checkNotEmpty(next)
+    return this.#isShared ? this.#checkNotCut(next) : next
+  }
+
+  /** An iterator throws for only one of its readers. The others must not see a normal end. */
+  async #checkNotCut(next: ReturnType<AnyIterator['next']>): Promise<IteratorResult<unknown>> {
+    try {
+      const result = await next
+      if (result.done && this.#end === 'cut') throw new Gone('The stream has failed in another call')
+      return result
+    } catch (error) {
+      this.markEnded('cut')
+      throw error
+    }
   }
 
   async #checkNotEmpty(next: ReturnType<AnyIterator['next']>): Promise<IteratorResult<unknown>> {

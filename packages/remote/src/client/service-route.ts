@@ -305,16 +305,22 @@ export class ServiceRoute implements Route {
     } catch (error) {
       return outbox.addCast(Promise.reject(error as Error))
     }
-    this.#session.checkCast(channel)
     // If the interface was withdrawn, use a batch, whose refusal makes the call move to another instance
     const canCast = channel.isUsable && channel.meta(this.#interface)?.withdrawn !== true
-    if (canCast && link.cast(createLinkCall(this.#target, method, args, options))) return undefined
+    if (canCast && link.cast(createLinkCall(this.#target, method, args, options)))
+      return void this.#session.checkCast(channel)
     const { once, batch } = asOnewayBatch(method, args, options)
     const request = { ...createRequest('', [], once), batch }
     const call = createLinkCall(this.#target, '', [], once)
     call.shouldRedirect = this.#createRedirectCheck(channel, options)
     call.recover = this.#createRetryHandler(call, { channel, request, retries: undefined })
-    return outbox.addCast(link.startCallOrThrow(call, batch).result)
+    const { result } = link.startCallOrThrow(call, batch)
+    // The session of a queued call is known only once it has been delivered
+    void result.then(
+      () => this.#session.checkCast(channel),
+      () => undefined,
+    )
+    return outbox.addCast(result)
   }
 
   async ping({ timeout = DEFAULT_TIMEOUT_MS }: CallOptions): Promise<number> {

@@ -10,7 +10,9 @@ export class SessionCheck {
   /** The channel of the last call, and its session number at that time. */
   #channel: Channel | null = null
   #sessionNumber = 0
-  #hasTwoWayCalls = false
+  #hasAwaitedCalls = false
+  /** Whether a one-way call has noticed a loss that the next two-way call must report. */
+  #isLossPending = false
 
   constructor(name: string, instances: Instances) {
     this.#interface = name
@@ -24,24 +26,29 @@ export class SessionCheck {
   checkCall(channel: Channel): boolean {
     const hasSession = this.#hasSession(channel)
     const isLost = hasSession && this.#hasChanged(channel)
-    const mustThrow = isLost && this.#hasTwoWayCalls
+    const mustThrow = this.#isLossPending || (isLost && this.#hasAwaitedCalls)
     this.remember(channel)
     if (mustThrow) throw createSessionExpiredError()
     if (isLost) this.#warn()
     return hasSession
   }
 
-  /** Warns if a one-way call goes to a new session. The next two-way call still reports the loss. */
+  /** Warns if a one-way call has been made in a new session. The next two-way call still reports the loss. */
   checkCast(channel: Channel): void {
-    if (this.#channel === null) [this.#channel, this.#sessionNumber] = [channel, channel.session]
-    else if (this.#hasChanged(channel) && this.#hasSession(channel)) this.#warn()
+    if (this.#hasChanged(channel) && this.#hasSession(channel)) {
+      this.#isLossPending = this.#hasAwaitedCalls
+      this.#warn()
+    }
+    this.#channel = channel
+    this.#sessionNumber = channel.session
   }
 
-  /** Records the session of a two-way call. */
+  /** Records the session of a call that has a reply. */
   remember(channel: Channel): void {
     this.#channel = channel
     this.#sessionNumber = channel.session
-    this.#hasTwoWayCalls = true
+    this.#hasAwaitedCalls = true
+    this.#isLossPending = false
   }
 
   #hasSession(channel: Channel): boolean {
@@ -54,10 +61,7 @@ export class SessionCheck {
   }
 
   #warn(): void {
-    warnOfFailedDelivery(
-      this,
-      `A call of ${this.#interface} goes to a new session`,
-      createSessionExpiredError(),
-    )
+    const text = `A call of ${this.#interface} is made in a new session`
+    warnOfFailedDelivery(this.#instances.outbox, text, 'The state of the earlier session is lost')
   }
 }

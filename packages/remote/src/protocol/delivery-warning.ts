@@ -50,7 +50,7 @@ const streamWarnings = new Set<string>()
 export function warnOfPartialUpload(reason: string): void {
   if (streamWarnings.has(reason)) return
   streamWarnings.add(reason)
-  process.emitWarning(`A stream in the arguments of a call ${reason}. Create a new one for each call`, {
+  process.emitWarning(`A stream in the arguments of a call ${reason}`, {
     type: 'StreamWarning',
   })
 }

@@ -48,16 +48,16 @@ export function settleCall(
   }
 }
 
-/** Returns an owner that applies the call's options to all streams of a result, and to those in their items. */
-function createOwner({ signal, ahead }: PendingCall): InflowOwner {
-  const owner: InflowOwner = {
+/** Returns an owner that applies a call's options to its streams. `ahead` is not for streams in their items. */
+function createOwner({ signal, ahead }: Pick<PendingCall, 'signal' | 'ahead'>): InflowOwner {
+  return {
     adopt(inflow) {
-      inflow.owner = owner
-      if (signal) inflow.setSignal(signal)
       if (ahead !== undefined && Number.isInteger(ahead) && ahead >= 0) inflow.limitPrefetch(ahead)
+      if (!signal) return
+      inflow.owner = createOwner({ signal, ahead: undefined })
+      inflow.setSignal(signal)
     },
   }
-  return owner
 }
 
 /** Returns the error for a batch that was not executed, because all its calls were refused with `Moved`. */

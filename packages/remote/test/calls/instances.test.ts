@@ -5,6 +5,7 @@ import {
   expose,
   method,
   oneway,
+  ping,
   type Remote,
   RemoteError,
   release,
@@ -56,23 +57,27 @@ describe('instances of a service class', () => {
     assert.deepEqual([await one?.count(), await other?.count()], [1, 2])
   })
 
-  it('are reported as lost by a warning if the calls are one-way', async () => {
-    const address = `inproc://instances-${++inprocs}`
-    const [first, com] = [await start({ address }), context()]
-    first.provide(Stock)
-    const connect = () => com.connect<Stock>(address, 'com.foo.stock')
-    const [mixed, onlyOneway] = [connect(), connect()]
-    oneway(onlyOneway).count()
-    assert.equal(await mixed.count(), 2)
-    await first.close()
-    const second = await start({ address })
-    second.provide(Stock)
-    assert.equal(await connect().count(), 1)
-    oneway(mixed).count()
-    await assert.rejects(async () => mixed.count(), SessionExpired)
-    assert.equal(await onlyOneway.count(), 3)
-    assert.equal(warnings.filter((each) => each.includes('goes to a new session')).length, 2)
-  })
+  for (const isQueued of [false, true])
+    for (const first of ['one-way', 'two-way', 'none'])
+      it(`cause a warning if a one-way call finds them lost (earlier call: ${first}, queued: ${isQueued})`, async () => {
+        const address = `inproc://instances-${++inprocs}`
+        const [old, com] = [await start({ address }), context()]
+        old.provide(Stock)
+        const connect = () => com.connect<Stock>(address, 'com.foo.stock')
+        const stock = connect()
+        await connect().count()
+        if (first === 'one-way') oneway(stock).count()
+        await (first === 'two-way' ? stock : connect()).count()
+        await old.close()
+        const next = await start({ address })
+        next.provide(Stock)
+        if (!isQueued) await ping(connect())
+        oneway(stock).count()
+        assert.equal(await connect().count(), 2)
+        if (first === 'two-way') await assert.rejects(async () => stock.count(), SessionExpired)
+        assert.equal(await stock.count(), 3)
+        assert.equal(warnings.length, first === 'none' ? 0 : 1, warnings.join())
+      })
 
   it('are disposed of when the client closes', async () => {
     const daemon = await start()

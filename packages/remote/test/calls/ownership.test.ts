@@ -157,38 +157,50 @@ describe('the owner of a call', () => {
     assert.match(streamWarnings[0] ?? '', /is being sent by another call/)
   })
 
-  it('warns if the program has read a source to its end', async () => {
-    const { proxy } = await serve({ collect })
-    const source = Readable.from([1, 2])
-    await collect(source)
-    assert.deepEqual(await proxy.collect(source), [])
-    assert.match(streamWarnings.join(), /has been read to its end/)
+  it('warns if the program has finished reading a source', async () => {
+    const { proxy } = await serve({ collect, list: () => Readable.from([1, 2]) })
+    const [read, left] = [Readable.from([1, 2]), await proxy.list()]
+    await collect(read)
+    for await (const _ of left) break
+    for (const source of [left, read]) {
+      assert.deepEqual(await proxy.collect(source), [])
+      assert.match(streamWarnings.join(), /has already been read or closed/)
+    }
   })
 
-  it('refuses to upload a remote stream that has failed, or that the program has left', async () => {
+  it('fails the reader of a remote stream that had failed before it was passed on', async () => {
     const { proxy } = await serve({
       collect,
+      ignore: (_: Upload) => 'ignored',
       *failing() {
         yield 1
         throw new Error('The disk has failed')
       },
     })
-    const [left, failed] = [await proxy.failing(), await proxy.failing()]
-    for await (const _ of left) break
-    await assert.rejects(collect(failed), /The disk has failed/)
-    for (const source of [left, failed]) await assert.rejects(async () => proxy.collect(source), TypeError)
+    const [one, other] = [await proxy.failing(), await proxy.failing()]
+    for (const each of [one, other]) await assert.rejects(collect(each), /The disk has failed/)
+    await assert.rejects(async () => proxy.collect(one), /has failed for another reader/)
+    assert.equal(await proxy.ignore(other), 'ignored')
   })
 
-  it('applies `ahead` to the streams inside a result and a batch', async () => {
+  it('applies `ahead` to the streams inside a result and a batch, but not to those in items', async () => {
     let count = 0
     function* jobs(): Generator<number> {
       for (;;) yield ++count
     }
-    const { proxy } = await serve({ jobs, open: () => ({ jobs: jobs() }) })
+    const { proxy } = await serve({
+      jobs,
+      open: () => ({ jobs: jobs() }),
+      *groups() {
+        yield jobs()
+      },
+    })
     const queue = call(proxy, { ahead: 0 })
     const [inBatch] = await batch(queue, (each) => [each.jobs()])
     for (const stream of [inBatch, (await queue.open()).jobs]) await stream?.next()
     await ping(proxy)
     assert.equal(count, 2)
+    for await (const group of queue.groups()) await group.next()
+    await until(() => count > 100)
   })
 })

@@ -75,7 +75,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   #lastAnnotations: Annotations | undefined
   /** Whether the reader has received the end or the error, or has left. */
   #isFinished = false
-  #isCut = false
+  #hasFailed = false
   /** Stops listening to the signal. */
   #removeAbortListener: (() => void) | undefined
   /** Whether items lost with a connection have been requested again, and have not arrived yet. */
@@ -117,9 +117,9 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     return this.#isFinished
   }
 
-  /** Whether the reader has received an error, or has left before the end. Further reads look like an end. */
-  get isCut(): boolean {
-    return this.#isCut
+  /** Whether the reader has received an error. Further reads look like an end. */
+  get hasFailed(): boolean {
+    return this.#hasFailed
   }
 
   /** The number of items that have arrived. */
@@ -139,7 +139,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     if (this.#end) {
       const error = this.#end
       this.#end = 'done'
-      this.#isFinished = this.#isCut = true
+      this.#isFinished = this.#hasFailed = true
       return rejectWithCallerStack(error)
     }
     const result = new Promise<IteratorResult<unknown>>((resolve) => this.#waiting.push({ resolve }))
@@ -299,7 +299,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     const [first, ...others] = this.#waiting.splice(0)
     this.#end = error !== null && !first ? error : 'done'
     this.#isFinished ||= first !== undefined
-    this.#isCut ||= first !== undefined && error !== null
+    this.#hasFailed ||= first !== undefined && error !== null
     if (error) first?.resolve(rejectWithCallerStack(error))
     else first?.resolve(this.#takeEnd())
     for (const each of others) each.resolve({ value: undefined, done: true })
@@ -308,7 +308,6 @@ export class Inflow implements AsyncIterableIterator<unknown> {
 
   return(): Promise<IteratorResult<unknown>> {
     this.#discardItems()
-    this.#isCut ||= !this.#isFinished
     this.#isFinished = true
     this.cancel(null)
     return Promise.resolve({ value: undefined, done: true })

@@ -26,7 +26,7 @@ function isSingleUse(stream: object): boolean {
   return types.isGeneratorObject(stream) || stream instanceof Inflow || !(Symbol.asyncIterator in stream)
 }
 
-/** Whether the program has read all items of a stream, and there were some. */
+/** Whether the program has finished reading a stream, which had items. */
 function isExhausted(stream: object): boolean {
   if (stream instanceof Inflow) return stream.isFinished && stream.receivedCount > 0
   return stream instanceof Readable && stream.readableEnded && stream.readableDidRead
@@ -49,6 +49,8 @@ export class StreamSource implements AnyIterator {
   #outflowCount = 0
   /** Whether several calls have uploaded the stream at the same time. */
   #isShared = false
+  /** Whether the stream has thrown for another reader. */
+  #hasFailed = false
 
   private constructor(stream: object, iterator: AnyIterator | null, earlier: StreamSource | undefined) {
     this.#stream = stream
@@ -115,12 +117,13 @@ export class StreamSource implements AnyIterator {
     this.#outflowCount++
   }
 
-  /** Only warns where a program may be right: it can share work among calls, or send the rest of a stream. */
+  /** Two cases only warn, because a program may share work among calls, or send the empty rest of a stream. */
   #checkUnused(): void {
     const stream = this.#stream
-    if ((this.#earlierEnd && isSingleUse(stream)) || (stream instanceof Inflow && stream.isCut))
-      throw createUsedError()
-    if (isExhausted(stream)) warnOfPartialUpload('has been read to its end, and arrives empty')
+    if (this.#earlierEnd && isSingleUse(stream)) throw createUsedError()
+    this.#hasFailed = stream instanceof Inflow && stream.hasFailed
+    if (!this.#hasFailed && isExhausted(stream))
+      warnOfPartialUpload('has already been read or closed, so it arrives empty')
     if (this.#outflowCount === 0) return
     this.#isShared = true
     warnOfPartialUpload('is being sent by another call, so each gets only a part of the items')
@@ -130,14 +133,15 @@ export class StreamSource implements AnyIterator {
     this.isRead = true
     const next = (this.#iterator as AnyIterator).next()
     if (this.#earlierEnd) return this.#checkNotEmpty(next)
-    return this.#isShared ? this.#checkNotCut(next) : next
+    return this.#isShared || this.#hasFailed ? this.#checkNotCut(next) : next
   }
 
   /** An iterator throws for only one of its readers. The others must not see a normal end. */
   async #checkNotCut(next: ReturnType<AnyIterator['next']>): Promise<IteratorResult<unknown>> {
     try {
       const result = await next
-      if (result.done && this.#end === 'cut') throw new Gone('The stream has failed in another call')
+      if (result.done && (this.#hasFailed || this.#end === 'cut'))
+        throw new Gone('The stream has failed for another reader')
       return result
     } catch (error) {
       this.markEnded('cut')

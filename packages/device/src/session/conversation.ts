@@ -75,6 +75,8 @@ export class Conversation {
   #behaviour: Behaviour
   #echoing: EchoMode = 'unknown'
   #dialect: Dialect = 'posix'
+  /** Whether an echo has been seen since the last `stty -echo`. */
+  #hasEcho = false
 
   constructor(options: ConversationOptions) {
     this.#options = options
@@ -119,10 +121,11 @@ export class Conversation {
       // and truncate it
       if (answer.status !== '+') return { ...answer, status: answer.status || 1, hasFailed: true }
     }
-    const exchange = this.#createExchange(line, isNew ? 'soon' : null, input, isLong)
+    const exchange = this.#createExchange(line, isNew ? 'soon' : null, { input, isLong })
     try {
       const end = await this.#run(exchange, rules, limits)
       if (hasJob) this.lastJobTime = performance.now()
+      if (this.prompts.isShell && /\bstty\b.* -echo\b/.test(line)) this.#hasEcho = false
       let text = this.#extractOutput(line, exchange, end)
       const hasFailed = dialogue.hasFailed || end === 'retyped'
       const { questions, hasPaged } = dialogue
@@ -238,9 +241,9 @@ export class Conversation {
   #createExchange(
     line: string,
     newPrompt: ExchangeParts['newPrompt'],
-    { wrapped, isUnfinished, isAfterJob, mayEnd }: Partial<Input> = {},
-    isLong = false,
+    { input, isLong = false }: { input?: Input; isLong?: boolean } = {},
   ): Exchange {
+    const { wrapped, isUnfinished, isAfterJob, mayEnd } = input ?? {}
     const { terminal, dialogue } = this.#options
     const { prompts } = this
     const inShell = this.#dialect === 'fish' ? 'first line' : 'optional'
@@ -256,6 +259,7 @@ export class Conversation {
       echoing,
       newPrompt,
       isLong,
+      hasEcho: this.#hasEcho,
       hasJobs: this.lastJobTime !== null && prompts.isShell,
       wrapped,
       isUnfinished,
@@ -267,6 +271,7 @@ export class Conversation {
   async #run(exchange: Exchange, rules: Rules, limits: Limits): Promise<ReplyEnd> {
     const end = await exchange.run(rules, limits)
     const { echo } = exchange
+    this.#hasEcho ||= echo.start !== null
     if (echo.hasLetters && !this.prompts.isShell) this.#echoing = echo.start === null ? 'optional' : 'always'
     if (end === 'retyped') this.#options.terminal.type(ERASE_LINE, { isCleanup: true })
     if (typeof end === 'string') return end

@@ -42,6 +42,8 @@ export interface ExchangeParts extends Pick<Input, 'wrapped' | 'isUnfinished' | 
   readonly isLong: boolean
   /** Whether the shell has started background jobs, which may print at any time. */
   readonly hasJobs: boolean
+  /** Whether the terminal is known to echo. */
+  readonly hasEcho: boolean
 }
 
 /**
@@ -143,11 +145,11 @@ export class Exchange {
 
   /** Returns the lines of the output, up to and including the line of the prompt. */
   lines(end: ReplyEnd | null): string[] {
-    const { shell, prompts, hasJobs, isLong } = this.#parts
+    const { shell, prompts, hasJobs, hasEcho, isLong } = this.#parts
     const start = this.#wrappedStart ?? this.echo.start ?? 0
     if (this.#isTypedAhead && prompts.isShell)
       return shell.removeMarks(this.#linesFrom(start, end).join('\n')).split('\n')
-    return (hasJobs && !isLong && this.#linesAroundEcho(end)) || this.#linesFrom(start, end)
+    return (hasJobs && hasEcho && !isLong && this.#linesAroundEcho(end)) || this.#linesFrom(start, end)
   }
 
   /**

@@ -4,8 +4,8 @@ import { readStatement, type Statement } from './shell-syntax.ts'
 const JOB_START = /\[\d+\](?: \d+)+$/
 /** Matches the notice that a job has ended or stopped, and captures its command. */
 const JOB_END = /\[\d+\] {0,2}[+-]? {1,4}(?:\d+ )?[A-Za-z][\w() ]{2,40}? {2,}(\S.*)$/
-/** Matches the further lines of a notice: bash's current directory, and the next command of zsh's pipeline. */
-const FURTHER_LINE = /^\(wd now: .*\)$|^ {7}(?:\d+ )?[a-z][\w() ]{2,40}? {2,}\S/
+/** Matches the further lines of a notice: bash's current directory, or zsh's next command of a pipeline. */
+const FURTHER_LINE = /^\(wd now: .*\)$|^ {7}(?:\d+ )?[a-z][\w() ]{2,40}? {2,}(\S.*)/
 /** The maximum number of lines of a job's command in a notice, and the number of words that are remembered. */
 const [MAX_NOTICE_LINES, MAX_WORDS] = [50, 10_000]
 
@@ -43,7 +43,7 @@ export class JobNotices {
   #find(line: string, { hasJob }: Statement): RegExpExecArray | null {
     if (!line.endsWith('\n')) return null
     const end = JOB_END.exec(line.slice(0, -1))
-    if (end !== null && this.#words.has(/\w+/.exec(end[1] ?? '')?.[0] ?? '')) return end
+    if (end !== null && this.#isKnown(end[1] ?? '')) return end
     return hasJob ? JOB_START.exec(line.slice(0, -1)) : null
   }
 
@@ -51,17 +51,27 @@ export class JobNotices {
   #countFurtherLines(command: string, lines: readonly string[]): number {
     const isWhole = (count: number) =>
       readStatement([`${command}\n`, ...lines.slice(0, count)].join('')).isComplete
-    const isKnown = (line: string) => (line.match(/\w+/g) ?? []).every((word) => this.#words.has(word))
+    const isFromJob = (line: string) => (line.match(/\w+/g) ?? []).every((word) => this.#words.has(word))
     const end = Math.max(
       0,
       [...lines, ''].findIndex((_, at) => isWhole(at)),
     )
     // dash shortens a command, which may then look unfinished
     const hasBlock = /^[({ ]*(for|while|until|if|case)\b/.test(command)
-    let count = hasBlock || lines.slice(0, end).every(isKnown) ? end : 0
+    let count = hasBlock || lines.slice(0, end).every(isFromJob) ? end : 0
     // bash ends a here-document with an empty line
     if (count > 0 && command.includes('<<') && lines[count] === '\n') count++
-    while (FURTHER_LINE.test(lines[count]?.trimEnd() ?? '')) count++
+    while (this.#isFurtherLine(lines[count] ?? '')) count++
     return count
+  }
+
+  #isFurtherLine(line: string): boolean {
+    const [found, command] = FURTHER_LINE.exec(line.trimEnd()) ?? []
+    return found !== undefined && (command === undefined || this.#isKnown(command))
+  }
+
+  /** Returns whether a job of this session has had the first word of a command. */
+  #isKnown(command: string): boolean {
+    return this.#words.has(/\w+/.exec(command)?.[0] ?? '')
   }
 }

@@ -80,7 +80,7 @@ export class Script {
     return { ...input, isUnfinished, isAfterJob }
   }
 
-  /** The echo of a blank line could not be found in a job's output. */
+  /** Skips blank lines, because their echo cannot be told from a job's output. */
   #skipBlankLines(): void {
     while (this.lines[this.index]?.trim() === '')
       this.#position += (this.lines[this.index++] ?? '').length + 1
@@ -143,7 +143,7 @@ export class Script {
       /[!-~]/.test(text) &&
       (CONTROL_CHARACTER.test(text) || (kind === 'with editor' && EDITED_CHARACTER.test(text)))
     // bash prints no prompt after a continued line of a here-document
-    const lacksPrompt = kind === 'bash' && text.includes('<<') && text.includes('\\\n')
+    const lacksPrompt = kind === 'bash' && statement.hasContinuedDocument
     const isNeeded = hasKeys || lacksPrompt || marked !== text || mayChangePrompt(statement)
     return prompt === 'foreign' || (isComplete && isNeeded) ? wrapStatement(marked, kind) : undefined
   }

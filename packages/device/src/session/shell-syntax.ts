@@ -22,6 +22,8 @@ export interface Statement {
   readonly commands: readonly SimpleCommand[]
   /** Whether it starts a background job. */
   readonly hasJob: boolean
+  /** Whether a backslash continues a line in the body of a here-document. */
+  readonly hasContinuedDocument: boolean
 }
 
 /** Command substitutions that are nested deeper than this make a statement count as incomplete. */
@@ -42,8 +44,8 @@ export function readStatement(script: string, start = 0): Statement {
   const reader = new Reader(script, start)
   const isComplete = reader.readList(0)
   const text = script.slice(start, reader.at)
-  const { commands, hasJob } = reader
-  return { text, lineCount: text.split('\n').length, isComplete, commands, hasJob }
+  const { commands, hasJob, hasContinuedDocument } = reader
+  return { text, lineCount: text.split('\n').length, isComplete, commands, hasJob, hasContinuedDocument }
 }
 
 /** The state of a statement, or of a command substitution in it. */
@@ -59,11 +61,12 @@ interface List {
 class Reader {
   readonly commands: SimpleCommand[] = []
   hasJob = false
+  hasContinuedDocument = false
   at: number
   readonly #text: string
   readonly #start: number
   /** The here-documents that begin after the current line. */
-  readonly #documents: { delimiter: string; isIndented: boolean }[] = []
+  readonly #documents: { delimiter: string; isIndented: boolean; isQuoted: boolean }[] = []
   #isCut = false
 
   constructor(text: string, start: number) {
@@ -135,9 +138,12 @@ class Reader {
 
   #addRedirection({ command }: List, operator: string, depth: number): void {
     this.#take(/[ \t]+/y)
+    const start = this.at
     const delimiter = this.#readWord(depth)
+    const isQuoted = this.at - start > delimiter.length
     command.isRedirected ||= !operator.startsWith('2')
-    if (/^\d*<<-?$/.test(operator)) this.#documents.push({ delimiter, isIndented: operator.endsWith('-') })
+    if (/^\d*<<-?$/.test(operator))
+      this.#documents.push({ delimiter, isIndented: operator.endsWith('-'), isQuoted })
   }
 
   #endCommand(list: List, depth: number): void {
@@ -201,10 +207,11 @@ class Reader {
   }
 
   #skipDocuments(): void {
-    for (const { delimiter, isIndented } of this.#documents.splice(0))
+    for (const { delimiter, isIndented, isQuoted } of this.#documents.splice(0))
       for (let line: string | null = null; line !== delimiter; ) {
         if (this.at === this.#text.length) return void this.#cut()
         line = this.#take(isIndented ? /\t*([^\n]*)\n?/y : /([^\n]*)\n?/y)?.[1] ?? ''
+        this.hasContinuedDocument ||= !isQuoted && line.replaceAll('\\\\', '').endsWith('\\')
       }
   }
 

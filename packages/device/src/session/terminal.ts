@@ -176,11 +176,12 @@ export class Terminal implements Listener {
   }
 }
 
-const callbacks: (() => void)[] = []
+const pendingQuietChecks: (() => void)[] = []
 
 /** Runs a callback after two event loop iterations. All terminals share the immediates. */
 function runAfterInput(callback: () => void): void {
-  if (callbacks.push(callback) === 1) setImmediate(() => setImmediate(runAll, callbacks.splice(0)))
+  if (pendingQuietChecks.push(callback) === 1)
+    setImmediate(() => setImmediate(runAll, pendingQuietChecks.splice(0)))
 }
 
 function runAll(due: readonly (() => void)[]): void {

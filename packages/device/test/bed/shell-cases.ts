@@ -152,6 +152,18 @@ export const STATEFUL: readonly ShellCase[] = [
   ...each(`cat <<END >/dev/null &\nfoo\nEND\n${AFTER_JOB}; echo 7`, 'cat <<END\na \\\nb\nEND'),
   ...each('finish() { echo done; exit 2; }\nfinish', 'set -a\nA=1\nset +a\nenv | grep -c PS1'),
   gives(['set -a\n. /dev/null\nset +a', '/bin/bash', 'echo in'], 'in'),
+  ...each(
+    ['sleep 0.1 &', `${AFTER_JOB}; printf '       eth0  up\\n'`],
+    `sleep 0.1 | cat &\n${AFTER_JOB}; echo 7`,
+  ),
+  gives(['true &', 'stty -echo', 'm() { echo one; echo farm; }', 'm'], 'one\nfarm'),
+  ...only(
+    ['bash'],
+    ...each(
+      `false <<'END' | true\na \\\nEND\necho \${PIPESTATUS[0]}`,
+      `false \\\n<<< x | true\necho \${PIPESTATUS[0]}`,
+    ),
+  ),
   ...only(['bash'], gives([`echo "\${PS1@P}"; sleep 0.2; false`, 'echo b'], 'b')),
   gives(['/bin/bash', 'echo "in!side"', 'exit', 'echo "out!side"'], 'out!side'),
   ...only(['bash'], ...each(['. ./vi-mode', 'echo "a!b\tc"'])),

@@ -1,8 +1,8 @@
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { setImmediate as turn } from 'node:timers/promises'
 import type * as Remote from '@czmq/remote'
 import { type Client, type Contestant, load, PROXY_COUNT, WORK_TIME_MS } from './contestant.ts'
-import { curve } from './security.ts'
 
 interface Bench {
   add(a: number, b: number): number
@@ -15,7 +15,7 @@ interface Bench {
 
 /**
  * `--base` sets CZMQ_REMOTE to another build. That build has its own czmq, so certificates are passed as
- * paths.
+ * paths. Do not import czmq here: a second copy would enlarge only that build's heap, and so change its speed.
  */
 const { batch, call, Context, Daemon, oneway } = await load<typeof Remote>(
   process.env.CZMQ_REMOTE ?? '@czmq/remote',
@@ -51,8 +51,10 @@ function makeBench(): Bench {
 
 type Options = Pick<Remote.ContextOptions, 'context' | 'spin'>
 
+const keys = process.env.BENCH_KEYS
+
 const certificateOf = (end: string): { certificate?: string } =>
-  curve ? { certificate: `${process.env.BENCH_KEYS}/${end}` } : {}
+  keys ? { certificate: `${keys}/${end}` } : {}
 
 class RemoteClient implements Client {
   readonly #com: Remote.Context
@@ -115,7 +117,7 @@ export const createContestant = (options: Options): Contestant => ({
     daemon.provide('bench', makeBench())
     for (let each = 0; each < PROXY_COUNT; each++)
       daemon.provide(`many.m${each}`, { add: (a: number, b: number) => a + b })
-    return curve ? `${daemon.address}#${curve.server.publicKey}` : daemon.address
+    return keys ? `${daemon.address}#${readFileSync(`${keys}/server.z85`, 'utf8')}` : daemon.address
   },
   connect: async (address) => new RemoteClient(address, options),
 })

@@ -74,11 +74,11 @@ export class ChannelTable {
     return this.#certificate
   }
 
-  /** Closes all channels. */
-  async close(): Promise<void> {
-    const closing = [...this].map((each) => each.close())
+  /** Closes all channels. Returns a promise for each connection that is still closing. */
+  close(): Promise<void>[] {
+    const closing = [...this].flatMap((each) => each.close())
     this.#channels.clear()
-    await Promise.all(closing)
+    return closing
   }
 
   #create(endpoint: string, key: string | undefined): Channel {

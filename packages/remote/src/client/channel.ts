@@ -206,10 +206,10 @@ export class Channel {
     )
   }
 
-  /** Closes the connections; calls in flight are lost. Further calls do nothing. */
-  async close(): Promise<void> {
+  /** Closes the connections; calls in flight are lost. Returns a promise for each one that is still closing. */
+  close(): Promise<void>[] {
     this.#isClosed = true
-    await Promise.all(this.#sessions.map((each) => each.close()))
+    return this.#sessions.flatMap((each) => each.close() ?? [])
   }
 }
 

@@ -390,19 +390,20 @@ export class ClientSession {
     this.#handleConnectionLoss()
   }
 
-  /** Sends BYE to the daemon, and ends the session. */
-  async close(): Promise<void> {
+  /** Sends BYE to the daemon, and ends the session. Returns a promise if that must wait for the daemon. */
+  close(): Promise<void> | undefined {
     const { link } = this
     const mayReceive = this.isConnected && (link.pendingCount > 0 || link.table.hasHadStreams)
     link.pendingCalls.isRetired = false
     link.end()
-    if (mayReceive && this.#connector.resetsOnClose) await this.#deliverBye()
-    else if (this.#hasSentHello) this.#connector.sendAndStop(pack('BYE', {}))
+    if (mayReceive && this.#connector.resetsOnClose) return this.#deliverBye()
+    if (this.#hasSentHello) this.#connector.sendAndStop(pack('BYE', {}))
     this.end()
+    return undefined
   }
 
   /**
-   * Sends BYE, and keeps reading until the daemon has it. Closing a socket while data arrives resets the
+   * Sends BYE, and ends the session once the daemon has it. Closing a socket while data arrives resets the
    * connection, and the BYE can then be lost. The daemon refuses the PING after it, for lack of a session.
    */
   async #deliverBye(): Promise<void> {
@@ -414,6 +415,7 @@ export class ClientSession {
       if (!this.#connector.send(pack('BYE', {})) || !this.#connector.send(pack('PING', {}))) resolve()
     })
     clearTimeout(timer)
+    this.end()
   }
 
   /**

@@ -386,7 +386,8 @@ export class Context {
     for (const each of this.#watches) void each.return()
     const closing = this.#channels.close()
     for (const each of this.#legacyRoutes) each.close()
-    await Promise.all([closing, this.#introductions.close()])
+    await this.#introductions.close()
+    for (const each of closing) await each
     this.#legacyRoutes.clear()
   }
 

@@ -89,12 +89,9 @@ export class ReferenceTable implements References {
   readonly #exported = new Map<number, ExportEntry>()
   readonly #ids = new Map<object, number>()
   readonly #imported = new Map<number, ImportEntry>()
-  readonly #stubFinalizer = new FinalizationRegistry<number>((id) => this.#forgetCollected(id))
-  /** Cancels streams that were garbage-collected without being read, so that the peer can free them. */
-  readonly #unreadStreamFinalizer = new FinalizationRegistry<number>((id) => {
-    this.#unreadUploads.delete(id)
-    if (!this.#hasEnded) this.#port.emit('CANCEL', { stream: id })
-  })
+  // The registries are created on demand, because most sessions have no references
+  #stubFinalizer: FinalizationRegistry<number> | undefined
+  #unreadStreamFinalizer: FinalizationRegistry<number> | undefined
   readonly #repliesById = new Map<number, ReplyReferences[]>()
   readonly #waiting: (() => void)[] = []
   readonly #unreadUploads = new Set<number>()
@@ -105,6 +102,19 @@ export class ReferenceTable implements References {
 
   constructor(port: ReferencePort) {
     this.#port = port
+  }
+
+  /** This must be a separate method: a callback in the caller's scope could keep the first stub alive. */
+  #createStubFinalizer(): FinalizationRegistry<number> {
+    return new FinalizationRegistry((id) => this.#forgetCollected(id))
+  }
+
+  /** Cancels streams that were garbage-collected without being read, so that the peer can free them. */
+  #createStreamFinalizer(): FinalizationRegistry<number> {
+    return new FinalizationRegistry((id) => {
+      this.#unreadUploads.delete(id)
+      if (!this.#hasEnded) this.#port.emit('CANCEL', { stream: id })
+    })
   }
 
   /**
@@ -258,6 +268,7 @@ export class ReferenceTable implements References {
 
   #importStream(id: number): Inflow {
     const inflow = new Inflow(id, this.#port, this.#inflowEvents)
+    this.#unreadStreamFinalizer ??= this.#createStreamFinalizer()
     this.#unreadStreamFinalizer.register(inflow, id, inflow)
     this.hasHadStreams = true
     return inflow
@@ -281,7 +292,7 @@ export class ReferenceTable implements References {
   }
 
   #markAsRead(inflow: Inflow): void {
-    this.#unreadStreamFinalizer.unregister(inflow)
+    this.#unreadStreamFinalizer?.unregister(inflow)
     this.#unreadUploads.delete(inflow.id)
   }
 
@@ -294,6 +305,7 @@ export class ReferenceTable implements References {
     stubOrigins.set(newStub, { table: this, id })
     if (existingEntry) existingEntry.stub = new WeakRef(newStub)
     else this.#imported.set(id, { stub: new WeakRef(newStub), count: 1 })
+    this.#stubFinalizer ??= this.#createStubFinalizer()
     this.#stubFinalizer.register(newStub, id, newStub)
     return newStub
   }
@@ -313,7 +325,7 @@ export class ReferenceTable implements References {
   releaseStub(stub: object): boolean {
     const origin = stubOrigins.get(stub)
     if (origin?.table !== this) return false
-    this.#stubFinalizer.unregister(stub)
+    this.#stubFinalizer?.unregister(stub)
     this.#release(origin.id)
     return true
   }

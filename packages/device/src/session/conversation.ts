@@ -136,8 +136,8 @@ export class Conversation {
         text = await this.#repairPrompt(text, rules, limits)
       // A rule may have changed the state
       dialogue.enter(this.mode)
-      const { echo, isMixed } = exchange
-      const { lacksCharacters } = echo
+      const { lacksCharacters } = exchange.echo
+      const isMixed = exchange.jobOutput?.isMixed === true
       const status = isShellEnd(end) ? end.shell.status : null
       const { text: output, ending } = splitEnding(text)
       return { text: output, ending, status, hasFailed, questions, hasPaged, lacksCharacters, isMixed }
@@ -329,7 +329,8 @@ export class Conversation {
     const [last = ''] = lines.splice(first)
     // Output without a trailing newline shares its last line with the prompt
     if (isShellEnd(end) && this.#dialect === 'fish') return lines.join('\n')
-    if (isShellEnd(end)) return [...lines, this.#shell.textBefore(last)].join('\n') + exchange.textAfterPrompt
+    if (isShellEnd(end))
+      return [...lines, this.#shell.textBefore(last)].join('\n') + (exchange.jobOutput?.textAfterPrompt ?? '')
     if (typeof end === 'object' && end.before !== undefined)
       return endLine(extractOutput([...lines, end.before], { command, logs }))
     return endLine(

@@ -1,20 +1,19 @@
 import { type Dialogue, isKey } from './dialogue.ts'
 import { Echo, type EchoMode } from './echo.ts'
+import { JobOutput } from './job-output.ts'
 import { UNLIKELY_PROMPT_SILENCE_MS } from './learn.ts'
 import { findLastLine, type LastLine } from './logs.ts'
 import type { Rule, Rules } from './machine.ts'
 import { SU_MARK, SU_RULE } from './password-question.ts'
 import { endsLikePrompt } from './prompt.ts'
 import { AMBIGUOUS_SILENCE_MS, CHANGED_PROMPT_SILENCE_MS, type PromptMatch, type Prompts } from './prompts.ts'
-import type { PromptFinder, Watcher } from './screen.ts'
+import type { Watcher } from './screen.ts'
 import type { Input } from './script.ts'
 import type { ShellPrompt, ShellState } from './shell-prompt.ts'
 import type { Limits, ScreenMatch, Terminal } from './terminal.ts'
 
 /** Matches commands after which the peer is expected to end the session. */
 export const EXIT_COMMAND: RegExp = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
-/** Matches what tcsh prints after its last prompt. */
-const CSH_EXIT_MESSAGE = /^(exit|logout)\n?$/
 
 /**
  * How a reply ends:
@@ -52,8 +51,8 @@ export interface ExchangeParts extends Pick<Input, 'wrapped' | 'isUnfinished' | 
  */
 export class Exchange {
   readonly echo: Echo
-  /** Whether {@link lines} could not tell the echo from the output of jobs. */
-  isMixed = false
+  /** The output of background jobs; null if the shell has none. */
+  readonly jobOutput: JobOutput | null
   readonly #typed: string
   readonly #parts: ExchangeParts
   #last: LastLine = { text: '', index: 0 }
@@ -61,25 +60,25 @@ export class Exchange {
   #wrappedStart: number | null = null
   /** Our prompt, if a shell that keeps its own has printed it as a line. */
   #printedPrompt: LastLine | null = null
-  /** Our prompt, if a job has printed more text after it, and the time of its arrival. */
-  #followedPrompt: (LastLine & { readonly time: number }) | null = null
 
   constructor(typed: string, parts: ExchangeParts) {
     this.#typed = typed
     this.#parts = parts
     this.echo = new Echo(typed, parts)
+    const findStart = () => this.#wrappedStart ?? this.echo.start
+    this.jobOutput = parts.hasJobs ? new JobOutput(parts, { echo: this.echo, findStart }) : null
   }
 
   /** Types the line, and waits for the end of its reply. */
   run(rules: Rules, limits: Limits): Promise<ReplyEnd> {
-    const { terminal, dialogue, isLong, wrapped, prompts, hasJobs, echoing } = this.#parts
+    const { terminal, dialogue, isLong, wrapped, prompts, echoing } = this.#parts
     const mayPrintMarks =
       prompts.isShell || this.#parts.newPrompt === 'late' || EXIT_COMMAND.test(this.#typed)
     // fish redraws its prompt within the echo
-    const mayFollowPrompt = hasJobs && echoing !== 'first line' && !this.#isTypedAhead
+    const mayFollowPrompt = echoing !== 'first line' && !this.#isTypedAhead
     terminal.screen.clear(
       mayPrintMarks ? this.#watchMarks : this.echo.watch,
-      mayFollowPrompt ? this.#findFollowedPrompt : null,
+      mayFollowPrompt ? this.jobOutput?.findPrompt : null,
     )
     terminal.type(`${wrapped ?? this.#typed}\r`, limits, { isLong })
     const condition = {
@@ -114,58 +113,14 @@ export class Exchange {
       this.#printedPrompt = { text: written ?? shown, index }
   }
 
-  readonly #findFollowedPrompt: PromptFinder = (line, text) => {
-    const { terminal, shell, wrapped, isUnfinished } = this.#parts
-    const { screen } = terminal
-    const end = shell.findEnd(line, text)
-    if (end < 0 || end === text.length || this.#followedPrompt !== null) return -1
-    const prompt = line + text.slice(0, end)
-    const state = shell.read(prompt)
-    // A nested shell may have inherited PS1, and `set` prints the continuation prompt as the value of PS2
-    if (state?.prompt !== 'intact' || (state.status === '+' && !isUnfinished)) return -1
-    // A prompt before the echo belongs to an earlier line
-    const isAfterEcho =
-      wrapped === undefined
-        ? this.echo.start !== null || this.echo.isSpreadOver(screen.lines.slice(0, -1))
-        : this.#wrappedStart !== null
-    if (!isAfterEcho) return -1
-    this.#followedPrompt = { text: prompt, index: screen.count, time: performance.now() }
-    return end
-  }
-
-  /** The text that jobs have printed after the prompt so far. */
-  get textAfterPrompt(): string {
-    const { terminal, shell, dialogue, mayEnd } = this.#parts
-    if (this.#followedPrompt === null) return ''
-    const text = shell.removeMarks(terminal.screen.lines.slice(this.#followedPrompt.index + 1).join('\n'))
-    if (mayEnd && CSH_EXIT_MESSAGE.test(text)) return ''
-    // The return after an answer may have led to an empty line and another prompt
-    return dialogue.isAnswered && text.trim() === '' ? '' : text
-  }
-
   /** Returns the lines of the output, up to and including the line of the prompt. */
   lines(end: ReplyEnd | null): string[] {
-    const { shell, prompts, hasJobs, hasEcho, isLong } = this.#parts
+    const { shell, prompts, hasEcho, isLong } = this.#parts
     const start = this.#wrappedStart ?? this.echo.start ?? 0
     if (this.#isTypedAhead && prompts.isShell)
       return shell.removeMarks(this.#linesFrom(start, end).join('\n')).split('\n')
-    return (hasJobs && hasEcho && !isLong && this.#linesAroundEcho(end)) || this.#linesFrom(start, end)
-  }
-
-  /**
-   * Removes the echo from the output of jobs, where the terminal may have inserted it at any character. Returns
-   * null if it is not found in one piece.
-   */
-  #linesAroundEcho(end: ReplyEnd | null): string[] | null {
-    const { shell, wrapped, echoing, isAfterJob = false } = this.#parts
-    const text = this.#linesFrom(0, end).join('\n')
-    const echo = `${(wrapped ?? this.#typed).replaceAll('\r', '\n')}\n`
-    const at = echoing === 'first line' ? -1 : text.indexOf(echo)
-    const isCertain = at === 0 || (at > 0 && !text.includes(echo, at + 1))
-    this.isMixed = isAfterJob ? !isCertain : at < 0 && (this.#wrappedStart ?? this.echo.start) === null
-    if (at < 0 || (!isCertain && !isAfterJob)) return null
-    const output = (isAfterJob ? text.slice(0, at) : '') + text.slice(at + echo.length)
-    return (wrapped === undefined ? output : shell.removeMarks(output)).split('\n')
+    const jobOutput = hasEcho && !isLong ? this.jobOutput : null
+    return jobOutput?.removeEcho(this.#linesFrom(0, end), this.#typed) ?? this.#linesFrom(start, end)
   }
 
   #linesFrom(start: number, end: ReplyEnd | null): string[] {
@@ -188,7 +143,7 @@ export class Exchange {
   #lastLine(): string | null {
     const { terminal, shell, logs, echoing, prompts } = this.#parts
     const { screen } = terminal
-    const prompt = this.#printedPrompt ?? this.#followedPrompt
+    const prompt = this.#printedPrompt ?? this.jobOutput?.prompt ?? null
     this.#last = prompt ?? findLastLine(screen, prompts.isShell ? [] : logs)
     if (prompt !== null || this.#wrappedStart !== null) return this.#last.text
     if (this.#parts.wrapped !== undefined) return null
@@ -239,7 +194,7 @@ export class Exchange {
     if (isFish && terminal.screen.last(10).some((line) => line.startsWith('fish: ')))
       return AMBIGUOUS_SILENCE_MS
     // A job may never fall silent
-    const elapsed = performance.now() - (this.#followedPrompt?.time ?? Number.POSITIVE_INFINITY)
+    const elapsed = performance.now() - (this.jobOutput?.prompt?.time ?? Number.POSITIVE_INFINITY)
     const mayContinue = dialogue.isAnswered || (mayEnd === true && kind === null)
     return mayContinue && elapsed < AMBIGUOUS_SILENCE_MS ? CHANGED_PROMPT_SILENCE_MS : 0
   }

@@ -1,0 +1,74 @@
+import type { Echo } from './echo.ts'
+import type { ExchangeParts } from './exchange.ts'
+import type { LastLine } from './logs.ts'
+import type { PromptFinder } from './screen.ts'
+
+/** Matches what tcsh prints after its last prompt. */
+const CSH_EXIT_MESSAGE = /^(exit|logout)\n?$/
+
+/** The start of an exchange's output. */
+interface OutputStart {
+  readonly echo: Echo
+  /** Returns the index of the line after the echo, or after the mark of a wrapped statement; null before it. */
+  findStart(): number | null
+}
+
+/**
+ * Separates the echo and the prompt of one exchange from the output of background jobs. The terminal may insert
+ * either at any character of that output.
+ */
+export class JobOutput {
+  /** Our prompt, if a job has printed more text after it, and the time of its arrival. */
+  prompt: (LastLine & { readonly time: number }) | null = null
+  /** Whether {@link removeEcho} could not tell the echo from the output. */
+  isMixed = false
+  readonly #parts: ExchangeParts
+  readonly #start: OutputStart
+
+  constructor(parts: ExchangeParts, start: OutputStart) {
+    this.#parts = parts
+    this.#start = start
+  }
+
+  readonly findPrompt: PromptFinder = (line, text) => {
+    const { terminal, shell, wrapped, isUnfinished } = this.#parts
+    const { screen } = terminal
+    const end = shell.findEnd(line, text)
+    if (end < 0 || end === text.length || this.prompt !== null) return -1
+    const prompt = line + text.slice(0, end)
+    const state = shell.read(prompt)
+    // A nested shell may have inherited PS1, and `set` prints the continuation prompt as the value of PS2
+    if (state?.prompt !== 'intact' || (state.status === '+' && !isUnfinished)) return -1
+    // A prompt before the echo belongs to an earlier line
+    const isAfterEcho =
+      this.#start.findStart() !== null ||
+      (wrapped === undefined && this.#start.echo.isSpreadOver(screen.lines.slice(0, -1)))
+    if (!isAfterEcho) return -1
+    this.prompt = { text: prompt, index: screen.count, time: performance.now() }
+    return end
+  }
+
+  /** The text that jobs have printed after the prompt so far. */
+  get textAfterPrompt(): string {
+    const { terminal, shell, dialogue, mayEnd } = this.#parts
+    if (this.prompt === null) return ''
+    const text = shell.removeMarks(terminal.screen.lines.slice(this.prompt.index + 1).join('\n'))
+    if (mayEnd && CSH_EXIT_MESSAGE.test(text)) return ''
+    // The return after an answer may have led to an empty line and another prompt
+    return dialogue.isAnswered && text.trim() === '' ? '' : text
+  }
+
+  /** Returns the lines without the echo, or null if that is not found in one piece. */
+  removeEcho(lines: readonly string[], typed: string): string[] | null {
+    const { shell, wrapped, echoing, isAfterJob = false } = this.#parts
+    const text = lines.join('\n')
+    const echo = `${(wrapped ?? typed).replaceAll('\r', '\n')}\n`
+    const at = echoing === 'first line' ? -1 : text.indexOf(echo)
+    const isCertain = at === 0 || (at > 0 && !text.includes(echo, at + 1))
+    this.isMixed = isAfterJob ? !isCertain : at < 0 && this.#start.findStart() === null
+    if (at < 0 || (!isCertain && !isAfterJob)) return null
+    // Before a command's first line, the output is that of earlier commands
+    const output = (isAfterJob ? text.slice(0, at) : '') + text.slice(at + echo.length)
+    return (wrapped === undefined ? output : shell.removeMarks(output)).split('\n')
+  }
+}

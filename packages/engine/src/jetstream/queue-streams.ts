@@ -1,5 +1,6 @@
 // Creates a queue's streams and its consumer, and creates them again if the server has lost them.
 
+import { setTimeout as delay } from 'node:timers/promises'
 import type { ConsumerConfig, StreamConfig, StreamInfo } from '@nats-io/jetstream'
 import type { Connection } from './connection.ts'
 import type { QueueNames } from './names.ts'
@@ -8,6 +9,11 @@ import { describeTemporary, ERROR_CODES, getErrorCode, isNotFound, Unavailable }
 
 /** How much the creation times that the servers of a cluster report for one stream may differ. */
 const CREATION_TOLERANCE_MS = 2000
+/**
+ * The delay before a lost stream is created again. A server reports a stream as missing while it is still
+ * deleting it. In nats-server 2.9, a stream that is created meanwhile accepts messages, but cannot read them.
+ */
+const RECREATION_DELAY_MS = 500
 
 export class QueueStreams {
   /** The consumer's settings, as the server last reported them. */
@@ -110,8 +116,9 @@ export class QueueStreams {
     let isCreated = false
     const info = await findOrCreate(
       () => streams.info(name),
-      () => {
+      async () => {
         isCreated = true
+        if (known !== undefined) await delay(RECREATION_DELAY_MS)
         return streams.add({ name, ...config, ...this.#getLimits(known) })
       },
     )

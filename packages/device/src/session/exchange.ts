@@ -1,6 +1,6 @@
-import { type Dialogue, isKey } from './dialogue.ts'
-import { Echo, type EchoMode } from './echo.ts'
-import { JobOutput } from './job-output.ts'
+import { isKey } from './dialogue.ts'
+import { Echo } from './echo.ts'
+import { JobOutput, type JobOutputParts } from './job-output.ts'
 import { UNLIKELY_PROMPT_SILENCE_MS } from './learn.ts'
 import { findLastLine, type LastLine } from './logs.ts'
 import type { Rule, Rules } from './machine.ts'
@@ -8,9 +8,8 @@ import { SU_MARK, SU_RULE } from './password-question.ts'
 import { endsLikePrompt } from './prompt.ts'
 import { AMBIGUOUS_SILENCE_MS, CHANGED_PROMPT_SILENCE_MS, type PromptMatch, type Prompts } from './prompts.ts'
 import type { Watcher } from './screen.ts'
-import type { Input } from './script.ts'
-import type { ShellPrompt, ShellState } from './shell-prompt.ts'
-import type { Limits, ScreenMatch, Terminal } from './terminal.ts'
+import type { ShellState } from './shell-prompt.ts'
+import type { Limits, ScreenMatch } from './terminal.ts'
 
 /** Matches commands after which the peer is expected to end the session. */
 export const EXIT_COMMAND: RegExp = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
@@ -24,13 +23,9 @@ export const EXIT_COMMAND: RegExp = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
  */
 export type ReplyEnd = { shell: ShellState } | PromptMatch | 'new' | 'retyped'
 
-export interface ExchangeParts extends Pick<Input, 'wrapped' | 'isUnfinished' | 'isAfterJob' | 'mayEnd'> {
-  readonly terminal: Terminal
-  readonly dialogue: Dialogue
+export interface ExchangeParts extends JobOutputParts {
   readonly prompts: Prompts
-  readonly shell: ShellPrompt
   readonly logs: readonly RegExp[]
-  readonly echoing: EchoMode
   /**
    * Whether an unknown last line may end the reply as a new prompt. With `soon`, a new prompt is expected,
    * and any line counts after a short silence. With `late`, it is only possible, so the line must end like a

@@ -1,10 +1,20 @@
-import type { Echo } from './echo.ts'
-import type { ExchangeParts } from './exchange.ts'
+import type { Dialogue } from './dialogue.ts'
+import type { Echo, EchoMode } from './echo.ts'
 import type { LastLine } from './logs.ts'
 import type { PromptFinder } from './screen.ts'
+import type { Input } from './script.ts'
+import type { ShellPrompt } from './shell-prompt.ts'
+import type { Terminal } from './terminal.ts'
 
 /** Matches what tcsh prints after its last prompt. */
 const CSH_EXIT_MESSAGE = /^(exit|logout)\n?$/
+
+export interface JobOutputParts extends Pick<Input, 'wrapped' | 'isUnfinished' | 'isAfterJob' | 'mayEnd'> {
+  readonly terminal: Terminal
+  readonly dialogue: Dialogue
+  readonly shell: ShellPrompt
+  readonly echoing: EchoMode
+}
 
 /** The start of an exchange's output. */
 interface OutputStart {
@@ -22,10 +32,10 @@ export class JobOutput {
   prompt: (LastLine & { readonly time: number }) | null = null
   /** Whether {@link removeEcho} could not tell the echo from the output. */
   isMixed = false
-  readonly #parts: ExchangeParts
+  readonly #parts: JobOutputParts
   readonly #start: OutputStart
 
-  constructor(parts: ExchangeParts, start: OutputStart) {
+  constructor(parts: JobOutputParts, start: OutputStart) {
     this.#parts = parts
     this.#start = start
   }

@@ -47,7 +47,7 @@ export class JobNotices {
     return hasJob ? JOB_START.exec(line.slice(0, -1)) : null
   }
 
-  /** Counts the lines that continue a notice: those of a loop, a quote or a here-document. */
+  /** Counts the further lines of a notice whose command has a loop, a quote or a here-document. */
   #countFurtherLines(command: string, lines: readonly string[]): number {
     const isWhole = (count: number) =>
       readStatement([`${command}\n`, ...lines.slice(0, count)].join('')).isComplete

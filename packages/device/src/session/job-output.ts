@@ -77,7 +77,7 @@ export class JobOutput {
     const isCertain = at === 0 || (at > 0 && !text.includes(echo, at + 1))
     this.isMixed = isAfterJob ? !isCertain : at < 0 && this.#start.findStart() === null
     if (at < 0 || (!isCertain && !isAfterJob)) return null
-    // Before a command's first line, the output is that of earlier commands
+    // Unless this command has started a job, any text before the echo comes from earlier commands
     const output = (isAfterJob ? text.slice(0, at) : '') + text.slice(at + echo.length)
     return (wrapped === undefined ? output : shell.removeMarks(output)).split('\n')
   }

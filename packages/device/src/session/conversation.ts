@@ -165,7 +165,10 @@ export class Conversation {
 
   /** Builds the result of a command that was not followed by a prompt, or rethrows the error. */
   #resultWithoutPrompt({ line, mayEnd }: Input, exchange: Exchange, error: unknown): LineResult {
-    const output = () => splitEnding(this.#extractOutput(line, exchange, null))
+    const output = () => ({
+      ...splitEnding(this.#extractOutput(line, exchange, null)),
+      isMixed: exchange.jobOutput?.isMixed === true,
+    })
     if (error instanceof UnansweredQuestion)
       return { ...output(), status: null, hasFailed: true, isStuck: true }
     if (!(error instanceof SessionEnded)) throw error

@@ -15,6 +15,7 @@ function createShell(outputs: Readonly<Record<string, string>>): Script {
       if (mark !== null) console.prompt = `_${mark}:0:1000> `
       const output = outputs[line] ?? 'ECHO\nPROMPT'
       console.write(output.replace('PROMPT', console.prompt).replace('ECHO', () => line))
+      if (line === 'exit') console.end()
       return null
     },
   }
@@ -54,6 +55,10 @@ describe('the output of a background job', () => {
       const output = `${text.slice(0, at)}ECHO\n${text.slice(at)}PROMPT`
       deepEqual(await run({ wait: output }, 'job &\n\nwait\n'), { texts: [text], warnings: [] }, output)
     }
+  })
+
+  it('causes the warning also in a line that ends the shell', async () => {
+    equal((await run({ exit: 'exline\nit\n' }, 'job &\nexit')).warnings.length, 1)
   })
 
   it('belongs to no reply if it precedes the echo of a later command', async () => {

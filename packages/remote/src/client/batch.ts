@@ -30,6 +30,24 @@ interface BatchOutcome {
   failure?: { own?: unknown } | null
 }
 
+/** The return value of a recorded call. */
+class Placeholder {
+  readonly #calls: object
+  readonly #index: number
+
+  constructor(calls: object, index: number) {
+    this.#calls = calls
+    this.#index = index
+  }
+
+  /** Returns the index of a value's call, or undefined if the value is not a placeholder for one of `calls`. */
+  static findIndex(value: unknown, calls: object): number | undefined {
+    return value instanceof Placeholder && #calls in value && value.#calls === calls
+      ? value.#index
+      : undefined
+  }
+}
+
 /**
  * Sends many calls in one message. They are executed in order. Resolves to the results of the calls in the
  * array that the function returns.
@@ -89,15 +107,10 @@ async function recordAndSend(
   const oneway = onewayBindings.get(proxy)
   const { route, options } = oneway ?? getBinding(proxy)
   const calls: { method: string; args: unknown[] }[] = []
-  const indexes = new Map<unknown, number>()
   const list = record(
-    createRecorder(route, (method, args) => {
-      const result = {}
-      indexes.set(result, calls.push({ method, args }) - 1)
-      return result
-    }),
+    createRecorder(route, (method, args) => new Placeholder(calls, calls.push({ method, args }) - 1)),
   )
-  const listed = findCallIndexes(list, indexes)
+  const listed = findCallIndexes(list, calls)
   if (calls.length === 0) return { entries: [], listed }
   const outcomes = await sendBatch(route, { calls, stop }, oneway ? { ...options, oneway: true } : options)
   // Calls that were skipped have no entry
@@ -106,10 +119,10 @@ async function recordAndSend(
   return { entries: calls.map((_, index) => (oneway ? {} : entryOf(index))), listed }
 }
 
-function findCallIndexes(list: unknown, indexes: ReadonlyMap<unknown, number>): number[] {
+function findCallIndexes(list: unknown, calls: object): number[] {
   if (!Array.isArray(list)) throw new TypeError('The function of a batch must return an array of its calls')
   return Array.from(list, (each) => {
-    const index = indexes.get(each)
+    const index = Placeholder.findIndex(each, calls)
     if (index === undefined)
       throw new TypeError('The array of a batch contains a value that is not one of its calls')
     return index

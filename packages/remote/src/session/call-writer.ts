@@ -3,7 +3,7 @@ import { currentOrNone } from '../interface/call-context.ts'
 import { packExtensions } from '../interface/call-extensions.ts'
 import type { SessionState } from '../interface/session-store.ts'
 import { Encoder } from '../protocol/encoder.ts'
-import { type Frame, type Header, pack, packText, quoteName } from '../protocol/messages.ts'
+import { type Frame, type Header, packText, quoteName } from '../protocol/messages.ts'
 import { stringifyJson } from '../protocol/small-json.ts'
 import type { Batch, CallTarget, LinkCall } from './outgoing-call.ts'
 import type { PendingCalls } from './pending-calls.ts'
@@ -47,7 +47,9 @@ export class CallWriter {
 
   encodeBatch(call: LinkCall, id: number, { calls, stop }: Batch, sent: SentReferences): Frame[] {
     const encoder = new Encoder(sent)
-    const encoded = calls.map(({ method, args }) => ({ method, args: encoder.encode(args) }))
+    const encoded = calls.map(
+      ({ method, args }) => `{"method":${quoteName(method)},"args":${stringifyJson(encoder.encode(args))}}`,
+    )
     const extensionFields = {
       ttl: ttlOf(call),
       extensions: this.#encodeExtensions(call, encoder),
@@ -64,7 +66,8 @@ export class CallWriter {
     // Copy the attachments of a one-way batch. The batch may have to wait for a connection, and its caller
     // cannot know when it is safe to reuse the buffers
     const attachments = call.oneway ? encoder.frames.map((each) => Buffer.from(each)) : encoder.frames
-    return pack('BATCH', { ...header, calls: encoded }, attachments)
+    const text = `${JSON.stringify(header).slice(0, -1)},"calls":[${encoded.join()}]}`
+    return packText('BATCH', text, attachments)
   }
 
   #encodeExtensions(call: LinkCall, encoder: Encoder): Header | undefined {

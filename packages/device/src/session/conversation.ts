@@ -137,7 +137,9 @@ export class Conversation {
       // A rule may have changed the state
       dialogue.enter(this.mode)
       const { lacksCharacters } = exchange.echo
-      const isMixed = exchange.jobOutput?.isMixed === true
+      // Output that arrives while the prompt is being set belongs to no reply
+      const hasSetPrompt = end === 'new' || (isShellEnd(end) && end.shell.prompt === 'changed')
+      const isMixed = exchange.jobOutput?.isMixed === true || (hasSetPrompt && input.isAfterJob === true)
       const status = isShellEnd(end) ? end.shell.status : null
       const { text: output, ending } = splitEnding(text)
       return { text: output, ending, status, hasFailed, questions, hasPaged, lacksCharacters, isMixed }

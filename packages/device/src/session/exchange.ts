@@ -36,8 +36,6 @@ export interface ExchangeParts extends JobOutputParts {
   readonly isLong: boolean
   /** Whether the shell has started background jobs, which may print at any time. */
   readonly hasJobs: boolean
-  /** Whether the terminal is known to echo. */
-  readonly hasEcho: boolean
 }
 
 /**

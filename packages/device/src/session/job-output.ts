@@ -14,6 +14,8 @@ export interface JobOutputParts extends Pick<Input, 'wrapped' | 'isUnfinished' |
   readonly dialogue: Dialogue
   readonly shell: ShellPrompt
   readonly echoing: EchoMode
+  /** Whether the terminal is known to echo. */
+  readonly hasEcho: boolean
 }
 
 /** The start of an exchange's output. */
@@ -30,14 +32,15 @@ interface OutputStart {
 export class JobOutput {
   /** Our prompt, if a job has printed more text after it, and the time of its arrival. */
   prompt: (LastLine & { readonly time: number }) | null = null
-  /** Whether {@link removeEcho} could not tell the echo from the output. */
-  isMixed = false
+  /** Whether the echo may be mixed with the output. After a job, it may until {@link removeEcho} finds it. */
+  isMixed: boolean
   readonly #parts: JobOutputParts
   readonly #start: OutputStart
 
   constructor(parts: JobOutputParts, start: OutputStart) {
     this.#parts = parts
     this.#start = start
+    this.isMixed = parts.hasEcho && parts.isAfterJob === true
   }
 
   readonly findPrompt: PromptFinder = (line, text) => {

@@ -51,15 +51,28 @@ describe('the output of a background job', () => {
 
   it('is whole and causes no warning, wherever the echo is inserted', async () => {
     const text = 'one\n\nkey:\n$ two'
-    for (let at = 0; at <= text.length; at++) {
-      const output = `${text.slice(0, at)}ECHO\n${text.slice(at)}PROMPT`
-      deepEqual(await run({ wait: output }, 'job &\n\nwait\n'), { texts: [text], warnings: [] }, output)
-    }
+    const lines = Array.from({ length: text.length + 1 }, (_, at) => `wait ${at}`)
+    const outputs = Object.fromEntries(
+      lines.map((line, at) => [line, `${text.slice(0, at)}ECHO\n${text.slice(at)}PROMPT`]),
+    )
+    const commands = lines.map((line) => `job &\n\n${line}\n`)
+    deepEqual(await run(outputs, ...commands), { texts: lines.map(() => text), warnings: [] })
   })
 
   it('causes the warning also in a line that ends the shell', async () => {
     equal((await run({ exit: 'exline\nit\n' }, 'job &\nexit')).warnings.length, 1)
   })
+
+  for (const [name, line = ''] of [
+    ['is typed in pieces', `: ${'x'.repeat(1100)}`],
+    ['has a bare CR', 'true\rtrue'],
+    ['starts another shell', 'bash'],
+  ])
+    it(`causes the warning for a line that ${name}, but only in the command of the job`, async () => {
+      const outputs = { bash: 'ECHO\nada@web1:~$ ', '': '\nada@web1:~$ ' }
+      equal((await run(outputs, line)).warnings.length, 0)
+      equal((await run(outputs, `job &\n${line}`)).warnings.length, 1)
+    })
 
   it('belongs to no reply if it precedes the echo of a later command', async () => {
     deepEqual(await run({ date: '.\n..ECHO\nMonday\nPROMPT' }, 'date'), { texts: ['Monday'], warnings: [] })

@@ -124,9 +124,14 @@ export class ServedCall implements CallOwner, InflowOwner, References {
     if (this.#hasEnded && !this.#isResultInUse) releaseAll(this.#takeResults())
   }
 
+  /** The caller of a one-way call disconnects once its uploads have arrived, so these must stay readable. */
   abortUploads(reason: Error): void {
-    for (const each of this.#uploads?.splice(0) ?? []) each.abort(reason)
-    for (const each of this.#parts ?? []) each.abortUploads(reason)
+    this.#abortUploads(reason, this.context.isOneway ? 'incomplete' : 'all')
+  }
+
+  #abortUploads(reason: Error, which: 'incomplete' | 'all' = 'all'): void {
+    for (const each of this.#uploads?.splice(0) ?? []) if (which === 'all' || each.isOpen) each.abort(reason)
+    for (const each of this.#parts ?? []) each.#abortUploads(reason, which)
   }
 
   #takeResults(): StreamSource[] {
@@ -138,7 +143,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
   fail(): void {
     this.#hasEnded = true
     if (!this.isDecoded) this.#table.releaseUnusedReferences([this.header.args, this.header.calls])
-    if (this.#uploads || this.#parts) this.abortUploads(createEndedError())
+    if (this.#uploads || this.#parts) this.#abortUploads(createEndedError())
     if (this.#results || this.#parts) releaseAll(this.#takeResults())
     if (!this.#batch) this.context.end()
   }
@@ -176,7 +181,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
     try {
       this.decodeArguments()
     } catch {
-      this.abortUploads(createEndedError())
+      this.#abortUploads(createEndedError())
     }
   }
 
@@ -191,7 +196,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
       outflow.whenLeft((end) => {
         isCut ||= end !== 'complete'
         if (--openCount > 0) return
-        if (isCut) this.abortUploads(createEndedError())
+        if (isCut) this.#abortUploads(createEndedError())
         else this.#handOverUploads()
         if (!this.#batch) this.context.endStreams(isCut ? 'cut' : 'complete')
       })

@@ -139,6 +139,30 @@ describe('the owner of a call', () => {
     assert.match(deliveryWarnings[0] ?? '', /one-way calls may not have arrived/)
   })
 
+  for (const way of ['call', 'batch'])
+    it(`keeps the uploads of a one-way ${way} that have arrived when its context closes`, async () => {
+      const results: Promise<unknown>[] = []
+      async function readSlowly(upload: Upload): Promise<unknown> {
+        const [{ signal }, iterator] = [current(), upload[Symbol.asyncIterator]()]
+        const { value } = await iterator.next()
+        if (!signal.aborted) await once(signal, 'abort')
+        return [value, ...(await collect(upload))]
+      }
+      const { com, proxy } = await serve({
+        put: (...uploads: Upload[]) =>
+          Promise.all(uploads.map((each) => results[results.push(readSlowly(each)) - 1])),
+      })
+      const [one, other] = [Readable.from([1, 2, 3]), Readable.from([4, 5])]
+      if (way === 'call') oneway(proxy).put(one, other)
+      else await batch(oneway(proxy), (each) => [each.put(one, other)])
+      await com.close()
+      assert.deepEqual(await Promise.all(results), [
+        [1, 2, 3],
+        [4, 5],
+      ])
+      assert.deepEqual(deliveryWarnings, [])
+    })
+
   it('warns once if calls share a source, and fails all of them if it throws', async () => {
     const { proxy } = await serve({ collect })
     async function* failing(): AsyncGenerator<number> {
@@ -155,6 +179,20 @@ describe('the owner of a call', () => {
     }
     assert.equal(streamWarnings.length, 1)
     assert.match(streamWarnings[0] ?? '', /is being sent by another call/)
+  })
+
+  it('fails all readers of a shared result that throws', async () => {
+    function* failing(): Generator<number> {
+      yield 1
+      throw new Error('The disk has failed')
+    }
+    let shared: Iterable<number> | Readable
+    const { proxy } = await serve({ jobs: () => shared as AsyncIterable<number> })
+    for (shared of [failing(), Readable.from(failing())]) {
+      const [one, other] = [await proxy.jobs(), await proxy.jobs()]
+      await assert.rejects(collect(one), /The disk has failed/)
+      await assert.rejects(collect(other), { name: 'Gone', message: /has failed for another reader/ })
+    }
   })
 
   it('warns if the program has finished reading a source', async () => {
@@ -181,6 +219,10 @@ describe('the owner of a call', () => {
     for (const each of [one, other]) await assert.rejects(collect(each), /The disk has failed/)
     await assert.rejects(async () => proxy.collect(one), /has failed for another reader/)
     assert.equal(await proxy.ignore(other), 'ignored')
+    const third = await proxy.failing()
+    await assert.rejects(collect(third), /The disk has failed/)
+    const { proxy: relay } = await serve({ get: () => third })
+    await assert.rejects(async () => collect(await relay.get()), /has failed for another reader/)
   })
 
   it('applies `ahead` to the streams inside a result and a batch, but not to those in items', async () => {

@@ -108,9 +108,14 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     this.#removeAbortListener = abortWeakly(signal, this)
   }
 
+  /** Whether more items may arrive. */
+  get isOpen(): boolean {
+    return this.#end === null
+  }
+
   /** Whether the stream is open, and no item was requested. */
   get isUnread(): boolean {
-    return this.#granted === 0 && this.#end === null
+    return this.#granted === 0 && this.isOpen
   }
 
   get isFinished(): boolean {

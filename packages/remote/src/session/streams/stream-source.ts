@@ -47,7 +47,7 @@ export class StreamSource implements AnyIterator {
   #end: 'complete' | 'cut' | undefined
   #holdCount = 0
   #outflowCount = 0
-  /** Whether several calls have uploaded the stream at the same time. */
+  /** Whether several calls have sent the stream at the same time, and an error ends it for all of them. */
   #isShared = false
   /** Whether the stream has thrown for another reader. */
   #hasFailed = false
@@ -112,8 +112,11 @@ export class StreamSource implements AnyIterator {
    */
   attach(role: 'argument' | 'result'): void {
     if (role === 'result' && this.#earlierEnd === 'complete') this.#earlierEnd = undefined
+    const stream = this.#stream
+    this.#hasFailed = stream instanceof Inflow && stream.hasFailed
     if (role === 'argument') this.#checkUnused()
-    this.#iterator ??= getStreamIterator(this.#stream)
+    this.#isShared ||= this.#outflowCount > 0 && (role === 'argument' || isSingleUse(stream))
+    this.#iterator ??= getStreamIterator(stream)
     this.#outflowCount++
   }
 
@@ -121,12 +124,10 @@ export class StreamSource implements AnyIterator {
   #checkUnused(): void {
     const stream = this.#stream
     if (this.#earlierEnd && isSingleUse(stream)) throw createUsedError()
-    this.#hasFailed = stream instanceof Inflow && stream.hasFailed
     if (!this.#hasFailed && isExhausted(stream))
       warnOfPartialUpload('has already been read or closed, so it arrives empty')
-    if (this.#outflowCount === 0) return
-    this.#isShared = true
-    warnOfPartialUpload('is being sent by another call, so each gets only a part of the items')
+    if (this.#outflowCount > 0)
+      warnOfPartialUpload('is being sent by another call, so each gets only a part of the items')
   }
 
   next(): ReturnType<AnyIterator['next']> {

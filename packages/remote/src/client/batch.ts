@@ -30,22 +30,11 @@ interface BatchOutcome {
   failure?: { own?: unknown } | null
 }
 
+const CALL_INDEX = Symbol('callIndex')
+
 /** The return value of a recorded call. */
-class Placeholder {
-  readonly #calls: object
-  readonly #index: number
-
-  constructor(calls: object, index: number) {
-    this.#calls = calls
-    this.#index = index
-  }
-
-  /** Returns the index of a value's call, or undefined if the value is not a placeholder for one of `calls`. */
-  static findIndex(value: unknown, calls: object): number | undefined {
-    return value instanceof Placeholder && #calls in value && value.#calls === calls
-      ? value.#index
-      : undefined
-  }
+interface Placeholder {
+  readonly [CALL_INDEX]: number
 }
 
 /**
@@ -107,10 +96,15 @@ async function recordAndSend(
   const oneway = onewayBindings.get(proxy)
   const { route, options } = oneway ?? getBinding(proxy)
   const calls: { method: string; args: unknown[] }[] = []
+  const placeholders: Placeholder[] = []
   const list = record(
-    createRecorder(route, (method, args) => new Placeholder(calls, calls.push({ method, args }) - 1)),
+    createRecorder(route, (method, args) => {
+      const placeholder = { [CALL_INDEX]: calls.push({ method, args }) - 1 }
+      placeholders.push(placeholder)
+      return placeholder
+    }),
   )
-  const listed = findCallIndexes(list, calls)
+  const listed = findCallIndexes(list, placeholders)
   if (calls.length === 0) return { entries: [], listed }
   const outcomes = await sendBatch(route, { calls, stop }, oneway ? { ...options, oneway: true } : options)
   // Calls that were skipped have no entry
@@ -119,11 +113,11 @@ async function recordAndSend(
   return { entries: calls.map((_, index) => (oneway ? {} : entryOf(index))), listed }
 }
 
-function findCallIndexes(list: unknown, calls: object): number[] {
+function findCallIndexes(list: unknown, placeholders: readonly Placeholder[]): number[] {
   if (!Array.isArray(list)) throw new TypeError('The function of a batch must return an array of its calls')
-  return Array.from(list, (each) => {
-    const index = Placeholder.findIndex(each, calls)
-    if (index === undefined)
+  return Array.from(list, (each: Partial<Placeholder> | null | undefined) => {
+    const index = each?.[CALL_INDEX]
+    if (index === undefined || placeholders[index] !== each)
       throw new TypeError('The array of a batch contains a value that is not one of its calls')
     return index
   })

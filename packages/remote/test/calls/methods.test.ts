@@ -255,7 +255,11 @@ for (const transport of ['tcp://127.0.0.1:*', 'inproc://calls'] as const) {
 
     it("in a batch are not sent unless the batch() callback returns an array of that batch's calls", async () => {
       const before = await stock.count()
-      const others = [undefined, 'text', { result: 1 }, stock.price('A')]
+      const others: unknown[] = [undefined, 'text', { result: 1 }, stock.price('A')]
+      await batch(stock, (each) => {
+        others.push(each.price('A'))
+        return []
+      })
       for (const other of others)
         await assert.rejects(
           batch(stock, (each) => [each.count(), other as never]),

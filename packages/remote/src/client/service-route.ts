@@ -42,7 +42,7 @@ interface CallRequest {
 interface FailedAttempt {
   readonly channel: Channel
   readonly request: CallRequest
-  /** The state of the retries; undefined if this was the first attempt. */
+  /** The state of the retries, which a first attempt may lack. */
   readonly retries: RetryState | undefined
 }
 
@@ -50,6 +50,11 @@ interface FailedAttempt {
 interface RetryState {
   readonly tried: Set<Channel>
   left: number
+  hasRetried: boolean
+}
+
+function createRetryState({ options }: CallRequest): RetryState {
+  return { tried: new Set(), left: options.retries ?? DEFAULT_RETRIES, hasRetried: false }
 }
 
 function createRequest(method: string, args: Arguments, options: BatchOptions): CallRequest {
@@ -235,9 +240,10 @@ export class ServiceRoute implements Route {
     const { channel } = attempt
     const request = isRefusal(error) ? restartCastTimeout(attempt.request) : attempt.request
     if (error instanceof SessionExpired) this.#session.remember(channel)
-    const { retries = { tried: new Set(), left: request.options.retries ?? DEFAULT_RETRIES } } = attempt
+    const { retries = createRetryState(request) } = attempt
     if (retries.left <= 0 || !this.#mayRetry(error, channel, request)) return giveUp(error)
     retries.tried.add(channel)
+    retries.hasRetried = true
     const next = await limitToCall(this.#pickNextChannel(error, request, retries), request)
     if (!next || performance.now() >= request.deadline || sent?.canResend === false) return giveUp(error)
     return this.#startAttempt(next, withTimeLeft(request), retries).result
@@ -313,11 +319,12 @@ export class ServiceRoute implements Route {
     const request = { ...createRequest('', [], once), batch }
     const call = createLinkCall(this.#target, '', [], once)
     call.shouldRedirect = this.#createRedirectCheck(channel, options)
-    call.recover = this.#createRetryHandler(call, { channel, request, retries: undefined })
+    const retries = createRetryState(request)
+    call.recover = this.#createRetryHandler(call, { channel, request, retries })
     const { result } = link.startCallOrThrow(call, batch)
-    // The session of a queued call is known only once it has been delivered
+    // The session of a queued call is known only once it has been delivered. A retry has checked its own
     void result.then(
-      () => this.#session.checkCast(channel),
+      () => retries.hasRetried || this.#session.checkCast(channel),
       () => undefined,
     )
     return outbox.addCast(result)

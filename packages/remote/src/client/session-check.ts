@@ -3,16 +3,29 @@ import { createSessionExpiredError } from '../session/pending-calls.ts'
 import type { Channel } from './channel.ts'
 import type { Instances } from './instances.ts'
 
+/** The session in which a call was made. */
+class LastSession {
+  #channel: Channel | null = null
+  #number = 0
+
+  /** Whether a session has been recorded, and the channel has another one. */
+  differsFrom(channel: Channel): boolean {
+    return this.#channel !== null && (this.#channel !== channel || this.#number !== channel.session)
+  }
+
+  record(channel: Channel): void {
+    this.#channel = channel
+    this.#number = channel.session
+  }
+}
+
 /** Notices that the session in which an interface keeps its state for a proxy has been lost. */
 export class SessionCheck {
   readonly #interface: string
   readonly #instances: Instances
-  /** The channel of the last call, and its session number at that time. */
-  #channel: Channel | null = null
-  #sessionNumber = 0
-  #hasAwaitedCalls = false
-  /** Whether a one-way call has noticed a loss that the next two-way call must report. */
-  #isLossPending = false
+  readonly #ofAnyCall = new LastSession()
+  /** One-way calls leave this unchanged, so that the next two-way call still reports a loss. */
+  readonly #ofTwoWayCall = new LastSession()
 
   constructor(name: string, instances: Instances) {
     this.#interface = name
@@ -25,30 +38,27 @@ export class SessionCheck {
    */
   checkCall(channel: Channel): boolean {
     const hasSession = this.#hasSession(channel)
-    const isLost = hasSession && this.#hasChanged(channel)
-    const mustThrow = this.#isLossPending || (isLost && this.#hasAwaitedCalls)
+    const mustThrow = hasSession && this.#ofTwoWayCall.differsFrom(channel)
+    if (hasSession && !mustThrow && this.#ofAnyCall.differsFrom(channel)) this.#warn()
     this.remember(channel)
     if (mustThrow) throw createSessionExpiredError()
-    if (isLost) this.#warn()
     return hasSession
   }
 
-  /** Warns if a one-way call has been made in a new session. The next two-way call still reports the loss. */
+  /** Warns if a one-way call has been made in a new session. */
   checkCast(channel: Channel): void {
-    if (this.#hasChanged(channel) && this.#hasSession(channel)) {
-      this.#isLossPending = this.#hasAwaitedCalls
+    if (this.#ofAnyCall.differsFrom(channel)) {
+      // A new daemon may not provide the interface yet. A later call then notices the loss
+      if (!this.#hasSession(channel)) return
       this.#warn()
     }
-    this.#channel = channel
-    this.#sessionNumber = channel.session
+    this.#ofAnyCall.record(channel)
   }
 
   /** Records the session of a call that has a reply. */
   remember(channel: Channel): void {
-    this.#channel = channel
-    this.#sessionNumber = channel.session
-    this.#hasAwaitedCalls = true
-    this.#isLossPending = false
+    this.#ofAnyCall.record(channel)
+    this.#ofTwoWayCall.record(channel)
   }
 
   #hasSession(channel: Channel): boolean {
@@ -56,12 +66,8 @@ export class SessionCheck {
     return !hasSeveral && (inSession ?? channel.meta(this.#interface)?.session === true)
   }
 
-  #hasChanged(channel: Channel): boolean {
-    return this.#channel !== null && (this.#channel !== channel || this.#sessionNumber !== channel.session)
-  }
-
   #warn(): void {
-    const text = `A call of ${this.#interface} is made in a new session`
-    warnOfFailedDelivery(this.#instances.outbox, text, 'The state of the earlier session is lost')
+    const reason = `The state of ${this.#interface} in the earlier session is lost`
+    warnOfFailedDelivery(this.#instances.outbox, 'A call is made in a new session', reason)
   }
 }

@@ -8,7 +8,8 @@ const WARNING_INTERVAL_MS = 60_000
 /** The number of characters at which an error's text is cut off. The text may be from a peer. */
 const MAX_REASON_LENGTH = 200
 
-const warnedAt = new WeakMap<object, number>()
+/** The time of the last warning, by its source and its text. */
+const warnedAt = new WeakMap<object, Map<string, number>>()
 
 /** Formats an error as one short line for a log. */
 export function quoteReason(reason: unknown): string {
@@ -16,14 +17,15 @@ export function quoteReason(reason: unknown): string {
 }
 
 /**
- * Emits a `DeliveryWarning` for a failure that no caller waits for, unless `source` has emitted one within
- * the last minute.
+ * Emits a `DeliveryWarning` for a failure that no caller waits for, unless `source` has emitted one with this
+ * `text` within the last minute. So `text` must not come from a peer.
  */
 export function warnOfFailedDelivery(source: object, text: string, reason: unknown): void {
   const now = performance.now()
-  if (now < (warnedAt.get(source) ?? Number.NEGATIVE_INFINITY) + WARNING_INTERVAL_MS) return
-  warnedAt.set(source, now)
-  const detail = 'Further failures are not reported for a minute.'
+  const times = warnedAt.get(source) ?? new Map<string, number>()
+  if (now < (times.get(text) ?? Number.NEGATIVE_INFINITY) + WARNING_INTERVAL_MS) return
+  warnedAt.set(source, times.set(text, now))
+  const detail = 'Further failures of this kind are not reported for a minute.'
   process.emitWarning(`${text}: ${quoteReason(reason)}`, { type: 'DeliveryWarning', detail })
 }
 

@@ -4,6 +4,7 @@ import {
   batch,
   expose,
   method,
+  Nameserver,
   oneway,
   ping,
   type Remote,
@@ -27,7 +28,7 @@ interface Drawer {
 let inprocs = 0
 
 describe('instances of a service class', () => {
-  const { daemon: start, context } = useFixtures()
+  const { daemon: start, context, also } = useFixtures()
   const warnings = recordDeliveryWarnings()
 
   beforeEach(() => {
@@ -78,6 +79,64 @@ describe('instances of a service class', () => {
         assert.equal(await stock.count(), 3)
         assert.equal(warnings.length, first === 'none' ? 0 : 1, warnings.join())
       })
+
+  it('cause their warning even after a lost one-way call has caused one', async () => {
+    const address = `inproc://instances-${++inprocs}`
+    const [old, com] = [await start({ address }), context()]
+    old.provide(Stock)
+    const stock = com.connect<Stock>(address, 'com.foo.stock')
+    await stock.count()
+    const refusing = await start({ handshake: () => assert.fail('refused') })
+    oneway(com.connect<Stock>(refusing.address, 'com.foo.stock')).count()
+    await until(() => warnings.length === 1)
+    await old.close()
+    const next = await start({ address })
+    next.provide(Stock)
+    oneway(stock).count()
+    await until(() => warnings.length === 2)
+    assert.match(
+      warnings.join('\n'),
+      /^A one-way call may not have arrived.*\nA call is made in a new session/,
+    )
+  })
+
+  it('are reported as lost although a one-way call has reached the new daemon before its provide()', async () => {
+    const address = `inproc://instances-${++inprocs}`
+    const [old, com] = [await start({ address }), context()]
+    old.provide(Stock)
+    const stock = com.connect<Stock>(address, 'com.foo.stock')
+    await stock.count()
+    await old.close()
+    const next = await start({ address })
+    await ping(stock)
+    oneway(stock).count()
+    await until(() => warnings.length === 1)
+    next.provide(Stock)
+    assert.equal(await com.connect<Stock>(address, 'com.foo.stock').count(), 1)
+    await assert.rejects(async () => stock.count(), SessionExpired)
+  })
+
+  it('are not reported as lost after a queued one-way call has moved to another address', async () => {
+    const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', grace: 0 }))
+    const serve = async () => {
+      const daemon = await start({ nameserver, service: '/stock' })
+      daemon.provide(Stock)
+      await daemon.registered
+      return daemon
+    }
+    const [old, com] = [await serve(), context({ nameserver })]
+    const stock = await com.locate<Stock>('com.foo.stock')
+    await old.close()
+    await com.lookup('com.foo.stock')
+    oneway(stock).log('moved')
+    // The call looks for another instance, finds none, and is queued for the old address
+    await com.lookup('com.foo.stock')
+    await com.lookup('com.foo.stock')
+    await serve()
+    await until(() => stockEvents.includes('moved'))
+    assert.deepEqual([await stock.count(), await stock.count()], [1, 2])
+    assert.deepEqual(warnings, [])
+  })
 
   it('are disposed of when the client closes', async () => {
     const daemon = await start()

@@ -149,8 +149,10 @@ describe('the owner of a call', () => {
         return [value, ...(await collect(upload))]
       }
       const { com, proxy } = await serve({
-        put: (...uploads: Upload[]) =>
-          Promise.all(uploads.map((each) => results[results.push(readSlowly(each)) - 1])),
+        put(...uploads: Upload[]) {
+          results.push(...uploads.map(readSlowly))
+          return Promise.all(results)
+        },
       })
       const [one, other] = [Readable.from([1, 2, 3]), Readable.from([4, 5])]
       if (way === 'call') oneway(proxy).put(one, other)

@@ -31,7 +31,7 @@ function peerProgram({ file, env }: Entry, ...args: string[]): Program {
   const program = join(import.meta.dirname, 'peer.ts')
   return {
     command: process.execPath,
-    args: ['--import', import.meta.resolve('tsx'), program, file, ...args],
+    args: ['--expose-gc', '--import', import.meta.resolve('tsx'), program, file, ...args],
     env,
   }
 }

@@ -37,9 +37,14 @@ export const warmUpCount = (count: number): number => Math.ceil(count / 2)
 const WARM_UP_ROUNDS = 5
 
 /** Returns the seconds that `count` operations take after a warm-up. */
-async function measureSeconds(work: (count: number) => Promise<unknown>, count: number): Promise<number> {
+async function measureSeconds(
+  work: (count: number) => Promise<unknown>,
+  count: number,
+  afterWarmUp?: () => void,
+): Promise<number> {
   for (let round = 0; round < WARM_UP_ROUNDS; round++)
     await work(Math.ceil(warmUpCount(count) / WARM_UP_ROUNDS))
+  afterWarmUp?.()
   const start = performance.now()
   await work(count)
   return (performance.now() - start) / 1000
@@ -178,6 +183,9 @@ export const measurements: Record<string, Measurement> = {
             await client.close()
           }),
         count,
+        // The first full garbage collection takes a tenth of this short run. Whether it would come before or
+        // during the run depends on the amount of code that the contestant has loaded
+        () => globalThis.gc?.(),
       ),
   },
   overload: overloadRow(

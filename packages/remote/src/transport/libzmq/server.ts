@@ -85,7 +85,7 @@ export class LibzmqServerSocket extends ServerSocket {
         const incoming = hasMetadata
           ? this.#extractMetadata(messages)
           : messages.map((frames) => ({ frames, key: null }))
-        received(incoming, isFullRead(messages), 0)
+        received(incoming, isFullRead(messages) && this.#router.readable, 0)
       })
     } catch (cause) {
       const text = `The daemon at ${this.boundAddresses.join(', ')} has stopped receiving, and has closed its socket: ${String(cause)}`

@@ -32,7 +32,7 @@ interface OutputStart {
 export class JobOutput {
   /** Our prompt, if a job has printed more text after it, and the time of its arrival. */
   prompt: (LastLine & { readonly time: number }) | null = null
-  /** Whether the echo may be mixed with the output. After a job, it may until {@link removeEcho} finds it. */
+  /** Whether the echo may be mixed with the output. After a job, true until {@link removeEcho} finds the echo. */
   isMixed: boolean
   readonly #parts: JobOutputParts
   readonly #start: OutputStart

@@ -322,7 +322,7 @@ export class ServiceRoute implements Route {
     const retries = createRetryState(request)
     call.recover = this.#createRetryHandler(call, { channel, request, retries })
     const { result } = link.startCallOrThrow(call, batch)
-    // The session of a queued call is known only once it has been delivered. A retry has checked its own
+    // The session of a queued call is known only once it has been delivered. A retry checks the session itself
     void result.then(
       () => retries.hasRetried || this.#session.checkCast(channel),
       () => undefined,

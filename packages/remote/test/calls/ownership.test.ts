@@ -197,6 +197,39 @@ describe('the owner of a call', () => {
     }
   })
 
+  it('fails all waiting readers of a shared remote stream that throws', async () => {
+    const gate = deferred()
+    const { proxy } = await serve({
+      async *failing() {
+        yield 1
+        await gate.promise
+        throw new Error('The disk has failed')
+      },
+    })
+    const shared = await proxy.failing()
+    const { proxy: relay } = await serve({ get: () => shared })
+    const outcomes = Promise.allSettled([await relay.get(), await relay.get()].map((each) => collect(each)))
+    await ping(relay)
+    gate.resolve()
+    assert.deepEqual(
+      (await outcomes).map(({ status }) => status),
+      ['rejected', 'rejected'],
+    )
+  })
+
+  it('sends each item of a shared generator as it was when it was yielded', async () => {
+    function* reusing(): Generator<{ index: number }> {
+      for (const item = { index: 0 }; item.index < 4; item.index++) yield item
+    }
+    const shared = reusing()
+    const { proxy } = await serve({ jobs: () => shared })
+    const items = await Promise.all([await proxy.jobs(), await proxy.jobs()].map((each) => collect(each)))
+    assert.deepEqual(
+      items.flat(),
+      [0, 1, 2, 3].map((index) => ({ index })),
+    )
+  })
+
   it('warns if the program has finished reading a source', async () => {
     const { proxy } = await serve({ collect, list: () => Readable.from([1, 2]) })
     const [read, left] = [Readable.from([1, 2]), await proxy.list()]

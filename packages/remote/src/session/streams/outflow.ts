@@ -7,6 +7,8 @@ import { MAX_WINDOW_ITEMS, type StreamPort, WINDOW_BYTES } from './stream-port.t
 export interface AnyIterator {
   next(): IteratorResult<unknown> | Promise<IteratorResult<unknown>>
   return?(): unknown
+  /** Called when the iterator reports its end. Throws if items are missing. */
+  checkNotCut?(): void
   /** Called when the iterator has returned or thrown. */
   markEnded?(end: 'complete' | 'cut'): void
 }
@@ -154,7 +156,10 @@ export class Outflow {
   }
 
   #handleResult({ value, done }: IteratorResult<unknown>): void {
-    if (done) this.#iterator.markEnded?.('complete')
+    if (done) {
+      this.#iterator.checkNotCut?.()
+      this.#iterator.markEnded?.('complete')
+    }
     if (this.#isCancelled || (done && !this.#isResultWanted)) this.#events.onUnsent?.(value)
     if (this.#isCancelled) return
     this.#isComplete = done === true

@@ -26,6 +26,8 @@ function isSingleUse(stream: object): boolean {
   return types.isGeneratorObject(stream) || stream instanceof Inflow || !(Symbol.asyncIterator in stream)
 }
 
+const hasFailed = (stream: object): boolean => stream instanceof Inflow && stream.hasFailed
+
 /** Whether the program has finished reading a stream, which had items. */
 function isExhausted(stream: object): boolean {
   if (stream instanceof Inflow) return stream.isFinished && stream.receivedCount > 0
@@ -47,10 +49,8 @@ export class StreamSource implements AnyIterator {
   #end: 'complete' | 'cut' | undefined
   #holdCount = 0
   #outflowCount = 0
-  /** Whether several calls have sent the stream at the same time, and an error ends it for all of them. */
+  /** Whether several calls have sent the stream at the same time, and must all fail if it throws. */
   #isShared = false
-  /** Whether the stream has thrown for another reader. */
-  #hasFailed = false
 
   private constructor(stream: object, iterator: AnyIterator | null, earlier: StreamSource | undefined) {
     this.#stream = stream
@@ -113,7 +113,6 @@ export class StreamSource implements AnyIterator {
   attach(role: 'argument' | 'result'): void {
     if (role === 'result' && this.#earlierEnd === 'complete') this.#earlierEnd = undefined
     const stream = this.#stream
-    this.#hasFailed = stream instanceof Inflow && stream.hasFailed
     if (role === 'argument') this.#checkUnused()
     this.#isShared ||= this.#outflowCount > 0 && (role === 'argument' || isSingleUse(stream))
     this.#iterator ??= getStreamIterator(stream)
@@ -124,7 +123,7 @@ export class StreamSource implements AnyIterator {
   #checkUnused(): void {
     const stream = this.#stream
     if (this.#earlierEnd && isSingleUse(stream)) throw createUsedError()
-    if (!this.#hasFailed && isExhausted(stream))
+    if (!hasFailed(stream) && isExhausted(stream))
       warnOfPartialUpload('has already been read or closed, so it arrives empty')
     if (this.#outflowCount > 0)
       warnOfPartialUpload('is being sent by another call, so each gets only a part of the items')
@@ -133,21 +132,13 @@ export class StreamSource implements AnyIterator {
   next(): ReturnType<AnyIterator['next']> {
     this.isRead = true
     const next = (this.#iterator as AnyIterator).next()
-    if (this.#earlierEnd) return this.#checkNotEmpty(next)
-    return this.#isShared || this.#hasFailed ? this.#checkNotCut(next) : next
+    return this.#earlierEnd ? this.#checkNotEmpty(next) : next
   }
 
   /** An iterator throws for only one of its readers. The others must not see a normal end. */
-  async #checkNotCut(next: ReturnType<AnyIterator['next']>): Promise<IteratorResult<unknown>> {
-    try {
-      const result = await next
-      if (result.done && (this.#hasFailed || this.#end === 'cut'))
-        throw new Gone('The stream has failed for another reader')
-      return result
-    } catch (error) {
-      this.markEnded('cut')
-      throw error
-    }
+  checkNotCut(): void {
+    if (hasFailed(this.#stream) || (this.#isShared && this.#end === 'cut'))
+      throw new Gone('The stream has failed for another reader')
   }
 
   async #checkNotEmpty(next: ReturnType<AnyIterator['next']>): Promise<IteratorResult<unknown>> {

@@ -144,9 +144,10 @@ describe('a socket with endpoints', () => {
     })
 
     it(`binds at once to an address that this thread has just released: ${name}`, async () => {
-      const first = open()
+      // For `*`, a zsock takes the lowest free port, which another process would also take once it is released
+      const first = new Pull()
       const port = portOf(await first.bind('tcp://127.0.0.1:*'))
-      closeNow(first)
+      first.close()
       const addresses = [`tcp://127.0.0.1:${port}`, `ipc://${join(folder(), 'socket')}`, 'inproc://attaching']
       if (isLinux) addresses.push(`ipc://@czmq-attaching-${process.pid}`)
       for (const address of addresses) {

@@ -39,9 +39,10 @@ const export_t delivery_exports [] = { { NULL, NULL } };
 #include <sys/socket.h>
 #include <unistd.h>
 
-//  A connection is closed if its peer is inactive for IDLE_TIMEOUT_MS, or during process exit for
-//  EXIT_IDLE_TIMEOUT_MS. A linger that the program has chosen takes precedence while bytes are unsent. An
-//  infinite one arrives here as INT32_MAX (src/raw/threads/attachments.ts).
+//  A connection is closed if its peer has been inactive for IDLE_TIMEOUT_MS, or for EXIT_IDLE_TIMEOUT_MS
+//  during process exit. If the program has set the linger option, a connection with unsent bytes stays open
+//  for the linger time instead, unless the process is exiting after a failure or a signal. To distinguish an
+//  explicit linger of -1 from the default, src/raw/threads/attachments.ts replaces it with INT32_MAX.
 enum { EXIT_IDLE_TIMEOUT_MS = 10000, IDLE_TIMEOUT_MS = 600000, SIGNAL_RESET_DELAY_MS = 500, WARNING_DELAY_MS = 2000 };
 //  The idle thread stays alive briefly, so that a series of closes does not start one thread each.
 enum { THREAD_IDLE_MS = 20, MAX_PAUSE_MS = 100, MAX_READS = 64 };
@@ -61,9 +62,9 @@ struct connection_s {
     connection_t *next;
 };
 
-//  The connections that may have lost messages.
+//  A summary of the connections that may have lost messages.
 typedef struct {
-    unsigned long long unsent;          //  The sum of their unacknowledged bytes
+    unsigned long long unsent;          //  The total number of unacknowledged bytes
     bool has_timed_out, has_failed;
     bool is_inferred;
 } loss_t;
@@ -73,7 +74,7 @@ static uv_cond_t s_changed;
 static connection_t *s_added;           //  Connections that the thread has not taken yet
 static size_t s_open_count;
 static bool s_is_running, s_is_exiting, s_is_limited, s_has_announced_wait, s_has_reported_loss, s_must_fail;
-static loss_t s_loss;                   //  Not yet reported
+static loss_t s_loss;                   //  The loss that has not been reported yet
 static char s_failure_line [256];       //  The argument of failOnLoss
 
 linger_policy_t
@@ -135,8 +136,8 @@ s_has_timed_out (const connection_t *self, int64_t now, bool is_exiting, bool is
 
 //  Records what a finished connection may have lost. Must be called with the mutex held.
 //
-//  The end of a finite linger is the program's own choice, so it counts only after failOnLoss. A reset is the
-//  peer's choice, so it counts only if process exit has announced that it is waiting.
+//  Two cases are normally intended, and so are not recorded. An expired linger time is recorded only if
+//  failOnLoss has been called. A reset by the peer is recorded only if s_waiting_warning has been printed.
 static void
 s_record_loss (const connection_t *self, bool is_connected, int64_t now)
 {

@@ -11,7 +11,7 @@
 typedef struct {
     int64_t deadline;                   //  When the linger time ends
     bool is_inferred;
-    bool is_chosen;                     //  Whether the program has chosen the linger time
+    bool is_chosen;                     //  Whether the linger time is explicit, not the default
     bool has_replies;                   //  Whether the socket's type lets the peer send messages
 } linger_policy_t;
 
@@ -22,7 +22,7 @@ linger_policy_t
 bool
     delivery_take (int descriptor, linger_policy_t policy);
 
-//  The export noteClosed.
+//  Implements noteClosed, which the addon exports to JavaScript.
 napi_value
     delivery_note_closed (napi_env env, napi_callback_info info);
 

@@ -26,7 +26,7 @@ struct text_s {
     const instance_t *owner;
     const char *code;
     int64_t write_at;
-    int failures;                       //  Handshakes in a row that have ended without a result
+    int failures;                       //  Consecutive handshakes that failed without a stated reason
     text_t *next;
     char text [];
 };
@@ -77,7 +77,8 @@ bool
 //  Warns of a rejection, unless this address has rejected the socket before.
 void
     monitor_warn (monitor_t *self, const char *address, const char *reason);
-//  Counts a handshake that has ended without a result, and warns once if that keeps happening.
+//  Counts a handshake that failed without a stated reason. Warns once if the handshakes with this address
+//  keep failing.
 void
     monitor_count_failure (monitor_t *self, const char *address);
 void

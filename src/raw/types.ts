@@ -15,7 +15,7 @@ export type Pointer<Name extends string = string> = bigint & {
 
 /**
  * A `void *` that C returns. As in C, it can be compared with any pointer; `Pointer<never>` allows that
- * comparison. Anything else needs a {@link cast}.
+ * comparison. Using it as a pointer of another type needs a {@link cast}.
  */
 export type VoidPointer = Pointer<'void'> | Pointer<never>
 

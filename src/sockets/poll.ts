@@ -158,7 +158,7 @@ class Poll<S extends ReadableSocket> implements AsyncIterableIterator<PollEvent<
    */
   #nextReady(): Member<S> | undefined {
     for (let member = this.#candidates.peek(); member; member = this.#candidates.peek()) {
-      // A throttled socket keeps its turn, so the others wait too
+      // If the next socket has used up its budget, wait for it instead of skipping it, to keep the order fair
       if (member.readiness.isThrottled) {
         void member.readiness.waitForBudget().then(() => this.#serve())
         break

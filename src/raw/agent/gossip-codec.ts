@@ -1,10 +1,11 @@
 /**
  * The messages of the gossip protocol. Each is one frame that starts with a signature, the message type and
- * the version. PUBLISH adds a key, a value and an unused time to live.
+ * the protocol version. PUBLISH adds a key, a value and an unused time to live.
  *
- * CZMQ ignores bytes after a message, so czmq adds a marker to HELLO to offer versioned values. A server that
- * supports versions replies to PING with the marker, too. Only between such nodes, PUBLISH ends with the
- * marker and the version of its value.
+ * This package extends the protocol with versioned values, which is possible because CZMQ ignores bytes after
+ * a message. A client offers the extension by appending a marker to HELLO, and a server accepts it by
+ * appending the marker to PONG. If both have done so, each PUBLISH ends with the marker and the value's
+ * version.
  */
 
 /** A message of the gossip protocol. */

@@ -13,9 +13,12 @@ import type { UnversionedValues } from './gossip-unversioned.ts'
 export const RECONNECT_INTERVAL_MS = 250
 /** The interval between pings. CZMQ's server forgets a client that has sent nothing for a second. */
 const PING_INTERVAL_MS = 400
-/** After this gap between two PONGs, CZMQ's server may have forgotten this node without notice. */
+/** If two PONGs are further apart than this, CZMQ's server may have silently expired this client. */
 const MAX_PONG_GAP_MS = 900
-/** The maximum number of changes that are kept for the first connection. Beyond it, only the latest are sent. */
+/**
+ * The maximum number of changes that are queued until the first connection is made. Of any further changes,
+ * only the latest value of each key is sent.
+ */
 const MAX_BACKLOG = 10_000
 const NOTHING_CONFIRMED = -1
 
@@ -29,23 +32,26 @@ export interface RemoteHost {
 }
 
 /**
- * The connection of a gossip node to a server. It begins with HELLO and PING. The server lists its values,
- * and PONG marks the end of that list. Only then does this node send the values that the server lacks, so the
- * two never swap values. If the server may have forgotten this node, this node starts again with a new
- * socket, so that no old message is mistaken for a reply.
+ * The connection of a gossip node to a server. The node first sends HELLO and PING. The server replies with a
+ * list of its values, and its PONG marks the end of that list. Only then does the node send the values that
+ * the server lacks; if both sent at once, each could adopt the other's value for the same key. If the server
+ * may have expired this client, the node reconnects with a new socket, so that no old message is mistaken for
+ * a reply.
  */
 export class GossipRemote {
   readonly #host: RemoteHost
   #socket: Pointer
   #state: 'connecting' | 'listing' | 'synchronised' | 'lost' = 'connecting'
   #hasVersions = false
-  /** The changes since `connect`; null once they have been sent to the server. */
+  /** The values at the time of `connect`, and later changes; null once they have been sent to the server. */
   #backlog: Tuple[] | null
-  /** For each key that the server has listed, the last change of this node that the server does not need. */
+  /**
+   * For each key whose value the server already has, the sequence number of that value in the local store.
+   */
   readonly #listed = new Map<string, number>()
-  /** For each ping without a reply, the last change that was sent before it. */
+  /** For each unanswered PING, the sequence number of the last change that was sent before the PING. */
   #pings: number[] = []
-  /** The last change that the server is known to have received. */
+  /** The sequence number of the last change that the server is known to have received. */
   #confirmed = NOTHING_CONFIRMED
   #mayHaveReconnected = false
   #openedAt = performance.now()
@@ -96,7 +102,7 @@ export class GossipRemote {
       this.#host.close(previous)
       this.#state = 'connecting'
     } catch (error) {
-      // No socket can be opened now, so the next call tries again
+      // No socket can be opened now. The state stays 'lost', so `maintain` tries again later
       if (!(error instanceof AgentFailure)) throw error
     }
   }
@@ -117,7 +123,7 @@ export class GossipRemote {
     this.#send({ type: 'PING' })
   }
 
-  /** Sends a change of this node, now or after the server's list. */
+  /** Sends a change to the server. Until the server has listed its values, the change is deferred. */
   forward(tuple: Tuple, isNewValue: boolean): void {
     if (this.#state === 'synchronised') {
       if (isNewValue || this.#hasVersions) this.#sendTuple(tuple)
@@ -153,7 +159,8 @@ export class GossipRemote {
       current?.source === null &&
       version > Math.max(currentVersion(), current.version)
     )
-      // The clocks disagree, so the versions do not show which value is newer
+      // The server's version is in the future, so the clocks disagree and the versions cannot be compared.
+      // Keep the local value, by republishing it with a version above the server's
       store.publish(current, version)
     else store.merge(pair, version, this)
     const kept = store.get(pair.key)
@@ -178,12 +185,14 @@ export class GossipRemote {
     let isLate = performance.now() - this.#pongedAt > MAX_PONG_GAP_MS
     this.#pongedAt = performance.now()
     if (this.#state === 'listing') {
-      // A list that is late twice in a row is long, or the link is slow. Reconnecting would then loop forever
+      // If the server's list is late twice in a row, the list is long or the link is slow. Accept it the
+      // second time, because the node would otherwise reconnect forever
       isLate &&= !this.#wasListLate
       this.#wasListLate = isLate
       this.#synchronise(hasVersions)
     }
-    // A server with versions replies INVALID to a client that it does not know
+    // An unversioned server may have silently expired this client, so reconnect if in doubt. A versioned
+    // server reports that case with INVALID
     if (!this.#hasVersions && (isLate || this.#mayHaveReconnected)) this.#state = 'lost'
     else this.#confirmed = this.#pings.shift() ?? this.#confirmed
   }

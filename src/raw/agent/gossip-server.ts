@@ -4,7 +4,10 @@ import { encodeGossip, type GossipMessage } from './gossip-codec.ts'
 import { type GossipStore, nameOf, ORIGIN, type Pair, type Tuple } from './gossip-store.ts'
 import type { UnversionedValues } from './gossip-unversioned.ts'
 
-/** A client without versions lists its values right after HELLO, but does not mark the end of the list. */
+/**
+ * How long after its HELLO an unversioned client is assumed to be listing its stored values. Such a client
+ * does not mark the end of its list.
+ */
 const LIST_TIME_MS = 2000
 
 /** A peer that has connected to this node and sent HELLO. */
@@ -23,7 +26,7 @@ export class GossipServer {
   readonly #unversioned: UnversionedValues
   readonly #clients = new Map<string, Client>()
 
-  /** @param socket - A ROUTER that fails to send to a peer that has disconnected. */
+  /** @param socket - A ROUTER with `ZMQ_ROUTER_MANDATORY`, so that sending to a disconnected peer fails. */
   constructor(socket: Pointer, store: GossipStore, unversioned: UnversionedValues) {
     this.socket = socket
     this.#store = store
@@ -61,7 +64,7 @@ export class GossipServer {
     this.#unversioned.receive(pair, origin, client)
   }
 
-  /** Sends a change of this node to its clients, except to the one that it came from. */
+  /** Sends a change to all clients, except the client from which the change was received. */
   forward(tuple: Tuple, isNewValue: boolean): void {
     for (const each of this.#clients.values())
       if (each !== tuple.source && (isNewValue || each.hasVersions)) this.#sendTuple(each, tuple)

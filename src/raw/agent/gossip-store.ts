@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto'
 
 /**
- * The values of a gossip node. Each has a version: the time of its publication in microseconds, but always
- * more than the version that it replaced. The greater version wins at every node, so all nodes agree in the
- * end, and no value circulates. A value from an unversioned node is given a version when it arrives.
+ * The values of a gossip node. Each value has a version, which is its publication time in microseconds,
+ * raised if necessary to exceed the previous version. Every node keeps the value with the greater version, so
+ * all nodes eventually agree, and no value circulates forever. A value from an unversioned node (a node that
+ * does not support versions, such as CZMQ's) is given a version when it arrives.
  */
 
 /** How a value got its version. The origin is stored in the two lowest bits of the version. */
@@ -30,7 +31,7 @@ export interface Pair {
 /** A value that this node has stored. */
 export interface Tuple extends Pair {
   readonly version: number
-  /** The peer that has sent it; null if this node has published it. */
+  /** The peer from which the value was received; null if this node has published the value. */
   readonly source: object | null
   /** The position of this change among all changes of this node. */
   readonly sequence: number
@@ -74,7 +75,7 @@ export class GossipStore {
     return this.#earlierValues.get(nameOf(key))?.get(hash(value))
   }
 
-  /** Stores a value of this node, with a version above `minimum`. */
+  /** Stores a value that this node publishes, with a version above `minimum`. */
   publish(pair: Pair, minimum = 0): void {
     this.#put(pair, this.#nextVersion(pair, ORIGIN.published, minimum), null)
   }

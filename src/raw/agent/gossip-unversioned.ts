@@ -1,8 +1,8 @@
 import { type GossipStore, nameOf, ORIGIN, type Origin, type Pair, type Tuple } from './gossip-store.ts'
 
 /**
- * If a value is replaced and then arrives again within this time, it may be an echo, or may have been
- * forwarded in a cycle.
+ * A value that arrives within this time after it was replaced is suspect: a peer may have echoed it, or it
+ * may have travelled around a cycle of nodes.
  */
 const ECHO_TIME_MS = 5000
 /** How long a possible echo is held, in case the peer sends a later value. */
@@ -10,7 +10,10 @@ const HOLD_TIME_MS = 1000
 /** A key is flipping if it changes back to recent values this often within `ECHO_TIME_MS`. */
 const MAX_FLIPS = 50
 
-/** A value that is accepted later, unless the peer or this node gets another one first. */
+/**
+ * A value whose acceptance is delayed. It is dropped if, in the meantime, the peer sends another value for
+ * the key or the stored value changes.
+ */
 interface HeldValue {
   readonly pair: Pair
   readonly origin: Origin
@@ -21,7 +24,7 @@ interface HeldValue {
 /**
  * Receives values from unversioned peers, such as CZMQ's nodes. These peers echo each new value to its
  * sender. So a recently replaced value may be an echo, or may really have been published again. Such a value
- * is held briefly: if it is an echo, the echo of the current value follows.
+ * is held briefly: if it is an echo, the echo of the current value arrives next and cancels it.
  */
 export class UnversionedValues {
   readonly #store: GossipStore
@@ -41,7 +44,8 @@ export class UnversionedValues {
     this.#held.get(peer)?.delete(nameOf(pair.key))
     const current = this.#store.get(pair.key)
     const earlier = this.#store.findEarlier(pair)
-    // The peer only repeats an old value of another node. It gets the current value in reply to its HELLO
+    // Ignore an outdated value that a versioned node published and that this peer is only repeating. The peer
+    // receives the current value in reply to its HELLO
     if (origin === ORIGIN.listed && earlier?.origin === ORIGIN.published) return
     const isRecent = earlier !== undefined && performance.now() - earlier.replacedAt < ECHO_TIME_MS
     const isFlipping = isRecent && this.#recordFlip(pair.key)

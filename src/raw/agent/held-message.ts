@@ -8,7 +8,7 @@ import { cast, MSG_T_SIZE, type Pointer } from '../types.ts'
 /** A frame in libzmq's memory. */
 type HeldFrame = Pointer<'zmq_msg_t'>
 
-/** The number of `zmq_msg_t` that are kept for the next message. */
+/** The maximum number of `zmq_msg_t` structures that are kept for reuse. */
 const MAX_SPARE_FRAMES = 32
 
 function newFrame(): HeldFrame {
@@ -73,8 +73,9 @@ export class HeldMessage {
    * Sends the message, and a copy to `capture`. If `to` has no room, keeps the message and returns false. After
    * any other failure, the message is dropped, and {@link errno} is set.
    *
-   * A socket that accepts the first frame is given all frames, and a socket that refuses it is given none. If a
-   * peer disconnects in between, libzmq refuses one frame, and drops the rest itself.
+   * If a socket refuses the first frame, the other frames are not offered to it. If it accepts the first
+   * frame, all other frames are sent, even after a failure. That is needed when a peer disconnects in the
+   * middle of a message: libzmq then refuses one frame, and discards frames until the message ends.
    */
   send(to: Pointer, capture: Pointer | null): boolean {
     let copyTo = capture

@@ -100,7 +100,10 @@ export function contextOf(self: Pointer): Context {
   return found
 }
 
-/** Returns the state of the `zctx_t` that will terminate a ZeroMQ context, if this thread has one. */
+/**
+ * Returns the state of the `zctx_t` that owns a ZeroMQ context; undefined if no `zctx_t` of this thread owns
+ * it.
+ */
 export function findOwningContext(underlying: Pointer | null): Context | undefined {
   return [...contexts.values()].find((each) => !each.shadow && each.underlying === underlying)
 }

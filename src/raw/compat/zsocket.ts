@@ -103,8 +103,8 @@ function bind(socket: Pointer, endpoint: string): number {
 }
 
 /**
- * Binds the first free port from 49152 upwards. Windows reports `EACCES` for a port that is reserved, or that
- * another socket holds on all interfaces.
+ * Binds the first free port from 49152 upwards. Ports that fail with `EACCES` are skipped too, because
+ * Windows reports that error for a port that is reserved, or that another socket has bound on all interfaces.
  */
 function bindDynamic(socket: Pointer, prefix: string): number {
   for (let port = DYNAMIC_PORTS.first; port <= DYNAMIC_PORTS.last; port++) {

@@ -23,7 +23,7 @@ export class PreparedFrame {
     return null
   }
 
-  /** Returns undefined if the frame was sent, after which it is empty; otherwise errno. */
+  /** Sends the frame, which leaves it empty. Returns undefined on success, and errno on failure. */
   send(socket: Pointer, flags: number): number | undefined {
     while (native.zmq_msg_send(this.#message, socket, flags) < 0) {
       const errno = lastErrno()

@@ -13,7 +13,10 @@ const sizeBuffer = new BigUint64Array(1)
 let getsockopt: Callable | undefined
 let disconnect: Callable | undefined
 
-/** Binds both functions at once, because koffi aborts if it binds one while its worker is being terminated. */
+/**
+ * Binds both functions together, so that neither is first bound during cleanup. koffi aborts the process if
+ * it binds a function while its worker is being terminated.
+ */
 function bindFunctions(): { getsockopt: Callable; disconnect: Callable } {
   const { handle } = library()
   disconnect = retryOnEintr(handle.func('int zmq_disconnect(void *, const char *)') as Callable)
@@ -40,8 +43,8 @@ export function eventsOf(socket: Pointer): number {
  * Makes libzmq process the socket's pending commands: connections, disconnections and subscriptions. Returns
  * false if the context was terminated, after which libzmq processes no more commands.
  *
- * `zmq_disconnect` processes the commands before it rejects an empty address. Unlike `ZMQ_EVENTS`, it takes
- * no frame.
+ * This function calls `zmq_disconnect` with an empty address, because libzmq processes the commands before it
+ * rejects the address. Reading `ZMQ_EVENTS` would also process them, but can prefetch a frame.
  */
 export function processCommands(socket: Pointer): boolean {
   disconnect ??= bindFunctions().disconnect
@@ -50,8 +53,9 @@ export function processCommands(socket: Pointer): boolean {
 }
 
 /**
- * Like {@link processCommands}, but also looks for a message, which releases the connections of peers that
- * have ended. With some socket types, that takes the first frame of the next message.
+ * Like {@link processCommands}, but reads `ZMQ_EVENTS`. libzmq then checks for incoming messages, and while
+ * doing so releases the pipes of disconnected peers. Some socket types also prefetch the first frame of the
+ * next message.
  */
 export function releaseEndedPipes(socket: Pointer): boolean {
   return readIntegerOption(socket, zmq.EVENTS) >= 0

@@ -126,21 +126,27 @@ export class ActorThread {
     throw this.takeFailure()
   }
 
-  /** Whether the actor is known to have failed. Also emits its warnings, because the program may be blocking. */
+  /**
+   * Whether the actor is known to have failed. This getter also emits the actor's pending warnings, because a
+   * program that blocks never runs the port's message listener.
+   */
   get hasFailed(): boolean {
     if (hasFlag(this.#flags, FLAG.warned)) this.#emitWarnings()
     return hasFlag(this.#flags, FLAG.failed)
   }
 
-  /** Like {@link hasFailed}, but also notices a thread that has died without a report. That takes longer. */
+  /**
+   * Like {@link hasFailed}, but slower, because it also detects a thread that died without reporting an
+   * error.
+   */
   checkForFailure(): boolean {
     this.#hasEnded()
     return this.hasFailed
   }
 
   /**
-   * Returns the error of a failed actor. The caller must throw it, because the failure then no longer sets
-   * the exit code.
+   * Returns the error of a failed actor, and marks the failure as handled, so that it no longer sets the
+   * process's exit code. The caller must therefore throw the error.
    */
   takeFailure(): CzmqError {
     if (!this.#hasThrown) Atomics.sub(unthrownFailures, 0, 1)

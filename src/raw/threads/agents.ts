@@ -120,8 +120,8 @@ function close(socket: Pointer): void {
 }
 
 /**
- * Starts an agent's thread. Its errors are ignored, because the caller notices the missing reply. Its messages
- * are the warnings of a gossip node.
+ * Starts an agent's thread, and emits the warnings that the thread posts; only gossip nodes post any. The
+ * thread's `error` events are ignored, because the caller notices the missing reply.
  */
 function launch(data: AgentData): ProgramThread {
   const thread = new ProgramThread('agent-program', { workerData: data, name: `czmq ${data.agent}` })

@@ -79,9 +79,9 @@ function mustInferLinger(): boolean {
 }
 
 /**
- * Call this before closing a socket whose linger the program has chosen. A patched libzmq passes the addon
- * only a number, so a chosen -1 looks like the default. With the default, process exit stops waiting for an
- * inactive peer. So a chosen -1 is replaced by the longest finite linger.
+ * Replaces an explicit linger of -1 with the longest finite linger. Call it before closing a socket whose
+ * linger the program has set. The addon receives only the number from libzmq, and treats -1 as the default,
+ * with which process exit stops waiting for an inactive peer.
  */
 export function markLingerAsChosen(socket: Pointer): void {
   if (!attachments.has(socket) || !library().has('zmq_set_linger_handler')) return

@@ -141,7 +141,7 @@ export function waitAtExit(context: Pointer, linger: number | null): void {
 
 function waitUntil(hasEnded: (milliseconds: number) => boolean, linger: number | null): void {
   const deadline = computeDeadline(linger)
-  // A stall of the machine lengthens only one step, so it does not cause the warning
+  // Count steps instead of reading the clock, so that a stall of the machine does not trigger the warning
   for (let waited = 0; waited < WARNING_DELAY_MS; waited += WAIT_STEP_MS) if (hasEnded(WAIT_STEP_MS)) return
   printFatalError()
   restoreDefaultSignals()

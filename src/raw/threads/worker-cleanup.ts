@@ -71,7 +71,7 @@ export function openZsock(type: number): Pointer<'zsock_t'> {
 /** Destroys a socket from {@link openZsock}. */
 export function closeZsock(socket: Pointer<'zsock_t'>): void {
   const resolved = native.zsock_resolve(socket) ?? socket
-  // The default linger of a zsock is 0
+  // A zsock's linger is 0 by default, so a linger of -1 must have been set by the program
   markLingerAsChosen(resolved)
   prepareClose(resolved, 'wait')
   if (!workerAddon()?.closeSocket(socket)) native.zsock_destroy([socket])

@@ -2,7 +2,10 @@
 
 import { parentPort, type Worker } from 'node:worker_threads'
 
-/** In watch mode, Node posts its own messages on the same port, so warnings have a key of their own. */
+/**
+ * A posted warning. The key distinguishes it from the messages that Node posts on the same port in watch
+ * mode.
+ */
 interface WarningMessage {
   readonly czmqWarning?: string
 }
@@ -17,6 +20,6 @@ export function onWorkerWarning(worker: Worker, listener: (text: string) => void
   worker.on('message', (message: WarningMessage | null) => {
     if (message?.czmqWarning !== undefined) listener(message.czmqWarning)
   })
-  // Adding a message listener has made the worker keep the process alive
+  // Adding a message listener references the worker's port, so unreference the worker again
   worker.unref()
 }

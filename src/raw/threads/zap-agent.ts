@@ -205,12 +205,15 @@ export class ZapAgent {
     recordRestrictions(this.context, [command])
   }
 
-  /** Like {@link execute}, but does nothing if the agent cannot accept clients any more. */
+  /**
+   * Like {@link execute}, but never throws, and does nothing if the agent is closed or its thread has ended.
+   */
   tryExecute(command: AgentCommand): void {
     try {
       if (!this.#closed && !this.#worker.ended) this.execute(command)
     } catch {
-      // A thread that has ended accepts no clients, and one that is stalled runs the command when it resumes
+      // The failure is safe to ignore. If the thread has ended, it accepts no clients. If it is only stalled,
+      // it runs the command when it resumes
     }
   }
 

@@ -47,12 +47,12 @@ export type AgentSetting =
    */
   | { do: 'ask'; timeout: number | null }
   /**
-   * Announces a socket of `curveServer` by its private domain. `source` is null if the socket's keys were
-   * given to an earlier agent. `timeout` is how long to wait for its handler, in milliseconds; null if it has
-   * none.
+   * Registers a socket that `curveServer` has configured. `domain` is the private ZAP domain that identifies
+   * the socket. `source` is null if the socket's client keys were given to an earlier agent. `timeout` is how
+   * long to wait for the socket's handler, in milliseconds; null if the socket has no handler.
    */
   | { do: 'server'; domain: string; name: string; isOpen: boolean; source: KeySource; timeout: number | null }
-  /** Reports that a socket of `curveServer` was renamed or closed. */
+  /** Reports that a `curveServer` socket was closed or has changed its `zapDomain`. */
   | { do: 'update'; domain: string; name: string; isOpen: boolean }
   /** Removes the settings of a socket of `curveServer`. */
   | { do: 'retire'; domain: string }

@@ -3,11 +3,11 @@ import type { AgentCommand } from './zap-commands.ts'
 import type { ZapServer } from './zap-servers.ts'
 
 /**
- * A summary of the settings of an authenticator, for the thread that has opened it. It is used only for
- * warnings. The settings of `curveServer` are left out, because each is meant for one socket.
+ * A summary of an authenticator's settings, kept in the thread that opened the authenticator. The summary is
+ * used only for warnings. It omits the settings made by `curveServer`, because they apply to a single socket.
  */
 export class Restrictions {
-  /** By mechanism and domain: true for a list of clients, false if any client is allowed. */
+  /** Maps a mechanism and domain to true if only listed clients are allowed, or to false if any client is. */
   readonly #hasList = new Map<string, boolean>()
   #hasAddresses = false
   #hasHandler = false
@@ -41,7 +41,7 @@ export class Restrictions {
     return this.#hasList.get(`${mechanism} ${domain}`) ?? this.hasOwnList({ mechanism, domain: '*' })
   }
 
-  /** Whether the program wants some clients of a server with this mechanism and domain to be refused. */
+  /** Whether the settings are meant to reject some clients of a server with this mechanism and domain. */
   appliesTo(server: ZapServer): boolean {
     // Without any setting, an authenticator rejects all CURVE clients
     return this.#isConfigured ? this.hasSharedChecks || this.hasList(server) : server.mechanism === 'CURVE'

@@ -233,8 +233,8 @@ export abstract class Socket {
 
   /**
    * Listens on an address. The port `*` selects a free port. If this thread has just released the port, the
-   * call waits until it is free. Taking an `ipc://` path from a running socket causes a warning; a file with
-   * content is not replaced.
+   * call waits until it is free. If another socket is listening on an `ipc://` path, the call takes over the
+   * path and emits a warning. It never replaces a non-empty file.
    *
    * @returns The actual endpoint, as {@link lastEndpoint} reports it: `'tcp://127.0.0.1:49152'`.
    * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EINVAL`, `EPROTONOSUPPORT`,
@@ -293,7 +293,7 @@ export abstract class Socket {
   #unbind(address: string): string {
     const checked = endpoint('address', address)
     const { handle, pointer, eventReader } = this.#requireOpen()
-    // libzmq treats this like disconnect if the socket is connected to the address
+    // If the socket is connected to the address, libzmq's unbind removes that connection, as disconnect does
     eventReader.expectRemovedConnections()
     return checkedUnbind(handle, pointer, checked, (real) =>
       this.#checkResult('zmq_unbind', C.zmq_unbind(pointer, real), checked),

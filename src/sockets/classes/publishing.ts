@@ -238,7 +238,7 @@ export interface XSubscriber extends Readable, Writable, TopicsCountOption {
   onlyFirstSubscribe: boolean
   /**
    * Whether all unsubscriptions are forwarded, including duplicates; `false` by default. Takes effect
-   * immediately. Draft, libzmq 4.3.5, so not in the native packages.
+   * immediately. Draft. It needs libzmq 4.3.5, so the native packages do not support it.
    *
    * C: `ZMQ_XSUB_VERBOSE_UNSUBSCRIBE`
    */

@@ -151,7 +151,8 @@ function changeGroups(socket: Dish, action: 'join' | 'leave', groups: (Buffer | 
   const joined = joinedGroups.get(socket) ?? new Set<string>()
   joinedGroups.set(socket, joined)
   if (action === 'leave') receiver.readAhead.restrict('unwanted')
-  // Code that has the handle may have joined groups that are unknown here
+  // Do not filter if other code has the handle, because that code may have joined groups that are unknown
+  // here
   if (!core.isHandleShared) receiver.setFilter(([, group]) => joined.has(group?.toString('latin1') ?? ''))
   for (const each of checked) {
     if (changeGroup(pointer, each, action) === -1) throw failure(`zmq_${action}`)

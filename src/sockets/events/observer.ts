@@ -261,7 +261,7 @@ export class Observer implements EventSubscriber {
     return this
   }
 
-  /** The same as {@link off}. `once` and `on` of `node:events` need it. */
+  /** An alias of {@link off}, which the functions `once` and `on` of `node:events` call. */
   removeListener<E extends EventType>(type: E, listener: Listener<E>): this {
     return this.off(type, listener)
   }
@@ -354,7 +354,10 @@ function handleOf(socket: unknown): Zsocket {
   return internals(socket).core.handle
 }
 
-/** An observer has no `error` event, but `once` and `on` of `node:events` listen to it on every emitter. */
+/**
+ * Whether the type is `error`. An observer never emits that event, but must accept listeners for it, because
+ * the functions `once` and `on` of `node:events` always add such a listener.
+ */
 function isErrorType(type: string): boolean {
   return type === 'error'
 }

@@ -26,23 +26,23 @@ export class Budget {
   left = SOCKET_BUDGET
   #isThrottled = false
   #stride = 1
-  #untilClock = 1
+  #messagesUntilClockRead = 1
   #clockReadAt = 0
   #sliceStart = 0
-  /** The iteration in which the current slice began; -1 if it began before the last refill. */
+  /** The event loop iteration in which the current time slice began; -1 after a refill. */
   #sliceIteration = -1
   #refilled: Promise<void> | null = null
   #resolveRefilled: (() => void) | null = null
 
-  /** Takes one message; returns false if the budget is used up. */
+  /** Charges one message to the budget. Returns false if the budget was already used up. */
   take(): boolean {
-    if (--this.#untilClock === 0) this.#readClock()
+    if (--this.#messagesUntilClockRead === 0) this.#readClock()
     return this.left-- > 0
   }
 
   /**
-   * Takes extra units for a large frame. Such frames take time to copy, and are freed only between event loop
-   * iterations.
+   * Charges a large frame as several messages. Such frames take time to copy, and are freed only between
+   * event loop iterations.
    */
   charge(bytes: number): void {
     if (bytes >= BYTES_PER_BUDGET_UNIT) this.left -= Math.trunc(bytes / BYTES_PER_BUDGET_UNIT)
@@ -51,7 +51,7 @@ export class Budget {
   #readClock(): void {
     const now = monotonicTime()
     this.#stride = now - this.#clockReadAt > SLOW_STRIDE_MS ? 1 : Math.min(2 * this.#stride, MAX_CLOCK_STRIDE)
-    this.#untilClock = this.#stride
+    this.#messagesUntilClockRead = this.#stride
     this.#clockReadAt = now
     if (now - this.#sliceStart < TIME_SLICE_MS) return
     const iteration = currentIteration()

@@ -17,7 +17,7 @@ import { isThreadSafe, labelledBackend, labelOf } from './draft-types.ts'
 import { EventReader } from './event-reader.ts'
 import { closedError } from './waiting.ts'
 
-/** The retry delay for waiting calls if no libzmq event shows when they can continue. */
+/** The delay before waiting calls are retried, if libzmq has no event that signals when they can continue. */
 const RETRY_DELAY_MS = 100
 
 /** Calls that wait for a socket: the pending sends, the pending receives, or a poll. */
@@ -84,7 +84,7 @@ export class Core {
   readonly eventReader: EventReader
   /** The index of the queue that is served first. It rotates, so that no queue always gets the whole budget. */
   #firstQueue = 0
-  /** The queue that used the C socket last; null for other code. */
+  /** The queue that used the C socket last; null if the last user was not a queue. */
   #lastUser: WaitQueue | null = null
   #mustServeAgain = false
   #isRetryScheduled = false
@@ -101,7 +101,7 @@ export class Core {
   #retainedOwner: object | undefined
   /** Identifies the socket in diagnostics channels; null for internal sockets. */
   identity: SocketIdentity | null = null
-  /** The class of the public object, for messages. */
+  /** The class name of the public object, for error messages and warnings. */
   name = 'Socket'
   closed = false
   /** Counts every use of the C socket, so that a caller can detect a use by other code. */
@@ -167,7 +167,7 @@ export class Core {
     return this.budget.left > 0
   }
 
-  /** Resolves when the socket has a new budget. */
+  /** Resolves when the socket's budget has been refilled. */
   waitForBudget(): Promise<void> {
     this.budget.throttle(this.#resume)
     return this.budget.refilled
@@ -189,7 +189,7 @@ export class Core {
     return this.#timeouts
   }
 
-  /** Call it when a timeout of the C socket may change. */
+  /** Clears the cached timeouts. Call it whenever a timeout option of the C socket may change. */
   forgetTimeouts(): void {
     this.#timeouts = null
   }
@@ -294,8 +294,9 @@ export class Core {
   /**
    * Retries all waiting calls. Call it after any operation that may have processed commands.
    *
-   * This is the one place that lets a socket sleep after such an operation. It does so only if libzmq has
-   * reported, after the last use of the socket, that no waiting call can continue.
+   * Such an operation can consume the descriptor's notification. So this method goes back to waiting for the
+   * descriptor only if libzmq has reported, since the last use of the socket, that no waiting call can
+   * continue.
    */
   servePending(): void {
     this.useCount++
@@ -329,9 +330,10 @@ export class Core {
   }
 
   /**
-   * Whether no waiting call can continue. If only one queue waits and it used the socket last, libzmq has
-   * just refused its call. Otherwise the last use may have consumed a notification, which the descriptor does
-   * not repeat.
+   * Whether it is safe to wait for the descriptor, because no waiting call can continue. If only one queue is
+   * waiting and that queue used the socket last, libzmq has just refused its call, so waiting is safe. In all
+   * other cases the events are read again, because the last use may have consumed a notification that the
+   * descriptor does not repeat.
    */
   #maySleep(waitingQueues: number): boolean {
     if (this.#mustServeAgain) return false
@@ -343,15 +345,15 @@ export class Core {
     return !waiting.some((each) => each.awaitedEvents & events)
   }
 
-  /** Schedules a retry if events that `reader` has read are awaited by other queues. */
+  /** Schedules a retry if a queue other than `reader` is waiting for any of `events`. */
   reportEvents(reader: WaitQueue, events: number): void {
     if (this.#queues.some((each) => each !== reader && each.waiting && each.awaitedEvents & events))
       this.scheduleServe()
   }
 
   /**
-   * Retries the waiting calls after a delay. No event reports that a particular peer of a Router has room, so
-   * libzmq's notification can be consumed unnoticed.
+   * Retries the waiting calls after a delay. Polling is needed for a Router, because `ZMQ_EVENTS` does not
+   * show whether the queue of one particular peer has room.
    */
   retryLater(): void {
     if (this.#isRetryScheduled) return
@@ -402,7 +404,10 @@ export class Core {
     else if (!this.eventReader.processWhileIdle()) this.#stopWatching()
   }
 
-  /** Continues after a throttle. The callers that have waited for the budget run first. */
+  /**
+   * Resumes the waiting calls after the budget has been refilled. They are served later, so that the callers
+   * of `waitForBudget` run first.
+   */
   readonly #resume = (): void => {
     this.#firstQueue = (this.#firstQueue + 1) % this.#queues.length
     this.scheduleServe()

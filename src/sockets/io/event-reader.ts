@@ -13,7 +13,7 @@ const PEEKING_TYPES: readonly number[] = [Subscriber, XSubscriber, Router, Reply
 /** The types whose sends wait for one particular peer. */
 const PEER_BOUND_TYPES: readonly number[] = [Router, Stream, Server, Peer, Pair, Channel]
 
-/** The part of a receiver that is needed here. */
+/** The members of a receiver that {@link EventReader} uses. */
 export interface MessageStore {
   readonly hasMessage: boolean
   readonly readAhead: ReadAhead
@@ -24,12 +24,12 @@ export interface MessageStore {
 }
 
 /**
- * Reads a socket's `ZMQ_EVENTS`, and processes its commands, without harming a message.
+ * Reads a socket's `ZMQ_EVENTS` and processes its commands, without corrupting a multipart message.
  *
- * For {@link PEEKING_TYPES}, reading the events leaves libzmq in the middle of a message. If a connection is
- * then removed, a libzmq without this project's patches joins that message to another one, or aborts. So the
- * message is read to its end before a connection can be removed. It is not read earlier, because the program
- * may still want to receive it through the handle, or with its metadata.
+ * For {@link PEEKING_TYPES}, reading the events makes libzmq prefetch the first frame of a message. If a
+ * connection is then removed, an unpatched libzmq joins that frame to another message, or aborts. So this
+ * class reads and stores the whole message before a connection can be removed. It does so as late as
+ * possible, because a stored message can no longer be received through the handle, or with its metadata.
  */
 export class EventReader {
   readonly #pointer: Pointer
@@ -37,7 +37,7 @@ export class EventReader {
   readonly #peeks: boolean
   /** Set by the socket's receiver. */
   store: MessageStore | null = null
-  /** Whether libzmq holds the first frame of a message. Clear it after receiving. */
+  /** Whether libzmq has prefetched the first frame of a message. Code that receives must reset this flag. */
   hasPeeked = false
   /** Whether processing commands in the middle of a message can damage that message. */
   mayBreakMessages = false
@@ -80,8 +80,10 @@ export class EventReader {
   /**
    * Processes the commands of a socket on which no call waits. Returns false if the context was terminated.
    *
-   * Only looking for a message makes libzmq release the connections of peers that have ended. Of the peeking
-   * types, only a listening Router or Reply without `handover` needs that, to free their routing ids.
+   * libzmq releases the connections of disconnected peers only when `ZMQ_EVENTS` is read or a message is
+   * received. For {@link PEEKING_TYPES}, reading the events prefetches a frame, so it is avoided. The
+   * exception is a listening Router or Reply without `handover`, which must free the routing ids of those
+   * peers.
    */
   processWhileIdle(): boolean {
     if (!this.#peeks) return releaseEndedPipes(this.#pointer)
@@ -90,22 +92,23 @@ export class EventReader {
     return processCommands(this.#pointer)
   }
 
-  /** Whether a send waits for one particular peer, so that the peer's departure decides the result. */
+  /** Whether a send waits for one particular peer, and so must be retried when that peer disconnects. */
   get sendsToOnePeer(): boolean {
     return PEER_BOUND_TYPES.includes(this.#type)
   }
 
   /**
-   * Whether a waiting send can start to fail without an event, as when a Router's peer with a full queue
-   * disconnects.
+   * Whether no event signals that a waiting send would now fail. That happens when a Router's peer
+   * disconnects while its queue is full.
    */
   get hidesSendErrors(): boolean {
     return this.#type === Router
   }
 
   /**
-   * Call it while a send waits. A libzmq without this project's patches treats a connection that has ended as
-   * full until its last message has been read.
+   * Reads and stores the incoming messages, so that libzmq can release disconnected peers. Call it while a
+   * send is waiting. An unpatched libzmq reports a disconnected peer's queue as full until that peer's last
+   * message has been read.
    */
   releaseEndedPeers(): void {
     if (!isPatched() && this.sendsToOnePeer) this.store?.storeBacklog()
@@ -117,8 +120,8 @@ export class EventReader {
   }
 
   /**
-   * Call it before libzmq may remove a connection that has unread messages: before `disconnect`, and when an
-   * option such as `immediate` is set.
+   * Protects partly read messages from now on. Call it before libzmq may remove a connection that has unread
+   * messages: before `disconnect`, and when an option such as `immediate` is set.
    */
   expectRemovedConnections(): void {
     if (isPatched()) return

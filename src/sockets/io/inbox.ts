@@ -42,8 +42,8 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   /** How many more bytes of {@link sharedSlab} this socket may use. */
   #allowance = SHARED_SLAB_ALLOWANCE
   /**
-   * From `#nextIndex` to `#endIndex`, the messages that were drained but not yet returned. The array is
-   * reused, because most drains are small, and would spend much of their time on growing a new one.
+   * The entries from `#nextIndex` to `#endIndex` are the messages that were drained but not yet returned. The
+   * array is reused, because allocating a new array would dominate the cost of a small drain.
    */
   #messages: ReceivedMessage[] = []
   #nextIndex = 0
@@ -91,7 +91,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     this.#rewind()
   }
 
-  /** Call it only when no message is left. */
+  /** Resets the queue to the start of its array. Call it only when no message is left. */
   #rewind(): void {
     this.#nextIndex = 0
     this.#endIndex = 0
@@ -133,9 +133,9 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   }
 
   /**
-   * Takes the next message for code that receives from the C socket itself. A message that was read ahead comes
-   * first, and is passed to `convert`. Otherwise `receive` is called, and returns undefined if libzmq has none.
-   * Nothing is published to the diagnostics channel.
+   * Takes the next message for code that receives from the C socket itself. If a message was read ahead,
+   * returns the result of `convert` for that message. Otherwise returns the result of `receive`, which must
+   * be undefined if libzmq has no message. Nothing is published to the diagnostics channel.
    */
   takeWith<Form>(
     convert: (message: ReceivedMessage) => Form,
@@ -206,7 +206,9 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     this.#drainQuietly(1)
   }
 
-  /** Returns whether a message was drained. An error is left for the next call to throw. */
+  /**
+   * Like `#drain`, but returns whether a message was read, and ignores errors. The next receive reports them.
+   */
   #drainQuietly(limit: number): boolean {
     try {
       return this.#drain(limit) > 0
@@ -270,8 +272,8 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   }
 
   /**
-   * Call it before receiving from the C socket. libzmq processes commands at every hundredth frame, even in
-   * the middle of a message. If that can damage the message, the commands are processed beforehand.
+   * Prepares the C socket for a receive. libzmq processes commands at every hundredth frame, even in the
+   * middle of a message. If that can damage the message, the commands are processed beforehand.
    */
   #prepareToReceive(): void {
     const { eventReader } = this.#core
@@ -309,7 +311,10 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     }
   }
 
-  /** Reads the frames of up to `limit` messages, or until the buffers are full. Returns false if there are none. */
+  /**
+   * Reads the frames of up to `limit` messages, or until the buffers are full. Returns false if no frame was
+   * available.
+   */
   #readFrames(limit: number): boolean {
     const frames = this.#frames
     if (frames.slab.length - frames.offset < MAX_SMALL_FRAME_SIZE) renewSlab(frames)
@@ -335,7 +340,10 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     void new ArrayBuffer(1)
   }
 
-  /** Groups `count` drained frames into messages. The drain has stopped at `maxMessages` in the queue. */
+  /**
+   * Groups `count` drained frames into messages. If `#endIndex` reaches `maxMessages`, the drain stopped at
+   * its limit, so libzmq may have more messages.
+   */
   #assembleMessages(count: number, maxMessages: number): void {
     const { slab, memory, sizes, large } = this.#frames
     let { offset } = this.#frames

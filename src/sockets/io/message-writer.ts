@@ -23,7 +23,9 @@ export class MessageWriter {
   #isMultipartAllowed = false
   /** The queued message that libzmq has refused. */
   #refused: Frame[] | null = null
-  /** The large frame of `#refused`, which each attempt would otherwise copy or encode again. */
+  /**
+   * A native copy of the large frame of `#refused`, so that retries need not copy or encode that frame again.
+   */
   #prepared: PreparedFrame | null = null
 
   constructor(core: Core) {
@@ -40,7 +42,10 @@ export class MessageWriter {
     return this.#send
   }
 
-  /** Like {@link write}, for a message that does not change and is passed again after a refusal. */
+  /**
+   * Like {@link write}, but for a queued message. If libzmq refuses the message, the caller must retry with
+   * the same, unchanged array.
+   */
   writeQueued(frames: Frame[]): boolean {
     if (frames === this.#refused) this.#prepared ??= this.#prepare(frames)
     let isFull = false
@@ -60,7 +65,9 @@ export class MessageWriter {
     this.#prepared = null
   }
 
-  /** Copies the frame that libzmq sees first, if that frame is large. */
+  /**
+   * Copies the first frame after any label to libzmq's memory. Returns null for a small frame or a datagram.
+   */
   #prepare([first = '', second = '']: Frame[]): PreparedFrame | null {
     const { label } = this.#core
     const content = label === null ? first : second

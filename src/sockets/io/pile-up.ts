@@ -7,38 +7,39 @@ import { currentIteration } from './iteration.ts'
  */
 const MAX_GROWING_ITERATIONS = 24
 /** How many synchronous bursts of calls are counted on a new socket. Counting a burst costs a microtask. */
-const COUNTED_RUNS = 16
+const COUNTED_BURSTS = 16
 
 /**
- * Warns once if waiting receives pile up, because abandoned calls take other calls' messages. A high count
- * alone proves nothing, because a pool of readers may have any size. But a pool reaches its size in a few
- * steps, while the count of abandoned calls keeps growing.
+ * Warns once if waiting receives pile up. That indicates abandoned calls, which take the messages meant for
+ * later calls. A high count alone proves nothing, because a program may run any number of concurrent readers.
+ * But such a pool of readers reaches its size in a few steps, while the number of abandoned calls keeps
+ * growing.
  */
 export class PileUpDetector {
-  #mostCalls = 0
+  #peakCalls = 0
   #growingIterations = 0
   #iteration = -1
-  #runsLeft = COUNTED_RUNS
-  #callsInRun = 0
+  #burstsLeft = COUNTED_BURSTS
+  #callsInBurst = 0
 
   /**
-   * Counts a call, even if it does not wait. This reveals the size of a pool of readers that starts with a
-   * backlog, because those readers begin to wait only one by one, after their work.
+   * Counts a receive, even if it does not wait, to learn the size of a pool of readers that start together.
+   * If messages are already queued, those readers begin to wait one by one, which would look like a pile-up.
    */
   countCall(): void {
-    if (this.#runsLeft > 0 && this.#callsInRun++ === 0) queueMicrotask(this.#endRun.bind(this))
+    if (this.#burstsLeft > 0 && this.#callsInBurst++ === 0) queueMicrotask(this.#endBurst.bind(this))
   }
 
-  #endRun(): void {
-    this.#mostCalls = Math.max(this.#mostCalls, this.#callsInRun)
-    this.#callsInRun = 0
-    this.#runsLeft--
+  #endBurst(): void {
+    this.#peakCalls = Math.max(this.#peakCalls, this.#callsInBurst)
+    this.#callsInBurst = 0
+    this.#burstsLeft--
   }
 
-  /** Records the number of waiting calls, after one without a timeout was added. */
+  /** Records the number of waiting calls. Call it when a receive without a timeout starts to wait. */
   countWaiting(calls: number, socketName: string): void {
-    if (calls <= this.#mostCalls) return
-    this.#mostCalls = calls
+    if (calls <= this.#peakCalls) return
+    this.#peakCalls = calls
     const iteration = currentIteration()
     if (iteration === this.#iteration) return
     this.#iteration = iteration

@@ -3,44 +3,47 @@ import { nextTick } from '../../common/timers.ts'
 /** The maximum number of messages that are read from libzmq before the program asks for them. */
 export const MAX_PREFETCH = 256
 /**
- * The number of consecutive messages that are read without scheduling a tick, which would slow down round
- * trips.
+ * The number of consecutive messages that are read before counting starts. Counting needs `nextTick`, which
+ * would slow down request-reply round trips.
  */
 const UNCOUNTED_MESSAGES = 2
-/** The high-water mark that is assumed if the socket's own is higher, or if the socket has none. */
+/** The high-water mark that is used if the socket's high-water mark is greater or unlimited. */
 const MAX_HIGH_WATER_MARK = 100_000
 
 /** A reason to read one message at a time. */
 export type Restriction =
   /** The program must handle each message before the next is read. */
   | 'lockstep'
-  /** A stored message could not be replaced by a newer one. */
+  /** The socket keeps only the latest message, and libzmq cannot replace a message that was read ahead. */
   | 'conflate'
   /** Other code receives from the C socket too, and would miss a stored message. */
   | 'otherReader'
   /** A proxy forwards messages without copying them out of libzmq. */
   | 'proxy'
   /**
-   * libzmq may have messages that no longer match. Reading ahead would discard them, although the program may
-   * subscribe again before it would receive them. This restriction ends when libzmq has no message left.
+   * libzmq may have queued messages that no longer match a subscription. Reading ahead would discard them,
+   * although the program may subscribe again before it would receive them. This restriction ends when libzmq
+   * has no message left.
    */
   | 'unwanted'
 
 /**
- * Decides how many messages a socket takes out of libzmq. If the program asks for one, the socket reads as many
- * as the program has already taken without returning to the event loop. So a program that awaits other work
- * between messages gets them singly.
+ * Decides how many messages a socket reads from libzmq at once. When the program asks for a message, the
+ * socket reads as many messages as the program has already received without returning to the event loop. So
+ * the batches grow in a tight loop, and nothing is read ahead for a program that awaits I/O between messages.
  */
 export class ReadAhead {
-  /** The number of messages that were read since libzmq last had none. */
-  #inRow = 0
+  /**
+   * The number of messages that were read since libzmq's queue was last empty, up to `UNCOUNTED_MESSAGES`.
+   */
+  #consecutiveCount = 0
   /** The number of messages that were read since counting began. */
   #count = 0
   #isCounting = false
   /** Null until the first restriction, because most sockets have none. */
   #restrictions: Set<Restriction> | null = null
   /** Whether a restriction other than `unwanted` applies. */
-  #isSingle = false
+  #readsOneAtATime = false
   #highWaterMark = 1000
   /** The number of frames in the last message that was read; 0 before the first. */
   #lastFrameCount = 0
@@ -51,7 +54,7 @@ export class ReadAhead {
     this.#restrictions ??= new Set()
     if (applies) this.#restrictions.add(reason)
     else this.#restrictions.delete(reason)
-    this.#isSingle = this.#restrictions.size > (this.has('unwanted') ? 1 : 0)
+    this.#readsOneAtATime = this.#restrictions.size > (this.has('unwanted') ? 1 : 0)
   }
 
   has(reason: Restriction): boolean {
@@ -78,7 +81,7 @@ export class ReadAhead {
    * because the program may intend to receive through the handle.
    */
   get capacity(): number {
-    return this.#isSingle || this.#lastFrameCount === 0 ? 0 : this.#highWaterMark + MAX_PREFETCH
+    return this.#readsOneAtATime || this.#lastFrameCount === 0 ? 0 : this.#highWaterMark + MAX_PREFETCH
   }
 
   /**
@@ -87,18 +90,21 @@ export class ReadAhead {
    * @param mayBreakMessages - Whether libzmq can damage a multipart message during a long read.
    */
   limit(wanted: number, mayBreakMessages = false): number {
-    if (this.#isSingle || (mayBreakMessages && this.#lastFrameCount !== 1)) return 1
+    if (this.#readsOneAtATime || (mayBreakMessages && this.#lastFrameCount !== 1)) return 1
     return Math.min(wanted, this.#highWaterMark, MAX_PREFETCH)
   }
 
   /** Returns the limit for the next read. Call it only when the program has taken all earlier messages. */
   nextLimit(): number {
-    if (this.#inRow < UNCOUNTED_MESSAGES || this.#isSingle || this.has('unwanted')) return 1
+    if (this.#consecutiveCount < UNCOUNTED_MESSAGES || this.#readsOneAtATime || this.has('unwanted')) return 1
     if (!this.#isCounting) this.#startCounting()
     return Math.max(1, this.#count)
   }
 
-  /** Counts until the next tick, which follows all microtasks. An immediate would cost a system call. */
+  /**
+   * Counts messages until a `nextTick` callback runs, which happens after the pending microtasks.
+   * `setImmediate` is avoided, because it would cost a system call.
+   */
   #startCounting(): void {
     this.#count = 0
     this.#isCounting = true
@@ -117,7 +123,8 @@ export class ReadAhead {
   /** Records the number of messages that a read with {@link nextLimit} has returned. */
   record(messages: number): void {
     if (messages === 0) this.restrict('unwanted', false)
-    this.#inRow = messages === 0 ? 0 : Math.min(this.#inRow + messages, UNCOUNTED_MESSAGES)
+    this.#consecutiveCount =
+      messages === 0 ? 0 : Math.min(this.#consecutiveCount + messages, UNCOUNTED_MESSAGES)
     this.#count = Math.min(this.#count + messages, MAX_PREFETCH)
   }
 }

@@ -58,7 +58,7 @@ export class Readiness implements WaitQueue {
     return !this.#core.hasBudget && this.hasMessage
   }
 
-  /** Resolves when the socket has a new budget. */
+  /** Resolves when the socket's budget has been refilled. */
   waitForBudget(): Promise<void> {
     return this.#core.waitForBudget()
   }
@@ -68,7 +68,7 @@ export class Readiness implements WaitQueue {
     this.#core.budget.take()
   }
 
-  /** Asks libzmq once more, before a wait times out. */
+  /** Checks the socket for a message once more, before a wait times out. */
   retry(): void {
     this.#core.onReady()
   }

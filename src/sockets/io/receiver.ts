@@ -38,7 +38,10 @@ export class Receiver extends Inbox implements TimedOperation {
   readonly #pending = new Queue<PendingReceive>()
   /** Null until a REQ socket has sent a request. */
   #requests: RequestTracker | null = null
-  /** The request whose reply must stay in libzmq, because its `receive` may still be called; 0 if none. */
+  /**
+   * The sequence number of the request whose reply is left in libzmq for now, because the request's sender
+   * may not have called `receive` yet; 0 if no reply is held back.
+   */
   #heldRequest = 0
   readonly #pileUpDetector = new PileUpDetector()
   #spin = 0
@@ -67,7 +70,7 @@ export class Receiver extends Inbox implements TimedOperation {
     this.#core.onReady()
   }
 
-  /** Call it when a REQ socket has sent a request. */
+  /** Records that a REQ socket has sent a request. */
   onRequest(): void {
     this.#requests ??= new RequestTracker()
     const requests = this.#requests
@@ -77,7 +80,11 @@ export class Receiver extends Inbox implements TimedOperation {
     if (requests.expectsOldCall || (requests.hasReplaced && this.waiting)) this.#holdReply(requests.newest)
   }
 
-  /** Gives the sender of the newest request time to call `receive`. Its `send` may wait for the budget. */
+  /**
+   * Holds back the reply to the newest request, so that the request's sender has time to call `receive`. The
+   * hold lasts until after the next refill of the budget, because the promise of `send` may resolve only
+   * then.
+   */
   #holdReply(request: number): void {
     const release = (): void => {
       if (this.#heldRequest === request) this.retry()
@@ -87,8 +94,9 @@ export class Receiver extends Inbox implements TimedOperation {
   }
 
   /**
-   * Fails the receives that wait for replaced requests, once the newest request has its own `receive`. Until
-   * then they keep waiting, so that a single reader gets the reply to a request that was sent again.
+   * Rejects the receives that are waiting for the replies to replaced requests. This happens only when
+   * `receive` is called again, so that a program that resends a request and keeps its original `receive`
+   * still gets the reply.
    */
   #failReplacedCalls(requests: RequestTracker): void {
     const oldestValid = requests.addCall()
@@ -169,8 +177,8 @@ export class Receiver extends Inbox implements TimedOperation {
   readonly #fill = (): true | undefined => this.fill() || undefined
 
   /**
-   * Waits until a message can be taken, without a timeout. The caller must have found libzmq empty since it
-   * last used the socket, or must schedule a retry.
+   * Waits until a message can be taken, without a timeout. Unless the caller's last operation on the socket
+   * was a receive that found no message, the caller must schedule a retry.
    */
   waitForMessage(signal: AbortSignal): Promise<unknown> {
     return this.#wait(this.#fill, -1, signal)
@@ -222,7 +230,8 @@ export class Receiver extends Inbox implements TimedOperation {
       const messages = this.takeBatch(Math.min(MAX_PREFETCH, core.budget.left + 1))
       if (!messages) return
       this.#spinner?.onMessage()
-      // The budget reads the clock between messages, and would notice slow batches too late
+      // Keep a separate deadline, because the budget reads the clock too rarely to notice slow batches in
+      // time
       if (messages.length > 1) deadline ||= monotonicTime() + TIME_SLICE_MS
       const { useCount } = core
       if (!deliver(messages) || core.closed) return
@@ -238,14 +247,15 @@ export class Receiver extends Inbox implements TimedOperation {
         if (!next.serve()) break
       } catch (error) {
         if (isOutOfTurn(error)) {
-          // A receive that fails with EFSM does not process the socket's commands, so the descriptor would
-          // stay readable
+          // A receive that fails with EFSM does not process the socket's commands. Read the events to process
+          // them, or the descriptor would stay readable
           this.#core.events()
           break
         }
         next.fail(error)
       }
-      // The function of `consume` may have aborted its own call, or closed the socket
+      // The call may have left the queue already, if the callback of `consume` aborted it or closed the
+      // socket
       if (this.#pending.peek() === next) this.#pending.shift()
       this.#spinner?.onMessage()
     }

@@ -98,7 +98,10 @@ export class Sender implements WaitQueue, TimedOperation {
     return true
   }
 
-  /** Sends the queued messages that wait only for the budget, so that they do not hold up a new one. */
+  /**
+   * Sends as many queued messages as libzmq accepts, ignoring the budget, so that they do not delay a new
+   * message.
+   */
   #flush(): void {
     if (this.#core.closed) return
     if (this.#core.events() & POLLOUT) this.#sendPending(() => true)
@@ -110,7 +113,7 @@ export class Sender implements WaitQueue, TimedOperation {
     if (this.#core.eventReader.holdsRequest) this.writer.throwUnlessFull(EFSM)
   }
 
-  /** Sends a message if no other is queued and libzmq has room. */
+  /** Sends a message if the queue is empty and libzmq has room. Returns whether the message was sent. */
   #sendIfFirst(message: MessageLike | MessageLike[]): boolean {
     this.#check(message)
     const isSent = this.#tryFastPath(message) || this.#tryGeneralPath(message)
@@ -169,8 +172,8 @@ export class Sender implements WaitQueue, TimedOperation {
     if (this.#core.hasBudget) this.#core.eventReader.releaseEndedPeers()
     this.#core.markUsed(this)
     this.awaitedEvents = ~this.#core.events() & POLLOUT
-    // While reading the events, libzmq may have found that the queue has room, or that the peer has
-    // disconnected
+    // Try again, because while reading the events libzmq may have found that its queue has room, or that the
+    // peer has disconnected
     this.#sendPending(this.#takeBudget)
     if (this.#pending.size > 0) this.#core.wait()
   }
@@ -223,7 +226,7 @@ export class Sender implements WaitQueue, TimedOperation {
 
   #onFirstRefusal(frames: Frame[]): void {
     this.writer.setRefused(frames)
-    // If the peer has already disconnected, no event follows
+    // Retry without waiting for an event, because there will be no event if the peer has already disconnected
     if (this.#core.eventReader.sendsToOnePeer) this.#core.scheduleServe()
   }
 

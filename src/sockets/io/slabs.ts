@@ -51,7 +51,7 @@ interface SlabFrames extends Frames {
   memory: ArrayBufferLike | Buffer
 }
 
-/** Returns buffers whose slab is still empty. */
+/** Returns new receive buffers. Their slab has size 0 until {@link renewSlab} is called. */
 export function newFrames(): SlabFrames {
   const slab = Buffer.alloc(0)
   return { slab, memory: memoryOf(slab), offset: 0, sizes: frameSizes, large: [] }

@@ -18,11 +18,14 @@ export interface WaitOptions {
   timeout?: number | undefined
 }
 
-/** What a call that can time out is doing. */
+/** An operation that can time out. */
 export interface TimedOperation {
-  /** The operation, as the error names it: `Pull.receive`. */
+  /** The name of the operation in the timeout error, for example `Pull.receive`. */
   readonly description: string
-  /** Tries the waiting calls once more, because a busy event loop runs timers before it looks at sockets. */
+  /**
+   * Retries the waiting calls just before a timeout. The socket may already be ready, because the event loop
+   * runs timers before it polls for I/O.
+   */
   retry?(): void
 }
 

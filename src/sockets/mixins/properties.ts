@@ -162,8 +162,9 @@ const PREFETCH_OPTIONS: readonly OptionProperty[] = [
 /**
  * Passes the socket's type and options to its `ReadAhead`.
  *
- * REQ and REP must send between two messages. In manual mode, libzmq applies a subscription to the peer whose
- * message it returned last, which must be the message that the program saw last.
+ * Two kinds of socket must not read ahead. REQ and REP must send between two receives. An XPUB in manual mode
+ * applies a subscription to the peer whose message libzmq returned last, so that message must be the last one
+ * that the program has seen.
  */
 export function limitPrefetch(socket: Socket): void {
   const { readAhead } = internals(socket).receiver

@@ -56,9 +56,9 @@ export interface Readable<M extends object[] = Message[]> extends ReadableOption
   batches(most?: number, options?: WaitOptions): AsyncIterableIterator<M[]>
   /**
    * Calls `deliver` with batches of at most 256 messages, until the socket is closed. This is the fastest way
-   * to receive and reply, because it needs no promise per message. Other receiving calls wait until it has
-   * ended. A promise that `deliver` returns is not awaited, and causes one warning; for asynchronous work, use
-   * {@link Readable.batches}.
+   * to receive and reply, because it needs no promise per message. Other receiving calls wait until `consume`
+   * has ended. A promise that `deliver` returns is not awaited, and causes one warning; for asynchronous
+   * work, use {@link Readable.batches}.
    *
    * @returns Resolves when the socket is closed.
    * @throws {@link CzmqError} (rejects) as {@link Readable.receive}; or with an error from `deliver`, or the

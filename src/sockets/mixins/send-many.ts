@@ -40,7 +40,7 @@ export async function sendEach<M>(
       sent++
     }
   } catch (error) {
-    // libzmq may have accepted a message whose promise has not resolved yet
+    // Wait for the last send, so that `sent` includes a message that libzmq has already accepted
     await lastSend.catch(() => undefined)
     if (typeof error === 'object' && error !== null) addSentCount(error, sent)
     throw error

@@ -85,8 +85,9 @@ export interface RoutingIdOptions {
 /** An option of sockets that can discard all messages except the last. */
 export interface ConflateOption {
   /**
-   * Whether only the last message is kept; `false` by default. Sending several frames is refused. If a peer
-   * sends several, the native package keeps them all, but a system's libzmq loses frames or aborts the process.
+   * Whether only the last message is kept; `false` by default. Sending a multipart message is refused. If a
+   * peer sends a multipart message, the native package keeps all its frames, but a system's libzmq loses
+   * frames or aborts the process.
    *
    * C: `ZMQ_CONFLATE`
    */

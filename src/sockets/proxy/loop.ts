@@ -10,9 +10,9 @@ export interface ProxySockets {
   readonly capture: Internals | null
 }
 
-/** The wait of a proxy for one of its sockets. */
+/** The entry through which a proxy waits for the events of one of its sockets. */
 class SocketWait implements WaitQueue {
-  /** The events that the socket lacked when they were last read. */
+  /** The events that were not set when the socket's events were last read. */
   awaitedEvents = POLLIN | POLLOUT
   readonly core: Core
   readonly #loop: ProxyLoop
@@ -27,7 +27,9 @@ class SocketWait implements WaitQueue {
     return this.#loop.waiting
   }
 
-  /** Reads the socket's events, and passes them on to the program's own calls on the socket. */
+  /**
+   * Reads the socket's events, and resumes any of the program's own calls that are waiting for those events.
+   */
   readEvents(): number {
     const events = this.core.events()
     this.awaitedEvents = ~events & (POLLIN | POLLOUT)
@@ -123,7 +125,8 @@ export class ProxyLoop {
       if (ready.length === 0) return
       idle = ready.filter((forwarder) => forwarder.forward()).length > 0 ? 0 : idle + 1
     }
-    // The queue of the message's recipient is full, although the Router is writable
+    // The sockets are ready, but nothing was forwarded: a Router is writable even if the recipient's queue is
+    // full. No event signals when that queue has room, so poll
     this.#front.core.retryLater()
   }
 

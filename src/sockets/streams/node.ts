@@ -105,7 +105,7 @@ function failWhenEmpty(stream: Readable, error: Error): void {
   const failIfEmpty = (): void => {
     if (stream.readableLength === 0) stream.destroy(error)
   }
-  // No event reports an empty buffer while a `_read` is unanswered
+  // Wrap `read`, because no event reports that the buffer has become empty while a `_read` is pending
   stream.read = (size) => {
     const message: unknown = read.call(stream, size)
     failIfEmpty()

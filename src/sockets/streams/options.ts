@@ -6,7 +6,8 @@ import type { Socket } from '../base/socket.ts'
 export interface StreamOptions {
   /**
    * The number of messages that the stream buffers in each direction. Default: 16 for a Node stream, 1 for a
-   * web stream. A socket with `conflate` has no read buffer by default, and one with `manual` never has one.
+   * web stream. With `conflate`, the default for reading is 0. With `manual`, received messages are never
+   * buffered.
    */
   highWaterMark?: number | undefined
   /**

@@ -44,9 +44,10 @@ export function readableStream(socket: ReadableSocket, options?: StreamOptions):
           if (socket.closed) return controller.close()
           failure = { error }
         }
-        // Failing now would discard the buffered messages. `pull` is called again after each of them is read
+        // Delay the error until the buffer is empty, because an errored stream discards its buffered
+        // messages. `pull` is called again after each message is read
         if ((controller.desiredSize ?? 0) < bufferSize) return
-        // `cancel` is not called for an errored stream
+        // Clean up here, because `cancel` is not called for an errored stream
         end()
         throw failure.error
       },

@@ -30,6 +30,7 @@ async function run(source: string): Promise<void> {
     await socket.send([source, number, `something has happened at ${new Date().toISOString()}`])
     if (pause !== '0') await setTimeout(Number(pause))
   }
-  // A source ends before the logger. With the default linger, exit would give up on a slow logger after 10 s
+  // Wait until the logger has read every line. With the default linger, process exit would stop waiting for a
+  // slow logger after 10 s
   if (!shutdown.signal.aborted) socket.linger = -1
 }

@@ -103,8 +103,8 @@ export function isInMacPrefix(machine, path) {
 }
 
 /**
- * Returns the variables with which `cc` finds CZMQ. Apple's compiler searches neither Homebrew's folders on
- * arm64, nor those of MacPorts.
+ * Returns the environment variables with which `cc` finds CZMQ. Apple's compiler searches neither Homebrew's
+ * folders on arm64, nor those of MacPorts.
  *
  * @param {Machine} machine
  * @returns {Record<string, string>}
@@ -114,7 +114,7 @@ export function compilerVariables(machine) {
   if (prefix === null) return {}
   const append = (/** @type {string} */ name, /** @type {string} */ folder) =>
     [...splitPathList(machine.env[name]), join(prefix, folder)].join(delimiter)
-  // Unlike CPATH, this variable names system folders, whose headers cause no warnings
+  // Use C_INCLUDE_PATH instead of CPATH, because the compiler then suppresses warnings in those headers
   return { C_INCLUDE_PATH: append('C_INCLUDE_PATH', 'include'), LIBRARY_PATH: append('LIBRARY_PATH', 'lib') }
 }
 

@@ -9,7 +9,7 @@ type Task = (...args: unknown[]) => unknown
 const GLOBAL_NAMES = ['Proxy', 'Request']
 
 /** Exports whose names are also common names of variables. */
-const EVERYDAY_NAMES = [
+const COMMON_VARIABLE_NAMES = [
   'capability',
   'context',
   'diagnostics',
@@ -52,8 +52,8 @@ function defineWithWarning(name: string, value: unknown, warn: (message: string)
 
 function compileTask(source: string, warn: (message: string) => void): Task {
   for (const [name, value] of Object.entries(czmq))
-    if (EVERYDAY_NAMES.includes(name) && source.includes(name)) defineWithWarning(name, value, warn)
-  const excluded = ['default', ...GLOBAL_NAMES, ...EVERYDAY_NAMES]
+    if (COMMON_VARIABLE_NAMES.includes(name) && source.includes(name)) defineWithWarning(name, value, warn)
+  const excluded = ['default', ...GLOBAL_NAMES, ...COMMON_VARIABLE_NAMES]
   const exported = Object.entries(czmq).filter(([name]) => !excluded.includes(name))
   // A task's source may have been compiled to CommonJS. TypeScript, esbuild and Babel then refer to the czmq
   // import by the first three names, and tsx inserts calls to `__name`

@@ -18,7 +18,10 @@ interface Role {
   work: (opened: OpenedSocket, options: BenchOptions) => Promise<Record<string, number>>
 }
 
-/** Reading the clock for every message would lower the measured throughput. */
+/**
+ * The number of messages between two clock readings. Reading the clock for every message would lower the
+ * throughput.
+ */
 const CLOCK_INTERVAL_MESSAGES = 64
 
 const ROLES = {

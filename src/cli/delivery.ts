@@ -9,18 +9,24 @@ import { TimedOut } from './timeout.ts'
 
 /**
  * Closes a socket, and checks that its messages were delivered. A closed socket emits `end` once libzmq has
- * written or dropped its queue. The addon then waits for the system's buffers, during process exit.
+ * written or dropped its queue. During process exit, the addon waits until the operating system has delivered
+ * the data in its buffers.
  */
 
 /** The maximum time by which a libzmq timer may fire early. */
 const TIMER_TOLERANCE_MS = 5
 /** The delay before the user is told that the command is waiting. */
 const WAIT_NOTICE_DELAY_MS = 5000
-/** About 25 days. Unlike -1, it also makes a system's libzmq wait for a peer that seems inactive. */
-const ENDLESS_LINGER_MS = 2 ** 31 - 1
-/** Replaces an endless linger after an error. */
+/**
+ * The longest finite linger, about 25 days. It is used instead of -1, because with -1 and a system's libzmq,
+ * process exit stops waiting for an inactive peer.
+ */
+const MAX_LINGER_MS = 2 ** 31 - 1
+/** The linger after an error, if the configured linger is infinite. */
 const LINGER_AFTER_ERROR_MS = 4000
-/** The linger once `--timeout` has expired. It only needs to show whether the queue is empty. */
+/**
+ * The maximum linger after `--timeout` has expired: just long enough to find out whether messages are unsent.
+ */
 const LINGER_AFTER_TIMEOUT_MS = 500
 
 /**
@@ -30,7 +36,7 @@ const LINGER_AFTER_TIMEOUT_MS = 500
  * @throws {@link Failure} If messages may have been lost.
  */
 export async function flushAndClose(opened: OpenedSocket): Promise<void> {
-  const cause = await flush(opened, opened.linger < 0 ? ENDLESS_LINGER_MS : opened.linger)
+  const cause = await flush(opened, opened.linger < 0 ? MAX_LINGER_MS : opened.linger)
   if (cause !== null) throw new Failure(`${cause}; ${describeRisk(opened)}`)
 }
 
@@ -65,8 +71,9 @@ async function flush(opened: OpenedSocket, linger: number): Promise<string | nul
     return null
   }
   if (socket.closed) return peers.reason
-  // A publisher may drop the messages of a subscriber that is too slow
-  if (!isPublisher(socket) || linger === ENDLESS_LINGER_MS)
+  // Make the process fail if data is still undelivered at exit. A publisher with a finite linger is exempt,
+  // because publishers are expected to drop messages for slow subscribers
+  if (!isPublisher(socket) || linger === MAX_LINGER_MS)
     (Context as LossHook)[FAIL_ON_LOSS]?.(
       `czmq: timed out: a peer has not read the last messages; ${describeRisk(opened)}\n`,
     )
@@ -85,7 +92,8 @@ async function closeAndWait({ socket, peers }: OpenedSocket): Promise<void> {
   await peers.ended
   clearTimeout(noticeTimer)
   if (library.addon !== null) return
-  // The socket has its own context, whose `close` blocks
+  // Without the addon, wait for delivery by closing the socket's own context. That call blocks, so remove the
+  // signal handlers first, or Ctrl-C would have no effect
   await checkSignals()
   releaseSignals()
   socket.context.close()

@@ -9,7 +9,7 @@ import { classifyError, Interrupted } from './problems.ts'
  */
 
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-/** How long a loop that never waits may keep the signal handlers from running. */
+/** The maximum time for which a busy loop may delay the signal handlers. */
 const SIGNAL_CHECK_INTERVAL_MS = 50
 
 const controller = new AbortController()
@@ -29,7 +29,7 @@ export function catchSignals(): void {
   for (const name of STOP_SIGNALS) process.once(name, interrupt)
 }
 
-/** Lets the handler of a signal that has already arrived run, and rejects if the command was interrupted. */
+/** Yields to the event loop so that pending signals are handled. Rejects if the command was interrupted. */
 export async function checkSignals(): Promise<void> {
   // Node reads signals in the poll phase, and only the second immediate is sure to run after a complete poll
   // phase
@@ -39,13 +39,16 @@ export async function checkSignals(): Promise<void> {
   interruption.throwIfAborted()
 }
 
-/** Whether a loop that may never wait must call {@link checkSignals} now. */
+/** Whether it is time for a busy loop to call {@link checkSignals}. */
 export function isSignalCheckDue(): boolean {
   lastSignalCheck ??= performance.now()
   return performance.now() - lastSignalCheck >= SIGNAL_CHECK_INTERVAL_MS
 }
 
-/** Makes a signal kill the process without the `exit` listeners, which would wait for a socket that lingers. */
+/**
+ * From now on, a signal kills the process without running the `exit` listeners, which would wait for a
+ * lingering socket.
+ */
 export function skipCleanup(): void {
   needsCleanup = false
 }

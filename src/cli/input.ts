@@ -36,32 +36,33 @@ async function* readFiles(paths: readonly string[], { wrap }: Format): AsyncGene
 
 async function readWholeFile(path: string): Promise<Buffer> {
   const [source, content] = await Promise.all([stat(path).catch(() => null), readFile(path)])
-  await rejectIfCut(source)
+  await rejectIfTruncated(source)
   return content
 }
 
 async function readStdinToEnd(): Promise<Buffer> {
   const parts: Uint8Array[] = []
   for await (const chunk of process.stdin) parts.push(chunk)
-  await rejectIfCut(fstatSync(0))
+  await rejectIfTruncated(fstatSync(0))
   return Buffer.concat(parts)
 }
 
-/** Yields the chunks of stdin. Rejects at the end if a signal may have cut the last line. */
+/** Yields the chunks of stdin. Rejects at the end if a signal may have truncated the last line. */
 async function* readChunksOfLines(): AsyncGenerator<Uint8Array> {
   let lastByte = LF
   for await (const chunk of process.stdin) {
     lastByte = chunk.at(-1)
     yield chunk
   }
-  if (lastByte !== LF) await rejectIfCut(fstatSync(0))
+  if (lastByte !== LF) await rejectIfTruncated(fstatSync(0))
 }
 
 /**
- * Call this at the end of an input. Ctrl-C also kills the writer of a pipe, and Node may report the end of the
- * input before the signal.
+ * Rejects if a signal may have truncated an input that has just ended. Ctrl-C also kills the process that
+ * writes to a pipe, and Node may report the end of the input before the signal, so this function waits
+ * briefly for a signal.
  */
-async function rejectIfCut(source: Stats | null): Promise<void> {
+async function rejectIfTruncated(source: Stats | null): Promise<void> {
   if (source?.isFile()) return
   await sleep(SIGNAL_DELAY_MS)
   await checkSignals()

@@ -39,7 +39,8 @@ export async function createSocket(
 ): Promise<OpenedSocket> {
   const { binds, make } = SOCKET_TYPES[type]
   const endpoints = resolveEndpoints(prefixedEndpoints, options, binds)
-  // Without the addon, a closed socket has no events. Only the end of its context shows that its queue is empty
+  // Without the addon, a closed socket emits no events. So give a sender its own context: closing that
+  // context waits until the socket's queue is empty
   const socket = options.sends && library.addon === null ? make({ context: new Context() }) : make()
   return setUpSocket(socket, endpoints, options)
 }

@@ -12,7 +12,9 @@ const HANDSHAKE_FAILED_MESSAGE =
 interface PeersOptions {
   /** The number of endpoints that the socket connects to; infinite if it binds. */
   maxPeers: number
-  /** The counter of sent messages; null if the socket sends no input, or may drop it. */
+  /**
+   * The counter of sent messages; null if the socket does not send the command's input, or is a publisher.
+   */
   sent: Totals | null
   verbose: boolean
 }
@@ -20,7 +22,7 @@ interface PeersOptions {
 /** The ZAP status of a temporary failure (RFC 27). libzmq does not retry after any other failure status. */
 const ZAP_TEMPORARY_FAILURE = 300
 
-/** A sender's handshakes have failed at all its endpoints, and libzmq does not retry them. */
+/** The error for a sender whose handshakes have failed at all its endpoints. libzmq does not retry them. */
 export class NoPeerLeft extends Failure {}
 
 /** Tracks the peers of a socket through its events. */
@@ -32,8 +34,8 @@ export class Peers {
   readonly #outgoing = new Set<string>()
   #refusalMessage: string | null = null
   #isRefused = false
-  /** Why this object has closed the socket, if it has. */
-  #givenUp: 'rejected' | 'incompatible' | null = null
+  /** The reason why this object closed the socket; null if it has not closed the socket. */
+  #closeReason: 'rejected' | 'incompatible' | null = null
   /** The number of endpoints to which libzmq will not reconnect, because their handshake has failed. */
   #abandonedCount = 0
   #hasLostQueue = false
@@ -64,7 +66,7 @@ export class Peers {
     if (verbose) logEvents(socket)
     if (sent)
       onAbandoned(socket, (address) => {
-        // ROUTER and REP queue nothing for a peer before its handshake
+        // ROUTER and REP lose nothing, because they queue no messages for a peer before its handshake
         this.#hasLostQueue ||= sent.messages > 0 && !(socket instanceof Router || socket instanceof Reply)
         if (++this.#abandonedCount >= maxPeers) this.#giveUp(socket, 'incompatible')
         else dropEndpoint(socket, address)
@@ -88,8 +90,8 @@ export class Peers {
 
   /** Throws if the socket was closed because its handshakes have failed. */
   throwIfRejected(): void {
-    if (this.#givenUp === 'incompatible') throw new NoPeerLeft(this.reason)
-    if (this.#givenUp === 'rejected') throw new Failure(this.reason)
+    if (this.#closeReason === 'incompatible') throw new NoPeerLeft(this.reason)
+    if (this.#closeReason === 'rejected') throw new Failure(this.reason)
   }
 
   /** Whether a server has rejected this socket. libzmq drops the messages queued for that server. */
@@ -128,7 +130,7 @@ export class Peers {
   }
 
   #giveUp(socket: Socket, cause: 'rejected' | 'incompatible'): void {
-    this.#givenUp ??= cause
+    this.#closeReason ??= cause
     if (!socket.closed) {
       socket.linger = 0
       socket.close()
@@ -138,8 +140,9 @@ export class Peers {
 }
 
 /**
- * Calls `listener` when libzmq abandons an endpoint that the socket connects to. Incompatible socket types have no
- * event of their own: the connection ends without a handshake, and without an error after which libzmq retries.
+ * Calls `listener` when libzmq abandons an endpoint that the socket connects to. libzmq has no event for
+ * incompatible socket types. So an endpoint counts as abandoned if its connection ends with neither a
+ * successful handshake nor an error that libzmq retries.
  */
 function onAbandoned({ events }: Socket, listener: (address: string) => void): void {
   const pending = new Set<string>()
@@ -155,8 +158,8 @@ function onAbandoned({ events }: Socket, listener: (address: string) => void): v
 }
 
 /**
- * Keeps further messages out of an abandoned endpoint's queue, which libzmq removes only after reporting the
- * disconnection.
+ * Disconnects from an abandoned endpoint, so that no more messages are queued for it. libzmq itself removes
+ * the queue only some time after it reports the disconnection.
  */
 function dropEndpoint(socket: Socket, address: string): void {
   printNotice(`the handshake with ${address} failed, and is not retried`)

@@ -21,7 +21,7 @@ export class Interrupted extends Error {
 /** The process that reads stdout has closed the pipe. */
 export class ReaderGone extends Error {}
 
-/** Returns the error for input that is left because the reader of stdout has closed the pipe. */
+/** Returns the error for input that was not sent because the reader of stdout has closed the pipe. */
 export function unsentInputError(): Failure {
   return new Failure('the reader of stdout has closed the pipe, so the rest of the input was not sent')
 }
@@ -36,7 +36,7 @@ export const EXIT_USAGE = 2
 export function classifyError(error: unknown): { code: number; message: string | null } {
   if (error instanceof CommanderError) return { code: error.exitCode === 0 ? 0 : EXIT_USAGE, message: null }
   if (error instanceof ReaderGone) return { code: 0, message: null }
-  // PID 1 cannot kill itself with the signal, so it needs an exit code
+  // The process normally dies of the signal. This exit code is for PID 1, which cannot kill itself that way
   if (error instanceof Interrupted) return { code: 128 + constants.signals[error.caught], message: null }
   if (error instanceof UsageError) return { code: EXIT_USAGE, message: error.message }
   if (error instanceof Failure) return { code: EXIT_FAILURE, message: error.message }

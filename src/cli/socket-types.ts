@@ -34,7 +34,7 @@ export const SOCKET_TYPES = {
 /** The short name of a socket type. */
 export type TypeName = keyof typeof SOCKET_TYPES
 
-/** Whether a socket drops the messages that no peer takes, by design. */
+/** Whether a socket is a PUB or XPUB. These types drop messages by design if no peer can receive them. */
 export function isPublisher(socket: Socket): boolean {
   return socket instanceof Publisher || socket instanceof XPublisher
 }

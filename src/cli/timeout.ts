@@ -13,7 +13,7 @@ export function parseTimeout(text: string): number {
   return milliseconds
 }
 
-/** The error for a wait that `--timeout` has ended. */
+/** The error for a wait that has exceeded `--timeout`. */
 export class TimedOut extends Failure {
   constructor(reason: string) {
     super(`timed out: ${reason}${unitHint}`)

@@ -55,7 +55,8 @@ export async function sendAll(
       if (!socket.trySend(message))
         await explainTimeout(opened, socket.send(message, { timeout, signal: interruption }))
     } catch (error) {
-      // With `--linger 0`, the status must not depend on whether the handshake fails before the input ends
+      // `--linger 0` accepts lost messages, so ignore the failed handshake. The exit code would otherwise
+      // depend on whether the handshake fails before or after the input ends
       if (error instanceof NoPeerLeft && opened.linger === 0) return
       throw error
     }

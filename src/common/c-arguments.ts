@@ -1,16 +1,18 @@
 // Code that is ported from C may pass arguments that the JavaScript function does not take, such as the size
 // in `zframe.new(data, size)`. These checks accept such an extra argument if it would not change the result.
-// Otherwise they show the correct call. They throw a TypeError if the result is certainly wrong. In other
-// cases they only warn, because the function may be a callback whose caller passes further arguments.
-// Functions that run for every message test `extra.length` before they call a check, so that V8 need not
-// create the array.
+// For any other extra argument, they throw a TypeError if the result would certainly be wrong. If that is
+// uncertain, they only warn, because the function may be used as a callback whose caller passes further
+// arguments. Both messages show the correct call. Functions that run for every message test `extra.length`
+// before they call a check, so that V8 need not create the array.
 
 import { types } from 'node:util'
 import { sizeOf } from './arguments.ts'
 import { warnOnceNow } from './blocking-warning.ts'
 import { invalidValue } from './errors.ts'
 
-/** Matches a conversion of `printf`, and captures its letter. `93% full` and `a%20b` have none. */
+/**
+ * Matches a `printf` conversion such as `%5d`, and captures its letter. `93% full` and `a%20b` do not match.
+ */
 const CONVERSION = /%(?![2-7][\da-f])[-+#0]*(?:\d+|\*)?(?:\.(?:\d+|\*))?(?:hh|ll|[hlzjtL])?([diouxXeEfgGcsp])/
 
 /**

@@ -1,6 +1,6 @@
 /**
  * The key of an internal static method of `Context`, which calls the addon's `failOnLoss`. The `czmq` command is
- * bundled separately from the library, so the symbol is a registered one.
+ * bundled separately from the library, so both get the symbol from the global registry.
  */
 export const FAIL_ON_LOSS: unique symbol = Symbol.for('czmq.failOnLoss')
 

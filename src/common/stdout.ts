@@ -1,8 +1,8 @@
 import { fstatSync, writeFileSync } from 'node:fs'
 
 /**
- * Makes stdout emit an error if it is a file that takes only a part of a write, as on a full disk. Node.js
- * drops the rest in silence.
+ * If stdout is a file, makes each write either complete or emit an error. After a partial write, for example
+ * on a full disk, Node.js would silently drop the remaining bytes.
  */
 export function completeFileWrites(): void {
   if (!fstatSync(1).isFile()) return
@@ -20,6 +20,6 @@ export function completeFileWrites(): void {
 export async function flushStdout(): Promise<void> {
   const { stdout } = process
   if (stdout.writableLength > 0) await new Promise<void>((resolve) => void stdout.write('', () => resolve()))
-  // An error is emitted a moment after its write
+  // Wait one more iteration, because the stream emits the error of a failed write asynchronously
   await new Promise(setImmediate)
 }

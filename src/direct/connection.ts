@@ -152,8 +152,9 @@ export class Connection {
     try {
       const lastByte = this.#bytesRead + MAX_BATCH_BYTES
       let room = MAX_BATCH_MESSAGES
-      // Input that has waited is delivered in one batch per arrival time. Read all batches now, because the
-      // next event loop iteration may take longer than the interval between two arrivals
+      // Input that was buffered while this thread was busy is delivered in one batch per arrival time. Read
+      // all these batches now: with one batch per event loop iteration, input could arrive faster than it is
+      // read
       do room -= this.#receiveBatch(room, lastByte)
       while (this.#waitedMs > 0 && !this.#closed && !this.#isReceiveScheduled)
     } finally {
@@ -203,7 +204,10 @@ export class Connection {
     })
   }
 
-  /** Reads one batch. Returns whether it has stopped at a limit. */
+  /**
+   * Reads one batch. Returns true if reading stopped at `maxMessages` or `lastByte`, so that more input may
+   * remain.
+   */
   #readBatch(maxMessages: number, lastByte: number): boolean {
     const decoder = this.#decoder
     while (this.#bytesRead < lastByte && decoder.messages.length < maxMessages) {

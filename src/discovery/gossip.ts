@@ -41,8 +41,8 @@ export interface GossipTuple {
 const registry = new FinalizationRegistry<Core>((core) => core.close())
 
 /**
- * A node of a gossip network. Nodes exchange keys and values until every node has the latest ones. The node
- * runs in its own thread, and is compatible with CZMQ's `zgossip`, within the limits in
+ * A node of a gossip network. Nodes exchange keys and values until every node has the latest value of every
+ * key. The node runs in its own thread, and is compatible with CZMQ's `zgossip`, within the limits in
  * `docs/guide/discovery.md`. A pending call keeps the process alive; an idle node does not, and is closed
  * when it is garbage-collected.
  *

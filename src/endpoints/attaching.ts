@@ -106,7 +106,7 @@ function checkSecurity({ handle, socket }: AttachTarget, action: 'bind' | 'conne
 
 function warnOfOptions(target: AttachTarget, address: string): void {
   warn(target, takeHeartbeatWarning(target.socket, address))
-  // An asynchronous socket checks again when it receives
+  // An asynchronous socket gets the multipart warning only at its first receive, because it may never receive
   warn(target, takeConflateWarning(target.socket, !target.isAsync))
 }
 

@@ -8,7 +8,9 @@ import { isPathInUse } from '../raw/system/ports.ts'
 import type { Pointer } from '../raw/types.ts'
 import { wasJustReleased } from './released-endpoints.ts'
 
-/** Checks the path of an `ipc://` address before it is bound, because libzmq deletes whatever is there. */
+/**
+ * Checks the path of an `ipc://` address before it is bound, because libzmq deletes any file at that path.
+ */
 
 /** The addresses that have caused a warning. */
 const warnedAddresses = new Set<string>()
@@ -25,7 +27,7 @@ export function checkIpcPath(socket: Pointer | null, address: string): Error | n
   // libzmq leaves the path alone if it is given a listening descriptor
   if (socket && (readInteger(socket, socketOptions.use_fd.number) ?? -1) !== -1) return null
   const file = findFile(path)
-  if (file?.isFile() && file.size > 0) throw fileInTheWayError(address)
+  if (file?.isFile() && file.size > 0) throw nonEmptyFileError(address)
   if (!file?.isSocket() || warnedAddresses.has(address) || wasJustReleased(address) || !isPathInUse(path))
     return null
   warnedAddresses.add(address)
@@ -35,7 +37,7 @@ export function checkIpcPath(socket: Pointer | null, address: string): Error | n
   return Object.assign(new Error(message), { name: 'CzmqWarning', code: 'CZMQ_IPC_PATH_TAKEN' })
 }
 
-/** Returns undefined after any error, which the bind then reports itself. */
+/** Returns a file's status, or undefined on any error. Reporting such errors is left to the bind. */
 function findFile(path: string): Stats | undefined {
   try {
     return lstatSync(path, { throwIfNoEntry: false })
@@ -44,7 +46,7 @@ function findFile(path: string): Stats | undefined {
   }
 }
 
-function fileInTheWayError(address: string): CzmqError {
+function nonEmptyFileError(address: string): CzmqError {
   return new CzmqError(
     'EADDRINUSE',
     `EADDRINUSE: ${address} is a file with content, which binding would delete. Remove it, or use another path`,
@@ -52,7 +54,10 @@ function fileInTheWayError(address: string): CzmqError {
   )
 }
 
-/** Like {@link checkIpcPath}, for a socket in the thread of a proxy or of gossip. It emits the warning. */
+/**
+ * Like {@link checkIpcPath}, but emits the warning. It is for the sockets of proxies and gossip nodes, which
+ * belong to other threads.
+ */
 export function checkAgentIpcPath(address: string): void {
   const warning = checkIpcPath(null, address)
   if (warning) process.emitWarning(warning)

@@ -12,7 +12,7 @@ import { decodeEventHeader } from './event-header.ts'
  * JavaScript counterpart of `native/threads/monitor-warnings.c`, which does the same in the addon.
  */
 
-/** A client warns when this many handshakes in a row have failed, over at least this time. */
+/** A client warns once this many consecutive handshakes have failed, and `MIN_FAILING_TIME_MS` has passed. */
 const MIN_FAILURES = 3
 const MIN_FAILING_TIME_MS = 20_000
 const FAILURES_TEXT =
@@ -62,7 +62,10 @@ export class Rejections {
     )
   }
 
-  /** Counts a handshake that has ended without a result, which is how a client sees status 300. */
+  /**
+   * Counts a handshake that failed without a stated reason, and warns once if that keeps happening. A
+   * temporary refusal (ZAP status 300) reaches the client as such a failure.
+   */
   addFailure(address: string): void {
     const failures = this.#failures.get(address) ?? {
       count: 0,

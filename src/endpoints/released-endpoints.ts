@@ -17,7 +17,10 @@ interface ReleasedEndpoint {
   releasedAt: number
 }
 
-/** The last released endpoint for each port, abstract name or other endpoint, oldest first. */
+/**
+ * The most recently released endpoints, oldest first. The key is the result of `resourceOf`, or else the
+ * endpoint.
+ */
 const releasedEndpoints = new Map<string, ReleasedEndpoint>()
 
 /**

@@ -18,8 +18,8 @@ export function checkCurveKey(name: string, value: unknown): string {
 }
 
 /**
- * Warns if a restriction does not apply to a new endpoint of a proxy or a gossip node. `options` identifies
- * the socket.
+ * Warns if one of the program's security settings does not apply to a new endpoint of a proxy or a gossip
+ * node. The `options` object also serves as the socket's identity.
  */
 export function checkAgentSecurity(
   handle: AnyHandle,

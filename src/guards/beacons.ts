@@ -34,8 +34,8 @@ export function checkBeaconNetwork({ interface: name, ipv6Address, ipv6McastAddr
 }
 
 /**
- * Rejects `ZSYS_IPV4_MCAST_ADDRESS` where libczmq 4.2.1 aborts with it: with IPv6 (`zsys.c:1144`), or, without
- * this project's patches, on a single interface (`zsys.c:1349`).
+ * Throws if `ZSYS_IPV4_MCAST_ADDRESS` is set and would make libczmq 4.2.1 abort. That happens with IPv6
+ * (`zsys.c:1144`), or, without this project's patches, on a single interface (`zsys.c:1349`).
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */

@@ -17,19 +17,21 @@ export interface Command<Actor> {
 /** The commands of an actor class, by their names in CZMQ. */
 export type CommandTable<Actor> = Readonly<Record<string, Command<Actor>>>
 
-/** What an actor class does differently from the default. */
+/** The functions with which an actor class overrides the default behaviour of its pipe. */
 export interface CommandHooks {
-  /** Handles a message that is not a known command. By default, the sender throws. */
+  /**
+   * Handles a message that is not a known command. Without this hook, the call that sent the message throws.
+   */
   readonly onUnknown?: (name: string) => void
-  /** Queues a reply of strings behind the actor's other messages. */
+  /** Queues a reply after the actor's other messages. */
   readonly reply?: (frames: readonly string[]) => void
   readonly receive?: ActorPipe['receive']
   readonly flush?: () => void
 }
 
 /**
- * The pipe of a proxy, a gossip node or a monitor. These do not use CZMQ's actors, so a command runs in the
- * call that sends it, and that call throws if the command fails.
+ * The pipe of a proxy, a gossip node or a monitor. These classes do not use CZMQ's actors, so a command runs
+ * in the call that sends it, and that call throws if the command fails.
  */
 export class CommandPipe<Actor> implements ActorPipe {
   /** Whether the program treats the handle as CZMQ's actor, and so expects that actor's message format. */
@@ -47,7 +49,7 @@ export class CommandPipe<Actor> implements ActorPipe {
     this.#hooks = hooks
   }
 
-  /** Runs a command, and returns its reply if that consists of strings. */
+  /** Runs a command. Returns its reply, or null if the command has no reply or replies with a signal. */
   run(name: string, args: readonly string[]): readonly string[] | null {
     const command = this.#find(name)
     if (!command) throw invalidValue('command', `must be one of ${Object.keys(this.#commands).join(', ')}`)

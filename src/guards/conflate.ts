@@ -12,8 +12,9 @@ const NO_EFFECT_WARNING = 'libzmq ignores conflate for Gather and Scatter socket
 const givenWarnings = new Set<string>()
 
 /**
- * Returns a warning if `conflate` may not work for this socket; otherwise null. Each thread gets a warning at
- * most once. It has to be given in advance, because libzmq does not report that it has dropped a frame.
+ * Returns a warning if `conflate` may not work for this socket; otherwise null. Each warning is returned at
+ * most once per thread. The program must be warned in advance, because libzmq does not report that it has
+ * dropped a frame.
  *
  * @param mayReceive Whether the socket may receive before the next check.
  */

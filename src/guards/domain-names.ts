@@ -1,6 +1,6 @@
 import type { Pointer } from '../raw/types.ts'
 
-/** The name of a socket's private ZAP domain. */
+/** Reads and writes the name under which the program sees a socket's private ZAP domain. */
 export interface DomainName {
   read(): string
   write(name: string): void

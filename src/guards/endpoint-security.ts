@@ -8,16 +8,19 @@ import type { Pointer } from '../raw/types.ts'
 import { findMissedRestriction, type SecuredEndpoint, type Security } from './missed-restrictions.ts'
 
 /**
- * Records the security options of each endpoint, and warns once for each socket to which one of the program's
- * restrictions does not apply. The check runs after a bind or connect, after a security option was set, and
- * after an authenticator was configured. It never throws, because each of these setups also has a legitimate
- * use.
+ * Records the security options of each endpoint, and warns once per socket if a restriction that the program
+ * has configured, such as CURVE or a list of allowed clients, does not apply to an endpoint. The check runs
+ * after a bind or connect, after a security option was set, and after an authenticator was configured. It
+ * never throws, because each setup that it detects can also be intentional.
  */
 
-/** Identifies a socket: its libzmq pointer, or the object with its options if another thread has the socket. */
+/** Identifies a socket: its libzmq pointer, or its options object if the socket belongs to another thread. */
 type SocketKey = Pointer | object
 
-/** A socket that has been bound or connected. It must not refer to the socket's handle. */
+/**
+ * The record of a bound or connected socket. It must not refer to the socket's handle, or the handle could
+ * never be garbage-collected.
+ */
 export interface AttachedSocket {
   readonly context: Pointer
   readonly endpoints: Map<string, SecuredEndpoint>
@@ -84,7 +87,9 @@ export function listCurveEndpoints(context: Pointer): CurveEndpoint[] {
     )
 }
 
-/** Warns of an endpoint, unless its socket has had a warning. `problem` is the text after the address. */
+/**
+ * Emits a warning about an endpoint, at most once per socket. In the message, `problem` follows the address.
+ */
 export function warnOfEndpoint(socket: AttachedSocket, address: string, problem: string): void {
   if (socket.hasWarned) return
   socket.hasWarned = true

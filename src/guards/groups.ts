@@ -1,7 +1,7 @@
 import { warnOnceNow } from '../common/blocking-warning.ts'
 import { isPatched } from '../raw/io/libzmq-build.ts'
 
-/** libzmq keeps longer names on the heap. */
+/** The longest group name that libzmq stores inside a message. Longer names are allocated on the heap. */
 const MAX_INLINE_GROUP_BYTES = 14
 
 const LONG_GROUP_WARNING =

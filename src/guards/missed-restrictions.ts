@@ -7,7 +7,7 @@ import type { Pointer } from '../raw/types.ts'
 
 /** The security options of a socket. */
 export interface Security extends ZapServer {
-  /** Whether the socket is the side that authenticates. With the NULL mechanism, both sides are. */
+  /** Whether the socket authenticates its peers. With the NULL mechanism, this is true for both sides. */
   readonly isServer: boolean
   readonly enforcesDomain: boolean
 }
@@ -18,7 +18,7 @@ export interface SecuredEndpoint extends Security {
   readonly action: 'bind' | 'connect'
 }
 
-/** The clients of a CURVE server that checks no keys. */
+/** The phrase with which warnings describe the clients of a CURVE server that checks no keys. */
 export const ANY_CURVE_CLIENT = "any client that knows the server's public key"
 
 const TRANSPORTS_WITHOUT_HANDSHAKE = /^(?:udp|e?pgm|norm):/
@@ -89,7 +89,8 @@ function findOtherContext(endpoint: SecuredEndpoint, context: Pointer): string |
 
 /**
  * Whether a context has no ZAP handler. A handler may be the program's own socket, or run in C or in another
- * thread. libzmq reveals it only by refusing a second bind of the ZAP endpoint.
+ * thread. The only way to detect a handler is to try to bind the ZAP endpoint, which fails if a handler has
+ * bound it.
  */
 function lacksZapHandler(context: Pointer): boolean {
   const probe = ZapEndpoint.open(context)

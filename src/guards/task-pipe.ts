@@ -15,7 +15,7 @@ import type { ActorThread } from '../raw/threads/actor-thread.ts'
 import type { Pointer } from '../raw/types.ts'
 import { failure, handleFailedReceive } from './failure.ts'
 
-/** How often a blocked call checks for a failure that has not woken it. */
+/** How often a blocked call checks whether the task's thread has died without sending a signal. */
 const CHECK_INTERVAL_MS = 200
 const { EAGAIN, EINTR } = constants.errno
 
@@ -61,7 +61,10 @@ export class TaskPipe implements ActorPipe {
     throw this.#thread.takeFailure()
   }
 
-  /** Waits until the socket is ready or the task has failed. Otherwise returns false, with errno set. */
+  /**
+   * Waits until the socket is ready or the task has failed, and returns true. After a timeout, an interrupt
+   * or an error, returns false with errno set.
+   */
   #wait(socket: Pointer, events: number, deadline: number): boolean {
     for (let left = deadline - monotonicTime(); left > 0; left = deadline - monotonicTime()) {
       const ready = waitInterruptibly(
@@ -73,7 +76,7 @@ export class TaskPipe implements ActorPipe {
       if (ready === -1 || lastErrno() === EINTR) return false
       if (this.#thread.checkForFailure()) return true
     }
-    // A context that is ending must be reported even by a call that does not wait
+    // Poll at least once, so that even a non-blocking call reports a terminating context
     const ready = pollSocket(socket, events, 0)
     if (ready === 0) setErrno(EAGAIN)
     return ready > 0

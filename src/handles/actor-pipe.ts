@@ -1,12 +1,12 @@
 import type { Pointer } from '../raw/types.ts'
 
-/** A frame that an {@link ActorPipe} supplies, so that the caller does not read the socket. */
+/** A frame that an {@link ActorPipe} returns in place of a frame from the socket. */
 export interface ActorFrame {
   readonly data: Buffer
   readonly hasMore: boolean
 }
 
-/** What a function of the namespaces is about to send. */
+/** The frames that a namespace function, such as `zstr.send`, is about to send. */
 export interface Outgoing {
   /** Returns the frames, for an actor that runs commands. */
   frames(): readonly (string | Uint8Array)[]

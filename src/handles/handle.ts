@@ -39,7 +39,10 @@ export class Handle<Name extends string = string> {
   readonly #state: ObjectState
   /** Keeps the owner from being garbage-collected before this object. */
   readonly #owner: AnyHandle | null
-  /** The pipe is not stored in the object's state, because the pipe refers to this handle. */
+  /**
+   * Stored here and not in `#state`, because the pipe refers to this handle, and a reference from the state
+   * would prevent the handle's garbage collection.
+   */
   #actorPipe: ActorPipe | null = null
 
   static {
@@ -373,7 +376,10 @@ export function onUse(handle: AnyHandle, callback: (() => void) | null): void {
   if (state) state.onUse = callback
 }
 
-/** Calls the callback of {@link onUse}, for code that has kept the object's pointer. */
+/**
+ * Calls the callback that {@link onUse} has set. Code that uses a cached pointer to the object must call
+ * this.
+ */
 export function markUsed(handle: AnyHandle): void {
   stateOf(handle)?.onUse?.()
 }

@@ -24,8 +24,8 @@ export function hasCode(error: unknown, code: CzmqError['code']): boolean {
 }
 
 /**
- * Call it with an error that the program has not handled. If the error only reports an unreachable peer, emits a
- * warning and returns true, so that one client cannot end a server's process.
+ * Downgrades an unhandled `EHOSTUNREACH` to a warning, so that a client that disconnects cannot crash a
+ * server. Returns false for any other error.
  */
 export function warnIfPeerHasLeft(error: unknown): boolean {
   if (!hasCode(error, 'EHOSTUNREACH')) return false

@@ -7,8 +7,8 @@ import { useBareMessage, warnIfPeerHasLeft } from './errors.ts'
 
 /**
  * Emits a socket's messages as `message` events. Each message is taken from the socket just before it is
- * emitted, so a listener can pause or unsubscribe between any two. Messages are always emitted in a microtask,
- * never during another call on the socket.
+ * emitted, so a listener can pause or unsubscribe between any two messages. Messages are always emitted in a
+ * microtask, never during another call on the socket.
  */
 export class Reader {
   readonly #socket: Socket
@@ -79,7 +79,7 @@ export class Reader {
   #emitAll(signal: AbortSignal): void {
     const { core } = this.#parts
     try {
-      // The wait has taken the budget for the first message
+      // `waitForMessage` has already charged the first message to the budget
       do {
         const frames = signal.aborted || core.closed ? undefined : this.#take()
         if (!frames) return
@@ -87,14 +87,17 @@ export class Reader {
       } while (core.budget.take())
       core.scheduleServe()
     } catch {
-      // Receiving has failed. The wait tries again, and reports the error
+      // Receiving has failed. `#wait` below receives again, and reports the error
       core.scheduleServe()
     } finally {
       this.#wait(signal)
     }
   }
 
-  /** If a listener throws, emits the exception as `error` and returns false. */
+  /**
+   * Emits a message, and returns true. If a listener throws, emits the exception as `error` and returns
+   * false.
+   */
   #emit(frames: Buffer[]): boolean {
     try {
       if (frames.length === 1) this.#emitter.emit('message', frames[0])
@@ -106,7 +109,10 @@ export class Reader {
     }
   }
 
-  /** An error without a listener becomes an uncaught exception, and not the rejection of a promise. */
+  /**
+   * Emits `error`. If that throws, as it does without a listener, the exception is rethrown in a microtask,
+   * so that it becomes an uncaught exception instead of an unhandled rejection.
+   */
   #emitError(error: unknown): void {
     try {
       this.#emitter.emit('error', error)

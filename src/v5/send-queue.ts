@@ -94,7 +94,10 @@ export class SendQueue implements Backlog {
     if (!value) this.#report()
   }
 
-  /** Call it when a `req` or `rep` socket may be able to send again: after a message, or a changed option. */
+  /**
+   * Resumes sending on a `req` or `rep` socket that had to receive first. Call it after a message was
+   * received or an option was changed.
+   */
   unblock(): void {
     if (!this.#mustReceive) return
     this.#mustReceive = false
@@ -130,8 +133,8 @@ export class SendQueue implements Backlog {
   }
 
   /**
-   * Sends the first queued message, or a new one if the queue is empty. Returns true if the message was sent or
-   * has failed, and false if it must be retried.
+   * Sends the first queued message, or `message` if the queue is empty. Returns true if the message was sent
+   * or has failed, and false if it must be retried.
    */
   #trySend(message: Frame | Frame[], callback: Callback | undefined): boolean {
     try {
@@ -247,7 +250,10 @@ function toFrame(value: unknown): Frame {
 
 let hasWarnedOfNull = false
 
-/** In the API of version 6, `null` is an empty frame, so the text "null" is rarely what a program wants. */
+/**
+ * Warns once that `null` is sent as the text "null". That is rarely intended, because the API of zeromq.js 6
+ * sends `null` as an empty frame.
+ */
 function warnOfNull(): void {
   if (hasWarnedOfNull) return
   hasWarnedOfNull = true

@@ -44,7 +44,7 @@ export class Writability implements WaitQueue {
     if (this.waiting) return
     this.#core.wait()
     this.#backlog = backlog
-    // If the peer has already disconnected, no event follows
+    // Retry without waiting for an event, because there will be no event if the peer has already disconnected
     if (this.#core.eventReader.hidesSendErrors) this.#core.scheduleServe()
   }
 
@@ -60,8 +60,8 @@ export class Writability implements WaitQueue {
     this.#backlog?.retry()
     if (!this.waiting) return
     this.awaitedEvents = this.isFull ? POLLOUT : 0
-    // While reading the events, libzmq may have found that the queue has room, or that the peer has
-    // disconnected
+    // Try again, because while reading the events libzmq may have found that its queue has room, or that the
+    // peer has disconnected
     this.#backlog?.retry()
     if (this.waiting) this.#core.wait()
   }

@@ -3,15 +3,17 @@ import { ALL_DOMAINS, DomainMap, isPrivateDomain, nameInDomain } from './domains
 /** The maximum number of closed servers that are remembered. */
 const MAX_RETIRED_SERVERS = 10_000
 
-/** A socket of `curveServer`. */
+/** The settings of a socket that `curveServer` has configured. */
 export interface CurveServer<Keys, Handler> {
   /** The socket's private domain. */
   readonly domain: string
-  /** The program's name for the domain. Other sockets may have the same name. */
+  /** The socket's `zapDomain`, as the program sees it. Other sockets may have the same name. */
   name: string
-  /** The allowed clients; null until the current authenticator has been given any. */
+  /**
+   * The allowed clients; null if they were set on an earlier authenticator, and not yet on the current one.
+   */
   keys: Keys | null
-  /** Whether a setting for the name has replaced the keys. */
+  /** Whether `keys` comes from a later `setKeys` call for `name`, instead of from `curveServer`. */
   followsName?: boolean
   readonly handler: Handler | null
   /** False once the socket is closed. It may still linger, and authenticate peers. */
@@ -21,7 +23,7 @@ export interface CurveServer<Keys, Handler> {
 /** The settings that apply to the clients of one CURVE socket. */
 export interface AppliedSettings<Keys, Handler> {
   readonly keys: Keys | null
-  /** The socket of `curveServer` whose handler must accept the client, too. */
+  /** The `curveServer` socket whose handler, if it has one, must also accept the client. */
   readonly server: CurveServer<Keys, Handler> | null
 }
 
@@ -29,15 +31,15 @@ export interface AppliedSettings<Keys, Handler> {
  * Decides which CURVE settings apply to a socket. The agent uses this class to authenticate clients, and the
  * program's thread has a copy to find conflicts.
  *
- * - A socket of `curveServer` has its own settings. A later setting for its name replaces its keys, but the
- *   setting for all domains never does.
- * - Any other socket has the setting of its domain, or else the one for all domains. If there is neither, it
- *   uses the settings of the oldest open socket of `curveServer` with that name.
+ * - A socket that `curveServer` has configured has its own settings. Keys that are later set for its
+ *   `zapDomain` replace its keys. Keys that are set for all domains do not.
+ * - Any other socket uses the keys of its domain, or else the keys for all domains. If neither is set, it
+ *   uses the settings of the oldest open `curveServer` socket with the same `zapDomain`.
  */
 export class CurveSettings<Keys, Handler> {
   readonly #keys = new DomainMap<Keys>()
   readonly #noKeys: Keys
-  /** The sockets of `curveServer` by private domain, oldest first. */
+  /** The `curveServer` sockets by private domain, oldest first. */
   readonly #servers = new Map<string, CurveServer<Keys, Handler>>()
   /** The private domains of closed servers. libzmq may still finish their handshakes. */
   readonly #retired = new Set<string>()
@@ -47,17 +49,17 @@ export class CurveSettings<Keys, Handler> {
     this.#noKeys = noKeys
   }
 
-  /** Returns the socket of `curveServer` whose private domain is `domain`. */
+  /** Returns the `curveServer` socket whose private domain is `domain`. */
   serverOf(domain: string): CurveServer<Keys, Handler> | undefined {
     return this.#servers.get(domain)
   }
 
-  /** Returns the sockets of `curveServer`, oldest first. */
+  /** Returns the `curveServer` sockets, oldest first. */
   list(): CurveServer<Keys, Handler>[] {
     return [...this.#servers.values()]
   }
 
-  /** Returns the open sockets of `curveServer` that have this name, oldest first. */
+  /** Returns the open `curveServer` sockets that have this name, oldest first. */
   listOpen(name: string): CurveServer<Keys, Handler>[] {
     return this.list().filter((each) => each.isOpen && each.name === name)
   }
@@ -82,7 +84,10 @@ export class CurveSettings<Keys, Handler> {
     this.#keys.set(domain, null)
   }
 
-  /** Removes a server. Its unfinished handshakes do not fall back to the setting for its name. */
+  /**
+   * Removes a server, but remembers its private domain, so that handshakes still in progress are refused
+   * instead of being checked against the keys for its name.
+   */
   retire(domain: string): void {
     this.remove(domain)
     const [oldest = ''] = this.#retired.add(domain)
@@ -93,7 +98,7 @@ export class CurveSettings<Keys, Handler> {
     return this.#retired.has(domain)
   }
 
-  /** Sets the allowed clients of a domain, and of the sockets of `curveServer` with that name. */
+  /** Sets the allowed clients of a domain, and of the `curveServer` sockets with that name. */
   setKeys(name: string, keys: Keys | null): void {
     this.#keys.set(name, keys)
     if (name === ALL_DOMAINS) return
@@ -112,7 +117,10 @@ export class CurveSettings<Keys, Handler> {
     return this.#keys.getOwn(name) !== null
   }
 
-  /** Returns the setting of a socket that `curveServer` has not set up; null if it has none. */
+  /**
+   * Returns the keys of a domain, or else the keys for all domains, or null. It ignores `curveServer`
+   * sockets.
+   */
   keysOf(name: string): Keys | null {
     return this.#keys.get(name)
   }
@@ -122,17 +130,22 @@ export class CurveSettings<Keys, Handler> {
     const own = this.#servers.get(domain)
     if (own) return { keys: own.keys, server: own }
     if (this.isRetired(domain)) return { keys: null, server: null }
-    // An authenticator of `zauth` is not told about the sockets of `curveServer`
+    // A private domain can be unknown here, because `curveServer` sockets are not registered with an
+    // authenticator from `zauth.new`. In that case, use the keys for the name that the domain begins with
     const name = nameInDomain(domain)
     if (name !== domain) return { keys: this.#keys.getOwn(name), server: null }
     const keys = this.#keys.get(name)
     const [server = null] = this.listOpen(name)
     if (keys === null) return { keys: server?.keys ?? null, server }
-    // A setting for the name has replaced only the server's keys, so the sockets still share its handler
+    // If these keys have replaced the keys of a `curveServer` socket, that socket's handler still applies to
+    // the other sockets in the domain
     return { keys, server: server?.followsName ? server : null }
   }
 
-  /** Whether only the settings of `curveServer`, or those for its name, can allow clients in a domain. */
+  /**
+   * Whether a domain is private, or uses the settings of a `curveServer` socket. In such a domain, the
+   * authenticator's shared handler cannot accept a client that the keys do not allow.
+   */
   isReserved(domain: string): boolean {
     return isPrivateDomain(domain) || this.resolve(domain).server !== null
   }

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto'
 
 /**
- * A ZAP request identifies its socket only by the domain. So each socket of `curveServer` has a private
- * domain in libzmq, which no other socket has. If the program has named the socket's domain, the private
- * domain begins with that name and a NUL. C code then reads only the name, and any agent can find it.
+ * A ZAP request identifies its socket only by the domain. So `curveServer` gives each socket a unique,
+ * private domain in libzmq. If the program has set the socket's `zapDomain`, the private domain begins with
+ * that name and a NUL. C code, which stops at the NUL, then sees only the name, and any agent can extract the
+ * name from a request.
  */
 
 /** The wildcard domain, whose settings apply to all domains. */
@@ -28,7 +29,9 @@ export function isPrivateDomain(domain: string): boolean {
   return domain.startsWith(PRIVATE_PREFIX) || domain.includes(NAME_END)
 }
 
-/** Returns the name that a private domain begins with. Any other domain is its own name. */
+/**
+ * Returns the name that a private domain begins with. A domain without such a prefix is returned unchanged.
+ */
 export function nameInDomain(domain: string): string {
   const end = domain.indexOf(NAME_END)
   return end === -1 ? domain : domain.slice(0, end)
@@ -51,7 +54,7 @@ export class DomainMap<T> {
     return this.getOwn(domain) ?? (isPrivateDomain(domain) ? null : this.getOwn(ALL_DOMAINS))
   }
 
-  /** Like {@link get}, but never falls back. */
+  /** Like {@link get}, but does not fall back to the value for all domains. */
   getOwn(domain: string): T | null {
     return this.#entries.get(domain) ?? null
   }

@@ -70,8 +70,9 @@ function getAgent(self: Zauth): ZapAgent {
  * A CURVE server in a context without an authenticator accepts any key. Destroying the `zctx` that you pass
  * destroys the authenticator, even if that `zctx` is a shadow.
  *
- * By default, NULL clients are accepted, and PLAIN and CURVE clients are rejected. Configure it before you
- * yield to the event loop: PLAIN and CURVE clients wait until then, for at most a second.
+ * By default, NULL clients are accepted, and PLAIN and CURVE clients are rejected. Configure the
+ * authenticator before you yield to the event loop: PLAIN and CURVE clients wait until then, for at most a
+ * second.
  *
  * C: `zauth_new`
  * @throws {@link CzmqError} `EADDRINUSE` if the context already has an authenticator, in any thread;
@@ -83,7 +84,8 @@ function create(context: Zctx): Zauth {
 
 /**
  * Stops authentication. From then on, PLAIN servers and sockets that enforce a ZAP domain temporarily refuse
- * all clients, and other sockets accept any. Existing connections stay open. Further calls do nothing.
+ * all clients, and other sockets accept all clients. Existing connections stay open. Further calls do
+ * nothing.
  *
  * C: `zauth_destroy`
  */

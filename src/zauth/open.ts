@@ -11,7 +11,10 @@ import { type Zauth, zauthKind } from './kind.ts'
  * an authenticator accepts every client.
  */
 const authenticatorsByContext = new WeakMap<Zctx, Zauth>()
-/** The authenticators of borrowed ZeroMQ contexts, such as CZMQ's global one, which outlive their handles. */
+/**
+ * Keeps the authenticators of borrowed ZeroMQ contexts alive. Such a context, for example CZMQ's global
+ * context, outlives its handles.
+ */
 const authenticatorsOfBorrowed = new Set<Zauth>()
 
 /** Starts the authenticator of a context. The caller owns the result. */
@@ -32,8 +35,10 @@ function keepAlive(self: Zauth, context: Zctx): void {
 }
 
 /**
- * @param cleanups - Run before the ZeroMQ context is terminated, because termination would wait for the
- * authenticator.
+ * Keeps an authenticator alive until it is destroyed.
+ *
+ * @param cleanups - The functions that run before the ZeroMQ context is terminated. The authenticator is
+ * destroyed there, because termination would otherwise wait for its socket.
  */
 function keepUntilDestroyed(self: Zauth, cleanups: Set<() => void> | undefined): void {
   const destroy = (): void => self.destroy()

@@ -105,7 +105,8 @@ export function secretTxt(self: Zcert): string | null {
 
 /**
  * Sets a socket's CURVE keys from a certificate. Call it before `bind` and `connect`: existing endpoints
- * keep their options, and an unencrypted one causes the warning `CZMQ_AUTHENTICATION`. Borrows both arguments.
+ * keep their options, and an unencrypted endpoint causes the warning `CZMQ_AUTHENTICATION`. Borrows both
+ * arguments.
  *
  * C: `zcert_apply`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a certificate without a secret key.

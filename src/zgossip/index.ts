@@ -4,8 +4,8 @@
  * cannot be removed.
  *
  * This implementation is compatible with CZMQ's nodes, within the limits in `docs/guide/discovery.md`, but does
- * not use CZMQ's actor. Any unauthenticated peer can abort that actor with four bytes, and it hangs the
- * program if its updates are not received.
+ * not use CZMQ's actor. Any unauthenticated peer can abort that actor with four bytes, and the actor hangs
+ * the program if its updates are not received.
  *
  * @example
  * ```ts
@@ -280,7 +280,7 @@ const COMMANDS: CommandTable<Zgossip> = {
   'ZAP DOMAIN': { min: 1, max: 1, run: zapDomain },
 }
 
-/** CZMQ's actor, too, only logs a command that it does not know. */
+/** Warns of an unknown command. It does not throw, because CZMQ's actor also only logs such a command. */
 function warnOfUnknownCommand(): void {
   warnOnceNow(
     'CZMQ_IGNORED_COMMAND',

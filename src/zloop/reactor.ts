@@ -87,7 +87,8 @@ export class Reactor {
     const left = Math.ceil(
       Math.max(0, (this.schedule.first?.when ?? Number.POSITIVE_INFINITY) - monotonicTime()),
     )
-    // Polling may consume the notifications that asynchronous calls on the sockets wait for
+    // Mark the sockets as used, so that their waiting asynchronous calls are retried. Polling may consume the
+    // notifications that those calls wait for
     for (const { socket } of sources) if (socket) markUsed(socket)
     const items = sources.map((each) => each.item)
     const hasTimedOut = (count: number) => count === 0 && !this.#isInterrupted

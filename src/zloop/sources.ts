@@ -20,7 +20,7 @@ export interface Source {
   readonly call: (revents: number) => unknown
 }
 
-/** The sockets and descriptors of a loop. A socket that is destroyed leaves the loop. */
+/** The sockets and descriptors of a loop. A socket that is destroyed is removed from the loop. */
 export class Sources {
   #sources: Source[] = []
 

@@ -5,8 +5,9 @@
  * Unread events are queued without limit. CZMQ's actor is not used, because it blocks the socket if its
  * events are not read.
  *
- * `zstr.recvx` and the other general receivers return libzmq's two frames for an event. If the monitor comes
- * from `zactor.new` or has got a command, they return CZMQ's three strings: name, value and endpoint.
+ * `zstr.recvx` and the other generic receive functions return libzmq's two frames for an event. If the
+ * monitor was created by `zactor.new` or has been sent a command, they return CZMQ's three strings: name,
+ * value and endpoint.
  *
  * @example
  * ```ts
@@ -62,8 +63,9 @@ interface MonitorState {
   ended: boolean
   verbose: boolean
   /**
-   * The value of an event whose name has been received as a string; null once the value has been received,
-   * too. The endpoint stays in the socket until it is received, so that polling and `rcvmore` work.
+   * Tracks an event that is being received as three strings: name, value and endpoint. It holds the value
+   * after the name was received, is null after the value was received, and is undefined between events. The
+   * endpoint stays in the socket until it is received, so that polling and `rcvmore` work.
    */
   unreadValue?: string | null | undefined
 }

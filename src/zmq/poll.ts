@@ -92,7 +92,10 @@ function toNativeItem({ socket, fd, events }: Snapshot, name: string): PollItem 
  *   that cannot be polled.
  */
 export function poll(items: Pollable[], timeout: number): number
-/** Polls the first `count` items, as C's signature does. As in C, it returns -1 if a signal interrupts it. */
+/**
+ * Polls the first `count` items. This overload matches the C function, and returns -1 if a signal interrupts
+ * it.
+ */
 export function poll(items: Pollable[], count: number, timeout: number): number
 export function poll(items: Pollable[], timeout: number, ...extra: unknown[]): number {
   if (!Array.isArray(items)) throw invalidType('items', 'an array', items)
@@ -112,7 +115,8 @@ function pollAll(items: Pollable[], timeout: unknown): number {
   const polled = given.map(([, item], index) => toNativeItem(item, `items[${index}]`))
   const wait = (slice: number) => pollItems(polled, slice)
   const ready = waitInterruptibly(limit, wait, (count) => count === 0)
-  // A wait in time slices reports an interrupt as a timeout with this errno
+  // Check errno for 0 as well as -1, because `waitInterruptibly` can report an interrupt as a timeout with
+  // EINTR
   const isInterrupted = ready <= 0 && lastErrno() === constants.errno.EINTR
   if (ready === -1 && !isInterrupted) throw failure('zmq_poll')
   given.forEach(([item], index) => {

@@ -9,8 +9,9 @@ import type { Pointer } from '../raw/types.ts'
 
 /**
  * The sockets of a poller. A destroy callback on each socket removes it from the poller, and a destroy
- * callback on the poller unregisters those. The finalization registry keeps all these callbacks alive. They
- * must therefore not refer to a handle, or the sockets would never be garbage-collected.
+ * callback on the poller unregisters the sockets' callbacks. The finalization registry keeps all these
+ * callbacks alive. They must therefore not refer to a handle, or the sockets would never be
+ * garbage-collected.
  */
 export class Readers {
   readonly #poller: Pointer<'zpoller_t'>
@@ -46,7 +47,10 @@ export class Readers {
     return this.#handles.get(socket) ?? null
   }
 
-  /** Notifies each reader's asynchronous socket of a poll, which may consume that socket's wake-up signal. */
+  /**
+   * Marks the readers as used, so that their waiting asynchronous calls are retried. Polling may consume the
+   * notifications that those calls wait for.
+   */
   markUsed(): void {
     for (const each of this.#handles.values()) markUsed(each)
   }

@@ -47,12 +47,15 @@ export function findLinks(wanted: string, group: string | null): Link[] {
       }))
   const chosen = selector === '' ? chooseDefault(matching, all) : matching[0]
   if (!chosen) return []
-  // Linux lists an address with a label, such as eth0:1, as an interface of its own
+  // Include aliases such as eth0:1, which Linux lists as separate interfaces
   const siblings = usable.filter(({ name }) => name === chosen.name || name.startsWith(`${chosen.name}:`))
   return [createLink(chosen, group, selector === chosen.address ? [chosen] : siblings)]
 }
 
-/** As in CZMQ, a digit selects an interface by its position. */
+/**
+ * If `wanted` is a digit, returns the name of the interface at that index, as in CZMQ. Otherwise returns
+ * `wanted`.
+ */
 function resolveIndex(wanted: string, all: readonly Address[]): string {
   if (!/^\d$/.test(wanted) || all.some(({ name }) => name === wanted)) return wanted
   const { address } = listBroadcastInterfaces()[Number(wanted)] ?? {}
@@ -60,9 +63,9 @@ function resolveIndex(wanted: string, all: readonly Address[]): string {
 }
 
 /**
- * Returns the first address that CZMQ would use, or else the first of all. CZMQ skips interfaces that are
- * point-to-point or cannot broadcast; Node does not report these flags. CZMQ lists only IPv4, so a tunnel
- * without an IPv4 address is recognised by its lack of a MAC address.
+ * Returns the first address that CZMQ would use, or the first candidate if CZMQ would use none. CZMQ skips
+ * interfaces that are point-to-point or cannot broadcast; Node does not report these flags. CZMQ lists only
+ * IPv4, so a tunnel without an IPv4 address is recognised by its lack of a MAC address.
  */
 function chooseDefault(candidates: readonly Address[], all: readonly Address[]): Address | undefined {
   if (candidates.length < 2) return candidates[0]
@@ -74,7 +77,10 @@ function chooseDefault(candidates: readonly Address[], all: readonly Address[]):
   return candidates.find(isLan) ?? candidates[0]
 }
 
-/** Whether one announcement reaches the networks of both addresses. With IPv6, it reaches the whole link. */
+/**
+ * Whether a single announcement reaches the networks of both addresses. An IPv6 announcement reaches all
+ * networks of its interface.
+ */
 function isSameNetwork(one: Address, other: Address): boolean {
   if (one.name !== other.name) return false
   return one.family === 'IPv6' || (one.netmask === other.netmask && contains(one, other.address))
@@ -124,7 +130,7 @@ function canBroadcast({ netmask }: NetworkInterfaceInfo): boolean {
 function createLink(
   { name, address, netmask, family }: Address,
   group: string | null,
-  heard: readonly Address[],
+  networks: readonly Address[],
 ): Link {
   if (family === 'IPv6') {
     const scope = address.startsWith('fe80:') ? `%${name}` : ''
@@ -140,7 +146,7 @@ function createLink(
     name,
     address,
     target: group ?? numberToIpv4(ipv4ToNumber(address) | ~ipv4ToNumber(netmask)),
-    isInNetwork: (other) => heard.some((each) => contains(each, other)),
+    isInNetwork: (other) => networks.some((each) => contains(each, other)),
     isPrimary: true,
   }
 }

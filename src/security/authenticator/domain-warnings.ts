@@ -6,7 +6,7 @@ import type { KeySource } from '../../raw/threads/zap-commands.ts'
 import { restrictionsByContext } from '../../raw/threads/zap-restrictions.ts'
 import type { Handler } from './agent-port.ts'
 
-/** The warnings for CURVE servers that share a `zapDomain` with a socket of `curveServer`. */
+/** Warnings about CURVE servers that share a `zapDomain` with a socket that `curveServer` has configured. */
 
 /** The settings that decide which clients a server accepts. Without keys, the server accepts no client. */
 export interface Admission {
@@ -14,14 +14,17 @@ export interface Admission {
   readonly handler: Handler | null
 }
 
-/** An endpoint of a server in the domain. */
+/** An endpoint of one of the CURVE servers that share a `zapDomain`. */
 export interface Member extends CurveEndpoint, Admission {
-  /** How the server got the domain: without `curveServer`, or before or after that call. */
+  /**
+   * When the server's `zapDomain` was set: `before` or `after` the call to `curveServer`. `byOptions` means
+   * that the server was configured through socket options, without `curveServer`.
+   */
   readonly joined: 'byOptions' | 'before' | 'after'
 }
 
 /** Whether `actual` may accept a client that `wanted` is set up to refuse. */
-function isWider(actual: Admission, wanted: Admission): boolean {
+function isMorePermissive(actual: Admission, wanted: Admission): boolean {
   const [keys, limit] = [actual.keys, wanted.keys]
   if (keys === null || limit === null) return false
   if (wanted.handler !== null && wanted.handler !== actual.handler) return true
@@ -47,15 +50,18 @@ function warn(member: Member, cause: string): void {
  * Warns if a restriction of the domain `name` does not apply to a member.
  *
  * @param setting - The authenticator's setting for the domain, or else for all domains.
- * @param servers - The settings of the domain's open sockets of `curveServer`.
+ * @param servers - The settings of the open `curveServer` sockets in the domain.
  */
 export function checkMember(
   member: Member,
   { name, setting, servers }: { name: string; setting: KeySource; servers: readonly Admission[] },
 ): void {
   const domain = `the zapDomain ${JSON.stringify(name)}`
-  const ignoresServer = member.keys === 'any' && servers.some((each) => isWider(member, each))
-  if (member.joined === 'after' && (ignoresServer || isWider(member, { keys: setting, handler: null })))
+  const ignoresServer = member.keys === 'any' && servers.some((each) => isMorePermissive(member, each))
+  if (
+    member.joined === 'after' &&
+    (ignoresServer || isMorePermissive(member, { keys: setting, handler: null }))
+  )
     warn(
       member,
       `a socket of curveServer keeps its own settings when it gets ${domain}. To apply that domain's restrictions, pass them to curveServer as allow and handler`,
@@ -67,9 +73,9 @@ export function checkMember(
     )
 }
 
-/** Warns if a member accepts more clients now that a socket of `curveServer` has left the domain `name`. */
+/** Warns if a member accepts more clients now that a `curveServer` socket has left the domain `name`. */
 export function checkRemainingMember(member: Member, name: string, before: Admission): void {
-  if (member.joined === 'byOptions' && isWider(member, before))
+  if (member.joined === 'byOptions' && isMorePermissive(member, before))
     warn(
       member,
       `the socket whose allow and handler it shared through the zapDomain ${JSON.stringify(name)} was closed or has another domain now. Give this socket its own settings with curveServer, or close it first`,
@@ -77,7 +83,7 @@ export function checkRemainingMember(member: Member, name: string, before: Admis
 }
 
 /**
- * Warns if members have different settings, ignoring those that have already caused a warning. Returns
+ * Warns if members have different settings, ignoring members that have already caused a warning. Returns
  * whether it warned.
  */
 export function warnOfConflict(name: string, members: readonly Member[]): boolean {

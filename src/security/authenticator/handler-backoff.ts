@@ -3,7 +3,7 @@ import { monotonicTime } from '../../common/timers.ts'
 import type { ZapRequest } from '../../zap/request.ts'
 
 /** The number of failures in a row that cause no pause. */
-const FREE_FAILURES = 2
+const FAILURES_WITHOUT_PAUSE = 2
 const FIRST_PAUSE_MS = 200
 const MAX_PAUSE_MS = 5000
 /** The maximum number of clients that are tracked. The one that failed longest ago is forgotten first. */
@@ -33,7 +33,7 @@ export class HandlerBackoff {
   noteFailure(request: ZapRequest, error: unknown): void {
     const client = identifyClient(request)
     const count = (this.#clients.get(client)?.count ?? 0) + 1
-    const doublings = count - FREE_FAILURES - 1
+    const doublings = count - FAILURES_WITHOUT_PAUSE - 1
     const pause = doublings < 0 ? 0 : Math.min(FIRST_PAUSE_MS * 2 ** doublings, MAX_PAUSE_MS)
     this.#clients.delete(client)
     this.#clients.set(client, { count, error, pauseEnd: monotonicTime() + pause })

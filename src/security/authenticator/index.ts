@@ -208,9 +208,9 @@ export class Authenticator {
   /**
    * Sets a handler that decides on clients that have passed the address lists and the configuration. It also
    * decides on PLAIN and CURVE clients whose domain has no configuration. If it throws or returns an invalid
-   * decision, the client is temporarily refused (300), with a warning; if that keeps happening, it is called
-   * less often for that client. It runs on this thread: while the thread is blocked, clients wait, up to the
-   * timeout. `null` removes the handler.
+   * decision, the client is temporarily refused (300), with a warning; if that keeps happening, the handler
+   * is called less often for that client. It runs on this thread: while the thread is blocked, clients wait,
+   * up to the timeout. `null` removes the handler.
    *
    * There is one such handler for **all** sockets of the context, so replacing it causes a warning if several
    * servers are open. The option `handler` of `curveServer` decides for one server, and is called if this

@@ -41,9 +41,10 @@ const MAX_LINGERING_SERVERS = 1000
 const domainsByContext = new WeakMap<Context, ServerDomains>()
 
 /**
- * The sockets of `curveServer` in a context. They outlive the authenticator, so that the next authenticator
- * cannot bypass a server's handler. Open message ports keep this object alive, so it references the context
- * only weakly; otherwise the context could not be garbage-collected.
+ * The settings of the sockets that `curveServer` has configured in a context. The settings outlive the
+ * authenticator, so that the next authenticator cannot bypass a server's handler. Open message ports keep
+ * this object alive, so it references the context only weakly; otherwise the context could not be
+ * garbage-collected.
  */
 export class ServerDomains {
   readonly #context: WeakRef<Context>
@@ -51,9 +52,9 @@ export class ServerDomains {
   #agent: ZapAgent | null = null
   readonly #settings = new CurveSettings<Keys, ServerHandler>({ keys: new Map() })
   readonly #lingeringDomains: string[] = []
-  /** The names that the program has given to open servers, and whether a conflict has been reported. */
+  /** The `zapDomain` names of the open servers, and whether a conflict has been reported for each name. */
   readonly #names = new Map<string, { hasWarned: boolean }>()
-  /** The servers that got their name after `curveServer`. */
+  /** The servers whose `zapDomain` was changed after the call to `curveServer`. */
   readonly #renamed = new WeakSet<Server>()
   #isContextClosing = false
   readonly #onContextClose = (): void => {
@@ -96,7 +97,7 @@ export class ServerDomains {
 
   /**
    * Whether a setting for the domain `name` would have no effect on any open CURVE server. Always false if
-   * `curveServer` has set up none of them.
+   * `curveServer` has set up none of the open servers.
    */
   isBypassed(name: string): boolean {
     const own = this.#settings.list().filter(({ isOpen }) => isOpen)
@@ -134,7 +135,7 @@ export class ServerDomains {
     return this.#settings.nameOf(domain)
   }
 
-  /** Gives an open server another name. It keeps its settings. */
+  /** Changes the `zapDomain` name of an open server. The server keeps its settings. */
   rename(domain: string, name: string): void {
     const server = this.#settings.serverOf(domain)
     if (!server || server.name === name) return
@@ -169,7 +170,8 @@ export class ServerDomains {
     const before = this.#names.has(name) ? this.#admissionOf(name) : null
     this.#settings.update(domain, state)
     const command = { do: 'update', domain, ...state } as const
-    // Update synchronously: a socket that shares this server's settings must stop using them at once
+    // If other sockets may share this server's settings, wait for the agent, so that the change applies to
+    // their very next client
     if (this.#names.has(name) || state.isOpen) this.#agent?.tryExecute(command)
     else this.#agent?.post(command)
     if (this.#names.has(name) && this.#settings.listOpen(name).length === 0) this.#names.delete(name)
@@ -221,7 +223,7 @@ function serverCommand({ domain, name, isOpen, handler }: Server, source: KeySou
   return { do: 'server', domain, name, isOpen, source, timeout: handler && DEFAULT_HANDLER_TIMEOUT_MS }
 }
 
-/** Returns the sockets of `curveServer` in a context. */
+/** Returns the {@link ServerDomains} of a context, which is created on first use. */
 export function serverDomainsOf(context: Context): ServerDomains {
   const domains = domainsByContext.get(context) ?? new ServerDomains(context)
   domainsByContext.set(context, domains)

@@ -48,7 +48,7 @@ const FILE_NAME_PATTERN = /^(?!.*_secret$)[A-Za-z0-9_@+-][A-Za-z0-9_@+.-]{0,199}
  * ```
  */
 export class CertificateStore implements AsyncIterable<Certificate> {
-  /** The directory as the program has named it, and its absolute path. */
+  /** The directory's path as it was passed to the constructor, and its absolute path. */
   readonly #directory: { readonly name: string; readonly path: string } | null
   readonly #storage: CertificateStorage
   /** Serialises the calls that change the store. */

@@ -54,10 +54,10 @@ type SecureSocket = Socket & SecurityOptions
 /**
  * Makes a socket a CURVE server: connections are encrypted, and only allowed clients are accepted. Call it
  * before `bind` and `connect`. Messages carry the client's public key as `'User-Id'`, and the metadata of its
- * certificate. `allow` and `handler` belong to this socket, whatever its `zapDomain` is, and end with it. If
- * the authenticator is closed, no new client is accepted until you configure another one with
- * `curve(…, { domain: socket.zapDomain })`. `docs/guide/security.md` explains each step, and why a client may
- * be rejected.
+ * certificate. `allow` and `handler` belong to this socket, whatever its `zapDomain` is, and are removed when
+ * the socket is closed. If the authenticator is closed, no new client is accepted until you configure another
+ * authenticator with `curve(…, { domain: socket.zapDomain })`. `docs/guide/security.md` explains each step,
+ * and why a client may be rejected.
  *
  * @returns The authenticator of the socket's context, which is created if there is none. All servers of the
  *   context share it.
@@ -160,7 +160,7 @@ function checkAllowed(allow: unknown): KeySource {
   return source
 }
 
-/** Gives a socket a private ZAP domain with these settings, which end when the socket is closed. */
+/** Gives a socket a private ZAP domain with these settings, which are removed when the socket is closed. */
 function assignPrivateDomain(socket: SecureSocket, settings: ServerSettings): void {
   const domains = serverDomainsOf(socket.context)
   const { handle, pointer } = internals(socket).core

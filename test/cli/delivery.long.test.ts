@@ -100,7 +100,10 @@ describe('czmq push with undelivered messages', () => {
       assert.equal(code, 1)
     })
 
-    /** Starts a command with a peer whose handshake stalls, until `reveal` shows it to be a REP. */
+    /**
+     * Starts a command that connects to a fake peer. The peer stalls its handshake until `reveal` is called,
+     * and then announces the incompatible socket type REP.
+     */
     async function startWithWrongPeer(...args: string[]): Promise<{ command: Command; reveal: () => void }> {
       const path = join(folder(), 'wrong')
       const server = createServer().listen(path)

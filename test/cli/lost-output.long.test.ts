@@ -18,7 +18,7 @@ describe('a command whose output is lost', function () {
   this.timeout(120_000)
   const folder = freshFolder()
 
-  /** Runs a script in bash, and resolves to its output and its messages. */
+  /** Runs a script in bash, and resolves to its stdout and stderr combined. */
   const runShell = async (script: string): Promise<string> => {
     const functions = Object.entries(COMMANDS).map(
       ([name, file]) => `${name}() { "${process.execPath}" "${join(ROOT, file)}" "$@"; }`,

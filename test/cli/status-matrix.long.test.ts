@@ -7,7 +7,10 @@ import { hasAddon } from '../helpers/tools.ts'
 import { until } from '../helpers/until.ts'
 import { czmq, killRunningCommands } from './command.ts'
 
-/** Each sending subcommand × how its input ends × what its peer does. The status must agree with what arrived. */
+/**
+ * Tests every combination of a sending subcommand, a way in which its input ends, and a behaviour of its
+ * peer. The exit status must match the messages that arrived.
+ */
 
 const SENDERS = {
   push: () => new Pull(),
@@ -63,7 +66,7 @@ async function run(
     await (peer === 'reads'
       ? until(() => arrived.length === TEXTS.length)
       : command.prints(/connect/, 'stderr'))
-    // Ctrl-C in a pipeline also ends the writer
+    // Close stdin too, because in a pipeline Ctrl-C also kills the process that writes to it
     command.child.kill('SIGINT')
     command.child.stdin.destroy()
   } else command.input(ending === 'is complete' ? lines : `${lines}oops\n${lines}`)

@@ -17,7 +17,7 @@ const _ = {}
 const SIZED_ARGS = [_, data, 4]
 const FORMAT_ARGS = [_, 'inproc://%s', 'name']
 
-/** Calls with the arguments of C whose additional arguments are ignored, with a warning. */
+/** Calls written as in C. Their extra arguments are ignored, with a warning. */
 const WARNED_CALLS: Record<string, unknown[]> = {
   ...each(
     'zarmour.encode zbeacon.publish zbeacon.subscribe zframe.reset zmsg.addmem zmsg.pushmem',
@@ -33,7 +33,9 @@ const WARNED_CALLS: Record<string, unknown[]> = {
   'zsocket.sendmem': [...SIZED_ARGS, 0],
 }
 
-/** Calls with the arguments of C, each of which would give a wrong result if the additional arguments were ignored. */
+/**
+ * Calls written as in C. They must throw, because ignoring their extra arguments would give a wrong result.
+ */
 const REJECTED_CALLS: Record<string, unknown[]> = {
   ...each('zsock.bind zsock.unbind zsock.connect zsock.disconnect', FORMAT_ARGS),
   ...each('zsocket.bind zsocket.unbind zsocket.connect zsocket.disconnect', FORMAT_ARGS),
@@ -159,14 +161,14 @@ describe('extra C-style arguments to namespace functions', () => {
     assert.deepEqual(settings(), before)
   })
 
-  // Each warning is emitted once per process, so the tests that expect none come first
+  // Each warning is emitted once per process, so this test must run after the tests that expect no warning
   it('cause one warning that shows the correct call, if the function can ignore them', () => {
     for (const [name, args] of Object.entries(WARNED_CALLS)) {
       for (const _ of [1, 2])
         try {
           ;(call(functions.get(name), ...args) as Partial<Disposable>)[Symbol.dispose]?.()
         } catch (error) {
-          // The placeholder is refused
+          // After the warning, the function may reject the placeholder argument `_`
           assert.equal(Reflect.get(Object(error), 'code'), 'ERR_INVALID_ARG_TYPE', name)
         }
       assert.equal(warnings.length, 1, name)

@@ -10,7 +10,7 @@ import { isLinux } from '../helpers/linux.ts'
 import { LOOPBACK } from '../helpers/loopback.ts'
 import { freePort } from '../helpers/port.ts'
 
-/** The loopback interface of macOS carries no broadcasts. */
+/** On macOS the tests use multicast, because its loopback interface carries no broadcasts. */
 const GROUP = process.platform === 'darwin' ? '239.255.7.9' : undefined
 const LOCAL_ADDRESS = '127.0.0.1'
 const waitOptions = { timeout: 30_000 }
@@ -285,7 +285,7 @@ describe('Beacon', () => {
       new Promise<void>((resolve, reject) =>
         attacker.send(data, port, LOCAL_ADDRESS, (error) => (error ? reject(error) : resolve())),
       )
-    // macOS sends at most 9216 bytes
+    // macOS limits a datagram to 9216 bytes
     for (const size of [0, 256, 1000, isLinux ? 65_507 : 8192]) await send(Buffer.alloc(size, 1))
     await send(Buffer.alloc(255, 2))
     assert.deepEqual((await self.receive(waitOptions)).data, Buffer.alloc(255, 2), 'others are no beacons')

@@ -72,7 +72,7 @@ function nextMillisecond(): Promise<void> {
   return until(() => Date.now() > start, { interval: 1 })
 }
 
-/** Random publications, cut connections and restarts, in a random topology with cycles. */
+/** A random sequence of publications, broken connections and restarts, in a random topology with cycles. */
 class Script {
   readonly #network: GossipNetwork
   readonly #random: Random
@@ -90,13 +90,12 @@ class Script {
     await this.#build(3 + this.#random.below(4))
     for (let step = 0; step < STEP_COUNT; step++) await this.#step()
     await this.#settle()
-    // Messages that were in flight when the values became equal have arrived after a flush
+    // Flush, so that the messages that are still in flight arrive before the updates are counted
     await this.#network.flush(...this.#nodes)
     const updateCounts = this.#nodes.map(({ updates }) => updates.length)
-    let [chunkCount, quietSince] = [0, performance.now()]
+    let [lastCount, quietSince] = [0, performance.now()]
     await until(() => {
-      if (chunkCount !== this.#publishCount)
-        [chunkCount, quietSince] = [this.#publishCount, performance.now()]
+      if (lastCount !== this.#publishCount) [lastCount, quietSince] = [this.#publishCount, performance.now()]
       return performance.now() - quietSince > 1200
     })
     assert.deepEqual(
@@ -127,7 +126,7 @@ class Script {
     await this.#network.flush(...this.#nodes)
   }
 
-  /** Starts a node that knows nothing, in place of the previous one. */
+  /** Starts an empty node, which replaces any previous node at this index. */
   async #start(index: number): Promise<void> {
     this.#nodes[index]?.gossip.close()
     const node = this.#network.add()
@@ -150,7 +149,7 @@ class Script {
     else if (action < 90) link?.reset()
     else if (action < 95) await this.#settle()
     else {
-      // A value that only this node has would be lost with it
+      // Settle before the restart, which would otherwise lose the values that only this node has
       await this.#settle()
       await this.#start(index)
     }
@@ -160,7 +159,7 @@ class Script {
     const key = this.#random.pick('a', 'b', 'c')
     await nextMillisecond()
     for (let count = this.#random.pick(1, 1, 2, 10); count > 0; count--) {
-      // Few different values, so that keys often return to an earlier one
+      // Use few different values, so that a key often changes back to an earlier value
       const value = this.#random.pick('', 'up', 'down', `port ${this.#random.below(100)}`)
       this.#nodes[index]?.gossip.publish(key, value)
       this.#latest.set(key, value)

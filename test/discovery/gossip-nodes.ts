@@ -21,7 +21,7 @@ export class Node {
   }
 }
 
-/** The nodes of a test, and connections between them that it can cut. */
+/** The nodes of a test, and the forwarders through which the test can break their connections. */
 export class GossipNetwork {
   readonly #nodes: Node[] = []
   readonly #links: Forwarder[] = []
@@ -33,7 +33,7 @@ export class GossipNetwork {
     return node
   }
 
-  /** Returns a forwarder to an endpoint, and its own endpoint. */
+  /** Starts a forwarder to `endpoint`. Returns the forwarder and the endpoint on which it listens. */
   async forward(endpoint: string): Promise<[Forwarder, string]> {
     const link = new Forwarder(endpoint)
     this.#links.push(link)
@@ -46,7 +46,10 @@ export class GossipNetwork {
     return link
   }
 
-  /** Waits until a new key of each node has reached all others, and so has whatever they sent before it. */
+  /**
+   * Waits until everything that the nodes have published has arrived. Each node publishes a marker key, which
+   * reaches the other nodes after that node's earlier messages.
+   */
   async flush(...nodes: Node[]): Promise<void> {
     for (const { gossip } of nodes) {
       const key = `marker ${++this.#lastMarker}`

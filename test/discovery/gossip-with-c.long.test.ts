@@ -56,7 +56,7 @@ describe("a gossip network with CZMQ's nodes", () => {
     listener.gossip.connect(address)
     C.zstr_sendx(hub, 'PUBLISH', 'before', 'yes', null)
     await untilAllHave([listener], 'before', 'yes')
-    // The hub forgets a client after a second
+    // Pause for two seconds, because the hub expires a client that has been silent for one second
     pause = new Promise((resolve) => setTimeout(resolve, 2000)).then(() => {
       C.zstr_sendx(hub, 'PUBLISH', 'meanwhile', 'yes', null)
     })

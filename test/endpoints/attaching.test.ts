@@ -144,7 +144,8 @@ describe('a socket with endpoints', () => {
     })
 
     it(`binds at once to an address that this thread has just released: ${name}`, async () => {
-      // For `*`, a zsock takes the lowest free port, which another process would also take once it is released
+      // Let the system choose the port. With `*`, a zsock takes the lowest free port, which a test in another
+      // process could take while it is released
       const first = new Pull()
       const port = portOf(await first.bind('tcp://127.0.0.1:*'))
       first.close()

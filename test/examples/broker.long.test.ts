@@ -15,7 +15,8 @@ describe('the broker example', () => {
     await bob.kill()
     assert.deepEqual(await impatient.printed(1), ['lost: no answer within 2000 ms'])
 
-    // No other request is lost. This client's timeout does not expire, even on a busy machine
+    // Later requests must all be answered. This client has a long timeout, so that a busy machine cannot fail
+    // the test
     const ada = start('broker/worker', workersAt, 'Ada', 0)
     const patient = start('broker/client', clientsAt, 30_000)
     const requests = ['1', '2', '3', '4', '5', '6']

@@ -35,7 +35,7 @@ describe('the example of a pipeline with a kill signal', () => {
     const lost = await stuck.line(/working on (.*)/)
     await ventilator.line(/are distributed/)
     await stuck.kill()
-    // The number of tasks, and the results of every second task
+    // Expect 11 messages: the announcement of the number of tasks, and Ada's 10 results
     const messages: Buffer[][] = []
     while (messages.length < 11) messages.push(await collected.receive())
     await forwarded.sendMany(messages)

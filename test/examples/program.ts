@@ -116,7 +116,7 @@ export class Program {
   }
 
   /**
-   * Waits until it exits by itself, and asserts the exit code.
+   * Waits until the program exits by itself, and asserts the exit code.
    *
    * @param mayWait - Allows the warning about a slow exit, for a program that ends with many queued messages.
    */

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { isLinux } from './linux.ts'
 
-/** Whether a missing program fails its tests. `.ci/install` installs the programs, but only on Linux. */
+/**
+ * Whether tests fail, instead of being skipped, if a program that they need is missing. That applies only in
+ * CI on Linux, where `.ci/install` installs the programs.
+ */
 export const areProgramsRequired: boolean = process.env.CI === 'true' && isLinux
 
 /**

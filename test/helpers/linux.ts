@@ -1,11 +1,11 @@
 // For tests that need Linux: its /proc, /dev/full, unshare, LD_PRELOAD, or the interface `lo`. They are skipped
-// on other systems, also with CI=true. test/scripts/linux-only.test.ts finds tests that should use this file.
+// on other systems, even with CI=true. test/scripts/linux-only.test.ts finds tests that should use this file.
 
 import { describeIf, itIf, skipWithout, type TestBody } from './skip.ts'
 
 const NEED = 'Linux'
 
-/** For a test that runs everywhere, and checks more on Linux. */
+/** Whether this is Linux. Use it in a test that runs on all systems, but has extra checks on Linux. */
 export const isLinux: boolean = process.platform === 'linux'
 
 /** `describe` for tests that need Linux. Elsewhere, `body` still runs, but its hooks and tests do not. */

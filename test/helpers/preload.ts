@@ -18,7 +18,7 @@ export function preload(context: Mocha.Context, source: string): NodeJS.ProcessE
 /** Compiles a library for LD_PRELOAD, and returns its path. It needs Linux and a compiler. */
 export function compileLibrary(source: string): string {
   const library = join(temporaryFolder(), 'preloaded.so')
-  // Without a dependency on glibc, it also loads in a Node that uses musl
+  // Do not link against glibc, so that the library also loads in a Node that uses musl
   const options = ['-shared', '-fPIC', '-nostdlib', '-fno-builtin', '-fno-stack-protector']
   execFileSync('cc', [...options, '-o', library, '-xc', '-'], { input: source })
   return library

@@ -1,5 +1,5 @@
-//  A library for LD_PRELOAD. It holds the clocks of a process back, as the file CZMQ_TEST_CLOCK prescribes.
-//  shared-clock.ts writes that file.
+//  A library for LD_PRELOAD that delays the clocks of a process. It reads its setting from the file named by
+//  CZMQ_TEST_CLOCK, which shared-clock.ts writes.
 
 #include <fcntl.h>
 #include <stdint.h>
@@ -12,12 +12,12 @@
 
 #define NS_PER_SECOND 1000000000
 
-//  The monotonic time is the real one minus `lag`, but at most `limit`. Both are in nanoseconds.
+//  The process sees the real monotonic time minus `lag`, but at most `limit`. Both fields are in nanoseconds.
 typedef struct {
     int64_t lag, limit;
 } setting_t;
 
-//  Two copies, because the file is not written atomically
+//  The file is not written atomically, so it holds two copies of the setting. Readers retry until they match.
 static const volatile setting_t *s_settings;
 
 __attribute__ ((constructor)) static void
@@ -64,7 +64,7 @@ clock_gettime (clockid_t clock, struct timespec *time)
     return 0;
 }
 
-//  Date.now() uses this function, and leases use Date.now()
+//  Replaced too, because Date.now() calls gettimeofday, and leases expire by Date.now()
 int
 gettimeofday (struct timeval *time, void *zone)
 {

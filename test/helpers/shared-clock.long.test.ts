@@ -19,7 +19,9 @@ describeOnLinux('the shared clock', () => {
     child.send('read')
     return (await once(child, 'message'))[0]
   }
-  /** Returns how far the clock that is further ahead has advanced since `start`. */
+  /**
+   * Returns the time that has elapsed since `start`, by whichever of the child's clocks has advanced most.
+   */
   const measureSince = async (start: number[]): Promise<number> =>
     Math.max(...(await readClocks()).map((each, index) => each - (start[index] ?? 0)))
 

@@ -1,6 +1,6 @@
-// A clock for child processes that stands still while one of their threads, or this process, is stalled. With
-// it, a timeout, lease or heartbeat expires only for the process that the test has suspended, killed or
-// disconnected. Fake timers cannot do this, because heartbeats run in native threads.
+// A clock that child processes share. The clock stops while any of their threads, or this process, is
+// stalled. So a timeout, lease or heartbeat expires only for the process that the test has suspended, killed
+// or disconnected. Fake timers cannot do this, because heartbeats run in native threads.
 
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
@@ -24,13 +24,13 @@ const hasSharedClock = (): boolean => isLinux && hasCompiler()
 const markerOf = (pid: number | undefined): string => `${process.env.CZMQ_TEST_CLOCK}.${pid}`
 
 /**
- * The clock of all processes that are started until it is closed. Without Linux or a C compiler, they keep the
- * real clock.
+ * Child processes use this clock if they are started between its creation and `close`. Without Linux or a C
+ * compiler, they use the real clock.
  */
 export class SharedClock {
-  /** The CPU time at the last tick of each thread that was not sleeping then. */
+  /** For each thread that was not sleeping at the last tick, its CPU time at that tick. */
   #cpuTimes = new Map<string, string>()
-  /** The time is the real one minus the lag, but at most the limit. */
+  /** Child processes see the real time minus `#lag`, but at most `#limit`. */
   #lag = 0n
   #limit = process.hrtime.bigint()
   #timer: NodeJS.Timeout | undefined
@@ -39,7 +39,7 @@ export class SharedClock {
   constructor() {
     if (!hasSharedClock()) return
     library ??= compileLibrary(readFileSync(join(import.meta.dirname, 'shared-clock.c'), 'utf8'))
-    // Programs may run as other users
+    // Make the folder readable for all, because child processes may run as other users
     chmodSync(dirname(library), 0o755)
     const path = join(dirname(library), 'time')
     writeFileSync(path, '', { flag: 'a' })
@@ -65,11 +65,13 @@ export class SharedClock {
       .filter((each) => /\) [RDT] /.test(readProc(`${each}/stat`)))
     const before = this.#cpuTimes
     this.#cpuTimes = new Map(threads.map((each) => [each, readProc(`${each}/schedstat`).split(' ')[0] ?? '']))
-    // A kernel without these statistics reports nothing, or 0
+    // Ignore a missing or zero CPU time, which means that the kernel has no scheduler statistics
     return [...this.#cpuTimes].some(([thread, time]) => Number(time) > 0 && before.get(thread) === time)
   }
 
-  /** Stops the clock for good, so end its processes first. */
+  /**
+   * Stops the clock permanently. End the processes that use the clock first, because their timers stop too.
+   */
   close(): void {
     clearInterval(this.#timer)
     delete process.env.CZMQ_TEST_CLOCK
@@ -102,7 +104,10 @@ function listDescendants(pid: number): number[] {
   return children.flatMap((each) => [each, ...listDescendants(each)])
 }
 
-/** Stops a process, and lets the shared clock run on without it. */
+/**
+ * Suspends a process with SIGSTOP. The shared clock keeps running, and does not treat this process as
+ * stalled.
+ */
 export function suspend(child: ChildProcess): void {
   if (process.env.CZMQ_TEST_CLOCK) writeFileSync(markerOf(child.pid), '')
   child.kill('SIGSTOP')
@@ -115,8 +120,8 @@ export function resume(child: ChildProcess): void {
 }
 
 /**
- * `it` for a test whose own process needs the {@link SharedClock}, too. A library cannot be preloaded later, so
- * the test runs in a new process.
+ * `it` for a test whose own process needs the {@link SharedClock}, too. A library cannot be preloaded into a
+ * running process, so the test runs in a new process.
  */
 export function itWithSharedClock(title: string, body: Mocha.AsyncFunc): void {
   it(title, async function () {
@@ -125,7 +130,8 @@ export function itWithSharedClock(title: string, body: Mocha.AsyncFunc): void {
     const [, mocha = '', ...options] = process.argv
     const hooks = options.filter((each) => each.startsWith('--require='))
     const selection = [`--timeout=${limit}`, `--fgrep=${test.fullTitle()}`, test.file ?? '']
-    // The new process applies the test's time limit, by the slower clock
+    // The child enforces the test's timeout by the shared clock, which can run slowly, so allow more real
+    // time here
     this.timeout(4 * limit)
     const clock = new SharedClock()
     try {

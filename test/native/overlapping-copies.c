@@ -1,5 +1,5 @@
-//  The string functions in which Apple's C library kills a process whose source and destination overlap. Its
-//  memcpy allows an overlap.
+//  Replacements for the string functions that, in Apple's C library, kill the process if source and
+//  destination overlap. memcpy is not replaced, because Apple's version allows an overlap.
 
 #include <stddef.h>
 #include <stdint.h>

@@ -1,4 +1,5 @@
-// The packages for macOS are built from the same sources as this one, and no test can run them here.
+// Tests the Linux package under Apple's rules for overlapping copies. The macOS packages are built from the
+// same sources, but cannot run on Linux.
 
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'

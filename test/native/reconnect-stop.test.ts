@@ -18,7 +18,7 @@ function disconnectFromAnother(socket: Push): void {
   socket.disconnect('ipc://another')
 }
 
-/** Resolves to the events that tell what a socket does after its connection was refused. */
+/** Connects a socket, and resolves to the types of its first `count` events for that endpoint. */
 async function connectAndWatch(socket: Push, endpoint: string, count: number): Promise<string[]> {
   const types: string[] = []
   const events = socket.events

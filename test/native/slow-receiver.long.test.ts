@@ -53,7 +53,10 @@ async function connectPeer(socket: Dealer, address = 'tcp://127.0.0.1:*') {
   return peer
 }
 
-/** Resolves when libzmq has dropped a silent peer that has a longer timeout than the tested sockets. */
+/**
+ * Waits until the tested sockets' heartbeat timeout has certainly passed. It connects a silent peer to a
+ * socket with a longer timeout, and waits until libzmq drops that peer.
+ */
 async function outlastHeartbeatTimeout(): Promise<void> {
   const witness = open(new Dealer({ heartbeatInterval: 100, heartbeatTimeout: TIMEOUT_MS * 1.5 }))
   await once(await connectPeer(witness), 'close')
@@ -86,7 +89,7 @@ describePatched('a slow receiver with a native package', () => {
     const text = 'x'.repeat(20)
     for (const byte of zmtp.frame(text)) {
       peer.write(Buffer.of(byte))
-      // The next PING: 22 of them take longer than the timeout
+      // Wait for a PING after each of the 22 bytes, so that the frame takes longer than the heartbeat timeout
       await once(peer, 'data')
     }
     assert.deepEqual(await receiveTasks(receiver, 1), [text])

@@ -21,7 +21,8 @@ describe('the message that a proxy holds', () => {
     const receiver = open(new Pull())
     const address = await join(to, receiver, 'inproc')
     message.copyFrom(frames)
-    // A send processes commands about once a millisecond, so usually a later frame notices the departure
+    // While sending, libzmq processes commands only about once a millisecond. This send restarts that
+    // interval, so that libzmq usually notices the disconnection in the middle of the long message
     await to.send('')
     receiver.disconnect(address)
     const isSent = message.send(internals(to).core.pointer, internals(capture).core.pointer)

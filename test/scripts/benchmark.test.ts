@@ -11,7 +11,10 @@ describe('the method of the benchmarks', () => {
     beforeEach(() => Object.defineProperty(performance, 'now', { value: () => now, configurable: true }))
     afterEach(() => Reflect.deleteProperty(performance, 'now'))
 
-    /** Returns a contestant whose milliseconds per operation depend on the operations that it has done. */
+    /**
+     * Returns a simulated runner. `cost` maps the number of completed operations to the next one's duration
+     * in ms.
+     */
     function simulate(cost: (done: number) => number): Runner {
       let done = 0
       return {

@@ -272,7 +272,10 @@ describe('a bundled program', function () {
     })
   }
 
-  /** Lays out packages as pnpm does: the project sees only `direct`, and dependencies are beside real folders. */
+  /**
+   * Lays out packages as pnpm does. Only the package `direct` is linked into the project's node_modules; its
+   * dependencies are next to its real folder in the store.
+   */
   function installLikePnpm(direct: string): string {
     rmSync(join(folder, 'node_modules/koffi'))
     const store = join(folder, 'node_modules/.pnpm/czmq/node_modules')

@@ -17,7 +17,7 @@ let project = ''
 const run = (program: string, args: string[], cwd = project): string =>
   execFileSync(program, args, { cwd, env, encoding: 'utf8', stdio: 'pipe' }).trim()
 
-/** Runs the script in the project, and returns its messages. */
+/** Runs the script in the project, and returns its stderr. */
 function install(...options: string[]): string {
   const args = [SCRIPT, ...options, ...NPM_OPTIONS]
   const { status, stderr } = spawnSync(process.execPath, args, { cwd: project, env, encoding: 'utf8' })
@@ -25,7 +25,10 @@ function install(...options: string[]): string {
   return stderr
 }
 
-/** Creates a project whose installation is restored from only the lock file and the tarballs. */
+/**
+ * Creates a project, runs the script in it, and then reinstalls from only the lock file and the tarballs.
+ * Returns the script's stderr.
+ */
 function createProject(...options: string[]): string {
   project = realpathSync(temporaryFolder())
   const messages = install(...options)

@@ -6,7 +6,7 @@ import { findUnguardedLines } from './linux-uses.ts'
 const ROOT = join(import.meta.dirname, '../..')
 const TEST_FOLDERS = ['test', ...['remote', 'engine', 'device'].map((name) => `packages/${name}/test`)]
 
-/** Helpers and programs that need Linux. The tests that use them must say so. */
+/** Helpers and programs that need Linux. The tests that use them must be marked as Linux-only. */
 const LINUX_HELPERS = [
   ...[
     'test/helpers/epoll.ts',

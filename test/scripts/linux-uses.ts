@@ -2,7 +2,7 @@
 
 import ts from 'typescript'
 
-/** What only Linux has. Only strings are searched, so comments may name these. */
+/** Matches the paths, programs and names that exist only on Linux. Comments are not searched. */
 const LINUX_ONLY = /(?<![\w.])\/proc\b|\/dev\/full|\bunshare\b|\bprlimit\b|LD_PRELOAD|['"]lo['"]/
 const LINUX_BLOCK = /^(itOnLinux|describeOnLinux|describeNetwork)$/
 /** A statement after which the rest of a block runs only on Linux. */
@@ -30,7 +30,7 @@ function isGuarded(node: ts.Node, tokens: ts.Node[], visited: Set<ts.Node>): boo
   const { parent } = node
   if (ts.isSourceFile(node)) return false
   if (guards(parent, node)) return true
-  const name = findHarmlessName(node)
+  const name = findDeclaredName(node)
   if (name && !visited.has(node)) {
     const uses = tokens.filter((each) => each !== name && ts.isIdentifier(each) && each.text === name.text)
     const inside = new Set([...visited, node])
@@ -51,8 +51,11 @@ function guards(parent: ts.Node, child: ts.Node): boolean {
   return parent.statements.some((each) => each.pos < child.pos && LINUX_STATEMENT.test(each.getText()))
 }
 
-/** Returns the name of a function or string. Its declaration does nothing, so only its uses need a guard. */
-function findHarmlessName(node: ts.Node): ts.Identifier | undefined {
+/**
+ * If a node declares a function or a string, returns the declared name. Such a declaration runs nothing, so
+ * only the uses of the name need a guard.
+ */
+function findDeclaredName(node: ts.Node): ts.Identifier | undefined {
   if (ts.isFunctionDeclaration(node)) return node.name
   if (!ts.isVariableDeclaration(node) || !ts.isIdentifier(node.name) || !node.initializer) return undefined
   const kinds = [ts.isArrowFunction, ts.isStringLiteral, ts.isTemplateLiteral]

@@ -14,7 +14,7 @@ import { temporaryFolder } from '../helpers/folder.ts'
 const CZMQ = { name: 'czmq', folder: '.' }
 const REMOTE = { name: '@czmq/remote', folder: 'packages/remote' }
 const OWN_FILES = ['README.md', 'docs/guide/sockets.md', 'examples/deploy/Dockerfile']
-/** What following the deployment guide leaves behind. */
+/** Files that a user creates by following the deployment guide. They must never be published. */
 const STRAY_FILES = [
   'examples/deploy/app/.npmrc',
   'examples/deploy/keys.old/secret/admin_secret',
@@ -106,7 +106,7 @@ describe('the published pages', () => {
     it(`of ${own.name} are known files, and work without a clone`, () => {
       const { files, read } = stage(thisMachine().project, own)
       assert.ok(files.includes('README.md'))
-      // npm leaves this file out
+      // Ignore .gitignore, because npm never packs it
       assert.deepEqual(
         files.filter((path) => !path.endsWith('.gitignore') && !isExpectedFile(own.name, path)),
         [],

@@ -47,7 +47,7 @@ describe('a handler that keeps throwing for a client', () => {
       assert.ok(stdout.startsWith(`CZMQ_HANDSHAKE ${address}: ${WARNING}`), stdout)
     await scene.warning(new RegExp(WARNING))
 
-    // Three calls without a pause, and five more until the pause is 5 s
+    // The backoff allows three calls without a pause, five more while the pause grows, and then one every 5 s
     const duration = (callTimes.at(-1) ?? 0) - (callTimes[0] ?? 0)
     assert.ok(callTimes.length <= 8 + duration / 5000, `${callTimes.length} calls in ${duration} ms`)
     const other = scene.push()

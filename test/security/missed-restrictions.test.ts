@@ -33,7 +33,10 @@ describe('a restriction that does not reach a socket', () => {
     scene.close()
   })
 
-  /** Does not wait for the event loop, like a program with blocking calls. */
+  /**
+   * Returns the warnings so far. It does not yield to the event loop, because a blocking program would not
+   * either.
+   */
   const warnings = (): string[] =>
     scene.warnings
       .filter((each) => 'code' in each && each.code === 'CZMQ_AUTHENTICATION')

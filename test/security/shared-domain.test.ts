@@ -25,7 +25,7 @@ describe('curveServer() with a named zapDomain', () => {
   })
   afterEach(() => scene.close())
 
-  /** The statuses of Ada and the guest. */
+  /** Connects as Ada and as the guest, and resolves to the two ZAP statuses. */
   const statuses = (address: string): Promise<number[]> =>
     Promise.all([ada, guest].map((each) => statusAt(scene.connect(address, each))))
 

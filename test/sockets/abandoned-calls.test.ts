@@ -19,7 +19,10 @@ describe('a relaxed Request', () => {
     for (let request = server.tryReceive(); request; request = server.tryReceive()) server.trySend(request)
   }
 
-  /** Resolves to the reply, or to the code of the error. The reply arrives before `receive` is called. */
+  /**
+   * Sends a request, and resolves to the reply or the error code. The reply arrives before `receive` is
+   * called.
+   */
   async function ask(text: string): Promise<string> {
     const sending = client.send(text)
     echo()

@@ -47,7 +47,10 @@ const sendWithZsock = (address: string): string => `
   for (let count = 0; count < ${MESSAGE_COUNT}; count++) zstr.send(socket, 'x'.repeat(200))
   console.log('sent')`
 
-/** Sends more than the receiver's system accepts, but less than the buffers of both sides hold. */
+/**
+ * Returns a program that sends more data than the receiver's kernel buffer holds, but less than the kernel
+ * buffers of both sides hold together.
+ */
 const sendBacklog = (address: string, options: string): string => `
   const socket = new Push(${options})
   socket.connect('${address}')
@@ -122,7 +125,8 @@ describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win3
         const lingers = isPatched ? [200_000, -1] : [200_000, 2 ** 31 - 1]
         const patient = lingers.map((linger) => start(sendBacklog(address, `{ linger: ${linger} }`)))
         await Promise.all(patient.map(({ hasOutput }) => hasOutput))
-        // A later sender with the default linger shows that the limit has passed
+        // Wait until the exit timeout has passed, by running another sender with the default linger until it
+        // gives up
         await run(sendBacklog(address, '{}'))
         for (let count = 0; count < BACKLOG_COUNT * (lingers.length + 1); count++) await sink.receive()
         for (const { outcome } of patient) assert.doesNotMatch((await outcome).stderr, /may be lost/)
@@ -141,12 +145,14 @@ describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win3
           for (let count = 0; count < ${BACKLOG_COUNT}; count++) zstr.send(socket, String(count).padEnd(100))
           console.log('sent')`)
           await hasOutput
-          // A later sender with the default linger shows that the limit has passed
+          // Wait until the exit timeout has passed, by running another sender with the default linger until it
+          // gives up
           await run(sendBacklog(await idle.bind(ANY_ENDPOINT), '{}'))
           for (let count = 0; count < BACKLOG_COUNT; count++) {
             const [peer = '', task] = await worker.receive()
             assert.equal(Number(task), count)
-            // This reply would reset a connection that the sender has given up
+            // If the sender had already closed the connection, this reply would cause a reset and lose the
+            // other tasks
             if (count === 0) await worker.send([peer, 'started'])
           }
           assert.doesNotMatch((await outcome).stderr, /lost/)

@@ -66,7 +66,8 @@ describe('a send that waits for a live peer', () => {
       if (client.trySend('more')) accepted++
       await nextIteration()
     }
-    // libzmq's queue, the high-water mark, one batch, and the message that ZMQ_EVENTS has taken
+    // The limit is the sum of libzmq's queue, the high-water mark, one batch, and the message that ZMQ_EVENTS
+    // prefetches
     assert.ok(accepted <= 4 + 2 + 256 + 1, String(accepted))
   })
 })

@@ -39,7 +39,7 @@ describe('reading ahead', () => {
       await nextIteration()
     }
     await quiet.send('quiet')
-    // Without the addon, an idle socket would notice the message only after 50 ms
+    // Reading `readable` makes the socket notice the message now. Without the addon, that could take 50 ms
     assert.ok(pull.readable)
     assert.ok((await pull.receiveMany(2)).map(String).includes('quiet'))
   })

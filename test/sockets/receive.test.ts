@@ -406,7 +406,7 @@ describe('receive', () => {
       setTimeout(tick, 1)
       const feed = (async () => {
         while (!ended) await push.send('x')
-        // The reader may have caught up, and be waiting
+        // Send one more message, because the reader may have emptied the queue and be waiting
         await push.send('last')
       })()
       while (!ended) await read(pull)

@@ -122,7 +122,8 @@ describe('a client that fails authentication', () => {
       socket.events.on('handshake:error:auth', () => undefined)
       const ended = new Promise((resolve) => socket.events.on('end', resolve))
       socket.connect(address)
-      // On a busy machine, the rejection can remove the queue before this send
+      // Count only the sends that succeed. On a busy machine, the rejection can remove the queue before this
+      // send
       if (socket.trySend('lost')) count++
       // Blocks until the client has been rejected, so that the event is still unread
       assert.equal(zmonitor.recv(monitor)?.event, 'DISCONNECTED')

@@ -1,4 +1,4 @@
-// What errors and warnings tell the program, and the cases in which a send reports nothing.
+// Tests the contents of errors and warnings, and the cases in which a send reports no error.
 
 import assert from 'node:assert/strict'
 import { Context, Publisher, Pull, Push, XSubscriber } from '../../src/index.ts'

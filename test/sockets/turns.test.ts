@@ -29,7 +29,8 @@ describe('an event loop iteration with asynchronous sockets', () => {
   })
 
   it('ends after a few hundred small messages', async () => {
-    // Stop the sockets' clock. On a busy machine, their limit of time would end the iteration first
+    // Freeze the clock that sockets read. On a busy machine, the time slice would otherwise end before the
+    // message limit is reached
     const { uptime } = process
     const now = uptime()
     process.uptime = () => now

@@ -23,7 +23,8 @@ describe('zchunk functions, when memory is short,', () => {
         codeOf(() => zarmour.encode(armour, large)),
         zchunk.strdup(small),
       )`
-    // Each further arena of malloc would take half of the address space that is left for V8
+    // Limit malloc to one arena, because each further arena would take half of the address space that is left
+    // for V8
     const { stdout, stderr, code } = await runCode(program, { env: { MALLOC_ARENA_MAX: '1' } })
     assert.deepEqual([stdout, stderr, code], ['ENOMEM ENOMEM ENOMEM ENOMEM abc\n', '', 0])
   })

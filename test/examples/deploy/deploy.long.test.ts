@@ -31,7 +31,9 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     deployment
       .runAsAdmin('curl', '--silent', '--write-out', '%{http_code}', ...options, GATEWAY + path)
       .succeeded()
-  /** For responses that depend on the gateway's periodic probes. */
+  /**
+   * Repeats a request until the response matches. Some responses change only after the gateway's next probe.
+   */
   const waitForResponse = (pattern: RegExp, path: string, ...options: string[]): Promise<void> =>
     until(async () => pattern.test(await get(path, ...options)), {
       description: `${pattern} in ${path}`,
@@ -42,7 +44,8 @@ function testCommands(unitsOf: (folder: string) => Unit[]): void {
     network = Network.make() ?? skipWithout(this, 'root, for network namespaces')
     network.enableLoopback()
     deployment = new Deployment({ network, folder }, unitsOf(folder))
-    // The services keep the example's timeouts and heartbeats, which a stall would exceed
+    // Use the shared clock, because the services run with the example's timeouts and heartbeats, which would
+    // expire if the machine stalled
     clock = new SharedClock()
     await deployment.start()
   })

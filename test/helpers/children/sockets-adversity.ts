@@ -63,7 +63,10 @@ const programs: Record<string, () => Promise<unknown>> = {
     await once(process, 'never')
   },
 
-  /** Measures the CPU time of waiting sockets in the quieter of two half seconds, because V8 may still be compiling. */
+  /**
+   * Measures the CPU time that waiting sockets use in half a second. It reports the lower of two
+   * measurements, because V8 may still be compiling during the first.
+   */
   idle: async () => {
     const pulls: Pull[] = []
     for (const _ of upTo(COUNT)) {

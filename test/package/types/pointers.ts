@@ -1,4 +1,5 @@
-// Only compiled: a `void *` can be compared with any pointer, but needs a cast for anything else.
+// This file is only type-checked. A `void *` can be compared with any pointer, but needs a cast to be used as
+// a pointer of another type.
 
 import { C, type Pointer } from '../../../src/index.ts'
 

@@ -10,7 +10,7 @@ export interface AnyAuthenticator {
   plain(domain: string, file: string): void
   curve(domain: string, clients: string | Certificate[]): void
   close(): void
-  /** Only for the classes. */
+  /** The `Authenticator`, if the level is `classes`. */
   readonly object?: Authenticator
 }
 

@@ -15,7 +15,7 @@ const SCRIPT_COUNT = Number(process.env.AUTH_SCRIPTS ?? 15)
 describeOnLinux('authentication in generated scripts', function () {
   this.timeout(SCRIPT_COUNT * 40_000)
   let scene: Scene
-  // The scripts cause warnings on purpose, and a scene keeps them from being printed
+  // The scripts cause warnings on purpose, and `Scene` keeps them from being printed
   beforeEach(() => {
     scene = new Scene()
   })

@@ -14,7 +14,10 @@ export const PASSWORDS = [
 ] as const
 const FILE_NAMES = ['one', 'two.key', 'team/one', 'a b é', '.hidden', 'one.old_secret'] as const
 
-/** Changes the directories of clients and the password files, on disk and in the model. Each step returns its log line. */
+/**
+ * Changes the certificate directories and password files, both on disk and in the model. Each method that
+ * makes a change returns a line for the log.
+ */
 export class Files {
   readonly #home: string
   readonly #state: State
@@ -31,7 +34,7 @@ export class Files {
     return join(this.#home, ...names)
   }
 
-  /** Returns anybody but Eve, who is never allowed by name. */
+  /** Returns a random person other than Eve, who is never on a list of allowed clients. */
   pickPerson(): Person {
     return this.#random.pick('ada', 'bob', 'cyd')
   }
@@ -62,7 +65,9 @@ export class Files {
     return `${folder}/${name} is removed`
   }
 
-  /** Removes a directory, and usually puts a new one, or a link to it, in its place. */
+  /**
+   * Removes a directory, and usually replaces it with a new directory or a symbolic link to a new directory.
+   */
   replaceFolder(
     folder: string = this.#random.pick('A', 'B'),
     keepsMissing = this.#random.chance(25),

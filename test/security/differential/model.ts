@@ -1,6 +1,6 @@
 import { Certificate } from '../../../src/index.ts'
 
-/** Whom a server admits, according to `docs/guide/security.md`. */
+/** A model of which clients a server accepts, according to `docs/guide/security.md`. */
 
 export const PEOPLE = {
   ada: Certificate.generate(),
@@ -28,7 +28,10 @@ export interface Server {
   readonly mechanism: Mechanism
   readonly domain: string
   readonly enforces: boolean
-  /** The settings of `curveServer`. `allow` is null once their authenticator is closed. */
+  /**
+   * The options that were passed to `curveServer`, if any. `allow` becomes null when the authenticator is
+   * closed.
+   */
   readonly own: { allow: Clients | null; readonly rejects: Person | null } | null
 }
 
@@ -46,18 +49,24 @@ export interface State {
   authenticator: AuthenticatorState | null
   /** The open servers, oldest first. */
   readonly servers: Server[]
-  /** The files of each directory of clients that exists. */
+  /** The files in each existing certificate directory. */
   readonly folders: Map<string, Map<string, Entry>>
   /** The lines of each password file that exists. */
   readonly passwords: Map<string, [Person, string][]>
 }
 
-/** The result of a connection attempt. For an accepted client, it has what the server sees. */
+/**
+ * The result of a connection attempt. For an accepted client, it includes the metadata that the server
+ * receives.
+ */
 export type Result =
   | { readonly status: 200; readonly user: string; readonly name: string }
   | { readonly status: number }
 
-/** The status of a client whose connection is closed without a reason, which is also how it sees 300. */
+/**
+ * The status for a connection that is closed without a reason. A client cannot distinguish that from ZAP
+ * status 300.
+ */
 export const CLOSED = 300
 /** The ranges of addresses that scripts allow and deny, and whether they include the clients' address. */
 export const RANGES = { '127.0.0.1': true, '192.0.2.1': false, '127.0.0.0/30': true, '127.0.0.2/31': false }
@@ -118,7 +127,10 @@ function curveSettings(
   return shared?.allow === allow ? shared : { allow, rejects: null }
 }
 
-/** Returns the certificates that count, in the order of their file names; null if their directory is missing. */
+/**
+ * Returns the certificates that the authenticator reads, in the order of their file names; null if their
+ * directory is missing.
+ */
 export function entriesOf({ folders }: State, clients: Clients): readonly Entry[] | null {
   if ('any' in clients) return []
   if ('list' in clients) return clients.list

@@ -39,7 +39,10 @@ export interface ScriptOptions {
   readonly level: Level
   readonly random: Random
   readonly folder: string
-  /** Null for the classes, whose domains and handlers libczmq lacks. */
+  /**
+   * Null for the level `classes`, which cannot be compared with libczmq, because libczmq lacks domains and
+   * handlers.
+   */
   readonly askC: AskC | null
   readonly counts: Counts
 }
@@ -54,7 +57,7 @@ interface OpenServer extends Server {
 const STEP_COUNT = 16
 const MAX_SERVERS = 3
 
-/** A random series of an administrator's steps. After each step, clients try all servers. */
+/** A random series of configuration changes. After each change, clients try to connect to all servers. */
 export class Script {
   readonly #options: ScriptOptions
   readonly #random: Random
@@ -152,7 +155,7 @@ export class Script {
     if (!state) return null
     const list = this.#random.pick('allow', 'deny')
     const { askC } = this.#options
-    // libczmq has no ranges
+    // Use single addresses when comparing with libczmq, which does not support ranges
     const range =
       askC || this.#random.chance(50)
         ? this.#random.pick('127.0.0.1', '192.0.2.1')
@@ -252,8 +255,9 @@ export class Script {
   }
 
   /**
-   * Makes libczmq read its files again, because it notices changes only after a second. Returns false if it
-   * would abort: for a damaged certificate, or for two with the same key.
+   * Makes libczmq read its files again, because it notices changes only after a second. Returns false if
+   * there is no libczmq to compare with, or if libczmq would abort: for a damaged certificate, or for two
+   * with the same key.
    */
   async #refreshC(): Promise<boolean> {
     const { askC } = this.#options
@@ -271,7 +275,7 @@ export class Script {
   async #probe(server: OpenServer, isComparable: boolean): Promise<void> {
     const { counts } = this.#options
     const client = this.#pickClient(server)
-    // libzmq leaves such a handshake open until it times out after 30 s
+    // Skip this case, because libzmq leaves the handshake open until it times out after 30 s
     if (server.mechanism === 'NULL' && server.enforces && !this.#state.authenticator) return
     const ours = await attempt(this.#clientContext, client, server.ours)
     const describe = (judge: string, result: object) =>
@@ -286,7 +290,8 @@ export class Script {
     if (!isComparable || !server.theirs) return
     let theirs = await attempt(this.#clientContext, client, server.theirs)
     counts.comparedWithC++
-    // libczmq has no status 300, and sets no User-Id if it allows any key
+    // Allow for two known differences: libczmq never uses status 300, and sets no User-Id if it allows any
+    // key
     if (ours.status !== 200 && theirs.status !== 200) return
     const allowsAny =
       server.mechanism === 'CURVE' && 'any' in (this.#state.authenticator?.curve.get('*') ?? {})
@@ -312,7 +317,8 @@ function rejecting(person: Person): AuthenticationHandler {
 
 async function bind(socket: Pull): Promise<Target> {
   const address = await socket.bind('tcp://127.0.0.1:*')
-  // `bind` monitors the socket for one iteration, and a monitor can stall a handshake without an authenticator
+  // Wait until `bind` has stopped monitoring the socket, which takes one event loop iteration. Without an
+  // authenticator, a monitor can stall a handshake
   for (const _ of [1, 2]) await new Promise(setImmediate)
   const receive = async () => {
     using message = await types.Message.recv(socket, { timeout: 60_000 })

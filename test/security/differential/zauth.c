@@ -1,5 +1,5 @@
-//  Runs libczmq's zauth and PULL servers. Reads one command a line, with tabs between its fields, and prints
-//  one line in the same form for each.
+//  Runs libczmq's zauth and PULL servers. Reads one command per line from stdin, and prints one reply line
+//  for each command. Tabs separate the fields of a line.
 
 #include <czmq.h>
 

@@ -6,7 +6,7 @@ import type { Subscriber } from '../../../src/index.ts'
 import { nextIteration, upTo } from '../ends.ts'
 import { pickShape } from './ledger.ts'
 import { EXACT_STYLES, READ, type ReadStyle, receiveWithoutOptions } from './reading.ts'
-import { type AnySocket, ignoreGivingUp, type Script } from './script.ts'
+import { type AnySocket, ignoreTimeoutOrAbort, type Script } from './script.ts'
 
 const STEPS = 16
 const NO_WAITING = { receiveTimeout: 0 }
@@ -33,12 +33,12 @@ async function read(
 ): Promise<Buffer[][]> {
   const messages: Buffer[][] = []
   const reader = { left: count, isSlow, options: {}, handle: (message: Buffer[]) => messages.push(message) }
-  await (script.isCzmq ? READ[style] : receiveWithoutOptions)(socket, reader).catch(ignoreGivingUp)
+  await (script.isCzmq ? READ[style] : receiveWithoutOptions)(socket, reader).catch(ignoreTimeoutOrAbort)
   script.log.push(`${style} ${count}${isSlow ? ' slowly' : ''}`)
   return messages
 }
 
-/** Two sockets send to each other, and ask whether they are ready. */
+/** Two sockets send to each other, and the script logs their `readable` and `writable`. */
 export async function exchange(script: Script): Promise<void> {
   const { random, ledger, log } = script
   const types = random.pick(['Pull', 'Push'], ['Pair', 'Pair'], ['Dealer', 'Dealer'], ['Router', 'Dealer'])
@@ -135,12 +135,12 @@ export async function topics(script: Script): Promise<void> {
       subscriber.subscribe(topic)
     }
   }
-  // libzmq conflates subscriptions too, so such a socket keeps a single one
+  // With conflate, use a single subscription, because libzmq conflates subscription messages too
   for (const topic of conflate ? [''] : ['A', 'B']) toggle(topic)
   for (const _ of upTo(2 * STEPS)) {
     const action = random.pick('send', 'read', 'read', 'toggle', 'toggle', 'yield')
     if (action === 'send') {
-      // Lets the publisher see the subscriptions
+      // Reading `writable` makes the publisher process the pending subscriptions
       void publisher.writable
       for (const _message of upTo(random.pick(1, 3, 40)))
         await publisher.send(

@@ -1,4 +1,5 @@
-// Clients of an echo server leave with unread messages, and successors take their id or place.
+// Scripts in which a client disconnects before an echo server has read its messages. A new client then
+// connects, with the same routing id if the socket type has routing ids.
 
 import assert from 'node:assert/strict'
 import { upTo } from '../ends.ts'
@@ -21,7 +22,7 @@ export async function departures(script: Script): Promise<void> {
 
 async function replaceClient(script: Script, [type, options, clientType]: Setup): Promise<void> {
   const { random } = script
-  // Windows discards the system's buffer after a reset
+  // Do not overflow the queue on Windows, which discards a connection's buffered data after a reset
   const overflows = random.chance(40) && process.platform !== 'win32'
   const unread = overflows ? 60 : random.pick(0, 1, 3, 40)
   const dropsReplies = clientType === 'Dealer' && !('mandatory' in options)

@@ -4,8 +4,8 @@ import { nextIteration, upTo } from '../ends.ts'
 import type { Script } from './script.ts'
 
 /**
- * A Dish changes its groups while it has a backlog. It must always get the next message of a group that it is
- * in. It stays in the group `control`.
+ * A Dish joins and leaves groups while it has a backlog. Each receive must return the next message of a
+ * currently joined group. The Dish never leaves the group `control`.
  */
 export async function groups(script: Script): Promise<void> {
   const { random, log } = script
@@ -15,7 +15,7 @@ export async function groups(script: Script): Promise<void> {
   const events = script.closeAtEnd(dish.events)
   const disconnected = new Promise((resolve) => events.on('disconnect', resolve))
   dish.connect(await script.bind(radio, 'tcp'))
-  // Only a message that arrives shows that the Radio knows of a group
+  // Send probes until one arrives, because nothing else shows that the Radio has processed a join
   for (const group of [...joined, 'control']) {
     dish.join(group)
     let hasArrived = false

@@ -3,7 +3,9 @@ import { EventEmitter, once } from 'node:events'
 import type { MessageLike } from '../../../src/index.ts'
 import type { Random } from '../../helpers/random.ts'
 
-/** The frames that follow a message's id. They depend on the id, so that frames of two messages cannot match. */
+/**
+ * The frames that follow a message's id. They depend on the id, so that a mix-up of two messages is detected.
+ */
 const SHAPES = {
   single: () => [],
   parts: (id) => [`é€😀${id}`, new TextEncoder().encode(`..${id}..`).subarray(2, -2)],
@@ -71,7 +73,10 @@ export class Ledger {
     for (const id of this.#outstanding) if (this.#find(id).sender === sender) this.#settle(id)
   }
 
-  /** Resolves when all messages have arrived. It uses no socket, which would hide a missed wake-up. */
+  /**
+   * Resolves when all messages have arrived. It does not touch any socket, because that could hide a missed
+   * wake-up.
+   */
   async allArrived(): Promise<void> {
     if (this.#outstanding.size > 0) await once(this.#emitter, 'empty')
   }

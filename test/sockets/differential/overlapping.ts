@@ -1,5 +1,5 @@
-// Scripts for czmq alone, whose calls overlap, time out and are aborted. The ledger judges them. A missed
-// wake-up shows as a script that does not end.
+// Scripts with calls that overlap, time out and are aborted. They run only with czmq, and `Ledger` checks
+// their messages. A missed wake-up makes a script hang.
 
 import assert from 'node:assert/strict'
 import { type MessageLike, Proxy as MessageProxy } from '../../../src/index.ts'
@@ -7,8 +7,8 @@ import { isPatched } from '../../helpers/patched.ts'
 import type { Random } from '../../helpers/random.ts'
 import { nextIteration, upTo } from '../ends.ts'
 import { pickShape } from './ledger.ts'
-import { LEAVABLE_STYLES, READ, type ReadStyle } from './reading.ts'
-import { type AnySocket, ignoreGivingUp, pickLimit, type Script } from './script.ts'
+import { READ, type ReadStyle, STOPPABLE_STYLES } from './reading.ts'
+import { type AnySocket, ignoreTimeoutOrAbort, pickWaitOptions, type Script } from './script.ts'
 
 type Handler = (message: Buffer[]) => void
 
@@ -17,22 +17,24 @@ function pickMarks(random: Random, ...names: ('send' | 'receive')[]): object {
   return Object.fromEntries(names.map((name) => [`${name}HighWaterMark`, random.pick(1, 3, 50)]))
 }
 
-/** Reads until the socket is closed, and changes the way to do so again and again. */
+/** Reads until the socket is closed, switching between the receive methods at random. */
 async function keepReading(script: Script, socket: AnySocket, handle: Handler): Promise<void> {
   const random = script.random.fork()
   while (!socket.closed) {
     const style = random.chance(3)
       ? random.pick<ReadStyle>('toReadable', 'readableStream')
-      : random.pick(...LEAVABLE_STYLES)
+      : random.pick(...STOPPABLE_STYLES)
     const [left, isSlow] = [random.pick(1, 2, 7, 40, 600), random.chance(25)]
     script.log.push(`${socket.constructor.name}: ${style} ${left}${isSlow ? ' slowly' : ''}`)
-    await READ[style](socket, { left, isSlow, options: pickLimit(random), handle }).catch(ignoreGivingUp)
+    await READ[style](socket, { left, isSlow, options: pickWaitOptions(random), handle }).catch(
+      ignoreTimeoutOrAbort,
+    )
     if (random.chance(20)) void (socket.readable || socket.writable)
     if (random.chance(50)) await nextIteration()
   }
 }
 
-/** Sends a few bursts, each in another way. */
+/** Sends a few bursts of messages, each with a randomly chosen send method. */
 async function sendBursts(
   script: Script,
   socket: AnySocket,
@@ -42,7 +44,7 @@ async function sendBursts(
   const { ledger } = script
   const random = script.random.fork()
   for (const _ of upTo(random.pick(2, 5))) {
-    const [shape, options] = [pickShape(random), pickLimit(random)]
+    const [shape, options] = [pickShape(random), pickWaitOptions(random)]
     const [style, count] = [random.pick('await', 'overlap', 'overlap', 'try'), random.pick(1, 3, 40, 40, 600)]
     script.log.push(`${name}: sends ${count} ${shape}, ${style}`)
     const sends: Promise<unknown>[] = []
@@ -50,7 +52,7 @@ async function sendBursts(
       const [id, ...frames] = ledger.create(name, shape)
       const message = [...envelope, id, ...frames]
       const refuse = (error: unknown): void => {
-        ignoreGivingUp(error)
+        ignoreTimeoutOrAbort(error)
         ledger.refuse(id)
       }
       if (style === 'await') await socket.send(message, options).catch(refuse)
@@ -130,14 +132,16 @@ const RECEIVERS = [
 ] as const
 
 /**
- * Peers end or are disconnected while their messages are unread, also behind a proxy with a slow receiver.
- * Those messages may be lost, but the others must stay whole, and those of the last peer must all arrive.
+ * Peers close or are disconnected while their messages are unread. In some runs, the socket feeds a proxy
+ * with a slow receiver. The unread messages may be lost, but every message that arrives must be whole, and
+ * all messages of the last peer must arrive.
  */
 export async function endingPeers(script: Script): Promise<void> {
   const { random, ledger } = script
   const [type, peerType] = random.pick<readonly [string, string]>(...RECEIVERS)
   const option = random.pick<object>({ immediate: true }, { reconnectInterval: -1 }, {})
-  // A socket with a full queue would not notice the end of its peer. Its port may be given to another test
+  // The queue is unlimited, because a socket with a full queue would not notice that its peer has closed. The
+  // socket must not reconnect, because another test may have taken the peer's port
   const socket = script.open(type, { receiveHighWaterMark: 0, reconnectInterval: 600_000, ...option })
   const events = script.closeAtEnd(socket.events)
   const nextEvent = (name: 'handshake' | 'disconnect' | 'connect:retry'): Promise<unknown> =>
@@ -184,7 +188,8 @@ export async function endingPeers(script: Script): Promise<void> {
     if (!isPatched) proxy?.pause()
     const disconnects = random.chance(50)
     script.log.push(`after ${style}, ${name} ${disconnects ? 'is disconnected' : 'ends'}`)
-    // libzmq reports a disconnection before it removes the connection, and a retry afterwards
+    // With `immediate`, wait for the retry event, because libzmq reports the disconnection before it has
+    // removed the connection
     const ended = nextEvent('immediate' in option ? 'connect:retry' : 'disconnect')
     if (disconnects) socket.disconnect(address)
     else peer.close()
@@ -199,7 +204,9 @@ export async function endingPeers(script: Script): Promise<void> {
   await ledger.allArrived()
 }
 
-/** Callers ask an echo server, directly or through a proxy. Each must get its own reply. */
+/**
+ * Clients send requests to an echo server, directly or through a proxy. Each client must get its own replies.
+ */
 export async function requests(script: Script): Promise<void> {
   const { random, ledger } = script
   const transport = random.pick('tcp', 'inproc')

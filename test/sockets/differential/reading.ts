@@ -30,12 +30,15 @@ async function receiveInto(socket: AnySocket, options: WaitOptions): Promise<Buf
   }
 }
 
-/** The way to receive with zeromq.js. */
+/** Reads with a plain `receive()`, which zeromq.js supports too. */
 export async function receiveWithoutOptions(socket: AnySocket, reader: Reader): Promise<void> {
   while (await deliver(reader, [await socket.receive()]));
 }
 
-/** All ways to receive. Each resolves when the reader has enough, and rejects if a call gives up. */
+/**
+ * All ways to receive. Each resolves when the reader has enough, and rejects if a call times out or is
+ * aborted.
+ */
 export const READ = {
   async receive(socket, reader) {
     while (await deliver(reader, [await socket.receive(reader.options)]));
@@ -74,10 +77,12 @@ export const READ = {
     await socket.consume(handleAll, { signal: controller.signal }).catch((error: unknown) => {
       if (error !== controller.signal.reason) throw error
     })
-    // The call rejects at the abort, so an exception of its function would go unnoticed
+    // Check the collected exceptions, because after the abort `consume` no longer reports an exception from
+    // its callback
     assert.deepEqual(failures, [])
   },
-  // A stream that is left loses its buffer, so these two read until the socket is closed
+  // Breaking out of a stream discards its buffered messages, so the two stream styles read until the socket
+  // is closed
   async toReadable(socket, reader) {
     for await (const message of toReadable(socket)) await deliver(reader, [message as Buffer[]])
   },
@@ -88,6 +93,8 @@ export const READ = {
 
 export type ReadStyle = keyof typeof READ
 
-/** The ways to receive that take no more than is wanted, and that a script can leave. */
+/**
+ * The receive styles that take no more messages than the reader wants, and can stop without losing a message.
+ */
 export const EXACT_STYLES = ['receive', 'iterate', 'receiveMany', 'receiveInto', 'tryReceive'] as const
-export const LEAVABLE_STYLES = [...EXACT_STYLES, 'batches', 'poll', 'consume', 'consume'] as const
+export const STOPPABLE_STYLES = [...EXACT_STYLES, 'batches', 'poll', 'consume', 'consume'] as const

@@ -56,7 +56,7 @@ export class Script {
     return String(socket.lastEndpoint)
   }
 
-  /** Runs a task in the background. It may fail only because its socket is closed at the end. */
+  /** Runs a task in the background. If the task rejects before {@link end} is called, the script fails. */
   start(task: Promise<unknown>): void {
     const report = (error: unknown): void => {
       if (!this.#hasEnded) this.#fail(error)
@@ -64,7 +64,7 @@ export class Script {
     this.#tasks.push(task.then(() => undefined, report))
   }
 
-  /** Closes all sockets, and resolves when all tasks have ended, as they then must. */
+  /** Closes all sockets, and waits for the background tasks. Closing the sockets must end every task. */
   async end(): Promise<void> {
     this.#hasEnded = true
     for (const each of this.#sockets) if (!each.closed) each.close()
@@ -73,13 +73,13 @@ export class Script {
 }
 
 /** Returns undefined if a call has only timed out or was aborted; otherwise throws the error again. */
-export function ignoreGivingUp(error: unknown): undefined {
+export function ignoreTimeoutOrAbort(error: unknown): undefined {
   const { code, name } = error as { code?: unknown; name?: unknown }
   if (code !== 'EAGAIN' && name !== 'AbortError') throw error
 }
 
 /** Returns the options of a call: often none, and otherwise a short timeout or an early abort. */
-export function pickLimit(random: Random): czmq.WaitOptions {
+export function pickWaitOptions(random: Random): czmq.WaitOptions {
   if (random.chance(60)) return {}
   if (random.chance(50)) return { timeout: random.pick(0, 1, 3) }
   const controller = new AbortController()

@@ -17,7 +17,7 @@ type Steps = (script: Script) => Promise<void>
 const SCRIPT_DEADLINE_MS = 50_000
 const REPORTED_LOG_LINES = 40
 
-/** Returns null on a platform for which zeromq.js has no binary. */
+/** Loads zeromq.js. Returns null on a platform for which it has no binary. */
 function loadZeromq(): Library | null {
   const require = createRequire(import.meta.url)
   try {

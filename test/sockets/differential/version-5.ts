@@ -10,8 +10,8 @@ type Schedule = (action: () => void) => unknown
 const SCHEDULES: [Schedule, ...Schedule[]] = [(action) => action(), queueMicrotask, setImmediate]
 
 /**
- * A client of `czmq/v5-compat` sends to a server, which echoes if it can. Both pause, resume and `read` at
- * random. Every message must arrive, and every callback must be called once.
+ * A client of `czmq/v5-compat` sends to a server, which echoes the messages unless it is a `pull` socket.
+ * Both pause, resume and `read` at random. Every message must arrive, and every callback must be called once.
  */
 export async function version5(script: Script): Promise<void> {
   const { random, ledger, log } = script

@@ -3,7 +3,7 @@ import { runCode } from '../../helpers/child.ts'
 import { itOnLinux } from '../../helpers/linux.ts'
 
 describe('zproxy and zgossip', () => {
-  // Elsewhere, a thread that blocks cannot see the end of another one
+  // Only on Linux can a blocked thread detect that another thread has ended
   itOnLinux(
     'throw EPIPE at once if their thread ends, and do not time out because the process was suspended',
     async () => {

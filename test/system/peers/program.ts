@@ -32,7 +32,7 @@ export class Program {
     return value
   }
 
-  /** Writes a line to its stdin, and returns the next line. */
+  /** Writes a line to the program's stdin, and returns the next line of its output. */
   ask(line: string): Promise<string> {
     this.#child.stdin?.write(`${line}\n`)
     return this.waitForLine()

@@ -3,7 +3,8 @@ import { runCode } from '../../helpers/child.ts'
 
 describe("worker threads in Node's watch mode", () => {
   it('do not take the reports of imported files for warnings', async () => {
-    // With this variable, recent versions of Node post the reports. For older ones, the program emits one
+    // With WATCH_REPORT_DEPENDENCIES, workers in recent versions of Node post a message for their imports.
+    // The program also emits such a message itself, to cover older versions
     const { code, stdout, stderr } = await runCode(
       `import { Authenticator, Gossip } from '$src/index.ts'
       process.on('worker', (worker) => console.log(worker.emit('message', { 'watch:import': ['a.js'] })))

@@ -81,7 +81,7 @@ export class AgentLink {
 }
 
 /** Resolves to whether an agent is known to be older than a version. */
-export async function isOlderThan(agent: Remote<AgentApi>, version: number): Promise<boolean> {
+async function isOlderThan(agent: Remote<AgentApi>, version: number): Promise<boolean> {
   try {
     return (await fetchVersion(agent)) < version
   } catch (error) {

@@ -1,4 +1,4 @@
-import { type Context, MethodNotFound } from '@czmq/remote'
+import { type Context, MethodNotFound, RemoteError } from '@czmq/remote'
 import type { BackupOptions } from '../device/backup.ts'
 import type { Device } from '../device/device.ts'
 import { copyLines, markAsDiff } from '../device/difference.ts'
@@ -14,7 +14,7 @@ import {
   checkOptions,
 } from '../device/options.ts'
 import type { Reply } from '../device/reply.ts'
-import { AgentLink, fetchVersion, isOlderThan, type Request } from './agent-link.ts'
+import { AgentLink, fetchVersion, type Request } from './agent-link.ts'
 import { requestExec, type SentExec } from './exec.ts'
 import { rebuildReply } from './failures.ts'
 import { type SentOptions, serializeOptions } from './messages.ts'
@@ -28,8 +28,18 @@ function agentTooOldError(device: string, feature: string): TypeError {
 
 /** The first version of agents that supports unclear replies and `confirm()`. */
 const VERDICT_VERSION = 2
-/** The first version of agents that copies folders. */
-const FOLDER_VERSION = 4
+
+/**
+ * Returns whether an agent has refused a transfer for lack of a file name, as old agents do for a folder. The
+ * agent's version is not requested, because its rules may deny that method.
+ */
+function lacksFileName(error: unknown): boolean {
+  return (
+    error instanceof RemoteError &&
+    error.type === 'TypeError' &&
+    error.message.startsWith('The local file is undefined')
+  )
+}
 
 /** Creates a proxy for a device that an agent drives. */
 export function createRemoteDevice(context: Context, name: string): Device {
@@ -92,9 +102,14 @@ export function createRemoteDevice(context: Context, name: string): Device {
     requestTransfer(
       (sent, signal) =>
         link.send(async (agent, caller) => {
-          if ((sent.folderSource || sent.folderSink) && (await isOlderThan(agent, FOLDER_VERSION)))
-            throw agentTooOldError(name, 'the option recursive')
-          return agent.transfer(name, sent, caller)
+          try {
+            return await agent.transfer(name, sent, caller)
+          } catch (error) {
+            const isFolder = 'folderSource' in end || 'folderSink' in end
+            throw isFolder && (error instanceof MethodNotFound || lacksFileName(error))
+              ? agentTooOldError(name, 'the option recursive')
+              : error
+          }
         }, signal),
       end,
       {

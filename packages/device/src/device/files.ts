@@ -3,7 +3,7 @@ import type { FolderEnd } from '../transfer/folder-entries.ts'
 import { withFileSink, withFileSource } from '../transfer/local-files.ts'
 import { checkName } from '../transfer/names.ts'
 import type { CopyOutcome, TransferOptions, Transferred } from '../transfer/types.ts'
-import { describeSkipped, downloadIfFolder, uploadIfFolder } from './folders.ts'
+import { describeSkipped, downloadFolderOrFile, downloadIfFolder, uploadIfFolder } from './folders.ts'
 import { checkOptions } from './options.ts'
 import type { LocalEnd } from './transfer.ts'
 import { emitWarning } from './warnings.ts'
@@ -99,13 +99,12 @@ export function createFileMethods(
           },
       ),
     download: (remote, local, options = {}) =>
-      run(
-        local,
-        remote,
-        options,
-        async () =>
-          (await copyFolder(downloadIfFolder, [remote, local], options)) ??
-          withFileSink(local, remote, (sink) => copier({ sink }, remote, options)),
+      run(local, remote, options, () =>
+        downloadFolderOrFile(
+          remote,
+          () => copyFolder(downloadIfFolder, [remote, local], options),
+          () => withFileSink(local, remote, (sink) => copier({ sink }, remote, options)),
+        ),
       ),
   }
 }

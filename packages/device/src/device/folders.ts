@@ -8,6 +8,14 @@ import type { CopyOutcome, Transferred } from '../transfer/types.ts'
 
 type FolderCopier = (end: FolderEnd, remote: string) => Promise<CopyOutcome>
 
+/**
+ * Matches the errors of a route that copies only files: a device without SFTP, or an old agent. Agents send no
+ * field that identifies these errors.
+ */
+const FILES_ONLY = /does not start SFTP, which a folder needs|is too old for the option recursive/
+/** Matches the errors of SFTP and SCP for a folder in the place of a file. */
+const NOT_A_FILE = /is a (?:folder|directory)|not a regular file/i
+
 /** Uploads a folder. Resolves to null if `local` is not a folder. */
 export async function uploadIfFolder(
   copy: FolderCopier,
@@ -41,6 +49,24 @@ export async function downloadIfFolder(
   } finally {
     await download.close()
   }
+}
+
+/**
+ * Downloads `remote` as a folder, or else as a file. If `remote` is a folder and the route copies only files,
+ * it rejects with the error that says what the route lacks.
+ */
+export async function downloadFolderOrFile(
+  remote: string,
+  asFolder: () => Promise<Transferred | null>,
+  asFile: () => Promise<Transferred>,
+): Promise<Transferred> {
+  const result = await asFolder().catch((folderError: unknown) => {
+    if (isFolderName(remote) || !FILES_ONLY.test(String(folderError))) throw folderError
+    return asFile().catch((fileError: unknown) => {
+      throw NOT_A_FILE.test(String(fileError)) ? folderError : fileError
+    })
+  })
+  return result ?? asFile()
 }
 
 /** Returns the warning for the entries that a transfer has left out. */

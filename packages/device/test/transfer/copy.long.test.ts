@@ -134,6 +134,22 @@ for (const protocol of ['sftp', 'scp'] as const)
         })
       })
 
+      it('downloads a single file with the option recursive', async () => {
+        const [host, recursive] = [at(), true]
+        writeFileSync(there('single'), 'new')
+        equal((await host.download('single', copy, { recursive })).protocol, protocol)
+        equal(readFileSync(copy, 'utf8'), 'new')
+        if (protocol === 'sftp' || transport === 'openssh') return
+        await rejects(host.download('none', copy, { recursive }), {
+          name: 'TransferFailed',
+          message: /No such file/,
+        })
+        await rejects(
+          host.download(server.home, join(path, 'all'), { recursive }),
+          /SFTP, which a folder needs/,
+        )
+      })
+
       it('works through a jump host', async () => {
         const gate = await startPasswordServer()
         const jump = {

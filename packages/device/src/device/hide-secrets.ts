@@ -1,6 +1,6 @@
 import { findBannerLines } from '../common/banners.ts'
 import { HIDDEN_SECRET } from '../config/source.ts'
-import { FREE_TEXT, NAMES, PHRASES } from '../drivers/data/not-secrets.ts'
+import { FREE_TEXT, NAMES, PHRASES, PROSE_KEY } from '../drivers/data/not-secrets.ts'
 import { secrets as everywhere } from '../drivers/data/secrets.ts'
 import type { Backup } from '../drivers/types.ts'
 
@@ -22,7 +22,7 @@ function markHarmlessWords(line: string): string {
   const start = line.search(FREE_TEXT)
   if (start === -1) return separateLetters(line, NAMES)
   const rest = line.replace(FREE_TEXT, (text) => separateLetters(text, PHRASES)).slice(start)
-  return separateLetters(line.slice(0, start), NAMES) + rest
+  return separateLetters(separateLetters(line.slice(0, start), NAMES) + rest, PROSE_KEY)
 }
 
 function separateLetters(text: string, words: RegExp): string {

@@ -76,6 +76,23 @@ describe("backup({ secrets: 'hide' })", () => {
     equal(await hide(text.replaceAll('@', 'Tulip')), text.replaceAll('@', '<hidden>'))
   })
 
+  it('masks a secret after words that resemble a rule or an everyday phrase', async () => {
+    const lines = [
+      'wlan pool passphrase from tulip to rose',
+      'ssid pool wpa-psk any tulip',
+      'peer pool auth-key address 192.0.2.1 tulip',
+      'cloud API_KEY index 1 tulip',
+      'agent DB_PASS 192.0.2.1 tulip',
+      '! pool api-key from vendor tulip',
+      ' Description wifi key tulip',
+      ' description wepkey tulip',
+      ' 10 remark key tulip',
+      'snmp-server contact token service pin 123 tulip',
+      'banner motd ^C\nThe login of the token server is tulip\n^C',
+    ]
+    deepEqual((await hide(lines.join('\n'))).match(/.*tulip.*/g), null)
+  })
+
   it('ends a banner at its closing quote', async () => {
     const text = 'banner "Welcome" enable\nsnmp-server community @\nname "lab"'
     equal(await hide(text.replace('@', 'library')), text.replace('@', '<hidden>'))

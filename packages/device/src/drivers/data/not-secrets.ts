@@ -25,19 +25,32 @@ const AFTER_NAME = [
  * Words that count as keywords even in the position of a name. In `group pool key`, the name is `pool`, not
  * `key`.
  */
-const NEVER_A_NAME = '(?:[a-z]+-)?password|secret|(?:authentication-|pre-shared-)?key|KEY|TOKEN|COMMUNITY'
+const NEVER_A_NAME = [
+  String.raw`(?:[a-z\d]+-)?(?:passw(?:or)?d|passphrase|passcode|pwd|psk|phash)|secret|token|credentials?|cipher(?:text)?`,
+  String.raw`(?:(?:auth|priv|encrypt|wep|wpa)[a-z]*-?|(?:pre-)?shared-|md5-|secret-)?[Kk]ey(?:\d|-string)?`,
+  String.raw`md5|sha\d*|3?des|aes|KEY|TOKEN|COMMUNITY`,
+].join('|')
+/** The start of a rule, or a word that refers to a named object. Elsewhere, `API_KEY` may be a variable. */
+const RULE_CONTEXT = [
+  String.raw`^ {0,64}(?:no |set |\d{1,10} )?(?:ip|ipv6|access-list|permit|deny|match|neighbor|network|redistribute|nat|area|policy-options|firewall|security|protocols|routing-instances) .{0,200}`,
+  '(?:list|map|group|policy|class|filter|vrf|object|instance|zone|acl|rule|profile|community|interface|prefix) ',
+].join('|')
 /** A word in upper case may be a name, because devices show their keywords in lower case. */
-const UPPER_CASE_NAME = String.raw`(?=[A-Z\d_-]{0,64}(?:KEY|TOKEN|PASS(?![WPC])|COMMUNITY|CIPHER|CREDENTIAL))(?<=[a-z].{0,200})(?<!\b(?:env|environment|setenv|export|define|set|var|variable|option|global|local) )[A-Z\d_-]{4,64}`
+const UPPER_CASE_NAME = String.raw`(?=[A-Z\d_-]{0,64}(?:KEY|TOKEN|PASS(?![WPC])|COMMUNITY|CIPHER|CREDENTIAL))(?<=${RULE_CONTEXT})(?<!\b(?:env|environment|setenv|export|define|set|var|variable|option|global|local) )[A-Z\d_-]{4,64}`
 
 /** Matches the names in a command, such as `api-key` in `ip prefix-list api-key seq 5`. */
 export const NAMES: RegExp = new RegExp(
-  String.raw`(?<= )(?!(?:${NEVER_A_NAME}) )(?:(?<=(?:^|\s)(?:${BEFORE_NAME}) )[\w.-]+|${UPPER_CASE_NAME})(?= (?:${AFTER_NAME})(?![^\s;]))`,
+  String.raw`(?<= )(?!(?:${NEVER_A_NAME}) )(?:(?<=(?:^|\s)(?:${BEFORE_NAME}) )[\w.-]+|${UPPER_CASE_NAME})(?= (?:${AFTER_NAME})(?![^\s;]))(?<!^ {0,64}[!#].{0,400})`,
   'g',
 )
 
 /** Matches the free text in a line: a description, a remark or a location. */
 export const FREE_TEXT: RegExp =
   /(?<=\b(?:description|comments?|location|contact|message)[ =])"(?:\\.|[^"\\]){0,4096}"|(?<=^ {0,64}(?:(?:neighbor \S{1,64} )?description|(?:access-list \S{1,64} |\d{1,10} )?remark|snmp-server (?:location|contact)|banner (?:motd|login|exec|asdm)) )[^"].*/
+
+/** Matches "key" in a description or remark, where it is an ordinary word unless ":" or "=" follows. */
+export const PROSE_KEY: RegExp =
+  /(?:[Kk]ey|KEY)(?= )(?<![Ww][Ee][Pp]\w{0,200})(?<=^ {0,64}(?:description "(?=[^"\\]{0,400}")|description |remark )[^"<>]{0,200})(?!.{0,200}[:=]| V\d-)/g
 
 const EVERYDAY_PHRASE = [
   'token(?= (?:ring|bucket|servers?|service)\\b)',
@@ -46,8 +59,11 @@ const EVERYDAY_PHRASE = [
   'des(?= (?:moines|plaines)\\b)',
 ].join('|')
 
-/** A word or a small number. It excludes the keywords that hide only a part of the free text after them. */
-const PLAIN_WORD = String.raw`(?!(?!${EVERYDAY_PHRASE})(?:[a-z]{0,20}(?:key|community)|des|aes|sha|enc)\b)[a-z]{1,20}|\d{1,3}`
+/**
+ * A word or a small number. It excludes the keywords that hide only a part of the free text after them, and
+ * words that may introduce a value, as in "the key for the token server is …".
+ */
+const PLAIN_WORD = String.raw`(?!(?!${EVERYDAY_PHRASE})(?:[a-z]{0,20}(?:key|community|hash)|des|aes|sha|enc|is|was|uses?|login|pin|code|pass|pw)\b)[a-z]{1,20}|\d{1,3}`
 
 /** Matches the keyword of an everyday phrase in free text, if only plain words follow. */
 export const PHRASES: RegExp = new RegExp(

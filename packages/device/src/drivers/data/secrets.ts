@@ -10,10 +10,8 @@ const SECRET_NAME = String.raw`[\w.-]{0,40}(?:${SECRET_WORDS}|community|pass|has
 const QUOTED = String.raw`"(?:\\[^]|[^"\\]){0,65536}"|'[^'\n]*'`
 /** The words between a keyword and its secret that say how the secret is stored. */
 const STORAGE_WORDS = String.raw`(?: (?:\d{1,2}|ENC|ascii|ascii-text|hex|hexadecimal|cipher|ciphertext|plaintext|simple|plain|encrypted|clear|hash|md5|sha\d*|irreversible-cipher|secret|set-key|value)(?= \S)){0,4}`
-/** Excludes "key" in a description or remark, where it is an ordinary word unless ":" or "=" follows. */
-const NOT_IN_PROSE = String.raw`(?!(?<=^ {0,64}(?:description "(?=[^"\\\n]{0,400}")|description |remark )[^"<>\n]{0,200})(?!.{0,200}[:=]))`
 /** The word "key", except where no secret follows it. */
-const KEY = String.raw`key(?<!(?:\b(?:tur|[dm]on|[hj]oc|whis|hot)|\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-)key)(?! chain | \d{1,2} *\{?$)${NOT_IN_PROSE}`
+const KEY = String.raw`key(?<!(?:\b(?:tur|[dm]on|[hj]oc|whis|hot)|\b(?:crypto|ssh) |\bpublic[ -]|\bauthorized-|\btrusted-|\bhost-)key)(?! chain | \d{1,2} *\{?$)`
 const KEYWORD = String.raw`(?:passw(?:or)?d|passphrase|passcode|pwd|secret|(?<![a-z\d])psk|phash|${KEY}|token|credentials?|(?<!\bby)[-_]pass|-pw|-passwords|\b(?:cak|pmk)|(?:key|secret|password)[-_](?:(?:octet-)?string|hash|value|text|data|hex)|(?:key|passwd|password|secret)\d|wep(?<!\bswep(?=t))\w*|cipher|ciphertext|securityname|pre-share(?! *$)(?<!^ *authentication pre-share))`
 /** Excludes settings about passwords, such as `password encryption`. */
 const NOT_A_SETTING = String.raw`(?! {1,64}(?:\{|(?:encryption|strength-check|min(?:imum)?-length|policy|recovery|expir\w+|complexity(?:-check)?)(?![^\s;])))`

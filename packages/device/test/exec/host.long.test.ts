@@ -255,27 +255,30 @@ describeWithHost('exec() on a host', (server) => {
     })
 
     it(`stops reading the input while the output is not taken (${way})`, async () => {
-      let [sent, received, sentInPause] = [0, 0, 0]
-      async function* produce() {
-        for (; sent < 64; sent++) yield Buffer.alloc(1 << 20)
+      const startCopy = (user: string, onFirstOutput?: () => Promise<void>) => {
+        const counts = { sentMiB: 0, receivedBytes: 0 }
+        async function* produce() {
+          for (; counts.sentMiB < 64; counts.sentMiB++) yield Buffer.alloc(1 << 20)
+        }
+        const stdout = new Writable({
+          write: (bytes, _, done) => {
+            const pause = counts.receivedBytes === 0 ? onFirstOutput?.() : undefined
+            counts.receivedBytes += bytes.length
+            if (pause) pause.then(() => done(), done)
+            else done()
+          },
+        })
+        const copy = 'import os\nwhile data := os.read(0, 65536): os.write(1, data); os.write(2, b".")'
+        return { counts, done: connect(way, user).exec(copy, { shell: 'python3', stdin: produce(), stdout }) }
       }
-      const pause = async () => {
-        for (; sentInPause < sent; await delay(300)) sentInPause = sent
-      }
-      const stdout = new Writable({
-        write: (bytes, _, done) => {
-          const isFirst = received === 0
-          received += bytes.length
-          if (isFirst)
-            void delay(300)
-              .then(pause)
-              .then(() => done())
-          else done()
-        },
+      let sentInPause = Number.NaN
+      // The pause lasts for a whole copy on another login. Without back-pressure, both copies would keep pace
+      const paused = startCopy('ada', async () => {
+        await startCopy('single').done
+        sentInPause = paused.counts.sentMiB
       })
-      const copy = 'import os\nwhile data := os.read(0, 65536): os.write(1, data); os.write(2, b".")'
-      await connect(way).exec(copy, { shell: 'python3', stdin: produce(), stdout })
-      equal(received, 64 << 20)
+      await paused.done
+      equal(paused.counts.receivedBytes, 64 << 20)
       ok(sentInPause < 32, `${sentInPause} MiB`)
     })
 

@@ -2,7 +2,7 @@ import { ConfigurationError, type DaemonOptions } from '@czmq/remote'
 import { isWindows } from '../target/platform.ts'
 
 /**
- * Matches endpoints that only the current user can reach: inproc, and IPC socket files. Abstract IPC names
+ * Matches endpoints that need no authentication: inproc, and IPC socket files. Abstract IPC names
  * (@…) are excluded, because they have no file permissions. IPC on Windows is excluded, because file modes do
  * not protect the socket there.
  */

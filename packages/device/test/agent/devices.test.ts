@@ -1,6 +1,7 @@
 import { deepEqual, equal, match, ok, rejects, throws } from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
+import { statSync, writeFileSync } from 'node:fs'
 import { ConfigurationError, Context, Nameserver } from '@czmq/remote'
+import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Agent, type AgentOptions, type Devices, devices } from '../../src/agent.ts'
 import { Reply } from '../../src/device/reply.ts'
@@ -179,6 +180,18 @@ describe('devices used through an agent', () => {
     } finally {
       await other.close()
     }
+  })
+
+  itOnLinux('are protected at an IPC address by the umask, which an abstract name lacks', async () => {
+    await rejects(startAgent({ address: 'ipc://@agent' }), ConfigurationError)
+    const address = `${nameserver}-umask`
+    const umask = process.umask(0o002)
+    await using _shared = await startAgent({
+      address,
+      service: '/agent/umask',
+      devices: Inventory.of([]),
+    }).finally(() => process.umask(umask))
+    equal(statSync(address.slice('ipc://'.length)).mode & 0o777, 0o775)
   })
 
   it('cannot be exposed over TCP without access control', async () => {

@@ -1,0 +1,59 @@
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { hostname } from 'node:os'
+import { join } from 'node:path'
+import { Inventory } from '../../src/index.ts'
+import { describeLogin, useInventoryFolder } from '../bed/inventories.ts'
+
+describe('an inventory', () => {
+  const { read, save } = useInventoryFolder()
+  const readTable = (text: string) => Inventory.read(join(save({ 'hosts.csv': text }), 'hosts.csv'))
+
+  it('prefers the parts of a URL to other fields, except to the driver', async () => {
+    const { r1 } = await read({
+      'hosts.csv': 'url,port,user,protocol,driver\nssh://ada@r1:22/junos,23,bob,telnet,ios',
+    })
+    equal(describeLogin(r1), 'ssh://ada@r1:22 cisco-ios')
+  })
+
+  it('is filtered by any field except the URL, the identity and secrets', async () => {
+    const fields = {
+      url: 'ssh://r1',
+      identity: 'key',
+      password: 'a',
+      token: 'b',
+      user: 'ada',
+      port: '22',
+      jump: 'gate',
+      site: 'rome',
+    }
+    const inventory = await readTable(`${Object.keys(fields)}\n${Object.values(fields)}`)
+    const unmatched = Object.entries(fields).filter(
+      ([name, value]) => [...inventory.filter({ [name]: value })].length === 0,
+    )
+    deepEqual(
+      unmatched.map(([name]) => name),
+      ['url', 'identity', 'password', 'token'],
+    )
+  })
+
+  it('omits empty fields from data', async () => {
+    deepEqual((await read({ 'hosts.csv': 'name,rack,site\nr1,,rome' })).r1?.data, { site: 'rome' })
+  })
+
+  it("may have Ansible's groups in a .txt file, but not in a .csv file", async () => {
+    deepEqual(Object.keys(await read({ 'hosts.txt': '[web]\nweb1' })), ['web1'])
+    await rejects(readTable('[web]\nweb1'), /no header line/)
+  })
+
+  it('lists 20 warnings, and counts the rest', async () => {
+    const { warnings } = await readTable(`name,site\nr1,rome\n${',oslo\n'.repeat(30)}`)
+    deepEqual(warnings.slice(20), ['and 10 more'])
+  })
+
+  it("uses the local shell for each of this machine's names, if a group's connection is local", async () => {
+    for (const name of ['127.0.0.1', '::1', hostname()]) {
+      const entries = await read({ 'hosts.ini': `[web]\n${name}\n[web:vars]\nansible_connection=local` })
+      equal(entries[name]?.target.url, 'local://')
+    }
+  })
+})

@@ -325,6 +325,18 @@ describe('a bundled program', function () {
     assert.equal(stderr.match(/\[CZMQ_LIBRARY\].*finds neither czmq nor its native package/g)?.length, 1)
   })
 
+  it('warns if the native package lacks its binary, and keeps the library if a listener throws', () => {
+    const native = join(installLikePnpm('czmq'), `@czmq/native-${process.platform}-${process.arch}`)
+    mkdirSync(native, { recursive: true })
+    writeFileSync(join(native, 'package.json'), '{}')
+    const strict = `import { library } from 'czmq'
+      process.on('warning', (warning) => { throw warning })
+      try { library.origin } catch (error) { console.log(error.code, library.origin) }`
+    const { stdout, stderr } = spawnSync(process.execPath, [bundleProgram(strict, 'cjs')], withoutVariable)
+    assert.equal(stdout, 'CZMQ_LIBRARY system\n')
+    assert.match(stderr, /czmq\.node is missing beside/)
+  })
+
   it('reports that koffi is not installed', () => {
     const elsewhere = temporaryFolder()
     const file = join(elsewhere, 'program.cjs')

@@ -1,26 +1,42 @@
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
-import { warnOnceNow } from '../../common/blocking-warning.ts'
+import { warnNow } from '../../common/blocking-warning.ts'
 import type { LoadFailure } from './library-problems.ts'
-import { packageFolder } from './packages.ts'
+import { findDependency, findInNodeModules, packageFolder } from './packages.ts'
 import { packageName, platformPackageFile } from './platform-package.ts'
-
-/** Worker threads inherit this entry, and so do not repeat the warning. */
-const WARNED_KEY = 'czmq:library-fallback'
 
 /** Warns if the system's library was loaded although the program may expect the native package. */
 export function warnOfFallback(path: string, failures: readonly LoadFailure[]): void {
   const cause = describeCause(failures)
-  if (cause === null || getEnvironmentData(WARNED_KEY)) return
-  setEnvironmentData(WARNED_KEY, true)
-  warnOnceNow(
+  if (cause === null || !claimWarning('czmq:library-fallback')) return
+  warnNow(
     'CZMQ_LIBRARY',
     `The system's ${path} is used, which lacks czmq's patches, because ${cause}. ` +
       `Install ${packageName} for this system, or set CZMQ_LIBRARY=${path} to choose the system's library.`,
   )
 }
 
+/** Warns that no addon is loaded, because the native package belongs to another version of czmq. */
+export function warnOfMismatch(path: string): void {
+  if (!claimWarning('czmq:addon-mismatch')) return
+  // Not `warnNow`, because listeners must not run while czmq is loading
+  process.emitWarning(
+    `The addon is not used, because ${path} was built for another version of czmq. ` +
+      `Install czmq and ${packageName} from the same release or commit.`,
+    { type: 'CzmqWarning', code: 'CZMQ_LIBRARY' },
+  )
+}
+
+/** Returns true only on the first call with a key. Worker threads inherit the keys that were used. */
+function claimWarning(key: string): boolean {
+  if (getEnvironmentData(key)) return false
+  setEnvironmentData(key, true)
+  return true
+}
+
 function describeCause(failures: readonly LoadFailure[]): string | null {
   const failure = failures.find(({ path }) => path === platformPackageFile())
   if (failure) return `the native package does not load (${failure.reason})`
+  const manifest = findDependency((from) => findInNodeModules(`${packageName}/package.json`, from))
+  if (manifest) return `czmq.node is missing beside ${manifest}`
   return packageFolder() === null ? 'this bundle finds neither czmq nor its native package' : null
 }

@@ -61,20 +61,21 @@ let loadedLibrary: Library | undefined
  * tried.
  */
 export function library(): Library {
-  loadedLibrary ??= findAndLoad()
+  if (loadedLibrary) return loadedLibrary
+  const failures: LoadFailure[] = []
+  loadedLibrary = findAndLoad(failures)
+  // Warn last, because a listener for warnings may throw, or use czmq
+  if (loadedLibrary.origin === 'system') warnOfFallback(loadedLibrary.path, failures)
   return loadedLibrary
 }
 
-function findAndLoad(): Library {
+function findAndLoad(failures: LoadFailure[]): Library {
   const chosen = process.env.CZMQ_LIBRARY
-  const failures: LoadFailure[] = []
   for (const candidate of chosen
     ? [{ path: chosen, origin: 'CZMQ_LIBRARY' } as const]
     : listCandidates(failures)) {
     try {
-      const loaded = load(candidate)
-      if (candidate.origin === 'system') warnOfFallback(candidate.path, failures)
-      return loaded
+      return load(candidate)
     } catch (error) {
       failures.push({ path: candidate.path, reason: error instanceof Error ? error.message : String(error) })
     }

@@ -27,8 +27,8 @@ function findPackageFolder(): string | null {
 }
 
 /**
- * Searches for a dependency of czmq: first from the running file, and then from the installed package, beside
- * which pnpm keeps the dependencies. Returns null if `find` throws or returns null both times.
+ * Searches for a dependency of czmq, first from the running file and then from czmq's folder. With pnpm, a
+ * bundle finds dependencies only in the second way. Returns null if `find` throws or returns null both times.
  */
 export function findDependency(find: (from: string) => string | null): string | null {
   const found = attempt(() => find(ownPath))

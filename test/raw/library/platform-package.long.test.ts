@@ -108,6 +108,15 @@ describeWithC('the platform-specific native package', () => {
     const text = await print(REPORT_PROGRAM, { NODE_PATH: join(folder, 'other') })
     assert.ok(text.startsWith(`arrived package ${libraryFile()} `), text)
     assert.doesNotMatch(text, / package .* package /)
+
+    const withoutBuild = {
+      NODE_PATH: join(folder, 'other'),
+      CZMQ_PREBUILD: folder,
+      CZMQ_EVENT_LOOP: undefined,
+    }
+    const { stdout, stderr } = await runCode(REPORT_PROGRAM, { env: { ...process.env, ...withoutBuild } })
+    assert.match(stdout, /^arrived .* undefined undefined\n/)
+    assert.match(stderr, /\[CZMQ_LIBRARY\].*built for another version of czmq/)
   })
 })
 

@@ -9,6 +9,9 @@ const USAGE = `Usage: node ../czmq/scripts/install.mjs [options] [arguments for 
   --library=system  use the system's libczmq, for example for PGM, NORM or GSSAPI
   --native-only     add only the native package to a project that has czmq`
 
+/** npm would ignore such an option, and take a separate value for a package to install. `--libc` is npm's. */
+const MISTYPED_OPTION = /^-+(lib(?!c)|nativ|system)/i
+
 runScript('czmq', () => {
   const args = process.argv.slice(2)
   if (args.includes('--help') || args.includes('-h')) console.log(USAGE)
@@ -22,6 +25,8 @@ function parseOptions(args) {
   for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
     if (arg === '--native-only') options.isNativeOnly = true
     else if (/^--library(=|$)/.test(arg)) options.library = parseKind(arg.split('=')[1] ?? args.shift())
+    else if (MISTYPED_OPTION.test(arg))
+      throw new SetupError(`unknown option ${JSON.stringify(arg)}\n${USAGE}`)
     else options.npmArgs.push(arg)
   }
   if (!options.isNativeOnly) return options

@@ -1,8 +1,7 @@
 // Builds and packs the packages for this machine, and installs the tarballs in a user's project.
 
-import { spawnSync } from 'node:child_process'
-import { copyFileSync, existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
-import { basename, join, relative, sep } from 'node:path'
+import { readFileSync, realpathSync } from 'node:fs'
+import { relative, sep } from 'node:path'
 import { build } from '../compile/build.mjs'
 import { reportAddonProblem } from '../compile/native.mjs'
 import { prepareInstallation } from '../setup/installation.mjs'
@@ -12,8 +11,9 @@ import { requireNode } from '../setup/node-version.mjs'
 import { loadLibrary } from '../setup/own-library.mjs'
 import { suggestInstallation } from '../setup/package-managers.mjs'
 import { arePackagesInstalled, installPackages } from '../setup/packages.mjs'
-import { chooseLibrary, listNativeDependencies } from './library-choice.mjs'
+import { checkSameAddon, chooseLibrary, listNativeDependencies } from './library-choice.mjs'
 import { packLocalTarballs, packNativeTarball } from './pack/tarballs.mjs'
+import { installTarballs, TARBALL_FOLDER } from './project.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./library-choice.mjs').Choice} Choice */
@@ -23,9 +23,6 @@ import { packLocalTarballs, packNativeTarball } from './pack/tarballs.mjs'
  * @property {boolean} [isNativeOnly] whether to leave the project's other packages as they are
  * @property {string[]} npmArgs
  */
-
-/** The tarballs stay in the project, because its package.json and lock file refer to them. */
-const TARBALL_FOLDER = 'czmq-tarballs'
 
 const PRINT_LIBRARY = `const { path, origin, patched, addon } = require('czmq').library
 JSON.stringify({ path, origin, patched, addon: addon?.path })`
@@ -41,23 +38,21 @@ The cases are in node_modules/czmq/SECURITY.md and node_modules/czmq/docs/guide/
  * @param {InstallOptions} options
  */
 export function installInProject(machine, folder, options) {
-  if (realpathSync(folder) === realpathSync(machine.project))
+  if (['', 'scripts'].includes(relative(realpathSync(machine.project), realpathSync(folder))))
     throw new SetupError('this command installs in the current directory. Run it in your own project')
   requireNode(machine)
   const project = { ...machine, project: folder }
-  if (options.isNativeOnly && !run(project, process.execPath, ['-e', "require.resolve('czmq')"]).ok)
-    throw new SetupError('--native-only needs a project in which czmq is installed')
-  const { choice, names, files } = withLock(machine, () => {
+  if (options.isNativeOnly) checkSameAddon(machine, folder)
+  const unwanted = options.library === 'system' ? listNativeDependencies(folder) : []
+  const { choice, tarballs } = withLock(machine, () => {
     const choice = chooseLibrary(machine, folder, options.library)
     const tarballs = options.isNativeOnly ? [] : packPackages(machine, choice, options)
     if (choice.target) tarballs.push(packNativeTarball(machine, choice.target))
-    const files = tarballs.map(({ file }) => copyTarball(file, folder))
-    return { choice, names: tarballs.map(({ name }) => name), files }
+    // The next installation from this clone overwrites the files
+    return { choice, tarballs: tarballs.map((each) => ({ ...each, content: readFileSync(each.file) })) }
   })
-  runNpm(project, ['install', ...options.npmArgs, ...files])
-  const unwanted = options.library === 'system' ? listNativeDependencies(folder) : []
-  if (unwanted.length > 0) runNpm(project, ['uninstall', '--ignore-scripts', '--no-audit', ...unwanted])
-  machine.say(`Installed ${names.join(', ')}`)
+  if (!installTarballs(project, tarballs, { npmArgs: options.npmArgs, unwanted })) return
+  machine.say(`Installed ${tarballs.map(({ name }) => name).join(', ')}`)
   reportLibrary(machine, describeLibrary(project), choice)
 }
 
@@ -87,9 +82,10 @@ function reportLibrary(machine, { path, origin, patched, addon }, { target, note
   machine.say(`libczmq: ${path} (${origin})\nAddon: ${addon ?? 'none'}`)
   if (addon === undefined) reportAddonProblem(machine)
   if (target && origin === 'system')
-    throw new SetupError('czmq does not load the native package. For details, run: npx --no -- czmq info')
-  // An older czmq, beside --native-only, does not have the property
-  if (patched !== undefined) machine.say(patched ? "This library has czmq's patches." : UNPATCHED_NOTE)
+    throw new SetupError(
+      'czmq does not load the native package. If it is damaged, run npm ci. For the cause, run: npx --no -- czmq info',
+    )
+  machine.say(patched ? "This library has czmq's patches." : UNPATCHED_NOTE)
   if (note) machine.say(note)
 }
 
@@ -108,35 +104,11 @@ function findNativeFiles(machine) {
 
 /**
  * @param {Machine} machine
- * @returns {{ path: string, origin: string, patched?: boolean, addon?: string }}
+ * @returns {{ path: string, origin: string, patched: boolean, addon?: string }}
  */
 function describeLibrary(machine) {
   const outcome = run(machine, process.execPath, ['-p', PRINT_LIBRARY])
   if (!outcome.ok)
     throw new SetupError(`czmq does not load in ${machine.project}:\n${shortenOutput(outcome.problem)}`)
   return JSON.parse(outcome.output)
-}
-
-/**
- * @param {string} file
- * @param {string} folder the user's project
- * @returns {string} the path of the copy, as an argument for npm
- */
-function copyTarball(file, folder) {
-  const path = `./${TARBALL_FOLDER}/${basename(file)}`
-  mkdirSync(join(folder, TARBALL_FOLDER), { recursive: true })
-  copyFileSync(file, join(folder, path))
-  return path
-}
-
-/**
- * @param {Machine} machine
- * @param {string[]} args
- */
-function runNpm({ env, project: folder }, args) {
-  // Without a package.json, npm would install in the nearest parent directory that has one
-  const manifest = join(folder, 'package.json')
-  if (!existsSync(manifest)) writeFileSync(manifest, '{\n  "private": true,\n  "type": "module"\n}\n')
-  const { status } = spawnSync('npm', args, { cwd: folder, env, stdio: 'inherit' })
-  if (status !== 0) throw new SetupError(`this command failed: npm ${args.join(' ')}`)
 }

@@ -2,9 +2,11 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { listNativeFiles } from '../compile/native.mjs'
 import { buildPackage } from '../prebuild/build.mjs'
 import { chooseOwnTarget } from '../prebuild/local-target.mjs'
 import { run, SetupError, shortenOutput } from '../setup/machine.mjs'
+import { listDependencies, TARBALL_FOLDER } from './project.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {'native' | 'system'} LibraryKind */
@@ -21,8 +23,8 @@ const KEPT_NOTES = {
 }
 
 /**
- * Builds the native package if the project is to get it. Only a new project for which no library was requested
- * falls back to the system's library.
+ * Chooses the library, and builds the native package if that is the choice. A failed build throws, except in
+ * a new project without `requested`, which gets the system's library.
  *
  * @param {Machine} machine
  * @param {string} folder the user's project
@@ -66,25 +68,48 @@ export function listNativeDependencies(folder) {
 function findCurrentKind(machine, folder) {
   if (listNativeDependencies(folder).length > 0) return 'native'
   const isDeclared = listDependencies(folder).some((name) => name === 'czmq' || name.startsWith('@czmq/'))
-  if (!isDeclared && !existsSync(join(folder, 'node_modules/czmq'))) return undefined
+  // npm writes this file last, so the file does not list what an interrupted installation left behind
+  const isComplete = readText(folder, 'node_modules/.package-lock.json').includes('"node_modules/czmq"')
+  const isLeftover = !isComplete && existsSync(join(folder, TARBALL_FOLDER))
+  if (!isDeclared && (isLeftover || !existsSync(join(folder, 'node_modules/czmq')))) return undefined
   const args = ['-p', "require('czmq').library.origin"]
-  const { output } = run({ ...machine, project: folder }, process.execPath, args, { CZMQ_LIBRARY: '' })
-  return output.trim() === 'package' ? 'native' : 'system'
+  const { ok, output } = run({ ...machine, project: folder }, process.execPath, args, { CZMQ_LIBRARY: '' })
+  if (ok) return output.trim() === 'package' ? 'native' : 'system'
+  return readText(folder, 'package-lock.json').includes('"node_modules/@czmq/native-') ? 'native' : 'system'
+}
+
+/**
+ * Compares the addon's sources in the project's czmq with the clone's. Throws if that czmq cannot load the
+ * clone's addon, and warns of other differences.
+ *
+ * @param {Machine} machine
+ * @param {string} folder the user's project
+ */
+export function checkSameAddon(machine, folder) {
+  const args = ['-p', "path.dirname(require.resolve('czmq/package.json'))"]
+  const { ok, output } = run({ ...machine, project: folder }, process.execPath, args)
+  if (!ok) throw new SetupError('--native-only needs a project in which czmq is installed')
+  const installed = output.trim()
+  const problem = "the project's czmq is from another commit than this clone"
+  const advice =
+    'Check out that commit, or update all packages with --library=native instead of --native-only.'
+  if (readInterfaceVersion(installed) !== readInterfaceVersion(machine.project))
+    throw new SetupError(`${problem}, and cannot load this addon. The project is unchanged.\n${advice}`)
+  if (listNativeFiles(machine).some((file) => readText(installed, file) !== readText(machine.project, file)))
+    machine.say(`Warning: ${problem}. ${advice}`)
 }
 
 /** @param {string} folder */
-function listDependencies(folder) {
-  const file = join(folder, 'package.json')
-  if (!existsSync(file)) return []
-  try {
-    // Like npm, accept a byte order mark
-    const manifest = JSON.parse(readFileSync(file, 'utf8').trim())
-    return Object.keys({
-      ...manifest.dependencies,
-      ...manifest.devDependencies,
-      ...manifest.optionalDependencies,
-    })
-  } catch (error) {
-    throw new SetupError(`${file} cannot be read: ${error instanceof Error ? error.message : error}`)
-  }
+function readInterfaceVersion(folder) {
+  return /INTERFACE_VERSION = (\d+)/.exec(readText(folder, 'native/module.c'))?.[1]
+}
+
+/**
+ * @param {string} folder
+ * @param {string} name
+ * @returns {string} empty if the file does not exist
+ */
+function readText(folder, name) {
+  const file = join(folder, name)
+  return existsSync(file) ? readFileSync(file, 'utf8') : ''
 }

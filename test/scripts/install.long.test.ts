@@ -74,6 +74,11 @@ describe('scripts/install.mjs --library=system', function () {
     assert.throws(() => install('--library=system', '--native-only'), /contradicts/)
   })
 
+  it('does not pass a mistyped option to npm', () => {
+    for (const option of ['--libary=system', '--system', '--native'])
+      assert.throws(() => install(option), /unknown option.*Usage:/s)
+  })
+
   it('installs the four packages from tarballs inside the project', () => {
     const { dependencies } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'))
     assert.deepEqual(Object.keys(dependencies), ['@czmq/device', '@czmq/engine', '@czmq/remote', 'czmq'])

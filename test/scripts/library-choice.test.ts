@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { chooseLibrary } from '../../scripts/release/library-choice.mjs'
+import { checkSameAddon, chooseLibrary } from '../../scripts/release/library-choice.mjs'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
 import { temporaryFolder } from '../helpers/folder.ts'
 
@@ -42,6 +42,21 @@ describe('the choice of a library, for a user who cannot install the build tools
       assert.throws(() => choose(files), /could not be built.*unchanged.*--library=system/s)
   })
 
+  it('finds the native package in the lock file, before npm ci', () => {
+    const files = {
+      'package.json': '{ "dependencies": { "czmq": "*" } }',
+      'package-lock.json': '{ "packages": { "node_modules/@czmq/native-linux-x64": {} } }',
+    }
+    assert.throws(() => choose(files), /could not be built.*unchanged/s)
+  })
+
+  it('treats a project as new after an interrupted installation, but not after one with --no-save', () => {
+    const files = { ...installed('system'), 'czmq-tarballs/czmq.tgz': '' }
+    assert.match(String(choose(files).note), /could not be built/)
+    const hiddenLock = { 'node_modules/.package-lock.json': '{ "packages": { "node_modules/czmq": {} } }' }
+    assert.match(String(choose({ ...files, ...hiddenLock }).note), /had no native package/)
+  })
+
   it('gives the requested library or fails', () => {
     assert.deepEqual(choose(declared, 'system'), { target: null })
     assert.throws(() => choose({}, 'native'), /could not be built/)
@@ -49,5 +64,21 @@ describe('the choice of a library, for a user who cannot install the build tools
 
   it('names a package.json that is invalid', () => {
     assert.throws(() => choose({ 'package.json': '{' }), /package\.json cannot be read/)
+  })
+})
+
+describe('the check for --native-only', () => {
+  function check(source: string): string {
+    const said: string[] = []
+    const project = createFolder({ 'native/module.c': 'INTERFACE_VERSION = 2' })
+    const files = { 'node_modules/czmq/package.json': '{}', 'node_modules/czmq/native/module.c': source }
+    checkSameAddon({ ...thisMachine(), project, say: (line) => void said.push(line) }, createFolder(files))
+    return said.join()
+  }
+
+  it('accepts the same sources, warns of other sources, and refuses another interface', () => {
+    assert.equal(check('INTERFACE_VERSION = 2'), '')
+    assert.match(check('INTERFACE_VERSION = 2;'), /^Warning: .*another commit/)
+    assert.throws(() => check('INTERFACE_VERSION = 1'), /cannot load this addon.*--library=native/s)
   })
 })

@@ -91,6 +91,12 @@ describeWith('git', spawnSync('git', ['--version']).status === 0, 'packing a clo
 })
 
 describe('packing a source tree without git', () => {
+  it('does not report a .gitignore', () => {
+    const project = makeProject()
+    writeEmpty(project, ['examples/deploy/.gitignore'])
+    assert.deepEqual(stage(project).said, [])
+  })
+
   it('takes only known files, follows no links, and names the others', () => {
     const project = makeProject()
     writeEmpty(project, STRAY_FILES)

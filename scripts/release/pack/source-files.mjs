@@ -2,7 +2,7 @@
 // that the deployment guide creates, and must never get into a tarball.
 
 import { cpSync, existsSync, lstatSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { run } from '../../setup/machine.mjs'
 import { formatFileList } from '../tree.mjs'
 import { isExpectedFile } from './contents.mjs'
@@ -24,7 +24,8 @@ export function copySourceFiles(machine, { name, folder }, paths, destination) {
   const isPacked = (/** @type {string} */ path) => tracked?.has(path) ?? isExpectedFile(name, path)
   const files = paths.flatMap((path) => listFiles(source, path))
   for (const path of files.filter(isPacked)) cpSync(join(source, path), join(destination, path))
-  const others = files.filter((path) => !isPacked(path))
+  // npm never packs a .gitignore
+  const others = files.filter((path) => !isPacked(path) && basename(path) !== '.gitignore')
   const reason = tracked ? 'git does not track them' : 'they are unknown, and git cannot be asked'
   if (others.length > 0) machine.say(`Not packed into ${name}, because ${reason}: ${formatFileList(others)}`)
 }

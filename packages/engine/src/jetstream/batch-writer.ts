@@ -42,6 +42,8 @@ export class BatchWriter {
    * if there was none.
    */
   #clearedStopCount: Promise<number | null> | null = null
+  /** The batch's item count as this run has last read or written it. */
+  #storedCount = 0
   #lastCleanup: Promise<void> = Promise.resolve()
 
   constructor(options: WriterOptions) {
@@ -80,7 +82,7 @@ export class BatchWriter {
   /** Stores the batch's record, unless the server has it. */
   async announce(signal: AbortSignal): Promise<void> {
     await this.#markActive(signal)
-    await this.#options.batches.announce(this.#options.batch, signal)
+    this.#storedCount = (await this.#options.batches.announce(this.#options.batch, signal)) ?? 0
   }
 
   async #markActive(signal: AbortSignal): Promise<number | null> {
@@ -125,8 +127,14 @@ export class BatchWriter {
   }
 
   async setCount(count: number, signal: AbortSignal): Promise<void> {
+    const { store, batches, batch } = this.#options
     await this.#register(signal)
-    await this.#options.batches.setCount(this.#options.batch, count, signal)
+    if (count < this.#storedCount)
+      store.connection.waits.warn(
+        `shortens the batch ${batch} from ${this.#storedCount} to ${count} items, because its id was used again with fewer items. To read the other results, run it again with all items`,
+      )
+    this.#storedCount = count
+    await batches.setCount(batch, count, signal)
   }
 
   /** Withdraws this run's tasks for the items, if possible. */
@@ -163,7 +171,7 @@ export class BatchWriter {
   async #saveExtent({ count, isStopped }: BatchExtent, signal: AbortSignal): Promise<void> {
     const { batches, batch } = this.#options
     const isRefused = this.check.refusal !== null
-    if (this.isRegistered && !isStopped && !isRefused) return batches.setCount(batch, count, signal)
+    if (this.isRegistered && !isStopped && !isRefused) return this.setCount(count, signal)
     const stop = isRefused && !this.isRegistered ? await this.#clearedStopCount : count
     if (stop !== null) await batches.markStopped(batch, stop, signal)
     if (!this.isRegistered && !isRefused) await this.#extendKeep(signal)

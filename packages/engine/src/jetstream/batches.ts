@@ -26,11 +26,13 @@ export class Batches {
     this.#sizes = new BatchSizes(store.connection, store.names, replicas)
   }
 
-  /** Registers a batch before its items are submitted. */
-  async announce(batch: string, signal: AbortSignal): Promise<void> {
+  /** Registers a batch before its items are submitted. Returns the item count of an earlier run, or null. */
+  async announce(batch: string, signal: AbortSignal): Promise<number | null> {
     const { names } = this.#store
     const isNew = (await this.#store.put(names.batchSubject(batch), 'null', 0, signal)) !== null
-    if (isNew) await this.#sizes.set(batch, null, signal)
+    if (!isNew) return parseCount(await this.#store.getLast(names.resultStream, names.batchSubject(batch), signal))
+    await this.#sizes.set(batch, null, signal)
+    return null
   }
 
   /** Marks a stopped submission as resumed. Returns the count at which it had stopped, or null. */

@@ -3,6 +3,7 @@
 
 import type { StreamInfo } from '@nats-io/jetstream'
 
+/** The version whose release notes list the fix, pull request 4772. */
 export const FIXED_VERSION = '2.10.5'
 /** How long a measurement is used. Another program may have filled the stream since. */
 const MAX_AGE_MS = 100

@@ -106,6 +106,18 @@ describeNats('a run that is refused or ends early', function (nats) {
     )
   })
 
+  for (const method of ['submit', 'map'] as const)
+    it(`warns once if its ${method} shortens the batch, and keeps the other results`, async () => {
+      await storeResults([])
+      for (const count of [6, 2, 2, 6]) {
+        if (method === 'map') await queue.map(twice, range(count), { id: 'a' }).toArray()
+        else await queue.submit(twice, range(count), { id: 'a' })
+        deepEqual(await queue.results('a').toArray(), range(count).map(twice))
+      }
+      equal(warnings.all.length, 1)
+      await warnings.expect(/shortens the batch a from 6 to 2 items/)
+    })
+
   it('extends keep if it is left before it has submitted a task', async () => {
     await storeResults([])
     const keep = 30 * 86_400_000

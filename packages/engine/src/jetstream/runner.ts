@@ -86,7 +86,8 @@ export class Runner {
         this.#queue.run(task).then(resolve, reject)
         const check = (isFirst: boolean) => {
           const turns = task.engineQueue?.countTurnsBefore(task) ?? Number.POSITIVE_INFINITY
-          if (turns === 0) return
+          // A returned task counts as unstarted, so a task that kills its engine would never use up its retries
+          if (turns === 0 || task.hasLostAttempt) return
           // A task that is next in line may start before a cancellation arrives, so wait until the engine
           // seems stuck
           if (turns === 1 && isFirst) timer = new DeadlineTimer(MAX_ENGINE_WAIT_MS, () => check(false))

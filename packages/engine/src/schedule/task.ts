@@ -66,6 +66,11 @@ export class Task implements Job {
     return this.options.timeout
   }
 
+  /** Whether an engine has died while it may have been running the task. */
+  get hasLostAttempt(): boolean {
+    return this.#deathCount > 0
+  }
+
   /** Whether the task must have its engine to itself. */
   get isSuspect(): boolean {
     return mustRunAlone(this.#deathCount, this.options.retries ?? 0)

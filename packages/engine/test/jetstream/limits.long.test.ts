@@ -1,5 +1,5 @@
 import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
@@ -83,6 +83,43 @@ describeNats('JetStreamQueue edge cases', (nats) => {
     throws(() => queue.results('a', { order: false } as never), /no option order/)
     await rejects(queue.serve(engines, { grase: 1 } as never), /no option grase/)
     await rejects(nats().open({ server: 'x' } as never), /no option server/)
+  })
+
+  it('takes an object with another order of keys for a different item', async () => {
+    await using queue = openAndServe(await nats().open())
+    await queue.map(() => 1, [{ a: 1, b: 2 }], { id: 'a' }).toArray()
+    await rejects(
+      queue.submit(() => 1, [{ b: 2, a: 1 }], { id: 'a' }),
+      /its item 0 is different/,
+    )
+  })
+
+  it('applies the longest keep to all batches', async () => {
+    const options = nats().createQueueOptions()
+    await using queue = await JetStreamQueue.open(options)
+    for (const keep of [600_000, 900_000, 300_000]) await queue.submit(twice, [1], { id: `${keep}`, keep })
+    await using client = await connect({ servers: nats().address })
+    const { streams } = await jetstreamManager(client, { timeout: 60_000 })
+    equal((await streams.info(`czmq-${options.name}-results`)).config.max_age, 900_000 * 1_000_000)
+  })
+
+  it("counts an attempt whose retry on the worker waits for an engine's slow setup", async () => {
+    const file = join(temporaryFolder(), 'starts')
+    writeFileSync(file, '')
+    const prepare = async (path: string) => {
+      const isRetry = (await import('node:fs')).statSync(path).size === 1
+      if (isRetry) await new Promise((resolve) => setTimeout(resolve, 2100))
+    }
+    const crash = async (path: string) => {
+      const fs = await import('node:fs')
+      fs.appendFileSync(path, 'x')
+      process.exit(1)
+    }
+    await using slow = await Engines.start({ count: 1, setup: [prepare, file] })
+    await using queue = await nats().open()
+    void queue.serve(slow.with({ retries: 1 }))
+    await rejects(queue.map(crash, [file], { id: 'a', retries: 0 }).toArray(), { name: 'EngineDied' })
+    equal(readFileSync(file, 'utf8'), 'xx')
   })
 
   it('works in an account that requires max_bytes, on a server with a short duplicate window', async () => {

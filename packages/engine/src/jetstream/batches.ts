@@ -30,7 +30,8 @@ export class Batches {
   async announce(batch: string, signal: AbortSignal): Promise<number | null> {
     const { names } = this.#store
     const isNew = (await this.#store.put(names.batchSubject(batch), 'null', 0, signal)) !== null
-    if (!isNew) return parseCount(await this.#store.getLast(names.resultStream, names.batchSubject(batch), signal))
+    if (!isNew)
+      return parseCount(await this.#store.getLast(names.resultStream, names.batchSubject(batch), signal))
     await this.#sizes.set(batch, null, signal)
     return null
   }

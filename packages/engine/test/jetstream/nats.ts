@@ -89,6 +89,10 @@ export class Nats {
     await this.kill()
     rmSync(this.#folder, { recursive: true, force: true })
   }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
 }
 
 /** `describe` for tests that start their own NATS servers. */

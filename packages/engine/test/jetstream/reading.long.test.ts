@@ -1,4 +1,5 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { itConcurrently } from '../../../../test/helpers/together.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
@@ -50,40 +51,57 @@ describeNats('the results of a batch', function (nats) {
     deepEqual(await read, [0, 2, 4, 6])
   })
 
-  it('include an error for each task that a cancelled map has withdrawn', async () => {
-    await using queue = await nats().open()
-    const stop = new AbortController()
-    const { read } = await startMap(queue, { length: 20, window: 100, signal: stop.signal })
-    stop.abort()
-    await rejects(read, { name: 'AbortError' })
-    const outcomes = await collect(queue.results('a').settled())
-    equal(outcomes.length, 20)
-    for (const each of outcomes) match(String(each.status === 'rejected' && each.reason), /was withdrawn/)
-  })
+  itConcurrently({
+    async 'include an error for each task that a cancelled map has withdrawn'() {
+      await using queue = await nats().open()
+      const stop = new AbortController()
+      const { read } = await startMap(queue, { length: 20, window: 100, signal: stop.signal })
+      stop.abort()
+      await rejects(read, { name: 'AbortError' })
+      const outcomes = await collect(queue.results('a').settled())
+      equal(outcomes.length, 20)
+      for (const each of outcomes) match(String(each.status === 'rejected' && each.reason), /was withdrawn/)
+    },
 
-  it('end with an error if the submission was stopped, until the batch is run again', async () => {
-    await using queue = await nats().open()
-    void queue.serve(engines)
-    function* failing() {
-      yield* range(3)
-      throw new Error('The input is damaged')
-    }
-    await rejects(queue.submit(twice, failing(), { id: 'a' }), /damaged/)
-    const values: unknown[] = []
-    const read = async () => {
-      for await (const value of queue.results('a')) values.push(value)
-    }
-    await rejects(read, /The batch "a" was stopped after 3 items had been submitted/)
-    deepEqual(values, [0, 2, 4])
-    await queue.submit(twice, range(5), { id: 'a' })
-    deepEqual(await queue.results('a').toArray(), range(5).map(twice))
-  })
+    async 'end with an error if the submission was stopped, until the batch is run again'() {
+      await using queue = await nats().open()
+      void queue.serve(engines)
+      function* failing() {
+        yield* range(3)
+        throw new Error('The input is damaged')
+      }
+      await rejects(queue.submit(twice, failing(), { id: 'a' }), /damaged/)
+      const values: unknown[] = []
+      const read = async () => {
+        for await (const value of queue.results('a')) values.push(value)
+      }
+      await rejects(read, /The batch "a" was stopped after 3 items had been submitted/)
+      deepEqual(values, [0, 2, 4])
+      await queue.submit(twice, range(5), { id: 'a' })
+      deepEqual(await queue.results('a').toArray(), range(5).map(twice))
+    },
 
-  it('end with an error if a map was left before it had taken all items', async () => {
-    await using queue = await nats().open()
-    void queue.serve(engines)
-    for await (const _ of queue.map(twice, range(100), { id: 'a', window: 5 })) break
-    await rejects(collect(queue.results('a').settled()), /was stopped after \d+ items/)
+    async 'end with an error if a map was left before it had taken all items'() {
+      await using queue = await nats().open()
+      void queue.serve(engines)
+      for await (const _ of queue.map(twice, range(100), { id: 'a', window: 5 })) break
+      await rejects(collect(queue.results('a').settled()), /was stopped after \d+ items/)
+    },
+
+    async 'are awaited with a warning while the submission is incomplete, even if it is stopped and resumed'() {
+      await using queue = await nats().open({ name: 'late' })
+      const stop = new AbortController()
+      const { read: mapped } = await startMap(queue, { length: 10, window: 2, signal: stop.signal })
+      const read = queue.results('a').toArray()
+      await rejects(queue.results('none').toArray(), /has no batch/)
+      stop.abort()
+      await rejects(mapped, { name: 'AbortError' })
+      await warnings.expect(/late is waiting: the batch a is not submitted completely/)
+      void queue.serve(engines)
+      await queue.submit(twice, range(10), { id: 'a' })
+      deepEqual(await read, range(10).map(twice))
+      await warnings.expect(/late has resumed/)
+    },
   })
 
   it('are complete if the queue was closed during a map', async () => {
@@ -97,20 +115,5 @@ describeNats('the results of a batch', function (nats) {
     await using queue = await JetStreamQueue.open(options)
     void queue.serve(engines)
     deepEqual(await queue.results('a').toArray(), range(20).map(twice))
-  })
-
-  it('are awaited with a warning while the submission is incomplete, even if it is stopped and resumed', async () => {
-    await using queue = await nats().open()
-    const stop = new AbortController()
-    const { read: mapped } = await startMap(queue, { length: 10, window: 2, signal: stop.signal })
-    const read = queue.results('a').toArray()
-    await rejects(queue.results('none').toArray(), /has no batch/)
-    stop.abort()
-    await rejects(mapped, { name: 'AbortError' })
-    await warnings.expect(/is waiting: the batch a is not submitted completely/)
-    void queue.serve(engines)
-    await queue.submit(twice, range(10), { id: 'a' })
-    deepEqual(await read, range(10).map(twice))
-    await warnings.expect(/has resumed/)
   })
 })

@@ -1,9 +1,10 @@
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
+import { itConcurrently } from '../../../../test/helpers/together.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { range } from '../items.ts'
-import { describeNats } from './nats.ts'
+import { describeNats, Nats } from './nats.ts'
 import { openSlowQueue } from './slow-link.ts'
 import { collectWarnings } from './warnings.ts'
 
@@ -73,36 +74,45 @@ describeNats('a queue over a slow link', function (nats) {
     await Promise.all(Object.entries(roles).map(run))
   }
 
-  it('transfers each message once in every role, whether there are many or one needs 10 s', async () => {
-    await Promise.all([runRoles(100, 200_000, 1_000_000), runRoles(1, 800_000, 80_000)])
-  })
-
-  for (const method of ['submit', 'map'] as const)
-    it(`reads the lazy source of ${method} no faster than the link allows`, async () => {
-      await using link = await openSlowQueue(nats().createQueueOptions(), 1_000_000)
-      let taken = 0
-      function* items() {
-        while (taken++ < 1000) yield create(200_000)
+  async function submitLazily(method: 'submit' | 'map'): Promise<void> {
+    await using link = await openSlowQueue(nats().createQueueOptions(), 1_000_000)
+    let heldBytes = 0
+    function* items() {
+      for (let taken = 1; taken <= 1000; taken++) {
+        heldBytes = Math.max(heldBytes, taken * 200_000 - link.bytes.toBackend)
+        yield create(200_000)
       }
-      const stop = new AbortController()
-      const options = { id: 'a', signal: stop.signal }
-      const run =
-        method === 'map'
-          ? link.queue.map(measure, items(), options).toArray()
-          : link.queue.submit(measure, items(), options)
-      await until(() => link.bytes.toBackend > 1_000_000)
-      const heldBytes = taken * 200_000 - link.bytes.toBackend
-      stop.abort()
-      await rejects(run, { name: 'AbortError' })
-      ok(heldBytes < 12_000_000, `${heldBytes} bytes`)
-    })
+    }
+    const stop = new AbortController()
+    const options = { id: 'a', signal: stop.signal }
+    const run =
+      method === 'map'
+        ? link.queue.map(measure, items(), options).toArray()
+        : link.queue.submit(measure, items(), options)
+    await until(() => link.bytes.toBackend > 10_000_000, { timeout: 120_000, interval: 100 })
+    stop.abort()
+    await rejects(run, { name: 'AbortError' })
+    ok(heldBytes < 12_000_000, `${heldBytes} bytes`)
+  }
 
-  it('warns of a frozen server, and goes on once it responds', async () => {
-    await using queue = await nats().open()
-    nats().signal('SIGSTOP')
-    const submitted = queue.submit(create, [1], id)
-    await warnings.expect(/is waiting: NATS does not respond/).finally(() => nats().signal('SIGCONT'))
-    equal(await submitted, 1)
-    await warnings.expect(/has resumed/)
+  itConcurrently({
+    async 'transfers each message once in every role, whether there are many or one needs 10 s'() {
+      await Promise.all([runRoles(100, 200_000, 1_000_000), runRoles(1, 800_000, 80_000)])
+    },
+
+    async 'warns of a frozen server, and goes on once it responds'() {
+      await using server = await Nats.make('-js')
+      await using queue = await server.open({ name: 'frozen' })
+      server.signal('SIGSTOP')
+      const submitted = queue.submit(create, [1], id)
+      await warnings
+        .expect(/frozen is waiting: NATS does not respond/)
+        .finally(() => server.signal('SIGCONT'))
+      equal(await submitted, 1)
+      await warnings.expect(/frozen has resumed/)
+    },
+
+    'reads the lazy source of submit no faster than the link allows': () => submitLazily('submit'),
+    'reads the lazy source of map no faster than the link allows': () => submitLazily('map'),
   })
 })

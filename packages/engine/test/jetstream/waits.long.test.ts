@@ -3,6 +3,7 @@ import { type JetStreamManager, jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { portOf } from '../../../../test/helpers/port.ts'
+import { itConcurrently } from '../../../../test/helpers/together.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
@@ -21,88 +22,102 @@ describeNats('a JetStreamQueue whose server does not serve it', function (nats) 
   })
   after(() => engines.close())
 
-  async function manage(work: (manager: JetStreamManager) => Promise<unknown>): Promise<void> {
-    const client = await connect({ servers: nats().address, timeout: 60_000 })
+  async function manage(
+    work: (manager: JetStreamManager) => Promise<unknown>,
+    server = nats(),
+  ): Promise<void> {
+    const client = await connect({ servers: server.address, timeout: 60_000 })
     await work(await jetstreamManager(client, { timeout: 60_000 })).finally(() => client.close())
   }
 
-  it('yields only stored results, and warns while the streams are full', async () => {
-    const options = nats().createQueueOptions({ maxBytes: 100_000 })
-    const idleOptions = nats().createQueueOptions({ maxBytes: 100_000 })
-    await using worker = await JetStreamQueue.open(options)
-    await using reader = await JetStreamQueue.open(options)
-    await using idle = await JetStreamQueue.open(idleOptions)
-    void worker.serve(engines)
-    // Each stream has room for one large message
-    const large = 'x'.repeat(60_000)
-    const submitted = idle.submit((text: string) => text.length, [large, large], { id: 'a' })
-    const results = reader.map((length: number) => 'x'.repeat(length), [60_000, 60_000], { id: 'a' })
-    const read = results.toArray()
-    const full = (name: string) => `The queue ${name} is waiting: NATS reports "maximum bytes exceeded"`
-    const countWarnings = (name: string) => warnings.all.filter((text) => text === full(name)).length
-    await until(() => countWarnings(options.name) === 2 && countWarnings(idleOptions.name) === 1)
-    equal(await Promise.race([read, submitted, Promise.resolve('waiting')]), 'waiting')
-
-    await manage(async ({ streams }) => {
-      await streams.update(`czmq-${options.name}-results`, { max_bytes: 1_000_000 })
-      await streams.update(`czmq-${idleOptions.name}-tasks`, { max_bytes: 1_000_000 })
-    })
-    deepEqual([await read, await submitted], [[large, large], 2])
-    await until(() => warnings.all.filter((text) => /has resumed.*maximum bytes/.test(text)).length === 3)
-  })
-
-  it('warns while the server is down, and creates the streams that it has lost', async () => {
-    const options = nats().createQueueOptions({ maxBytes: 1_000_000 })
+  async function finishAfterDeletion(lost: string): Promise<void> {
+    const options = nats().createQueueOptions()
     await using queue = await JetStreamQueue.open(options)
-    await using worker = await JetStreamQueue.open({ ...options, maxBytes: undefined })
-    void worker.serve(engines)
+    void queue.serve(engines)
     const results = queue.map(twice, range(30), { id: 'a', window: 5 })[Symbol.asyncIterator]()
     await results.next()
-    await nats().kill()
-    nats().wipe()
-    await warnings.expect(/is waiting: the connection to \S+ is lost/)
-    await nats().start()
-    deepEqual(await collect(results), range(30).slice(1).map(twice))
-    await warnings.expect(/has resumed after \d+ s\. It was waiting because the connection/)
-    await warnings.expect(/has lost the stream \S+-tasks with its content/)
-    await manage(async ({ streams }) =>
-      equal((await streams.info(`czmq-${options.name}-results`)).config.max_bytes, 1_000_000),
+    await manage(({ streams, consumers }) =>
+      lost === 'consumer'
+        ? consumers.delete(`czmq-${options.name}-tasks`, 'engines')
+        : streams.delete(`czmq-${options.name}-${lost}`),
     )
-  })
+    deepEqual(await collect(results), range(30).slice(1).map(twice))
+  }
 
-  for (const lost of ['tasks', 'results', 'sizes', 'consumer'])
-    it(`finishes a batch after an operator has deleted the queue's ${lost}`, async () => {
-      const options = nats().createQueueOptions()
+  itConcurrently({
+    async 'yields only stored results, and warns while the streams are full'() {
+      const options = nats().createQueueOptions({ maxBytes: 100_000 })
+      const idleOptions = nats().createQueueOptions({ maxBytes: 100_000 })
+      await using worker = await JetStreamQueue.open(options)
+      await using reader = await JetStreamQueue.open(options)
+      await using idle = await JetStreamQueue.open(idleOptions)
+      void worker.serve(engines)
+      // Each stream has room for one large message
+      const large = 'x'.repeat(60_000)
+      const submitted = idle.submit((text: string) => text.length, [large, large], { id: 'a' })
+      const results = reader.map((length: number) => 'x'.repeat(length), [60_000, 60_000], { id: 'a' })
+      const read = results.toArray()
+      const full = (name: string) => `The queue ${name} is waiting: NATS reports "maximum bytes exceeded"`
+      const countWarnings = (name: string) => warnings.all.filter((text) => text === full(name)).length
+      await until(() => countWarnings(options.name) === 2 && countWarnings(idleOptions.name) === 1)
+      equal(await Promise.race([read, submitted, Promise.resolve('waiting')]), 'waiting')
+
+      await manage(async ({ streams }) => {
+        await streams.update(`czmq-${options.name}-results`, { max_bytes: 1_000_000 })
+        await streams.update(`czmq-${idleOptions.name}-tasks`, { max_bytes: 1_000_000 })
+      })
+      deepEqual([await read, await submitted], [[large, large], 2])
+      await until(() => warnings.all.filter((text) => /has resumed.*maximum bytes/.test(text)).length === 3)
+    },
+
+    async 'warns while the server is down, and creates the streams that it has lost'() {
+      await using server = await Nats.make('-js')
+      const options = server.createQueueOptions({ name: 'wiped', maxBytes: 1_000_000 })
       await using queue = await JetStreamQueue.open(options)
-      void queue.serve(engines)
+      await using worker = await JetStreamQueue.open({ ...options, maxBytes: undefined })
+      void worker.serve(engines)
       const results = queue.map(twice, range(30), { id: 'a', window: 5 })[Symbol.asyncIterator]()
       await results.next()
-      await manage(({ streams, consumers }) =>
-        lost === 'consumer'
-          ? consumers.delete(`czmq-${options.name}-tasks`, 'engines')
-          : streams.delete(`czmq-${options.name}-${lost}`),
-      )
+      await server.kill()
+      server.wipe()
+      await warnings.expect(/wiped is waiting: the connection to \S+ is lost/)
+      await server.start()
       deepEqual(await collect(results), range(30).slice(1).map(twice))
-    })
+      await warnings.expect(/wiped has resumed after \d+ s\. It was waiting because the connection/)
+      await warnings.expect(/wiped has lost the stream \S+-tasks with its content/)
+      await manage(
+        async ({ streams }) =>
+          equal((await streams.info(`czmq-${options.name}-results`)).config.max_bytes, 1_000_000),
+        server,
+      )
+    },
 
-  it('leaves a silent server, even with more unsent data than the socket takes', async () => {
-    const forwarder = new Forwarder(nats().address)
-    let isFrozen = false
-    forwarder.through = () => {
-      const isFirst = forwarder.connections === 1
-      return mapChunks((chunk) => (isFirst && isFrozen ? new Promise(() => {}) : chunk))
-    }
-    try {
-      const servers = `127.0.0.1:${portOf(await forwarder.start())}`
-      await using queue = await nats().open({ servers, ackWait: 1000 })
-      function* items() {
-        isFrozen = true
-        for (const _ of range(24)) yield new Uint8Array(900_000)
+    async 'leaves a silent server, even with more unsent data than the socket takes'() {
+      const forwarder = new Forwarder(nats().address)
+      let isFrozen = false
+      forwarder.through = () => {
+        const isFirst = forwarder.connections === 1
+        return mapChunks((chunk) => (isFirst && isFrozen ? new Promise(() => {}) : chunk))
       }
-      equal(await queue.submit(({ length }: Uint8Array) => length, items(), { id: 'a' }), 24)
-    } finally {
-      forwarder.close()
-    }
+      try {
+        const servers = `127.0.0.1:${portOf(await forwarder.start())}`
+        await using queue = await nats().open({ servers, ackWait: 1000 })
+        function* items() {
+          isFrozen = true
+          for (const _ of range(24)) yield new Uint8Array(900_000)
+        }
+        equal(await queue.submit(({ length }: Uint8Array) => length, items(), { id: 'a' }), 24)
+      } finally {
+        forwarder.close()
+      }
+    },
+
+    ...Object.fromEntries(
+      ['tasks', 'results', 'sizes', 'consumer'].map((lost) => [
+        `finishes a batch after an operator has deleted the queue's ${lost}`,
+        () => finishAfterDeletion(lost),
+      ]),
+    ),
   })
 
   for (const [code, err_code] of [

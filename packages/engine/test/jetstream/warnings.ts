@@ -10,11 +10,15 @@ export interface Warnings {
 export function collectWarnings(): Warnings {
   const { emitWarning } = process
   const all: string[] = []
-  beforeEach(() => {
+  const clear = () => {
     all.length = 0
+  }
+  beforeEach(clear)
+  afterEach(clear)
+  before(() => {
     process.emitWarning = (warning) => void all.push(String(warning))
   })
-  afterEach(() => {
+  after(() => {
     process.emitWarning = emitWarning
   })
   const expect = (pattern: RegExp) =>

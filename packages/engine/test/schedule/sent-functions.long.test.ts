@@ -34,8 +34,17 @@ describe('SentFunctions', () => {
 
 for (const [language, returning] of Object.entries(LANGUAGES) as ['node' | 'python', FunctionFactory][])
   describeEngines(`many functions: ${language}`, { language, count: 1 }, (engines) => {
+    const { limit } = SentFunctions
+    afterEach(() => {
+      SentFunctions.limit = limit
+    })
+
     it('can be used again after they were evicted', async () => {
-      const functions = Array.from({ length: FUNCTION_COUNT }, (_, number) => returning(number))
+      // Node.js starts a thread for each first call. Python needs the real limit, to fill its cache of sources
+      if (language === 'node') SentFunctions.limit = 100
+      const functions = Array.from({ length: SentFunctions.limit + 1 }, (_, number) => returning(number))
+      // Tasks that are known to be short share their round trips
+      if (language === 'python') for (const each of functions) resolveFunction(each).averageMs = 0.01
       const results = await Promise.all(functions.map((each) => engines().run(each)))
       deepEqual(results, [...functions.keys()])
       equal(await engines().run(returning(0)), 0)

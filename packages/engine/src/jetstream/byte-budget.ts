@@ -9,7 +9,8 @@ const PERIOD_MS = 1000
  * A flow's maximum number of reads of unknown size: a base, and more for each millisecond of the round trip.
  * This limits how far the budget is exceeded if small results are followed by large ones.
  */
-const [BASE_READS, READS_PER_MS] = [32, 8]
+export const BASE_READS = 32
+const READS_PER_MS = 8
 
 export interface Transfer {
   /** The expected size of request and response; undefined for a read of unknown size. */

@@ -14,12 +14,12 @@ import {
   type PendingItem,
   toOutcome,
 } from './pending-item.ts'
+import { ResultPoller } from './result-poller.ts'
 import { FEW_ITEMS, LARGE_MESSAGE_BYTES, ResultWatcher } from './result-watcher.ts'
 import { NOT_SENT } from './server-errors.ts'
 import type { Store } from './store.ts'
 
 const PROBE_INTERVAL_MS = 1000
-const MAX_ITEMS_PER_POLL_STEP = 128
 const PROBES_PER_FULL_CHECK = 30
 /** The delays between attempts to read a result that was sent. A cluster stores it after replicating it. */
 const READ_DELAYS_MS = [2, 10, 50, 250]
@@ -51,6 +51,10 @@ export class PendingItems {
   readonly #listener: ItemListener
   readonly #signal: AbortSignal
   readonly #items = new Map<number, PendingItem>()
+  readonly #poller = new ResultPoller({
+    read: (item, bytes) => this.#schedule(item, () => this.#readOutcome(item, bytes)),
+    isPending: (item) => this.#isPending(item),
+  })
   /** Whether the server may have records for this batch that this run has not seen. */
   #mayHaveRecords = false
   /** Whether an item was found without a task or result, so that others are likely to be missing, too. */
@@ -169,11 +173,11 @@ export class PendingItems {
     else this.#settle(item, outcome)
   }
 
-  async #read(item: PendingItem): Promise<TaskRecord | null> {
+  async #read(item: PendingItem, expectedBytes?: number): Promise<TaskRecord | null> {
     const stored = await this.#store.getRecord(
       item,
       this.#signal,
-      item.isAnnounced ? item.recordBytes : undefined,
+      item.isAnnounced ? item.recordBytes : expectedBytes,
     )
     if (stored === null) return null
     item.recordBytes = stored.data.length
@@ -181,28 +185,17 @@ export class PendingItems {
     return unpackRecord(stored.data)
   }
 
-  async #readOutcome(item: PendingItem): Promise<void> {
-    const record = await this.#read(item)
+  async #readOutcome(item: PendingItem, expectedBytes?: number): Promise<void> {
+    const record = await this.#read(item, expectedBytes)
     const outcome = toOutcome(record, item.task)
     item.isRunning = record?.state === 'begun'
     if (outcome !== null) this.#settle(item, outcome)
     else if (item.payload === null && isNewFailure(record, item)) await this.#check(item)
   }
 
-  /** Reads the items in growing groups, until `lookahead` items in a row have not started. */
-  async #poll(lookahead: number): Promise<number> {
+  #poll(lookahead: number): Promise<number> {
     const items = [...this.#items.values()].filter(({ payload, task }) => payload === null || task > 0)
-    let [unstarted, running] = [0, 0]
-    for (let size = lookahead; unstarted < lookahead && items.length > 0; size *= 2) {
-      const group = items.splice(0, Math.min(size, MAX_ITEMS_PER_POLL_STEP))
-      for (const item of group) this.#schedule(item, this.#readOutcome)
-      for (const item of group) {
-        await item.step
-        unstarted = this.#isPending(item) && !item.isRunning ? unstarted + 1 : 0
-        if (item.isRunning) running++
-      }
-    }
-    return running
+    return this.#poller.poll(items, lookahead)
   }
 
   #handleSent(index: number, data: Uint8Array): boolean {
@@ -269,6 +262,7 @@ export class PendingItems {
     if (!this.#isPending(item)) return
     this.#items.delete(item.index)
     this.#hasProgressed = true
+    this.#poller.recordResult(item.recordBytes)
     this.#watcher.recordResult(item.recordBytes)
     this.#listener.onOutcome(item.index, record, item.payload)
   }

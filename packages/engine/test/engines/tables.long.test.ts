@@ -70,6 +70,13 @@ describeWith('pandas', hasPackage('pandas'), 'Table conversion in Python engines
     deepEqual(await engine.evaluate('none.shape', { none: Table.from([]) }), [0, 0])
   })
 
+  it('returns categories as their values, and times in UTC', async () => {
+    const table = await engine.evaluate(
+      'pd.DataFrame({"n": pd.Categorical([1]), "t": pd.to_datetime(["2024-01-01"])})',
+    )
+    deepEqual(await engine.evaluate('[str(table.n.dtype), str(table.t.dt.tz)]', { table }), ['Int64', 'UTC'])
+  })
+
   it('converts the index to columns, unless it only numbers the rows', async () => {
     deepEqual(await rows('sales[sales.n > 2]'), [{ city: 'b', n: 4 }])
     deepEqual(await rows('sales.groupby("city").n.sum()'), [

@@ -5,6 +5,8 @@
 
 const [MIN_LIMIT_BYTES, MAX_LIMIT_BYTES] = [128_000, 8_000_000]
 const PERIOD_MS = 1000
+/** The bytes after which a flow's turn ends. With one transfer per turn, small reads would lag behind uploads. */
+const TURN_BYTES = 32_000
 /**
  * A flow's maximum number of reads of unknown size: a base, and more for each millisecond of the round trip.
  * This limits how far the budget is exceeded if small results are followed by large ones.
@@ -114,7 +116,8 @@ export class ByteBudget {
       // Move the flow to the end, where this loop reaches it again
       this.#flows.delete(flow.name)
       this.#flows.set(flow.name, flow)
-      this.#startNext(flow)
+      const turnEnd = this.#bytesInFlight + TURN_BYTES
+      while (this.#bytesInFlight < turnEnd && this.#canStart(flow)) this.#startNext(flow)
     }
   }
 

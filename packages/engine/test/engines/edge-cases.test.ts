@@ -48,7 +48,7 @@ describeEngines('edge cases of a Python engine', { language: 'python', count: 1 
   })
 
   it('receives -0 as a float', async () => {
-    equal(await engines().run(python('repr'), -0), '-0.0')
+    equal(await engines().run(python<(value: number) => string>('repr'), -0), '-0.0')
   })
 
   it('returns variants of sets, bytes and tuples', async () => {

@@ -23,7 +23,7 @@ export type Starter = () => Promise<Runner | null> | Runner | null
 
 /** The amounts of work in a row. They apply to all its contestants. */
 export interface Plan {
-  /** The minimum number of warm-up operations. The default is 10,000; V8 optimises during the first 5,000. */
+  /** The minimum number of warm-up operations. The default is 10,000, so that V8 has optimised the code. */
   readonly warmUp?: number
   /** Each count is a multiple of this number. The default is 1. */
   readonly step?: number
@@ -34,7 +34,7 @@ export interface Plan {
 const DEFAULT_PLAN = { warmUp: 10_000, step: 1, turnMs: 150 }
 const TURNS_PER_RUN = 4
 const MIN_WARM_UP_TURNS = 4
-/** A rate is steady if the last two turns exceed the best earlier turn by at most this factor. */
+/** A rate is steady if the last two turns exceed the better of the two before them by at most this factor. */
 const STEADY_FACTOR = 1.05
 /** Limits the growth of the count from turn to turn, because a very short turn predicts little. */
 const MAX_GROWTH = 10
@@ -60,22 +60,25 @@ function alternate<Item>(items: Item[], round: number): Item[] {
 
 function isSteady(rates: number[]): boolean {
   if (rates.length < MIN_WARM_UP_TURNS) return false
-  return Math.max(...rates.slice(-2)) <= STEADY_FACTOR * Math.max(...rates.slice(0, -2))
+  return Math.max(...rates.slice(-2)) <= STEADY_FACTOR * Math.max(...rates.slice(-MIN_WARM_UP_TURNS, -2))
 }
 
-/** Runs a contestant until it has done the plan's minimum and its rate is steady. Returns the count of a turn. */
+/** Runs a contestant until it has done the plan's minimum and its rate is steady. Returns the operations per turn. */
 export async function warmUp(runner: Runner, plan: Plan = {}): Promise<number> {
   const { warmUp: minimum, step, turnMs } = { ...DEFAULT_PLAN, ...plan }
   if (settings.smoke) return step
+  const roundToSteps = (count: number) => step * Math.max(1, Math.round(count / step))
   const rates: number[] = []
   let [count, done] = [step, 0]
   while (done < minimum || !isSteady(rates)) {
     const time = await measureTime(() => runner.run(count))
+    // The first turn can include the start of the contestant's processes
+    if (done > 0 && time >= turnMs / 2) rates.push(count / time)
     done += count
-    if (time >= turnMs / 2) rates.push(count / time)
-    count = step * Math.max(1, Math.round((count / step) * Math.min(MAX_GROWTH, turnMs / time)))
+    count = roundToSteps(count * Math.min(MAX_GROWTH, turnMs / time))
   }
-  return count
+  // With the median, one stalled turn does not shorten all measured turns
+  return roundToSteps(turnMs * median(rates.slice(-MIN_WARM_UP_TURNS)))
 }
 
 async function measureTurns(runners: Map<string, Runner>, plan: Plan): Promise<[string, Sample][]> {

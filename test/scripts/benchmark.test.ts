@@ -31,11 +31,16 @@ describe('the method of the benchmarks', () => {
       assert.deepEqual(pick(slow, 'rate'), [100, 100, 100])
     })
 
-    it('continues the warm-up while the rate rises', async () => {
-      const costs = [128, 64, 32, 16, 8, 4, 2]
-      const run = (count: number) => (now += count * (costs.shift() ?? 1))
-      assert.equal(await warmUp({ run }, { warmUp: 1, turnMs: 256 }), 256)
-    })
+    for (const [title, costs, minimum] of [
+      ['continues the warm-up while the rate rises', [128, 64, 32, 16, 8, 4, 2], 1],
+      ['notices a rising rate after early fast turns', [2, 2, 2, 2, 32, 32, 16, 8, 4, 2], 400],
+      ['does not shorten the turns after one stall', [1, 1, 1, 1, 1, 1, 50], 1],
+    ] as const)
+      it(title, async () => {
+        let turn = 0
+        const run = (count: number) => (now += count * (costs[turn++] ?? 1))
+        assert.equal(await warmUp({ run }, { warmUp: minimum, turnMs: 256 }), 256)
+      })
   })
 
   it('discards the first execution of each job, and alternates the order', async () => {

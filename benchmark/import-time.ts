@@ -21,7 +21,7 @@ interface Placement {
   env?: Record<string, string>
 }
 
-/** In a checkout, czmq's own search finds the system's library. */
+/** Selects the system's library, which czmq's own search finds in a checkout. */
 const SYSTEM: Placement = { env: DEFAULT_LIBRARY_ENV }
 
 let programs = 0

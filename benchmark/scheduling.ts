@@ -1,5 +1,5 @@
 // Measures the gain and the cost of Linux's SCHED_BATCH for libzmq's I/O threads. Such a thread does not
-// preempt the sender when it wakes, so it finds more messages at once, but later.
+// preempt the sender when it wakes, so it writes messages later, and more of them at once.
 
 import { czmqWith, nodeProgram } from './contestants.ts'
 import { flowStarters, SIZES } from './flows.ts'

@@ -1,4 +1,4 @@
-# The same with netmiko: netmiko_client.py JOB PORT COUNT
+# The jobs of client.mjs, with netmiko: netmiko_client.py JOB PORT COUNT
 import json
 import os
 import re
@@ -13,7 +13,7 @@ from netmiko import ConnectHandler
 job, port, count = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
 ROUTER = {"device_type": "cisco_ios_telnet", "host": "127.0.0.1", "port": port, "username": "ada",
           "password": "lovelace", "secret": "enable", "timeout": 120, "fast_cli": True}
-# Saves the search for the prompt before each command
+# With expect_string, netmiko does not ask for the prompt before each command
 PROMPT = "sw1#"
 
 

@@ -11,7 +11,7 @@ import { compareJobs, mapValues, type Sample } from '../method/compare.ts'
 import { settings } from '../method/settings.ts'
 import { listContestants } from '../method/tables.ts'
 
-const MEGABYTES = 500
+const MEGABYTES = 250
 const CLIENTS = {
   sftp: 'sftp',
   '@czmq/device, transport openssh': 'openssh',

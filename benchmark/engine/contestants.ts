@@ -42,6 +42,13 @@ async function startEngines(
   }
 }
 
+async function startPiscina(options: object): Promise<Work> {
+  const { Piscina } = await importUntyped<{ Piscina: PiscinaClass }>('piscina')
+  const filename = new URL('twice.mjs', import.meta.url).href
+  const pool = new Piscina({ filename, name: 'twice', minThreads: 2, maxThreads: 2, ...options })
+  return { run: callEach((each) => pool.run(each)), close: () => pool.destroy() }
+}
+
 /** Functions that start a contestant, by name. The queues get the port of their server. */
 export const CONTESTANTS = {
   node: () => startEngines({}, 'run'),
@@ -55,12 +62,8 @@ export const CONTESTANTS = {
     return { run: callEach((each) => engines.run(sqrt, each), Math.sqrt), close: () => engines.close() }
   },
   queue: startQueue,
-  async piscina() {
-    const { Piscina } = await importUntyped<{ Piscina: PiscinaClass }>('piscina')
-    const filename = new URL('twice.mjs', import.meta.url).href
-    const pool = new Piscina({ filename, name: 'twice', minThreads: 2, maxThreads: 2 })
-    return { run: callEach((each) => pool.run(each)), close: () => pool.destroy() }
-  },
+  piscina: () => startPiscina({}),
+  'piscina concurrent': () => startPiscina({ concurrentTasksPerWorker: 64 }),
   async pythonia() {
     process.env.PYTHON_BIN = PYTHON
     const { python } = await importUntyped<{ python: Pythonia }>('pythonia')

@@ -10,7 +10,7 @@ import { numbers, PYTHON } from './work.ts'
 const TABLE_ROWS = 100_000
 const REPEATS = 3
 
-/** The JSON is organised by column, which is its fastest form. */
+/** Returns the transfers by row title. The JSON is organised by column, which is its fastest form. */
 function listTransfers(engines: Engines): Record<string, () => Promise<void>> {
   const id = numbers(settings.smoke ? 10 : TABLE_ROWS)
   const column = (divisor: number) => id.map((row) => ((row * 7919) % 100_003) / divisor)

@@ -34,13 +34,11 @@ const node = (name: keyof typeof CONTESTANTS) =>
   withArguments(typeScriptProgram(join(import.meta.dirname, 'peer.ts')), name)
 const python = (name: string) => ({ command: PYTHON, args: [join(import.meta.dirname, 'peers.py'), name] })
 
+const MANY_AT_ONCE = { own: node('node'), step: 5000, warmUp: 30_000 }
+
 export const NODE_ROWS: Record<string, Row> = {
-  '`run`, many at once, beside piscina': {
-    own: node('node'),
-    other: node('piscina'),
-    step: 5000,
-    warmUp: 30_000,
-  },
+  '`run`, many at once, beside piscina': { ...MANY_AT_ONCE, other: node('piscina') },
+  'the same with `concurrentTasksPerWorker: 64`': { ...MANY_AT_ONCE, other: node('piscina concurrent') },
   '`run`, sequential, beside piscina': { own: node('node'), other: node('piscina'), step: 1 },
   'the same with `spin: 200`': { own: node('node spin'), other: node('piscina'), step: 1 },
 }

@@ -1,4 +1,4 @@
-// What the contestants of the engine benchmark share.
+// The types and functions that the contestants of the engine benchmark share.
 
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'

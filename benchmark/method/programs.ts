@@ -1,4 +1,4 @@
-// Starts the processes of contestants, and talks to them through stdin and stdout.
+// Starts the processes of contestants, and controls them through stdin and stdout.
 
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
@@ -49,7 +49,7 @@ export function start(program: Program, ...more: (string | number)[]): RunningPr
   const ended = new Promise((resolve) =>
     child.on('error', resolve).on('exit', (code, signal) => resolve(code ?? signal)),
   ).finally(() => children.delete(child))
-  // `line` and `finish` report that the program has ended
+  // Ignore EPIPE; `line` and `finish` report that the program has ended
   child.stdin.on('error', () => {})
   // Read from the start: Node discards the unread output of a process that has ended
   const lines: AsyncIterator<string, undefined> = createInterface(child.stdout)[Symbol.asyncIterator]()

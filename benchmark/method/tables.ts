@@ -24,7 +24,7 @@ export function pick(samples: Sample[] | undefined, key: string): number[] {
   return (samples ?? []).map((sample) => sample[key] ?? Number.NaN)
 }
 
-/** Formats the median of the runs, and half their range: `620,000 ±8%`. A third digit needs less than 5%. */
+/** Formats the median of the runs, and half their range: `620,000 ±8%`. Below ±5%, the median has three digits. */
 export function formatValue(runs: number[]): string {
   const value = median(runs)
   if (!Number.isFinite(value)) return NO_RESULT

@@ -1,4 +1,4 @@
-// A contestant's side of `createRunner`.
+// Runs in a contestant's process, and does the turns that `createRunner` in programs.ts requests.
 
 import { createInterface } from 'node:readline'
 

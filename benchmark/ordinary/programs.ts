@@ -88,8 +88,9 @@ export function pipeline(count: number, create: (id: number) => Message, options
 
 /** Sends one request, and waits for its reply. */
 export async function request(_: Library, socket: Czmq.Request): Promise<void> {
-  await socket.send('what time is it?')
-  await socket.receive()
+  const text = 'what time is it?'
+  await socket.send(text)
+  check((await socket.receive())[0]?.length, text.length)
 }
 
 /** REQ to REP, one request at a time. */

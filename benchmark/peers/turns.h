@@ -1,4 +1,4 @@
-//  A C contestant's side of createRunner in ../method/programs.ts.
+//  Reads the turns that createRunner in ../method/programs.ts requests from a C program.
 
 #include <stdio.h>
 

@@ -18,7 +18,7 @@ await (mode === 'pull' ? pull() : push())
 
 async function pull(): Promise<void> {
   const socket = zmq.socket('pull')
-  // Negative if messages arrive before their count
+  // Negative if messages arrive before the turn's count is read from stdin
   let missing = 0
   let onComplete = (): void => undefined
   socket.on('message', () => {

@@ -113,7 +113,8 @@ export const contestant: Contestant = {
   },
   async connect(address) {
     const to = address.startsWith('/') ? { path: address } : { host: '127.0.0.1', port: Number(address) }
-    const createConnection = () => (secureContext ? connectSecurely({ ...to, secureContext }) : connect(to))
+    const createConnection = () =>
+      (secureContext ? connectSecurely({ ...to, secureContext }) : connect(to)).setNoDelay()
     const socket = new WebSocket('ws://localhost', { createConnection })
     await once(socket, 'open')
     return new CapnwebClient(socket)

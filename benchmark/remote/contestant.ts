@@ -30,7 +30,7 @@ export interface Contestant {
 /** The CPU time that a call of `work` takes. */
 export const WORK_TIME_MS = 2
 
-/** The number of proxies in the `proxies` measurement. */
+/** The number of proxies in the row that calls many proxies. */
 export const PROXY_COUNT = 1000
 
 /** Imports a package that only this benchmark installs, without the compiler resolving it. */

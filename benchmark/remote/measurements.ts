@@ -18,6 +18,8 @@ export interface Measurement extends Plan {
 const MIB = 1024 * 1024
 const IN_FLIGHT = 64
 const BATCH = 1000
+/** Some contestants still get faster after the default warm-up. */
+const CALL_PLAN = { warmUp: 15_000 }
 
 function withClient(createWork: (client: Client) => Work | undefined, plan: Plan = {}): Measurement {
   return { ...plan, prepare: async (connect) => createWork(await connect()) }
@@ -44,7 +46,7 @@ function batches(client: Client): Work {
   }
 }
 
-const sequential = withClient((client) => inFlight(1, (index) => client.add(index, 1)))
+const sequential = withClient((client) => inFlight(1, (index) => client.add(index, 1)), CALL_PLAN)
 
 const attachments = withClient(
   (client) => {
@@ -75,7 +77,7 @@ export const CALL_ROWS: Record<string, Measurement> = {
   'sequential calls, idle cores': sequential,
   [`${IN_FLIGHT} calls in flight`]: withClient(
     (client) => inFlight(IN_FLIGHT, (index) => client.add(index, 1)),
-    { warmUp: 15_000 },
+    CALL_PLAN,
   ),
 }
 

@@ -8,11 +8,14 @@ import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from netmiko import ConnectHandler
+from netmiko import ConnectHandler, __version__
 
 job, port, count = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
 ROUTER = {"device_type": "cisco_ios_telnet", "host": "127.0.0.1", "port": port, "username": "ada",
           "password": "lovelace", "secret": "enable", "timeout": 120, "fast_cli": True}
+if int(__version__.split(".")[0]) >= 4:
+    # The same timeouts as in client.mjs
+    ROUTER.update(conn_timeout=120, read_timeout_override=120)
 # With expect_string, netmiko does not ask for the prompt before each command
 PROMPT = "sw1#"
 

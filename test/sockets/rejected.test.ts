@@ -11,6 +11,7 @@ import {
   zmonitor,
   zsocket,
 } from '../../src/index.ts'
+import { freePort } from '../helpers/port.ts'
 import { closeAll, open } from './ends.ts'
 
 const service = Certificate.generate()
@@ -116,15 +117,17 @@ describe('a client that fails authentication', () => {
     using monitor = zmonitor.new(server.handle)
     zmonitor.listen(monitor, 'DISCONNECTED')
     zmonitor.start(monitor)
-    for (let count = 0; count < 20; ) {
+    for (let count = 0; count < 20; count++) {
+      // The server cannot reject the client before it binds, so the message is queued first
+      const endpoint = `tcp://127.0.0.1:${await freePort('tcp')}`
       const socket = client()
       socket.linger = -1
+      socket.reconnectInterval = 5
       socket.events.on('handshake:error:auth', () => undefined)
       const ended = new Promise((resolve) => socket.events.on('end', resolve))
-      socket.connect(address)
-      // Count only the sends that succeed. On a busy machine, the rejection can remove the queue before this
-      // send
-      if (socket.trySend('lost')) count++
+      socket.connect(endpoint)
+      assert.equal(socket.trySend('lost'), true)
+      server.bindSync(endpoint)
       // Blocks until the client has been rejected, so that the event is still unread
       assert.equal(zmonitor.recv(monitor)?.event, 'DISCONNECTED')
       socket.close()

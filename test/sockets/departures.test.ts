@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { connect } from 'node:net'
 import { Dealer, Pair, Reply, Request, Router, Stream, zstr } from '../../src/index.ts'
-import { describePatched } from '../helpers/patched.ts'
+import { runCode } from '../helpers/child.ts'
+import { describePatched, isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
 import { itIf } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
@@ -70,6 +71,31 @@ describe('a send that waits for a live peer', () => {
     // prefetches
     assert.ok(accepted <= 4 + 2 + 256 + 1, String(accepted))
   })
+
+  for (const use of ['socket.handle', '(await types.Message.recv(socket)).destroy()'])
+    it(`causes one warning if it has stored messages before ${use}`, async () => {
+      const { stdout, stderr } = await runCode(`
+        import { Pair, types } from '$src/index.ts'
+        process.on('warning', ({ code }) => console.log(code))
+        for (const order of ['early', 'emptied', 'late', 'again']) {
+          const options = { sendHighWaterMark: 2, receiveHighWaterMark: 2, linger: 0 }
+          const [socket, peer] = [new Pair(options), new Pair(options)]
+          peer.connect(await socket.bind('inproc://' + order))
+          if (order === 'early') void socket.handle
+          await peer.sendMany(['first', 'stored'])
+          await socket.receive()
+          while (socket.trySend('filler'));
+          await socket.send('waits', { timeout: 20 }).catch(() => console.log(order))
+          if (order === 'emptied') await socket.receive()
+          await peer.send('last')
+          void ${use}
+        }`)
+      assert.equal(
+        stdout,
+        `early\nemptied\nlate\n${isPatched ? '' : 'CZMQ_STORED_MESSAGES\n'}again\n`,
+        stderr,
+      )
+    })
 })
 
 describePatched('the successor of a peer', () => {

@@ -166,7 +166,7 @@ export abstract class Socket {
 
   #shareHandle(handle: Zsocket): void {
     const { core, receiver } = this.#internals
-    receiver.readAhead.restrict('otherReader')
+    receiver.expectOtherReader()
     endEarlyMonitor(core)
     core.shareHandle()
     rememberWrapper(handle, this, core)

@@ -1,3 +1,4 @@
+import { warnOnceNow } from '../../common/blocking-warning.ts'
 import { CzmqError, errnoName } from '../../common/errors.ts'
 import { FRAME_LARGE, FRAME_MORE, MAX_METADATA_FRAMES, MAX_SMALL_FRAME_SIZE } from '../../event-loop/index.ts'
 import { takeConflateWarning } from '../../guards/conflate.ts'
@@ -11,6 +12,11 @@ import { MAX_PREFETCH, ReadAhead } from './read-ahead.ts'
 import { moreFlag, newFrames, renewSlab, SHARED_SLAB_ALLOWANCE, sharedSlab, sliceOf } from './slabs.ts'
 
 const NO_METADATA: readonly string[] = []
+
+const STORED_MESSAGES_WARNING =
+  "While a send was waiting, this socket took arriving messages out of the system's libzmq. Its handle cannot " +
+  'receive those messages, and types.Message.recv returns them without metadata. Receive them through the ' +
+  'socket. To prevent this, read socket.handle before the first send.'
 
 /**
  * The placeholder that replaces a message in the queue once it was returned, so that the queue does not keep
@@ -58,6 +64,8 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   /** Whether the last drain emptied libzmq's queue, rather than stopping at a limit. */
   #isDrained = false
   #awaitsReply = false
+  /** Whether {@link storeBacklog} has added messages since the queue was last rewound. */
+  #hasStoredBacklog = false
 
   constructor(core: Core) {
     this.#core = core
@@ -96,6 +104,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     this.#nextIndex = 0
     this.#endIndex = 0
     this.#filter = null
+    this.#hasStoredBacklog = false
   }
 
   /** Whether a message can be taken without asking libzmq. */
@@ -199,7 +208,15 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     this.#endIndex -= this.#nextIndex
     this.#nextIndex = 0
     const { capacity } = this.readAhead
-    while (this.#endIndex < capacity && this.#drainQuietly(capacity - this.#endIndex));
+    while (this.#endIndex < capacity && this.#drainQuietly(capacity - this.#endIndex))
+      this.#hasStoredBacklog = true
+  }
+
+  /** Stops reading ahead, because other code may receive from the C socket. Warns if a backlog is stored. */
+  expectOtherReader(): void {
+    this.readAhead.restrict('otherReader')
+    if (this.#hasStoredBacklog && this.hasMessage)
+      warnOnceNow('CZMQ_STORED_MESSAGES', STORED_MESSAGES_WARNING)
   }
 
   storeNext(): void {

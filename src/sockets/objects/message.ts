@@ -77,7 +77,7 @@ export class Message {
     checkUnlabelled('socket', socket)
     const parts = internals(socket)
     if (parts.core.closed) throw closedError()
-    parts.receiver.readAhead.restrict('otherReader')
+    parts.receiver.expectOtherReader()
     return new Message(await parts.receiver.receiveWith(() => takeMessage(parts), options))
   }
 

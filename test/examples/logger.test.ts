@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { watch } from 'node:fs/promises'
 import { join } from 'node:path'
+import { Push } from '../../src/index.ts'
 import { until } from '../helpers/until.ts'
 import { createIpcAddresses, endPrograms, newFolder, start } from './program.ts'
 
@@ -72,6 +73,24 @@ describe('the logger example', () => {
         Array.from({ length: all.length }, (_, index) => index + 1),
       )
     }
+  })
+
+  it('reports lost lines only when a later line of their source arrives', async () => {
+    const [address = ''] = createIpcAddresses(1)
+    const file = join(newFolder(), 'log')
+    const logger = start('logger/logger', file, address)
+    await logger.printed(1)
+    using socket = new Push({ linger: 0 })
+    socket.connect(address)
+    // Both sources have lost their lines 2 and 3
+    for (const line of ['a 1', 'b 1', 'b 4'])
+      await socket.send([...line.split(' '), 'something has happened at once'])
+    await until(() => readFileSync(file, 'utf8').includes('b 4 '))
+    await logger.end()
+    assert.deepEqual(Object.fromEntries(readLog(file)), {
+      a: { lines: [1], missing: [] },
+      b: { lines: [1, 4], missing: [2, 3] },
+    })
   })
 
   it('does not append to a truncated last line of the log', async () => {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { Certificate, Context, curveClient, curveServer, Pull, Router } from '../../src/index.ts'
+import { start as startExample } from '../examples/program.ts'
 import { type Outcome, type RunOptions, runCode } from '../helpers/child.ts'
 import { isPatched } from '../helpers/patched.ts'
 import { freePort } from '../helpers/port.ts'
@@ -118,6 +119,28 @@ describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win3
         assert.equal(code, 0)
         assert.match(stderr, /messages may be lost: \d{5,6} bytes were undelivered.*only be slow.*linger: -1/)
         for (let count = 0; count < BACKLOG_COUNT; count++) await sink.receive()
+      },
+      ...(!isPatched && {
+        "gives up despite a linger of -1 with a system's libzmq, and names the linger that waits":
+          async () => {
+            using sink = new Pull({ receiveHighWaterMark: 10, receiveTimeout: 30_000 })
+            const { code, stderr } = await run(sendBacklog(await sink.bind(ANY_ENDPOINT), '{ linger: -1 }'))
+            assert.equal(code, 0)
+            assert.match(stderr, /bytes were undelivered.*set linger: 2147483647/)
+            for (let count = 0; count < BACKLOG_COUNT; count++) await sink.receive()
+          },
+      }),
+      'keeps a source of the logger example running for an inactive logger': async () => {
+        const options = { receiveHighWaterMark: 10, receiveBufferSize: 32_768, receiveTimeout: 30_000 }
+        using logger = new Pull(options)
+        using idle = new Pull(options)
+        const source = startExample('logger/source', 'a', 1, BACKLOG_COUNT, await logger.bind(ANY_ENDPOINT))
+        await source.line(/all lines are sent/)
+        // A later sender with the default linger shows that the limit has passed
+        await run(sendBacklog(await idle.bind(ANY_ENDPOINT), '{}'))
+        for (let count = 0; count < BACKLOG_COUNT; count++) await logger.receive()
+        assert.deepEqual(await source.ended, [0, null])
+        assert.match(source.stderr, /waiting for a peer to read[^\n]*\n$/)
       },
       'waits for an inactive peer as long as the program has chosen': async () => {
         using sink = new Pull({ receiveHighWaterMark: 10, receiveTimeout: 30_000 })

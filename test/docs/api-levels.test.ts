@@ -44,7 +44,7 @@ describe('the methods of sockets that the README names', () => {
 })
 
 describe('an open socket of C.zmq_socket', () => {
-  it('does not delay the exit', async () => {
+  it('does not delay the exit if it has a context of its own', async () => {
     const code = "import { C, zmq } from '$src/index.ts'\nC.zmq_socket(C.zmq_ctx_new(), zmq.PUSH)"
     assert.deepEqual(await runCode(code), { code: 0, signal: null, stdout: '', stderr: '' })
   })

@@ -181,8 +181,8 @@ export interface XPublisher
    */
   manual: boolean
   /**
-   * Like {@link manual}, but a message is sent only to the latest subscriber; `false` by default. Takes
-   * effect immediately. Draft.
+   * Like {@link manual}, but the first message after a subscription is sent only to that subscriber; `false`
+   * by default. Takes effect immediately. Draft.
    *
    * C: `ZMQ_XPUB_MANUAL_LAST_VALUE`
    */
@@ -196,8 +196,8 @@ export interface XPublisher
   /** The setter also accepts bytes. */
   set welcomeMessage(value: string | Uint8Array | null)
   /**
-   * Whether only the first frame of a received message is a subscription; `false` by default. Takes effect
-   * immediately. Draft.
+   * Whether later frames of a received message can be subscriptions only if its first frame is one;
+   * `false` by default. Takes effect immediately. Draft.
    *
    * C: `ZMQ_ONLY_FIRST_SUBSCRIBE`
    */
@@ -230,8 +230,8 @@ export class XSubscriber extends Socket {
 }
 export interface XSubscriber extends Readable, Writable, TopicsCountOption {
   /**
-   * Whether only the first frame of a message that is sent is a subscription; `false` by default. Takes
-   * effect immediately. Draft.
+   * Whether later frames of a sent message can be subscriptions only if its first frame is one;
+   * `false` by default. Takes effect immediately. Draft.
    *
    * C: `ZMQ_ONLY_FIRST_SUBSCRIBE`
    */

@@ -29,7 +29,7 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    */
   backlog: number
   /**
-   * Whether messages are queued only for completed connections; `false` by default.
+   * Whether messages are queued only for completed connections, except over `inproc://`; `false` by default.
    *
    * C: `ZMQ_IMMEDIATE`
    */

@@ -6,7 +6,7 @@ import type { Driver, DriverData } from '../drivers/types.ts'
 import { InvalidDriver } from '../target/errors.ts'
 
 /** Fields in which a string of the form `/…/` is a regular expression, since JSON has no such type. */
-const PATTERN_FIELDS = ['when', 'prompt', 'refusals', 'remarks', 'relearn', 'logs']
+const PATTERN_FIELDS = ['when', 'prompt', 'refusals', 'remarks', 'relearn', 'suCommands', 'logs']
 
 /** Returns whether a file is JavaScript or TypeScript. Such a file holds drivers, never an inventory. */
 export function isModule(file: string): boolean {

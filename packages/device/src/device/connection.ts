@@ -122,12 +122,16 @@ export class Connection {
     const { temporaries } = this.stateTracker
     if (current === null) temporaries.loseAll()
     const variable = temporaries.takeLost(command)
-    if (variable !== null) throw stateLostError(this.endpoint, `the shell's variable ${variable}`)
+    if (variable !== null)
+      throw stateLostError(
+        this.endpoint,
+        `the shell's ${variable.endsWith('()') ? 'function' : 'variable'} ${variable}`,
+      )
     if (current !== null && !this.stateTracker.isCallerOutdated) return current
     if (signal?.aborted)
       throw new Cancelled('The signal was aborted', this.endpoint.describeState(current, false))
     if (current === null) this.trial.recordMode(null)
-    const lost = this.stateTracker.takeLostState(command.text, current === null ? 'ended' : 'open')
+    const lost = this.stateTracker.takeLostState(command, current === null ? 'ended' : 'open')
     if (lost !== null && 'what' in lost) throw stateLostError(this.endpoint, lost.what)
     const session = current ?? (await this.#logIn(signal))
     if (current === null) this.stateTracker.begin(session.position)

@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import { Command, isLeaving } from '../session/analysis.ts'
+import { Command } from '../session/analysis.ts'
 import type { Output } from '../session/command-runner.ts'
 import type { Position } from '../session/session.ts'
+import { isLasting } from '../session/shell-changes.ts'
 import {
   describeLostState,
   describeUnrestorable,
   hashCommand,
   MAX_CD_STEPS,
-  PLAIN_CD,
   type SessionState,
 } from './session-state.ts'
 import { TemporaryVariables } from './temporary-variables.ts'
@@ -46,6 +46,8 @@ export class SessionStateTracker {
   #loginPosition: Position | null = null
   #lastPosition: Position | null = null
   #cdCommands: readonly string[] = []
+  /** The ID of the shell that has run the last of `#cdCommands`. */
+  #cdShellId = 0
   #unrepeatable: readonly string[] = []
   #hasVariables = false
   /** The state that the next session must restore, if it differs from the last session's state. */
@@ -110,39 +112,31 @@ export class SessionStateTracker {
    */
   recordCommand(
     position: Position | null,
-    given: Command = new Command(''),
-    { status = 0, statements = [], isUnchanged }: Partial<Output> = {},
+    command: Command = new Command(''),
+    { status = 0, statements = [], changes = [], isUnchanged }: Partial<Output> = {},
   ): void {
-    const command = given.text
-    if (position === null && isLeaving(command)) this.startAfresh()
+    if (position === null && command.isLeaving) this.startAfresh()
     if (position === null && statements.at(-1)?.exits.some((each) => !each.isConditional))
       this.temporaries.clear()
     if (position === null) return
     const { prompt, shellId = 0 } = this.#lastPosition ?? {}
     // After `exit`, or with a different prompt, this may be another shell, which has its own directory
-    const isOtherShell = isLeaving(command) || position.prompt !== prompt || position.shellId < shellId
-    if (this.#cdCommands.length > 0 && isOtherShell) this.#recordUnrepeatable('cd')
+    const hasLeft = position.shellId < shellId ? position.shellId < this.#cdShellId : command.isLeaving
+    if (this.#cdCommands.length > 0 && (hasLeft || position.prompt !== prompt)) this.#recordUnrepeatable('cd')
     this.#lastPosition = position
     if (!position.isShell) return
-    const all = given.listLastingChanges(statements)
-    const lasting = isUnchanged ? [] : all
-    const isMove = lasting.some(({ kind }) => kind === 'move')
-    const isSetting = lasting.some(({ kind }) => kind !== 'move')
-    const temporaries = isSetting
-      ? []
-      : statements.flatMap(({ changes }) => changes).filter((each) => !all.includes(each))
-    this.temporaries.add(
-      temporaries.flatMap(({ variable }) => variable ?? []),
-      position.shellId,
-    )
-    this.#isCallerOwner ||= all.length > 0
-    this.#hasVariables ||= isSetting
-    if (!PLAIN_CD.test(command) || this.#cdCommands.length === MAX_CD_STEPS) {
-      if (isMove) this.#recordUnrepeatable(command)
-    } else if (status === 0)
-      this.#cdCommands = /^\s*cd(\s*$| +['"]?\/| +~)/.test(command)
-        ? [command]
-        : [...this.#cdCommands, command]
+    const kinds = new Set(isUnchanged ? [] : changes.map(({ kind }) => kind))
+    const temporaries = kinds.has('setting') ? [] : changes.filter((each) => !isLasting(each))
+    this.temporaries.add(temporaries, position.shellId)
+    this.#isCallerOwner ||= changes.some(isLasting)
+    this.#hasVariables ||= kinds.has('setting')
+    const { plainCd, text } = command
+    if (plainCd === null || this.#cdCommands.length === MAX_CD_STEPS) {
+      if (kinds.has('move')) this.#recordUnrepeatable(text)
+    } else if (status === 0) {
+      this.#cdCommands = plainCd === 'absolute' ? [text] : [...this.#cdCommands, text]
+      this.#cdShellId = position.shellId
+    }
   }
 
   #recordUnrepeatable(command: string): void {
@@ -187,7 +181,7 @@ export class SessionStateTracker {
    * Returns what must be restored before the command `next`, or null. A loss is returned only once to each
    * caller.
    */
-  takeLostState(next: string, session: 'open' | 'ended'): LostState | null {
+  takeLostState(next: Command, session: 'open' | 'ended'): LostState | null {
     const expected = this.#expected
     this.#expected = null
     if (expected !== null) {

@@ -1,11 +1,7 @@
 import { createHash } from 'node:crypto'
+import { posix } from 'node:path'
+import { Command } from '../session/analysis.ts'
 
-/** Matches a command that only changes the directory, and is safe to repeat. */
-export const PLAIN_CD: RegExp = /^\s*cd( +([\w~/.@+,:=][\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*"))?\s*$/
-/** Matches `cd -`. A restored session has the right current directory, but not always the previous one. */
-const CD_BACK = /\bcd +-(?![^\s;&|])/
-/** Matches `cd ..`, which leads to another directory each time. */
-const CD_UP = /\bcd +[./]*\.\.\/?(?![^\s;&|])/
 /** The maximum number of `cd` commands that are repeated in a new session. */
 export const MAX_CD_STEPS = 64
 
@@ -34,10 +30,14 @@ export function hashCommand(command: string): string {
  * user does not count if `next` is the only command that caused it, because that command is about to run
  * again.
  */
-export function describeUnrestorable(state: SessionState, next: string): string | null {
-  const repeated = CD_UP.test(next) ? null : hashCommand(next)
+export function describeUnrestorable(state: SessionState, next: Command = new Command('')): string | null {
+  const { cdPaths, text } = next
+  // `cd ..` leads to another directory each time
+  const leadsUp = cdPaths.some((path) => posix.basename(posix.normalize(path)) === '..')
+  const repeated = leadsUp ? null : hashCommand(text)
   if (state.unrepeatable.some((each) => each !== repeated)) return "the shell's directory or user"
-  if (state.cdCommands.length > 0 && CD_BACK.test(next)) return "the shell's previous directory"
+  // A restored session has the right current directory, but not always the previous one
+  if (state.cdCommands.length > 0 && cdPaths.includes('-')) return "the shell's previous directory"
   if (state.hasVariables) return "the shell's variables"
   const prompt = state.unreachablePrompt
   return prompt === null ? null : `the mode with the prompt ${JSON.stringify(prompt)}`
@@ -46,7 +46,7 @@ export function describeUnrestorable(state: SessionState, next: string): string 
 /** Describes a state for the message that it is lost. */
 export function describeLostState(state: SessionState): string {
   const restorable = state.cdCommands.length > 0 ? "the shell's directory" : `the mode ${state.mode}`
-  return describeUnrestorable(state, '') ?? restorable
+  return describeUnrestorable(state) ?? restorable
 }
 
 /** Returns the message for a command that was not sent, because its caller's state is lost. */
@@ -57,15 +57,15 @@ export function formatLoss(device: string, what: string): string {
 /** Returns whether a peer has sent a valid state. A valid state can restore only a mode and a directory. */
 export function isSessionState(value: unknown): value is SessionState {
   const { mode, unreachablePrompt, cdCommands, unrepeatable, hasVariables } = Object(value)
-  const isList = (list: unknown, max: number, pattern: RegExp) =>
+  const isList = (list: unknown, max: number, isValid: (item: string) => boolean) =>
     Array.isArray(list) &&
     list.length <= max &&
-    list.every((each) => typeof each === 'string' && pattern.test(each))
+    list.every((each) => typeof each === 'string' && isValid(each))
   return (
     typeof mode === 'string' &&
     (unreachablePrompt === null || typeof unreachablePrompt === 'string') &&
-    isList(cdCommands, MAX_CD_STEPS, PLAIN_CD) &&
-    isList(unrepeatable, 2, /^\S{44}$/) &&
+    isList(cdCommands, MAX_CD_STEPS, (each) => new Command(each).plainCd !== null) &&
+    isList(unrepeatable, 2, (each) => /^\S{44}$/.test(each)) &&
     typeof hasVariables === 'boolean'
   )
 }

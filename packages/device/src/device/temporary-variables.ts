@@ -1,4 +1,5 @@
 import type { Command } from '../session/analysis.ts'
+import type { Change } from '../session/shell-changes.ts'
 
 /**
  * The variables that commands have set for their own use, as most scripts do. Their loss is an error only for a
@@ -10,9 +11,9 @@ export class TemporaryVariables {
   readonly #lost = new Set<string>()
 
   /** Records the variables that a command has set, and forgets the variables of inner shells that have ended. */
-  add(names: readonly string[], shellId: number): void {
+  add(changes: readonly Change[], shellId: number): void {
     for (const [name, id] of this.#present) if (id > shellId) this.#present.delete(name)
-    for (const name of names) this.#present.set(name, this.#present.get(name) ?? shellId)
+    for (const { variable: name = '' } of changes) this.#present.set(name, this.#present.get(name) ?? shellId)
   }
 
   /** Records that the session has ended. */

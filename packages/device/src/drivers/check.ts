@@ -20,6 +20,7 @@ const DRIVER_FIELDS: readonly string[] = [
   'refusals',
   'remarks',
   'relearn',
+  'suCommands',
   'logs',
   'checks',
   'configuration',
@@ -53,7 +54,7 @@ function* validateDriver(data: DriverData, inherited: InheritedFields): Iterable
   if (unknown !== undefined) yield [unknown, `is not a field. Valid fields: ${DRIVER_FIELDS.join(', ')}`]
   for (const [index, alias] of (data.aliases ?? []).entries())
     if (typeof alias !== 'string' || !DRIVER_NAME.test(alias)) yield [`aliases[${index}]`, 'is not a name']
-  for (const field of ['refusals', 'remarks', 'relearn', 'logs'] as const)
+  for (const field of ['refusals', 'remarks', 'relearn', 'suCommands', 'logs'] as const)
     for (const [index, each] of (data[field] ?? []).entries())
       yield* validatePattern(`${field}[${index}]`, each)
   for (const field of ['setUp', 'tearDown'] as const)

@@ -113,7 +113,7 @@ export function behaviourOf(driver: Driver): Behaviour {
 
 function buildBehaviour(driver: Driver): Behaviour {
   const { modes, start = null, setUp = [], tearDown = [], rules, ...lines } = inherit(getDriverChain(driver))
-  const { refusals = [], checks = [], relearn = [], logs = [] } = lines
+  const { refusals = [], checks = [], relearn = [], suCommands = [], logs = [] } = lines
   const remarks = getDriverChain(driver).flatMap((each) => each.remarks ?? [])
   const countdown = lines.configuration?.countdown
   return {
@@ -127,6 +127,7 @@ function buildBehaviour(driver: Driver): Behaviour {
     countdown,
     checks,
     relearn,
+    suCommands,
     logs,
   }
 }

@@ -75,6 +75,8 @@ export interface DriverData {
   checks?: readonly Check[]
   /** Commands that change the prompt, or start a program with its own prompt. */
   relearn?: readonly RegExp[]
+  /** Commands outside a shell whose question `Password:` is answered with `secrets.su`. */
+  suCommands?: readonly RegExp[]
   /** Unsolicited log lines, which the device may print even after a prompt. */
   logs?: readonly RegExp[]
   /** The commands for configuring the device. Lines are sent in the mode `config`, if a step leads there. */

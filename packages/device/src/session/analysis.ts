@@ -1,23 +1,32 @@
 // Determines from a command's words how the command affects a shell's session.
 
+import { isListing } from './file-names.ts'
 import { type Change, findChanges } from './shell-changes.ts'
-import { findProgram, findSudo, hasPrompt, mayHavePrompt, type Program } from './shell-programs.ts'
+import {
+  findProgram,
+  findSudo,
+  hasPrompt,
+  mayHavePrompt,
+  type Program,
+  readPrograms,
+} from './shell-programs.ts'
 import { readStatement } from './shell-syntax.ts'
 import { type Access, listAccesses, listExpandedVariables } from './shell-variables.ts'
 import type { Statement } from './statement.ts'
 
 /** Commands that may precede the start of a shell, because they leave no line unfinished for long. */
 const QUIET_COMMANDS = new Set(['', 'cd', 'export', 'unset', 'umask', 'ulimit', 'clear', 'true', 'echo'])
-/** Matches the commands that leave a shell, or the command line of a network device. */
-const LEAVING_COMMAND = /^\s*(exit|logout|quit|logoff|bye)(?![\w-])/
-/** Matches the programs that garble file names on a terminal or without a locale, and the usual aliases of ls. */
-const LISTING_PROGRAM = /^(l[sla]?|v?dir|find|tree)$/
-/** Matches the commands that neither process text nor set variables. */
-const NEUTRAL_PROGRAM = /^(cd|pwd|echo|cat|head|tail|true|test|\[|for|touch|mkdir|cp|mv|rm|ln|chmod|chown)$/
+/** The commands that leave a shell, or the command line of a network device. */
+const LEAVING_COMMANDS = new Set(['exit', 'logout', 'quit', 'logoff', 'bye'])
+/** Matches a word in which no shell expands anything but `~`. Agents of earlier releases accept only these paths. */
+const LITERAL_PATH = /^((?!-)[\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*")$/
+
+export interface AnalysedProgram extends Program {
+  readonly changes: readonly Change[]
+}
 
 export interface AnalysedStatement extends Statement {
-  readonly commands: readonly Program[]
-  readonly changes: readonly Change[]
+  readonly commands: readonly AnalysedProgram[]
   readonly accesses: readonly Access[]
   /** Whether the statement's first sudo reads the password from a pipe or a file. */
   readonly sudoReadsInput: boolean
@@ -29,7 +38,10 @@ export interface AnalysedStatement extends Statement {
   readonly mayChangePrompt: boolean
   /** Whether the statement asks the shell to end, at once or when a command fails. */
   readonly mayEnd: boolean
-  /** Whether the statement lists files, and has no other command whose result depends on the locale. */
+  readonly turnsEchoOff: boolean
+  /** Whether the statement is empty, or only a comment. */
+  readonly isBlank: boolean
+  /** Whether the statement prints file names, and has no other command whose result depends on the locale. */
   readonly isListing: boolean
   /** The statement's `exit` and `logout` commands. */
   readonly exits: readonly Program[]
@@ -41,9 +53,12 @@ export class Command {
   readonly lines: readonly string[]
   readonly #typed: string
   readonly #script: string
+  readonly #expanded: ReadonlySet<string>
   readonly #statements = new Map<number, AnalysedStatement>()
 
-  constructor(text: string) {
+  /** @param whole the command of which `text` is a part */
+  constructor(text: string, whole?: Command) {
+    this.#expanded = whole ? whole.#expanded : listExpandedVariables(text)
     this.text = text
     this.lines = text.split(/\r?\n/)
     this.#typed = this.lines.join('\n')
@@ -57,53 +72,61 @@ export class Command {
     return all
   }
 
-  /** Returns the changes that `statements` make. Omits the variables that the command itself reads. */
-  listLastingChanges(statements: readonly AnalysedStatement[] = this.statements): Change[] {
-    const expanded = listExpandedVariables(this.text)
-    const changes = statements.flatMap((each) => each.changes)
-    return changes.filter(({ kind, variable = '' }) => kind !== 'variable' || !expanded.has(variable))
+  /** Whether the text begins with a command such as `exit`. */
+  get isLeaving(): boolean {
+    const [first] = readStatement(this.#script.trimStart().slice(0, 16)).commands
+    return first?.start === 0 && LEAVING_COMMANDS.has(first.words[0] ?? '')
+  }
+
+  /** The operand of each `cd`. */
+  get cdPaths(): string[] {
+    const commands = this.statements.flatMap((each) => each.commands)
+    return commands.flatMap(({ words }) => words.filter((_, at) => words[at - 1] === 'cd'))
+  }
+
+  /** The kind of path if the text is only a `cd` that is safe to repeat. Otherwise null. */
+  get plainCd(): 'absolute' | 'relative' | null {
+    const [name, ...rest] = this.text.trim().split(' ')
+    const operand = rest.join(' ').replace(/^ +/, '')
+    if (name !== 'cd' || !LITERAL_PATH.test(operand)) return null
+    const [path = '/'] = this.cdPaths
+    return path.startsWith('/') || operand.startsWith('~') ? 'absolute' : 'relative'
   }
 
   /** @param position the start of a line, where each line break counts as one character */
   statementAt(position: number): AnalysedStatement {
     const statement =
-      this.#statements.get(position) ?? analyse(readStatement(this.#script, position, this.#typed))
+      this.#statements.get(position) ??
+      analyse(readStatement(this.#script, position, this.#typed), this.#expanded)
     this.#statements.set(position, statement)
     return statement
   }
 }
 
-export function isLeaving(line: string): boolean {
-  return LEAVING_COMMAND.test(line)
-}
-
-function analyse(statement: Statement): AnalysedStatement {
-  const commands = statement.commands.map(findProgram)
+function analyse(statement: Statement, expanded: ReadonlySet<string>): AnalysedStatement {
+  const commands = statement.commands
+    .map(findProgram)
+    .map((each) => Object.assign(each, { changes: findChanges(each, expanded) }))
   const at = commands.findIndex((each) => hasPrompt(each) || !QUIET_COMMANDS.has(each.name))
   const last = at === commands.length - 1 ? commands[at] : undefined
   return Object.assign(statement, {
     commands,
-    changes: commands.flatMap(findChanges),
     accesses: listAccesses(commands, statement.expansions),
     sudoReadsInput: commands.map((each) => findSudo(each)).find(Boolean) === 'input',
     mayShowPrompt: commands.some(mayHavePrompt),
     startsShell: statement.isComplete && !statement.hasJob && last !== undefined && hasPrompt(last),
     mayChangePrompt: commands.some(mayChangePrompt),
-    isListing:
-      !statement.hasJob &&
-      commands.some(listsFiles) &&
-      commands.every(
-        (each) => listsFiles(each) || each.words.length === 0 || NEUTRAL_PROGRAM.test(each.name),
-      ),
+    isListing: !statement.hasJob && isListing(commands),
+    isBlank: commands.length === 0 && (statement.text.trim()[0] ?? '#') === '#',
+    turnsEchoOff: commands.some(turnsEchoOff),
     mayEnd: commands.some(mayEndShell),
     exits: commands.filter(({ words }) => words[0] === 'exit' || words[0] === 'logout'),
   })
 }
 
-function listsFiles({ name, args }: Program): boolean {
-  if (name === 'tar') return /^(-?[a-zJ]*t|--list$)/.test(args[0] ?? '')
-  const runsProgram = args.some((word, at) => /^-(exec|ok)(dir)?$/.test(word) && args[at + 1] !== 'ls')
-  return LISTING_PROGRAM.test(name) && !runsProgram
+function turnsEchoOff({ name, args }: Program): boolean {
+  const inner = name === 'eval' || args[0] === '-c' ? readPrograms(args.at(-1) ?? '') : []
+  return [{ name, args }, ...inner].some((each) => each.name === 'stty' && each.args.includes('-echo'))
 }
 
 function mayChangePrompt({ name, words }: Program): boolean {

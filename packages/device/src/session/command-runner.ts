@@ -5,9 +5,10 @@ import type { Input, LineResult } from './input.ts'
 import { checkAnswers, checkLines } from './line-checks.ts'
 import { LineTooLong, SHORT_LINE_BYTES } from './long-lines.ts'
 import type { Prompts } from './prompts.ts'
-import { failsCheck, isRefusal, withoutBannerWarning } from './refusal.ts'
+import { failsCheck, hasLine, isRefusal, withoutBannerWarning } from './refusal.ts'
 import { Script } from './script.ts'
-import { buildStateProbe } from './shell-changes.ts'
+import type { Change } from './shell-changes.ts'
+import { ShellFunctions } from './shell-functions.ts'
 import type { Limits } from './terminal.ts'
 
 export interface Request extends Limits {
@@ -26,6 +27,8 @@ export interface Output extends Omit<LineResult, 'ending'> {
   readonly lacksStatus?: boolean
   /** The statements that were sent, if the peer may be a shell. */
   readonly statements?: readonly AnalysedStatement[]
+  /** What those statements may have changed. */
+  readonly changes?: readonly Change[]
   /** Whether a probe has shown that the command's branches have changed nothing. */
   readonly isUnchanged?: boolean
   /** Whether an inner shell has ended, which the caller may not expect. */
@@ -39,6 +42,7 @@ export class CommandRunner {
   readonly prompts: Prompts
   readonly #conversation: Conversation
   readonly #options: RunnerOptions
+  #functions: ShellFunctions | undefined
 
   constructor(conversation: Conversation, options: RunnerOptions) {
     this.prompts = conversation.prompts
@@ -49,14 +53,15 @@ export class CommandRunner {
   /** Runs a command of one or more lines, and stops at the first one that fails. */
   async run(command: Command, request: Request): Promise<Output> {
     const { shell } = this.prompts
-    const changes = shell === null ? [] : command.listLastingChanges()
-    if (changes.length === 0 || !changes.every((each) => each.needsProbe))
-      return this.#runScript(command, request)
-    const probe = buildStateProbe(changes)
-    const before = await shell?.readChecksum(probe, request)
+    const { commands } = new ShellFunctions(shell === null ? [] : command.statements, this.#functions)
+    const before = await shell?.readChecksum(commands, request)
     const output = await this.#runScript(command, request)
-    if (!before || shell !== this.prompts.shell) return output
-    return { ...output, isUnchanged: before === (await shell?.readChecksum(probe, request)) }
+    this.#functions = new ShellFunctions(output.statements ?? [], this.#functions)
+    const after = before && shell === this.prompts.shell ? await shell?.readChecksum(commands, request) : null
+    return Object.assign(output, {
+      changes: this.#functions.changes,
+      isUnchanged: Boolean(after) && before === after,
+    })
   }
 
   async #runScript(command: Command, request: Request): Promise<Output> {
@@ -74,6 +79,7 @@ export class CommandRunner {
         await this.checkLength(lines.slice(index).join('\n'), request).catch((error: unknown) => {
           throw error instanceof LineTooLong ? Object.assign(error, { linesSent: index }) : error
         })
+      if (output.isComplete) await this.prompts.shell?.prepareLocale(command.text, request)
       const input = script.take(!output.isComplete)
       output = await this.runLine(input, request)
       if (output.isMixed) isMixed = true
@@ -119,16 +125,15 @@ export class CommandRunner {
     const { line, asksForSu, mayEnd = false } = input
     const wasShell = prompts.isShell
     const { answers, timeout } = request
-    // The reply to an extra line would contain output of the script's jobs
-    if (!input.isContinued && !input.isAfterJob)
-      await prompts.shell?.setListing(input.statement?.isListing === true, request)
+    await prompts.shell?.prepareListing(input, request)
     // A replay stops at a question only if the transcript contains the answer
     dialogue.selectRules({
       line,
       answers,
       timeout,
       isLoggedIn: wasShell,
-      mayAnswerSu: Boolean(asksForSu || recording),
+      mayAnswerSu:
+        Boolean(asksForSu || recording) || (!wasShell && hasLine([line], dialogue.behaviour.suCommands)),
     })
     const result = await (prompts.shell ?? this.#conversation).exchange(input, request)
     const { text, status } = result

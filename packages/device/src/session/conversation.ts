@@ -1,5 +1,4 @@
 import { ConnectionLost, Timeout } from '../target/errors.ts'
-import { isLeaving } from './analysis.ts'
 import { type Dialogue, UnansweredQuestion } from './dialogue.ts'
 import type { EchoMode } from './echo.ts'
 import { Exchange, type ExchangeParts, type ReplyEnd } from './exchange.ts'
@@ -91,14 +90,14 @@ export class Conversation {
   }
 
   /** Builds the result of a command that was not followed by a prompt, or rethrows the error. */
-  #resultWithoutPrompt({ line, mayEnd }: Input, exchange: Exchange, error: unknown): LineResult {
+  #resultWithoutPrompt({ line, mayEnd, isLeaving }: Input, exchange: Exchange, error: unknown): LineResult {
     if (!(error instanceof SessionEnded || error instanceof UnansweredQuestion)) throw error
     const isMixed = exchange.jobOutput?.isMixed === true
     const result = { ...splitEnding(this.#extractOutput(line, exchange, null)), status: null, isMixed }
     if (!(error instanceof SessionEnded)) return { ...result, hasFailed: true, isStuck: true }
     const { exitStatus } = this.#options.terminal
     if (mayEnd && exitStatus !== null) return { ...result, status: exitStatus }
-    if (error.isExpected || (error.failure === null && isLeaving(line))) return result
+    if (error.isExpected || (error.failure === null && isLeaving)) return result
     throw error.failure ?? new ConnectionLost('The device ended the session while a command was running')
   }
 

@@ -1,4 +1,3 @@
-import { isLeaving } from './analysis.ts'
 import { isKey } from './dialogue.ts'
 import { Echo } from './echo.ts'
 import { JobOutput, type JobOutputParts } from './job-output.ts'
@@ -78,7 +77,7 @@ export class Exchange {
   /** Types the line, and waits for the end of its reply. */
   run(limits: Limits): Promise<ReplyEnd> {
     const { terminal, dialogue, isLong = false, wrapped, prompts, echoing } = this.#parts
-    const mayPrintMarks = prompts.isShell || this.#parts.newPrompt === 'late' || isLeaving(this.#typed)
+    const mayPrintMarks = prompts.isShell || this.#parts.newPrompt === 'late' || this.#parts.isLeaving
     // fish redraws its prompt within the echo
     const mayFollowPrompt = echoing !== 'first line' && !this.#isTypedAhead
     terminal.screen.clear(
@@ -186,7 +185,7 @@ export class Exchange {
         value: 'new',
         quiet: endsLikePrompt(line) ? CHANGED_PROMPT_SILENCE_MS : UNLIKELY_PROMPT_SILENCE_MS,
       }
-    const found = prompts.find(line, this.#typed, isLeaving(this.#typed))
+    const found = prompts.find(line, this.#typed, this.#parts.isLeaving === true)
     if (found !== null) return { value: found, quiet: found.quiet }
     return newPrompt === 'late' && endsLikePrompt(line) ? { value: 'new', quiet: AMBIGUOUS_SILENCE_MS } : null
   }

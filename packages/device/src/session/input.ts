@@ -17,6 +17,8 @@ export interface Input {
   /** Whether the line is typed in pieces. */
   readonly isLong?: boolean
   readonly changesPrompt?: boolean
+  /** Whether the line begins with a command such as `exit`. */
+  readonly isLeaving?: boolean
   /** Whether `su` is expected to ask for its password. */
   readonly asksForSu?: boolean
   /** Whether the command has asked the shell to end, in this line or an earlier one. */

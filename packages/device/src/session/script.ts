@@ -6,9 +6,6 @@ import { findSu, type Program } from './shell-programs.ts'
 
 const END_OF_INPUT = '\x04'
 const RENAMING_COMMAND = /^\s*hostname\s+[^-\s]/
-/** Matches the commands with which a network device enters a higher level or a shell, and may ask for a password. */
-const LEVEL_COMMAND =
-  /^\s*(su(p|pe|per)?|en(a|ab|abl|able)?)(\s+\S+){0,2}\s*$|^\s*((run|do|start|system|request)\s+)*(su|shell|expert|start.sh\w*)(\s|$)/
 /** Matches the commands that may start a shell on a network device. With an operand, `sh` means `show`. */
 const DEVICE_SHELL_COMMAND =
   /^\s*((exec\s+)?(((ba|da|k|z|fi|t?c)sh|su|sudo|login|newgrp|vtysh)\b|sh(\s+-\S*)?\s*$)|(export\s+)?PS1=)/
@@ -85,7 +82,7 @@ export class Script {
   #read(line: string): AnalysedStatement | undefined {
     const { isShell, mayBeShell, mode } = this.#prompts
     if (!isShell && !mayBeShell && (mode === 'config' || !DEVICE_SHELL_COMMAND.test(line))) return undefined
-    if (!isShell || this.#position < this.#readUpTo) return new Command(line).statementAt(0)
+    if (!isShell || this.#position < this.#readUpTo) return new Command(line, this.#command).statementAt(0)
     const statement = this.#command.statementAt(this.#position)
     this.#readUpTo = this.#position + statement.text.length
     return statement
@@ -104,11 +101,12 @@ export class Script {
       wrapped,
       statement,
       isContinued,
+      isLeaving: new Command(line, this.#command).isLeaving,
       changesPrompt:
         statement?.startsShell ||
         (wrapped === undefined && !isContinued && assignment?.startsWith('PS1=')) ||
         (shell === null && RENAMING_COMMAND.test(line)),
-      asksForSu: this.#su.length > 0 || (shell === null && LEVEL_COMMAND.test(line)),
+      asksForSu: this.#su.length > 0,
       mayEnd: this.#mayEnd,
     }
   }

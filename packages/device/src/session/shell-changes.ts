@@ -1,37 +1,36 @@
 // Determines from a command's words which shell state the command may change.
 
-import { changesUser, findProgram, type Program } from './shell-programs.ts'
-import { readStatement } from './shell-syntax.ts'
+import { changesUser, type Program, readPrograms } from './shell-programs.ts'
 import { ASSIGNMENT, listExpandedVariables, READING_BUILTIN } from './shell-variables.ts'
 
 const DIRECTORY_BUILTIN = /^(cd|chdir|pushd|popd)$/
 /** Builtins that change variables or options if they have arguments. */
 const SETTING_BUILTIN =
   /^(export|(un)?setenv|source|\.|(un)?set|(un)?setopt|shopt|umask|alias|declare|typeset|readonly|let)$/
-/** Builtins whose effect {@link buildStateProbe} detects. */
-const PROBED_BUILTIN = /^(cd|chdir|export|umask)$/
+/** Builtins whose effect the state probe of `shell-traits.ts` detects. */
+const PROBED_BUILTIN = /^(cd|chdir|export|(un)?setenv|umask)$/
 
 /** Something that a command may have changed for the commands after it. */
 export interface Change {
-  /** A `move` changes the directory or user. A `variable` may be only for the script's own use. */
-  readonly kind: 'move' | 'setting' | 'variable'
+  /** A `move` changes the directory or user. A `temporary` variable is only for the script's own use. */
+  readonly kind: 'move' | 'setting' | 'temporary'
   readonly variable?: string
   /** Whether a probe is needed to detect the change, because the command may not have run. */
   readonly needsProbe: boolean
 }
 
-export function findChanges(program: Program): Change[] {
-  const { name, args, launchers, words, terminator, isConditional, isInFunction } = program
+/** @param expanded the variables that the command's script reads */
+export function findChanges(program: Program, expanded?: ReadonlySet<string>): Change[] {
+  const { name, args, launchers, words, terminator, isConditional } = program
   if (program.isInSubshell) return []
-  // A function may run during a later command, when no probe would detect its changes
-  const isUncertain = isConditional && !isInFunction
-  const needsProbe = isUncertain && PROBED_BUILTIN.test(name)
+  const needsProbe = isConditional && PROBED_BUILTIN.test(name)
+  const kindOf = (variable: string) => (expanded?.has(variable) ? 'temporary' : 'setting')
   if (DIRECTORY_BUILTIN.test(name) || changesUser(program)) return [{ kind: 'move', needsProbe }]
   if (changesSettings(program)) return [{ kind: 'setting', needsProbe }]
   if (READING_BUILTIN.test(name))
     return args
       .filter((word) => /^[A-Za-z_]\w*$/.test(word))
-      .map((variable) => ({ kind: 'variable', variable, needsProbe }))
+      .map((variable) => ({ kind: kindOf(variable), variable, needsProbe }))
   if (launchers.length > 0 || (name !== '' && !ASSIGNMENT.test(name))) return []
   // In `X=1; echo $X`, the variable is meant to last, although the command reads it
   const isShort = terminator === ';' && !isConditional && /^\w+=[^\s(]*$/.test(words.join(' '))
@@ -39,22 +38,20 @@ export function findChanges(program: Program): Change[] {
     const [, variable, plus] = ASSIGNMENT.exec(word) ?? []
     if (variable === undefined) return []
     // As in `PATH=$PATH:bin`, the old value matters
-    const kind = isShort || plus || listExpandedVariables(word).has(variable) ? 'setting' : 'variable'
-    return [{ kind, variable, needsProbe: isUncertain && name === '' && terminator !== '(' }]
+    const kind = isShort || plus || listExpandedVariables(word).has(variable) ? 'setting' : kindOf(variable)
+    return [{ kind, variable, needsProbe: isConditional && name === '' && terminator !== '(' }]
   })
 }
 
 function changesSettings({ name, args }: Program): boolean {
   if (name === 'ulimit') return args.some((word) => !word.startsWith('-'))
   if (name !== 'eval') return SETTING_BUILTIN.test(name) && args.some((word) => !/^-[pS]$/.test(word))
-  const programs = readStatement(`{ ${args.join(' ')}\n}`).commands.map(findProgram)
+  const programs = readPrograms(args.join(' '))
   const isUnknown = (each: Program) =>
     each.name === 'eval' || each.isInFunction || /[$`]/.test(each.words[0] ?? '')
   return programs.some((each) => isUnknown(each) || findChanges(each).length > 0)
 }
 
-/** Returns a command that prints a checksum of the state that the changes concern. */
-export function buildStateProbe(changes: readonly Change[]): string {
-  const values = new Set(changes.map(({ variable }) => (variable ? `\${${variable}+=$${variable}}` : '')))
-  return `{ pwd; umask; env _=; printf %s "${[...values].join(' ')}"; } | cksum`
+export function isLasting({ kind }: Change): boolean {
+  return kind !== 'temporary'
 }

@@ -3,7 +3,7 @@
 import { readStatement } from './shell-syntax.ts'
 import type { SimpleCommand } from './statement.ts'
 
-const SHELL = /^(r?bash|(da|a|m?k|z|fi|t?c)?sh|\$SHELL|\$\{SHELL\})$/
+export const SHELL: RegExp = /^(r?bash|(da|a|m?k|z|fi|t?c)?sh|\$SHELL|\$\{SHELL\})$/
 const ASSIGNMENT = /^\w+=/
 /** Programs that run their arguments as a command, each with the pattern of its options that take a value. */
 const LAUNCHERS: ReadonlyMap<string, RegExp> = new Map([
@@ -58,6 +58,11 @@ export function findProgram(command: SimpleCommand): Program {
     launchers.push(name)
   }
   return Object.assign({}, command, { name: '', args: [], launchers })
+}
+
+/** Returns the commands of a script that is an argument, as in `sh -c` or `eval`. */
+export function readPrograms(script: string): Program[] {
+  return readStatement(`{ ${script}\n}`).commands.map(findProgram)
 }
 
 export function hasPrompt(program: Program): boolean {
@@ -142,7 +147,9 @@ export function findSudo(program: Program, depth = 0): 'terminal' | 'input' | nu
       : 'terminal'
   }
   // The word is a script, as in `sh -c`
-  const { commands } = readStatement(`{ ${word.replaceAll('`', ';')}\n}`)
-  const inner = commands.map((each) => findProgram({ ...each, hasInput: hasInput || each.hasInput }))
+  const inner = readPrograms(word.replaceAll('`', ';')).map((each) => ({
+    ...each,
+    hasInput: hasInput || each.hasInput,
+  }))
   return inner.map((each) => findSudo(each, depth + 1)).find(Boolean) ?? null
 }

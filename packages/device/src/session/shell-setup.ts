@@ -5,8 +5,6 @@
 // that a script has started would be in the terminal's foreground group, and be killed when the session ends.
 // For the same reason, the shell must not forward SIGHUP to its jobs.
 
-import { SET_UTF8_LOCALE } from '../target/locale.ts'
-
 /** Shells that need different commands to set a prompt. */
 export type Dialect = 'posix' | 'zsh' | 'fish' | 'csh'
 
@@ -17,31 +15,20 @@ const RESIZE = 'stty cols 1000 rows 200'
  * the pager rules match.
  */
 const PAGERS = { PAGER: 'cat', GIT_PAGER: 'cat', SYSTEMD_PAGER: 'cat', MANPAGER: 'cat', LESS: '-dEP--More--' }
-/** The variables for fish and csh. On a terminal, GNU ls would put names with spaces in quotes. */
-const VARIABLES = { ...PAGERS, QUOTING_STYLE: 'literal' }
 const ASSIGNMENTS = Object.entries(PAGERS).map(([name, value]) => `${name}=${value}`)
 /**
  * The shell function that makes a pager write to a pipe, which turns paging off. It preserves the exit
  * status.
  */
 export const PIPE_FUNCTION = '_czmq_pipe'
-const PIPE_DEFINITION = `${PIPE_FUNCTION}() { { set -- $({ { "$@"; echo $? >&4; } | cat >&5; } 4>&1); } 5>&1; return $1; }`
-/** The function that runs a command of the package. Its arguments are `$?`, `PIPESTATUS`, the command and `$_`. */
-export const INTERNAL_FUNCTION = '_czmq_run'
-const INTERNAL_DEFINITION = `${INTERNAL_FUNCTION}() { echo "pipe:$2:"; eval "$3"; return $1; }`
-/** The commands that set and unset the variables with which programs print file names unchanged. */
-export const LISTING = { on: '_czmq_list', off: 'eval "unset _czmq_set $_czmq_set"' } as const
-
-/** The variables are not set for the whole session: in a UTF-8 locale, grep omits lines that have invalid bytes. */
-function defineListing(locale: readonly string[]): string {
-  const setUnlessSet = (name: string, command: string) =>
-    `[ "\${${name}+1}" ] || { ${command}; _czmq_set="$_czmq_set ${name}"; }`
-  const commands = [
-    setUnlessSet('QUOTING_STYLE', 'export QUOTING_STYLE=literal'),
-    ...locale.map((each) => setUnlessSet('LC_CTYPE', each)),
-  ]
-  return `${LISTING.on}() { _czmq_set=; ${commands.join('; ')}; }`
-}
+/** The definitions that POSIX shells and zsh share. */
+const DEFINITIONS = [
+  `${PIPE_FUNCTION}() { { set -- $({ { "$@"; echo $? >&4; } | cat >&5; } 4>&1); } 5>&1; return $1; }`,
+  // Runs a command of the package. The arguments are `$?`, `PIPESTATUS`, the command and `$_`
+  '_czmq_run() { echo "pipe:$2:"; eval "$3"; return $1; }',
+  // Reads a line that was typed ahead, if there is one. Only bash can test that without consuming the line
+  `_czmq_next() { _czmq_status=$?; bash -pc 'read -t 0' && IFS= read -r _czmq_line; }`,
+].join('; ')
 
 /** The value of `PS1` in POSIX shells, after its mark. `$_czmq` is not exported, so a new shell lacks it. */
 // biome-ignore lint/suspicious/noTemplateCurlyInString: the shell expands these
@@ -80,8 +67,8 @@ export function call(name: string, dialect: Dialect): string {
  *
  * `mark` opens a quote. It has further quotes inside, which keep the echo from matching the prompt.
  */
-const SETUPS: Readonly<Record<Dialect, (mark: string, id: number, locale: string[]) => string[]>> = {
-  posix: (mark, id, locale) => {
+const SETUPS: Readonly<Record<Dialect, (mark: string, id: number) => string[]>> = {
+  posix: (mark, id) => {
     const restore = [
       'command unset PROMPT_COMMAND PS0 MAILCHECK',
       // Without a file, bash's `history -a` would write to ~/.history
@@ -100,10 +87,8 @@ const SETUPS: Readonly<Record<Dialect, (mark: string, id: number, locale: string
     ].join('; ')
     const environment = [
       `command export ${ASSIGNMENTS.join(' ')}`,
-      PIPE_DEFINITION,
+      DEFINITIONS,
       `_czmq_tab=$(printf '\\t')`,
-      INTERNAL_DEFINITION,
-      defineListing(locale),
       `${RESIZE} || export COLUMNS=1000`,
     ].join('; ')
     // csh refuses the line at the first `$(`, and fish at the first `${`
@@ -113,7 +98,7 @@ const SETUPS: Readonly<Record<Dialect, (mark: string, id: number, locale: string
       ` : ${mark}'; { ${environment}; } 2>&-; ${call('_czmq_end', 'posix')}`,
     ]
   },
-  zsh: (mark, id, locale) => {
+  zsh: (mark, id) => {
     const restore = [
       'unsetopt zle promptsp promptcr banghist correct correctall checkjobs notify hup',
       '(unset HISTFILE) && unset HISTFILE',
@@ -130,27 +115,19 @@ const SETUPS: Readonly<Record<Dialect, (mark: string, id: number, locale: string
       defineFunctions(mark, restore, `$EUID:3:${id}`),
       'unsetopt zle banghist printexitvalue; setopt interactivecomments; unset MAILCHECK REPORTTIME',
     ]
-    const environment = [
-      ` : ${mark}'`,
-      `export ${ASSIGNMENTS.join(' ')}`,
-      PIPE_DEFINITION,
-      INTERNAL_DEFINITION,
-      defineListing(locale),
-      `${RESIZE} 2>&- || :`,
-    ]
+    const environment = [` : ${mark}'`, `export ${ASSIGNMENTS.join(' ')}`, DEFINITIONS, `${RESIZE} 2>&- || :`]
     return [prompt, environment].map((each) => [...each, call('_czmq_end', 'zsh')].join('; '))
   },
-  csh: (mark, id, locale) => [
+  csh: (mark, id) => [
     [
       ' unset edit correct mail rprompt autologout printexitvalue savehist; unalias postcmd cwdcmd periodic',
       `set histchars= _czmq=${mark}%?:'$uid':5:${id}:${PROMPT_LENGTH}> ' prompt2=${mark}+:> '`,
       `alias precmd 'set prompt="$_czmq"'`,
-      ...Object.entries(VARIABLES).map(([name, value]) => `setenv ${name} ${value}`),
-      ...locale,
+      ...Object.entries(PAGERS).map(([name, value]) => `setenv ${name} ${value}`),
       `${RESIZE} >& /dev/null`,
     ].join('; '),
   ],
-  fish: (mark, id, locale) => [
+  fish: (mark, id) => [
     [
       ` function _czmq --on-event fish_prompt; function fish_prompt; printf ${mark}%s:%s:4:${id}:${PROMPT_LENGTH}> ' $status $__user; end`,
       'function fish_right_prompt; end; function fish_mode_prompt; end; end',
@@ -158,20 +135,16 @@ const SETUPS: Readonly<Record<Dialect, (mark: string, id: number, locale: string
       "set -g fish_history ''; function __keep --on-event fish_exit; jobs -q; and disown (jobs -p) 2>/dev/null; end",
       // fish overwrites output that lacks a trailing newline, so a newline is added after every command
       'function __break --on-event fish_postexec; echo; end',
-      ...Object.entries(VARIABLES).map(([name, value]) => `set -gx ${name} ${value}`),
-      ...locale,
+      ...Object.entries(PAGERS).map(([name, value]) => `set -gx ${name} ${value}`),
+      // Unlike a call, an event keeps `$status` and `$pipestatus`
+      'function _czmq_run --on-variable _czmq_command; eval $_czmq_command; end',
       `${RESIZE} 2>/dev/null`,
     ].join('; '),
   ],
 }
 
-export function buildSetup(
-  dialect: Dialect,
-  mark: string,
-  shell: { id: number; isUtf8?: boolean | undefined },
-): string[] {
-  const locale = shell.isUtf8 ? [SET_UTF8_LOCALE[dialect === 'zsh' ? 'posix' : dialect]] : []
-  return SETUPS[dialect](`'_''${mark}:`, shell.id, locale)
+export function buildSetup(dialect: Dialect, mark: string, id: number): string[] {
+  return SETUPS[dialect](`'_''${mark}:`, id)
 }
 
 /**

@@ -55,10 +55,7 @@ export class ShellStack {
     const tried = new Set<Dialect>()
     for (this.#dialect = first; !tried.has(this.#dialect); ) {
       tried.add(this.#dialect)
-      const [prompt = '', environment] = buildSetup(this.#dialect, ourPrompt.mark, {
-        id,
-        isUtf8: this.shared.isUtf8,
-      })
+      const [prompt = '', environment] = buildSetup(this.#dialect, ourPrompt.mark, id)
       if (await send(recorded() ?? prompt, 'late')) {
         // In the transcripts of earlier releases, the setup has only one line
         const second = recording ? recorded() : environment

@@ -95,14 +95,15 @@ class Reader {
     const isPipe = operator === '|' || operator === '|&'
     const isPattern = operator === ')' && blocks.at(-1)?.keyword === 'case'
     const isFunction = operator === '(' && command.words.length > 0 && this.#take(/ *\)/y) !== null
-    const isArray = command.words.at(-1)?.endsWith('=')
+    const functionName = command.words.at(-1)
+    const isArray = functionName?.endsWith('=')
     command.isRedirected ||= isPipe
     if (isPattern || isFunction) command.words = []
     this.#endCommand(list, operator)
     list.command.isRedirected = isPipe
     this.hasJob ||= operator === '&'
     if (isPipe) this.#continueWith(list, { ...this.#context, hasInput: true })
-    else if (isFunction && !isArray) this.#continueWith(list, FUNCTION_BODY)
+    else if (isFunction && !isArray) this.#continueWith(list, { ...FUNCTION_BODY, functionName })
     else if (operator === '&&' || operator === '||') this.#continueWith(list, { isConditional: true })
     else if (operator === '(' && !isFunction) this.#openBlock(list, operator, { isInSubshell: true })
     else if (operator === ')' && !isPattern) return !this.#closeBlock(list) && depth > 0
@@ -143,7 +144,8 @@ class Reader {
     const word = this.#readWord(depth)
     const keyword = this.#text.slice(start, this.at)
     list.isContinued = false
-    if (command.words[0] === 'function') this.#context = { ...this.#context, ...FUNCTION_BODY }
+    if (command.words[0] === 'function')
+      this.#context = { ...this.#context, ...FUNCTION_BODY, functionName: command.words[1] }
     if (keyword === '{' && ['function', 'time', 'coproc'].includes(command.words[0] ?? ''))
       Object.assign(command, emptyCommand())
     if (command.words.length === 0) {

@@ -1,3 +1,4 @@
+import { SET_UTF8_LOCALE } from '../target/locale.ts'
 import type { EchoMode } from './echo.ts'
 import type { Delivery } from './long-lines.ts'
 import type { Dialect } from './shell-setup.ts'
@@ -32,13 +33,23 @@ export interface Traits {
    * prompt on.
    */
   readonly disownCommand?: string
-  /** The array that has the statuses of the last pipeline. */
-  readonly pipeStatus?: string
+  /** Returns a line that runs a command without single quotes, and keeps the status of the previous line. */
+  readonly buildInternal: (command: string) => string
+  /** Returns a command that prints the directory, the umask, the environment and the given variables. */
+  readonly buildStateProbe: (variables: readonly string[]) => string
+  /** The commands that save the variables for `file-names.ts`, set each one unless the host has, and restore them. */
+  readonly listing: Readonly<Record<'save' | 'quoting' | 'locale' | 'restore', string>>
+  /** Whether the shell cannot read non-ASCII characters without a locale. */
+  readonly needsLocale?: boolean
   /** Whether no prompt follows a continued line of a here-document. */
   readonly omitsDocumentPrompt?: boolean
 }
 
 const READ_LINE = 'IFS= read -r line && printf %s "$line"'
+const PRINT_STATE = 'pwd; umask; env _='
+/** @param statuses an expression for the statuses of the last pipeline */
+const callInternal = (statuses: string) => (command: string) =>
+  ` _czmq_run "$?" "${statuses}" '${command}' "\${_-}" && : "\${_-}"`
 const sh: Traits = {
   setup: 'posix',
   // Without `command`, a syntax error would make dash skip the rest of the line
@@ -47,6 +58,15 @@ const sh: Traits = {
   buildReadCommand: (prompt) => ` eval "$(printf ${prompt} >&2; ${READ_LINE})"`,
   echo: 'optional',
   interrupt: { keys: '\x03', quiet: 0 },
+  buildInternal: callInternal(''),
+  buildStateProbe: (variables) =>
+    `{ ${PRINT_STATE}; printf %s "${variables.map((each) => `\${${each}+=$${each}}`).join(' ')}"; }`,
+  listing: {
+    save: '_czmq_set=',
+    quoting: `[ "\${QUOTING_STYLE+1}" ] || { export QUOTING_STYLE=literal; _czmq_set=QUOTING_STYLE; }`,
+    locale: `[ "\${LC_CTYPE+1}" ] || { ${SET_UTF8_LOCALE.posix}; _czmq_set="$_czmq_set LC_CTYPE"; }`,
+    restore: 'eval "unset _czmq_set $_czmq_set"',
+  },
 }
 
 /**
@@ -60,13 +80,13 @@ const TRAITS: Readonly<Record<'sh' | 'busybox' | 'bash' | 'zsh' | 'fish' | 'csh'
     hasExitNotice: true,
     omitsDocumentPrompt: true,
     disownCommand: 'disown -ah',
-    pipeStatus: 'PIPESTATUS',
+    buildInternal: callInternal(`\${PIPESTATUS[*]-}`),
   },
   zsh: {
     ...sh,
     setup: 'zsh',
     evalCommand: 'eval',
-    pipeStatus: 'pipestatus',
+    buildInternal: callInternal(`\${pipestatus[*]-}`),
     deliveries: ['prompt'],
     // Without its editor, zsh notices the interrupt only at the end of a line
     interrupt: { keys: '\x03\r', quiet: 50 },
@@ -82,8 +102,32 @@ const TRAITS: Readonly<Record<'sh' | 'busybox' | 'bash' | 'zsh' | 'fish' | 'csh'
     addsLineBreak: true,
     retypeNotice: 'fish: ',
     promptsAtExit: true,
+    buildInternal: (command) => ` set -g _czmq_command '${command}'`,
+    buildStateProbe: () => `sh -c "${PRINT_STATE}"`,
+    listing: {
+      save: 'set -g _czmq_set; set -g _czmq_ctype $LC_CTYPE',
+      quoting: 'if not set -q QUOTING_STYLE; set -gx QUOTING_STYLE literal; set _czmq_set QUOTING_STYLE; end',
+      locale: SET_UTF8_LOCALE.fish,
+      restore:
+        'set -eg _czmq_set $_czmq_set; if set -q _czmq_ctype[1]; set LC_CTYPE $_czmq_ctype; else; set -eg LC_CTYPE; end',
+    },
   },
-  csh: { ...sh, setup: 'csh', evalCommand: null, deliveries: ['prompt'], promptsAtExit: true },
+  csh: {
+    ...sh,
+    setup: 'csh',
+    evalCommand: null,
+    deliveries: ['prompt'],
+    promptsAtExit: true,
+    needsLocale: true,
+    buildInternal: (command) => ` set _czmq_status=$status; ${command}; (exit $_czmq_status)`,
+    buildStateProbe: () => `sh -c "${PRINT_STATE}"`,
+    listing: {
+      save: 'set _czmq_set=($?QUOTING_STYLE $?LC_CTYPE)',
+      quoting: 'if ($?QUOTING_STYLE == 0) setenv QUOTING_STYLE literal',
+      locale: SET_UTF8_LOCALE.csh,
+      restore: 'if ($_czmq_set[1] == 0) unsetenv QUOTING_STYLE; if ($_czmq_set[2] == 0) unsetenv LC_CTYPE',
+    },
+  },
 }
 
 /** @param dialect the dialect of the last setup, for a prompt without a kind */

@@ -24,9 +24,11 @@ export function listExpandedVariables(text: string): Set<string> {
 
 /** Returns the accesses in the order in which the shell makes them. */
 export function listAccesses(commands: readonly Program[], expansions: readonly Expansion[]): Access[] {
-  return [...expansions.flatMap(listInExpansion), ...commands.flatMap(listInCommand)].sort(
-    (one, other) => one.at - other.at,
-  )
+  return [
+    ...expansions.flatMap(listInExpansion),
+    ...commands.flatMap(listInCommand),
+    ...commands.flatMap(listFunctions),
+  ].sort((one, other) => one.at - other.at)
 }
 
 function listInExpansion({ text, ...place }: Expansion): Access[] {
@@ -37,6 +39,12 @@ function listInExpansion({ text, ...place }: Expansion): Access[] {
     kind: set ? 'set' : 'read',
     name: set ?? read,
   }))
+}
+
+/** Treats a function as the variable `name()`, which a definition sets and a call reads. */
+function listFunctions({ name, functionName, start: at, isInSubshell, isInFunction }: Program): Access[] {
+  const call: Access = { kind: 'read', name: `${name}()`, at, isInSubshell, isInFunction }
+  return functionName === undefined ? [call] : [{ ...call, kind: 'set', name: `${functionName}()` }, call]
 }
 
 function listInCommand(program: Program): Access[] {

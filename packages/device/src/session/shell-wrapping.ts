@@ -5,8 +5,9 @@
 import { type AnalysedStatement, Command } from './analysis.ts'
 import { measureLongestLine, SHORT_LINE_BYTES } from './long-lines.ts'
 import { SU_MARK, SUDO_MARKS } from './password-question.ts'
-import { findSudo, isPlain, type Program } from './shell-programs.ts'
+import { findSudo, hasPrompt, isPlain, type Program } from './shell-programs.ts'
 import { call, PIPE_FUNCTION } from './shell-setup.ts'
+import { readStatement } from './shell-syntax.ts'
 import type { Traits } from './shell-traits.ts'
 import type { Recording } from './transport.ts'
 
@@ -44,6 +45,7 @@ export function chooseWrapping(
   const earlier = [[...marks, ...pipePagers(statement)], marks].map((each) =>
     wrapStatement(statement.text, options.traits, each),
   )
+  if (wrapped !== undefined) earlier.push(wrapped.replace(buildInputLoop(options.traits), ''))
   return earlier.find((each) => recording.has(each)) ?? (recording.has(line) ? undefined : wrapped)
 }
 
@@ -54,13 +56,8 @@ function wrapIfNeeded(statement: AnalysedStatement, options: Wrapping): string |
     inputStart !== null &&
     !isForced &&
     !(needsWrapping(statement, traits) && isAlteredByTyping(text, traits))
-  ) {
-    const first = new Command(text.slice(0, inputStart)).statementAt(0)
-    const firstSu = su.filter(({ start }) => start < inputStart)
-    return wrapIfNeeded(first, { ...options, su: firstSu })?.concat(
-      text.slice(inputStart).replaceAll('\n', '\r'),
-    )
-  }
+  )
+    return wrapFirstCommand(statement, inputStart, options)
   const insertions = [
     ...disownJobs(statement, options),
     ...markSudo(statement),
@@ -69,6 +66,27 @@ function wrapIfNeeded(statement: AnalysedStatement, options: Wrapping): string |
   ]
   const isNeeded = isComplete && (insertions.length > 0 || needsWrapping(statement, traits))
   return isNeeded || isForced ? wrapStatement(text, traits, insertions) : undefined
+}
+
+/** Wraps the text before a CR if necessary. The rest is typed ahead, because it may be input or further commands. */
+function wrapFirstCommand(statement: AnalysedStatement, end: number, options: Wrapping): string | undefined {
+  const { text, commands, mayChangePrompt } = statement
+  const rest = text.slice(end).replaceAll('\n', '\r')
+  const canLoop =
+    !CONTROL_CHARACTER.test(rest) &&
+    !commands.some(hasPrompt) &&
+    rest.split('\r').every((line) => readStatement(line).isComplete)
+  const su = options.su.filter(({ start }) => start < end)
+  const first = new Command(text.slice(0, end)).statementAt(0)
+  const wrapped = wrapIfNeeded(first, { ...options, su, isForced: canLoop && mayChangePrompt })
+  const last = call('_czmq_end', options.traits.setup)
+  return wrapped?.slice(0, -last.length).concat(canLoop ? buildInputLoop(options.traits) : '', last, rest)
+}
+
+/** Returns a loop that runs the typed lines that no program has read, so that our prompt follows only the last one. */
+function buildInputLoop({ setup, evalCommand }: Traits): string {
+  const setStatus = call('(exit $_czmq_status)', setup)
+  return `while ${call('_czmq_next', setup)}; do ${setStatus}; ${evalCommand} "$_czmq_line"; done; ${setStatus}; `
 }
 
 /**

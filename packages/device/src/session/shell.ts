@@ -1,13 +1,13 @@
-import type { AnalysedStatement } from './analysis.ts'
+import type { AnalysedProgram, AnalysedStatement } from './analysis.ts'
 import type { Dialogue } from './dialogue.ts'
 import type { Input, LineResult } from './input.ts'
 import type { JobNotices } from './job-notices.ts'
 import { buildProbe, type Delivery, measureLongestLine, SHORT_LINE_BYTES } from './long-lines.ts'
 import { splitEnding } from './output.ts'
 import { MARK_LINE } from './password-question.ts'
+import { isLasting } from './shell-changes.ts'
 import type { Program } from './shell-programs.ts'
 import type { ShellPrompt, ShellState } from './shell-prompt.ts'
-import { INTERNAL_FUNCTION, LISTING } from './shell-setup.ts'
 import type { Traits } from './shell-traits.ts'
 import { chooseWrapping, wrapStatement } from './shell-wrapping.ts'
 import type { Limits, Terminal } from './terminal.ts'
@@ -18,6 +18,7 @@ const LESS_WARNING = /^WARNING: terminal is not fully functional\n\n/gm
 /** Matches the last word that bash and tcsh print for `exit`. Only the output of a trap follows it. */
 const EXIT_NOTICE = /^(.*)(?:logout|exit)\n/s
 const FINAL_EXIT_NOTICE = /(?<=^|\n)(exit|logout)\n$/
+const JOB_BUILTINS = new Set(['wait', 'jobs', 'fg', 'bg', 'kill', 'disown'])
 /** The exit status that marks the end of a failed probe. No fragment of a truncated probe exits with it. */
 const SENTINEL_STATUS = 77
 /** The minimum timeout of the package's own commands. The timeout of a call is meant for the caller's command. */
@@ -49,6 +50,7 @@ export class Shell {
   longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
   readonly #shared: SharedParts
   #isListing = false
+  #hasLocale = false
 
   constructor(state: ShellState, traits: Traits, shared: SharedParts) {
     this.state = state
@@ -69,13 +71,13 @@ export class Shell {
 
   async exchange(input: Input, limits: Limits): Promise<LineResult> {
     const shared = this.#shared
-    const { line, statement, isContinued } = input
+    const { statement, isContinued } = input
     if (statement === undefined) return this.#deliver(input, limits)
     const exitStatus = isContinued ? null : await this.#predictExitStatus(statement, limits)
     if (statement.hasJob) shared.lastJobTime = performance.now()
     const result = await this.#deliver(input, limits)
     if (statement.hasJob) shared.lastJobTime = performance.now()
-    if (/\bstty\b.* -echo\b/.test(line)) shared.hasEcho = false
+    if (statement.turnsEchoOff) shared.hasEcho = false
     let text = shared.jobNotices.remove(result.text + result.ending, statement).replace(MARK_LINE, '')
     if (this.hasEnded) text = this.joinLastOutput([text])
     if (result.hasPaged) text = text.replace(LESS_WARNING, '')
@@ -85,7 +87,7 @@ export class Shell {
     // A function or a trap may have called `exit`
     else if (hasNotice && !statement.mayEnd) text = text.replace(FINAL_EXIT_NOTICE, '')
     // A line without a command leaves `$?` as it is
-    const isBlank = !isContinued && /^\s*(#.*)?$/.test(line) && typeof result.status === 'number'
+    const isBlank = !isContinued && statement.isBlank && typeof result.status === 'number'
     const status = isBlank ? 0 : shared.terminal.isOpen ? result.status : (exitStatus ?? result.status)
     return { ...result, ...splitEnding(text), status }
   }
@@ -116,24 +118,64 @@ export class Shell {
     const argument = exits[0]?.args[0] ?? '0'
     if (/^\d+$/.test(argument)) return Number(argument) % 256
     if (this.traits.evalCommand === null || !/^\$([\w?]+|\{\w+(:?-\d+)?\})$/.test(argument)) return null
-    const line = ` (exit ${argument}) && :`
-    const wrapped = this.state.prompt === 'foreign' ? wrapStatement(line, this.traits) : undefined
-    const { status } = await this.#shared.send({ line, wrapped }, limits)
+    const { status } = await this.#shared.send(this.#toInput(` (exit ${argument}) && :`), limits)
     return typeof status === 'number' ? status : null
   }
 
-  /** Resolves to the checksum that a probe prints, or to null if the probe cannot run without side effects. */
-  async readChecksum(probe: string, limits: Limits): Promise<string | null> {
-    // After another line, dash and busybox forget a job that has ended
-    if (this.state.prompt !== 'intact' || this.#shared.lastJobTime !== null) return null
-    await this.setListing(false, limits)
-    return /^\d+ \d+$/m.exec((await this.#runInternal(probe, limits)) ?? '')?.[0] ?? null
+  #toInput(line: string): Input {
+    return { line, wrapped: this.state.prompt === 'foreign' ? wrapStatement(line, this.traits) : undefined }
   }
 
-  /** Sets or unsets the variables with which programs print file names unchanged. */
-  async setListing(isListing: boolean, limits: Limits): Promise<void> {
+  /**
+   * Resolves to a checksum of the state that commands may change. Resolves to null if two checksums could not
+   * prove that nothing has changed, or if the probe would have side effects.
+   */
+  async readChecksum(commands: readonly AnalysedProgram[], limits: Limits): Promise<string | null> {
+    const changes = commands.flatMap((each) => each.changes).filter(isLasting)
+    if (changes.length === 0 || !changes.every((each) => each.needsProbe) || this.state.prompt !== 'intact')
+      return null
+    // A trap may call a function after the second checksum
+    const mayRunLater =
+      commands.some(({ name }) => name === 'trap') && commands.some((each) => each.isInFunction)
+    if (mayRunLater || this.#mayLoseJob(commands)) return null
+    await this.#setListing(false, limits)
+    const probe = this.traits.buildStateProbe([...new Set(changes.flatMap(({ variable }) => variable ?? []))])
+    const text = await this.#runInternal(`${probe} | cksum | sed s/^/_czmq_sum:/`, limits)
+    return /_czmq_sum:\d+\s+\d+/.exec(text ?? '')?.[0] ?? null
+  }
+
+  /** Gives an input the variables for `file-names.ts` if it needs them, and otherwise removes them. */
+  async prepareListing({ statement, isContinued, isAfterJob }: Input, limits: Limits): Promise<void> {
+    // The reply to an extra line would contain output of the script's jobs
+    if (isContinued || isAfterJob || (!statement?.hasJob && this.#mayLoseJob(statement?.commands ?? [])))
+      return
+    await this.#setListing(statement?.isListing === true, limits)
+  }
+
+  /** Sets a locale if the shell could not read a text without one. The locale stays, because variables may keep the text. */
+  async prepareLocale(text: string, limits: Limits): Promise<void> {
+    if (this.#hasLocale || !this.traits.needsLocale || !this.#shared.isUtf8 || !/\P{ASCII}/u.test(text))
+      return
+    await this.#setListing(false, limits)
+    await this.#runInternal(this.traits.listing.locale, limits)
+    this.#hasLocale = true
+  }
+
+  /** Returns whether commands use jobs. After an extra line, a shell may forget a job that has ended. */
+  #mayLoseJob(commands: readonly Program[]): boolean {
+    return (
+      this.#shared.lastJobTime !== null &&
+      commands.some(({ name, terminator }) => terminator === '&' || JOB_BUILTINS.has(name))
+    )
+  }
+
+  async #setListing(isListing: boolean, limits: Limits): Promise<void> {
     if (isListing === this.#isListing) return
-    await this.#runInternal(isListing ? LISTING.on : LISTING.off, limits)
+    const { save, quoting, locale, restore } = this.traits.listing
+    await this.#runInternal(
+      isListing ? [save, quoting, ...(this.#shared.isUtf8 ? [locale] : [])].join('; ') : restore,
+      limits,
+    )
     this.#isListing = isListing
   }
 
@@ -143,17 +185,14 @@ export class Shell {
    */
   async #runInternal(command: string, { timeout, signal }: Limits): Promise<string | null> {
     const { terminal, dialogue, recording, send } = this.#shared
-    const { evalCommand, pipeStatus } = this.traits
-    if (evalCommand === null) return null
     const run = async (line: string) => {
-      const wrapped = this.state.prompt === 'foreign' ? wrapStatement(line, this.traits) : undefined
+      const { wrapped } = this.#toInput(line)
       if (!terminal.isOpen || line.length > SHORT_LINE_BYTES || recording?.has(wrapped ?? line) === false)
         return null
       dialogue.selectRules()
       return send({ line, wrapped }, { timeout: Math.max(timeout, INTERNAL_TIMEOUT_MS), signal })
     }
-    const pipe = pipeStatus ? `\${${pipeStatus}[*]-}` : ''
-    const result = await run(` ${INTERNAL_FUNCTION} "$?" "${pipe}" '${command}' "\${_-}" && : "\${_-}"`)
+    const result = await run(this.traits.buildInternal(command))
     if (result === null) return null
     const { text, status } = result
     const statuses = /^pipe:([^:]*):$/m.exec(text)?.[1]?.match(/\d+/g) ?? []

@@ -7,6 +7,8 @@ export interface Context {
   /** Whether the command is inside parentheses or a command substitution. */
   isInSubshell: boolean
   isInFunction: boolean
+  /** The name of the innermost function whose body has the command. */
+  functionName?: string | undefined
   isInLoop?: boolean
   /** Whether the command is in a branch, loop or function, or follows `&&` or `||`. */
   isConditional: boolean

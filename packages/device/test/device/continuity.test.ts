@@ -76,6 +76,11 @@ describe("after a shell's session has been cut", () => {
     [['false || A=1'], 'true', /variables/],
     [['eval "$(echo A=1)"'], 'true', /variables/],
     [['go() { cd /usr; }', 'go'], 'true', /directory/],
+    [['go() { cd /usr; }'], 'go; pwd', /function go/],
+    [['all() { go; }', 'go() { cd /usr; }', 'all'], 'true', /directory/],
+    [['go() { cd /usr; }', '$(echo go)'], 'true', /directory/],
+    [['go() { cd /usr; }', 'trap go USR1', 'kill -USR1 $$'], 'true', /directory/],
+    [['true &', 'true && cd /usr'], 'true', /directory/],
     [['if true; then cd /usr; fi'], 'true', /directory/],
     [['false || cd /usr'], 'true', /directory/],
     [['(true); { cd /usr; }'], 'true', /directory/],
@@ -103,6 +108,9 @@ describe("after a shell's session has been cut", () => {
     ['ulimit -n', 'echo next'],
     ['eval echo a', 'echo next'],
     ['if false; then cd /usr; export A=1; fi', 'echo next'],
+    ['go() { cd /usr; . ./file; }', 'echo next'],
+    ['go() { cd /usr; }', 'go() { cd /usr; }; go; echo next'],
+    ['f() { local A; A=1; }; f', 'echo next'],
     ['true || A=1', 'echo next'],
     ['A=1\necho $A', 'A=next B=$A\necho $B'],
     ['A=1\necho $A', 'show() { echo $A; }\nA=next\nshow'],
@@ -117,6 +125,16 @@ describe("after a shell's session has been cut", () => {
       await runAndCut(host, [command])
       equal(await host(next), 'next')
     })
+
+  itNeeding(
+    ['script'],
+    'the directory is restored after an inner shell, and after a skipped branch beside a job',
+    async () => {
+      await using host = device('local:///bin/sh')
+      await runAndCut(host, ['cd /usr', 'sh', 'exit', 'true &', 'true || cd /'])
+      equal(await host('pwd'), '/usr')
+    },
+  )
 
   itNeeding(['script'], "a script's variable is reported as lost when a later command reads it", async () => {
     await using host = device('local:///bin/sh')

@@ -1,4 +1,4 @@
-import { deepEqual } from 'node:assert/strict'
+import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { device } from '../../src/index.ts'
@@ -11,12 +11,17 @@ describeWith('locale C.UTF-8', existsSync('/usr/lib/locale/C.utf8'), 'a shell se
     // Without this folder, fish reads all manual pages in the background
     mkdirSync(`${path}/.local/share/fish/generated_completions`, { recursive: true })
     for (const name of ['grüße.txt', 'a b.txt', '.zshrc']) writeFileSync(`${path}/${name}`, '')
+    writeFileSync(`${path}/.latin1`, 'café\n', 'latin1')
+    writeFileSync(`${path}/.ask`, 'read name\n')
   })
   after(remove)
 
-  const runIn = async (shell: string, commands: readonly string[], encoding = 'utf-8') => {
+  const open = (shell: string, encoding = 'utf-8') => {
     const url = `local:///usr/bin/env -i -C ${path} HOME=${path} TERM=dumb PATH=/usr/bin:/bin ${shell}`
-    await using host = device({ url, driver: 'linux', encoding }, { connectTimeout: 60_000 })
+    return device({ url, driver: 'linux', encoding }, { connectTimeout: 60_000 })
+  }
+  const runIn = async (shell: string, commands: readonly string[], encoding?: string) => {
+    await using host = open(shell, encoding)
     return (await Promise.all(commands.map((each) => host.run(each)))).map(String)
   }
 
@@ -28,6 +33,20 @@ describeWith('locale C.UTF-8', existsSync('/usr/lib/locale/C.utf8'), 'a shell se
         'grüße',
       ])
     })
+
+    itNeeding(
+      [shell, 'script'],
+      `sets the locale only for programs that print names in ${shell}`,
+      async () => {
+        const listings = ['tar cvf /dev/null g*', 'sh -c "ls g*"', 'echo g* | xargs ls', 'ls g* && sleep 0']
+        deepEqual(await runIn(shell, [...listings, 'grep caf .latin1', 'ls a*', 'stat -c %N a*']), [
+          ...listings.map(() => 'grüße.txt'),
+          String.raw`caf\xe9`,
+          'a b.txt',
+          "'a b.txt'",
+        ])
+      },
+    )
 
     itNeeding([shell, 'script'], `keeps the host's locale in ${shell}`, async () => {
       deepEqual(await runIn(`LANG=C.utf8 ${shell}`, ['printenv LC_CTYPE']), [''])
@@ -45,6 +64,30 @@ describeWith('locale C.UTF-8', existsSync('/usr/lib/locale/C.utf8'), 'a shell se
       const commands = ['true && cd .', 'echo $_', 'true && cd . && false | true', `echo \${${name}[@]} $?`]
       deepEqual(await runIn(shell, commands), ['', '.', '', '1 0 0'])
     })
+
+  for (const shell of ['fish', 'tcsh'])
+    itNeeding([shell, 'script'], `reports only a branch that has run as lost in ${shell}`, async () => {
+      await using host = open(shell)
+      await host.run('false && cd /')
+      equal(await host('echo $status'), '1')
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+      await host('true && cd /')
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+      await rejects(host('pwd'), { name: 'ConnectionLost' })
+    })
+
+  itNeeding(['tcsh', 'script'], 'keeps non-ASCII text in a variable of tcsh', async () => {
+    deepEqual(await runIn('tcsh', ['ls a*', 'set x=ü', 'ls a*', 'echo $x']), ['a b.txt', '', 'a b.txt', 'ü'])
+  })
+
+  for (const shell of ['bash', 'dash', 'zsh'])
+    itNeeding(
+      [shell, 'bash', 'script'],
+      `awaits the commands after a sourced file and its input in ${shell}`,
+      async () => {
+        deepEqual(await runIn(shell, ['. ./.ask\rada\rsleep 0.5; false\recho $? $name']), ['1 ada'])
+      },
+    )
 
   itNeeding(['bash', 'script'], 'sets no locale for another encoding', async () => {
     deepEqual(await runIn('bash', ['printenv LC_CTYPE', "find . -name 'gr*'"], 'latin1'), [

@@ -53,6 +53,11 @@ const INFO_CENTER_LOG = /^[%#*]?[A-Z][a-z]{2} +\d+ [\d :.+-]{8,40}\S+ (%%\d\d)?[
 /** The base driver for any device, with rules for common logins, pagers and shells. */
 export const common: DriverData = {
   name: 'common',
+  suCommands: [
+    /^\s*(su(p|pe|per)?|en(a|ab|abl|able)?)(\s+\S+){0,2}\s*$/,
+    // Such as `start shell user root` on Junos, which also works without that driver
+    /^\s*((run|do|start|system|request)\s+)*(su|shell|expert|start.sh\w*)(\s|$)/,
+  ],
   aliases: ['generic', 'generic_telnet', 'autodetect'],
   rules: {
     user: { in: 'login', when: /(user ?(name|id)?|login|account)( name)?: ?$/i, send: { secret: 'user' } },

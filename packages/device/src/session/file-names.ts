@@ -1,0 +1,52 @@
+// On a terminal or without a locale, programs quote file names and replace their characters. The variables that
+// prevent this are set only for some statements, because they change other results: in a UTF-8 locale, grep
+// omits lines that have invalid bytes.
+
+import { findProgram, type Program, readPrograms, SHELL } from './shell-programs.ts'
+
+/** Matches the programs that always print file names, and the usual aliases of ls. */
+const LISTING_PROGRAM = /^(l[sla]?|v?dir|find|tree|file|zipinfo|lsof|findmnt|p?locate)$/
+/** Matches the programs that print file names if they are verbose, or in their errors. */
+const FILE_PROGRAM =
+  /^(cp|mv|rm|ln|install|(mk|rm)dir|ch(mod|own|grp)|touch|cat|head|tail|du|stat|rsync|tar)$/
+/** Matches the other commands that neither process text nor set variables. */
+const NEUTRAL_PROGRAM =
+  /^(cd|pwd|echo|true|false|:|test|\[|for|end|sleep|date|id|whoami|hostname|uname|uptime|free|df|tee|readlink|realpath|(base|dir)name|(md5|sha\d+)sum)$/
+const MAX_DEPTH = 2
+
+/** Returns whether commands print file names, and have no other result that depends on the locale. */
+export function isListing(commands: readonly Program[]): boolean {
+  const all = commands.flatMap((each) => listStarted(each))
+  return all.some(printsNames) && all.every((each) => printsNames(each) || isNeutral(each))
+}
+
+/** Returns the programs that a command runs, also through `sh -c`, `xargs` and `find -exec`. */
+function listStarted(program: Program, depth = 0): Program[] {
+  const { name, args } = program
+  const from = (at: number) => findProgram({ ...program, words: args.slice(at, at + 16) })
+  const expand = (inner: Program[]) =>
+    depth > MAX_DEPTH ? inner : inner.flatMap((each) => listStarted(each, depth + 1))
+  if (SHELL.test(name) && args[0] === '-c') return expand(readPrograms(args[1] ?? ''))
+  if (name === 'xargs') return expand([from(args.findIndex((word) => !/^[-\d{]/.test(word)))])
+  if (name !== 'find') return [program]
+  return [
+    program,
+    ...expand(args.flatMap((word, at) => (/^-(exec|ok)(dir)?$/.test(word) ? from(at + 1) : []))),
+  ]
+}
+
+function printsNames(program: Program): boolean {
+  const { name, args } = program
+  if (LISTING_PROGRAM.test(name) || (name === 'unzip' && args[0] === '-l')) return true
+  if (name === 'tar' && /^-?[a-zJ]*[tv]/.test(args[0] ?? '')) return true
+  const showsNames = (word: string) => /^(-[a-zA-Z]*v|--(verbose|list))|\P{ASCII}/u.test(word)
+  return FILE_PROGRAM.test(name) && isNeutral(program) && args.some(showsNames)
+}
+
+function isNeutral({ name, args }: Program): boolean {
+  // `QUOTING_STYLE` would remove the quotes that this format asks for
+  if (name === 'stat') return !args.some((word) => /%[-\d]*N/.test(word))
+  return (
+    FILE_PROGRAM.test(name) || NEUTRAL_PROGRAM.test(name) || (name === 'wc' && /^-[lc]+$/.test(args[0] ?? ''))
+  )
+}

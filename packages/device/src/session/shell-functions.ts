@@ -1,0 +1,41 @@
+import type { AnalysedProgram, AnalysedStatement } from './analysis.ts'
+import { type Change, isLasting } from './shell-changes.ts'
+
+/** The shell functions that a session's commands have defined. A body changes nothing until it is called. */
+export class ShellFunctions {
+  readonly #bodies: Map<string, AnalysedProgram[]>
+  readonly #newBodies = new Map<string, AnalysedProgram[]>()
+  /** The commands that the statements may run in the shell itself, including the bodies of called functions. */
+  readonly commands: readonly AnalysedProgram[]
+
+  /** Adds the definitions in `statements` to the earlier ones. */
+  constructor(statements: readonly AnalysedStatement[], earlier?: ShellFunctions) {
+    const all = statements.flatMap(({ commands }) => commands).filter((each) => !each.isInSubshell)
+    for (const each of all) {
+      const { functionName: name } = each
+      if (name !== undefined && !this.#newBodies.get(name)?.push(each)) this.#newBodies.set(name, [each])
+    }
+    this.#bodies = new Map([...(earlier ? earlier.#bodies : []), ...this.#newBodies])
+    this.commands = this.#addCalled(all.filter((each) => each.functionName === undefined))
+  }
+
+  /** The changes of `commands`. A new function that would make lasting changes counts as the temporary `name()`. */
+  get changes(): Change[] {
+    const definitions = [...this.#newBodies]
+      .filter(([, body]) => this.#addCalled(body).some(({ changes }) => changes.some(isLasting)))
+      .map(([name]): Change => ({ kind: 'temporary', variable: `${name}()`, needsProbe: false }))
+    return [...this.commands.flatMap(({ changes }) => changes), ...definitions]
+  }
+
+  /** Adds the body of each function that a word names. A command such as `$action` may call any function. */
+  #addCalled(commands: readonly AnalysedProgram[]): AnalysedProgram[] {
+    const [all, uncalled] = [[...commands], new Map(this.#bodies)]
+    // Iterating over an array also visits the items added during the loop
+    for (const { name, words } of all)
+      for (const each of /[$`]/.test(name) ? uncalled.keys() : words.join(' ').split(/[\s;&|]/)) {
+        for (const command of uncalled.get(each) ?? []) all.push(command)
+        uncalled.delete(each)
+      }
+    return all
+  }
+}

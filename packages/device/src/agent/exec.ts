@@ -3,10 +3,10 @@
 import { Writable } from 'node:stream'
 import { call } from '@czmq/remote'
 import { onAbort } from '../common/waiting.ts'
+import { queueOf } from '../device/callers.ts'
 import type { Device } from '../device/device.ts'
 import type { ExecCall } from '../device/exec.ts'
 import { serializeReply } from '../device/exec-reply.ts'
-import { maxOutputOf } from '../device/guard.ts'
 import type { ReplyParts } from '../device/reply.ts'
 import type { ExecOptions } from '../exec/options.ts'
 import type { OutputSink } from '../exec/streams.ts'
@@ -91,7 +91,11 @@ export async function serveExec(
   call(sent.cancelled, limits)().then(abort, abort)
   const reply = await device.exec(command, {
     ...{ cwd, sudo, shell, onError, timeout, signal: controller.signal },
-    maxOutput: Math.min(maxOutput ?? Number.POSITIVE_INFINITY, maxOutputOf(device)),
+    // A client cannot raise the device's limit
+    maxOutput: Math.min(
+      maxOutput ?? Number.POSITIVE_INFINITY,
+      queueOf(device).connection.endpoint.options.maxOutput,
+    ),
     env: Object.fromEntries(
       env.map((each) => [each.name, 'secret' in each ? secret(String(each.secret)) : each.value]),
     ),

@@ -4,8 +4,9 @@
  */
 
 import { call } from '@czmq/remote'
+import { queueOf } from '../device/callers.ts'
 import type { Device } from '../device/device.ts'
-import { checkTransfer, copierOf } from '../device/files.ts'
+import { checkTransfer, createCopier } from '../device/files.ts'
 import type { LocalEnd } from '../device/transfer.ts'
 import type { FolderEnd, FolderSink, FolderSource } from '../transfer/folder-entries.ts'
 import { checkName } from '../transfer/names.ts'
@@ -82,7 +83,8 @@ export function serveTransfer(device: Device, sent: SentTransfer, signal: AbortS
     signal,
   }
   checkTransfer(remote, options)
-  return copierOf(device)(wrapClientEnd(sent, signal), remote, options)
+  const [queue, end] = [queueOf(device), wrapClientEnd(sent, signal)]
+  return queue.run(() => createCopier(queue.connection)(end, remote, options), options.signal)
 }
 
 function wrapClientEnd(

@@ -1,5 +1,5 @@
 import { loadTemplate } from '../config/template.ts'
-import { resolveProfile } from '../device/guard.ts'
+import { queueOf } from '../device/callers.ts'
 import { hideSecrets } from '../device/hide-secrets.ts'
 import type { ConfigureOptions, ConfirmOptions } from '../device/options.ts'
 import { Reply } from '../device/reply.ts'
@@ -43,7 +43,7 @@ export async function configure(file: string, flags: ConfigureFlags): Promise<vo
   }
   let mayExpectConfirmation = false
   const work: Work<Reply[]> = async (device, entry, signal) => {
-    const { configuration } = await resolveProfile(device, signal)
+    const { configuration } = await queueOf(device).connection.resolveProfile(signal)
     if (minutes !== undefined && configuration?.confirmsInMode)
       throw new InvalidDriver(
         'The device rolls a trial commit back when its session ends, so no line was sent. Leave out --confirm, or use configure() and confirm() in one program',

@@ -35,12 +35,12 @@ export interface TemporaryUse {
 
 const scopes = new AsyncLocalStorage<Scope>()
 let scopeCount = 0
-/** The queue of each device. It is not a public member, because only inventories and agents need it. */
+/** The queue of each device. It is not a public member, because only inventories, agents and the command line need it. */
 const queues = new WeakMap<object, CallQueue>()
 
 /** Runs the calls of a device in order, each on behalf of its caller. */
 export class CallQueue {
-  readonly #connection: Connection
+  readonly connection: Connection
   readonly #queue: Queue
   readonly #program = createCaller()
   /** The scope of the function that `runImmediate` is calling. */
@@ -51,7 +51,7 @@ export class CallQueue {
   #keptEpoch = ''
 
   constructor(connection: Connection) {
-    this.#connection = connection
+    this.connection = connection
     this.#queue = new Queue(connection.name)
   }
 
@@ -59,7 +59,7 @@ export class CallQueue {
     const scope = this.#immediateScope ?? scopes.getStore()
     const { caller, isTemporary } =
       scope?.queue === this ? scope : { caller: this.#program, isTemporary: false }
-    const tracker = this.#connection.stateTracker
+    const tracker = this.connection.stateTracker
     return this.#queue.run(async () => {
       try {
         return await tracker.trackCall(caller, call)
@@ -76,7 +76,7 @@ export class CallQueue {
   }
 
   beginUse(): TemporaryUse {
-    const connection = this.#connection
+    const connection = this.connection
     const caller = createCaller()
     let hasOpened = false
     this.#useCount++
@@ -109,9 +109,9 @@ export class CallQueue {
 
   async #closeIfUnused(): Promise<void> {
     if (this.#useCount > 0 || !this.#isSessionTemporary) return
-    const { epoch, state } = this.#connection.stateTracker
+    const { epoch, state } = this.connection.stateTracker
     this.#isSessionTemporary = false
-    if (state === null || epoch !== this.#keptEpoch) await this.#connection.close()
+    if (state === null || epoch !== this.#keptEpoch) await this.connection.close()
   }
 }
 

@@ -11,7 +11,6 @@ import type { Destination, Route } from '../target/place.ts'
 import { SessionStateTracker } from './continuity.ts'
 import { DriverChoice, detectDriver, type Profile } from './driver-choice.ts'
 import { Endpoint } from './endpoint.ts'
-import type { Guard } from './guard.ts'
 import { loginEndedError, silentProgramError } from './login-failures.ts'
 import type { CallLimits, CommandOptions, DeviceOptions } from './options.ts'
 import { DeviceRules } from './own-rules.ts'
@@ -37,11 +36,10 @@ export class Connection {
   likelyRefusal: Reply | null = null
   readonly warnings: Warnings
   /** A check that throws if nothing may be sent to the device. See {@link guardDevice}. */
-  guard: Guard = () => {}
+  guard: () => void = () => {}
   /** The last host that accepted the login. */
   reached: string | null = null
   readonly #target: Destination
-  readonly #options: Required<DeviceOptions>
   readonly #driverChoice: DriverChoice
   readonly stateTracker: SessionStateTracker = new SessionStateTracker()
   readonly endpoint: Endpoint
@@ -52,7 +50,6 @@ export class Connection {
   constructor(route: Route, options: Required<DeviceOptions>) {
     const to = route.target
     this.#target = to
-    this.#options = options
     this.#driverChoice = new DriverChoice(
       to.driver,
       typeof to.platform === 'string' ? to.platform : to.driver,
@@ -78,17 +75,17 @@ export class Connection {
 
   /** The last prompt, including the line above it if that line identifies the mode. */
   get prompt(): string {
-    return this.#session?.position.prompt ?? ''
+    return this.#session?.prompts.text ?? ''
   }
 
   /** Whether the last prompt shows that a trial commit awaits confirmation. */
   get hasCountdown(): boolean {
-    return this.#session?.hasCountdown ?? false
+    return this.#session?.prompts.hasCountdown ?? false
   }
 
   /** Returns whether a line can be sent. A replay accepts only the lines of its transcript. */
   accepts(line: string): boolean {
-    return this.#session?.accepts(line) ?? true
+    return this.#session?.options.recording?.has(line) ?? true
   }
 
   /** The resolved driver. With `autodetect`, it is the profile of `common` until the first login. */
@@ -182,7 +179,7 @@ export class Connection {
 
   /** The default inactivity timeout of a command, in ms. */
   get timeout(): number {
-    return this.#options.timeout
+    return this.endpoint.options.timeout
   }
 
   #formatTitle(): string {
@@ -246,13 +243,13 @@ export class Connection {
   }
 
   #addDefaults(request: Partial<Request>): Request {
-    const { maxOutput = this.#options.maxOutput, timeout = this.#options.timeout } = request
+    const { maxOutput = this.endpoint.options.maxOutput, timeout = this.timeout } = request
     return Object.assign({}, request, { maxOutput, timeout })
   }
 
   /** Runs a step. If it fails after it has sent anything, the session is closed. */
   async #attempt<T>(session: Session, step: (session: Session) => Promise<T>): Promise<T> {
-    const { typedCount } = session
+    const { typedCount } = session.terminal
     try {
       return await step(session)
     } catch (error) {
@@ -265,7 +262,10 @@ export class Connection {
   /** @param typedCount the session's `typedCount` before the step that failed */
   async #handleFailure(session: Session, error: unknown, typedCount: number): Promise<unknown> {
     // Nothing was sent, so the session is still at its prompt
-    if ((error instanceof Cancelled || error instanceof ModeUnreachable) && session.typedCount === typedCount)
+    if (
+      (error instanceof Cancelled || error instanceof ModeUnreachable) &&
+      session.terminal.typedCount === typedCount
+    )
       return Object.assign(error, this.endpoint.describeState(session, false))
     if (!(error instanceof LineTooLong)) return this.#closeAfterFailure(session, error, 'unknown')
     const isPartlySent = error.linesSent > 0

@@ -9,9 +9,7 @@ import { Connection } from './connection.ts'
 import { copyLines, diffRunning, markAsDiff } from './difference.ts'
 import { createExecMethod, exec } from './exec.ts'
 import type { ExecReply } from './exec-reply.ts'
-import { type Copier, createFileMethods, type Files, registerCopier } from './files.ts'
-import { transferFolder } from './folder-transfer.ts'
-import { registerConnection } from './guard.ts'
+import { createCopier, createFileMethods, type Files } from './files.ts'
 import {
   type ChangeOptions,
   type CommandOptions,
@@ -24,7 +22,6 @@ import {
   withDefaults,
 } from './options.ts'
 import type { Reply } from './reply.ts'
-import { transfer } from './transfer.ts'
 
 /**
  * A device, which is a function that runs a command. Calls run in order. The first call logs in, as does the
@@ -177,16 +174,10 @@ export function device(target: Target | readonly Target[], options: DeviceOption
       await connection.enter(mode, {})
     })
   const on: Device['on'] = (event, listener) => connection.observer.on(event, listener)
-  const copier: Copier = (end, ...rest) =>
-    'source' in end || 'sink' in end
-      ? transfer(connection, end, ...rest)
-      : transferFolder(connection, end, ...rest)
-  const { upload, download } = createFileMethods(connection.name, copier, (work, signal) =>
-    queue.run(work, signal),
-  )
   const parts = {
-    upload,
-    download,
+    ...createFileMethods(connection.name, createCopier(connection), (work, signal) =>
+      queue.run(work, signal),
+    ),
     run,
     exec: createExecMethod(connection.name, (each) =>
       queue.run(() => exec(connection, each), each.streams.signal),
@@ -228,7 +219,5 @@ export function device(target: Target | readonly Target[], options: DeviceOption
   Object.defineProperty(call, 'reached', { get: () => connection.reached, enumerable: true })
   const created = Object.assign(call, parts) as typeof call & typeof parts & Pick<Device, 'mode' | 'reached'>
   registerQueue(created, queue)
-  return registerCopier(registerConnection(created, connection), (end, remote, callOptions) =>
-    queue.run(() => copier(end, remote, callOptions), callOptions.signal),
-  )
+  return created
 }

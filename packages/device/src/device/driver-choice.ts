@@ -46,22 +46,19 @@ export interface Profile {
  */
 export class DriverChoice {
   profile: Profile
+  isFinal: boolean
   readonly #platform: string
   #driver: Driver
   #isAutomatic: boolean
-  #isSettled = false
 
   /** @throws DriverNotFound */
   constructor(name: string, platform: string = name) {
     this.#platform = platform
     this.#driver = findDriver(name)
     this.#isAutomatic = normalizeDriverName(name) === AUTODETECT
+    this.isFinal = !this.#isAutomatic && this.#driver.variants === undefined
     this.profile = buildProfile(this.#driver, platform)
     if (this.#isAutomatic) this.profile = addAllLoginRules(this.profile)
-  }
-
-  get isFinal(): boolean {
-    return this.#isSettled || (!this.#isAutomatic && this.#driver.variants === undefined)
   }
 
   /** The driver name to record in a transcript, so that a session starting now can be replayed. */
@@ -83,7 +80,7 @@ export class DriverChoice {
     if (variant !== undefined) this.#driver = findDriver(variant[0])
     this.profile = buildProfile(this.#driver, this.#platform)
     this.#isAutomatic = false
-    this.#isSettled = true
+    this.isFinal = true
     session.use(this.profile.behaviour)
   }
 }

@@ -31,7 +31,7 @@ export class Endpoint {
   }
 
   /** @param reached called with each host that accepts the login */
-  createContext(reached: (hop: string) => void): TransportContext {
+  createContext(reached: (hop: string) => void = () => {}): TransportContext {
     const { connectTimeout, settle } = this.options
     const { name: device, redactor } = this
     return { keyring: this.#keyring, redactor, connectTimeout, settle, device, reached }
@@ -43,8 +43,7 @@ export class Endpoint {
    * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
    */
   createChannelOpener(): (request: Request) => Channel {
-    const context = this.createContext(() => {})
-    return createChannelOpener(this.route, context)
+    return createChannelOpener(this.route, this.createContext())
   }
 
   /**
@@ -54,12 +53,7 @@ export class Endpoint {
    *   tunnels
    */
   getSharedConnection(): SharedConnection {
-    this.#shared ??= new SharedConnection(
-      createMultiplexerOpener(
-        this.route,
-        this.createContext(() => {}),
-      ),
-    )
+    this.#shared ??= new SharedConnection(createMultiplexerOpener(this.route, this.createContext()))
     return this.#shared
   }
 

@@ -3,9 +3,11 @@ import type { FolderEnd } from '../transfer/folder-entries.ts'
 import { withFileSink, withFileSource } from '../transfer/local-files.ts'
 import { checkName } from '../transfer/names.ts'
 import type { CopyOutcome, TransferOptions, Transferred } from '../transfer/types.ts'
+import type { Connection } from './connection.ts'
+import { transferFolder } from './folder-transfer.ts'
 import { describeSkipped, downloadFolderOrFile, downloadIfFolder, uploadIfFolder } from './folders.ts'
 import { checkOptions } from './options.ts'
-import type { LocalEnd } from './transfer.ts'
+import { type LocalEnd, transfer } from './transfer.ts'
 import { emitWarning } from './warnings.ts'
 
 /** The file transfer methods of a device. */
@@ -36,20 +38,12 @@ export type Copier = (
   options: TransferOptions,
 ) => Promise<CopyOutcome>
 
-/** The copier of each device. It is not a public member, because only agents need it. */
-const copiers = new WeakMap<object, Copier>()
-
-/** Registers a device's copier for {@link copierOf}, and returns the device. */
-export function registerCopier<Device extends object>(device: Device, copier: Copier): Device {
-  copiers.set(device, copier)
-  return device
-}
-
-/** Returns a device's copier. Agents use it for their clients' files, which are on other machines. */
-export function copierOf(device: object): Copier {
-  const copier = copiers.get(device)
-  if (copier === undefined) throw new TypeError('This object was not created by device()')
-  return copier
+/** Creates a connection's copier. Agents also use it for their clients' files, which are on other machines. */
+export function createCopier(connection: Connection): Copier {
+  return (end, ...rest) =>
+    'source' in end || 'sink' in end
+      ? transfer(connection, end, ...rest)
+      : transferFolder(connection, end, ...rest)
 }
 
 /**

@@ -1,9 +1,10 @@
 import { type AnalysedStatement, Command } from './analysis.ts'
-import type { Conversation, ConversationOptions } from './conversation.ts'
+import type { Conversation } from './conversation.ts'
 import type { Answers } from './dialogue.ts'
 import type { Input, LineResult } from './input.ts'
 import { checkAnswers, checkLines } from './line-checks.ts'
 import { LineTooLong, SHORT_LINE_BYTES } from './long-lines.ts'
+import type { SessionParts } from './parts.ts'
 import type { Prompts } from './prompts.ts'
 import { failsCheck, hasLine, isRefusal, withoutBannerWarning } from './refusal.ts'
 import { Script } from './script.ts'
@@ -35,7 +36,7 @@ export interface Output extends Omit<LineResult, 'ending'> {
   readonly hasEndedShell?: boolean
 }
 
-type RunnerOptions = ConversationOptions & { abandon(): Promise<void> }
+type RunnerOptions = SessionParts & { abandon(): Promise<void> }
 
 /** Runs commands line by line, and judges their output. */
 export class CommandRunner {

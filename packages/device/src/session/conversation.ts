@@ -1,31 +1,18 @@
 import { ConnectionLost, Timeout } from '../target/errors.ts'
-import { type Dialogue, UnansweredQuestion } from './dialogue.ts'
+import { UnansweredQuestion } from './dialogue.ts'
 import type { EchoMode } from './echo.ts'
 import { Exchange, type ExchangeParts, type ReplyEnd } from './exchange.ts'
 import type { Input, LineResult } from './input.ts'
 import { learnPrompt } from './learn.ts'
 import { endLine, extractOutput, splitEnding } from './output.ts'
+import type { SessionParts } from './parts.ts'
 import { Prompts } from './prompts.ts'
 import type { ShellState } from './shell-prompt.ts'
 import { type Dialect, detectDialectFromPrompt } from './shell-setup.ts'
 import { ShellStack } from './shell-stack.ts'
-import { type Limits, SessionEnded, type Terminal } from './terminal.ts'
-import type { Recording } from './transport.ts'
+import { type Limits, SessionEnded } from './terminal.ts'
 
 const ERASE_LINE = '\x15'
-
-export interface ConversationOptions {
-  terminal: Terminal
-  dialogue: Dialogue
-  /** The silence in ms after a prompt that ends a reply. */
-  settle: number
-  /** Returns whether the peer is known to be a shell, regardless of its prompt. */
-  isShell?: (() => boolean) | undefined
-  /** Whether the encoding is UTF-8, so that a shell without a locale should get one. */
-  isUtf8?: boolean | undefined
-  /** The transcript that is being replayed, if any. */
-  recording?: Recording | null | undefined
-}
 
 /**
  * Sends lines, collects their output, and tracks the device's mode from its prompts. In a shell, it replaces
@@ -36,14 +23,14 @@ export class Conversation {
   readonly shells: ShellStack
   /** Whether the peer is treated as a shell, but has refused our prompt. */
   lacksStatus = false
-  readonly #options: ConversationOptions
+  readonly #options: SessionParts
   /** How a peer other than a shell echoes. */
   #echoing: EchoMode = 'unknown'
 
-  constructor(options: ConversationOptions) {
+  constructor(options: SessionParts) {
     this.#options = options
     this.prompts = new Prompts(options.dialogue.behaviour, options.settle)
-    this.shells = new ShellStack({ ...options, send: (input, limits) => this.exchange(input, limits) })
+    this.shells = new ShellStack(options, (input, limits) => this.exchange(input, limits))
   }
 
   /** Sends a line, and waits for the next prompt. */
@@ -57,8 +44,8 @@ export class Conversation {
       const end = await this.#run(exchange, limits)
       const state = shellStateOf(end)
       let text = this.#extractOutput(line, exchange, end)
-      const hasFailed = dialogue.hasFailed || end === 'retyped'
-      const { questions, hasPaged } = dialogue
+      const outcome = { ...dialogue.outcome }
+      outcome.hasFailed ||= end === 'retyped'
       if (end === 'new') await this.detectPrompt(limits, this.prompts.isShell ? 'shell' : 'other')
       else if (state?.prompt === 'changed') text = await this.#repairPrompt(text, limits)
       const { hasLatePrompt } = exchange
@@ -71,19 +58,8 @@ export class Conversation {
       // Output that arrives while the prompt is being set belongs to no reply
       const hasSetPrompt = end === 'new' || state?.prompt === 'changed'
       const isMixed = exchange.jobOutput?.isMixed === true || (hasSetPrompt && input.isAfterJob === true)
-      const { text: output, ending } = splitEnding(text)
       const status = state?.status ?? null
-      return {
-        text: output,
-        ending,
-        status,
-        hasFailed,
-        questions,
-        hasPaged,
-        lacksCharacters,
-        isMixed,
-        hasLatePrompt,
-      }
+      return { ...splitEnding(text), ...outcome, status, lacksCharacters, isMixed, hasLatePrompt }
     } catch (error) {
       return this.#resultWithoutPrompt(input, exchange, error)
     }
@@ -139,24 +115,10 @@ export class Conversation {
   }
 
   #createExchange(input: Input, newPrompt: ExchangeParts['newPrompt']): Exchange {
-    const { terminal, dialogue, recording } = this.#options
     const { prompts } = this
-    const { ourPrompt, hasEcho, lastJobTime } = this.shells.shared
     const echoing = prompts.shell?.traits.echo ?? this.#echoing
-    const hasJobs = lastJobTime !== null && prompts.isShell
-    dialogue.begin()
-    return new Exchange({
-      terminal,
-      dialogue,
-      prompts,
-      ourPrompt,
-      echoing,
-      newPrompt,
-      hasEcho,
-      hasJobs,
-      isReplay: Boolean(recording),
-      ...input,
-    })
+    this.#options.dialogue.begin()
+    return new Exchange(Object.assign({ prompts, echoing, newPrompt }, this.shells.shared, input))
   }
 
   async #run(exchange: Exchange, limits: Limits): Promise<ReplyEnd> {

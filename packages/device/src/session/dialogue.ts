@@ -1,16 +1,9 @@
 import { AuthenticationFailed, ConnectionLost, ConnectionRefused, Timeout } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
 import type { Behaviour } from './behaviour.ts'
+import type { Outcome } from './input.ts'
 import type { Keyring } from './keyring.ts'
-import {
-  findRule,
-  findRuleForEvent,
-  matchesLine,
-  pagerLength,
-  type Rule,
-  type Rules,
-  UNTIL_TIMEOUT,
-} from './machine.ts'
+import { findRule, matchesLine, pagerLength, type Rule, type Rules, UNTIL_TIMEOUT } from './machine.ts'
 import { CERTAIN_QUESTION, PASSWORD_QUESTION, SECRET_QUESTION, SU_RULE } from './password-question.ts'
 import { type Limits, type ScreenMatch, SessionEnded, type Terminal } from './terminal.ts'
 
@@ -68,12 +61,7 @@ type Finding<T> = { rule: Rule; line: string } | { value: T }
 
 /** Answers the device's questions according to rules, until an awaited condition is met. */
 export class Dialogue {
-  /** Whether a rule has marked the command as failed. */
-  hasFailed = false
-  /** Whether a pager was answered with a key. */
-  hasPaged = false
-  /** The questions that were answered with a line. */
-  questions: string[] = []
+  outcome: Outcome = { hasFailed: false, hasPaged: false, questions: [] }
   /** The screen line numbers of the questions that are excluded from the output. */
   hidden: number[] = []
   behaviour: Behaviour
@@ -107,20 +95,18 @@ export class Dialogue {
 
   /** Returns the rule that fires on entering a state, or null. */
   findEntryRule(state: string): Rule | null {
-    return findRuleForEvent(state, `entered ${state}`, this.#rules)
+    return findRule(state, this.#rules, ({ when }) => when === `entered ${state}`)
   }
 
   /** Resets the state for a new command. */
   begin(): void {
-    this.hasFailed = false
-    this.hasPaged = false
-    this.questions = []
+    this.outcome = { hasFailed: false, hasPaged: false, questions: [] }
     this.hidden = []
   }
 
   /** Whether a question has been answered with a line. */
   get isAnswered(): boolean {
-    return this.questions.length > 0
+    return this.outcome.questions.length > 0
   }
 
   /** The current state: `connecting`, `login`, `learning`, a state set by a rule, or a mode. */
@@ -217,8 +203,8 @@ export class Dialogue {
   }
 
   #findRuleForError(error: unknown): Rule | null {
-    if (error instanceof Timeout) return findRuleForEvent(this.state, 'silence', this.#rules)
-    return error instanceof SessionEnded ? findRuleForEvent(this.state, 'end', this.#rules) : null
+    const event = error instanceof Timeout ? 'silence' : error instanceof SessionEnded ? 'end' : null
+    return findRule(this.state, this.#rules, ({ when }) => when === event)
   }
 
   async #applyRule(rule: Rule, line: string, limits: Limits): Promise<void> {
@@ -235,7 +221,7 @@ export class Dialogue {
     const { send, fail } = rule
     if (fail !== undefined && fail !== 'CommandFailed')
       throw new ERROR_CLASSES[fail](`The device said: ${line.trim()}`)
-    this.hasFailed ||= fail !== undefined
+    this.outcome.hasFailed ||= fail !== undefined
     if (fail !== undefined && send === undefined) throw new UnansweredQuestion(line)
     if (rule.wait !== undefined) this.#firedRules.add(rule)
     return this.#send(rule, line, limits)
@@ -249,8 +235,8 @@ export class Dialogue {
     // A pager's line is removed from the output, but a program's question stays
     if (isKey(rule.send) && line === screen.pendingText) screen.removePager(pagerLength(rule, line))
     else screen.markAnswered()
-    if (isKey(rule.send)) this.hasPaged = true
-    else this.questions.push(line)
+    if (isKey(rule.send)) this.outcome.hasPaged = true
+    else this.outcome.questions.push(line)
     if (sending === undefined) return
     const answer = (text: string) => {
       this.#condition?.checkAnswer?.(line, text)

@@ -30,12 +30,6 @@ export interface ExchangeParts extends JobOutputParts {
    * prompt, and the silence is longer.
    */
   readonly newPrompt: 'soon' | 'late' | null
-  /** Whether the shell has started background jobs, which may print at any time. */
-  readonly hasJobs: boolean
-  /**
-   * Whether the session is a replay, which stops at a question only if the transcript contains the answer.
-   */
-  readonly isReplay: boolean
 }
 
 /**
@@ -48,7 +42,6 @@ export class Exchange {
   readonly jobOutput: JobOutput | null
   /** Whether an unknown prompt was accepted because the wait would otherwise have timed out. */
   hasLatePrompt = false
-  readonly #typed: string
   /** Whether several lines are typed at once. Each is either followed by a prompt, or read by a program. */
   readonly #isTypedAhead: boolean
   readonly #sudo: SudoQuestions
@@ -61,7 +54,6 @@ export class Exchange {
 
   constructor(parts: ExchangeParts) {
     const { line, wrapped, dialogue, echoing, isLong = false } = parts
-    this.#typed = line
     this.#parts = parts
     this.#isTypedAhead = wrapped === undefined ? line.includes('\r') : hasTypedInput(wrapped)
     this.#sudo = new SudoQuestions(parts)
@@ -71,7 +63,8 @@ export class Exchange {
       isLong,
     })
     const findStart = () => this.#wrappedStart ?? this.echo.start
-    this.jobOutput = parts.hasJobs ? new JobOutput(parts, { echo: this.echo, findStart }) : null
+    const hasJobs = parts.lastJobTime !== null && parts.prompts.isShell
+    this.jobOutput = hasJobs ? new JobOutput(parts, { echo: this.echo, findStart }) : null
   }
 
   /** Types the line, and waits for the end of its reply. */
@@ -84,7 +77,7 @@ export class Exchange {
       mayPrintMarks ? this.#watchMarks : this.echo.watch,
       mayFollowPrompt ? this.jobOutput?.findPrompt : null,
     )
-    terminal.type(`${wrapped ?? this.#typed}\r`, limits, { isLong })
+    terminal.type(`${wrapped ?? this.#parts.line}\r`, limits, { isLong })
     const condition = {
       line: () => this.#lastLine(),
       find: (line: string) => this.#findEnd(line),
@@ -101,8 +94,9 @@ export class Exchange {
    * Returns whether a line that matches a rule is the prompt, or a question that the rule must not answer.
    */
   #excludes(rule: Rule, line: string): boolean {
-    const { terminal, ourPrompt, prompts, wrapped, isReplay } = this.#parts
-    if (ourPrompt.read(line) !== null || (!isReplay && this.#sudo.isAnsweredByInput(line))) return true
+    const { terminal, ourPrompt, prompts, wrapped, recording } = this.#parts
+    // A replay stops at a question only if the transcript contains the answer
+    if (ourPrompt.read(line) !== null || (!recording && this.#sudo.isAnsweredByInput(line))) return true
     if (rule === SU_RULE && wrapped?.includes(SU_MARK))
       return !terminal.screen.above.at(-1)?.endsWith(SU_MARK)
     return isKey(rule.send) && !prompts.isShell && prompts.last?.pattern.test(line) === true
@@ -125,7 +119,7 @@ export class Exchange {
     if (this.#isTypedAhead && prompts.isShell)
       return ourPrompt.removeMarks(this.#linesFrom(start, end).join('\n')).split('\n')
     const jobOutput = hasEcho && !isLong ? this.jobOutput : null
-    return jobOutput?.removeEcho(this.#linesFrom(0, end), this.#typed) ?? this.#linesFrom(start, end)
+    return jobOutput?.removeEcho(this.#linesFrom(0, end), this.#parts.line) ?? this.#linesFrom(start, end)
   }
 
   #linesFrom(start: number, end: ReplyEnd | null): string[] {
@@ -185,7 +179,7 @@ export class Exchange {
         value: 'new',
         quiet: endsLikePrompt(line) ? CHANGED_PROMPT_SILENCE_MS : UNLIKELY_PROMPT_SILENCE_MS,
       }
-    const found = prompts.find(line, this.#typed, this.#parts.isLeaving === true)
+    const found = prompts.find(line, this.#parts.line, this.#parts.isLeaving === true)
     if (found !== null) return { value: found, quiet: found.quiet }
     return newPrompt === 'late' && endsLikePrompt(line) ? { value: 'new', quiet: AMBIGUOUS_SILENCE_MS } : null
   }
@@ -212,7 +206,7 @@ export class Exchange {
 
   #isRetyped(line: string): boolean {
     const { ourPrompt, prompts } = this.#parts
-    const typed = this.#typed.trim()
+    const typed = this.#parts.line.trim()
     if (this.echo.start === null || typed === '' || !line.trimEnd().endsWith(typed)) return false
     const prompt = line.trimEnd().slice(0, -typed.length)
     return ourPrompt.isIn(prompt) || prompt.trim() === prompts.last?.text.trim()

@@ -25,25 +25,29 @@ export interface Input {
   readonly mayEnd?: boolean | undefined
 }
 
+/** What the rules have done during a reply. */
+export interface Outcome {
+  /** Whether a rule marked the command as failed, or the device redisplayed it for correction. */
+  hasFailed: boolean
+  /** Whether a pager was answered with a key. */
+  hasPaged: boolean
+  /** The questions that were answered with a line. They are part of the reply's text. */
+  readonly questions: string[]
+}
+
 /** The reply to an input. */
-export interface LineResult {
+export interface LineResult extends Partial<Outcome> {
   readonly text: string
   /** The line break that has been removed from the end of `text`, if there was one. */
   readonly ending: string
   /** The exit status if a shell ran the line, or "+" if the shell is waiting for more input. */
   readonly status: number | '+' | null
-  /** Whether a rule marked the command as failed, or the device redisplayed it for correction. */
-  readonly hasFailed?: boolean
   /** Whether the echo shows that the device dropped the non-ASCII characters. */
   readonly lacksCharacters?: boolean
   /** Whether the echo could not be distinguished from the output of a job. */
   readonly isMixed?: boolean
-  /** The questions that were answered. They are part of `text`. */
-  readonly questions?: readonly string[]
   /** Whether an unknown prompt was accepted because the wait would otherwise have timed out. */
   readonly hasLatePrompt?: boolean
-  /** Whether a pager was answered. */
-  readonly hasPaged?: boolean
   /** Whether the command stopped at a question without an answer, so that nothing else can be sent. */
   readonly isStuck?: boolean
 }

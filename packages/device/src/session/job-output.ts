@@ -1,22 +1,13 @@
-import type { Dialogue } from './dialogue.ts'
 import type { Echo, EchoMode } from './echo.ts'
 import type { Input } from './input.ts'
 import type { LastLine } from './logs.ts'
+import type { SharedParts } from './parts.ts'
 import type { PromptFinder } from './screen.ts'
-import type { ShellPrompt } from './shell-prompt.ts'
-import type { Terminal } from './terminal.ts'
 
 /** Matches what tcsh prints after its last prompt. */
 const CSH_EXIT_MESSAGE = /^(exit|logout)\n?$/
 
-export interface JobOutputParts extends Input {
-  readonly terminal: Terminal
-  readonly dialogue: Dialogue
-  readonly ourPrompt: ShellPrompt
-  readonly echoing: EchoMode
-  /** Whether the terminal is known to echo. */
-  readonly hasEcho: boolean
-}
+export type JobOutputParts = Input & SharedParts & { readonly echoing: EchoMode }
 
 /** The start of an exchange's output. */
 interface OutputStart {

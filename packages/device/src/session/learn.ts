@@ -1,10 +1,10 @@
 // Learns a device's prompt by sending a return. The line that the device shows twice is the prompt.
 
 import { PromptNotFound } from '../target/errors.ts'
-import type { Dialogue } from './dialogue.ts'
 import { findLastLine, textBeforeLog } from './logs.ts'
+import type { SessionParts } from './parts.ts'
 import { derivePrompt, endsLikePrompt, isQuestion, type Prompt, type Sample } from './prompt.ts'
-import type { Limits, ScreenMatch, Terminal } from './terminal.ts'
+import type { Limits, ScreenMatch } from './terminal.ts'
 
 /** The silence after which a line counts as a prompt even though it does not end like one. */
 export const UNLIKELY_PROMPT_SILENCE_MS = 100
@@ -15,15 +15,9 @@ const IDLE_CONSOLE =
 /** The silence that distinguishes an idle console from a line of a login banner. */
 const IDLE_CONSOLE_SILENCE_MS = 500
 
-export interface LearnOptions {
-  terminal: Terminal
-  dialogue: Dialogue
-  settle: number
-}
-
 /** Sends returns until the device shows the same prompt twice in a row. */
 export async function learnPrompt(
-  { terminal, dialogue, settle }: LearnOptions,
+  { terminal, dialogue, settle }: SessionParts,
   limits: Limits,
 ): Promise<Prompt> {
   const { screen } = terminal

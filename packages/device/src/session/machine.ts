@@ -71,11 +71,6 @@ export function pagerLength({ when }: Rule, line: string): number {
   return pager === undefined ? line.length : end.length - end.lastIndexOf(pager)
 }
 
-/** Returns the rule for an event in a state, or null. */
-export function findRuleForEvent(state: string, event: Event, rules: Rules): Rule | null {
-  return findRule(state, rules, ({ when }) => when === event)
-}
-
 /** Finds the first matching rule. Within each list, rules that name the state take precedence. */
 export function findRule(state: string, rules: Rules, matches: (rule: Rule) => boolean): Rule | null {
   for (const list of rules) {

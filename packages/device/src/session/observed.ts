@@ -2,14 +2,20 @@ import { DeviceError } from '../target/errors.ts'
 import type { Observer } from './observer.ts'
 import type { Listener, Transport } from './transport.ts'
 
+export interface Supervision {
+  readonly observer: Observer
+  /** Called before a session is opened and before each write. Throws to forbid the action. */
+  readonly guard: () => void
+}
+
 /**
  * Wraps a transport so that an observer sees everything that is typed and received. Data is recorded first:
  * if recording fails, a line is not sent, and received data is not delivered.
  */
 export function observeTransport(
   transport: Transport,
-  observer: Observer,
-  notes: readonly string[] = [],
+  { observer, guard }: Supervision,
+  notes: readonly string[],
 ): Transport {
   let isClosedLocally = false
   let hasEnded = false
@@ -35,6 +41,7 @@ export function observeTransport(
   })
   return {
     async open(listener, signal) {
+      guard()
       for (const state of ['connecting', ...notes]) observer.state(state)
       try {
         observer.begin()
@@ -46,6 +53,7 @@ export function observeTransport(
       }
     },
     write(text, options) {
+      guard()
       observer.typed(String(text))
       transport.write(text, options)
     },

@@ -1,3 +1,5 @@
+import { escapeRegExp } from '../common/text.ts'
+
 /** The number of characters of a secret that are matched. More would make the pattern too large. */
 const MAX_SECRET_LENGTH = 256
 /** Matches a line wrap, which a terminal may insert even inside a secret. */
@@ -88,7 +90,7 @@ function buildPatterns(secret: string): Patterns {
 /** Returns a pattern for a character in literal, escaped or percent-encoded form. */
 function characterPattern(letter: string): string {
   const more = letter === ' ' ? '|\\+' : ''
-  return `(?:\\\\?${quote(letter)}|${anyCase(percentEncode(letter))}${more})`
+  return `(?:\\\\?${escapeRegExp(letter)}|${anyCase(percentEncode(letter))}${more})`
 }
 
 /**
@@ -107,10 +109,6 @@ function percentEncode(letter: string): string {
 
 function anyCase(text: string): string {
   return text.replace(/[a-f]/g, (digit) => `[${digit}${digit.toUpperCase()}]`)
-}
-
-function quote(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
 }
 
 /** Hides secrets in streamed text, even if a secret spans two chunks. */

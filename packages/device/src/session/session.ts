@@ -1,9 +1,11 @@
 import { anySignal } from '../common/any-signal.ts'
 import type { Behaviour } from './behaviour.ts'
 import { CommandRunner } from './command-runner.ts'
-import { Conversation, type ConversationOptions } from './conversation.ts'
+import { Conversation } from './conversation.ts'
 import { Dialogue, type DialogueOptions } from './dialogue.ts'
 import { enterMode, type RefusedStep } from './mode-steps.ts'
+import type { SessionParts } from './parts.ts'
+import type { Prompts } from './prompts.ts'
 import type { Redactor } from './redact.ts'
 import { type Limits, Terminal } from './terminal.ts'
 import type { Transport } from './transport.ts'
@@ -17,7 +19,7 @@ const REDACTION_MARGIN = 1024
 /** The timeout for each `tearDown` command. */
 const TEARDOWN_TIMEOUT_MS = 1000
 
-export interface SessionOptions extends Omit<DialogueOptions & ConversationOptions, 'terminal' | 'dialogue'> {
+export interface SessionOptions extends Omit<DialogueOptions & SessionParts, 'terminal' | 'dialogue'> {
   transport: Transport
   redactor: Redactor
   /** The inactivity timeout during the login, in ms. */
@@ -38,8 +40,9 @@ export interface Position {
 /** One login to a device. It learns the prompt, prepares the device for commands, and closes. */
 export class Session {
   readonly runner: CommandRunner
-  readonly #options: SessionOptions
-  readonly #terminal: Terminal
+  readonly prompts: Prompts
+  readonly options: SessionOptions
+  readonly terminal: Terminal
   readonly #dialogue: Dialogue
   readonly #conversation: Conversation
   /**
@@ -50,21 +53,22 @@ export class Session {
   #isReady = false
 
   constructor(options: SessionOptions) {
-    this.#options = options
-    this.#terminal = new Terminal(options.transport)
-    this.#dialogue = new Dialogue({ ...options, terminal: this.#terminal })
-    const parts = { ...options, terminal: this.#terminal, dialogue: this.#dialogue }
+    this.options = options
+    this.terminal = new Terminal(options.transport)
+    this.#dialogue = new Dialogue({ ...options, terminal: this.terminal })
+    const parts = { ...options, terminal: this.terminal, dialogue: this.#dialogue }
     this.#conversation = new Conversation(parts)
+    this.prompts = this.#conversation.prompts
     this.runner = new CommandRunner(this.#conversation, { ...parts, abandon: () => this.abandon() })
   }
 
   get state(): string {
-    return this.#terminal.isOpen ? this.#dialogue.state : 'closed'
+    return this.terminal.isOpen ? this.#dialogue.state : 'closed'
   }
 
   /** The current mode, or null before the login is complete and after the session has ended. */
   get mode(): string | null {
-    return this.#isReady && this.#terminal.isOpen ? this.#conversation.prompts.mode : null
+    return this.#isReady && this.terminal.isOpen ? this.prompts.mode : null
   }
 
   /**
@@ -72,24 +76,14 @@ export class Session {
    * has ended.
    */
   get position(): Position {
-    const { mode, text, isShell, shell } = this.#conversation.prompts
+    const { mode, text, isShell, shell } = this.prompts
     return { mode, prompt: text, isShell, shellId: shell?.state.id ?? 0 }
-  }
-
-  /** How often text has been typed. If a failed step has not changed this number, it has sent nothing. */
-  get typedCount(): number {
-    return this.#terminal.typedCount
-  }
-
-  /** Whether the last prompt shows that a trial commit awaits confirmation. */
-  get hasCountdown(): boolean {
-    return this.#conversation.prompts.hasCountdown
   }
 
   /** The last 20 lines, without secrets. */
   get screen(): string {
-    const last = this.#terminal.screen.last(64).join('\n')
-    const all = this.#options.redactor.hideAll(last.slice(-SCREEN_LENGTH - REDACTION_MARGIN))
+    const last = this.terminal.screen.last(64).join('\n')
+    const all = this.options.redactor.hideAll(last.slice(-SCREEN_LENGTH - REDACTION_MARGIN))
     // Drop the margin. It may begin with the tail of a secret that was cut, which the redactor cannot
     // recognise
     const isCut = last.length > SCREEN_LENGTH + REDACTION_MARGIN
@@ -98,27 +92,22 @@ export class Session {
 
   /** Logs in, and learns the prompt. */
   async logIn(signal: AbortSignal | undefined): Promise<void> {
-    const { transport, connectTimeout, isLoggedIn } = this.#options
+    const { transport, connectTimeout, isLoggedIn } = this.options
     this.#dialogue.selectRules({ isLoggedIn, timeout: connectTimeout })
     this.#opening = new AbortController()
     const opening = this.#opening.signal
-    await transport.open(this.#terminal, signal === undefined ? opening : anySignal(signal, opening))
+    await transport.open(this.terminal, signal === undefined ? opening : anySignal(signal, opening))
     this.#opening = null
     this.#dialogue.enter('login')
     await this.#conversation.detectPrompt({ timeout: connectTimeout, signal })
-  }
-
-  /** Returns whether a line can be sent. A replay accepts only the lines of its transcript. */
-  accepts(line: string): boolean {
-    return this.#options.recording?.has(line) ?? true
   }
 
   /** Switches to another driver's behaviour. */
   use(behaviour: Behaviour): void {
     this.#dialogue.behaviour = behaviour
     this.#dialogue.selectRules()
-    this.#conversation.prompts.use(behaviour)
-    this.#dialogue.enter(this.#conversation.prompts.mode)
+    this.prompts.use(behaviour)
+    this.#dialogue.enter(this.prompts.mode)
   }
 
   /**
@@ -126,7 +115,7 @@ export class Session {
    * refused, or null.
    */
   async setUp(signal: AbortSignal | undefined): Promise<RefusedStep | null> {
-    const limits = { timeout: this.#options.connectTimeout, signal }
+    const limits = { timeout: this.options.connectTimeout, signal }
     await this.runner.runEntryRule(limits)
     const refused = await this.#enterStartMode(limits)
     if (refused !== null) return refused
@@ -147,7 +136,7 @@ export class Session {
   abandon(): Promise<void> {
     this.#isReady = false
     this.#opening?.abort()
-    return this.#options.transport.close()
+    return this.options.transport.close()
   }
 
   /**
@@ -157,9 +146,9 @@ export class Session {
   async #enterStartMode(limits: Limits): Promise<RefusedStep | null> {
     const { behaviour } = this.#dialogue
     if (behaviour.start === null) return null
-    const path = behaviour.modes.findPath(this.#conversation.prompts.mode, behaviour.start)
+    const path = behaviour.modes.findPath(this.prompts.mode, behaviour.start)
     const hasAllSecrets = path?.every(
-      ({ secret }) => secret === undefined || this.#options.keyring.has(secret),
+      ({ secret }) => secret === undefined || this.options.keyring.has(secret),
     )
     return hasAllSecrets ? enterMode(this.runner, behaviour.start, limits) : null
   }

@@ -13,7 +13,9 @@ export class ShellFunctions {
     const all = statements.flatMap(({ commands }) => commands).filter((each) => !each.isInSubshell)
     for (const each of all) {
       const { functionName: name } = each
-      if (name !== undefined && !this.#newBodies.get(name)?.push(each)) this.#newBodies.set(name, [each])
+      if (name === undefined) continue
+      if (!this.#newBodies.has(name)) this.#newBodies.set(name, [])
+      this.#newBodies.get(name)?.push(each)
     }
     this.#bodies = new Map([...(earlier ? earlier.#bodies : []), ...this.#newBodies])
     this.commands = this.#addCalled(all.filter((each) => each.functionName === undefined))

@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 import { JobNotices } from './job-notices.ts'
-import { type SharedParts, Shell } from './shell.ts'
+import type { SessionParts, SharedParts } from './parts.ts'
+import { Shell } from './shell.ts'
 import { ShellPrompt, type ShellState } from './shell-prompt.ts'
 import { buildSetup, type Dialect, detectDialectFromReply } from './shell-setup.ts'
 import { findTraits } from './shell-traits.ts'
@@ -21,9 +22,9 @@ export class ShellStack {
   #lastId = 0
   #dialect: Dialect = 'posix'
 
-  constructor(parts: Pick<SharedParts, 'terminal' | 'dialogue' | 'recording' | 'isUtf8' | 'send'>) {
+  constructor(parts: SessionParts, send: SharedParts['send']) {
     const [ourPrompt, jobNotices] = [new ShellPrompt(), new JobNotices()]
-    this.shared = { ...parts, ourPrompt, jobNotices, hasEcho: false, lastJobTime: null }
+    this.shared = { ...parts, send, ourPrompt, jobNotices, hasEcho: false, lastJobTime: null }
   }
 
   /** Returns the shell that has printed a prompt. Any shells inside it have ended. */

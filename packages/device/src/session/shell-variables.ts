@@ -9,12 +9,9 @@ export const READING_BUILTIN: RegExp = /^(read|mapfile|readarray)$/
 const DECLARING_BUILTIN = /^(export|local|declare|typeset|readonly|let)$/
 const EXPANSION = /\$\{?[#!]?(\w+)/g
 
-export interface Access {
+export interface Access extends Pick<Expansion, 'at' | 'isInSubshell' | 'isInFunction'> {
   readonly kind: 'read' | 'set'
   readonly name: string
-  readonly at: number
-  readonly isInSubshell: boolean
-  readonly isInFunction: boolean
 }
 
 /** Returns the names that follow a `$` anywhere in a text. */

@@ -1,17 +1,15 @@
 import type { AnalysedProgram, AnalysedStatement } from './analysis.ts'
-import type { Dialogue } from './dialogue.ts'
 import type { Input, LineResult } from './input.ts'
-import type { JobNotices } from './job-notices.ts'
 import { buildProbe, type Delivery, measureLongestLine, SHORT_LINE_BYTES } from './long-lines.ts'
 import { splitEnding } from './output.ts'
+import type { SharedParts } from './parts.ts'
 import { MARK_LINE } from './password-question.ts'
 import { isLasting } from './shell-changes.ts'
 import type { Program } from './shell-programs.ts'
-import type { ShellPrompt, ShellState } from './shell-prompt.ts'
+import type { ShellState } from './shell-prompt.ts'
 import type { Traits } from './shell-traits.ts'
 import { chooseWrapping, wrapStatement } from './shell-wrapping.ts'
-import type { Limits, Terminal } from './terminal.ts'
-import type { Recording } from './transport.ts'
+import type { Limits } from './terminal.ts'
 
 /** Matches the warning that less prints before its first question, if its environment lacks our `LESS`. */
 const LESS_WARNING = /^WARNING: terminal is not fully functional\n\n/gm
@@ -23,21 +21,6 @@ const JOB_BUILTINS = new Set(['wait', 'jobs', 'fg', 'bg', 'kill', 'disown'])
 const SENTINEL_STATUS = 77
 /** The minimum timeout of the package's own commands. The timeout of a call is meant for the caller's command. */
 const INTERNAL_TIMEOUT_MS = 10_000
-
-/** The parts and the state that all shells on one terminal share. */
-export interface SharedParts {
-  readonly terminal: Terminal
-  readonly dialogue: Dialogue
-  readonly recording?: Recording | null | undefined
-  readonly isUtf8?: boolean | undefined
-  readonly send: (input: Input, limits: Limits) => Promise<LineResult>
-  readonly ourPrompt: ShellPrompt
-  readonly jobNotices: JobNotices
-  /** Whether an echo has been seen since the last `stty -echo`. */
-  hasEcho: boolean
-  /** When a statement with a background job last ran, from `performance.now()`; null if none has. */
-  lastJobTime: number | null
-}
 
 /** A shell that shows our prompt. Delivers statements intact, and removes the shell's notices from the output. */
 export class Shell {
@@ -60,13 +43,11 @@ export class Shell {
 
   /** Returns the text to type for a statement, or undefined if its lines are typed as they are. */
   wrap(statement: AnalysedStatement, su: readonly Program[]): string | undefined {
-    const { traits, state } = this
-    if (traits.evalCommand === null) return undefined
-    return chooseWrapping(
-      statement,
-      { traits, su, isForced: state.prompt === 'foreign' },
-      this.#shared.recording,
-    )
+    const { traits } = this
+    const options = { traits, su, isForced: this.state.prompt === 'foreign' }
+    return traits.evalCommand === null
+      ? undefined
+      : chooseWrapping(statement, options, this.#shared.recording)
   }
 
   async exchange(input: Input, limits: Limits): Promise<LineResult> {

@@ -50,7 +50,7 @@ interface Waiter {
 /** Connects a transport to a screen, and waits for text to appear on it. */
 export class Terminal implements Listener {
   readonly screen: Screen = new Screen()
-  /** How often text has been passed to the transport. */
+  /** How often text has been typed. If a failed step has not changed this number, it has sent nothing. */
   typedCount = 0
   /** The exit status with which the session has ended, if the transport has reported one. */
   exitStatus: number | null = null

@@ -1,0 +1,30 @@
+import type { Dialogue } from './dialogue.ts'
+import type { Input, LineResult } from './input.ts'
+import type { JobNotices } from './job-notices.ts'
+import type { ShellPrompt } from './shell-prompt.ts'
+import type { Limits, Terminal } from './terminal.ts'
+import type { Recording } from './transport.ts'
+
+export interface SessionParts {
+  terminal: Terminal
+  dialogue: Dialogue
+  /** The silence in ms after a prompt that ends a reply. */
+  settle: number
+  /** Returns whether the peer is known to be a shell, regardless of its prompt. */
+  isShell?: (() => boolean) | undefined
+  /** Whether the encoding is UTF-8, so that a shell without a locale should get one. */
+  isUtf8?: boolean | undefined
+  /** The transcript that is being replayed, if any. */
+  recording?: Recording | null | undefined
+}
+
+/** The parts and the state that all shells on one terminal share. */
+export interface SharedParts extends SessionParts {
+  readonly send: (input: Input, limits: Limits) => Promise<LineResult>
+  readonly ourPrompt: ShellPrompt
+  readonly jobNotices: JobNotices
+  /** Whether an echo has been seen since the last `stty -echo`. */
+  hasEcho: boolean
+  /** When a statement with a background job last ran, from `performance.now()`; null if none has. */
+  lastJobTime: number | null
+}

@@ -26,6 +26,9 @@ export function findChanges(program: Program, expanded?: ReadonlySet<string>): C
   const needsProbe = isConditional && PROBED_BUILTIN.test(name)
   const kindOf = (variable: string) => (expanded?.has(variable) ? 'temporary' : 'setting')
   if (DIRECTORY_BUILTIN.test(name) || changesUser(program)) return [{ kind: 'move', needsProbe }]
+  const assigned = name === 'set' ? listSetVariables(args) : []
+  if (assigned.length > 0)
+    return assigned.map((variable) => ({ kind: 'setting', variable, needsProbe: isConditional }))
   if (changesSettings(program)) return [{ kind: 'setting', needsProbe }]
   if (READING_BUILTIN.test(name))
     return args
@@ -41,6 +44,14 @@ export function findChanges(program: Program, expanded?: ReadonlySet<string>): C
     const kind = isShort || plus || listExpandedVariables(word).has(variable) ? 'setting' : kindOf(variable)
     return [{ kind, variable, needsProbe: isConditional && name === '' && terminator !== '(' }]
   })
+}
+
+/** Returns the words that may be variables in `set` of fish or csh. Returns none if the first name is unknown. */
+function listSetVariables(args: readonly string[]): string[] {
+  const names = args
+    .filter((word) => !/^-[gxeap]+$/.test(word))
+    .map((word) => /^[a-z]\w*(?=$|[=[])/i.exec(word)?.[0])
+  return names[0] === undefined ? [] : names.filter((each) => each !== undefined)
 }
 
 function changesSettings({ name, args }: Program): boolean {

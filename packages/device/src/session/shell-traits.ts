@@ -41,6 +41,8 @@ export interface Traits {
   readonly listing: Readonly<Record<'save' | 'quoting' | 'locale' | 'restore', string>>
   /** Whether the shell cannot read non-ASCII characters without a locale. */
   readonly needsLocale?: boolean
+  /** Whether `set` assigns variables. Otherwise it sets options and arguments, which the state probe omits. */
+  readonly assignsWithSet?: boolean
   /** Whether no prompt follows a continued line of a here-document. */
   readonly omitsDocumentPrompt?: boolean
 }
@@ -100,10 +102,11 @@ const TRAITS: Readonly<Record<'sh' | 'busybox' | 'bash' | 'zsh' | 'fish' | 'csh'
     echo: 'first line',
     editedCharacters: /\t/,
     addsLineBreak: true,
+    assignsWithSet: true,
     retypeNotice: 'fish: ',
     promptsAtExit: true,
     buildInternal: (command) => ` set -g _czmq_command '${command}'`,
-    buildStateProbe: () => `sh -c "${PRINT_STATE}"`,
+    buildStateProbe: (variables) => `begin; sh -c "${PRINT_STATE}"; set -SL PWD ${variables.join(' ')}; end`,
     listing: {
       save: 'set -g _czmq_set; set -g _czmq_ctype $LC_CTYPE',
       quoting: 'if not set -q QUOTING_STYLE; set -gx QUOTING_STYLE literal; set _czmq_set QUOTING_STYLE; end',
@@ -119,8 +122,10 @@ const TRAITS: Readonly<Record<'sh' | 'busybox' | 'bash' | 'zsh' | 'fish' | 'csh'
     deliveries: ['prompt'],
     promptsAtExit: true,
     needsLocale: true,
+    assignsWithSet: true,
     buildInternal: (command) => ` set _czmq_status=$status; ${command}; (exit $_czmq_status)`,
-    buildStateProbe: () => `sh -c "${PRINT_STATE}"`,
+    buildStateProbe: (variables) =>
+      `(sh -c "${PRINT_STATE}"; set | grep -awE "^(${['cwd', ...variables].join('|')})")`,
     listing: {
       save: 'set _czmq_set=($?QUOTING_STYLE $?LC_CTYPE)',
       quoting: 'if ($?QUOTING_STYLE == 0) setenv QUOTING_STYLE literal',

@@ -115,6 +115,11 @@ export class Shell {
     const changes = commands.flatMap((each) => each.changes).filter(isLasting)
     if (changes.length === 0 || !changes.every((each) => each.needsProbe) || this.state.prompt !== 'intact')
       return null
+    if (
+      !this.traits.assignsWithSet &&
+      commands.some((each) => each.name === 'set' && each.changes.length > 0)
+    )
+      return null
     // A trap may call a function after the second checksum
     const mayRunLater =
       commands.some(({ name }) => name === 'trap') && commands.some((each) => each.isInFunction)

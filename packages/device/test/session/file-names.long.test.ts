@@ -70,9 +70,11 @@ describeWith('locale C.UTF-8', existsSync('/usr/lib/locale/C.utf8'), 'a shell se
       await using host = open(shell)
       await host.run('false && cd /')
       equal(await host('echo $status'), '1')
-      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+      await host('true || set name')
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout', message: /50 ms$/ })
+      await host('true && set name')
       await host('true && cd /')
-      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout', message: /variables are lost/ })
       await rejects(host('pwd'), { name: 'ConnectionLost' })
     })
 

@@ -1,5 +1,6 @@
 // Makes the calls of a chain such as `stock.order().owner.name`. All steps have the options of the first.
 
+import { findMemberKind } from '../interface/member-names.ts'
 import type { MemberAccess } from '../session/member.ts'
 import { isSendable, isStub } from '../session/references/by-reference.ts'
 import { findBinding, type ProxyBinding } from '../session/references/forwarding.ts'
@@ -15,7 +16,12 @@ export function accessMember(route: Route, options: CallOptions, name: string): 
     return Reply.of(result, pipe && createPipe(pipe, options), chain)
   }
   const read = (): Reply<unknown> => send(`.${name}`, [])
-  return { call: (args) => send(name, args), read, child: (childName) => Reply.accessMember(read, childName) }
+  return {
+    call: (args) => send(name, args),
+    read,
+    child: (childName) => Reply.accessMember(read, childName),
+    getKind: () => findMemberKind(route.memberNames, name),
+  }
 }
 
 function createPipe(route: Route, options: CallOptions, isLaterStep: boolean = false): PipelinedCall {

@@ -1,5 +1,6 @@
 import { runDetached } from '../common/async-scope.ts'
 import { ConnectionLost, ServiceNotAvailable } from '../common/errors.ts'
+import { type MemberNames, readMemberNames } from '../interface/member-names.ts'
 import type { Link } from '../session/link.ts'
 import { createClosedError } from '../session/pending-calls.ts'
 import { SOCKET_LIMIT_CODES } from '../transport/client-socket.ts'
@@ -20,6 +21,7 @@ export interface ChannelEvents {
 /** The properties of an interface that a daemon reports in its welcome, which is its reply to HELLO. */
 export interface InterfaceMeta {
   idempotent: ReadonlySet<string>
+  members: MemberNames | undefined
   session: boolean
   /** Whether the daemon no longer provides the interface. */
   withdrawn: boolean
@@ -221,6 +223,10 @@ function* readMeta(meta: unknown): Generator<[name: string, meta: InterfaceMeta]
   for (const [name, value] of Object.entries(meta as Record<string, Record<string, unknown> | null>)) {
     const list = value?.idempotent
     const idempotent = new Set(Array.isArray(list) ? list : [])
-    yield [name, { idempotent, session: value?.session === true, withdrawn: value?.withdrawn === true }]
+    const members = readMemberNames(value?.members)
+    yield [
+      name,
+      { idempotent, members, session: value?.session === true, withdrawn: value?.withdrawn === true },
+    ]
   }
 }

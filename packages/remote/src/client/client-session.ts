@@ -182,6 +182,7 @@ export class ClientSession {
       moves: true,
       smallParts: true,
       longChains: true,
+      members: true,
       heartbeat,
       pythonTypes,
     }

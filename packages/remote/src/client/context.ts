@@ -145,6 +145,7 @@ export class Context {
     const channel = this.#channels.get(endpoint, options.key ?? key)
     const instances: Instances = {
       pick: () => channel,
+      channels: [channel],
       hooks: this.#hooks,
       outbox: this.#outbox,
       label: `at ${endpoint}`,

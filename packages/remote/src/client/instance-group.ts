@@ -97,6 +97,10 @@ export class InstanceGroup implements Instances {
     return this.#uri()
   }
 
+  get channels(): readonly Channel[] {
+    return this.#lastLookup.channels
+  }
+
   refresh(): Promise<void> {
     this.#pendingRefresh ??= outsideCalls(() => this.#refresh()).finally(() => {
       this.#pendingRefresh = null
@@ -185,6 +189,14 @@ export class InstanceGroup implements Instances {
     return this.#chooseUntried(tried)
   }
 
+  async pickAfterLookup(tried: ReadonlySet<Channel>): Promise<Channel | null> {
+    if (this.#areNameserversLost()) return null
+    await this.#pendingRefresh?.catch(() => undefined)
+    // The previous lookup may have been answered before the new instance registered
+    if (this.channels.every((each) => tried.has(each))) await this.refresh().catch(() => undefined)
+    return this.#chooseUntried(tried)
+  }
+
   #chooseUntried(tried: ReadonlySet<Channel>): Channel | null {
     return this.#balancer.choose(this.#lastLookup.channels.filter((each) => !tried.has(each)))
   }
@@ -241,6 +253,10 @@ class SessionInstance implements Instances {
   constructor(group: InstanceGroup, channel: Channel) {
     this.#group = group
     this.#channel = channel
+  }
+
+  get channels(): readonly Channel[] {
+    return [this.#channel]
   }
 
   get hooks(): readonly ClientHook[] {

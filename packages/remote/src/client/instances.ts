@@ -27,6 +27,10 @@ export interface Instances {
    * @param timeout - The call's timeout, which limits the wait for an optional lookup.
    */
   pick(tried: ReadonlySet<Channel>, timeout?: number): Channel | null | Promise<Channel | null>
+  /** Like `pick`, but waits for a current list of instances, even if the nameserver is slow. */
+  pickAfterLookup?(tried: ReadonlySet<Channel>): Promise<Channel | null>
+  /** The channels of the known instances. */
+  readonly channels: readonly Channel[]
   /** The hooks that wrap every call. */
   readonly hooks: readonly ClientHook[]
   readonly outbox: Outbox

@@ -2,6 +2,7 @@ import { withTimeout } from '../common/waiting.ts'
 import { outsideCalls } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
+import type { MemberNames } from '../interface/member-names.ts'
 import {
   type BatchOptions,
   type CallOptions,
@@ -32,6 +33,10 @@ export class LazyRoute implements Route {
     this.label = label
     this.uri = uri
     this.#find = find
+  }
+
+  get memberNames(): MemberNames | undefined {
+    return this.#foundRoute?.memberNames
   }
 
   get hasSession(): boolean {

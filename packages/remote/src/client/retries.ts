@@ -1,4 +1,4 @@
-import { Busy, ConnectionLost, ServiceNotAvailable, SessionExpired } from '../common/errors.ts'
+import { Busy, ConnectionLost, Moved, ServiceNotAvailable, SessionExpired } from '../common/errors.ts'
 import { pause, withTimeout } from '../common/waiting.ts'
 import { restoreCall } from '../interface/call-context.ts'
 import type { Arguments } from '../interface/invoke.ts'
@@ -157,12 +157,14 @@ export class RetryPolicy {
   /** Resolves to the channel for the next attempt, or to null if there is none. */
   async #pickNextChannel(error: unknown, request: CallRequest, retries: RetryState): Promise<Channel | null> {
     const { tried } = retries
-    const isMoved = isInterrupted(error) && !this.#instances.hasFallback
+    const mayHaveSuccessor = isInterrupted(error) && !this.#instances.hasFallback
     // A call that was not executed because its daemon shut down or disconnected does not use up a retry
-    if (!isMoved || error instanceof ConnectionLost) retries.left--
+    if (!mayHaveSuccessor || error instanceof ConnectionLost) retries.left--
     const otherChannel = await this.#instances.pick(tried)
     if (otherChannel && !tried.has(otherChannel)) return otherChannel
-    if (!isMoved && !(await waitForRetryDelay(error, request))) return null
+    // The interface was withdrawn, so the call fails unless the nameserver knows another instance
+    if (!mayHaveSuccessor && error instanceof Moved) return this.#instances.pickAfterLookup?.(tried) ?? null
+    if (!mayHaveSuccessor && !(await waitForRetryDelay(error, request))) return null
     tried.clear()
     return this.#instances.pick(tried)
   }

@@ -2,6 +2,7 @@ import { ServiceNotAvailable } from '../common/errors.ts'
 import { withTimeout } from '../common/waiting.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
+import type { MemberNames } from '../interface/member-names.ts'
 import { rejectWithCallerStack } from '../protocol/error-codec.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, LinkCall } from '../session/outgoing-call.ts'
@@ -52,6 +53,10 @@ export class ServiceRoute implements Route {
 
   get uri(): string {
     return this.#instances.uri
+  }
+
+  get memberNames(): MemberNames | undefined {
+    return this.#instances.channels.flatMap((each) => each.meta(this.#interface)?.members ?? [])
   }
 
   get hasSession(): boolean {

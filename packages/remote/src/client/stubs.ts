@@ -2,6 +2,7 @@ import type { Arguments } from '../interface/invoke.ts'
 import type { Link, LinkOptions } from '../session/link.ts'
 import type { Batch } from '../session/outgoing-call.ts'
 import { createClosedError } from '../session/pending-calls.ts'
+import type { StubTarget } from '../session/references/imported-stubs.ts'
 import { Reply } from '../session/reply.ts'
 import type { BatchOptions, CallOptions, Route, RoutedCall } from '../session/route.ts'
 import { asOnewayBatch, createLinkCall, LinkRoute } from './link-route.ts'
@@ -14,16 +15,22 @@ import { makeFunction, makeProxy } from './proxy.ts'
  */
 export function createClientStubFactory(outbox: Outbox, timeout: number | undefined): LinkOptions['stub'] {
   const options = timeout === undefined ? {} : { timeout }
-  return (link, id, kind) => createStub(new ObjectRoute(link, id, outbox), kind, options)
+  return (link, target) => createStub(new ObjectRoute(link, target, outbox), target.kind, options)
 }
 
 /** Creates a daemon's stub for a client's function or object. */
-export function createCallbackStub(link: Link, id: number, kind: 'function' | 'object'): object {
-  return createStub(new CallbackRoute(link, { object: id }), kind, {})
+export function createCallbackStub(link: Link, { id, kind, members }: StubTarget): object {
+  return createStub(new CallbackRoute(link, { object: id }, members), kind, {})
 }
 
+/** Keeps a stub alive while its route is in use, for example by a method that the program has stored. */
+const stubsByRoute = new WeakMap<Route, object>()
+
 function createStub(route: Route, kind: 'function' | 'object', options: CallOptions): object {
-  return kind === 'object' ? makeProxy(route, options, true) : makeFunction(route, options)
+  if (kind === 'function') return makeFunction(route, options)
+  const stub = makeProxy(route, options, true)
+  stubsByRoute.set(route, stub)
+  return stub
 }
 
 /**
@@ -33,8 +40,8 @@ function createStub(route: Route, kind: 'function' | 'object', options: CallOpti
 class ObjectRoute extends LinkRoute {
   readonly #outbox: Outbox
 
-  constructor(link: Link, id: number, outbox: Outbox) {
-    super(link, { object: id })
+  constructor(link: Link, { id, members }: StubTarget, outbox: Outbox) {
+    super(link, { object: id }, members)
     this.#outbox = outbox
   }
 

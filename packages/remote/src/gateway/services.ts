@@ -4,6 +4,7 @@ import {
   AccessDenied,
   Busy,
   ConnectionLost,
+  Moved,
   ServiceNotAvailable,
   ServiceNotFound,
   SessionExpired,
@@ -147,10 +148,12 @@ export class InterfaceLocator {
   }
 
   /**
-   * Evicts an interface from the cache if a call failed because its instance is unreachable or has restarted.
+   * Evicts an interface from the cache if a call failed because its instance is unreachable, has restarted
+   * or has withdrawn the interface.
    */
   evictIfUnreachable(name: string, target: CallTarget, error: unknown): void {
-    if (![ServiceNotAvailable, ConnectionLost, SessionExpired].some((each) => error instanceof each)) return
+    if (![ServiceNotAvailable, ConnectionLost, SessionExpired, Moved].some((each) => error instanceof each))
+      return
     this.#located.delete(cacheKeyOf(name, target))
     const key = cacheKeyOf(name, { service: target.service })
     this.#located.delete(key)

@@ -77,21 +77,22 @@ export class Greeter {
     }
     const session = resumedSession ?? this.#createSession(header.session_id, address, key)
     const { draining } = this.#shutdown
+    session.link.readPeerFeatures(header)
     const welcome = {
       code: 0,
       session_id: session.id,
       boot,
       service,
       resumed: resumedSession !== undefined,
-      meta: this.#options.provider.meta(),
+      meta: this.#options.provider.meta(session.link),
       smallParts: true,
       longChains: true,
+      members: true,
       draining: draining.hasBegun ? true : undefined,
     }
     session.canRedirect = header.moves === true
     session.pings.interval = parseRequestedInterval(header.heartbeat)
     this.#options.socket.slowHeartbeat(address, session.pings.interval)
-    session.link.readPeerFeatures(header)
     if (!resumedSession && this.#admission) {
       void this.#admission.admit(session, address, packet, welcome, (frames, isAccepted) => {
         if (isAccepted) this.#sessions.add(session)

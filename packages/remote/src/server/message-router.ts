@@ -103,8 +103,9 @@ export class MessageRouter {
    * reconnect.
    */
   broadcastMeta(name: string): void {
-    const meta = { [name]: this.#provider.metaFor(name) }
-    for (const each of this.#sessions) if (each.address) this.#send(each, pack('HELLO', { meta }))
+    for (const each of this.#sessions)
+      if (each.address)
+        this.#send(each, pack('HELLO', { meta: { [name]: this.#provider.metaFor(name, each.link) } }))
   }
 
   /** Receives the messages that the socket has read in one batch. */

@@ -8,6 +8,7 @@ import { checkVersion } from '../interface/interface-version.ts'
 import { describeMembers, type Introspection } from '../interface/introspection.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
 import { findMember, invokeMember } from '../interface/invoke.ts'
+import { listMemberNames, type MemberNames } from '../interface/member-names.ts'
 import { DAEMON } from '../services/about.ts'
 import { containsReference } from '../session/references/by-reference.ts'
 import { forwardCall } from '../session/references/forwarding.ts'
@@ -23,6 +24,12 @@ interface InterfaceMeta {
   readonly idempotent: readonly string[]
   readonly session: boolean
   readonly withdrawn?: true
+  readonly members?: MemberNames
+}
+
+/** The client that receives metadata. */
+interface MetaReceiver {
+  readonly wantsMembers: boolean
 }
 
 /**
@@ -41,10 +48,9 @@ export class Provider {
   readonly #withdrawn = new Set<string>()
   readonly #hooks: Hook[] = []
   /**
-   * The cached result of {@link meta}, which every connecting client receives. It is reset when the
-   * interfaces change.
+   * The cached results of {@link meta}, by `wantsMembers`. They are reset when interfaces or hooks change.
    */
-  #meta: Record<string, InterfaceMeta> | null = null
+  readonly #meta = new Map<boolean, Record<string, InterfaceMeta>>()
 
   /** The names of all interfaces, except the built-in one that every daemon has. */
   get names(): string[] {
@@ -61,6 +67,7 @@ export class Provider {
   /** Adds a hook that wraps every call. The first hook is the outermost. */
   use(hook: Hook): void {
     this.#hooks.push(hook)
+    this.#meta.clear()
   }
 
   /** Provides an interface. `authenticates` is whether the daemon can validate tokens. */
@@ -78,7 +85,7 @@ export class Provider {
         `${provided.name} requires authentication: set the option authentication of the daemon`,
       )
     this.#interfaces.set(provided.name, provided)
-    this.#meta = null
+    this.#meta.clear()
     this.#withdrawn.delete(provided.name)
     return provided
   }
@@ -93,7 +100,7 @@ export class Provider {
   withdraw(name: string, sessions: Iterable<InstanceMap>): void {
     const ownsInstances = this.#interfaces.get(name)?.ownsInstances === true
     this.#interfaces.delete(name)
-    this.#meta = null
+    this.#meta.clear()
     this.#withdrawn.add(name)
     for (const instances of [this.#sharedInstances, ...sessions]) {
       const instance = instances.get(name)
@@ -181,26 +188,27 @@ export class Provider {
    * Returns the metadata that is sent in the reply to a client's HELLO: which methods are idempotent, and
    * which interfaces have sessions or were withdrawn.
    */
-  meta(): Record<string, InterfaceMeta> {
-    if (this.#meta) return this.#meta
-    const entries = [...this.names, ...this.#withdrawn].map((name): [string, InterfaceMeta] => [
-      name,
-      this.metaFor(name),
-    ])
-    this.#meta = Object.fromEntries(
-      entries.filter(
-        ([, { idempotent, session, withdrawn }]) => idempotent.length > 0 || session || withdrawn,
-      ),
-    )
-    return this.#meta
+  meta(receiver: MetaReceiver): Record<string, InterfaceMeta> {
+    const cachedMeta = this.#meta.get(receiver.wantsMembers)
+    if (cachedMeta) return cachedMeta
+    const entries = [...this.names, ...this.#withdrawn]
+      .map((name) => [name, this.metaFor(name, receiver)] as const)
+      .filter(([, each]) => each.idempotent.length > 0 || each.session || each.withdrawn || each.members)
+    const meta = Object.fromEntries(entries)
+    this.#meta.set(receiver.wantsMembers, meta)
+    return meta
   }
 
   /** Returns the metadata of one interface. */
-  metaFor(name: string): InterfaceMeta {
-    if (this.#withdrawn.has(name)) return { idempotent: [], session: false, withdrawn: true }
-    const { members = [], mode } = this.#interfaces.get(name) ?? {}
+  metaFor(name: string, { wantsMembers }: MetaReceiver): InterfaceMeta {
+    const provided = this.#interfaces.get(name)
+    if (!provided) return { idempotent: [], session: false, withdrawn: true }
+    const { members, mode } = provided
     const idempotentMethods = [...members].filter(([, each]) => each.kind === 'method' && each.idempotent)
-    return { idempotent: idempotentMethods.map(([each]) => each), session: mode === 'session' }
+    const meta = { idempotent: idempotentMethods.map(([each]) => each), session: mode === 'session' }
+    // Rules, tokens and other hooks may deny `introspect`, so a daemon with hooks does not list its methods
+    const names = wantsMembers ? listMemberNames(members, this.hasHooks ? 0 : members.size) : []
+    return names.length > 0 ? { ...meta, members: names } : meta
   }
 }
 

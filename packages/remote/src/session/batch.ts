@@ -66,11 +66,12 @@ function executeBatchCall(
       const streamCount = outcomes?.sent.streams.length
       outcomes?.addResult(value, context.scope)
       if (!outcomes || outcomes.sent.streams.length !== streamCount) served.keepResult(value)
-      return 'returned'
     } catch (error) {
       served.keepResult(value)
-      return toFailure(error)
+      toFailure(error)
     }
+    // The method has succeeded even if its result cannot be sent, so the batch continues
+    return 'returned'
   }
   try {
     context.checkWanted()

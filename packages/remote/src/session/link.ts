@@ -26,6 +26,7 @@ import type { Batch, CallTarget, LinkCall, StartedCall } from './outgoing-call.t
 import { type CallPolicy, createClosedError, PendingCalls } from './pending-calls.ts'
 import { createIntroduction } from './references/forwarding.ts'
 import { discardStreams } from './references/held-streams.ts'
+import type { StubTarget } from './references/imported-stubs.ts'
 import { type ReferencePort, ReferenceTable } from './references/reference-table.ts'
 import { ReleaseSender } from './references/releases.ts'
 import { RevocableEncoder, SentReferences } from './references/sent-references.ts'
@@ -51,7 +52,7 @@ export interface LinkOptions {
   /** The address that a client has connected to. */
   endpoint?: string | undefined
   /** Creates the local function or object for a peer's reference. */
-  stub: (link: Link, id: number, kind: 'function' | 'object') => object
+  stub: (link: Link, target: StubTarget) => object
   /** Returns the token for calls that have none of their own. */
   token?: ((target: CallTarget) => string | undefined) | undefined
   /**
@@ -106,6 +107,8 @@ export class Link implements ReferencePort {
   readonly fragments: FragmentReceiver
   /** Whether the third and later calls of a chain can be pipelined to the peer. */
   acceptsLongChains = false
+  /** Whether the peer has asked for the names of the members of interfaces and objects. */
+  wantsMembers = false
   readonly #options: LinkOptions
   readonly #send: Send
   readonly #dispatcher: Dispatcher
@@ -190,7 +193,8 @@ export class Link implements ReferencePort {
   }
 
   /** Records which optional features the peer supports, from the peer's HELLO or its reply to our HELLO. */
-  readPeerFeatures({ smallParts, pythonTypes, longChains }: Header): void {
+  readPeerFeatures({ smallParts, pythonTypes, longChains, members }: Header): void {
+    this.wantsMembers = members === true
     this.acceptsLongChains = longChains === true
     this.table.pythonTypes.peer = pythonTypes === true
     this.#fragmentSender.lineSpeed.acceptsSmallParts = smallParts === true
@@ -370,8 +374,8 @@ export class Link implements ReferencePort {
     if (!this.#hasEnded) this.emit('DROP', { refs: [[id, count]], seq: ++this.#lastDrop })
   }
 
-  createStub(id: number, kind: 'function' | 'object'): object {
-    return this.#options.stub(this, id, kind)
+  createStub(target: StubTarget): object {
+    return this.#options.stub(this, target)
   }
 
   introduce(proxy: object): object | null {

@@ -1,3 +1,4 @@
+import type { Member } from '../interface/members.ts'
 import { WRAPPED_FUNCTION } from '../interface/signature.ts'
 
 /** The accessor for a member of a proxy, or for a member of a result that may still be pending. */
@@ -8,6 +9,8 @@ export interface MemberAccess {
   read(): Promise<unknown>
   /** Returns the accessor for a member of the attribute's value, without making a remote call. */
   child(name: string): MemberAccess
+  /** Returns the kind of the member, if the peer has reported it. */
+  getKind?(): Member['kind'] | undefined
 }
 
 /**
@@ -33,28 +36,35 @@ const READ_BY_WRAPPERS: ReadonlySet<string> = new Set([
 /** The markers of libraries, such as `__esModule`, `_isMockFunction` and `$$typeof`. */
 const MARKER_NAME = /^(__|_is[A-Z]|\$\$|@@)/
 
+const PROMISE_METHODS = ['then', 'catch', 'finally'] as const
+type PromiseMethod = (typeof PROMISE_METHODS)[number]
+
+const isPromiseMethod = (name: unknown): name is PromiseMethod =>
+  PROMISE_METHODS.some((each) => each === name)
+
+function bindPromiseMethod(access: MemberAccess, name: PromiseMethod): (...handlers: unknown[]) => unknown {
+  return (...handlers): unknown => Reflect.apply(Promise.prototype[name], access.read(), handlers)
+}
+
 /**
- * Creates a member. It can be called as a method, and awaited as an attribute, because only the peer knows
- * which of the two it is. Its properties are the members of the attribute's value.
+ * Creates a member. It can be called as a method, and awaited as an attribute, because its kind may be
+ * unknown. Unless it is known to be a method, its properties are the members of the attribute's value.
  *
- * @param owner - What the member belongs to. Programs pass a proxy's methods to libraries, so the members of a
- * proxy keep the `name` and `length` of a function.
+ * @param owner - What the member belongs to. Programs pass a proxy's methods to libraries, so a member of a
+ * proxy keeps the `name` and `length` of a function, unless it is known to be an attribute.
  */
 export function createMember(access: MemberAccess, owner: 'proxy' | 'chain' = 'chain'): object {
   const handler = new MemberHandler(access, owner === 'proxy')
-  const call = (...args: unknown[]): unknown => {
-    handler.isMethod = true
+  const call: ((...args: unknown[]) => unknown) & { [Name in PromiseMethod]?: unknown } = (...args) => {
+    handler.wasCalled = true
     return access.call(args)
   }
+  if (owner === 'proxy') for (const name of PROMISE_METHODS) call[name] = bindPromiseMethod(access, name)
   return new Proxy(call, handler)
 }
 
-const isPromiseMethod = (name: unknown): name is 'then' | 'catch' | 'finally' =>
-  name === 'then' || name === 'catch' || name === 'finally'
-
 class MemberHandler implements ProxyHandler<object> {
-  /** Whether the member has been called, which shows that it is a method. */
-  isMethod = false
+  wasCalled = false
   readonly #access: MemberAccess
   readonly #belongsToProxy: boolean
 
@@ -63,23 +73,44 @@ class MemberHandler implements ProxyHandler<object> {
     this.#access = access
   }
 
+  get #kind(): Member['kind'] | undefined {
+    return this.#access.getKind?.() ?? (this.wasCalled ? 'method' : undefined)
+  }
+
   has(target: object, name: string | symbol): boolean {
-    return isPromiseMethod(name) || name in target
+    return name in target || (!this.#belongsToProxy && isPromiseMethod(name))
+  }
+
+  /** `promisify` copies a method's descriptors. With `then`, its result would be mistaken for a promise. */
+  getOwnPropertyDescriptor(target: object, name: string | symbol): PropertyDescriptor | undefined {
+    const descriptor = Reflect.getOwnPropertyDescriptor(target, name)
+    const isHidden = descriptor?.writable && isPromiseMethod(name) && this.#kind !== 'attribute'
+    return isHidden ? { ...descriptor, value: undefined } : descriptor
   }
 
   get(target: object, name: string | symbol): unknown {
     if (name === WRAPPED_FUNCTION) return target
-    if (isPromiseMethod(name))
-      return (...handlers: unknown[]): unknown =>
-        Reflect.apply(Promise.prototype[name], this.#access.read(), handlers)
     const local: unknown = Reflect.get(target, name)
-    if (typeof name === 'symbol' || this.isMethod || isProbed(name)) return local
-    if (this.#belongsToProxy && READ_BY_WRAPPERS.has(name)) return local
-    if (local === undefined) return isReadByNode() ? undefined : createMember(this.#access.child(name))
-    // Every function has `name` and `length`, but remote attributes often have these names, too. Code that
-    // treats the member as a function can still print its name, and compare its length
-    if ((name !== 'name' && name !== 'length') || Object.isFrozen(target) || isReadByNode()) return local
-    return Object.assign(createMember(this.#access.child(name)), { [Symbol.toPrimitive]: () => local })
+    if (isPromiseMethod(name)) return this.#belongsToProxy ? local : bindPromiseMethod(this.#access, name)
+    if (typeof name === 'symbol' || !this.#isChainStep(target, name)) return local
+    const step = createMember(this.#access.child(name))
+    // Code that treats the member as a function can still print its name, and compare its length
+    return local === undefined ? step : Object.assign(step, { [Symbol.toPrimitive]: () => local })
+  }
+
+  /** Whether a property belongs to the attribute's value, rather than to the local function. */
+  #isChainStep(target: object, name: string): boolean {
+    const isLocal = name === 'name' || name === 'length' ? Object.isFrozen(target) : name in target
+    if (isLocal || isProbed(name)) return false
+    const kind = this.#kind
+    if (kind === 'method') return false
+    const reader = getReaderFrame()
+    // `AsyncResource.bind` refuses a name that is not a string, and `pipeline` mistakes a function with `pipe`
+    // and `on` for a stream
+    if (/[ (]node:/.test(reader)) return false
+    if (kind === 'attribute' || !this.#belongsToProxy || !READ_BY_WRAPPERS.has(name)) return true
+    if (!/\(<anonymous>\)|[\\/]node_modules[\\/]/.test(reader)) warnOfUnknownKind(name, reader)
+    return false
   }
 }
 
@@ -87,12 +118,21 @@ function isProbed(name: string): boolean {
   return MARKER_NAME.test(name) || PROBED_NAMES.has(name) || PROBED_ON_FUNCTIONS.has(name)
 }
 
-/**
- * Whether Node itself reads the property. `AsyncResource.bind` refuses a name that is not a string, and
- * `pipeline` takes a function with `pipe` and `on` for a stream.
- */
-function isReadByNode(): boolean {
-  const trace = { stack: '' }
+/** Returns the stack frame of the code that is reading a property of a member. */
+function getReaderFrame(): string {
+  const trace: { stack?: unknown } = {}
   Error.captureStackTrace(trace, Reflect.get(MemberHandler.prototype, 'get'))
-  return /^.*\n.*[ (]node:/.test(trace.stack)
+  const frames = String(trace.stack).split('\n').slice(1)
+  return frames.find((each) => !each.includes('Reflect.get ')) ?? ''
+}
+
+let hasWarned = false
+
+function warnOfUnknownKind(name: string, frame: string): void {
+  if (hasWarned) return
+  hasWarned = true
+  process.emitWarning(
+    `'${name}' was read from a local function, because the peer has not reported whether the proxy's member is a method or an attribute. For an attribute, write (await proxy.member).${name}`,
+    { type: 'AttributeWarning', detail: `${frame}\nFurther cases are not reported.` },
+  )
 }

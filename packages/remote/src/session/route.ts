@@ -2,6 +2,7 @@ import type { CallContext } from '../interface/call-context.ts'
 import type { Along } from '../interface/call-extensions.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
+import type { MemberNames } from '../interface/member-names.ts'
 import type { Annotated } from './pending-calls.ts'
 
 /** The timeout of a call, unless the call or its context sets another. */
@@ -103,6 +104,8 @@ export interface Route {
   readonly hasResult?: boolean
   /** Whether calls go to one instance, because the interface keeps state for each session. */
   readonly hasSession?: boolean
+  /** The target's members, as far as the peer has reported them. */
+  readonly memberNames?: MemberNames | undefined
   /** Whether the target's peer has left, or has itself given up the incoming call `outer`. */
   expectsCancellation?(outer: CallContext): boolean
 }

@@ -33,4 +33,14 @@ describe('the results of a batch', () => {
     await until(() => file.destroyed)
     assert.deepEqual(await collect(items as AsyncIterable<number>), [1, 2])
   })
+
+  it('do not stop later calls if they cannot be sent', async () => {
+    let count = 0
+    const { proxy } = await serve({ bad: (): unknown => Symbol('bad'), add: () => ++count })
+    await assert.rejects(
+      batch(proxy, (each) => [each.bad(), each.add()]),
+      /A symbol cannot be sent/,
+    )
+    assert.equal(count, 1)
+  })
 })

@@ -42,4 +42,15 @@ describe('`using` with an object that was received several times', () => {
     held[Symbol.dispose]()
     await assert.rejects(held.get(), { name: 'Gone' })
   })
+
+  it('releases an object that was tested for the symbol, and then received again', async () => {
+    const app = await connect()
+    const held = await app.settings()
+    assert.equal(typeof held[Symbol.dispose], 'function')
+    {
+      using _own = held
+      await app.settings()
+    }
+    await assert.rejects(held.get(), { name: 'Gone' })
+  })
 })

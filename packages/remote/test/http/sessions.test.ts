@@ -15,7 +15,7 @@ class Basket {
 describe('a session of the HTTP gateway', () => {
   const { daemon: start, context, also } = useFixtures()
 
-  it('outlasts the cached description, and moves only when its service has ended', async () => {
+  it('outlasts the cached description, and moves only when its service has ended or withdraws the interface', async () => {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const names = Array.from({ length: 10 }, (_, index) => `com.foo.basket${index}`)
     const startService = async (): Promise<Daemon> => {
@@ -30,7 +30,7 @@ describe('a session of the HTTP gateway', () => {
       (await fetch(`${url}call/${name}/add`, { method: 'POST' })).json()
     const addToAll = async (): Promise<unknown[]> => [...new Set(await Promise.all(names.map(add)))]
     assert.deepEqual(await addToAll(), [1])
-    await startService()
+    const second = await startService()
     await withStoppedClock(async (advance) => {
       for (const count of [2, 3]) {
         advance(10_001)
@@ -39,6 +39,11 @@ describe('a session of the HTTP gateway', () => {
       await first.close()
       advance(10_001)
       assert.deepEqual(await addToAll(), [1])
+      await startService()
+      second.unprovide('com.foo.basket0')
+      await second.registered
+      assert.match(JSON.stringify(await add('com.foo.basket0')), /no longer provided/)
+      assert.equal(await add('com.foo.basket0'), 1)
     })
   })
 })

@@ -12,6 +12,10 @@ const EVICTED_SHARE = 1 / 4
  * With this many idle connections to a daemon, the client assumes that it has used up the daemon's threads.
  */
 const MANY_CONNECTIONS = 16
+/** The default size of a Pyro5 daemon's thread pool. */
+const DEFAULT_THREAD_COUNT = 80
+/** The external memory that a connection counts as. V8 begins a collection after about 64 MiB. */
+const CONNECTION_COST_BYTES = 16 * 2 ** 20
 /** How long idle connections to a full daemon stay limited, so that other clients can use its threads. */
 const LIMIT_DURATION_MS = 10_000
 /** The pauses before further attempts to connect, while the daemon notices the closed connections. */
@@ -68,6 +72,7 @@ export class OpenQueues {
     const onDial = (dialled: string): void => {
       address = dialled
       this.#enforceLimit(address)
+      this.#encourageCollection(address)
     }
     for (let delays: number[] = []; ; await pause(delays.shift() ?? 0, signal)) {
       signal.throwIfAborted()
@@ -79,6 +84,21 @@ export class OpenQueues {
         if (!this.#freeThreads(address)) throw error
         delays = [...RETRY_DELAYS_MS]
       }
+    }
+  }
+
+  /**
+   * Makes V8 begin a garbage collection while idle connections pile up. Only a collection shows which proxies
+   * were dropped, and so frees threads without losing a session. V8 does not know what a connection costs, but
+   * reacts to external memory. The buffer is never written, so it takes no physical memory.
+   */
+  #encourageCollection(address: string): void {
+    const idleCount = [...this.#queues.keys()].filter((each) => each.idleAddress === address).length
+    if (idleCount < MANY_CONNECTIONS || idleCount >= DEFAULT_THREAD_COUNT) return
+    try {
+      Buffer.allocUnsafeSlow(CONNECTION_COST_BYTES)
+    } catch {
+      // The address space is limited. Connections are then closed once the daemon is full
     }
   }
 

@@ -3,6 +3,7 @@ import { ConnectionLost, RemoteError } from '../../common/errors.ts'
 import { currentOrNone } from '../../interface/call-context.ts'
 import { describeMembers, type Introspection } from '../../interface/introspection.ts'
 import { type Arguments, findMember } from '../../interface/invoke.ts'
+import { listMemberNames, type MemberNames } from '../../interface/member-names.ts'
 import type { Members } from '../../interface/members.ts'
 import { warnOfLostCast } from '../../protocol/delivery-warning.ts'
 import { errorToJson } from '../../protocol/error-codec.ts'
@@ -68,6 +69,11 @@ export class PyroRoute implements Route {
     this.label = uri
     this.queue = queue
     this.#options = options
+  }
+
+  get memberNames(): MemberNames | undefined {
+    const { members } = this.queue
+    return members && listMemberNames(members, members.size)
   }
 
   get callee(): Callee {

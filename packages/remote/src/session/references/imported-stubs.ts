@@ -1,12 +1,20 @@
+import type { MemberNames } from '../../interface/member-names.ts'
 import { stubOrigins } from './by-reference.ts'
+
+/** A function or object that the peer has sent by reference. */
+export interface StubTarget {
+  readonly id: number
+  readonly kind: 'function' | 'object'
+  readonly members?: MemberNames | undefined
+}
 
 /** The parts of a link that {@link ImportedStubs} uses. */
 export interface StubPort {
   readonly pendingCalls: { readonly isReplyConcurrent: boolean }
   /** Informs the peer that a reference is no longer used. */
   drop(id: number, count: number): void
-  /** Creates the local function or object for the peer's reference `id`. */
-  createStub(id: number, kind: 'function' | 'object'): object
+  /** Creates the local function or object for the peer's reference. */
+  createStub(target: StubTarget): object
 }
 
 interface ImportEntry {
@@ -39,12 +47,13 @@ export class ImportedStubs {
   }
 
   /** Records that a reference was received once more, and returns its stub. */
-  receive(id: number, kind: 'function' | 'object'): object {
+  receive(target: StubTarget): object {
+    const { id } = target
     const entry = this.#entries.get(id)
     if (entry) this.#countReceipt(entry)
     const existingStub = entry?.stub.deref()
     if (existingStub) return existingStub
-    const stub = this.#port.createStub(id, kind)
+    const stub = this.#port.createStub(target)
     stubOrigins.set(stub, { table: this, id })
     if (entry) entry.stub = new WeakRef(stub)
     else this.#entries.set(id, { id, stub: new WeakRef(stub), count: 1, useCount: 0, handover: undefined })
@@ -99,7 +108,8 @@ export class ImportedStubs {
   beginUse(stub: object): () => void {
     const entry = this.#findEntry(stub)
     if (!entry) return () => undefined
-    entry.useCount++
+    // Each declaration has received the stub, so any further reads of the symbol are only tests
+    entry.useCount = Math.min(entry.useCount + 1, entry.count)
     const releaseIfUnused = (): void => {
       if (entry.useCount === 0 && this.#findEntry(stub)) this.release(stub)
     }

@@ -3,6 +3,7 @@ import { type AsyncScope, captureScope } from '../../common/async-scope.ts'
 import { BadRequest, ConnectionLost, Gone } from '../../common/errors.ts'
 import { type CallContext, runInCall } from '../../interface/call-context.ts'
 import { membersOf } from '../../interface/expose.ts'
+import { listMemberNames, readMemberNames } from '../../interface/member-names.ts'
 import type { Header } from '../../protocol/messages.ts'
 import type { References } from '../../protocol/type-codecs.ts'
 import { Inflow, type InflowEvents } from '../streams/inflow.ts'
@@ -11,6 +12,7 @@ import { isStream } from '../streams/stream-iterators.ts'
 import type { StreamPort } from '../streams/stream-port.ts'
 import { StreamSource } from '../streams/stream-source.ts'
 import { findReferences, stubOrigins } from './by-reference.ts'
+import { findBinding } from './forwarding.ts'
 import { discardStreams } from './held-streams.ts'
 import { ImportedStubs, type StubPort } from './imported-stubs.ts'
 import { releaseReceived } from './received-references.ts'
@@ -18,6 +20,7 @@ import type { SentReferences } from './sent-references.ts'
 
 /** The parts of a link that a {@link ReferenceTable} uses. */
 export interface ReferencePort extends StreamPort, StubPort {
+  readonly wantsMembers: boolean
   /** The references that pending calls have sent. */
   readonly pendingCalls: StubPort['pendingCalls'] & { readonly references: readonly SentReferences[] }
   /**
@@ -142,9 +145,17 @@ export class ReferenceTable implements References {
     if (typeof value === 'function') return { function: this.#export(value, sent) }
     // If the peer cannot reach the proxy's service itself, export the proxy and forward its calls
     if (origin)
-      return (origin.table === null && this.#port.introduce(value)) || { object: this.#export(value, sent) }
+      return (origin.table === null && this.#port.introduce(value)) || this.#exportObject(value, sent)
     if (isStream(value)) return { stream: this.#exportStream(StreamSource.of(value), sent) }
-    return membersOf(value) ? { object: this.#export(value, sent) } : undefined
+    return membersOf(value) ? this.#exportObject(value, sent) : undefined
+  }
+
+  #exportObject(value: object, sent: SentReferences | undefined): object {
+    const object = this.#export(value, sent)
+    if (!this.#port.wantsMembers) return { object }
+    const own = membersOf(value)
+    const members = own ? listMemberNames(own) : findBinding(value)?.route.memberNames
+    return members ? { object, members } : { object }
   }
 
   /**
@@ -191,11 +202,19 @@ export class ReferenceTable implements References {
   }
 
   receive(reference: unknown): unknown {
-    const { yours, function: callable, object, stream, proxy } = (reference ?? {}) as Record<string, unknown>
+    const {
+      yours,
+      function: callable,
+      object,
+      members,
+      stream,
+      proxy,
+    } = (reference ?? {}) as Record<string, unknown>
     if (typeof yours === 'number') return this.getExported(yours)
     if (typeof stream === 'number') return this.#importStream(stream)
-    if (typeof callable === 'number') return this.stubs.receive(callable, 'function')
-    if (typeof object === 'number') return this.stubs.receive(object, 'object')
+    if (typeof callable === 'number') return this.stubs.receive({ id: callable, kind: 'function' })
+    if (typeof object === 'number')
+      return this.stubs.receive({ id: object, kind: 'object', members: readMemberNames(members) })
     if (proxy !== undefined) return this.#port.resolveIntroduction(reference as Record<string, unknown>)
     throw new BadRequest('The reference is malformed')
   }

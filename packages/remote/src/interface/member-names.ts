@@ -1,0 +1,31 @@
+// The list of members that a peer reports with an interface or object. As in a call, `name` is a method, and
+// `.name` is an attribute. The list may be incomplete.
+
+import type { Member, Members } from './members.ts'
+
+/** The names of methods and attributes. */
+export type MemberNames = readonly string[]
+
+/** Each reference to an object carries the list, so only this many methods are named. */
+const MAX_METHODS_OF_OBJECT = 32
+
+/** Lists all attributes, and up to `maxMethods` methods. */
+export function listMemberNames(members: Members, maxMethods: number = MAX_METHODS_OF_OBJECT): string[] {
+  const names: string[] = []
+  let methodCount = 0
+  for (const { name, kind } of members.values())
+    if (kind === 'attribute') names.push(`.${name}`)
+    else if (methodCount++ < maxMethods) names.push(name)
+  return names
+}
+
+/** Returns a received list, or undefined if the value is not a list. */
+export function readMemberNames(value: unknown): MemberNames | undefined {
+  return Array.isArray(value) ? value.filter((each) => typeof each === 'string') : undefined
+}
+
+/** Returns the kind of a member, or undefined if the list does not have the member. */
+export function findMemberKind(names: MemberNames | undefined, name: string): Member['kind'] | undefined {
+  if (names?.includes(`.${name}`)) return 'attribute'
+  return names?.includes(name) ? 'method' : undefined
+}

@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { collectGarbage } from '../../../../test/helpers/gc.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { call, expose, Nameserver, ping, type Remote } from '../../src/index.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { startTypeScript } from '../helpers/programs.ts'
+import { useServe } from '../helpers/serve.ts'
+
+const me = { name: 'Ada', length: 170, displayName: 'A. L.', restore: false }
+const bank = expose({ me, total: () => 1 }, { me: {} })
+type Bank = Remote<typeof bank>
+
+async function checkAttribute(proxy: Bank): Promise<void> {
+  for (const [name, value] of Object.entries(me)) assert.equal(await Reflect.get(proxy.me, name), value)
+}
+
+async function checkMembers(proxy: Bank): Promise<void> {
+  await checkAttribute(proxy)
+  assert.deepEqual([typeof proxy.total.name, proxy.total.length], ['string', 0])
+  assert.equal(Reflect.get(proxy.total, 'cancel'), undefined)
+}
+
+describe('a proxy tells attributes from methods', () => {
+  const serve = useServe()
+  const { daemon: start, context, also } = useFixtures()
+
+  it('of an interface, even if the interface is provided after the client has connected', async () => {
+    const { proxy, com, daemon } = await serve(bank)
+    await checkMembers(call(proxy, { retries: 0 }))
+    daemon.provide('com.foo.late', bank)
+    await ping(proxy)
+    await checkMembers(com.connect<typeof bank>(daemon.address, 'com.foo.late'))
+  })
+
+  it('of a located interface', async () => {
+    const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
+    const daemon = await start({ nameserver })
+    daemon.provide('com.foo.bank', bank)
+    await daemon.registered
+    await checkMembers(await context({ nameserver }).locate<typeof bank>('com.foo.bank'))
+  })
+
+  it('of an object that is returned, passed or forwarded', async () => {
+    const { proxy } = await serve({ open: () => bank })
+    const other = await serve({ check: (received: unknown) => checkMembers(received as Bank) })
+    await checkMembers(await proxy.open())
+    await other.proxy.check(bank)
+    await other.proxy.check(await proxy.open())
+  })
+
+  it('of a daemon with hooks, which does not reveal its methods', async () => {
+    const { daemon } = await serve(bank)
+    daemon.use((_, next) => next())
+    const proxy = context().connect<typeof bank>(daemon.address, 'com.foo.it')
+    await ping(proxy)
+    await checkAttribute(proxy)
+    assert.notEqual(Reflect.get(proxy.total, 'cancel'), undefined)
+  })
+
+  it('when their properties are copied', async () => {
+    const { proxy } = await serve(bank)
+    assert.deepEqual(Object.keys(proxy.total), ['then', 'catch', 'finally'])
+    assert.deepEqual(await Object.assign({}, proxy.me), me)
+    assert.equal(typeof (await Promise.resolve(promisify(proxy.total))), 'function')
+    assert.equal(await Object.freeze(proxy.total)(), 1)
+    assert.equal(Object.keys(proxy.total).length, 3)
+  })
+
+  it('or warns once, unless Node wraps the member', async () => {
+    const program = also(startTypeScript(join(import.meta.dirname, '../helpers/unknown-members.ts'), []))
+    assert.equal(await program.readLine(), '[]')
+    assert.equal(await program.readLine(), '["AttributeWarning"]')
+  })
+})
+
+describe('a stored member of an object by reference', () => {
+  const serve = useServe()
+
+  it('keeps its object from being garbage-collected', async () => {
+    const objects: WeakRef<object>[] = []
+    const { proxy } = await serve({
+      open() {
+        const object = expose({ total: () => 1 })
+        objects.push(new WeakRef(object))
+        return object
+      },
+    })
+    const [total] = await proxy.open().then((each) => [each.total] as const)
+    await proxy.open().then(() => undefined)
+    const isSecondFreed = (): boolean => {
+      collectGarbage()
+      return !objects[1]?.deref()
+    }
+    await until(isSecondFreed, { interval: 50 })
+    assert.equal(await total(), 1)
+  })
+})

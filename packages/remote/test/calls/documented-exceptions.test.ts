@@ -102,12 +102,13 @@ describe('the exceptions to documented rules:', () => {
   })
 
   it('a daemon with a certificate needs CURVE from ZeroJSON 1.0 clients, too', async () => {
-    const daemon = await start({ certificate: Certificate.generate() })
+    const certificate = Certificate.generate()
+    const daemon = await start({ certificate })
     daemon.provide('com.foo.it', { work: () => 1 })
     const work = (address: string, timeout: number) =>
       invoke(context({ timeout }).connect(address, 'com.foo.it', { version: '1.0' }), 'work')
-    assert.equal(await work(daemon.address, 60_000), 1)
-    await assert.rejects(work(daemon.address.replace(/#.*/, ''), 100), { name: 'ServiceNotAvailable' })
+    assert.equal(await work(`${daemon.address}#${certificate.publicKey}`, 30_000), 1)
+    await assert.rejects(work(daemon.address, 100), { name: 'ServiceNotAvailable' })
   })
 
   it('a proxy with a session stays with a service that has withdrawn the interface', async () => {

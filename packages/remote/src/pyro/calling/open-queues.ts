@@ -1,6 +1,7 @@
 import { Busy } from '../../common/errors.ts'
 import { pause } from '../../common/waiting.ts'
 import type { CallQueue } from './call-queue.ts'
+import { promptCollection } from './garbage-collection.ts'
 
 /** The origin of a queue's proxy. A nameserver has no sessions, so its connections can always be closed. */
 export type ProxyKind = 'nameserver' | 'received' | 'created'
@@ -12,10 +13,8 @@ const EVICTED_SHARE = 1 / 4
  * With this many idle connections to a daemon, the client assumes that it has used up the daemon's threads.
  */
 const MANY_CONNECTIONS = 16
-/** The default size of a Pyro5 daemon's thread pool. */
-const DEFAULT_THREAD_COUNT = 80
-/** The external memory that a connection counts as. V8 begins a collection after about 64 MiB. */
-const CONNECTION_COST_BYTES = 16 * 2 ** 20
+/** This many new idle connections to a daemon prompt a garbage collection. Pyro5 has 80 threads by default. */
+const CONNECTIONS_PER_COLLECTION = 32
 /** How long idle connections to a full daemon stay limited, so that other clients can use its threads. */
 const LIMIT_DURATION_MS = 10_000
 /** The pauses before further attempts to connect, while the daemon notices the closed connections. */
@@ -23,8 +22,8 @@ const RETRY_DELAYS_MS = [10, 40, 150, 500]
 
 /**
  * The queues that are connected or connecting. Each connection occupies a thread of its daemon. A Python
- * client disconnects as soon as a proxy is dropped. JavaScript's garbage collection runs too late, so idle
- * connections are closed here.
+ * client disconnects as soon as a proxy is dropped. JavaScript's garbage collection runs too late, so this class
+ * prompts collections, and closes idle connections as a last resort.
  */
 export class OpenQueues {
   /** Oldest first. */
@@ -32,6 +31,9 @@ export class OpenQueues {
   /** The maximum number of idle connections to each daemon that was full recently, by its address. */
   readonly #limits = new Map<string, { maxIdle: number; until: number }>()
   readonly #maxIdle: number
+  /** The queues that were idle when a garbage collection was prompted. */
+  readonly #checked = new WeakSet<CallQueue>()
+  #isCollectionDue = false
 
   constructor(maxIdle: number = Number.POSITIVE_INFINITY) {
     this.#maxIdle = maxIdle
@@ -63,16 +65,20 @@ export class OpenQueues {
    * Connects to a daemon. If it has no free thread, closes idle connections to it, and tries again.
    *
    * @param connect - Makes one attempt, and reports the address of each daemon that it has dialled.
+   * @param timeout - The time that the caller can wait. A garbage collection may take a quarter of it.
    */
   async connect<Result>(
     connect: (onDial: (address: string) => void) => Promise<Result>,
     signal: AbortSignal,
+    timeout: number,
   ): Promise<Result> {
+    const limits = { deadline: performance.now() + timeout / 4, signal }
+    if (this.#isCollectionDue) await this.#collect(limits)
     let address = ''
     const onDial = (dialled: string): void => {
       address = dialled
       this.#enforceLimit(address)
-      this.#encourageCollection(address)
+      this.#isCollectionDue ||= this.#listUnchecked(address).length >= CONNECTIONS_PER_COLLECTION
     }
     for (let delays: number[] = []; ; await pause(delays.shift() ?? 0, signal)) {
       signal.throwIfAborted()
@@ -81,25 +87,23 @@ export class OpenQueues {
       } catch (error) {
         if (!(error instanceof Busy)) throw error
         if (delays.length > 0) continue
-        if (!this.#freeThreads(address)) throw error
+        const unchecked = this.#listUnchecked(address)
+        if (unchecked.length > 0) await this.#collect(limits)
+        if (unchecked.every((each) => this.has(each)) && !this.#freeThreads(address)) throw error
         delays = [...RETRY_DELAYS_MS]
       }
     }
   }
 
-  /**
-   * Makes V8 begin a garbage collection while idle connections pile up. Only a collection shows which proxies
-   * were dropped, and so frees threads without losing a session. V8 does not know what a connection costs, but
-   * reacts to external memory. The buffer is never written, so it takes no physical memory.
-   */
-  #encourageCollection(address: string): void {
-    const idleCount = [...this.#queues.keys()].filter((each) => each.idleAddress === address).length
-    if (idleCount < MANY_CONNECTIONS || idleCount >= DEFAULT_THREAD_COUNT) return
-    try {
-      Buffer.allocUnsafeSlow(CONNECTION_COST_BYTES)
-    } catch {
-      // The address space is limited. Connections are then closed once the daemon is full
-    }
+  #listUnchecked(address: string): CallQueue[] {
+    return [...this.#queues.keys()].filter((each) => each.idleAddress === address && !this.#checked.has(each))
+  }
+
+  /** Frees the threads of dropped proxies. Unlike an eviction, that loses no session that is still in use. */
+  #collect({ deadline, signal }: { deadline: number; signal: AbortSignal }): Promise<void> {
+    this.#isCollectionDue = false
+    for (const each of this.#queues.keys()) if (each.isIdle) this.#checked.add(each)
+    return promptCollection(deadline, signal)
   }
 
   /** Closes some idle connections to a full daemon. Returns false if none may be closed. */

@@ -22,8 +22,9 @@ const throwWith = (fields: object) => (): void => {
 }
 
 describe('the exceptions to documented rules:', () => {
-  const serve = useServe()
-  const { daemon: start, context, also } = useFixtures()
+  const fixtures = useFixtures()
+  const serve = useServe(fixtures)
+  const { daemon: start, context, also } = fixtures
   const startNameserver = async () => also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' })).address
 
   it('a plain object cannot expose a reserved name', () => {

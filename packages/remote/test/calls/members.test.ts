@@ -23,8 +23,9 @@ async function checkMembers(proxy: Bank): Promise<void> {
 }
 
 describe('a proxy tells attributes from methods', () => {
-  const serve = useServe()
-  const { daemon: start, context, also } = useFixtures()
+  const fixtures = useFixtures()
+  const serve = useServe(fixtures)
+  const { daemon: start, context, also } = fixtures
 
   it('of an interface, even if the interface is provided after the client has connected', async () => {
     const { proxy, com, daemon } = await serve(bank)
@@ -63,7 +64,7 @@ describe('a proxy tells attributes from methods', () => {
     const { proxy } = await serve(bank)
     assert.deepEqual(Object.keys(proxy.total), ['then', 'catch', 'finally'])
     assert.deepEqual(await Object.assign({}, proxy.me), me)
-    assert.equal(typeof (await Promise.resolve(promisify(proxy.total))), 'function')
+    assert.equal(typeof (await Promise.resolve(promisify(proxy.total as () => unknown))), 'function')
     assert.equal(await Object.freeze(proxy.total)(), 1)
     assert.equal(Object.keys(proxy.total).length, 3)
   })

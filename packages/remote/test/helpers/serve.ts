@@ -9,8 +9,10 @@ export interface Served<T> {
 }
 
 /** Returns a function that serves an object until the end of the current test of the calling suite. */
-export function useServe(): <T extends object>(object: T, options?: ContextOptions) => Promise<Served<T>> {
-  const { daemon: start, context } = useFixtures()
+export function useServe(
+  fixtures: ReturnType<typeof useFixtures> = useFixtures(),
+): <T extends object>(object: T, options?: ContextOptions) => Promise<Served<T>> {
+  const { daemon: start, context } = fixtures
   return async <T extends object>(object: T, options?: ContextOptions) => {
     const [daemon, com] = [await start(), context(options)]
     daemon.provide('com.foo.it', object)

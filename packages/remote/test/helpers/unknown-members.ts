@@ -11,7 +11,7 @@ await using com = new Context()
 const bank = com.connect<{ me: object; total: () => number }>('inproc://absent', 'com.foo.bank')
 
 bank.total.bind(null)
-promisify(bank.total)
+promisify(bank.total as () => unknown)
 AsyncResource.bind(bank.total)
 await setImmediate()
 console.log(JSON.stringify(warnings))

@@ -8,15 +8,19 @@ import { findCaller } from './failures.ts'
 import { type AgentApi, type AgentResult, readCaller } from './messages.ts'
 import { Route } from './route.ts'
 
-/** The first version of agents that restores a caller's state, or reports its loss. */
+/** The first API version in which an agent restores a client's session state, or reports its loss. */
 const CALLER_VERSION = 3
 
 /**
- * Calls a method of the agent. The request is repeated with the next agent if nothing has reached the device.
+ * A function that calls a method of an agent. If the agent is unavailable and nothing has reached the device,
+ * the function is called again with the next agent.
  */
 export type Request<T> = (agent: Remote<AgentApi>, caller: Caller) => PromiseLike<AgentResult<T>>
 
-/** A client's side of one device: the order of its calls, and the state of the session that it relies on. */
+/**
+ * Sends a client's calls for one device to its agent in order, and keeps the client's copy of the session
+ * state, such as the mode and the working directory.
+ */
 export class AgentLink {
   mode: string | null = null
   reached: string | null = null
@@ -34,8 +38,8 @@ export class AgentLink {
   }
 
   /**
-   * Runs a call after the earlier ones have finished. The agent's own queue cannot keep their order, because
-   * a call may first open a file, read a secret or look for the agent.
+   * Runs a call after the earlier calls have finished. Without this queue, calls could reach the agent out of
+   * order, because a call may first open a file, read a secret or look for the agent.
    */
   enqueue<T>(call: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     const madeAt = performance.now()
@@ -45,7 +49,10 @@ export class AgentLink {
     }, signal)
   }
 
-  /** Sends a request after checking that the session's state is not lost. Call it from a queued call. */
+  /**
+   * Sends a request after checking that the agent will not ignore this client's session state. Call this
+   * method only from a function that was passed to `enqueue`.
+   */
   send<T>(request: Request<T>, signal?: AbortSignal): Promise<T> {
     return this.sendAfresh(async (agent, caller) => {
       await this.#checkState(agent)
@@ -53,7 +60,7 @@ export class AgentLink {
     }, signal)
   }
 
-  /** Like {@link send}, for a call that starts afresh if the state is lost. */
+  /** Like {@link send}, but without the check, for requests that do not depend on the session state. */
   async sendAfresh<T>(request: Request<T>, signal?: AbortSignal): Promise<T> {
     try {
       const answer = await this.#route.call((agent) => request(agent, this.#caller), this.#madeAt, signal)
@@ -69,7 +76,10 @@ export class AgentLink {
   }
 
   /**
-   * @throws ConnectionLost once, if the device has moved to an agent that would ignore this client's state
+   * Checks that the agent is new enough to restore this client's session state. If the agent is too old,
+   * forgets the state, so that only one call fails.
+   *
+   * @throws ConnectionLost if the client has session state that the agent would ignore
    */
   async #checkState(agent: Remote<AgentApi>): Promise<void> {
     const { state } = this.#caller
@@ -85,7 +95,7 @@ async function isOlderThan(agent: Remote<AgentApi>, version: number): Promise<bo
   try {
     return (await fetchVersion(agent)) < version
   } catch (error) {
-    // The agent's rules may allow only some methods
+    // The agent's access rules deny `version`, so its version is unknown
     if (error instanceof AccessDenied) return false
     throw error
   }

@@ -160,7 +160,8 @@ export class Agent implements AsyncDisposable {
         return { value, mode, reached, warnings, ...(caller && { caller }) }
       } catch (error) {
         for (const each of warnings) emitWarning(name, each)
-        // If the device has moved, the client keeps its own copy of the state for the next agent
+        // If this agent no longer drives the device, send no session state with the error. The client then
+        // keeps its own copy of the state, which it sends to the next agent
         throw serializeError(error, managed?.maySend ? caller : null)
       }
     }

@@ -40,7 +40,10 @@ export interface Devices {
   watch(options?: { signal?: AbortSignal }): AsyncIterable<KnownChange>
 }
 
-/** One object for each context and name, because that object keeps the order of calls and their state. */
+/**
+ * The device proxies of each context, by name. A proxy holds the call queue and the session state, so `get`
+ * must always return the same proxy for a name.
+ */
 const proxiesByContext = new WeakMap<Context, Map<string, Device>>()
 
 /**

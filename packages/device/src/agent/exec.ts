@@ -1,4 +1,5 @@
-// Runs `exec()` through an agent. The client's streams and its signal are callbacks.
+// Runs `exec()` through an agent. The agent reaches the client's streams and abort signal through remote
+// callbacks.
 
 import { Writable } from 'node:stream'
 import { call } from '@czmq/remote'
@@ -14,7 +15,7 @@ import { readVariables, type Variable } from '../exec/variables.ts'
 import { Cancelled } from '../target/errors.ts'
 import { secret } from '../target/secret.ts'
 
-/** The output that an agent buffers for each stream while the client takes the previous part. */
+/** How many bytes of each output stream an agent buffers while the client writes the previous chunk. */
 const OUTPUT_BUFFER_BYTES = 1 << 20
 
 /** A client's request to run a command. */
@@ -24,8 +25,8 @@ export interface SentExec
   /** Called when the command is about to start. Resolves to false if the client has cancelled the call. */
   readonly begin: () => Promise<boolean>
   /**
-   * Resolves if the client cancels the command after `begin`. Cancelling the remote call instead would reject
-   * before the processes have ended.
+   * Resolves if the client cancels the command after `begin`. The client does not cancel the remote call
+   * itself, because that call would then reject before the command's processes have ended.
    */
   readonly cancelled: () => Promise<void>
   /** Resolves to the next piece of the input, or to null at its end. */
@@ -69,8 +70,8 @@ export async function requestExec(
 }
 
 /**
- * Returns the methods, besides `exec`, for which the caller needs permission. The request can do the same as
- * these methods, so a rule that denies one of them would otherwise have no effect.
+ * Returns the methods, besides `exec`, that the client must be allowed to call. This request can do the same
+ * as those methods, so without the check a client could use `exec` to bypass a rule that denies them.
  */
 export function listImpliedMethods({ sudo, read }: SentExec): string[] {
   return ['run', ...(sudo ? ['enter'] : []), ...(read ? ['transfer'] : [])]
@@ -99,7 +100,7 @@ export async function serveExec(
     env: Object.fromEntries(
       env.map((each) => [each.name, 'secret' in each ? secret(String(each.secret)) : each.value]),
     ),
-    // The client knows why its own stream has failed
+    // If reading the input fails, just cancel the command. The client already has the error of its stream
     stdin: read ? readAll(() => call(read, limits)(), abort) : undefined,
     stdout: stdout && createWritable(async (bytes) => call(stdout, limits)(bytes)),
     stderr: stderr && createWritable(async (bytes) => call(stderr, limits)(bytes)),

@@ -86,8 +86,8 @@ export function serializeError(error: unknown, caller: Caller | null = null): un
 }
 
 /**
- * Throws the first warning as an error if the client ignores warnings, as older clients do. This is for
- * calls that return no value, where such a client would otherwise assume success.
+ * Returns `answer`, or throws its first warning as an error if the client is too old to read warnings. It is
+ * used for calls that return no value, which such a client would mistake for a success.
  */
 export function throwUnreadWarning(
   device: string,
@@ -99,7 +99,7 @@ export function throwUnreadWarning(
   throw serializeError(new DeviceError(warning.message, { device, delivered: 'unknown' }))
 }
 
-/** Returns the caller that the agent has sent with an error, or null. */
+/** Returns the client's session state that the agent has attached to an error, or null if there is none. */
 export function findCaller(error: unknown): Caller | null {
   const cause = error instanceof DeviceError ? error.cause : null
   return cause instanceof RemoteError && isErrorDetails(cause.data) ? readCaller(cause.data.caller) : null
@@ -125,8 +125,8 @@ export function deserializeError(cause: unknown, device: string, signal?: AbortS
 }
 
 /**
- * Errors after which it is unknown whether the agent ran the command. An agent that stops cancels its own
- * calls, such as those that read a client's file.
+ * Errors after which it is unknown whether the agent ran the command. `RemotelyCancelled` is included because
+ * an agent that shuts down cancels its calls to the client, such as reads of a file to upload.
  */
 const CONNECTION_ERRORS = [RemotelyCancelled, RemotelyLost, Gone, SessionExpired, TimedOut]
 

@@ -98,8 +98,8 @@ export class ManagedDevice {
   }
 
   /**
-   * Closes the session on behalf of a new caller, so that the other callers keep their copies of the
-   * session's state.
+   * Closes the session. Closing resets the session state of the caller that closes, so a new `Caller` is
+   * used, and the real callers keep their copies of the state.
    */
   #close(): Promise<void> {
     return queueOf(this.device)

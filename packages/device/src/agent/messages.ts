@@ -15,7 +15,8 @@ export const DEVICE_INTERFACE = 'org.czmq.device'
 
 /**
  * The version of {@link AgentApi}. Agents of version 1 have neither `version` nor `confirm`, and ignore
- * `onUnclear`. Agents of version 2 ignore `caller`. Agents of version 3 have neither `exec` nor folder transfers.
+ * `onUnclear`. Agents up to version 2 ignore `caller`. Agents up to version 3 have neither `exec` nor folder
+ * transfers.
  */
 export const API_VERSION = 4
 
@@ -31,9 +32,9 @@ export interface AgentResult<T> {
 }
 
 /**
- * The remote methods of an agent. The first argument is the device's name. The last argument is the state
- * that the client relies on. The client keeps this state, so that another agent can restore it or report its
- * loss. All clients that send no state count as one caller.
+ * The remote methods of an agent. `device` is the device's name, and `caller` holds the session state that
+ * the client relies on. The client stores this state, so that another agent can restore it or report its
+ * loss. All clients that omit `caller` are treated as a single caller.
  */
 export interface AgentApi {
   version(): number
@@ -78,7 +79,7 @@ export interface AgentApi {
   close(device: string, readsWarnings?: boolean, caller?: Caller): Promise<AgentResult<null>>
 }
 
-/** Returns a copy of the caller that a peer has sent, or null if the value is missing or invalid. */
+/** Validates a `Caller` object from a peer. Returns a copy, or null if the value is missing or invalid. */
 export function readCaller(sent: unknown): Caller | null {
   const { epoch, state } = Object(sent)
   return typeof epoch === 'string' && (state === null || isSessionState(state)) ? { epoch, state } : null

@@ -26,12 +26,13 @@ function agentTooOldError(device: string, feature: string): TypeError {
   )
 }
 
-/** The first version of agents that supports unclear replies and `confirm()`. */
+/** The first API version in which an agent supports `onUnclear` and `confirm()`. */
 const VERDICT_VERSION = 2
 
 /**
- * Returns whether an agent has refused a transfer for lack of a file name, as old agents do for a folder. The
- * agent's version is not requested, because its rules may deny that method.
+ * Returns whether an agent has refused a transfer because it names no local file. An agent that is too old
+ * for folder transfers fails in this way. Calling `version` is not an alternative, because the agent's access
+ * rules may deny that method.
  */
 function lacksFileName(error: unknown): boolean {
   return (

@@ -5,10 +5,13 @@ import { printDiagnostic, UsageError } from './ending.ts'
 const SELECTORS = ['-H', '-i', '-f', '-J']
 /** The options that print something and exit. */
 const EXITING = ['-h', '--help', '-V', '--version']
-/** Matches an option or `--`. Commander treats a negative number as a word. */
+/** Matches an option or `--`. Negative numbers do not match, because Commander treats them as arguments. */
 const OPTION = /^-(?!(\d+|\d*\.\d+)(e[+-]?\d+)?$)./s
 
-/** The words of a device's command, and the options by their position. Values of options are omitted. */
+/**
+ * A command line, split into the words of the device's command, the options between those words, and the
+ * options after the last word. The values of options are omitted.
+ */
 interface Layout {
   readonly words: string[]
   readonly between: string[]
@@ -21,8 +24,9 @@ export function takesCommand({ registeredArguments: [first] }: Command): boolean
 }
 
 /**
- * The root of the command line. Commander accepts options anywhere, and would turn `shutdown -r now` into
- * `shutdown now`. So this class first checks the options of each subcommand that {@link takesCommand}.
+ * The top-level command of czmq-device. Commander accepts options anywhere, and would turn `shutdown -r now`
+ * into `shutdown now`. So if a subcommand sends a command to devices (see {@link takesCommand}), this class
+ * checks the positions of the options before Commander parses them.
  */
 export class RootCommand extends Command {
   override parseOptions(args: string[]): ParseOptionsResult {
@@ -44,7 +48,8 @@ function checkLayout(subcommand: Command, { words, between, after }: Layout): vo
       `czmq-device: warning: not sent as part of the command: ${[...taken].join(', ')}. ${advice}`,
     )
   if (!after.includes('-r')) return
-  // Without a template, -r would fail after sending, and probably belongs to the command, as in `shutdown -r`
+  // A trailing -r means --rows, which needs a template. If there is no template, -r probably belongs to the
+  // device's command, as in `shutdown -r`, so fail before anything is sent
   subcommand.hook('preAction', async () => {
     const { hasTemplateFor } = await import('../textfsm/folder.ts')
     if (subcommand.getOptionValue('template') !== undefined || hasTemplateFor(words.join(' '))) return
@@ -54,7 +59,10 @@ function checkLayout(subcommand: Command, { words, between, after }: Layout): vo
   })
 }
 
-/** The advice uses a fixed example, because the user's command line may contain a password. */
+/**
+ * Returns advice on where to put options. It shows a fixed example, because the user's own command line may
+ * contain a password.
+ */
 function formatAdvice(name: string): string {
   return `Put the options of czmq-device first or last, and quote a command that has its own options, or put it after --:
   czmq-device ${name} 'ls -l /tmp' --host web1

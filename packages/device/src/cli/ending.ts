@@ -42,7 +42,10 @@ export function isOnlyReaderGone(): boolean {
   return signalExitCode === 0 && outputError?.code === 'EPIPE'
 }
 
-/** Treats a closed pipe as a failure, like any other error of stdout. For commands that are not read-only. */
+/**
+ * Makes the process fail if the reader of stdout closes the pipe, which is ignored by default. Commands that
+ * may change a device call this function, because their results must not be lost unnoticed.
+ */
 export function requireOutput(): void {
   isOutputRequired = true
 }
@@ -58,7 +61,10 @@ export function installSignalHandlers(): void {
   process.stderr.on('error', () => {})
 }
 
-/** Makes stdout fail if a file takes only a part of a write, as on a full disk. Node.js ignores that. */
+/**
+ * If stdout is a file, makes each write either complete or fail. By default, Node.js ignores a partial write,
+ * which happens on a full disk.
+ */
 function completeFileWrites(): void {
   if (!fstatSync(1).isFile()) return
   process.stdout._write = (chunk: Buffer, _, done) => {
@@ -121,7 +127,7 @@ function describeError(error: unknown): string {
 export async function flushAndExit(): Promise<never> {
   const { stdout } = process
   if (stdout.writableLength > 0) await new Promise<void>((resolve) => void stdout.write('', () => resolve()))
-  // An error is emitted a moment after its write
+  // A failed write emits its error asynchronously, so wait for that event before checking `outputError`
   await new Promise(setImmediate)
   if (outputError !== null && (isOutputRequired || outputError.code !== 'EPIPE')) {
     printDiagnostic(`czmq-device: the output is incomplete, because stdout failed: ${outputError.message}`)

@@ -60,7 +60,10 @@ function readVariable(text: string): [string, string | Secret] {
   return [name, value ?? secret.env(name)]
 }
 
-/** Resolves to a function that returns the whole input, for each of `count` hosts. */
+/**
+ * Resolves to a function that is called once for each of `count` hosts, and returns the whole input. A pipe
+ * can be read only once, so its data is buffered if there are several hosts.
+ */
 async function prepareInput(file: string, count: number): Promise<() => Readable | Buffer> {
   const status =
     file === '-'
@@ -98,7 +101,7 @@ function createTextStream(target: Writable, { encoding }: ExecFlags): Writable {
 
 function toResult(outcome: Outcome<Reply>): Result {
   const { device, value, error } = outcome
-  // The message says whether the processes have ended
+  // Print the message of a cancelled command, because it states whether the command's processes have ended
   if (error instanceof Cancelled && error.delivered !== false) printDiagnostic(`${device}: ${error.message}`)
   if (error) return toFailedResult(device, error)
   const { stdout, stderr = '', ok, status, duration } = value

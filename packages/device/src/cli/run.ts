@@ -31,13 +31,14 @@ export async function run(words: readonly string[], flags: OutputFlags & AnswerF
 
 interface WorkOptions extends Pick<OutputFlags, 'limit' | 'json'> {
   /**
-   * The work's effect on the devices. It decides when a reader such as `head` may close the pipe: never
-   * (`changes`, the default), after all devices have finished (`unknown`), or at any time (`reads`).
+   * The work's effect on the devices. It determines whether the process fails if a reader such as `head`
+   * closes stdout early. With `changes`, the default, the process always fails. With `unknown`, it fails only
+   * if a device had not finished. With `reads`, it does not fail.
    */
   effect?: 'changes' | 'unknown' | 'reads'
   /** Whether the work makes all its device calls before its first `await`. */
   isImmediate?: boolean
-  /** Whether the work prints by itself, so that there must be no progress line. */
+  /** Whether the work prints output while it runs. If so, no progress line is shown. */
   isLive?: boolean
   /** Returns extra text for the progress line. */
   detail?: () => string

@@ -1,4 +1,4 @@
-/** Resolves to whether a promise settles within `ms`. The process stays alive until then, and no longer. */
+/** Resolves to whether a promise settles within `ms`. Keeps the process alive only while it waits. */
 export function settlesWithin(promise: Promise<unknown>, ms: number): Promise<boolean> {
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, ms, false)
@@ -10,7 +10,7 @@ export function settlesWithin(promise: Promise<unknown>, ms: number): Promise<bo
   })
 }
 
-/** Settles as a promise does, but rejects with the result of `cancelled` as soon as the signal is aborted. */
+/** Waits for `promise`, but rejects with the result of `cancelled` as soon as the signal is aborted. */
 export function unlessAborted<T>(
   promise: Promise<T>,
   signal: AbortSignal,
@@ -31,8 +31,8 @@ function dispatchAbort(this: AbortSignal): void {
 }
 
 /**
- * Calls `listener` when a signal is aborted, and returns a function that removes `listener`. Only one event
- * listener is added to each signal, because Node.js warns at more than ten.
+ * Calls `listener` when a signal is aborted, and returns a function that removes `listener`. All callbacks
+ * for a signal share one event listener, because Node.js warns if a signal has more than ten.
  */
 export function onAbort(signal: AbortSignal, listener: () => void): () => void {
   const listeners = abortListeners.get(signal) ?? new Set()

@@ -21,9 +21,10 @@ export interface Configuration {
    */
   session?: string
   /**
-   * Locks a candidate that all users share, until the session leaves the mode `config`. `command` is sent
-   * instead of the driver's command for entering that mode, and must begin with it. If the reply matches
-   * `taken`, no line is sent. After any other refusal, the lines are sent without the lock, with a warning.
+   * How to lock a candidate configuration that all users share. The lock lasts until the session leaves the
+   * mode `config`. `command` replaces the driver's usual command for entering that mode, and must begin with
+   * the usual command. If the reply matches `taken`, no configuration line is sent. After any other refusal,
+   * the lines are sent without the lock, and a warning is emitted.
    */
   lock?: { command: string; taken: RegExp }
   /**

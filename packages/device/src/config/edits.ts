@@ -9,7 +9,7 @@ export interface Edit {
   readonly text?: readonly string[]
   /** The edits inside the block, if the command enters one. */
   readonly inside?: readonly Edit[]
-  /** Set if the next edit must follow at once. */
+  /** Set if this edit must stay directly before the next edit when edits are reordered. */
   readonly isPinned?: true
 }
 

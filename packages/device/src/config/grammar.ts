@@ -32,10 +32,11 @@ export interface Grammar {
    */
   resets?: readonly { readonly line: RegExp; readonly lost: RegExp }[]
   /**
-   * After a command that matches `command`, the wanted lines that match `lost` are sent again. They are looked
-   * for in the command's block and the blocks inside it, or with `isGlobal` everywhere. If the patterns have a
-   * capture group, the text that `command` captures must equal the text that `lost` captures, or name the line's
-   * parent (see `owners`).
+   * Commands that make the device drop or change other lines. After a command that matches `command`, the
+   * wanted lines that match `lost` are sent again. This applies to lines in the command's block and its
+   * nested blocks or, if `isGlobal` is set, in the whole configuration. If the patterns have a capture group,
+   * both must capture the same name, or `command` must capture the parent (see `owners`) of the object that
+   * `lost` captures.
    */
   sideEffects?: readonly { readonly command: RegExp; readonly lost: RegExp; readonly isGlobal?: true }[]
   /**
@@ -43,8 +44,9 @@ export interface Grammar {
    */
   single?: readonly RegExp[]
   /**
-   * Settings in `single` that keep their options if the new line is only the matched text. To drop the
-   * options, the setting is negated directly before the new line.
+   * Settings in `single` whose old options stay on the device if the new line has no options, that is, if it
+   * consists of the matched text only. To remove the old options, the setting is negated directly before the
+   * new line is sent.
    */
   keepsOptions?: readonly RegExp[]
   /**
@@ -54,8 +56,9 @@ export interface Grammar {
   short?: readonly RegExp[]
   /**
    * Lines that create an object, such as a BGP neighbour. The first capture group is the text that identifies
-   * the object. Removing the object removes all lines that begin with that text, also after `negate`. An
-   * optional second group names a parent, such as a peer group, whose removal also removes the object.
+   * the object. Removing the object removes all lines that begin with that text, and their negated forms. An
+   * optional second capture group names a parent, such as a peer group, whose removal also removes the
+   * object.
    */
   owners?: readonly RegExp[]
   /**
@@ -64,7 +67,7 @@ export interface Grammar {
    * last.
    */
   definitions?: readonly RegExp[]
-  /** Blocks that other blocks may refer to. They are removed after the lines inside other blocks. */
+  /** Blocks that lines in other blocks may refer to. Such a block is removed only after those lines. */
   removedLast?: readonly RegExp[]
   /**
    * Blocks in which the order of lines matters, such as access lists. New lines are appended, unless all

@@ -44,7 +44,7 @@ function restore(statements: Statements, outer: Scope): Edit[] {
     if (children.length > 0)
       return wrapInBlock(statement, restore(children, { ...scope, paths: [...paths, `${path}\n${line}`] }))
     if (!log.isLost(line, scope)) return []
-    // This line may have side effects of its own
+    // Record the resent line too, because it may have side effects on later lines
     log.add(line, path)
     return [{ line: written, statement }]
   })
@@ -73,7 +73,7 @@ class CommandLog {
     }
   }
 
-  /** Returns whether a side effect has hit the line since it was last sent. */
+  /** Returns whether a command that drops or changes `line` was recorded after `line` was last sent. */
   isLost(line: string, { paths, parents }: Scope): boolean {
     const sentAt = this.#commands.get(`${paths.at(-1)}\n${line}`) ?? 0
     return this.#rules.some(({ lost }, index) => {

@@ -75,7 +75,10 @@ export interface DriverData {
   checks?: readonly Check[]
   /** Commands that change the prompt, or start a program with its own prompt. */
   relearn?: readonly RegExp[]
-  /** Commands outside a shell whose question `Password:` is answered with `secrets.su`. */
+  /**
+   * Commands that switch the user on a command line other than a Unix shell. If such a command asks
+   * `Password:`, `secrets.su` is sent.
+   */
   suCommands?: readonly RegExp[]
   /** Unsolicited log lines, which the device may print even after a prompt. */
   logs?: readonly RegExp[]

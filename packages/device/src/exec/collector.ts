@@ -11,7 +11,7 @@ export class Collector {
   /** The bytes of an incomplete character at the end of each stream. */
   readonly #partialBytes: Record<OutputName, Buffer> = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) }
 
-  /** @param limit the maximum characters of both streams together */
+  /** @param limit the maximum number of characters in stdout and stderr together */
   constructor(encoding: Encoding, limit: number) {
     this.#encoding = encoding
     this.#limit = Math.min(limit, constants.MAX_STRING_LENGTH - 16)
@@ -19,7 +19,8 @@ export class Collector {
 
   /** @throws OutputTooLarge */
   add(name: OutputName, bytes: Buffer): undefined {
-    // Decoding is slow for bytes that end inside a character, so whole lines are decoded separately
+    // Decoding is slow if a buffer ends inside a character. Split the chunk at its last line break, so that
+    // only the last, partial line can take the slow path
     const end = bytes.lastIndexOf('\n') + 1
     for (const part of [bytes.subarray(0, end), bytes.subarray(end)]) {
       const { text, rest } = this.#encoding.decode(Buffer.concat([this.#partialBytes[name], part]))

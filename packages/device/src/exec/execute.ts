@@ -8,22 +8,26 @@ import { buildKillScript, type ProcessIds } from './scripts.ts'
 import { WrappedCommand } from './wrapped-command.ts'
 
 /**
- * How long a connection may take to react while a command is being stopped. A stalled connection may be the
- * reason that the command timed out.
+ * How long to wait for a response from the host while a command is being stopped. The wait is short, because
+ * the command may have timed out on a stalled connection.
  */
 const REACTION_MS = 3000
 /** The time that the kill script gets in addition to `connectTimeout`. */
 const KILL_SCRIPT_MS = 10_000
 const MAY_RUN = 'The command may still be running'
 
-/** Runs a command at most once. If the job fails, first ends the command's processes. */
+/**
+ * Runs a command at most once. After a timeout, a cancellation or another error, tries to end the command's
+ * processes before rejecting, unless `shell` is false.
+ */
 export function execute(connection: SharedConnection, job: Job): Promise<Completion> {
   if (job.shell !== false) return connection.use((login) => runWrapped(connection, login, job), job)
   if (job.encoding.name !== 'utf-8' && !isAscii(Buffer.from(job.command)))
     throw new InvalidTemplate(
       `If shell is false, the command cannot be sent in ${job.encoding.name}. Use only ASCII`,
     )
-  // A kept login may refuse the channel, and the input cannot be read again for a second attempt
+  // Log in again if there is input. A reused connection may refuse the channel, and the input could not be
+  // read again for a second attempt
   if (job.input !== null) connection.discard()
   return connection.use((login) => runBare(connection, login, job), job)
 }
@@ -53,7 +57,8 @@ async function stop(
   if (program.exit !== null) return status === null ? MAY_RUN : exited
   if (status !== null) return `${exited}. Its background processes may still be running`
   const problem = await killAll()
-  // On a slow link, earlier output delays the end of the channel
+  // Wait for the channel to close, which confirms that the processes have ended. On a slow link, output that
+  // is still in transit can delay the close
   if (problem === null && (await program.within(() => false, KILL_SCRIPT_MS, REACTION_MS)))
     return "The command's processes have been ended"
   connection.discard()
@@ -66,7 +71,7 @@ async function kill(
   processes: ProcessIds,
   stopped: Job,
 ): Promise<string | null> {
-  // `kill -1` would signal all processes of the user
+  // The kill script must not run for session 1, because `kill` takes the group -1 to mean all processes
   if (processes.session <= 1) return 'it is the first process of a container'
   let messages = ''
   const job: Job = {
@@ -112,8 +117,8 @@ async function runBare(connection: SharedConnection, login: Multiplexer, job: Jo
 }
 
 /**
- * Adds the outcome to the error of a command that was sent. `isUnstarted` is false for the result, so the
- * command is not retried.
+ * Returns a copy of a `DeviceError` with `outcome` appended to its message, and any other error unchanged.
+ * `isUnstarted` is false for the copy, so a command that was already sent is not retried.
  */
 function addOutcome(error: unknown, outcome: string): unknown {
   if (!(error instanceof DeviceError)) return error

@@ -4,15 +4,20 @@ import type { OutputName } from '../transport/multiplexer.ts'
 import type { UseOptions } from '../transport/shared-connection.ts'
 import type { Invocation } from './scripts.ts'
 
-/** Everything that is needed to run one command. The reason of `signal` is the error to reject with. */
+/**
+ * Everything that is needed to run one command. If `signal` is aborted, the job rejects with its `reason`.
+ */
 export interface Job extends Invocation, UseOptions {
   readonly encoding: Encoding
-  /** How long in ms the command may be silent. */
+  /** How long in ms the command may run without printing or reading input. */
   readonly timeout: number
-  /** How long in ms each step before the command may take. */
+  /** The timeout in ms for each preparatory step, such as starting the shell or sudo. */
   readonly connectTimeout: number
   readonly input: AsyncIterable<string | Uint8Array> | null
-  /** Takes output. Returns a promise to pause the output, and throws to stop the command. */
+  /**
+   * Receives a chunk of output. If it returns a promise, the output is paused until the promise resolves. If
+   * it throws, the command is stopped.
+   */
   write(name: OutputName, bytes: Buffer): Promise<void> | undefined
   readSudoPassword(): Promise<string>
   /** Hides secrets in a text. */
@@ -21,9 +26,9 @@ export interface Job extends Invocation, UseOptions {
 
 /** The result of a command that has exited. */
 export interface Completion {
-  /** Null only for a bare command on a host that reports no status. */
+  /** The exit status. It is null only if `shell` is false and the host reports no status. */
   readonly status: number | null
-  /** Whether background processes still had the output open. */
+  /** Whether background processes still had stdout or stderr open when reading stopped. */
   readonly isOutputOpen: boolean
 }
 

@@ -1,26 +1,32 @@
 import { randomUUID } from 'node:crypto'
 
-/** A mark is followed by `open`, or by 1000 plus the exit status, and then by a line break. */
+/**
+ * The size of the field after a mark: four characters and a line break. The characters are `open` before the
+ * command's output, and the number 1000 plus the exit status after the output.
+ */
 const FIELD_BYTES = 5
 const MAX_PREAMBLE_BYTES = 256 * 1024
 const EMPTY: Buffer = Buffer.alloc(0)
 
 /**
- * Returns a random mark. It begins with a control character, so that ordinary text is never held back as a
- * possible start of a mark.
+ * Returns a mark: a random string that the host prints before and after a command's output. It begins with a
+ * control character, so that ordinary text is never held back as the possible start of a mark.
  */
 export function createMark(): string {
   return `\x1e${randomUUID()}`
 }
 
-/** Separates one output stream of a command from the marks around it, and from what was printed before. */
+/**
+ * Extracts a command's output from stdout or stderr, by removing the marks and the text before the first
+ * mark.
+ */
 export class MarkedStream {
   /** The last bytes that startup files, sudo and the wrapper have printed before the command began. */
   preamble: Buffer = EMPTY
   hasBegun = false
   /**
-   * The command's exit status, once the command's own output has been forwarded. Background processes may
-   * print more.
+   * The command's exit status, or null until the closing mark arrives. By then, all of the command's own
+   * output has been forwarded, but background processes may print more.
    */
   status: number | null = null
   readonly #mark: Buffer
@@ -58,7 +64,9 @@ export class MarkedStream {
     this.#held = EMPTY
   }
 
-  /** Returns the index of a mark, or of a partial mark at the end, or else the length. */
+  /**
+   * Returns the index of a mark, or of a partial mark at the end. Returns `bytes.length` if there is neither.
+   */
   #findMark(bytes: Buffer): number {
     if (this.status !== null) return bytes.length
     const whole = bytes.indexOf(this.#mark)

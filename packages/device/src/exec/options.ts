@@ -15,21 +15,25 @@ export interface ExecOptions {
   stdout?: NodeJS.WritableStream | undefined
   /** Like `stdout`, for stderr. */
   stderr?: NodeJS.WritableStream | undefined
-  /** The folder to run in, as literal text. A relative path starts at the folder in which a login begins. */
+  /**
+   * The working directory. `~` and variables are not expanded. A relative path is resolved against the
+   * directory in which a login starts.
+   */
   cwd?: string | undefined
-  /** Additional environment variables, as literal text. They appear in no argument list. */
+  /** Additional environment variables. The values are not expanded, and appear in no process's arguments. */
   env?: Readonly<Record<string, string | Secret>> | undefined
   /**
    * Runs the whole command through sudo, as root or as the named user. If sudo asks for a password,
-   * `secrets.enable` is sent, or else `password`. There is only one attempt.
+   * `secrets.enable` is sent, or `password` if that secret is not set. A rejected password is not retried.
    */
   sudo?: boolean | string | undefined
   /**
-   * The program that runs the command with `-c`; the login shell by default. `false` sends the bare command,
-   * for hosts without `/bin/sh`. That rules out `cwd`, `env` and `sudo`, and the command cannot be stopped.
+   * The program that runs the command with `-c`; the login shell by default. Set it to `false` for hosts
+   * without `/bin/sh`. The command is then sent unchanged and cannot be stopped, and `cwd`, `env` and `sudo`
+   * are not allowed.
    */
   shell?: string | false | undefined
-  /** With `'continue'`, an exit status other than 0 resolves to a reply with `ok: false`, instead of rejecting. */
+  /** With `'continue'`, a non-zero exit status does not reject the call. The reply then has `ok: false`. */
   onError?: 'stop' | 'continue' | undefined
   /**
    * How long in ms the command may run without printing or reading input; the device's `timeout` by default.
@@ -38,7 +42,10 @@ export interface ExecOptions {
   timeout?: number | undefined
   /** Ends the command's processes, after which the call rejects with `Cancelled`. */
   signal?: AbortSignal | undefined
-  /** The maximum characters that the reply collects from both streams; the device's `maxOutput` by default. */
+  /**
+   * The maximum number of characters that the reply collects from stdout and stderr together; the device's
+   * `maxOutput` by default.
+   */
   maxOutput?: number | undefined
 }
 
@@ -79,7 +86,10 @@ export function isData(value: unknown): value is string | Uint8Array {
   return typeof value === 'string' || value instanceof Uint8Array
 }
 
-/** Validates a call before anything is opened. Messages contain no values, which may be confidential. */
+/**
+ * Validates the arguments of `exec()` before anything is opened. Error messages quote neither the command nor
+ * the values of variables, because these may be confidential.
+ */
 export function checkExec(command: unknown, options: ExecOptions): void {
   if (typeof command !== 'string') throw new TypeError(`The command is ${typeof command}, not a string`)
   checkTypes(options)
@@ -92,7 +102,7 @@ export function checkExec(command: unknown, options: ExecOptions): void {
       throw new RangeError(`${name} is ${value}, not a number from 1 to ${2 ** 31 - 1}`)
   if (shell === false && (cwd || sudo || Object.keys(env).length > 0))
     throw new TypeError('cwd, env and sudo need a shell, but shell is false')
-  // ssh would start a login shell, which would run the input
+  // Given an empty command, ssh would start a login shell, which would run stdin as a script
   if (shell === false && command === '') throw new TypeError('The command is empty')
   if (signal?.aborted) throw new Cancelled('The signal was aborted before the command was sent')
 }

@@ -6,11 +6,14 @@ import type { UseOptions } from '../transport/shared-connection.ts'
 
 export interface ProgramOptions extends UseOptions {
   readonly encoding: Encoding
-  /** Takes output. If it throws, the current wait fails. */
+  /** Receives a chunk of output. If it throws, `until` and `within` reject with that error. */
   receive(name: OutputName, bytes: Buffer): void
 }
 
-/** A program on a channel, with flow control. Each wait ends on silence, a failure or the end of the channel. */
+/**
+ * A program that runs on a channel. This class sends its input, applies back-pressure to its output, and
+ * waits for it with timeouts.
+ */
 export class RunningProgram {
   /** How the channel has ended, or null while it is open. */
   exit: Exit | null = null
@@ -65,7 +68,8 @@ export class RunningProgram {
         const timer = setTimeout(() => {
           isSilent = this.#pauseCount === 0
           timer.refresh()
-          // In a busy process, the timer can fire before waiting output has been read
+          // In a busy process, the timer can fire although unread output has arrived. Let the event loop poll
+          // for I/O once more before giving up
           setImmediate(() => isSilent && finish())
         }, silence)
         this.#wake = () => {
@@ -78,20 +82,26 @@ export class RunningProgram {
     return isOver()
   }
 
-  /** Like `until`, but limits the total time. */
+  /** Like `until`, but also gives up at the first event after a total of `ms` has passed. */
   async within(isDone: () => boolean, ms: number, silence: number = ms): Promise<boolean> {
     const deadline = performance.now() + ms
     await this.until(() => isDone() || performance.now() > deadline, silence)
     return isDone() || this.exit !== null
   }
 
-  /** Throws at once if nothing may be sent. Resolves when the channel can take more. */
+  /**
+   * Writes to the program's stdin, and resolves when the channel can take more data. Throws synchronously
+   * after a failure, after `abandon`, or if `guard` throws.
+   */
   send(data: string | Uint8Array): Promise<void> {
     this.#checkSending()
     return this.#channel.write(typeof data === 'string' ? encode(data, this.#options.encoding) : data)
   }
 
-  /** Sends the input in the background. After a failure the input stays open, so that it never looks complete. */
+  /**
+   * Sends all input, and then closes the program's stdin. Errors are reported by `until`, not by this method.
+   * After an error, stdin stays open, so that the program cannot mistake partial input for the whole.
+   */
   async sendInput(input: AsyncIterable<string | Uint8Array> | null): Promise<void> {
     try {
       for await (const piece of input ?? []) {
@@ -126,7 +136,10 @@ export class RunningProgram {
     return this.#isAbandoned
   }
 
-  /** Stops sending, and lets the output flow. Later waits ignore failures and the signal. */
+  /**
+   * Stops sending input, and resumes the output if it is paused. Afterwards, `until` and `within` ignore
+   * failures and the abort signal, so they can be used to wait for the program to exit.
+   */
   abandon(): void {
     this.#isAbandoned = true
     this.#failure = null

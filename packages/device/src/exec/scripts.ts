@@ -15,42 +15,46 @@ export interface Invocation {
 
 /** Identifies the processes of a command on its host. */
 export interface ProcessIds {
-  /** The random word in the arguments of the wrapper. */
+  /** A random ID in the arguments of the wrapper shell, by which the kill script recognises that shell. */
   readonly id: string
-  /** The PID of the first shell, which sshd has made the leader of a session. */
+  /** The PID of the shell that sshd has started. It is also the ID of the command's POSIX session. */
   readonly session: number
-  /** The PID of the shell that waits for the command. Without sudo, it is the first shell. */
+  /** The PID of the wrapper shell, which waits for the command. Without sudo, it equals `session`. */
   readonly wrapper: number
 }
 
 /**
- * Starts a shell that reports its PID, and reads a script from stdin. sh, zsh, fish and csh all accept this
- * line.
+ * Returns a command line that starts a shell, which reports its PID and then reads a script from stdin. The
+ * line is valid in sh, zsh, fish and csh.
  */
 function startShell(id: string): string {
   return `/bin/sh -c 'echo "${id}:$$:$SHELL" >&2; exec /bin/sh -s ${id}'`
 }
 
-/** Returns the command of the channel. It contains nothing that the caller has given. */
+/**
+ * Returns the command for the ssh exec request. It only starts a shell, and contains no text from the user.
+ */
 export function buildRequest(id: string): string {
   return `exec ${startShell(id)}`
 }
 
-/** Returns the line that replaces the first shell with one of another user. */
+/** Returns the line that replaces the running shell with a shell that runs as `user`. */
 export function buildSudoLine(id: string, user: string): string {
   return `exec sudo -H -S -p ${id}:password: -u ${quote(user)} -- ${startShell(id)}\n`
 }
 
 /**
- * Returns the script that runs a command between marks. The braces make the shell read the whole script
- * first, so that a partial script never runs, and the command gets only its own input.
+ * Returns the script that runs a command, and prints a mark before and after its output. The braces make the
+ * shell read the whole script first, so that a partial script never runs, and the command cannot read the
+ * rest of the script as its input.
  */
 export function buildScript(
   { command, cwd, env = [] }: Invocation,
   { mark, shell, isUtf8 }: { mark: string; shell: string; isUtf8: boolean },
 ): string {
   return [
-    // The wrapper survives a `kill 0` of the command, and does not print "Killed"
+    // The trap keeps the wrapper shell alive if the command runs `kill 0`. The wrapper's own stderr is
+    // discarded, so that messages such as "Killed" do not appear in the output
     '{ trap : HUP INT QUIT TERM; exec 3>&2 2>/dev/null; (exec 2>&3 3>&-',
     // The prefix `./` keeps `cd` from searching CDPATH, and from reading a leading `-` as an option
     ...(cwd === undefined ? [] : [`cd ${quote(cwd.startsWith('/') ? cwd : `./${cwd}`)} || exit`]),
@@ -61,17 +65,20 @@ export function buildScript(
     `echo ${mark}open; echo ${mark}open >&2`,
     `exec ${quote(shell)} -c ${quote(command)})`,
     'status=$? tries=60',
-    // A write fails if the pipe is full, and the command has left it in non-blocking mode
+    // Retry writing the closing mark. The write fails if the command has left a full pipe in non-blocking
+    // mode
     `for fd in 3 1; do until echo ${mark}$((1000 + status)) >&$fd || [ $((tries -= 1)) -le 0 ]; do sleep 1; done; done`,
     'exit $status; }\n',
   ].join('\n')
 }
 
 /**
- * Returns a script that ends the members of a command's session and their descendants: with SIGTERM, and after
- * two seconds with SIGKILL. It exits with 0 once none is left. It first checks the wrapper's arguments,
- * because a second login may have reached another machine of the same name. PIDs are taken from the paths in
- * /proc, because the name of a process may contain anything.
+ * Returns a script that ends the processes in a command's POSIX session and their descendants, first with
+ * SIGTERM, and after two seconds with SIGKILL. The script exits with 0 once no process is left.
+ *
+ * The script first looks for `id` in the wrapper's arguments, because a second login may have reached another
+ * machine of the same name. It takes PIDs from the paths in /proc, not from the contents of the files, which
+ * include process names with arbitrary characters.
  */
 export function buildKillScript({ id, session, wrapper }: ProcessIds): string {
   return String.raw`

@@ -6,18 +6,27 @@ import { type ExecOptions, isData } from './options.ts'
 
 /** Input is sent in pieces of at most this length, each of which restarts the timeout. */
 const MAX_PIECE_LENGTH = 256 * 1024
-/** A second reader of a stream would silently get a part of the input, or none. */
+/**
+ * The streams that have been passed as `stdin`. Reusing a stream is refused, because the second call would
+ * silently get only a part of the input, or nothing.
+ */
 const usedInputs = new WeakSet<object>()
 
 /** Receives output. If a promise is returned, wait for it before writing more. */
 export type OutputSink = (bytes: Uint8Array) => Promise<void> | undefined
 
-/** The streams and the signal of one call. They are watched from the start, even while the call is queued. */
+/**
+ * The streams and the abort signal of one `exec()` call. Listeners are attached at once, so that a stream
+ * error or an abort is noticed even while the call is queued.
+ */
 export class CallStreams {
   readonly input: AsyncGenerator<string | Uint8Array, void> | null
   readonly sinks: Partial<Record<OutputName, OutputSink>> = {}
   readonly #controller = new AbortController()
-  /** Aborted by the caller's signal, or if a stream fails. Its reason is the error for the call. */
+  /**
+   * Aborted if the caller's signal is aborted or a stream fails. The call rejects with this signal's
+   * `reason`.
+   */
   readonly signal: AbortSignal = this.#controller.signal
   readonly #lastWrites = new Map<OutputName, Promise<void>>()
   readonly #cleanups: (() => void)[] = []
@@ -64,14 +73,14 @@ export class CallStreams {
 
   #createSink(name: OutputName, stream: NodeJS.WritableStream): OutputSink {
     const fail = (cause: unknown) => this.#fail(name, cause || 'it is closed')
-    // Many calls may share a stream, such as process.stdout
+    // Many calls may share a stream such as process.stdout, so raise its listener limit to avoid a warning
     const allowListeners = (count: number) =>
       stream.getMaxListeners() > 0 && stream.setMaxListeners(stream.getMaxListeners() + count)
     if (stream.writable === false) fail(null)
     allowListeners(1)
     stream.on('error', fail).on('close', fail)
     this.#cleanups.push(() => {
-      // A stream whose write has failed may not have emitted its error yet
+      // Leave the listeners on a stream that is no longer writable, because it may still emit an error
       if (stream.writable === false) return
       stream.off('error', fail).off('close', fail)
       allowListeners(-1)

@@ -2,10 +2,15 @@ import { escapeRegExp } from '../common/text.ts'
 import { readSecretLines } from '../target/secret.ts'
 import { checkVariable, type ExecOptions } from './options.ts'
 
-/** A longer secret is matched only in parts, because the size of a regular expression is limited. */
+/**
+ * The maximum length of a secret that is matched as a whole. Longer secrets are matched only in parts,
+ * because the size of a regular expression is limited.
+ */
 const MAX_WHOLE_LENGTH = 1024
 
-/** A variable with its text. The text of a secret is in `secret`, a field that the logs of an agent redact. */
+/**
+ * An environment variable. A secret value is stored in `secret`, because an agent's logs redact that field.
+ */
 export type Variable =
   | { readonly name: string; readonly value: string }
   | { readonly name: string; readonly secret: string }
@@ -23,8 +28,8 @@ export function readVariables(env: ExecOptions['env']): Promise<Variable[]> {
 }
 
 /**
- * Hides the secrets among the variables in a text. A key or a long token is also hidden in parts, because
- * programs print single lines, or only the beginning.
+ * Replaces the values of secret variables in `text` with `<secret>`. Parts of a long value are replaced too,
+ * because a program may print only one line of a key, or only the beginning of a token.
  */
 export function hideVariables(text: string, variables: readonly Variable[]): string {
   const secrets = variables.flatMap((each) => ('secret' in each && each.secret !== '' ? [each.secret] : []))
@@ -34,7 +39,7 @@ export function hideVariables(text: string, variables: readonly Variable[]): str
     ...forms.flatMap((each) => each.match(/.{4,32}(?=.{4}|$)/gm) ?? [each]),
   ]
   if (parts.length === 0) return text
-  // The first matching alternative wins
+  // Put longer strings first, because a regular expression uses the first alternative that matches
   const pattern = parts
     .sort((one, other) => other.length - one.length)
     .map(escapeRegExp)

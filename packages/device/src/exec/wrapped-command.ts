@@ -19,8 +19,8 @@ import { buildRequest, buildScript, buildSudoLine, type ProcessIds } from './scr
  */
 const [BACKGROUND_SILENCE_MS, BACKGROUND_TOTAL_MS] = [1000, 10_000]
 /**
- * How long in ms to hold back bytes that look like the start of a mark. The wait is limited because they may
- * be ordinary output, and the command may be waiting for a reply to it.
+ * How long in ms to hold back bytes that look like the start of a mark. The wait is limited because the bytes
+ * may be ordinary output, which the caller must see before it sends the command more input.
  */
 const HOLD_MS = 500
 const NO_SHELL_ADVICE = 'For a router, Windows or a forced command, set shell to false, or use run()'
@@ -38,10 +38,13 @@ interface Greeting {
 /** Runs one command inside a wrapper, a `/bin/sh` that reads its script from the channel. */
 export class WrappedCommand {
   readonly program: RunningProgram
-  /** The processes, if the command may have started. */
+  /** The IDs needed to kill the command, or null if the command has certainly not started. */
   processes: ProcessIds | null = null
   readonly #job: Job
-  /** Unlike the mark, the ID is visible in argument lists, and may therefore be part of the output. */
+  /**
+   * Identifies the wrapper shell. The ID cannot also serve as the mark, because it is visible in argument
+   * lists, so a command such as `ps` may print it.
+   */
   readonly #id = randomUUID()
   readonly #mark = createMark()
   readonly #stdout = this.#createStream('stdout')
@@ -147,7 +150,8 @@ export class WrappedCommand {
         throw silenceError(this.#job)
       if (!(await this.program.until(() => !mayBeBlocked(), HOLD_MS))) this.#stdout.flush()
     }
-    // The channel's own exit status is no substitute, because it can arrive before the last output
+    // Require the closing marks of both streams. The channel's own exit status does not prove that the output
+    // is complete, because that status can arrive before the last output
     if (!isComplete() || this.status === null) throw this.#lostError()
     return this.status
   }

@@ -43,8 +43,8 @@ export type Work<T> = (device: Device, entry: Entry, signal: AbortSignal) => Pro
 const immediateWork = new WeakSet<Work<unknown>>()
 
 /**
- * Declares that a function makes all its device calls before its first `await`, which makes it cheaper to
- * run.
+ * Declares that a function makes all its device calls before its first `await`. Such a function is run
+ * without `AsyncLocalStorage`, which slows down all promises before Node.js 24.
  */
 export function markImmediate<T>(work: Work<T>): Work<T> {
   immediateWork.add(work)

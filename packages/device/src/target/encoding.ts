@@ -41,7 +41,8 @@ export class Encoding {
 
   constructor(name: string) {
     this.name = name
-    // UTF-8 does not use this decoder. With `ignoreBOM`, Node.js 20 would drop a leading "ÿ" in Latin-1
+    // Do not set `ignoreBOM`, with which Node.js 20 drops a leading "ÿ" in Latin-1. Only UTF-8 would need
+    // that option, and complete UTF-8 text is decoded without this decoder
     this.#decoder = new TextDecoder(name)
   }
 

@@ -1,10 +1,17 @@
-// Without a locale, programs on a host replace the non-ASCII characters of file names. Forwarding this machine's
-// locale could translate the questions that rules match, so only the character set is chosen.
+// Without a locale, programs on a host print placeholders for the non-ASCII characters of file names. This
+// machine's locale is not forwarded, because the drivers' rules would not match translated prompts. So only
+// `LC_CTYPE`, the character set, is set on the host.
 
-/** Where systems keep the locale C.UTF-8. Programs warn of a locale that is not installed. */
+/**
+ * The folders in which systems keep the locale C.UTF-8. The locale is set only if one of these folders
+ * exists, because programs print warnings about a missing locale.
+ */
 const LOCALE_FOLDERS = ['/usr/lib/locale/C.utf8', '/usr/lib/locale/C.UTF-8', '/usr/share/locale/C.UTF-8']
 const IS_INSTALLED = `test -d ${LOCALE_FOLDERS.join(' -o -d ')}`
-/** fish exports this as LC_CTYPE if it finds no locale, even if this locale is not installed. */
+/**
+ * The value that fish exports as `LC_CTYPE` if no locale is set. That locale may not be installed, so the
+ * value is treated like an unset variable.
+ */
 const FISH_FALLBACK = 'en_US.UTF-8'
 
 /** For each kind of shell, the command that sets `LC_CTYPE` to C.UTF-8 unless the host has set a locale. */

@@ -18,7 +18,10 @@ export function checkNames(what: string, given: object, known: readonly string[]
   }
 }
 
-/** Returns a copy of `given` in which a misspelling of `meant` has the right name, and warns about it. */
+/**
+ * If a key of `given` is a misspelling of `meant`, emits a warning and returns a copy with that key renamed.
+ * Returns `given` itself if there is no such key.
+ */
 export function correctName<T extends object>(what: string, given: T, meant: keyof T & string): T {
   const name = findMisspelling(given, meant)
   if (name === undefined) return given
@@ -28,7 +31,10 @@ export function correctName<T extends object>(what: string, given: T, meant: key
   return corrected
 }
 
-/** Returns a key that differs from `meant` only in letter case, `_` or `-`. Keys with falsy values are ignored. */
+/**
+ * Returns a key that differs from `meant` only in letter case, `_` or `-`. Keys with falsy values are
+ * ignored.
+ */
 export function findMisspelling(given: object, meant: string): string | undefined {
   return Object.keys(given).find(
     (name) => name !== meant && foldName(name) === foldName(meant) && Reflect.get(given, name),

@@ -142,8 +142,8 @@ export function parseDestination(target: Target): Destination {
   const address = parseUrl(url)
   const own = address.password === null ? password : secret(address.password)
   const all = Object.assign(address.user === null ? {} : { user: secret(address.user) }, secrets)
-  // Avoid a spread: up to Node.js 20, each object that begins with a spread and gains a key has its own
-  // hidden class
+  // `Object.assign` saves memory here. Up to Node.js 20, V8 creates a separate hidden class for each object
+  // that begins with a spread and then gains a key
   return Object.assign(options, {
     address: { ...address, password: null },
     driver: driver ?? address.driver ?? 'common',
@@ -153,8 +153,9 @@ export function parseDestination(target: Target): Destination {
 }
 
 /**
- * Corrects the fields that restrict host keys, because ignoring a misspelt one would weaken the check. A
- * misspelt field never replaces a stricter one.
+ * Corrects misspellings of `hostKey` and `knownHosts`, because ignoring these fields would weaken the host
+ * key check. A misspelt `hostKey` is used only if it makes the check stricter, and a misspelt `knownHosts`
+ * only if the correctly spelt field is missing.
  */
 function correctHostKeyFields(place: Place): Place {
   const strictness = (policy: unknown = 'new'): number => (policy === 'new' ? 0 : policy === 'known' ? 1 : 2)

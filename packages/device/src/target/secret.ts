@@ -75,7 +75,7 @@ export async function readSecret(wanted: Secret, what: string): Promise<string> 
   return text
 }
 
-/** Like {@link readSecret}, for a secret that is not typed, and may therefore have several lines. */
+/** Like {@link readSecret}, but allows line breaks. Use it for secrets that are not entered at a prompt. */
 export async function readSecretLines(wanted: Secret, what: string): Promise<string> {
   const source = sources.get(wanted)
   if (source === undefined)

@@ -58,13 +58,14 @@ export class TemplateIndex {
     return []
   }
 
-  /** Returns whether a line of any platform matches a command. */
+  /** Returns whether any line of the index matches a command, regardless of the platform. */
   hasCommand(command: string): boolean {
     return this.#entries.some((entry) => {
       try {
         return this.#matches(entry, { command: normalise(command) }, true)
       } catch {
-        // The invalid line may belong to another platform. If not, `find` reports it
+        // Count an invalid line as a match instead of throwing, because the line may be for another platform.
+        // If it is for the device's platform, `find` reports the error later
         return true
       }
     })

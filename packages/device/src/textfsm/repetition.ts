@@ -1,4 +1,7 @@
-/** A repeated group, as in `(?:(a)|b)+`. The whole repetition is captured as `$0`, `$1`, …. */
+/**
+ * The pattern for one iteration of a repeated group, such as `(?:(a)|b)` in `(?:(a)|b)+`. The enclosing
+ * expression captures the text of all iterations in a group named `$0`, `$1` and so on.
+ */
 export type Repetition = RegExp
 
 /**

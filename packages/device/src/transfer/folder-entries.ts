@@ -4,10 +4,16 @@ const MAX_ENTRIES = 250_000
 const MAX_PATH_BYTES = 4096
 /** The number of files that are copied at a time, which hides the latency of their requests. */
 const CONCURRENCY = 32
-/** Matches a name that Windows takes for a path, a stream or a device, or that it shortens. */
+/**
+ * Matches a name that is unsafe on Windows: a path, an alternate data stream, a device such as `NUL`, or a
+ * name with a trailing dot or space, which Windows removes.
+ */
 const WINDOWS_SPECIAL = /[\\:]|[. ]$|^(con(in\$|out\$)?|prn|aux|nul|com\d|lpt\d) *(\.|$)/i
 
-/** A member of a folder, at any depth. In a list, the folder itself is first, and parents precede children. */
+/**
+ * A file, folder or link at any depth in the copied folder. A list of entries starts with the copied folder
+ * itself, and parents precede their children.
+ */
 export interface FolderEntry {
   /** The path relative to the folder, with `/` as the separator. Empty for the folder itself. */
   readonly path: string
@@ -15,7 +21,7 @@ export interface FolderEntry {
   readonly size: number
   /** The permission bits. */
   readonly mode: number
-  /** The text of a symbolic link. */
+  /** The target of a symbolic link, as `readlink` returns it. */
   readonly target?: string
 }
 
@@ -26,7 +32,7 @@ export interface FolderSource {
   read(index: number, position: number, length: number): Promise<Uint8Array>
 }
 
-/** Receives the next bytes of the downloaded file that has this index among the entries. */
+/** Receives the next bytes of a downloaded file. `index` is the file's position in the list of entries. */
 export type FolderSink = (index: number, bytes: Uint8Array) => Promise<void>
 
 /** The local end of a folder's transfer. */
@@ -61,7 +67,11 @@ export async function walkFolder(
   return entries
 }
 
-/** @throws TransferFailed unless each path is unique, and is a plain name in a folder that precedes it */
+/**
+ * Checks that each path is unique, ends in a safe name, and is listed after its parent folder.
+ *
+ * @throws TransferFailed if an entry is invalid
+ */
 export function checkEntries([root, ...members]: readonly FolderEntry[]): void {
   if (root?.path !== '' || root.kind !== 'folder') throw invalidNameError(root?.path ?? '')
   const kinds = new Map<string, string>()
@@ -96,7 +106,8 @@ export function staysInside({ path, target = '' }: FolderEntry): boolean {
 
 /**
  * Runs `work` for several items at a time. After a failure, starts no more items, and rejects when the
- * running items have ended. `work` can call `checkOthers` to stop early after a failure.
+ * running items have ended. To stop early, `work` can call `checkOthers`, which throws if another item has
+ * failed.
  */
 export async function forEachConcurrently<T>(
   items: readonly T[],

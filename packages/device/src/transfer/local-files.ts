@@ -80,7 +80,7 @@ export async function withFileSink<T>(
   }
 }
 
-/** Gives a file the mode of another, and its owner and group as far as this process may set them. */
+/** Applies the mode from a `Stats` object to a file, and also the owner and group if that is permitted. */
 export async function copyPermissions({ mode, uid, gid }: Stats, file: FileHandle): Promise<void> {
   // Set the group first, so that the mode never grants access to the wrong group
   await file.chown(-1, gid).catch(() => {})

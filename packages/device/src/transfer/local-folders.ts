@@ -99,7 +99,7 @@ export class FolderDownload {
   }
 
   #stagedPath(index: number): string {
-    // An agent could send something other than a number
+    // `index` may come from an agent. Convert it to a number, so that it cannot lead outside the folder
     return join(this.#temporary, String(Number(index)))
   }
 
@@ -130,7 +130,8 @@ export class FolderDownload {
       await forEachConcurrently(entries.slice(1).filter(isCopied), async (each) =>
         old.set(each.path, await this.#findOld(each)),
       )
-    // Create all folders first. Renaming cannot replace a folder, so no link can become part of a later path
+    // Create all folders before any link. `rename` cannot replace a folder with a link, so no later file can
+    // be written through a downloaded link
     for (const { path, kind, mode } of entries.slice(1))
       if (kind === 'folder' && !old.get(path))
         await mkdir(join(this.#root, path), (mode & 0o755) | 0o700).catch(this.#fail(path))
@@ -143,8 +144,8 @@ export class FolderDownload {
   }
 
   /**
-   * Resolves to the status of the file or folder that an entry will replace. A link to a folder does not
-   * count as a folder, because it may lead anywhere.
+   * Resolves to the `Stats` of the existing local file at an entry's path, or to null. Throws if a folder
+   * would replace a file, or the reverse. A link to a folder counts as a file, because it may lead anywhere.
    */
   async #findOld({ path, kind }: FolderEntry): Promise<Stats | null> {
     const local = join(this.#root, path)
@@ -172,10 +173,13 @@ export class FolderDownload {
     await rename(staged, join(this.#root, path))
   }
 
-  /** Removes the temporary files, and the folder itself if this download created it and left it empty. */
+  /**
+   * Removes the temporary files. If the download has failed, also removes the destination folder, provided
+   * that this download created it and that it is empty.
+   */
   async close(): Promise<void> {
     const prepared = this.#prepared
-    // A late write must not create the folder
+    // Make `#prepare` do nothing from now on, so that a late write cannot create the folders again
     this.#prepared = Promise.resolve()
     if (prepared === null) return
     await prepared

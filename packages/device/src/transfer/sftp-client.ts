@@ -32,7 +32,10 @@ interface Packet {
 export class SftpClient {
   /** The maximum data size per request, in bytes. */
   maxRequestBytes: number = SAFE_REQUEST_BYTES
-  /** Whether the server has extensions of OpenSSH, and therefore takes a link's paths in OpenSSH's order. */
+  /**
+   * Whether the server announces OpenSSH's extensions. Such a server is assumed to expect the two paths of a
+   * symlink request in OpenSSH's order, which is the reverse of the specification's.
+   */
   followsOpenSsh = false
   readonly #wire: BufferedChannel
   /** The replies by request id. An entry is null until its reply has arrived. */
@@ -169,7 +172,7 @@ export class SftpClient {
     return fields.bytes().toString()
   }
 
-  /** Creates a symbolic link, in the place of any file. Requires `followsOpenSsh`. */
+  /** Creates a symbolic link, replacing any file at `path`. Call it only if `followsOpenSsh` is true. */
   async replaceLink(path: string, target: string): Promise<void> {
     await this.#awaitReply(this.send(PACKET_TYPE.remove, path))
     await this.awaitSuccess(

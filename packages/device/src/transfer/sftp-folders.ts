@@ -26,7 +26,7 @@ export interface CopiedFolder {
   /** The folder's absolute path on the device, if the device reports it. */
   readonly root: string
   readonly files: readonly CopiedFile[]
-  /** The entries that a download has found. Empty if the path is not a folder. */
+  /** The entries that a download has found. Empty if the remote path is not a folder. */
   readonly entries?: readonly FolderEntry[]
   /** The paths that an upload has left out. */
   readonly skipped?: readonly string[]

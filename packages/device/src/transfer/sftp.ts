@@ -91,7 +91,10 @@ export async function sftpDownload(
   return { bytes: await readRemoteFile(client, { name, size }, sink, report), places: [{ name, path }] }
 }
 
-/** Reads a regular file whose size was requested earlier, and resolves to the number of bytes read. */
+/**
+ * Reads a regular file, and resolves to the number of bytes read. `size` is the size that the server has
+ * reported for the file, or null.
+ */
 export async function readRemoteFile(
   client: SftpClient,
   { name, size }: { name: string; size: number | null },
@@ -135,7 +138,8 @@ async function* readChunks(
     length,
   })
   const pending: PendingRequest[] = []
-  // A file of size 0 is either empty, which the first request shows, or virtual
+  // A file with the reported size 0 is either empty or virtual, like those in /proc. Start with a single
+  // request, and send requests in parallel only if the file turns out to have data
   const isAtEnd = (next: number) => size !== null && (size > 0 ? next >= size : next <= sizer.size)
   for (let next = 0; ; ) {
     // Send a single request past the known size, to detect the end of the file

@@ -24,7 +24,7 @@ export function withSftp<T>(
       await client.start().catch(explainStart)
       return await work(client)
     } catch (error) {
-      // The connection may be stalled, or still be carrying data
+      // Do not reuse the connection, which may be stalled or still be carrying data of the failed transfer
       if (!isUnstarted(error)) connection.discard()
       throw error
     } finally {
@@ -47,7 +47,7 @@ function createSftpChannel(login: Multiplexer): Channel {
   let errors = ''
   let written: Promise<void> | undefined
   const unsent: Uint8Array[] = []
-  // The requests for many small files share a system call and an ssh packet
+  // Send the queued requests in one write, so that small requests share a system call and an ssh packet
   const send = () => {
     written = channel?.write(Buffer.concat(unsent.splice(0)))
   }

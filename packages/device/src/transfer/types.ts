@@ -19,8 +19,8 @@ export interface TransferOptions {
    */
   progress?: (progress: TransferProgress) => void
   /**
-   * Whether the source may be a folder. The destination is then the path of the copy. A destination that ends
-   * with a slash is the copy's parent folder. Needs SFTP.
+   * Whether the source may be a folder. The destination is then the path of the new folder or, if it ends
+   * with a slash, the parent of the new folder. Copying a folder requires SFTP.
    */
   recursive?: boolean
   /** The only protocol to use. By default, SFTP is tried first, then SCP. */
@@ -59,7 +59,7 @@ export interface Transferred {
 
 /** The result of a transfer on the machine that is connected to the device. */
 export interface CopyOutcome extends Omit<Transferred, 'local'> {
-  /** The entries that a folder's download has found. Empty if the path is not a folder. */
+  /** The entries that a recursive download has found. Empty if the remote path is not a folder. */
   readonly entries?: readonly FolderEntry[]
 }
 
@@ -103,12 +103,14 @@ export type Sink = (pieces: readonly Uint8Array[]) => Promise<void>
 /** The progress callback of a protocol implementation. */
 export type ProgressCallback = (bytes: number, total: number) => void
 
-/** An upload, as a protocol implementation gets it. */
+/** The arguments of an SFTP or SCP upload. */
 export interface Upload {
   readonly source: Source
   readonly remote: string
   readonly report: ProgressCallback
-  /** Called when the device is asked to open the file, which may empty it. */
+  /**
+   * Called when the device is asked to open the destination. From then on, an existing file may be truncated.
+   */
   readonly onOpen?: () => void
 }
 

@@ -3,7 +3,7 @@
  * not declare these methods.
  */
 export function setKeepAlive(handle: object, isNeeded: boolean): void {
-  // On a closed socket, such as a master connection's stdout, each `ref` or `unref` would add a listener
+  // Skip closed sockets, such as a master connection's stdout. Each `ref` or `unref` would leak a listener
   if (Reflect.get(handle, 'destroyed')) return
   const method: unknown = Reflect.get(handle, isNeeded ? 'ref' : 'unref')
   if (typeof method === 'function') method.call(handle)

@@ -5,9 +5,10 @@ import { environmentWithout } from './environment.ts'
 import type { Multiplexer } from './multiplexer.ts'
 
 /**
- * Runs `$0` as sshd would: in a session of its own, and on pipes. Node.js gives its children sockets, with
- * which `/dev/stdin` and `/dev/stderr` cannot be opened. The exit status goes to descriptor 3. `kill 0` ends
- * the first `cat`.
+ * Runs the command in `$0` as sshd would: in a new POSIX session, with pipes as its standard streams. The
+ * `cat` processes provide the pipes, because Node.js gives its children sockets, which cannot be opened as
+ * `/dev/stdin` or `/dev/stderr`. The exit status is written to descriptor 3. Finally, `kill 0` ends the first
+ * `cat`, which may still be waiting for input.
  */
 const RELAY_SCRIPT =
   'cat | { { { (exec setsid /bin/sh -c "$0" 2>&1 >&4 3>&- 4>&-); echo $? >&3; } | cat >&2; } 4>&1 | cat; kill 0; }'

@@ -33,7 +33,7 @@ export interface ProgramChannel {
   close(): void
 }
 
-/** One login, on which any number of programs can run. */
+/** An authenticated connection, also called a login, that runs each program on a separate channel. */
 export interface Multiplexer {
   readonly isOpen: boolean
   open(signal: AbortSignal): Promise<void>
@@ -44,7 +44,9 @@ export interface Multiplexer {
 
 const unstarted = new WeakSet<object>()
 
-/** Records that nothing has run before an error, so that another channel may be tried. Returns the error. */
+/**
+ * Marks an error as having occurred before the command started, which makes a retry safe. Returns the error.
+ */
 export function markUnstarted(error: DeviceError): DeviceError {
   unstarted.add(error)
   return error

@@ -43,9 +43,9 @@ export function getReaper(): Promise<Reaper> {
 }
 
 /**
- * Schedules the removal of a randomly named file or folder for when this process exits, even by a signal.
- * Does nothing if `/bin/sh` cannot be started. Returns a function that cancels the removal, and leaves no
- * process behind.
+ * Starts a watcher process that removes a randomly named file or folder when this process exits, even by a
+ * signal. Does nothing if `/bin/sh` cannot be started. Returns a function that cancels the removal and waits
+ * for the watcher to exit.
  */
 export function removeAtExit(path: string): () => Promise<void> {
   if (process.platform === 'win32') return async () => {}
@@ -53,7 +53,8 @@ export function removeAtExit(path: string): () => Promise<void> {
   try {
     watcher = startWatcher('read -r line || rm -rf "$0"', resolve(path))
   } catch {
-    // The client of an agent may run without --allow-child-process
+    // `spawn` throws under Node's permission model without --allow-child-process. The client of an agent
+    // needs no other child process, so continue without the watcher
     return async () => {}
   }
   const closed = new Promise((done) => watcher.once('close', done))

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Cancelled, Timeout } from '../target/errors.ts'
 import { isUnstarted, type Multiplexer } from './multiplexer.ts'
 
-/** sshd counts a closed channel against MaxSessions for a moment longer. */
+/** The delay before a retry. sshd counts a channel against MaxSessions for a moment after it has closed. */
 const RETRY_DELAY_MS = 20
 
 export interface UseOptions {
@@ -11,10 +11,15 @@ export interface UseOptions {
   guard(): void
 }
 
-/** Logs in on demand, and keeps the login for later channels. It keeps the process alive only while in use. */
+/**
+ * A connection that is opened on demand and reused for later channels. It keeps the process alive only while
+ * it is in use.
+ */
 export class SharedConnection {
   readonly #create: () => Multiplexer
-  /** The current login, and replaced ones that may still have a channel. */
+  /**
+   * The current login, and earlier logins that are not closed yet because a channel may still be using them.
+   */
   readonly #logins = new Set<Multiplexer>()
   #current: Multiplexer | null = null
   #useCount = 0
@@ -24,8 +29,9 @@ export class SharedConnection {
   }
 
   /**
-   * Runs `work`, which starts one channel. If nothing could be started on a kept login, `work` is repeated:
-   * first on that login, and then on a new one.
+   * Runs `work`, which starts one channel. `isKept` is true if an existing login is reused. If `work` fails
+   * on a reused login before its command has started, it is retried once on that login, and then on a new
+   * login. After a timeout, it is retried only on a new login.
    */
   async use<T>(work: (login: Multiplexer, isKept: boolean) => Promise<T>, options: UseOptions): Promise<T> {
     this.#useCount++

@@ -24,7 +24,7 @@ export interface ConnectionUse {
   through?: string | undefined
   /** The control socket through which other clients share the connection. */
   socket?: string | undefined
-  /** Whether the connection may carry much data. */
+  /** Whether to prefer a fast cipher, for large amounts of data. */
   isBulk?: boolean
 }
 

@@ -7,11 +7,11 @@ import { DeviceError, HostKeyRefused, SecretMissing } from '../target/errors.ts'
  */
 export type SshAnswer = (question: string, isOwn: boolean) => Promise<string>
 
-/** Matches a question for a second factor. A passcode may also be the password. */
+/** Matches a prompt for a second factor. "Passcode" does not match, because it may also mean the password. */
 const CODE_PART = /verification|(?<!pass)code|token|otp|one-time|factor|duo/i
 /**
- * Like `CODE_PART`, for a question that mentions a password. Only whole words match, because a partial match
- * would be part of a name.
+ * Like `CODE_PART`, for a prompt that also contains "password". Only whole words match, so that a name such
+ * as `factory-1` does not turn a password prompt into a prompt for a code.
  */
 const CODE_WORD =
   /(?<![\w.-])(verification|(token)?code|token|[hmt]?otp|one-time|((two|2|multi|second)-)?factor|duo)(?![\w-]|\.\w)/i

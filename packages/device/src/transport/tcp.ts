@@ -19,7 +19,10 @@ export interface TcpTarget {
   about: Circumstances
 }
 
-/** All sockets read into this buffer. A `data` listener would cost an allocation of this size for each chunk. */
+/**
+ * The read buffer that all sockets share. With a `data` listener instead, Node.js would allocate 64 KiB for
+ * each chunk.
+ */
 const readBuffer = new Uint8Array(65_536)
 
 /** A TCP connection from this machine. */

@@ -1,7 +1,10 @@
 /** Commands and options of RFC 854, 856, 857, 858, 1073 and 1091. */
 const [SE, SB, WILL, WONT, DO, DONT, IAC] = [240, 250, 251, 252, 253, 254, 255] as const
 const [BINARY, ECHO, SUPPRESS_GO_AHEAD, TERMINAL_TYPE, WINDOW_SIZE] = [0, 1, 3, 24, 31] as const
-/** The options that the client enables on request. If BINARY is refused, GNU telnetd clears each byte's eighth bit. */
+/**
+ * The options that the client enables on request. BINARY is included because, without it, GNU telnetd clears
+ * the eighth bit of each byte.
+ */
 const CLIENT_OPTIONS = [BINARY, SUPPRESS_GO_AHEAD, TERMINAL_TYPE, WINDOW_SIZE]
 const [IS, SEND] = [0, 1] as const
 /**

@@ -21,7 +21,8 @@ export class Telnet implements Transport {
   }
 
   write(data: string | Uint8Array): void {
-    // A bare CR is followed by NUL (RFC 854). In binary mode, the NUL would reach the program
+    // RFC 854 requires a NUL after a bare CR. Omit the NUL in binary mode, in which the server would pass it
+    // on to the program
     const enter = this.#decoder.sendsBinary ? '\r' : '\r\0'
     this.#stream.write(typeof data === 'string' ? data.replaceAll('\r', enter) : escapeBytes(data, enter))
   }
@@ -35,7 +36,10 @@ export class Telnet implements Transport {
   }
 }
 
-/** Replaces CR with `enter`, and doubles the byte 255. Strings need no doubling, because UTF-8 lacks that byte. */
+/**
+ * Replaces CR with `enter`, and escapes the byte 255 (IAC) by doubling it. Strings need no such escaping,
+ * because that byte never occurs in UTF-8.
+ */
 function escapeBytes(data: Uint8Array, enter: string): Buffer {
   const text = Buffer.from(data).toString('latin1')
   return Buffer.from(text.replaceAll('\r', enter).replaceAll('\xff', '\xff\xff'), 'latin1')

@@ -69,7 +69,7 @@ export class TypedHop implements Transport {
     this.#hopTransport.listener = isShell
       ? {
           data: (bytes) => listener.data(bytes),
-          // Only ssh exits with the status of the next host's shell
+          // Forward the status only for ssh. Unlike telnet, ssh exits with the status of the remote shell
           end: (failure, status) => listener.end(failure, address.protocol === 'ssh' ? status : undefined),
         }
       : new HopPromptWatcher(listener, hopPrompt, this.#hopTransport)

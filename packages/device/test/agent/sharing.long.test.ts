@@ -12,7 +12,10 @@ import { type Box, startBox } from '../bed/box.ts'
 import { withDaemonHook } from '../bed/daemon-hook.ts'
 import { testFolder } from '../bed/folder.ts'
 
-/** No lease or heartbeat expires by itself. The tests advance an agent's clock, and remove its records. */
+/**
+ * Long enough that no lease or heartbeat expires during a test. To expire a lease, a test advances the
+ * agent's clock and removes the agent's records from the nameserver.
+ */
 const LEASE_MS = 600_000
 const heartbeat = { timeout: LEASE_MS }
 const CLOCK = new URL('../bed/agent-clock.mjs', import.meta.url).href
@@ -31,7 +34,7 @@ describe('agents that share devices', function () {
   let uptime = LEASE_MS
   let uptimeRequests = 0
 
-  /** Claims and renewals wait for this. */
+  /** The nameserver delays the agents' claims and renewals until this promise resolves. */
   let registrationsAllowed: Promise<unknown> = Promise.resolve()
   const events = new EventEmitter()
 
@@ -110,7 +113,10 @@ describe('agents that share devices', function () {
 
   const conflicts = (): string => boxes.flatMap((each) => each.conflicts).join()
 
-  /** Runs a command on each device, as a new client, which has no call pending at a suspended agent. */
+  /**
+   * Runs a command on each device. Uses a new client, because the shared client may have a call pending at a
+   * suspended agent.
+   */
   const areUsable = async (): Promise<void> => {
     await using own = new Context({ nameserver: names.address, heartbeat, timeout: 60_000 })
     const client = devices(own)
@@ -143,7 +149,7 @@ describe('agents that share devices', function () {
         if (pidOf(String(data?.agent ?? service)) === String(agent?.pid))
           await context.nameserver().unregister(service, boot)
     }
-    // A renewal that was under way can bring a record back
+    // Remove the records repeatedly, because a renewal that was in transit can restore a record
     let isDone = false
     const driven = areDrivenBy(others).finally(() => {
       isDone = true
@@ -151,7 +157,9 @@ describe('agents that share devices', function () {
     await Promise.all([driven, until(() => removeRecords().then(() => isDone), { interval: 100 })])
   }
 
-  /** Waits until an agent has made a whole pass over its devices, in which it asks for the uptime. */
+  /**
+   * Waits until an agent has checked all its devices. Each round of checks requests the nameserver's uptime.
+   */
   const awaitChecks = async (): Promise<void> => {
     const wanted = uptimeRequests + 3
     await until(() => uptimeRequests >= wanted)
@@ -175,7 +183,8 @@ describe('agents that share devices', function () {
     await suspend(second)
     await expire(second, [third])
     await areUsable()
-    // The resumed agent gets the prompt for its next line. Only its clock can tell it that the lease is over
+    // When the agent resumes, it receives the prompt and could send its next line. Block its renewals, so
+    // that it must detect the expired lease from its own clock
     registrationsAllowed = script.catch(() => {})
     events.emit('reply')
     await resume(second)

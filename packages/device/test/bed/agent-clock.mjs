@@ -1,5 +1,6 @@
-// Preloaded into an agent, so that a test controls its lease. The agent's wall clock is ahead by the ms in the
-// file that CLOCK_OFFSET_FILE names. Its periodic checks, which a long lease would make rare, run often.
+// Preloaded into an agent, so that a test can control the agent's lease. `Date.now()` is advanced by the
+// number of milliseconds in the file that CLOCK_OFFSET_FILE names. Long intervals are shortened, so that the
+// agent's periodic checks run often despite a long lease.
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 
@@ -13,8 +14,8 @@ Object.assign(globalThis, {
     setInterval(callback, ms >= LONG_INTERVAL_MS ? SHORT_INTERVAL_MS : ms),
 })
 
-// SIGUSR2 suspends the agent, and a file shows that. A SIGSTOP from outside could fall between the agent's look
-// at the clock and its write, which no lease can protect
+// On SIGUSR2, the agent creates a marker file and suspends itself. A SIGSTOP from outside could arrive after
+// the agent has checked its lease but before it writes to a device, and no lease can prevent that race
 process.on('SIGUSR2', () => {
   const marker = `${process.env.CLOCK_OFFSET_FILE}.suspended`
   writeFileSync(marker, '')

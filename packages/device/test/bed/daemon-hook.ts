@@ -1,6 +1,6 @@
 import { Daemon, type Hook } from '@czmq/remote'
 
-/** Runs `start`, and adds a hook to each daemon that it starts, such as that of a nameserver or an agent. */
+/** Runs `start`, and adds `hook` to each daemon that is started meanwhile, such as a nameserver's daemon. */
 export async function withDaemonHook<T>(hook: Hook, start: () => Promise<T>): Promise<T> {
   const { start: startDaemon } = Daemon
   Daemon.start = async (options) => {

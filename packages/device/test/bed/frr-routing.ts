@@ -2,7 +2,7 @@
 
 import type { Random } from '../../../../test/helpers/random.ts'
 
-/** Makes named choices, and repeats most of them in the next configuration. */
+/** Makes random choices and remembers them by name, so that consecutive configurations are similar. */
 export class Choices {
   readonly #random: Random
   readonly #made = new Map<string, number>()
@@ -11,7 +11,7 @@ export class Choices {
     this.#random = random
   }
 
-  /** Forgets a share of the choices. */
+  /** Forgets about `percent` per cent of the choices, so that `pick` makes them again. */
   change(percent: number): void {
     for (const name of this.#made.keys()) if (this.#random.chance(percent)) this.#made.delete(name)
   }
@@ -80,7 +80,10 @@ const VIRTUAL_LINK_SETTINGS = [
   'virtual-link 10.0.0.2 authentication message-digest',
 ]
 
-/** Yields lines to type at an empty router. It refuses some of them, such as a stub that is also an NSSA. */
+/**
+ * Yields the lines to type at an empty router. The router refuses some lines, such as those that make an area
+ * both a stub and an NSSA.
+ */
 export function* generateRouting(random: Random): Generator<string[], never> {
   const choices = new Choices(random)
   for (;;) {

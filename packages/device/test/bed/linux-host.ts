@@ -1,5 +1,5 @@
-// A host with a real sshd, sudo and accounts. It has its own mounts and processes, with layers over /etc and /usr,
-// so nothing stays on the machine.
+// A host with a real sshd, sudo and accounts. It runs in its own mount and PID namespaces, with overlays on
+// /etc and /usr, so it leaves no changes on the machine.
 
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
@@ -17,9 +17,9 @@ import { testFolder } from './folder.ts'
 import { hasProgram } from './programs.ts'
 import { HAS_SSHD } from './sshd.ts'
 
-/** `.ci/install` unpacks Debian's package here. */
+/** The folder into which `.ci/install` unpacks Debian's sudo package. */
 const SUDO = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'czmq/sudo')
-/** Each of these shells is the login shell of a user with its name. */
+/** For each of these shells, the host has a user of the same name who has it as the login shell. */
 export const LOGIN_SHELLS: readonly string[] = ['dash', 'ash', 'zsh', 'fish', 'tcsh']
 const USERS = [
   'root',

@@ -10,7 +10,10 @@ export interface LocalShell {
   read(name: string): string
 }
 
-/** Runs `work` with a logged-in shell. Its home folder has the executable `files`, and comes first in PATH. */
+/**
+ * Runs `work` with a local shell. `files` are created as executables in the shell's home folder, which is
+ * first in PATH.
+ */
 export async function withShell(
   shell: string,
   files: Readonly<Record<string, string>>,
@@ -21,7 +24,7 @@ export async function withShell(
   mkdirSync(join(home, '.local/share/fish/generated_completions'), { recursive: true })
   for (const [name, text] of Object.entries({ '.zshrc': '', ...files })) {
     writeFileSync(join(home, name), text, { mode: 0o755 })
-    // In a folder that forbids executing, the shell would find the real programs
+    // Fail if the folder is mounted with noexec, because the shell would then run the real programs instead
     accessSync(join(home, name), constants.X_OK)
   }
   const host = device({

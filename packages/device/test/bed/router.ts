@@ -7,12 +7,12 @@ const ROUTES = Array.from(
 )
 export const CONFIGURATION: string = ['hostname r1', ...ROUTES, 'end'].join('\n')
 
-/** The result of {@link Router.hook} that withholds the reply. */
+/** Return this promise from {@link Router.hook} to withhold the reply forever. */
 export const NEVER: Promise<never> = new Promise(() => {})
 
 /**
- * A mock router that shows what it has received and applied. As `junos`, it has a candidate that all sessions
- * share.
+ * A mock router that records the lines that it has received and applied. With the driver `junos`, it has a
+ * candidate configuration that all sessions share.
  */
 export class Router {
   /** The lines that have arrived, even those that wait behind a withheld reply. */
@@ -21,7 +21,10 @@ export class Router {
   readonly candidate: string[] = []
   saved: string[] | null = null
   configuration: string = CONFIGURATION
-  /** Called when a line has taken effect. The rest of its reply waits for the result. */
+  /**
+   * Called when a line has taken effect. If it returns a promise, the router awaits it before finishing the
+   * reply.
+   */
   hook: (line: string, socket: Socket) => unknown = () => {}
   readonly sessions: Set<Socket> = new Set()
   readonly #isJunos: boolean
@@ -40,7 +43,7 @@ export class Router {
     return this
   }
 
-  /** Calls `act` when a line arrives for the first time, and withholds its reply. */
+  /** Calls `act` when the line `at` first arrives, and withholds the reply to that line. */
   interrupt(at: string, act: () => unknown): void {
     this.hook = (line) => {
       if (line !== at) return
@@ -61,7 +64,7 @@ export class Router {
     const write = (text: string) => socket.writable && socket.write(text.replaceAll('\n', '\r\n'))
     const answer = async (line: string) => {
       const text = this.#apply(line, session)
-      // Half of a long reply is sent at once
+      // Send half of a long reply before calling the hook, so that a test can interrupt in mid-output
       const half = text.length > 1000 ? text.length >> 1 : 0
       write(`${line}\n${text.slice(0, half)}`)
       await this.hook(line, socket)

@@ -6,7 +6,10 @@ export type Shell = (typeof POSIX_SHELLS)[number] | 'fish' | 'tcsh'
 export interface ShellCase {
   /** The commands, which run in one session. The result of the last is compared. */
   readonly steps: readonly string[]
-  /** The right result, if ssh has none because it has no terminal, or if sessions.md lists a difference. */
+  /**
+   * The expected result, for cases that cannot be compared with ssh: the command needs a terminal, or
+   * sessions.md documents a difference.
+   */
   readonly expected?: readonly [text: string, status: number]
   /** The part of the output that is compared, if the rest depends on the time or on the shell's wording. */
   readonly part?: RegExp
@@ -22,7 +25,7 @@ const gives = (steps: string | string[], text: string, status = 0): ShellCase =>
   expected: [text, status],
 })
 const only = (shells: readonly Shell[], ...cases: ShellCase[]) => cases.map((one) => ({ ...one, shells }))
-/** Waits until the last background job has ended, without `wait`, which would take its notice. */
+/** Waits until the last background job has ended. `wait` would suppress the shell's notice about the job. */
 const AFTER_JOB = `sh -c 'while /bin/ps -o stat= -p $0 | grep -qv Z; do sleep 0.05; done' $!`
 
 /** Cases that leave the shell as it was, by topic. The cases of a topic share a session. */
@@ -182,7 +185,7 @@ export const STARTUP_FILES: readonly (readonly [shells: readonly Shell[], text: 
   [['zsh'], "precmd() { echo hook; PROMPT='%~ %% ' }; chpwd() { echo moved }; setopt print_exit_value"],
 ]
 
-/** What is compared after each startup file. */
+/** The cases that are run with each of `STARTUP_FILES`. */
 export const AFTER_STARTUP: readonly ShellCase[] = each(
   ...['echo "a!b" >>mbox; printf abc', 'false', 'cat <<EOF\na\tb\nEOF', 'git -C repo log --format=%s'],
   ['cd /etc', 'pwd'],

@@ -30,7 +30,10 @@ for try in 1 2 3; do
 done
 `
 
-/** A telnet server, with a login that needs no user of the system, or with a shell at once. */
+/**
+ * Starts a telnet server that runs the script `program`. The default script imitates a login, and needs no
+ * system account.
+ */
 export async function startTelnetd(
   program?: string,
   kind: keyof typeof SERVERS = 'busybox',

@@ -27,7 +27,7 @@ describeWith('sshd', HAS_SSHD, 'a host with Linux', () => {
       return `HOME=${home} PATH=${home}/bin:$PATH USER_ID=0 exec bash --norc`
     })
     host = device({ ...server.place, driver: 'linux', secrets: { password: secret('lovelace') } })
-    // In a folder that forbids executing, the shell would find the real programs
+    // Fail if the folder is mounted with noexec, because the shell would then run the real su and sudo
     await host('test -x ~/bin/su && test -x ~/bin/sudo')
   })
   after(async () => {

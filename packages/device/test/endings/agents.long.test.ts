@@ -6,7 +6,7 @@ import { withDaemonHook } from '../bed/daemon-hook.ts'
 import { failureOf } from './cell.ts'
 import { describeMatrix, untilExists } from './matrix.ts'
 
-/** Makes an agent reply like one of version 2, which knows nothing of its callers' state. */
+/** Makes an agent reply as in API version 2, in which agents do not track their callers' session state. */
 const hideCallers: Hook = async ({ method }, next) => {
   if (method === 'version') return 2
   const result = await next()

@@ -1,4 +1,5 @@
-// One cell of the matrix: its folders, servers and devices, which it reaches in one of several ways.
+// The fixture for one test of the matrix (see matrix.ts): its folders, servers and devices. A `Way` is the
+// kind of connection through which the test reaches its device.
 
 import { ok } from 'node:assert/strict'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -22,9 +23,12 @@ export interface Servers {
   readonly telnetd: { readonly port: number }
 }
 
-/** While this file names a port, a login to sshd leads to the router at that port, instead of to a shell. */
+/**
+ * The name of a file. While it contains a port, sshd connects each login to the mock router at that port,
+ * instead of starting a shell.
+ */
 export const ROUTER_PORT_FILE = 'router-port'
-/** No limit expires by itself, however slow the machine is. */
+/** Timeouts that are long enough not to expire during a test, even on a slow machine. */
 const PATIENT = { connectTimeout: 60_000, timeout: 60_000 }
 const heartbeat = { timeout: 60_000 }
 let cellCount = 0
@@ -32,7 +36,7 @@ let cellCount = 0
 export class Cell {
   readonly way: Way
   readonly name: string = `cell${++cellCount}x`
-  /** A folder on the device, and one on the caller's machine. */
+  /** `far` is a folder on the device, and `near` is a folder on the caller's machine. */
   readonly far: string
   readonly near: string
   readonly link: Link = new Link()
@@ -52,7 +56,9 @@ export class Cell {
     for (const each of [this.far, this.near]) mkdirSync(each)
   }
 
-  /** Starts the link, and the router unless the driver is `linux`. Resolves to the device's target. */
+  /**
+   * Starts the TCP relay and, unless the driver is `linux`, the mock router. Resolves to the device's target.
+   */
   async createTarget(driver: DriverName = 'linux'): Promise<Place> {
     const { sshd, telnetd, folder } = this.#servers
     const { name, way, link } = this
@@ -66,13 +72,14 @@ export class Cell {
     }
     const login = { ...sshd.place, knownHosts: join(folder, `known-${name}`) }
     const linked = { ...login, url: `ssh://127.0.0.1:${await link.open(sshd.port)}` }
-    // With `jump`, the link to the jump host fails. With `jump-ssh2`, the link behind it does
+    // Tests break the connection at the relay. With `jump`, the relay is between the client and the jump
+    // host. With `jump-ssh2`, it is between the jump host and the device
     if (way === 'jump') return { ...login, name, driver, jump: [linked] }
     if (way === 'jump-ssh2') return { ...linked, name, driver, transport: 'ssh2', jump: [login] }
     return { ...linked, name, driver, transport: way === 'ssh2' ? 'ssh2' : 'openssh' }
   }
 
-  /** Resolves to a device that is reached in this cell's way. */
+  /** Resolves to a device that uses the kind of connection in `this.way`. */
   async createDevice(
     driver: DriverName = 'linux',
     agentOptions: Partial<AgentOptions> = {},

@@ -20,7 +20,7 @@ interface Run {
   signal(name: NodeJS.Signals): void
 }
 
-/** Starts Node.js. `setUp` is shell code that runs before it, in the same process. */
+/** Starts Node.js. `setUp` is code for the shell that then replaces itself with Node.js. */
 function startNode(cell: Cell, args: readonly string[], setUp = ':'): Run {
   const line = ['-c', `${setUp}; exec "$@"`, 'sh', process.execPath, ...args]
   const child = spawn('sh', line, { cwd: cell.near, detached: true, timeout: 100_000 })
@@ -33,7 +33,7 @@ function startNode(cell: Cell, args: readonly string[], setUp = ':'): Run {
   return { child, ended, signal: (name) => process.kill(-Number(child.pid), name) }
 }
 
-/** Writes an inventory and a file of lines. Resolves to a function that starts czmq-device with them. */
+/** Writes an inventory and a file of configuration lines. Resolves to a function that starts czmq-device. */
 async function prepare(
   cell: Cell,
   driver: DriverName,
@@ -58,7 +58,7 @@ describeMatrix('czmq-device', (scenario) => {
     const assertEnded = async ({ ended }: Run) => {
       const result = await ended
       equal(result.code, code, result.err)
-      // A signal to the process group may end ssh first
+      // Check only for the device's name. The message varies, because a signal to the group may end ssh first
       match(result.err, /\bh0\b/)
     }
 

@@ -8,7 +8,9 @@ import { secret } from '../../src/index.ts'
 import { failureOf } from './cell.ts'
 import { createEnding, describeMatrix, ENDINGS, SSH, untilExists, waysFor } from './matrix.ts'
 
-/** Runs until the cell's folder is removed. Its trap records that it was ended. */
+/**
+ * A command that runs until the cell's folder is removed. On SIGTERM, it creates the file `ended` and exits.
+ */
 const WAIT = 'trap "touch ended; exit" TERM; echo run >>runs; echo; while [ -e runs ]; do sleep 0.2; done'
 
 describeMatrix('exec()', (scenario) => {

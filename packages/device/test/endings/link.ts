@@ -21,7 +21,9 @@ export class Link {
     return (this.#listener.address() as AddressInfo).port
   }
 
-  /** Checks each chunk. Once `isDue` is true, stalls that chunk's connection, and calls `act`. */
+  /**
+   * Calls `isDue` with the size of each chunk. Once it returns true, stalls that connection and calls `act`.
+   */
   stallWhen(isDue: (bytes: number) => boolean, act: () => unknown): void {
     this.#trigger = { isDue, act }
   }
@@ -45,7 +47,7 @@ export class Link {
     }
   }
 
-  /** Ends the connections in order, as a server does. */
+  /** Closes the connections gracefully, as a server does. */
   end(): void {
     for (const { client, server } of this.#connections) {
       client.end()

@@ -1,7 +1,9 @@
-// A matrix of what is done with a device, how it ends, and the way in which the device is reached. Hosts are a
-// real sshd or busybox's telnetd with bash. Routers are mocks behind the same sshd.
+// A test matrix with three dimensions: the operation on a device, how the operation ends, and the kind of
+// connection (`Way`). Hosts are a real sshd or busybox's telnetd with bash. Routers are mocks behind the same
+// sshd.
 //
-// Each scenario runs in two of its ways, which rotate. DEVICE_MATRIX=all runs it in all of them.
+// Each scenario runs with two kinds of connection, chosen in rotation. With DEVICE_MATRIX=all, it runs with
+// every kind that it lists.
 
 import { existsSync } from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
@@ -70,13 +72,13 @@ export const ENDINGS = [
 ] as const
 export type EndingName = (typeof ENDINGS)[number]
 
-/** One way in which a call ends. */
+/** An event that interrupts a call, such as a timeout or a lost connection. */
 export interface Ending {
   /** Runs the call with the options that the ending needs. */
   run<T>(call: (options: { signal?: AbortSignal; timeout?: number }) => Promise<T>): Promise<T>
   /** Ends the call. */
   act(): unknown
-  /** The names of the errors that are right. */
+  /** The names of the errors with which the call may reject. */
   readonly errors: readonly string[]
 }
 
@@ -97,10 +99,15 @@ export function createEnding(name: EndingName, cell: Cell): Ending {
   return { ...endings[name], run: (call) => call(name === 'a signal' ? { signal: controller.signal } : {}) }
 }
 
-/** The `timeout` of a call. It is far longer than any other timer, so its timers can be recognised. */
+/**
+ * The `timeout` of a call. It is far longer than any other delay, so the `setTimeout` spy can recognise it.
+ */
 const CONTROLLED_TIMEOUT_MS = 2_000_000_000
 
-/** Returns a timeout that expires only after `act`, so that a slow machine cannot make it end an earlier step. */
+/**
+ * Returns an ending in which the call times out. The timeout expires only after `act`, so it cannot interrupt
+ * an earlier step on a slow machine.
+ */
 function createTimeout(prepare: () => unknown): Ending {
   let isDue = false
   return {
@@ -115,11 +122,11 @@ function createTimeout(prepare: () => unknown): Ending {
       const spy = (callback: () => void, ms: number, ...rest: []) => {
         if (ms < CONTROLLED_TIMEOUT_MS) return original(callback, ms, ...rest)
         expire = callback
-        // The package does not clear a timer that it believes to have expired
+        // Unref the real timer. After the test has called the callback, the package does not clear the timer
         return original(callback, ms).unref()
       }
       Object.assign(globalThis, { setTimeout: spy })
-      // Data that is still under way restarts the timeout, so it may have to expire again
+      // Fire the timeout repeatedly, because data that is still in transit restarts it
       const timer = setInterval(() => isDue && expire(), 20)
       try {
         return await call({ timeout: CONTROLLED_TIMEOUT_MS })

@@ -1,5 +1,5 @@
-// Each ending runs in a process that has nothing else to wait for. A server or timer in the process would hide a
-// call that does not keep the process alive.
+// Each test makes its call in a child process that has nothing else to wait for. If the call fails to keep
+// the event loop alive, the child exits early. A server or timer in the same process would hide that bug.
 
 import { deepEqual } from 'node:assert/strict'
 import { execFile } from 'node:child_process'

@@ -53,7 +53,8 @@ describeMatrix('a transfer', (scenario) => {
         async (cell) => {
           const [host, ending] = [await cell.createDevice(), createEnding(name, cell)]
           const files = createFiles(cell, 'upload')
-          // SFTP empties the file before it replies to the request to open it
+          // Stall as soon as the server has truncated the file, which it does before it replies to the open
+          // request
           cell.link.stallWhen(() => statSync(files[1]).size !== 'good'.length, ending.act)
           const upload = ending.run((options) => host.upload(...files, { protocol, ...options }))
           equal((await failureOf(upload, ...ending.errors)).delivered, 'unknown')

@@ -29,7 +29,7 @@ describeWithHost('exec() on a host', (server) => {
   after(() => Promise.all([...devices.values()].map((each) => each.close())))
 
   let turn = SEED
-  /** Adds a test in one of the ways, which rotate. DEVICE_MATRIX=all adds it in all of them. */
+  /** Adds a test for one of `WAYS`, chosen in rotation, or for all of them if DEVICE_MATRIX is `all`. */
   const itInTurn = (title: string, test: (way: Way) => Promise<unknown>) => {
     turn++
     for (const way of WAYS.filter(
@@ -272,7 +272,8 @@ describeWithHost('exec() on a host', (server) => {
         return { counts, done: connect(way, user).exec(copy, { shell: 'python3', stdin: produce(), stdout }) }
       }
       let sentInPause = Number.NaN
-      // The pause lasts for a whole copy on another login. Without back-pressure, both copies would keep pace
+      // Pause the output of one copy until a second copy, on another login, has finished. Without
+      // back-pressure, the paused copy would send about all of its input in that time
       const paused = startCopy('ada', async () => {
         await startCopy('single').done
         sentInPause = paused.counts.sentMiB

@@ -1,4 +1,4 @@
-// An administrator's jobs. Their right results are those of `ssh host command`.
+// Typical jobs of an administrator. `exec()` must give the same results as `ssh host command`.
 
 import { LOGIN_SHELLS, PASSWORD } from '../bed/linux-host.ts'
 
@@ -10,7 +10,7 @@ export interface Job {
   readonly env?: Readonly<Record<string, string>>
   readonly stdin?: string | Buffer
   readonly sudo?: true | string
-  /** Commands that prepare the home folder, and that print what the job has left there. */
+  /** `before` is a command that prepares the home folder. `after` prints what the job has left there. */
   readonly before?: string
   readonly after?: string
 }

@@ -59,7 +59,7 @@ describeWith('sshd', HAS_FILE_SERVER, 'files', () => {
     const inventory = Inventory.of([{ ...server.place, name: 'web1' }])
     await using _agent = await Agent.start({ nameserver, address: `ipc://${path}/old`, devices: inventory })
     await using context = new Context({ nameserver })
-    // An old agent ignores the fields for folders
+    // Imitate an old agent, which ignores the fields for folders, by removing them from each request
     context.use((call, next) => {
       if (call.method === 'transfer')
         for (const field of ['folderSink', 'folderSource'])

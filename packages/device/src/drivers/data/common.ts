@@ -3,7 +3,7 @@ import { PASSWORD_QUESTION, SU_RULE, SUDO_QUESTION } from '../../session/passwor
 import type { DriverData } from '../types.ts'
 import { refusals } from './failures.ts'
 
-/** Excludes lines of JSON, HTML and URLs, which only quote the words of a pager. */
+/** A lookahead that excludes lines with JSON, HTML or a URL query, which may quote a pager prompt. */
 const NOT_DATA = String.raw`^(?!.*("\s*:\s*["\d[{]|[[{,]"|="|</\w|\w\?\w+=))`
 /**
  * The first half of the pattern for "Press any key to continue". The second half, `PRESS_KEY_END`, excludes
@@ -32,7 +32,10 @@ const MORE_PAGER =
  */
 const AMBIGUOUS_PAGER =
   /^ *[-<([]+ ?more\b(?!.*\? *$|[-.@/]\w| (to (come|follow)|[a-z]+ [a-z]+[)\]>.]))|^ *more *:|^-- \[Q quit|^:$|(?<pager>(?<![a-z] )lines \d+-\d+(\/\d+)?( \d+%)? ?)$/i
-/** Matches the other lines with "more" or a range of lines, except those that report progress. */
+/**
+ * Matches lines with "more" or a line range that are probably output, but could be a pager prompt. Progress
+ * messages, such as "Reading lines 1-20", do not match.
+ */
 const UNLIKELY_PAGER =
   /^ *[-<([]+ ?more (?!.*\? *$)|(?<pager>(?<![a-z]ing )lines \d+-\d+(\/\d+)?( \d+%)? ?)$/i
 /**
@@ -55,7 +58,8 @@ export const common: DriverData = {
   name: 'common',
   suCommands: [
     /^\s*(su(p|pe|per)?|en(a|ab|abl|able)?)(\s+\S+){0,2}\s*$/,
-    // Such as `start shell user root` on Junos, which also works without that driver
+    // Commands that start a shell, such as `start shell user root` on Junos. They are listed here so that
+    // their password prompt is answered even without the platform's own driver
     /^\s*((run|do|start|system|request)\s+)*(su|shell|expert|start.sh\w*)(\s|$)/,
   ],
   aliases: ['generic', 'generic_telnet', 'autodetect'],

@@ -3,7 +3,10 @@ import type { Grammar } from '../../config/grammar.ts'
 import { misplaced, sideEffects } from './ios-family-grammar.ts'
 import { percentLine } from './replies.ts'
 
-/** `shutdown rtt` is a separate setting, which shuts a neighbour down only if it becomes slow. */
+/**
+ * Matches the shutdown of a neighbour. It excludes `shutdown rtt`, a separate setting that shuts a neighbour
+ * down only if the neighbour becomes slow.
+ */
 const neighbourShutdown = /^neighbor \S+ shutdown(?=$| message )/
 
 /** Single-valued settings whose `no` form does not accept the value. */
@@ -50,7 +53,7 @@ const grammar: Grammar = {
   sideEffects: [
     ...sideEffects,
     { command: /^(area \S+) nssa(?: translate-\w+)?$/, lost: /^(area \S+) nssa (?!translate-)/ },
-    // An area that has nothing but filters is deleted
+    // FRRouting deletes an area, including its filter lists, when the area's last other setting is removed
     { command: /^no (area \S+) /, lost: /^(area \S+) filter-list / },
     { command: /^(?:no )?passive-interface default$/, lost: /^(?:no )?ip ospf passive\b/, isGlobal: true },
     // An interface that leaves its IS-IS or OpenFabric instance loses its settings
@@ -65,7 +68,7 @@ const grammar: Grammar = {
     /^area \S+ virtual-link \S+ hello-interval /,
     /^match (ip|ipv6) (address|next-hop) prefix-list /,
     /^match (as-path|community|extcommunity|large-community|interface|metric|tag) /,
-    // `none` is a separate setting inside the router
+    // FRRouting stores `set community none` separately, so that line does not replace a list of communities
     /^set community (?!none$)/,
     /^set (large-community|local-preference|origin|tag|weight) /,
     /^neighbor \S+ (route-map|prefix-list|filter-list|distribute-list) (?=\S+ in$)/,
@@ -82,15 +85,15 @@ const grammar: Grammar = {
     /^(area \S+ virtual-link \S+)(?:$| hello-interval )/,
     /^(vrrp \d+)(?:$| version )/,
   ],
-  // A VRF's instance stays while another instance imports from it. Interfaces must leave an IS-IS or OpenFabric
-  // instance before it is removed
+  // The BGP instance of a VRF cannot be removed while another instance imports from it. An IS-IS or
+  // OpenFabric instance must be removed after its interfaces have left it
   removedLast: [/^router (bgp|isis|openfabric) /],
   definitions: [
     /^((?:ip |ipv6 )?(?:access-list|prefix-list) \S+)/,
     /^bgp as-path access-list (\S+)/,
     /^bgp (?:large-|ext)?community-list (?:standard |expanded )?(\S+)/,
     /^route-map (\S+)/,
-    // An interface accepts a wide metric only if its instance exists
+    // These instances are added first, because an interface accepts a wide metric only if its instance exists
     /^router (?:isis|openfabric) /,
   ],
   numbered: [

@@ -94,10 +94,14 @@ export const switchport: NonNullable<Grammar['resets']>[number] = {
   lost: /^(switchport |vrf |ip vrf forwarding |ip(v6)? address )/,
 }
 
-/** Negating a whole line of an OSPF area would remove only its options. */
+/**
+ * Matches the part of an OSPF area's line to negate. Negating the whole line would remove only its options.
+ */
 export const areaShort: RegExp = /^area \S+ (stub|nssa|range \S+( [\d.]+)?(?= ))/
 
-/** The side effects of commands for BGP neighbours and OSPF areas. FRRouting has them, too. */
+/**
+ * The side effects of commands for BGP neighbours and OSPF areas. FRRouting's grammar also uses this list.
+ */
 export const sideEffects: NonNullable<Grammar['sideEffects']> = [
   // A neighbour inherits its group's address families on joining, and whenever those families change
   {

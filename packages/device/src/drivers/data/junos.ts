@@ -25,7 +25,7 @@ export const junos: DriverData = {
   ],
   configuration: {
     show: 'show configuration | display set',
-    // Older versions refuse a trial commit in a private candidate
+    // `configure private` is not used, because older versions of Junos refuse `commit confirmed` in that mode
     lock: { command: 'configure exclusive', taken: /^error: configuration database locked/m },
     commit: 'commit',
     confirm: 'commit confirmed %m',

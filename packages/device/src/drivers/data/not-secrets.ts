@@ -4,7 +4,7 @@
  * is hidden.
  */
 
-/** The words that precede a name. */
+/** The keywords that are followed by the name of an object, such as an access list. */
 const BEFORE_NAME = [
   '(?:prefix|access|community|distribute|filter)-list(?: standard| extended| expanded)?|access-class',
   '(?:route|class|policy)-map|(?:access|peer|object)-group|object(?:-group)? (?:network|service)|pool',
@@ -22,20 +22,25 @@ const AFTER_NAME = [
 ].join('|')
 
 /**
- * Words that count as keywords even in the position of a name. In `group pool key`, the name is `pool`, not
- * `key`.
+ * Words that are treated as keywords for a secret even where a name is expected. For example, `pool` usually
+ * precedes a name, but in `group pool key`, `pool` is itself the name and `key` introduces a secret.
  */
 const NEVER_A_NAME = [
   String.raw`(?:[a-z\d]+-)?(?:passw(?:or)?d|passphrase|passcode|pwd|psk|phash)|secret|token|credentials?|cipher(?:text)?`,
   String.raw`(?:(?:auth|priv|encrypt|wep|wpa)[a-z]*-?|(?:pre-)?shared-|md5-|secret-)?[Kk]ey(?:\d|-string)?`,
   String.raw`md5|sha\d*|3?des|aes|KEY|TOKEN|COMMUNITY`,
 ].join('|')
-/** The start of a rule, or a word that refers to a named object. Elsewhere, `API_KEY` may be a variable. */
+/**
+ * The text that must precede an upper-case name: the start of a routing or filtering command, or a keyword
+ * that refers to a named object. Elsewhere, a word such as `API_KEY` may be a variable that holds a secret.
+ */
 const RULE_CONTEXT = [
   String.raw`^ {0,64}(?:no |set |\d{1,10} )?(?:ip|ipv6|access-list|permit|deny|match|neighbor|network|redistribute|nat|area|policy-options|firewall|security|protocols|routing-instances) .{0,200}`,
   '(?:list|map|group|policy|class|filter|vrf|object|instance|zone|acl|rule|profile|community|interface|prefix) ',
 ].join('|')
-/** A word in upper case may be a name, because devices show their keywords in lower case. */
+/**
+ * An upper-case name that contains a keyword, such as `API-KEY`. Devices show real keywords in lower case.
+ */
 const UPPER_CASE_NAME = String.raw`(?=[A-Z\d_-]{0,64}(?:KEY|TOKEN|PASS(?![WPC])|COMMUNITY|CIPHER|CREDENTIAL))(?<=${RULE_CONTEXT})(?<!\b(?:env|environment|setenv|export|define|set|var|variable|option|global|local) )[A-Z\d_-]{4,64}`
 
 /** Matches the names in a command, such as `api-key` in `ip prefix-list api-key seq 5`. */
@@ -60,12 +65,16 @@ const EVERYDAY_PHRASE = [
 ].join('|')
 
 /**
- * A word or a small number. It excludes the keywords that hide only a part of the free text after them, and
- * words that may introduce a value, as in "the key for the token server is …".
+ * A word or a small number that may stay visible after an everyday phrase. Two kinds of words are excluded:
+ * keywords such as "key", whose own patterns would hide only a part of the remaining text, and words such as
+ * "is", which may introduce a secret.
  */
 const PLAIN_WORD = String.raw`(?!(?!${EVERYDAY_PHRASE})(?:[a-z]{0,20}(?:key|community|hash)|des|aes|sha|enc|is|was|uses?|login|pin|code|pass|pw)\b)[a-z]{1,20}|\d{1,3}`
 
-/** Matches the keyword of an everyday phrase in free text, if only plain words follow. */
+/**
+ * Matches the keyword in a harmless phrase, such as "token" in "token ring", if the rest of the free text
+ * consists of plain words (see `PLAIN_WORD`).
+ */
 export const PHRASES: RegExp = new RegExp(
   String.raw`(?<![\w-])(?:${EVERYDAY_PHRASE})(?=(?:,? (?:${PLAIN_WORD})){1,30}[." ]{0,64}$)`,
   'gi',

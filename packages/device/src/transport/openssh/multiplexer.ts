@@ -17,8 +17,9 @@ import { readOrEmpty, type SshProcess, sshEnvironment } from './ssh-process.ts'
 import { createOpenSsh, type OpenSshTarget } from './transport.ts'
 
 /**
- * The master forwards the agent and variables only as far as the user's configuration allows, so its clients
- * ask for all. At DEBUG2, the log shows whether the exit status 255 is the program's or ssh's own.
+ * The options for the ssh processes that share the master connection. They request forwarding of ssh-agent
+ * and of all variables, because the master limits both to what the user's configuration allows. At DEBUG2,
+ * the log shows whether the exit status 255 is the program's or ssh's own.
  */
 const CLIENT_OPTIONS = 'LogLevel DEBUG2\nForwardAgent yes\nSendEnv *\n'
 const REFUSAL = /(?<=session request failed: ).*|Control socket (connect|.* does not exist).*/
@@ -26,7 +27,10 @@ const REFUSAL = /(?<=session request failed: ).*|Control socket (connect|.* does
 const END_DETECTION_MS = 1000
 let nextId = 0
 
-/** A master connection of the OpenSSH client. Each channel is another ssh process, which uses its socket. */
+/**
+ * A master connection of the OpenSSH client. Each channel is a separate ssh process, which connects to the
+ * master's control socket.
+ */
 export class OpenSshMultiplexer implements Multiplexer {
   readonly #target: OpenSshTarget
   #socket = ''
@@ -75,7 +79,7 @@ export class OpenSshMultiplexer implements Multiplexer {
     })
   }
 
-  /** Finds out why a client has exited with 255. */
+  /** Determines from its log why the ssh process of a channel has exited with status 255. */
   async #diagnoseExit(log: string): Promise<Exit> {
     if (log.includes('Received exit status from master')) return { status: 255, failure: null }
     const refusal = REFUSAL.exec(log)

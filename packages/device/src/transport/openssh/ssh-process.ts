@@ -166,7 +166,8 @@ export class SshProcess implements Channel {
         child.once('error', (error) => void end(spawnError(error, about)))
         child.once('close', (code) => {
           const hasFailed = code === 255 || code === null
-          // 255 is also ssh's own status for a failure
+          // ssh exits with 255 for its own failures too, so 255 counts as the remote status only if the log
+          // shows it
           const hasStatus = this.#failure === null && (!hasFailed || /: Exit status 255\s*$/m.test(this.log))
           const failure = this.#failure ?? (hasFailed ? errorFromLog(this.log, about, this.#options) : null)
           void end(failure, hasStatus ? (code ?? undefined) : undefined)

@@ -21,7 +21,7 @@ export interface OpenSshTarget extends SshOptions {
   jump: Jump | null
   /** The subsystem or command to run instead of a terminal. */
   request?: Request
-  /** Whether the connection may carry much data; by default, if it has a request. */
+  /** Whether to prefer a fast cipher, for large amounts of data. The default is true if `request` is set. */
   isBulk?: boolean
 }
 

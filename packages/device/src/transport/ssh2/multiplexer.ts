@@ -11,8 +11,8 @@ import type { SessionChannel } from './package.ts'
 import { Ssh2, type Ssh2Target } from './transport.ts'
 
 /**
- * The whole connection is paused while a channel has more unread bytes than this. Pausing the channel is not
- * enough: ssh2 lets the host send more as long as one of the two streams has room.
+ * The maximum number of unread bytes in a channel, above which the whole connection is paused. Pausing only
+ * the channel is not enough: ssh2 lets the host send more as long as either stdout or stderr has room.
  */
 const MAX_UNREAD_BYTES = 8 << 20
 
@@ -64,7 +64,11 @@ export class Ssh2Multiplexer implements Multiplexer {
     }
   }
 
-  /** ssh2 does not distinguish a refused request from a request that was lost with the connection. */
+  /**
+   * Reports that a program could not be started. A retry is allowed only if the channel was never opened.
+   * After any other error the program may have run, because ssh2 does not distinguish a refused request from
+   * a request whose reply was lost with the connection.
+   */
   #reportFailedStart({ message }: Error, listener: ProgramListener): void {
     if (message.includes('open failure')) listener.end(refusedExit(message))
     else
@@ -92,8 +96,8 @@ export class Ssh2Multiplexer implements Multiplexer {
     })
     const end = () => {
       this.#channels.delete(channel)
-      // The status can arrive before the last output. The state `closed` is reached only if the host closes
-      // the channel
+      // The exit status can arrive before the last output, so report it only if the host has closed the
+      // channel properly. If the connection is lost, the channel never reaches the state `closed`
       const isLost = channel.outgoing.state !== 'closed'
       const failure = isLost ? (this.#failure ?? new ConnectionLost('The connection was lost')) : null
       listener.end({ status: isLost ? null : status, failure })

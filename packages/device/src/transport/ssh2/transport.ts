@@ -157,7 +157,9 @@ export class Ssh2 implements Channel {
     })
   }
 
-  /** Opens a channel for a program, or else for a terminal. Throws if the connection has ended. */
+  /**
+   * Opens a channel for `program`, or for a terminal if it is undefined. Throws if the connection has ended.
+   */
   startChannel(program: Program | undefined, opened: ChannelCallback): void {
     if (program === undefined) this.#client?.shell(WINDOW, opened)
     else if (program.kind === 'subsystem') this.#client?.subsys(program.text, opened)
@@ -190,7 +192,7 @@ export class Ssh2 implements Channel {
   async close(): Promise<void> {
     this.keepProcessAlive(true)
     this.#client?.destroy()
-    // ssh2 does not destroy a connection that is waiting for the host to confirm its end
+    // Close the underlying stream too, because ssh2 does not destroy a stream that is already half-closed
     await this.#stream?.close()
     await this.#ended
   }

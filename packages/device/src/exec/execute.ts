@@ -11,7 +11,7 @@ import { WrappedCommand } from './wrapped-command.ts'
  * How long to wait for a response from the host while a command is being stopped. The wait is short, because
  * the command may have timed out on a stalled connection.
  */
-const REACTION_MS = 3000
+const RESPONSE_TIMEOUT_MS = 3000
 /** The time that the kill script gets in addition to `connectTimeout`. */
 const KILL_SCRIPT_MS = 10_000
 const MAY_RUN = 'The command may still be running'
@@ -59,7 +59,7 @@ async function stop(
   const problem = await killAll()
   // Wait for the channel to close, which confirms that the processes have ended. On a slow link, output that
   // is still in transit can delay the close
-  if (problem === null && (await program.within(() => false, KILL_SCRIPT_MS, REACTION_MS)))
+  if (problem === null && (await program.within(() => false, KILL_SCRIPT_MS, RESPONSE_TIMEOUT_MS)))
     return "The command's processes have been ended"
   connection.discard()
   return `${MAY_RUN}: ${problem ?? 'its output is still open'}`
@@ -87,7 +87,7 @@ async function kill(
     const { status } = await connection.use((login, isKept) => {
       const killer = new WrappedCommand(login, job)
       return killer
-        .run(isKept ? Math.min(REACTION_MS, job.connectTimeout) : job.connectTimeout)
+        .run(isKept ? Math.min(RESPONSE_TIMEOUT_MS, job.connectTimeout) : job.connectTimeout)
         .finally(() => killer.program.close())
     }, job)
     return status === 0 ? null : messages.trim() || 'its processes cannot be listed'

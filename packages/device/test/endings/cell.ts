@@ -29,7 +29,7 @@ export interface Servers {
  */
 export const ROUTER_PORT_FILE = 'router-port'
 /** Timeouts that are long enough not to expire during a test, even on a slow machine. */
-const PATIENT = { connectTimeout: 60_000, timeout: 60_000 }
+const LONG_TIMEOUTS = { connectTimeout: 60_000, timeout: 60_000 }
 const heartbeat = { timeout: 60_000 }
 let cellCount = 0
 
@@ -85,7 +85,7 @@ export class Cell {
     agentOptions: Partial<AgentOptions> = {},
   ): Promise<Device> {
     this.#target = await this.createTarget(driver)
-    if (this.way !== 'agent') return this.#closeLater(device(this.#target, PATIENT))
+    if (this.way !== 'agent') return this.#closeLater(device(this.#target, LONG_TIMEOUTS))
     await this.startNameserver()
     await this.startAgent(agentOptions)
     return this.createClient()
@@ -94,7 +94,7 @@ export class Cell {
   async createInventory(count: number): Promise<Inventory> {
     const target = await this.createTarget()
     const targets = Array.from({ length: count }, (_, at) => ({ ...target, name: `h${at}` }))
-    const inventory = Inventory.of(targets, { defaults: PATIENT })
+    const inventory = Inventory.of(targets, { defaults: LONG_TIMEOUTS })
     for (const { name } of inventory) this.#closeLater(inventory.get(name))
     return inventory
   }
@@ -106,7 +106,7 @@ export class Cell {
   }
 
   createContext(): Context {
-    return this.#closeLater(new Context({ ...PATIENT, nameserver: this.#nameserver, heartbeat }))
+    return this.#closeLater(new Context({ ...LONG_TIMEOUTS, nameserver: this.#nameserver, heartbeat }))
   }
 
   createClient(name: string = this.name): Device {
@@ -119,7 +119,7 @@ export class Cell {
       nameserver: this.#nameserver,
       service: `/agent/${name}`,
       address: `ipc://${this.#servers.folder}/${name}`,
-      devices: Inventory.of([this.#target], { defaults: PATIENT }),
+      devices: Inventory.of([this.#target], { defaults: LONG_TIMEOUTS }),
       ...{ grace: 1, lease: 600_000, heartbeat, ...options },
     })
     this.agents.push(this.#closeLater(agent))

@@ -6,19 +6,25 @@ import type { Connection } from './connection.ts'
 import { type Caller, createCaller } from './continuity.ts'
 import { Queue } from './queue.ts'
 
-/** Attributes a function's commands on one device to a caller. `queue` is null once the function has finished. */
+/**
+ * Attributes the calls that a function makes on one device to a caller. `queue` identifies the device, and is
+ * set to null once the function has finished.
+ */
 interface Scope {
   queue: CallQueue | null
   readonly caller: Caller
   readonly isTemporary: boolean
 }
 
-/** The use of a device by one run or poll. Session state that it sets is needed only until the use ends. */
+/**
+ * The use of a device by one run or poll. Session state that the run or poll sets is needed only until the
+ * use ends.
+ */
 export interface TemporaryUse {
   /** Runs a function that calls the device. */
   run<T>(work: () => Promise<T>): Promise<T>
   /**
-   * Like `run`, for a function that makes all its calls before its first `await`. It needs no
+   * Like `run`, for a function that makes all its calls before its first `await`. This method avoids
    * `AsyncLocalStorage`, which slows down every promise of the process before Node.js 24.
    */
   runImmediate<T>(work: () => Promise<T>): Promise<T>
@@ -27,15 +33,18 @@ export interface TemporaryUse {
   /** Whether this use has called the device. */
   readonly hasCalled: boolean
   /**
-   * Ends this use. If the session was opened for temporary uses, the last use closes it, unless another
-   * caller relies on its state.
+   * Ends this use. If the session was opened for temporary uses, the last use to end closes the session,
+   * unless another caller relies on the session's state.
    */
   end(): Promise<void>
 }
 
 const scopes = new AsyncLocalStorage<Scope>()
 let scopeCount = 0
-/** The queue of each device. It is not a public member, because only inventories, agents and the command line need it. */
+/**
+ * The queue of each device. The queue is not a member of `Device`, because only inventories, agents and the
+ * command line need it.
+ */
 const queues = new WeakMap<object, CallQueue>()
 
 /** Runs the calls of a device in order, each on behalf of its caller. */
@@ -47,7 +56,10 @@ export class CallQueue {
   #immediateScope: Scope | undefined
   #useCount = 0
   #isSessionTemporary = false
-  /** The last epoch in which a caller other than a run or poll has set state. */
+  /**
+   * The last epoch (see `SessionStateTracker`) in which a caller other than a run or poll has set session
+   * state. While that state exists, the end of a temporary use leaves the session open.
+   */
   #keptEpoch = ''
 
   constructor(connection: Connection) {

@@ -9,7 +9,7 @@ import type { Reply } from './reply.ts'
  */
 export class ChangeLog {
   readonly replies: Reply[] = []
-  /** Whether the device has received anything that may have changed it. */
+  /** Whether the device has received anything that may have changed its configuration. */
   hasSent = false
   readonly #connection: Connection
   readonly #options: ConfigureOptions

@@ -42,7 +42,7 @@ export class Change {
   /** The name of the candidate, on devices that name them. */
   #name = `${CANDIDATE_PREFIX}${createMark()}`
   #hasCandidate = false
-  /** Whether the device has refused to lock its shared candidate. */
+  /** Whether the device has refused to lock the candidate configuration, which all its users share. */
   #lacksLock = false
 
   constructor(connection: Connection, configuration: Configuration, options: ConfigureOptions) {
@@ -55,7 +55,7 @@ export class Change {
 
   /**
    * Runs the steps of the change, and resolves to the replies. Once a step may have changed the device, the
-   * error of a later step no longer claims that nothing was delivered.
+   * error of a later step has `delivered: 'unknown'` instead of `false`.
    */
   async run(steps: (change: Change) => Promise<void>): Promise<Reply[]> {
     try {
@@ -227,14 +227,15 @@ export class Change {
     await this.#log.enter('config')
   }
 
-  /** Enters the mode `config` with a lock, if the driver has one and the device grants it. */
+  /** Enters the mode `config` with a lock, if the driver has a lock command and the device accepts it. */
   async #lock(): Promise<void> {
     const connection = this.#connection
     const { lock } = this.#configuration
     if (lock === undefined) return
     const path = connection.profile.behaviour.modes.findPath(connection.mode ?? 'other', 'config') ?? []
     const [previous, last] = [path.at(-2), path.at(-1)]
-    // A derived driver may have its own step, such as `configure private`
+    // Lock only if the lock command extends the command that normally enters the mode. A derived driver may
+    // use a different command, such as `configure private`, which must not be replaced
     if (last === undefined || !lock.command.startsWith(`${last.send} `)) return
     if (!connection.accepts(lock.command)) return
     if (previous !== undefined) await this.#log.enter(previous.to)

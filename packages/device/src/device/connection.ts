@@ -134,7 +134,7 @@ export class Connection {
     if (current === null) this.stateTracker.begin(session.position)
     if (lost !== null)
       await restoreState(this, lost, signal ? { signal } : {}).catch(async (error: unknown) => {
-        // The session may have restored a part of the state
+        // Close the session, because only part of the state may have been restored
         await this.#session?.abandon()
         throw error
       })
@@ -203,7 +203,10 @@ export class Connection {
     return this.disconnect()
   }
 
-  /** Closes the session. Its state is restored or reported, as if the device had ended the session. */
+  /**
+   * Closes the session. The next call restores the session's state or reports its loss, as if the device had
+   * ended the session.
+   */
   async disconnect(): Promise<void> {
     const session = this.#session
     this.#session = null
@@ -247,7 +250,7 @@ export class Connection {
     return Object.assign({}, request, { maxOutput, timeout })
   }
 
-  /** Runs a step. If it fails after it has sent anything, the session is closed. */
+  /** Runs a step. A failure closes the session, unless the device is known to be still at its prompt. */
   async #attempt<T>(session: Session, step: (session: Session) => Promise<T>): Promise<T> {
     const { typedCount } = session.terminal
     try {

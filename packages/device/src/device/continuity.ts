@@ -39,7 +39,7 @@ export type LostState = SessionState | { readonly what: string }
  * keeps a copy of the state that it relies on, and the epoch shows whether the session still has that state.
  */
 export class SessionStateTracker {
-  /** A random ID, which changes whenever state is discarded. */
+  /** A random ID, which changes whenever state is discarded. An epoch is the time between two changes. */
   epoch: string = randomUUID()
   readonly temporaries: TemporaryVariables = new TemporaryVariables()
   /** The mode and prompt after the login, and after the last command. */
@@ -50,9 +50,11 @@ export class SessionStateTracker {
   #cdShellId = 0
   #unrepeatable: readonly string[] = []
   #hasVariables = false
-  /** The state that the next session must restore, if it differs from the last session's state. */
+  /** A state that has yet to be restored, or null. It takes precedence over the tracked state. */
   #pending: SessionState | null = null
-  /** The current caller's state from an earlier epoch, until it is restored or reported. */
+  /**
+   * The current caller's state from an earlier epoch, until the state is restored or its loss is reported.
+   */
   #expected: SessionState | null = null
   #isCallerOwner = false
 
@@ -94,7 +96,9 @@ export class SessionStateTracker {
     this.#isCallerOwner = true
   }
 
-  /** Records that the current caller wants its outdated state to be neither restored nor reported. */
+  /**
+   * Discards the current caller's state from an earlier epoch, without restoring it or reporting its loss.
+   */
   dropExpected(): void {
     if (this.#expected !== null) this.#isCallerOwner = false
     this.#expected = null
@@ -120,7 +124,8 @@ export class SessionStateTracker {
       this.temporaries.clear()
     if (position === null) return
     const { prompt, shellId = 0 } = this.#lastPosition ?? {}
-    // After `exit`, or with a different prompt, this may be another shell, which has its own directory
+    // After `exit` or a change of prompt, the session may be in another shell, which has its own directory.
+    // The recorded `cd` commands then no longer lead to the current directory
     const hasLeft = position.shellId < shellId ? position.shellId < this.#cdShellId : command.isLeaving
     if (this.#cdCommands.length > 0 && (hasLeft || position.prompt !== prompt)) this.#recordUnrepeatable('cd')
     this.#lastPosition = position
@@ -144,13 +149,13 @@ export class SessionStateTracker {
       this.#unrepeatable = [...new Set([...this.#unrepeatable, hashCommand(command)])]
   }
 
-  /** Like {@link forget}, at the caller's request, so that no loss is reported later. */
+  /** Like {@link forget}, but also forgets the temporary variables, so that no loss is reported later. */
   startAfresh(): void {
     this.forget()
     this.temporaries.clear()
   }
 
-  /** Discards the state. The current caller already knows of the loss. */
+  /** Discards the state and begins a new epoch. The current caller is assumed to know of the loss. */
   forget(): void {
     this.#reset()
     this.epoch = randomUUID()
@@ -167,8 +172,8 @@ export class SessionStateTracker {
   }
 
   /**
-   * Returns whether shell variables were set, and forgets them. The caller reports their loss in the error of
-   * the command that failed, so that its next command does not report it again.
+   * Returns whether shell variables were set, and forgets them. Their loss is reported in the error of the
+   * command that failed, so the next command must not report it again.
    */
   takeVariables(): boolean {
     if (!this.#hasVariables) return false
@@ -178,15 +183,15 @@ export class SessionStateTracker {
   }
 
   /**
-   * Returns what must be restored before the command `next`, or null. A loss is returned only once to each
-   * caller.
+   * Returns the state to restore before the command `next`, a description of what cannot be restored, or null
+   * if nothing was lost. Each caller gets such a description only once.
    */
   takeLostState(next: Command, session: 'open' | 'ended'): LostState | null {
     const expected = this.#expected
     this.#expected = null
     if (expected !== null) {
       const { state } = this
-      // Another caller's state must not be replaced
+      // If another caller has set a different state since, report a loss instead of replacing that state
       const hasOtherState = state !== null && !isDeepStrictEqual(state, expected)
       const what =
         describeUnrestorable(expected, next) ?? (hasOtherState ? describeLostState(expected) : null)

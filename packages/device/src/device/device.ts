@@ -74,7 +74,8 @@ export interface Device extends AsyncDisposable, Files {
   confirm(options?: ConfirmOptions): Promise<Reply[]>
   /**
    * Resolves to the lines that turn the running configuration into `wanted`. `wanted` must be complete,
-   * because anything that it omits is removed. Only an empty second `diff` proves that the lines have worked.
+   * because anything that it omits is removed. To verify the result, call `diff` again after applying the
+   * lines, and check that it returns no lines.
    */
   diff(
     wanted: string | readonly string[],

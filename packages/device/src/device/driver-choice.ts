@@ -67,7 +67,7 @@ export class DriverChoice {
   }
 
   /**
-   * Makes the final choice after the login, and applies it to the session.
+   * Selects the final driver after the login, and applies that driver to the session.
    *
    * @param recorded the driver named in a replayed transcript. Detection runs only if it is `autodetect`,
    *   because other transcripts do not contain the detection commands

@@ -47,7 +47,7 @@ export class Endpoint {
   }
 
   /**
-   * Returns the connection for `exec()` and for folders, which logs in on demand.
+   * Returns the connection that `exec()` and folder transfers share. It logs in on demand.
    *
    * @throws UnsupportedProtocol unless the device is a local shell, or is reached by ssh directly or through
    *   tunnels

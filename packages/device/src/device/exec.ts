@@ -40,7 +40,8 @@ export function createExecMethod(
     } catch (error) {
       if (!(error instanceof DeviceError)) throw error
       const { reason } = streams.signal
-      // The queue, the login and agents report a failed stream as a cancel
+      // A failure of one of the caller's streams aborts the signal, which the queue, the login and agents
+      // report as `Cancelled`. In that case, throw the stream's failure instead
       if (!(error instanceof Cancelled) || !reason || reason instanceof Cancelled)
         throw Object.assign(error, { device })
       const message = error.message.replace(/^[^.]*/, () => reason.message)
@@ -62,7 +63,8 @@ export function exec(connection: Connection, call: ExecCall): Promise<ExecReply>
 export async function execUnrecorded(connection: Connection, call: ExecCall): Promise<ExecReply> {
   const [{ endpoint, name }, { command, options, streams }] = [connection, call]
   const collector = new Collector(endpoint.encoding, options.maxOutput ?? endpoint.options.maxOutput)
-  // Secret variables are not added to the device's redactor, because each call may have new secrets
+  // Secret variables are hidden for this call only. Each call may have new secrets, so adding them to the
+  // device's redactor would make it grow without limit
   let env: Variable[] = []
   const hide = (text: string) => endpoint.redactor.hideAll(hideVariables(text, env))
   try {

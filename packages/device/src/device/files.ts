@@ -38,7 +38,7 @@ export type Copier = (
   options: TransferOptions,
 ) => Promise<CopyOutcome>
 
-/** Creates a connection's copier. Agents also use it for their clients' files, which are on other machines. */
+/** Creates a connection's copier. Agents also use the copier for files on their clients' machines. */
 export function createCopier(connection: Connection): Copier {
   return (end, ...rest) =>
     'source' in end || 'sink' in end
@@ -73,7 +73,7 @@ export function createFileMethods(
     paths: [string, string],
     options: TransferOptions,
   ) => {
-    // SCP copies single files, and reports a folder as an error
+    // Folders need SFTP. With SCP, the path is treated as a file, so a folder causes an error
     if (!options.recursive || options.protocol === 'scp') return null
     const result = await copy((end, remote) => copier(end, remote, options), ...paths)
     if (result?.skipped?.length)

@@ -14,15 +14,21 @@ import type { Connection } from './connection.ts'
 import { createExecMethod, execUnrecorded } from './exec.ts'
 import { checksumTimeout, TransferStage } from './transfer.ts'
 
-/** BSD and macOS lack sha256sum. */
+/** Sets `$sum` to an available SHA-256 program, because BSD and macOS may lack sha256sum. */
 const CHOOSE_PROGRAM =
   'for sum in sha256sum "shasum -a 256" "sha256 -r"; do $sum </dev/null >/dev/null 2>&1 && break; done'
-/** Reads paths, and prints their checksums. A line begins with a backslash if the name in it has escapes. */
+/**
+ * Reads paths from stdin, and prints the checksum of each file. `cut` keeps 65 characters, because a
+ * backslash precedes the 64 digits if the file name needs escaping.
+ */
 const HASH_FILES = `${CHOOSE_PROGRAM}; xargs -0 $sum | cut -c 1-65`
 /** Reads pairs of a length and a path, and prints the checksum of each file up to that length. */
 const HASH_PREFIXES = `${CHOOSE_PROGRAM}; xargs -0 -n 2 sh -c 'head -c "$1" <"$2" | $0' "$sum"`
 
-/** Copies a folder by SFTP, and verifies it with one command, both on the device's shared connection. */
+/**
+ * Copies a folder by SFTP, and verifies the checksums of its files. Both steps use the device's shared
+ * connection.
+ */
 export async function transferFolder(
   connection: Connection,
   end: FolderEnd,
@@ -33,7 +39,7 @@ export async function transferFolder(
   const { signal = new AbortController().signal, timeout = endpoint.options.timeout, progress } = options
   const stage = new TransferStage(progress)
   try {
-    // Throws for a route that cannot carry files
+    // Called only because it throws if the route does not support file transfers
     endpoint.createChannelOpener()
     const { transfer } = await connection.resolveProfile(signal)
     const job = { remote, report: stage.report }
@@ -90,7 +96,7 @@ async function verify(
     return some.filter(({ sum }, at) => sum !== sums[at])
   }
   let different = await findDifferent(files, HASH_FILES)
-  // A log file may have grown since it was downloaded
+  // A log file may have grown since it was downloaded, so compare only the bytes that were copied
   if (different.length > 0 && entries !== undefined) different = await findDifferent(different, HASH_PREFIXES)
   if (different[0] !== undefined)
     throw new TransferFailed(

@@ -9,11 +9,11 @@ import type { CopyOutcome, Transferred } from '../transfer/types.ts'
 type FolderCopier = (end: FolderEnd, remote: string) => Promise<CopyOutcome>
 
 /**
- * Matches the errors of a route that copies only files: a device without SFTP, or an old agent. Agents send no
- * field that identifies these errors.
+ * Matches the errors of a route that copies only files: a device without SFTP, or an old agent. The message
+ * is matched because agents send no field that identifies these errors.
  */
 const FILES_ONLY = /does not start SFTP, which a folder needs|is too old for the option recursive/
-/** Matches the errors of SFTP and SCP for a folder in the place of a file. */
+/** Matches the errors that SFTP and SCP report if a path is a folder instead of a file. */
 const NOT_A_FILE = /is a (?:folder|directory)|not a regular file/i
 
 /** Uploads a folder. Resolves to null if `local` is not a folder. */
@@ -53,7 +53,7 @@ export async function downloadIfFolder(
 
 /**
  * Downloads `remote` as a folder, or else as a file. If `remote` is a folder and the route copies only files,
- * it rejects with the error that says what the route lacks.
+ * rejects with the error of `asFolder`, which explains why folders are not supported.
  */
 export async function downloadFolderOrFile(
   remote: string,

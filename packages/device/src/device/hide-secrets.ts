@@ -4,7 +4,10 @@ import { FREE_TEXT, NAMES, PHRASES, PROSE_KEY } from '../drivers/data/not-secret
 import { secrets as everywhere } from '../drivers/data/secrets.ts'
 import type { Backup } from '../drivers/types.ts'
 
-/** A noncharacter, which is put between the letters of a harmless word so that no keyword matches there. */
+/**
+ * A Unicode noncharacter. It is temporarily inserted between the letters of harmless words, so that the
+ * patterns for secrets do not mistake those words for keywords.
+ */
 const SEPARATOR = '\ufdd0'
 
 /** Masks the secrets in a configuration, keeping the number of lines. */
@@ -17,7 +20,10 @@ export function hideSecrets(text: string, { secrets = [] }: Pick<Backup, 'secret
   return maskAll(marked.join('\n'), everywhere).replaceAll(SEPARATOR, '')
 }
 
-/** Separates the letters of the names in a command, and of the everyday phrases in its free text. */
+/**
+ * Inserts `SEPARATOR` into the harmless words of a configuration line: names, and everyday phrases in free
+ * text such as a description.
+ */
 function markHarmlessWords(line: string): string {
   const start = line.search(FREE_TEXT)
   if (start === -1) return separateLetters(line, NAMES)

@@ -56,7 +56,10 @@ export async function returnTo(
   if (now === 'other' || connection.profile.behaviour.modes.findPath(now, mode) !== null) await enter(mode)
 }
 
-/** Like {@link returnTo}, even after a cancel. It never rejects, so that the original error is reported. */
+/**
+ * Like {@link returnTo}, but runs even after a cancel. It never rejects, so that the original error is
+ * reported.
+ */
 export function returnAfterFailure(
   connection: Connection,
   mode: string | null,

@@ -45,12 +45,12 @@ export interface CommandOptions {
 export type CallLimits = Pick<CommandOptions, 'timeout' | 'signal'> &
   Pick<Limits, 'isCleanup' | 'cancelGrace'>
 
-/** Returns the limits among the options of a call. */
+/** Extracts `timeout` and `signal` from the options of a call. */
 export function limitsOf({ timeout, signal }: CommandOptions): CallLimits {
   return { ...(timeout !== undefined && { timeout }), ...(signal && { signal }) }
 }
 
-/** Returns the limits for a step that makes the device safe, and is therefore sent even after a cancel. */
+/** Returns the limits for a cleanup step, such as discarding a candidate. It is sent even after a cancel. */
 export function cleanupLimitsOf(options: CommandOptions): CallLimits {
   return { ...limitsOf(options), isCleanup: true }
 }

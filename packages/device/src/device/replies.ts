@@ -63,7 +63,8 @@ export class ReplyFactory {
 
   /**
    * Like {@link forChange}, for a call that does not specify how to treat unclear replies. If a user's driver
-   * declares no remarks, every reply that has text is unclear. In that case, only a refusal makes `ok` false.
+   * declares no remarks, its device's harmless messages cannot be recognised. An unclear reply then counts as
+   * `ok`, unless it is probably a refusal.
    */
   forPlainChange(raw: RawReply, remarks: readonly RegExp[] = []): Reply {
     const reply = this.forChange(raw, remarks)

@@ -8,7 +8,7 @@ export const MAX_CD_STEPS = 64
 /** What commands have changed in a session since its login. It is plain data, because agents send it. */
 export interface SessionState {
   readonly mode: string
-  /** The prompt, if no step of the driver leads back to it. Otherwise null. */
+  /** The last prompt, if a new session cannot reach that prompt by entering a mode. Otherwise null. */
   readonly unreachablePrompt: string | null
   /** The `cd` commands that lead to the shell's directory. */
   readonly cdCommands: readonly string[]
@@ -32,18 +32,19 @@ export function hashCommand(command: string): string {
  */
 export function describeUnrestorable(state: SessionState, next: Command = new Command('')): string | null {
   const { cdPaths, text } = next
-  // `cd ..` leads to another directory each time
+  // `cd ..` leads to another directory each time, so running it again does not restore the state
   const leadsUp = cdPaths.some((path) => posix.basename(posix.normalize(path)) === '..')
   const repeated = leadsUp ? null : hashCommand(text)
   if (state.unrepeatable.some((each) => each !== repeated)) return "the shell's directory or user"
-  // A restored session has the right current directory, but not always the previous one
+  // A restored session has the right current directory, but `cd -` may lead to a different directory than
+  // before
   if (state.cdCommands.length > 0 && cdPaths.includes('-')) return "the shell's previous directory"
   if (state.hasVariables) return "the shell's variables"
   const prompt = state.unreachablePrompt
   return prompt === null ? null : `the mode with the prompt ${JSON.stringify(prompt)}`
 }
 
-/** Describes a state for the message that it is lost. */
+/** Returns the words that name a lost state in an error message. */
 export function describeLostState(state: SessionState): string {
   const restorable = state.cdCommands.length > 0 ? "the shell's directory" : `the mode ${state.mode}`
   return describeUnrestorable(state) ?? restorable

@@ -2,15 +2,17 @@ import type { Command } from '../session/analysis.ts'
 import type { Change } from '../session/shell-changes.ts'
 
 /**
- * The variables that commands have set for their own use, as most scripts do. Their loss is an error only for a
- * later command that reads one of them.
+ * The variables that commands have set for their own use, as most scripts do. Their loss is an error only for
+ * a later command that reads one of them.
  */
 export class TemporaryVariables {
   /** Each variable, with the ID of the outermost shell that has it. */
   readonly #present = new Map<string, number>()
   readonly #lost = new Set<string>()
 
-  /** Records the variables that a command has set, and forgets the variables of inner shells that have ended. */
+  /**
+   * Records the variables that a command has set, and forgets the variables of inner shells that have ended.
+   */
   add(changes: readonly Change[], shellId: number): void {
     for (const [name, id] of this.#present) if (id > shellId) this.#present.delete(name)
     for (const { variable: name = '' } of changes) this.#present.set(name, this.#present.get(name) ?? shellId)
@@ -22,7 +24,10 @@ export class TemporaryVariables {
     this.#present.clear()
   }
 
-  /** Returns a lost variable that a command reads before setting it, or null. Each is returned only once. */
+  /**
+   * Returns a lost variable that a command reads before setting it, or null. Each variable is returned only
+   * once.
+   */
   takeLost(command: Command): string | null {
     if (this.#lost.size === 0) return null
     const accesses = command.statements.flatMap((each) => each.accesses)
@@ -33,7 +38,8 @@ export class TemporaryVariables {
       if (kind === 'set' && !isInSubshell) set.add(name)
       if (!isInFunction && !(isInSubshell ? setAnywhere : set).has(name)) missing.push(name)
     }
-    // A function may be called after any of the assignments
+    // A function may be called after any assignment, so a variable that a function reads is missing only if
+    // the command never sets it
     for (const { name } of accesses) if (!setAnywhere.has(name)) missing.push(name)
     const [first = null] = missing.filter((name) => this.#lost.delete(name))
     if (first === null) for (const name of set) this.#lost.delete(name)

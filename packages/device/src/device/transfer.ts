@@ -31,7 +31,8 @@ export async function transfer(
     const checksum = options.checksum === false ? undefined : data?.checksum
     // Throws if the checksum command cannot take this name, so that the file is not copied in vain
     if (checksum) quoteFileName(remote, data)
-    // Report a lost session state before the file is replaced
+    // The checksum command needs the session. Open it now, so that a loss of state is reported before the
+    // file is replaced
     if (checksum && 'source' in end) await connection.open(signal)
     const hash = checksum && createHash(checksum.algorithm)
     const { report, onOpen } = stage
@@ -52,8 +53,8 @@ export async function transfer(
     let found = await runChecksum(checksum.command)
     // A log file may have grown since it was copied
     if (found.sum !== own && 'sink' in end) {
-      // The checksum of an empty prefix proves nothing. SCP copies a virtual file as empty, because its size
-      // is 0
+      // Compare a prefix only if bytes were copied, because an empty prefix always matches. SCP copies no
+      // bytes of a virtual file, whose reported size is 0
       if (checksum.prefix !== undefined && copied.bytes > 0) found = await runChecksum(checksum.prefix)
       else if (
         await hasOnlyGrown(
@@ -114,7 +115,9 @@ export class TransferStage {
     this.#stage = 'opening'
   }
 
-  /** Limits the rate of reports. Completion is reported separately, once the device has confirmed it. */
+  /**
+   * Reports progress at a limited rate. Completion is reported separately, once the device has confirmed it.
+   */
   readonly report: ProgressCallback = (bytes, total) => {
     this.#stage = 'copying'
     if (bytes === total || performance.now() - this.#reportedAt < PROGRESS_INTERVAL_MS) return
@@ -123,7 +126,7 @@ export class TransferStage {
   }
 
   deliveredAt(error: DeviceError): false | 'unknown' {
-    // Opening empties the file, unless the device has replied with a refusal
+    // Opening the destination truncates it, unless the device has refused to open it
     const isUntouched =
       this.#stage === 'connecting' || (this.#stage === 'opening' && error.delivered === true)
     return isUntouched ? false : 'unknown'

@@ -23,7 +23,7 @@ import { Telnet } from '../transport/telnet.ts'
 import { TypedHop } from '../transport/typed-hop.ts'
 
 /**
- * Matches the local:// programs that give their user this machine's shell. Any other program or argument may
+ * Matches the local:// programs that are an ordinary shell on this machine. Any other program or argument may
  * lead to another machine, or restrict the shell.
  */
 const PLAIN_SHELL =
@@ -121,7 +121,10 @@ export function createMultiplexerOpener(route: Route, context: TransportContext)
   }
 }
 
-/** Prepares another login through jump hosts that all forward connections. */
+/**
+ * Returns the options for a new login, and allows the secrets to be used again. All jump hosts of the route
+ * must forward connections.
+ */
 function beginLogin({ hops, target }: Route, context: TransportContext): ConnectOptions {
   const secrets = [...hops, target].flatMap(secretsOf)
   let jump: JumpHost | null = null

@@ -52,7 +52,7 @@ export class TrialTracker {
   }
 
   /**
-   * Warns if a change to `mode` makes the device roll the pending commit back. Null means that the session
+   * Warns if a change to `mode` makes the device roll the pending commit back. `mode` is null if the session
    * has ended.
    */
   recordMode(mode: string | null): void {

@@ -14,11 +14,17 @@ import { readStatement } from './shell-syntax.ts'
 import { type Access, listAccesses, listExpandedVariables } from './shell-variables.ts'
 import type { Statement } from './statement.ts'
 
-/** Commands that may precede the start of a shell, because they leave no line unfinished for long. */
+/**
+ * Commands that finish at once. If only these commands precede the start of a shell, their output cannot be
+ * mistaken for the new shell's prompt.
+ */
 const QUIET_COMMANDS = new Set(['', 'cd', 'export', 'unset', 'umask', 'ulimit', 'clear', 'true', 'echo'])
 /** The commands that leave a shell, or the command line of a network device. */
 const LEAVING_COMMANDS = new Set(['exit', 'logout', 'quit', 'logoff', 'bye'])
-/** Matches a word in which no shell expands anything but `~`. Agents of earlier releases accept only these paths. */
+/**
+ * Matches a word in which no shell expands anything but `~`. The pattern must not be widened, because agents
+ * of earlier releases reject a session state that has any other path.
+ */
 const LITERAL_PATH = /^((?!-)[\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*")$/
 
 export interface AnalysedProgram extends Program {
@@ -34,7 +40,7 @@ export interface AnalysedStatement extends Statement {
   readonly mayShowPrompt: boolean
   /** Whether the statement starts a known program with a prompt, and nothing else that takes time. */
   readonly startsShell: boolean
-  /** Whether the statement reads a file into the shell, or sets a variable that belongs to the prompt. */
+  /** Whether the statement runs `source`, `.` or `eval`, or names a prompt variable such as `PS1`. */
   readonly mayChangePrompt: boolean
   /** Whether the statement asks the shell to end, at once or when a command fails. */
   readonly mayEnd: boolean
@@ -47,7 +53,10 @@ export interface AnalysedStatement extends Statement {
   readonly exits: readonly Program[]
 }
 
-/** The text of a call. Each statement is analysed once, on demand, because the peer may not be a shell. */
+/**
+ * The text of a command, which may have several statements. Statements are analysed only on demand, because
+ * the peer may not be a shell. The results are cached.
+ */
 export class Command {
   readonly text: string
   readonly lines: readonly string[]
@@ -93,7 +102,7 @@ export class Command {
     return path.startsWith('/') || operand.startsWith('~') ? 'absolute' : 'relative'
   }
 
-  /** @param position the start of a line, where each line break counts as one character */
+  /** @param position the offset of the statement's first line; each line break counts as one character */
   statementAt(position: number): AnalysedStatement {
     const statement =
       this.#statements.get(position) ??

@@ -23,7 +23,7 @@ export interface Behaviour {
   readonly checks: readonly Check[]
   /** Commands that change the prompt, or start a program with its own prompt. */
   readonly relearn: readonly RegExp[]
-  /** Commands outside a shell whose password question gets the secret `su`. */
+  /** Commands whose password question is answered with the secret `su`, if the peer is not a shell. */
   readonly suCommands: readonly RegExp[]
   /** Unsolicited log lines, which the device may print even after a prompt. */
   readonly logs: readonly RegExp[]

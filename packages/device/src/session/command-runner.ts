@@ -28,9 +28,12 @@ export interface Output extends Omit<LineResult, 'ending'> {
   readonly lacksStatus?: boolean
   /** The statements that were sent, if the peer may be a shell. */
   readonly statements?: readonly AnalysedStatement[]
-  /** What those statements may have changed. */
+  /** The shell state that `statements` may have changed. */
   readonly changes?: readonly Change[]
-  /** Whether a probe has shown that the command's branches have changed nothing. */
+  /**
+   * Whether checksums of the shell's state, taken before and after the command, show that none of the
+   * `changes` took place.
+   */
   readonly isUnchanged?: boolean
   /** Whether an inner shell has ended, which the caller may not expect. */
   readonly hasEndedShell?: boolean
@@ -51,7 +54,7 @@ export class CommandRunner {
     this.#options = options
   }
 
-  /** Runs a command of one or more lines, and stops at the first one that fails. */
+  /** Runs a command of one or more lines, and stops at the first line that fails. */
   async run(command: Command, request: Request): Promise<Output> {
     const { shell } = this.prompts
     const { commands } = new ShellFunctions(shell === null ? [] : command.statements, this.#functions)
@@ -101,7 +104,7 @@ export class CommandRunner {
     if (!this.#options.recording) await checkLines(this.prompts, command, limits)
   }
 
-  /** Like {@link exchange}, followed by the rule for entering a new mode. */
+  /** Like {@link exchange}, but if the mode changes, also runs the new mode's entry rule. */
   async runLine(line: Input | string, request: Request): Promise<Output & LineResult> {
     const before = this.prompts.mode
     const output = await this.exchange(line, request)
@@ -127,7 +130,8 @@ export class CommandRunner {
     const wasShell = prompts.isShell
     const { answers, timeout } = request
     await prompts.shell?.prepareListing(input, request)
-    // A replay stops at a question only if the transcript contains the answer
+    // A replay may always answer `su`, because its output pauses at a question only if the transcript
+    // contains the answer
     dialogue.selectRules({
       line,
       answers,

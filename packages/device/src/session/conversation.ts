@@ -49,13 +49,14 @@ export class Conversation {
       if (end === 'new') await this.detectPrompt(limits, this.prompts.isShell ? 'shell' : 'other')
       else if (state?.prompt === 'changed') text = await this.#repairPrompt(text, limits)
       const { hasLatePrompt } = exchange
-      // The line was not a prompt: the command had only paused, and has ended since
+      // If the learned prompt is our prompt, the line that was accepted at the timeout was only output of a
+      // command that had paused. Report the timeout after all
       if (hasLatePrompt && this.shells.shared.ourPrompt.isIn(this.prompts.last?.text ?? ''))
         throw new Timeout(`Nothing was received for ${limits.timeout} ms`)
       // A rule may have changed the state
       dialogue.enter(this.prompts.mode)
       const { lacksCharacters } = exchange.echo
-      // Output that arrives while the prompt is being set belongs to no reply
+      // Output that arrives while the prompt is being set is discarded, so a job's output may be incomplete
       const hasSetPrompt = end === 'new' || state?.prompt === 'changed'
       const isMixed = exchange.jobOutput?.isMixed === true || (hasSetPrompt && input.isAfterJob === true)
       const status = state?.status ?? null
@@ -106,7 +107,10 @@ export class Conversation {
     if (isUnknown) this.prompts.record(await learnPrompt(this.#options, limits))
   }
 
-  /** Sets our prompt again. Returns the output without the text that had been put before the prompt. */
+  /**
+   * Restores our prompt after a command has modified it. Returns `text` without any prefix that the command
+   * added to the prompt, such as `(venv)`.
+   */
   async #repairPrompt(text: string, limits: Limits): Promise<string> {
     const exchange = this.#createExchange({ line: '' }, null)
     const added = this.#extractOutput('', exchange, await this.#run(exchange, limits))

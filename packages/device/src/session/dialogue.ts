@@ -11,8 +11,8 @@ const ERROR_CLASSES = { AuthenticationFailed, ConnectionLost, ConnectionRefused 
 /** The silence after which a question on the last line counts as complete. */
 const QUESTION_SILENCE_MS = 5
 /**
- * The silence in ms to wait for before answering a password question that may only be a label from a startup
- * file.
+ * The silence in ms to wait for before answering a line that looks like a password question, but may be a
+ * label whose value a startup file is about to print.
  */
 const LABEL_SILENCE_MS = 2000
 const WITHHELD_MESSAGE =
@@ -37,7 +37,10 @@ interface Selection {
   line?: string
   answers?: Answers | undefined
   mayAnswerSu?: boolean
-  /** Whether startup files may be printing, as they do after a login by ssh. */
+  /**
+   * Whether the user is already authenticated, as after a login by ssh. A line that looks like a password
+   * question may then be ordinary output.
+   */
   isLoggedIn?: boolean | undefined
   timeout?: number
 }
@@ -78,7 +81,7 @@ export class Dialogue {
     this.behaviour = options.behaviour
   }
 
-  /** Selects the rules for a login or a line. Each secret may be typed once more. */
+  /** Selects the rules for a login or a line. Also allows each secret to be typed again. */
   selectRules(selection: Selection = {}): void {
     const { line = '', answers = [] } = selection
     const { keyring, deviceRules } = this.#options
@@ -181,7 +184,7 @@ export class Dialogue {
 
   #isExcluded(rule: Rule, line: string): boolean {
     if (rule === SU_RULE && this.#selection.mayAnswerSu === false) return true
-    // More of a pager's prompt may arrive after the key was sent, and match again
+    // Do not answer a pager twice. The rest of its prompt may arrive after the key was sent, and match again
     if (isKey(rule.send) && this.#options.terminal.screen.hasPager) return true
     return this.#condition?.excludes?.(rule, line) === true
   }
@@ -192,8 +195,9 @@ export class Dialogue {
     if (when !== PASSWORD_QUESTION && when !== SECRET_QUESTION) return this.#firedRules.has(rule) ? 0 : wait
     const { isLoggedIn, timeout = LABEL_SILENCE_MS } = this.#selection
     const delay = Math.min(LABEL_SILENCE_MS, timeout / 2)
-    // Some devices ask for a password again after a login by ssh. After a question for the user name, a
-    // password question is expected
+    // A password question is expected before authentication, or after another question such as the user name.
+    // An unexpected question is answered after a delay, because some devices do ask again after a login by
+    // ssh
     const isExpected = !isLoggedIn || this.isAnswered
     if (matchesLine({ when: CERTAIN_QUESTION }, line))
       return isExpected || when === SECRET_QUESTION ? 0 : delay

@@ -42,7 +42,9 @@ export class Exchange {
   readonly jobOutput: JobOutput | null
   /** Whether an unknown prompt was accepted because the wait would otherwise have timed out. */
   hasLatePrompt = false
-  /** Whether several lines are typed at once. Each is either followed by a prompt, or read by a program. */
+  /**
+   * Whether several lines are typed at once. Each line is either followed by a prompt, or read by a program.
+   */
   readonly #isTypedAhead: boolean
   readonly #sudo: SudoQuestions
   readonly #parts: ExchangeParts
@@ -71,7 +73,8 @@ export class Exchange {
   run(limits: Limits): Promise<ReplyEnd> {
     const { terminal, dialogue, isLong = false, wrapped, prompts, echoing } = this.#parts
     const mayPrintMarks = prompts.isShell || this.#parts.newPrompt === 'late' || this.#parts.isLeaving
-    // fish redraws its prompt within the echo
+    // Do not search for a prompt inside the output in fish, which redraws its prompt within the echo, or if
+    // several lines are typed, each of which may be followed by a prompt
     const mayFollowPrompt = echoing !== 'first line' && !this.#isTypedAhead
     terminal.screen.clear(
       mayPrintMarks ? this.#watchMarks : this.echo.watch,
@@ -95,7 +98,8 @@ export class Exchange {
    */
   #excludes(rule: Rule, line: string): boolean {
     const { terminal, ourPrompt, prompts, wrapped, recording } = this.#parts
-    // A replay stops at a question only if the transcript contains the answer
+    // A replay skips the check for sudo, because its output pauses at a question only if the transcript
+    // contains the answer
     if (ourPrompt.read(line) !== null || (!recording && this.#sudo.isAnsweredByInput(line))) return true
     if (rule === SU_RULE && wrapped?.includes(SU_MARK))
       return !terminal.screen.above.at(-1)?.endsWith(SU_MARK)
@@ -192,12 +196,12 @@ export class Exchange {
   #silenceAfterShellPrompt(): number {
     const { terminal, dialogue, prompts, mayEnd, statement } = this.#parts
     const { retypeNotice, promptsAtExit } = prompts.shell?.traits ?? {}
-    // The shell's own prompt is still to come, unless it is empty
+    // Our prompt was printed as a line, so wait for the shell's own prompt, which follows unless it is empty
     if (this.#printedPrompt !== null && terminal.screen.pendingText === '') return AMBIGUOUS_SILENCE_MS
     if (this.#isTypedAhead) return AMBIGUOUS_SILENCE_MS
     if (retypeNotice && terminal.screen.last(10).some((line) => line.startsWith(retypeNotice)))
       return AMBIGUOUS_SILENCE_MS
-    // A job may never fall silent
+    // A background job may print continuously, so stop waiting for silence once the prompt is old enough
     const elapsed = performance.now() - (this.jobOutput?.prompt?.time ?? Number.POSITIVE_INFINITY)
     const mayContinue = dialogue.isAnswered || (mayEnd && promptsAtExit)
     if (!mayContinue || elapsed >= AMBIGUOUS_SILENCE_MS) return 0

@@ -1,6 +1,7 @@
-// On a terminal or without a locale, programs quote file names and replace their characters. The variables that
-// prevent this are set only for some statements, because they change other results: in a UTF-8 locale, grep
-// omits lines that have invalid bytes.
+// Programs such as ls quote file names on a terminal, and replace non-ASCII characters if no locale is set.
+// `QUOTING_STYLE` and `LC_CTYPE` prevent that. They are set only for statements that print file names
+// ("listings"), because they change other results: in a UTF-8 locale, grep omits lines that have invalid
+// bytes.
 
 import { findProgram, type Program, readPrograms, SHELL } from './shell-programs.ts'
 
@@ -44,7 +45,7 @@ function printsNames(program: Program): boolean {
 }
 
 function isNeutral({ name, args }: Program): boolean {
-  // `QUOTING_STYLE` would remove the quotes that this format asks for
+  // `QUOTING_STYLE` would remove the quotes that the format `%N` asks for
   if (name === 'stat') return !args.some((word) => /%[-\d]*N/.test(word))
   return (
     FILE_PROGRAM.test(name) || NEUTRAL_PROGRAM.test(name) || (name === 'wc' && /^-[lc]+$/.test(args[0] ?? ''))

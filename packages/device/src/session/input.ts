@@ -4,7 +4,7 @@ import type { AnalysedStatement } from './analysis.ts'
 export interface Input {
   /** A line of the command, or all lines of a wrapped statement. */
   readonly line: string
-  /** The text to type instead, if the statement is wrapped; see `shell-wrapping.ts`. */
+  /** The text to type instead of `line`, if the statement is wrapped; see `shell-wrapping.ts`. */
   readonly wrapped?: string | undefined
   /** The statement that the line belongs to, if the peer may be a shell. */
   readonly statement?: AnalysedStatement | undefined
@@ -12,9 +12,11 @@ export interface Input {
   readonly isContinued?: boolean
   /** Whether the statement continues after this line. */
   readonly isUnfinished?: boolean | undefined
-  /** Whether an earlier statement of the command has started a job, which may print while this line is typed. */
+  /**
+   * Whether an earlier statement of the command has started a job, which may print while this line is typed.
+   */
   readonly isAfterJob?: boolean | undefined
-  /** Whether the line is typed in pieces. */
+  /** Whether the line is typed in pieces; see `long-lines.ts`. */
   readonly isLong?: boolean
   readonly changesPrompt?: boolean
   /** Whether the line begins with a command such as `exit`. */

@@ -7,12 +7,15 @@ const JOB_START = /\[\d+\](?: \d+)+$/
 const JOB_END = /\[\d+\] {0,2}[+-]? {1,4}(?:\d+ )?[A-Za-z][\w() ]{2,40}? {2,}(\S.*)$/
 /** Matches the further lines of a notice: bash's current directory, or zsh's next command of a pipeline. */
 const FURTHER_LINE = /^\(wd now: .*\)$|^ {7}(?:\d+ )?[a-z][\w() ]{2,40}? {2,}(\S.*)/
-/** The maximum number of lines of a job's command in a notice, and the number of words that are remembered. */
+/**
+ * The maximum number of lines of a job's command in a notice, and the number of words that are remembered.
+ */
 const [MAX_NOTICE_LINES, MAX_WORDS] = [50, 10_000]
 
 /**
- * Removes a shell's notices about background jobs from the output. No option turns them off while job control
- * is on. A line counts as a notice only if it names a command that this session has started with `&`.
+ * Removes a shell's notices about background jobs from the output. No shell option turns the notices off
+ * while job control is on. A line counts as a notice only if it names a command that this session has started
+ * with `&`.
  */
 export class JobNotices {
   readonly #words = new Set<string>()
@@ -57,7 +60,8 @@ export class JobNotices {
       0,
       [...lines, ''].findIndex((_, at) => isWhole(at)),
     )
-    // dash shortens a command, which may then look unfinished
+    // dash truncates the command in a notice, which may then look unfinished. So unless the command is a
+    // block, the next lines count only if all their words have occurred in a job
     const hasBlock = /^[({ ]*(for|while|until|if|case)\b/.test(command)
     let count = hasBlock || lines.slice(0, end).every(isFromJob) ? end : 0
     // bash ends a here-document with an empty line

@@ -12,7 +12,10 @@ export type JobOutputParts = Input & SharedParts & { readonly echoing: EchoMode 
 /** The start of an exchange's output. */
 interface OutputStart {
   readonly echo: Echo
-  /** Returns the index of the line after the echo, or after the mark of a wrapped statement; null before it. */
+  /**
+   * Returns the index of the line after the echo, or after the mark of a wrapped statement. Returns null if
+   * neither has arrived yet.
+   */
   findStart(): number | null
 }
 
@@ -23,7 +26,10 @@ interface OutputStart {
 export class JobOutput {
   /** Our prompt, if a job has printed more text after it, and the time of its arrival. */
   prompt: (LastLine & { readonly time: number }) | null = null
-  /** Whether the echo may be mixed with the output. After a job, true until {@link removeEcho} finds the echo. */
+  /**
+   * Whether the echo may be mixed with the output. If the command has started a job, the value is true until
+   * {@link removeEcho} finds the echo.
+   */
   isMixed: boolean
   readonly #parts: JobOutputParts
   readonly #start: OutputStart
@@ -41,7 +47,8 @@ export class JobOutput {
     if (end < 0 || end === text.length || this.prompt !== null) return -1
     const prompt = line + text.slice(0, end)
     const state = ourPrompt.read(prompt)
-    // A nested shell may have inherited PS1, and `set` prints the continuation prompt as the value of PS2
+    // Ignore a modified prompt, which a nested shell may have inherited. Also ignore an unexpected
+    // continuation prompt, which `set` prints as the value of PS2
     if (state?.prompt !== 'intact' || (state.status === '+' && !isUnfinished)) return -1
     // A prompt before the echo belongs to an earlier line
     const isAfterEcho =
@@ -58,7 +65,8 @@ export class JobOutput {
     if (this.prompt === null) return ''
     const text = ourPrompt.removeMarks(terminal.screen.lines.slice(this.prompt.index + 1).join('\n'))
     if (mayEnd && CSH_EXIT_MESSAGE.test(text)) return ''
-    // The Enter key after an answer may have led to an empty line and another prompt
+    // Drop blank text after an answer, because the answer's return may have caused an empty line and another
+    // prompt
     return dialogue.isAnswered && text.trim() === '' ? '' : text
   }
 

@@ -41,7 +41,10 @@ export async function checkLines(
     throw new LineTooLong(bytes, 'and this shell accepts such a line only as a separate command')
 }
 
-/** Returns whether a line can be read and run on its own. fish has other escapes, brackets and keywords. */
+/**
+ * Returns whether a line can be read and run on its own. The parser knows only POSIX syntax, so the result is
+ * false for a line with a backslash, a backquote or a keyword of fish.
+ */
 function isWholeCommand(line: string): boolean {
   const { isComplete, commands } = readStatement(line)
   const hasBlock = commands.some(({ words }) =>

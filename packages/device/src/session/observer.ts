@@ -139,8 +139,8 @@ export class Observer {
   }
 
   /**
-   * Passes text to the listeners. Text that may begin the mark is held back only if it looks like the start
-   * of our prompt, because ordinary output often ends with the mark's first digit.
+   * Passes text to the listeners. A trailing fragment of the session's random mark is held back only if it
+   * looks like the start of our prompt, because ordinary output often ends with the mark's first digit.
    */
   #show(text: string): void {
     if (text === '') return

@@ -3,16 +3,19 @@ import type { Rule } from './machine.ts'
 /** The boundaries of a word that is not part of a name such as `policy-gw` or `will@fw1`. */
 const [WORD_START, WORD_END] = [String.raw`(?<![\w@.-])`, String.raw`(?![\w@-]|\.\w)`]
 /**
- * Matches lines that request a different password, ask a question about a password, or merely mention one.
- * The last word of "Password for will:" is a name.
+ * Matches lines that request a different password, ask a question about a password, or merely mention one. It
+ * does not match "Password for will:", in which "will" is a user name.
  */
 const OTHER_PASSWORD_LINE = String.raw`.*(\?|\by(es)?\/no?\b|(^|\s)(new|old|\(?current\)?|confirm|verify|repeat|re-?(enter|type)|change|set|choose|last|failed)\s.*pass|pass\w+ (?!(for|of) (user )?\S+ ?: ?$).*${WORD_START}(again|chang(e[ds]?|ing)|expir\w+|policy|must|will)${WORD_END})`
-/** Matches the rest of a question after the word "password", but not of a known label such as "Password age: ". */
+/**
+ * Matches the rest of a question after the word "password", but not of a known label such as "Password age:
+ * ".
+ */
 const QUESTION_END = String.raw`(?!s\b|less| +(age|aging|status|strength|length|history|hint)\b)[^:]*: ?$`
 
 /**
  * Matches a question in which only the account or the purpose follows the word "password". A line with other
- * words may be a label.
+ * words may be a label in ordinary output.
  */
 export const CERTAIN_QUESTION: RegExp =
   /(pass(word|code|phrase)|secret)(?![a-z])(?! +(?!(for|of|on|to|at|in|or|and|please|here|now|is|required|needed)\b)[a-z]+[ :])[^:]*: ?$/i
@@ -29,7 +32,10 @@ export const SECRET_QUESTION: RegExp = new RegExp(
   'i',
 )
 
-/** Answers `su`. Any program can ask in these words, so a session uses the rule only where it expects `su`. */
+/**
+ * Answers the password question of `su`. Any program can print the same question, so a session uses this rule
+ * only if it expects `su` to run.
+ */
 export const SU_RULE: Rule = { when: /^password: ?$/i, send: { secret: 'su' }, hide: true }
 
 /** The line that precedes the question of `su` in a statement that also runs other programs. */
@@ -39,9 +45,8 @@ export const SUDO_MARKS = { input: '_czmq_input', terminal: '_czmq_terminal' } a
 export const MARK_LINE: RegExp = /_czmq_(su|input|terminal)\n/g
 
 /**
- * Matches the question of sudo, and that of sudo-rs: `[sudo: authenticate] Password: `. In sudo-rs, the words
- * after the bracket come from PAM, in any language, and may ask for a second factor or a new password
- * instead.
+ * Matches the password questions of sudo and sudo-rs. sudo-rs prints `[sudo: authenticate]` and then PAM's
+ * question, in any language. PAM's questions for a second factor or a new password are excluded.
  */
 export const SUDO_QUESTION: RegExp =
   /^\[sudo(\]|: [^\]]*\](?= password|(?!.*(code\b|token|yubikey|factor|one-time|\b(pin|t?otp|new|neues|nouveau|nueva|nuova|nova)\b))))[^:：]*[:：]\s?$/i

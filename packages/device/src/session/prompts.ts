@@ -91,7 +91,10 @@ export class Prompts {
     this.#enter(found?.mode ?? null)
   }
 
-  /** Like {@link record}. If the prompt has changed, also determines which of the `lines` above belong to it. */
+  /**
+   * Like {@link record}. If the prompt has changed, also determines which of the preceding `lines` are part
+   * of the prompt.
+   */
   recordAfterReply(prompt: Prompt, lines: readonly string[]): void {
     const above = this.stripCountdown(lines)
     if (prompt === this.last && !this.isShell) this.record(prompt, above.at(-1))
@@ -107,8 +110,8 @@ export class Prompts {
 
   /**
    * Removes the countdown line that a device prints above its prompt during a trial commit, and sets
-   * `hasCountdown`. The line is not output. It is not learned as part of the prompt either, because it
-   * appears and disappears while the prompt stays the same.
+   * `hasCountdown`. The line is not part of the command's output. It is not learned as part of the prompt
+   * either, because it appears and disappears while the prompt stays the same.
    */
   stripCountdown<Lines extends readonly string[]>(lines: Lines): Lines | string[] {
     const countdown = this.#countdown

@@ -6,7 +6,10 @@ const MAX_SECRET_LENGTH = 256
 const LINE_WRAP = String.raw`(?:(?:[ \t]*[\r\n]|\x08|\x1b\[[0-?]*[@-~])+[ \t]*)?`
 const PARTIAL_LINE_WRAP = String.raw`[ \t]*(?:\x1b(?:\[[0-?]*)?)?`
 const LINE_WRAPS = new RegExp(`${PARTIAL_LINE_WRAP}$|${LINE_WRAP}`, 'g')
-/** A partial secret at the end of the text is hidden if it has this many characters, without line wraps. */
+/**
+ * A partial secret at the end of the text is hidden if it has at least this many characters, not counting
+ * line wraps.
+ */
 const MIN_PARTIAL_LENGTH = 4
 
 interface Patterns {

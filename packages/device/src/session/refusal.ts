@@ -55,7 +55,10 @@ export function isRefusal(text: string, refusals: readonly RegExp[]): boolean {
   return all.length <= MAX_REFUSAL_LINES && hasLine(all, [COMMON_REFUSAL, ERROR_LINE, CARET_LINE])
 }
 
-/** Removes the lines that look like a refusal from the output of a command that shows a banner. */
+/**
+ * If a command shows a banner, removes lines such as "Access denied" from its output, so that they are not
+ * mistaken for a refusal.
+ */
 export function withoutBannerWarning(command: string, text: string): string {
   if (!/^\s*(do )?(sh|dis)\S* banner\b/.test(command)) return text
   return text.replace(/^[^%\w\n]*(access|permission) denied[^\w\n]*$/gim, '')

@@ -109,7 +109,8 @@ export class Screen {
   }
 
   #handleControl(control: string, parameters = '', final = ''): void {
-    // Escape sequences are not text, and may be part of a prompt
+    // End the line if a control character follows a prompt. Escape sequences are exempt, because they may be
+    // part of the prompt
     if (control[0] !== '\x1b' && this.#findPrompt?.(this.pendingText, control) === 0) this.#endLine()
     if (control === '\r\n' || control === '\n' || isLineBreak(control)) this.#endLine()
     else if (control === '\r') this.#line.carriageReturn()

@@ -12,14 +12,15 @@ const DEVICE_SHELL_COMMAND =
 
 /** Divides a command into the inputs that are typed one after the other. */
 export class Script {
-  /** The number of lines that have been taken. */
+  /** The number of lines that `take` has consumed. */
   index = 0
-  /** The statements that have been taken. */
+  /** The statements that `take` has consumed. */
   readonly statements: AnalysedStatement[] = []
   /** Whether an inner shell has ended, which the caller may not expect. */
   hasEndedShell = false
-  /** The shell that has received the last input, and the innermost shell that is older than this script. */
+  /** The shell that has received the last input. */
   #shell: Shell | null = null
+  /** The innermost shell that existed before this script began. */
   #baseShell: Shell | null
   readonly #command: Command
   readonly #prompts: Prompts
@@ -57,9 +58,10 @@ export class Script {
   }
 
   /**
-   * Returns whether the script is over because the last input has ended an inner shell. A script may leave any
-   * shell with a plain `exit`. It may also leave a shell that it has started, except with a guard such as
-   * `test -d data && exit 0`.
+   * Returns whether the remaining lines must be skipped because the last input has ended an inner shell. If
+   * that shell existed before the script, the script continues only after Ctrl-D or an unconditional `exit`
+   * without a status. If the script started that shell, it stops only after a conditional `exit` with a
+   * status, such as `test -d data && exit 0`.
    */
   checkEnd({ statement, line }: Input): boolean {
     if (!this.#shell?.hasEnded) return false

@@ -12,7 +12,10 @@ const PROBED_BUILTIN = /^(cd|chdir|export|(un)?setenv|umask)$/
 
 /** Something that a command may have changed for the commands after it. */
 export interface Change {
-  /** A `move` changes the directory or user. A `temporary` variable is only for the script's own use. */
+  /**
+   * A `move` changes the directory or user. A `setting` is a variable or option that later commands may rely
+   * on. A `temporary` is a variable that the script sets only for its own use.
+   */
   readonly kind: 'move' | 'setting' | 'temporary'
   readonly variable?: string
   /** Whether a probe is needed to detect the change, because the command may not have run. */
@@ -35,18 +38,22 @@ export function findChanges(program: Program, expanded?: ReadonlySet<string>): C
       .filter((word) => /^[A-Za-z_]\w*$/.test(word))
       .map((variable) => ({ kind: kindOf(variable), variable, needsProbe }))
   if (launchers.length > 0 || (name !== '' && !ASSIGNMENT.test(name))) return []
-  // In `X=1; echo $X`, the variable is meant to last, although the command reads it
+  // A simple assignment before `;`, as in `X=1; echo $X`, counts as a setting even if the script reads the
+  // variable
   const isShort = terminator === ';' && !isConditional && /^\w+=[^\s(]*$/.test(words.join(' '))
   return words.flatMap((word): Change[] => {
     const [, variable, plus] = ASSIGNMENT.exec(word) ?? []
     if (variable === undefined) return []
-    // As in `PATH=$PATH:bin`, the old value matters
+    // An assignment that builds on the old value, such as `PATH=$PATH:bin`, also counts as a setting
     const kind = isShort || plus || listExpandedVariables(word).has(variable) ? 'setting' : kindOf(variable)
     return [{ kind, variable, needsProbe: isConditional && name === '' && terminator !== '(' }]
   })
 }
 
-/** Returns the words that may be variables in `set` of fish or csh. Returns none if the first name is unknown. */
+/**
+ * Returns the arguments of fish's or csh's `set` that may be variable names. Returns an empty list if the
+ * first argument after the known options is not a literal name.
+ */
 function listSetVariables(args: readonly string[]): string[] {
   const names = args
     .filter((word) => !/^-[gxeap]+$/.test(word))

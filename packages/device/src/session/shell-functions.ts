@@ -1,11 +1,16 @@
 import type { AnalysedProgram, AnalysedStatement } from './analysis.ts'
 import { type Change, isLasting } from './shell-changes.ts'
 
-/** The shell functions that a session's commands have defined. A body changes nothing until it is called. */
+/**
+ * The shell functions that a session's commands have defined. The changes in a function's body count only
+ * when the function is called.
+ */
 export class ShellFunctions {
   readonly #bodies: Map<string, AnalysedProgram[]>
   readonly #newBodies = new Map<string, AnalysedProgram[]>()
-  /** The commands that the statements may run in the shell itself, including the bodies of called functions. */
+  /**
+   * The commands that the statements may run in the shell itself, including the bodies of called functions.
+   */
   readonly commands: readonly AnalysedProgram[]
 
   /** Adds the definitions in `statements` to the earlier ones. */
@@ -21,7 +26,10 @@ export class ShellFunctions {
     this.commands = this.#addCalled(all.filter((each) => each.functionName === undefined))
   }
 
-  /** The changes of `commands`. A new function that would make lasting changes counts as the temporary `name()`. */
+  /**
+   * The changes that `commands` may make. A newly defined function that would make lasting changes is listed
+   * as a temporary variable called `name()`, so that its loss is reported if a later command calls it.
+   */
   get changes(): Change[] {
     const definitions = [...this.#newBodies]
       .filter(([, body]) => this.#addCalled(body).some(({ changes }) => changes.some(isLasting)))
@@ -29,7 +37,10 @@ export class ShellFunctions {
     return [...this.commands.flatMap(({ changes }) => changes), ...definitions]
   }
 
-  /** Adds the body of each function that a word names. A command such as `$action` may call any function. */
+  /**
+   * Returns `commands` and the bodies of all functions that they mention, directly or indirectly. A command
+   * such as `$action` may call any function.
+   */
   #addCalled(commands: readonly AnalysedProgram[]): AnalysedProgram[] {
     const [all, uncalled] = [[...commands], new Map(this.#bodies)]
     // Iterating over an array also visits the items added during the loop

@@ -24,13 +24,13 @@ const CLIENTS: readonly (readonly [name: RegExp, maxOperands: number])[] = [
   [/^(mysql|mariadb|sqlite3|mongo(sh)?)$/, 1],
   [/^(python[\d.]*|node|irb|redis-cli)$/, 0],
 ]
-/** Matches the options with which these programs run a command instead of showing a prompt. */
+/** Matches the options with which the `CLIENTS` run a command instead of showing a prompt. */
 const BATCH_OPTION = /^(-[ABNXqst]*[ceflmV]|--(command|execute|eval|file|list|help|version)\b)/
 /** Matches the programs and keywords that do not run their arguments, and ask for no password. */
 const PLAIN_PROGRAM = /^(echo|printf|cat|ls|cd|[ef]?grep|man|which|type|test|\[\[?|for|case|select|function)$/
 const SU_WORD = /(?<![\w.$-])su(?![\w./=@-])/
 
-/** A command, divided into its launchers, name and arguments. */
+/** A command, divided into its launchers (prefixes such as `sudo` or `env`), name and arguments. */
 export interface Program extends SimpleCommand {
   /** The name without its folder; empty if the launchers have no command. */
   readonly name: string
@@ -69,7 +69,9 @@ export function hasPrompt(program: Program): boolean {
   return !program.isRedirected && (isInteractive(program) || isClientInSudoShell(program))
 }
 
-/** Returns whether a command is like `sudo -i sqlplus` or `bash console`, which may or may not show a prompt. */
+/**
+ * Returns whether a command is like `sudo -i sqlplus` or `bash console`, which may or may not show a prompt.
+ */
 export function mayHavePrompt({ name, launchers, isRedirected }: Program): boolean {
   return !isRedirected && (hasSudoShell(launchers) || SHELL.test(name) || name === 'su')
 }
@@ -85,7 +87,10 @@ function hasSudoShell(launchers: readonly string[]): boolean {
   )
 }
 
-/** Returns whether a command is like `sudo -i -u postgres psql`. Earlier releases needed no `newPrompt` for it. */
+/**
+ * Returns whether a command is like `sudo -i -u postgres psql`. For compatibility with earlier releases, the
+ * prompt of such a client is accepted without the option `newPrompt`.
+ */
 function isClientInSudoShell({ name, args, launchers }: Program): boolean {
   const [, maxOperands = -1] = CLIENTS.find(([pattern]) => pattern.test(name)) ?? []
   const operands = countOperands(args, /^-[adhnpPuU]$/)

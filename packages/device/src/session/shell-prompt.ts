@@ -25,9 +25,9 @@ export interface ShellState {
   readonly status: number | '+'
   /** The conventional prompt symbol: "#" for root, otherwise "$". */
   readonly sign: '#' | '$'
-  /** The index of the shell's traits, or null if the prompt lacks it. */
+  /** The shell's index in `TRAITS` of `shell-traits.ts`, or null if the prompt lacks this field. */
   readonly kind: number | null
-  /** The number that the setup has given the shell, or null if the prompt lacks it. */
+  /** The ID that the setup has given the shell, or null if the prompt lacks this field. */
   readonly id: number | null
   /**
    * - `changed`: text has been added to our prompt, or a new shell has inherited it without the setup.
@@ -65,9 +65,10 @@ const PROMPT_AT_END = new RegExp(`${PROMPT.source}$`)
 const MAX_PROMPT_LENGTH = 64
 
 /**
- * The prompt that this package sets in a shell ("our prompt"), in the form `_MARK:STATUS:UID:KIND:ID:LENGTH> `.
- * MARK is random, so that output cannot match the prompt by chance. STATUS is the last exit status, and LENGTH
- * the length of `PS1`. Transcripts of earlier releases lack ID, or all of the last three fields.
+ * The prompt that this package sets in a shell ("our prompt"), in the form
+ * `_MARK:STATUS:UID:KIND:ID:LENGTH> `. MARK is random, so that output cannot match the prompt by chance.
+ * STATUS is the last exit status, and LENGTH the length of `PS1`. Transcripts of earlier releases lack ID, or
+ * all of the last three fields.
  */
 export class ShellPrompt {
   readonly mark: string = createMark()

@@ -1,7 +1,7 @@
-// The commands that prepare a shell for running commands as data.
+// The commands that prepare a shell for use by a program instead of a person.
 //
 // The setup makes the shell print our prompt (see `shell-prompt.ts`), and turns off what is meant for people:
-// line editing, history, hooks, mail notices and pagers. Job control stays on. Without it, a daemon
+// line editing, history, hooks, mail notices and pagers. Job control stays on. Without job control, a daemon
 // that a script has started would be in the terminal's foreground group, and be killed when the session ends.
 // For the same reason, the shell must not forward SIGHUP to its jobs.
 
@@ -24,20 +24,25 @@ export const PIPE_FUNCTION = '_czmq_pipe'
 /** The definitions that POSIX shells and zsh share. */
 const DEFINITIONS = [
   `${PIPE_FUNCTION}() { { set -- $({ { "$@"; echo $? >&4; } | cat >&5; } 4>&1); } 5>&1; return $1; }`,
-  // Runs a command of the package. The arguments are `$?`, `PIPESTATUS`, the command and `$_`
+  // Runs an internal command of this package, and preserves `$?`. The arguments are `$?`, `PIPESTATUS`, the
+  // command and `$_`
   '_czmq_run() { echo "pipe:$2:"; eval "$3"; return $1; }',
-  // Reads a line that was typed ahead, if there is one. Only bash can test that without consuming the line
+  // Reads a line that was typed ahead, if there is one. bash is called because it can test for pending input
+  // without consuming it
   `_czmq_next() { _czmq_status=$?; bash -pc 'read -t 0' && IFS= read -r _czmq_line; }`,
 ].join('; ')
 
 /** The value of `PS1` in POSIX shells, after its mark. `$_czmq` is not exported, so a new shell lacks it. */
 // biome-ignore lint/suspicious/noTemplateCurlyInString: the shell expands these
 const POSIX_PROMPT = '$?:${_czmq-:}:${#PS1}> '
-/** The length that our prompt reports while it is unmodified. Transcripts contain this number. */
+/**
+ * The length that our prompt reports while it is unmodified. It must not change, because transcripts contain
+ * it.
+ */
 export const PROMPT_LENGTH: number = '_12345678:'.length + POSIX_PROMPT.length
 
 /**
- * Defines the functions for wrapping.
+ * Returns the definitions of the shell functions that surround a wrapped statement; see `shell-wrapping.ts`.
  *
  * @param restore the commands that set our prompt
  * @param state an expression for the user ID, and the shell's kind and ID
@@ -50,32 +55,34 @@ function defineFunctions(mark: string, restore: string, state: string): string {
 }
 
 /**
- * Hides errors and traces. A restricted shell may only close the descriptor. zsh counts a trace to a closed
- * descriptor as a failure, so its `$_czmq` is `/dev/null` if that is allowed.
+ * The redirections that hide errors and `set -x` traces. They close stderr, because a restricted shell cannot
+ * redirect to a file. In zsh, tracing to a closed stderr is a failure, so `$_czmq` is `/dev/null` there, or
+ * `-` if the shell is restricted.
  */
 const QUIET = { posix: '2>&-', zsh: '2>&$_czmq' }
 
 /** Returns the command that calls one of the functions for wrapping. */
 export function call(name: string, dialect: Dialect): string {
-  // After `&&`, a status other than 0 does not end a shell that has `set -e`
+  // `&& :` keeps a non-zero status from ending a shell that has `set -e`
   return `{ ${name} && :; } 3>&2 ${dialect === 'zsh' ? QUIET.zsh : QUIET.posix}`
 }
 
 /**
- * The lines of the setup for each dialect, each of at most 1,000 bytes. The first line sets our prompt. The second
- * is sent only if the first has worked, and contains the mark, by which a replay recognises it.
+ * The lines of the setup for each dialect, each of at most 1,000 bytes. The first line sets our prompt. The
+ * second is sent only if the first has worked, and contains the mark, by which a replay recognises it.
  *
- * `mark` opens a quote. It has further quotes inside, which keep the echo from matching the prompt.
+ * `mark` leaves a single quote open, which the text after it must close. Extra quotes inside `mark` keep the
+ * echo from matching the prompt.
  */
 const SETUPS: Readonly<Record<Dialect, (mark: string, id: number) => string[]>> = {
   posix: (mark, id) => {
     const restore = [
       'command unset PROMPT_COMMAND PS0 MAILCHECK',
-      // Without a file, bash's `history -a` would write to ~/.history
+      // In bash, use /dev/null, because `history -a` writes to ~/.history if HISTFILE is unset
       `command unset HISTFILE && [ "\${BASH-}" ] && HISTFILE=/dev/null`,
       `PS1=$_czmq_ps1 PS2=${mark}+:> '`,
-      // A startup file that is read again may have turned these options on. After `set -a`, assignments are
-      // exported
+      // Turn history expansion and line editing off again, in case a sourced file has turned them on.
+      // `export -n` is needed because `set -a` exports every assigned variable
       `[ "\${BASH-}" ] && set +H +o emacs +o vi && PROMPT_COMMAND='{ export -n PS1=$_czmq_ps1 PS2 PROMPT_COMMAND HISTFILE; disown -ah; } 2>&-'`,
     ].join('; ')
     const options = [
@@ -91,7 +98,7 @@ const SETUPS: Readonly<Record<Dialect, (mark: string, id: number) => string[]>> 
       `_czmq_tab=$(printf '\\t')`,
       `${RESIZE} || export COLUMNS=1000`,
     ].join('; ')
-    // csh refuses the line at the first `$(`, and fish at the first `${`
+    // Other shells identify themselves by their errors: csh refuses the first line at `$(`, and fish at `${`
     const setup = `${defineFunctions(mark, restore, '$_czmq')}; { ${options}; } 2>&-; ${call('_czmq_end', 'posix')}`
     return [
       ` [ "$(echo \${ZSH_VERSION-})" ] && echo zsh: || { ${setup}; }`,
@@ -136,7 +143,7 @@ const SETUPS: Readonly<Record<Dialect, (mark: string, id: number) => string[]>> 
       // fish overwrites output that lacks a trailing newline, so a newline is added after every command
       'function __break --on-event fish_postexec; echo; end',
       ...Object.entries(PAGERS).map(([name, value]) => `set -gx ${name} ${value}`),
-      // Unlike a call, an event keeps `$status` and `$pipestatus`
+      // Internal commands run in an event handler, which preserves `$status` and `$pipestatus`
       'function _czmq_run --on-variable _czmq_command; eval $_czmq_command; end',
       `${RESIZE} 2>/dev/null`,
     ].join('; '),

@@ -7,8 +7,8 @@ import { buildSetup, type Dialect, detectDialectFromReply } from './shell-setup.
 import { findTraits } from './shell-traits.ts'
 
 /**
- * The time in ms that a new job gets before the session is closed. The prompt appears before `nohup` has
- * begun to ignore SIGHUP.
+ * The time in ms that a new job gets before the session is closed. The delay is needed because the prompt may
+ * appear before `nohup` has begun to ignore SIGHUP.
  */
 const JOB_START_MS = 250
 
@@ -30,9 +30,10 @@ export class ShellStack {
   /** Returns the shell that has printed a prompt. Any shells inside it have ended. */
   select(state: ShellState): Shell {
     const top = this.#shells.at(-1)
-    // The continuation prompt has no other information
+    // The continuation prompt has no shell ID, so assume the innermost shell
     if (state.status === '+' && top !== undefined) return top
-    // A shell without an ID has inherited our prompt, or is in the transcript of an earlier release
+    // Replace a shell without an ID, because it cannot be recognised again. Such a shell has inherited our
+    // prompt, or comes from the transcript of an earlier release
     if (top?.state.id === null) this.#shells.pop()
     const known = this.#shells.findLast((each) => each.state.id === state.id)
     while (known !== undefined && this.#shells.at(-1) !== known) this.leave()

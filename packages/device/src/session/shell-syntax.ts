@@ -73,7 +73,9 @@ class Reader {
     this.at = start
   }
 
-  /** Reads up to the end of the statement, or of the substitution. Returns whether that end exists. */
+  /**
+   * Reads up to the end of the statement, or of the substitution. Returns false if the text is incomplete.
+   */
   readList(depth: number): boolean {
     const list: List = { context: this.#context, blocks: [], command: emptyCommand(), isContinued: false }
     if (depth > MAX_DEPTH) this.#endIncomplete()
@@ -241,7 +243,10 @@ class Reader {
     return text
   }
 
-  /** Skips `((…))`, in which `<<` is an operator. Returns false for two nested subshells. */
+  /**
+   * Skips `((…))`, in which `<<` does not start a here-document. Returns false if `((` opens two nested
+   * subshells instead.
+   */
   #skipArithmetic(): boolean {
     const found = this.#take(/\(\((?:[^()]|\((?:[^()]|\([^()]{0,200}\)){0,200}\)){0,1000}\)\)/y)
     if (found !== null) this.#addExpansion(found[0])

@@ -24,7 +24,7 @@ export interface Traits {
   readonly addsLineBreak?: boolean
   /** The start of a syntax error, after which the shell shows its prompt and then the refused line. */
   readonly retypeNotice?: string
-  /** Whether `exit` prints a word before any prompt. */
+  /** Whether the shell prints "exit" or "logout" when it exits, with no prompt before that word. */
   readonly hasExitNotice?: boolean
   /** Whether one more prompt may appear before the shell ends. */
   readonly promptsAtExit?: boolean
@@ -33,15 +33,25 @@ export interface Traits {
    * prompt on.
    */
   readonly disownCommand?: string
-  /** Returns a line that runs a command without single quotes, and keeps the status of the previous line. */
+  /**
+   * Returns a line that runs `command` and preserves the previous exit status. `command` must not contain
+   * single quotes.
+   */
   readonly buildInternal: (command: string) => string
   /** Returns a command that prints the directory, the umask, the environment and the given variables. */
   readonly buildStateProbe: (variables: readonly string[]) => string
-  /** The commands that save the variables for `file-names.ts`, set each one unless the host has, and restore them. */
+  /**
+   * The commands for statements that print file names; see `file-names.ts`. `quoting` sets `QUOTING_STYLE`
+   * and `locale` sets `LC_CTYPE`, unless the host has its own setting. `save` runs before them, so that
+   * `restore` can undo their changes.
+   */
   readonly listing: Readonly<Record<'save' | 'quoting' | 'locale' | 'restore', string>>
   /** Whether the shell cannot read non-ASCII characters without a locale. */
   readonly needsLocale?: boolean
-  /** Whether `set` assigns variables. Otherwise it sets options and arguments, which the state probe omits. */
+  /**
+   * Whether `set` assigns variables. In other shells, `set` changes options and arguments, which the state
+   * probe omits.
+   */
   readonly assignsWithSet?: boolean
   /** Whether no prompt follows a continued line of a here-document. */
   readonly omitsDocumentPrompt?: boolean

@@ -1,6 +1,6 @@
-// Most lines are typed as they are. In POSIX shells and zsh, a statement can also be wrapped: it is quoted, and
-// run by `eval` between two functions of the setup. `_czmq_begin` prints a mark. `_czmq_end` restores our prompt,
-// or prints it as a line if the prompt or its hook is read-only. Both keep `$?`.
+// Most lines are typed as they are. In POSIX shells and zsh, a statement can also be wrapped: it is quoted,
+// and run by `eval` between two functions of the setup. `_czmq_begin` prints a mark. `_czmq_end` restores our
+// prompt, or prints it as a line if the prompt or its hook is read-only. Both functions preserve `$?`.
 
 import { type AnalysedStatement, Command } from './analysis.ts'
 import { measureLongestLine, SHORT_LINE_BYTES } from './long-lines.ts'
@@ -26,7 +26,7 @@ interface Wrapping {
   readonly traits: Traits
   /** The commands that are expected to ask for the password of another account. */
   readonly su: readonly Program[]
-  /** Whether our prompt appears only after a wrapped statement. */
+  /** Whether to wrap the statement in any case, because our prompt might not appear without the wrapping. */
   readonly isForced: boolean
 }
 
@@ -40,7 +40,8 @@ export function chooseWrapping(
   if (!recording) return wrapped
   const [line = ''] = statement.text.split('\n')
   if (recording.has(wrapped ?? line)) return wrapped
-  // Earlier releases have inserted fewer words, and wrapped other statements
+  // The transcript may come from an earlier release, which wrapped statements differently. Try those forms,
+  // and use the form that the transcript contains
   const marks = markSu(statement, options.su)
   const earlier = [[...marks, ...pipePagers(statement)], marks].map((each) =>
     wrapStatement(statement.text, options.traits, each),
@@ -68,7 +69,10 @@ function wrapIfNeeded(statement: AnalysedStatement, options: Wrapping): string |
   return isNeeded || isForced ? wrapStatement(text, traits, insertions) : undefined
 }
 
-/** Wraps the text before a CR if necessary. The rest is typed ahead, because it may be input or further commands. */
+/**
+ * Wraps the text before the CR at `end`, if necessary. The rest is typed unwrapped, without waiting for a
+ * prompt, because it may be either input for the first command or further commands.
+ */
 function wrapFirstCommand(statement: AnalysedStatement, end: number, options: Wrapping): string | undefined {
   const { text, commands, mayChangePrompt } = statement
   const rest = text.slice(end).replaceAll('\n', '\r')
@@ -83,7 +87,10 @@ function wrapFirstCommand(statement: AnalysedStatement, end: number, options: Wr
   return wrapped?.slice(0, -last.length).concat(canLoop ? buildInputLoop(options.traits) : '', last, rest)
 }
 
-/** Returns a loop that runs the typed lines that no program has read, so that our prompt follows only the last one. */
+/**
+ * Returns a shell loop that runs any typed lines that no program has read. With this loop, our prompt appears
+ * only once, after the last line.
+ */
 function buildInputLoop({ setup, evalCommand }: Traits): string {
   const setStatus = call('(exit $_czmq_status)', setup)
   return `while ${call('_czmq_next', setup)}; do ${setStatus}; ${evalCommand} "$_czmq_line"; done; ${setStatus}; `
@@ -127,12 +134,15 @@ function markSudo({ commands }: AnalysedStatement): Insertion[] {
     sources.includes('terminal') || commands[first]?.isInFunction || commands.slice(0, first).some(mayRunSudo)
   if (first < 0 || !isNeeded) return []
   const marked = commands.flatMap((each, at) => (sources[at] ? [[each, sources[at]] as const] : []))
-  // A word before a keyword or an assignment would change the syntax
+  // Insert no marks if a mark might precede a keyword or an assignment, where it would change the syntax
   if (marked.some(([each]) => isPlain(each))) return []
   return marked.map(([{ start }, source]) => [start, `$(echo ${SUDO_MARKS[source]} >/dev/tty)`])
 }
 
-/** Disowns a `nohup` job at once, if the session may end before the hook of our prompt has run. */
+/**
+ * Inserts `disown` after the jobs of a statement that uses `nohup`, if the session may end before the hook of
+ * our prompt has disowned them.
+ */
 function disownJobs({ commands }: AnalysedStatement, { traits, isForced }: Wrapping): Insertion[] {
   if (traits.disownCommand === undefined || !commands.some(({ words }) => words.includes('nohup'))) return []
   const lastSlow = isForced
@@ -143,7 +153,10 @@ function disownJobs({ commands }: AnalysedStatement, { traits, isForced }: Wrapp
     .map(({ ends }) => [ends.at(-1) ?? 0, ` ${traits.disownCommand}; `])
 }
 
-/** Makes `less` write to a pipe. An alias would change what `command -v` prints. */
+/**
+ * Makes `less` write to a pipe, which turns paging off. An alias is not used, because it would change what
+ * `command -v less` prints.
+ */
 function pipePagers({ text, commands }: AnalysedStatement): Insertion[] {
   return commands
     .filter(({ start, isInSubshell }) => !isInSubshell && PAGER_COMMAND.test(text.slice(start, start + 32)))

@@ -13,21 +13,28 @@ import type { Limits } from './terminal.ts'
 
 /** Matches the warning that less prints before its first question, if its environment lacks our `LESS`. */
 const LESS_WARNING = /^WARNING: terminal is not fully functional\n\n/gm
-/** Matches the last word that bash and tcsh print for `exit`. Only the output of a trap follows it. */
+/**
+ * Matches up to the last "exit" or "logout", which bash and tcsh print when they exit, and captures the text
+ * before that word. The output of a trap may follow.
+ */
 const EXIT_NOTICE = /^(.*)(?:logout|exit)\n/s
 const FINAL_EXIT_NOTICE = /(?<=^|\n)(exit|logout)\n$/
 const JOB_BUILTINS = new Set(['wait', 'jobs', 'fg', 'bg', 'kill', 'disown'])
 /** The exit status that marks the end of a failed probe. No fragment of a truncated probe exits with it. */
 const SENTINEL_STATUS = 77
-/** The minimum timeout of the package's own commands. The timeout of a call is meant for the caller's command. */
+/**
+ * The minimum timeout for this package's internal commands. A call's own timeout may be too short for them.
+ */
 const INTERNAL_TIMEOUT_MS = 10_000
 
-/** A shell that shows our prompt. Delivers statements intact, and removes the shell's notices from the output. */
+/**
+ * A shell that shows our prompt. Delivers statements intact, and removes the shell's notices from the output.
+ */
 export class Shell {
   readonly traits: Traits
   /** The information in the last prompt. */
   state: ShellState
-  /** Whether the prompt of an outer shell or command line has appeared. */
+  /** Whether this shell has ended, as shown by the prompt of an outer shell or of the device's own CLI. */
   hasEnded = false
   /** The delivery method for long lines, and the length up to which it has been tested. */
   longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
@@ -67,7 +74,7 @@ export class Shell {
       text = text.replace(EXIT_NOTICE, '$1')
     // A function or a trap may have called `exit`
     else if (hasNotice && !statement.mayEnd) text = text.replace(FINAL_EXIT_NOTICE, '')
-    // A line without a command leaves `$?` as it is
+    // Report 0 for a line without a command, because `$?` still holds the previous command's status
     const isBlank = !isContinued && statement.isBlank && typeof result.status === 'number'
     const status = isBlank ? 0 : shared.terminal.isOpen ? result.status : (exitStatus ?? result.status)
     return { ...result, ...splitEnding(text), status }
@@ -88,8 +95,9 @@ export class Shell {
   }
 
   /**
-   * Resolves to the status of a statement that is only `exit`, because telnet cannot report it. A plain `exit`
-   * does not fail because of an earlier command.
+   * If a statement is only `exit`, resolves to the status with which the shell will exit, because telnet
+   * cannot report that status. `exit` without an argument counts as 0, even after a failed command. Resolves
+   * to null for other statements, or if the status cannot be predicted.
    */
   async #predictExitStatus(
     { commands, exits, text }: AnalysedStatement,
@@ -108,8 +116,9 @@ export class Shell {
   }
 
   /**
-   * Resolves to a checksum of the state that commands may change. Resolves to null if two checksums could not
-   * prove that nothing has changed, or if the probe would have side effects.
+   * Resolves to a checksum of the shell state that `commands` may change. The caller compares the checksums
+   * from before and after the commands. Resolves to null if equal checksums would not prove that nothing has
+   * changed, or if computing them would have side effects.
    */
   async readChecksum(commands: readonly AnalysedProgram[], limits: Limits): Promise<string | null> {
     const changes = commands.flatMap((each) => each.changes).filter(isLasting)
@@ -120,7 +129,7 @@ export class Shell {
       commands.some((each) => each.name === 'set' && each.changes.length > 0)
     )
       return null
-    // A trap may call a function after the second checksum
+    // A trap may call a function that changes the state after both checksums have been taken
     const mayRunLater =
       commands.some(({ name }) => name === 'trap') && commands.some((each) => each.isInFunction)
     if (mayRunLater || this.#mayLoseJob(commands)) return null
@@ -130,15 +139,22 @@ export class Shell {
     return /_czmq_sum:\d+\s+\d+/.exec(text ?? '')?.[0] ?? null
   }
 
-  /** Gives an input the variables for `file-names.ts` if it needs them, and otherwise removes them. */
+  /**
+   * Sets `QUOTING_STYLE` and `LC_CTYPE` before a statement that prints file names, and restores them before
+   * any other statement; see `file-names.ts`.
+   */
   async prepareListing({ statement, isContinued, isAfterJob }: Input, limits: Limits): Promise<void> {
-    // The reply to an extra line would contain output of the script's jobs
+    // Send no internal command if it would interrupt a statement, consume the output of the script's jobs, or
+    // make the shell forget a job
     if (isContinued || isAfterJob || (!statement?.hasJob && this.#mayLoseJob(statement?.commands ?? [])))
       return
     await this.#setListing(statement?.isListing === true, limits)
   }
 
-  /** Sets a locale if the shell could not read a text without one. The locale stays, because variables may keep the text. */
+  /**
+   * Sets a UTF-8 locale if the shell needs it to read the non-ASCII characters in `text`. The locale is never
+   * unset, because shell variables may still hold such characters.
+   */
   async prepareLocale(text: string, limits: Limits): Promise<void> {
     if (this.#hasLocale || !this.traits.needsLocale || !this.#shared.isUtf8 || !/\P{ASCII}/u.test(text))
       return
@@ -147,7 +163,10 @@ export class Shell {
     this.#hasLocale = true
   }
 
-  /** Returns whether commands use jobs. After an extra line, a shell may forget a job that has ended. */
+  /**
+   * Returns whether `commands` start or manage jobs in a session that has already started a job. An internal
+   * command could then make the shell forget a finished job that `wait` still needs.
+   */
   #mayLoseJob(commands: readonly Program[]): boolean {
     return (
       this.#shared.lastJobTime !== null &&
@@ -166,8 +185,8 @@ export class Shell {
   }
 
   /**
-   * Runs a command that has no single quotes, and keeps `$?`, `$_` and `PIPESTATUS`. Resolves to the output, or to
-   * null if the command cannot be sent.
+   * Runs an internal command, and preserves `$?`, `$_` and `PIPESTATUS`. The command must not contain single
+   * quotes. Resolves to the output, or to null if the command cannot be sent.
    */
   async #runInternal(command: string, { timeout, signal }: Limits): Promise<string | null> {
     const { terminal, dialogue, recording, send } = this.#shared
@@ -184,7 +203,9 @@ export class Shell {
     const statuses = /^pipe:([^:]*):$/m.exec(text)?.[1]?.match(/\d+/g) ?? []
     if (typeof status !== 'number' || statuses.length < 2) return text
     const pipeline = statuses.map((each) => `(exit ${each})`).join(' | ')
-    // Whether the pipeline gives the same `$?` depends on `!` and `pipefail`. With `!` or `&&`, `set -e` ignores it
+    // Restore `PIPESTATUS` by running a pipeline with the same statuses. The resulting `$?` depends on `!`
+    // and `pipefail`, so try each form until `$?` is right, too. `!` and `&& :` keep `set -e` from ending the
+    // shell
     const lines =
       status === 0
         ? [` ! ${pipeline}`, ` ${pipeline}`]

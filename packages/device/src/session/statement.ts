@@ -18,11 +18,11 @@ export interface Context {
 export interface SimpleCommand extends Readonly<Context> {
   /** The words without their quotes. Redirections are left out. */
   readonly words: readonly string[]
-  /** The position after each word, and lastly after the terminator. */
+  /** The end position of each word, followed by the end position of the terminator. */
   readonly ends: readonly number[]
   /** The position of the program's name in the statement's text, after any assignments and `time`. */
   readonly start: number
-  /** Whether its input or output is a file or a pipe instead of the terminal. */
+  /** Whether the command's input or output is a file or a pipe instead of the terminal. */
   readonly isRedirected: boolean
   /** The operator after the command, such as `;` or `&`, or an empty string. */
   readonly terminator: string
@@ -42,7 +42,9 @@ export interface Statement {
   readonly isComplete: boolean
   readonly commands: readonly SimpleCommand[]
   readonly expansions: readonly Expansion[]
-  /** The position of the first CR after a complete command, or null. The rest may be input for that command. */
+  /**
+   * The position of the first CR after a complete command, or null. The rest may be input for that command.
+   */
   readonly inputStart: number | null
   /** Whether the statement starts a background job. */
   readonly hasJob: boolean

@@ -31,13 +31,15 @@ export class SudoQuestions {
     return this.#readsInput && SUDO_QUESTION.test(line)
   }
 
-  /** @throws AuthenticationFailed if sudo has just refused this answer. More attempts could lock the account */
+  /**
+   * @throws AuthenticationFailed if sudo has just refused this answer. More attempts could lock the account
+   */
   checkAnswer(question: string, answer: string, screen: Screen): void {
     const last = this.#last
     this.#last = SUDO_QUESTION.test(question) ? { question, answer, index: screen.count } : null
     if (last?.question !== question || last.answer !== answer) return
-    // If sudo's messages are translated, a single line between two questions of the same sudo counts as a
-    // refusal
+    // `REFUSAL` matches only English. So if the statement runs sudo only once, any single line between two
+    // identical questions also counts as a refusal
     const runs = this.#input.statement?.commands.filter((each) => findSudo(each) !== null) ?? []
     const isSameSudo = runs.length === 1 && !runs[0]?.isInLoop && screen.count - last.index === 2
     if (isSameSudo || REFUSAL.test(screen.last(2)[0] ?? ''))

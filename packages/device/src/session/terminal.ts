@@ -5,7 +5,7 @@ import type { Listener, Transport, WriteOptions } from './transport.ts'
 
 /** How long in ms a cleanup step still waits for its reply after its call was cancelled. */
 const CLEANUP_GRACE_MS = 3000
-/** Between two commands, the screen is cleared after this many characters. They belong to no reply. */
+/** The number of characters after which output that arrives between two commands is discarded. */
 const MAX_IDLE_LENGTH = 2 ** 20
 
 /** A match on the screen, which is accepted if nothing else is received for `quiet` ms. */
@@ -22,7 +22,7 @@ export interface Limits {
   readonly maxOutput?: number | undefined
   /**
    * Whether this step makes the device safe after a failure, as discarding a candidate does. Such a step is
-   * typed even after a cancel, which only limits the wait for its reply.
+   * typed even after a cancel. The cancel only limits the wait for the step's reply.
    */
   readonly isCleanup?: boolean | undefined
   /** How long in ms to wait for the reply after a cancel, so that a cleanup can follow in this session. */
@@ -50,7 +50,7 @@ interface Waiter {
 /** Connects a transport to a screen, and waits for text to appear on it. */
 export class Terminal implements Listener {
   readonly screen: Screen = new Screen()
-  /** How often text has been typed. If a failed step has not changed this number, it has sent nothing. */
+  /** The number of writes to the transport. A step that leaves this number unchanged has sent nothing. */
   typedCount = 0
   /** The exit status with which the session has ended, if the transport has reported one. */
   exitStatus: number | null = null
@@ -75,7 +75,8 @@ export class Terminal implements Listener {
   }
 
   /**
-   * Types text. No other method writes to the transport, so nothing reaches the device after a cancel.
+   * Types text. No other method writes to the transport, so only cleanup steps reach the device after a
+   * cancel.
    *
    * @throws Cancelled if the signal is aborted, unless the text is part of a cleanup
    */
@@ -99,7 +100,9 @@ export class Terminal implements Listener {
     this.#idleLength = length > MAX_IDLE_LENGTH ? 0 : length
   }
 
-  /** Keeps all output until the next wait has ended, because the reply is not complete. */
+  /**
+   * Suspends the limit on idle output until the next wait has ended, so that no part of a reply is discarded.
+   */
   keepOutput(): void {
     this.#idleLength = null
   }
@@ -178,7 +181,10 @@ export class Terminal implements Listener {
 
 const pendingQuietChecks: (() => void)[] = []
 
-/** Runs a callback after two event loop iterations. All terminals share the immediates. */
+/**
+ * Runs a callback after two event loop iterations. The callbacks of all terminals are batched, to save calls
+ * of `setImmediate`.
+ */
 function runAfterInput(callback: () => void): void {
   if (pendingQuietChecks.push(callback) === 1)
     setImmediate(() => setImmediate(runAll, pendingQuietChecks.splice(0)))

@@ -10,7 +10,7 @@ import { generateIsisAndVrrp } from '../bed/frr-isis-vrrp.ts'
 import { generateRouting } from '../bed/frr-routing.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
-/** `reset` empties a router. */
+/** The groups of features to test. The `reset` lines remove a group's configuration from a router. */
 const PROTOCOLS = [
   {
     title: 'peer groups, address families and OSPF areas',
@@ -65,7 +65,7 @@ describeWith('frr', HAS_FRR, 'the diff of random FRRouting configurations', func
 
   for (const { title, daemons, generate, reset } of PROTOCOLS)
     describeOnLinux(`with ${title}`, () => {
-      /** Types lines at an emptied router, and returns the configuration as the router shows it. */
+      /** Resets a router, applies the lines, and returns the configuration as the router shows it. */
       async function load(router: Device, lines: readonly string[]): Promise<string> {
         await captureWarnings(() => router.configure([...reset, ...lines], { onError: 'continue' }))
         return router('show running-config')

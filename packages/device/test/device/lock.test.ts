@@ -4,7 +4,9 @@ import { device, driver } from '../../src/index.ts'
 import { type Script, withScript } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
-/** Junos as its documentation describes it. Another user types a line whenever the candidate is not locked. */
+/**
+ * Junos as its documentation describes it. Another user types a line whenever the candidate is not locked.
+ */
 function junos(refusal?: string, candidate: string[] = []): Script & { committed: string[] } {
   const committed: string[] = []
   let form: string | null = null

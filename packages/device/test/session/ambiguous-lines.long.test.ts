@@ -32,7 +32,7 @@ describe('an unlikely pager is answered instead of a timeout:', () =>
       }
       return 'three'
     }
-    // Text before a range of lines may be output, so it stays
+    // The text before the pager's line numbers could be output, so the reply keeps it
     const kept = pager.startsWith('file') ? 'file.txt ' : ''
     return withScript({ prompt: 'r1#', reply }, {}, async ({ host }) =>
       equal(await host('show', { timeout: 2000 }), `one\n${kept}two\n${kept}three`),

@@ -1,11 +1,15 @@
-// Output that arrives around a shell's prompt or echo. The shell is scripted, to fix the order of the bytes.
+// Output that arrives around a shell's prompt or echo. The shell is scripted, to control the order of the
+// bytes.
 
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { findMark } from '../../src/session/shell-prompt.ts'
 import { type Script, withScript } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
-/** Returns a shell that sends these texts for a line. In them, `ECHO` and `PROMPT` are replaced. */
+/**
+ * Returns a scripted shell that replies to each line with its entry in `outputs`. `ECHO` and `PROMPT` in an
+ * entry stand for the line's echo and the prompt.
+ */
 function createShell(outputs: Readonly<Record<string, string>>): Script {
   return {
     prompt: 'ada@web1:~$ ',
@@ -21,7 +25,7 @@ function createShell(outputs: Readonly<Record<string, string>>): Script {
   }
 }
 
-/** Starts a job. Then resolves to the texts of the commands, and the warnings. */
+/** Starts a background job, runs the commands, and resolves to their outputs and the warnings. */
 async function run(outputs: Readonly<Record<string, string>>, ...commands: string[]) {
   const texts: string[] = []
   const warnings = await captureWarnings(() =>

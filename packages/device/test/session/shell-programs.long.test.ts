@@ -1,4 +1,5 @@
-// Programs that ask for a password or start another shell. Scripts stand for su and sudo, which need accounts.
+// Programs that ask for a password or start another shell. Scripts replace su and sudo, because the real
+// programs need user accounts.
 
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -34,7 +35,7 @@ for (const shell of ['bash --norc', 'dash', 'zsh -f'])
       folder = testFolder()
       const { path } = folder
       for (const [name, text] of Object.entries(FILES)) writeFileSync(join(path, name), text, { mode: 0o755 })
-      // In a folder that forbids executing, the shell would find the real programs
+      // Fail early if the scripts are not executable, because the shell would then run the real su and sudo
       accessSync(join(path, 'su'), constants.X_OK)
       host = device({
         url: `local:///usr/bin/env -i -C ${path} HOME=${path} TERM=dumb PATH=${path}:/usr/bin:/bin ${shell}`,

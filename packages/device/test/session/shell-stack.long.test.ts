@@ -12,7 +12,10 @@ import { captureWarnings } from '../bed/warnings.ts'
 
 const PROGRAMS = ['bash', 'dash', 'zsh', 'fish', 'tcsh', 'busybox', 'script', 'perl']
 const SHELLS = { bash: 'bash', dash: 'dash', zsh: 'zsh', fish: 'fish', tcsh: 'tcsh', busybox: 'busybox sh' }
-/** Like Node.js, it resets SIGHUP. It ends once the file `asked` exists, or after a minute. */
+/**
+ * A daemon that restores the default action of SIGHUP, as Node.js does. It exits once the file `asked`
+ * exists, or after a minute.
+ */
 const DAEMON = `#!/usr/bin/env perl
 $SIG{HUP} = 'DEFAULT'; mkdir 'started';
 for (1 .. 1200) { exit !mkdir 'alive' if -e 'asked'; select undef, undef, undef, 0.05 }\n`

@@ -152,7 +152,10 @@ async function runCases(host: ReturnType<typeof device>, cases: readonly ShellCa
   }
 }
 
-/** Defines a suite for some shells. Each test runs in all of them at once, because it mostly waits. */
+/**
+ * Defines a suite for some shells. Each test runs in all those shells concurrently, because most of its time
+ * is spent waiting.
+ */
 function describeShells(shells: readonly Shell[], define: (compare: Comparison) => void): void {
   const programs = [...shells.map((each) => (each === 'ash' ? 'busybox' : each)), 'git', 'less', 'ps']
   const title = `in ${shells.join(', ')}:`

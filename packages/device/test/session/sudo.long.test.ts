@@ -1,4 +1,4 @@
-// Scripts stand for su and sudo, which need accounts.
+// Scripts replace su and sudo, because the real programs need user accounts.
 
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { device, secret } from '../../src/index.ts'
@@ -7,7 +7,10 @@ import { describeNeeding } from '../bed/programs.ts'
 import { itConcurrently } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
-/** As the real sudo does with -S, it prints its question even if it reads a pipe, and pauses to check. */
+/**
+ * A replacement for sudo. Like the real `sudo -S`, it prints its question even if it reads the password from
+ * a pipe, and then pauses as if it were checking the password.
+ */
 const SUDO = `#!/bin/bash
 question=\${ASK-'[sudo] password for ada: '}
 while [[ $1 = -* ]]; do [[ $1 = *S || $1 = --stdin ]] && stdin=1; shift; done

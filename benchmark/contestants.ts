@@ -49,7 +49,10 @@ export function baseEntry(): string | undefined {
   return settings.base && join(settings.base, 'dist/index.js')
 }
 
-/** Returns `peers/<name>` with czmq, zeromq.js and the base. The program's first argument is the library. */
+/**
+ * Returns contestants that run `peers/<name>` with czmq, with zeromq.js, and with the `--base` checkout if
+ * one was selected. The program's first argument names the library.
+ */
 export function libraryContestants(name = 'sockets.ts'): Contestants {
   const [program, base] = [nodeProgram(name), baseEntry()]
   return {
@@ -59,12 +62,12 @@ export function libraryContestants(name = 'sockets.ts'): Contestants {
   }
 }
 
-/** Returns czmq's sockets with more environment variables. */
+/** Returns the program that runs czmq's sockets, with additional environment variables. */
 export function czmqWith(env: Record<string, string>): Program {
   return { ...nodeProgram('sockets.ts', 'czmq'), env }
 }
 
-/** Returns czmq's sockets without the addon's event loop, and without the native package. */
+/** Returns czmq's fallbacks as contestants: the poll(2) event loop, and the system's library. */
 export function fallbackContestants(): Contestants {
   return {
     'czmq, poll(2)': czmqWith({ CZMQ_EVENT_LOOP: 'poll' }),
@@ -72,7 +75,10 @@ export function fallbackContestants(): Contestants {
   }
 }
 
-/** Returns a program of the namespaces with the base checkout, if one was selected. */
+/**
+ * Returns a contestant that runs `program` with the `--base` checkout, if one was selected. The program must
+ * import czmq from `CZMQ_ENTRY`.
+ */
 export function withBase(name: string, program: Program): Contestants {
   const base = baseEntry()
   return base

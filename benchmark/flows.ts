@@ -4,7 +4,7 @@ import { ANY_PORT, type Contestants, cProgram } from './contestants.ts'
 import { mapValues, type Plan, type Runner } from './method/compare.ts'
 import { createRunner, start } from './method/programs.ts'
 
-/** The messages of a row. */
+/** Describes the messages that are sent for one row of a table. */
 export interface Flow extends Plan {
   /** The size of each frame in bytes. */
   size: number
@@ -24,7 +24,7 @@ export const SIZES = {
   '1 MiB': { size: 2 ** 20, warmUp: 1000, turnMs: 200 },
 } satisfies Record<string, Flow>
 
-/** Returns a function for each contestant that starts both ends. */
+/** For each contestant, returns a function that starts the sender and the receiver. */
 export function flowStarters(
   all: Contestants,
   role: Role,

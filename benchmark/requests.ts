@@ -42,7 +42,7 @@ export function measureRoundTripCosts(): Promise<string> {
   return compareCosts('a round trip', roundTripStarters())
 }
 
-/** Returns the milliseconds for all sockets, and the KiB for each. */
+/** Returns the total time in milliseconds, and the memory per socket in KiB. */
 async function runDealers(program: Program, count: number): Promise<{ time: number; memory: number }> {
   const echo = start(cProgram('requests'), 'echo', ANY_PORT)
   const dealers = start(program, 'dealers', count, await echo.line())

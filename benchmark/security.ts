@@ -3,7 +3,7 @@ import { compareRates, mapValues } from './method/compare.ts'
 import { createRunner, start } from './method/programs.ts'
 import { tabulate } from './method/tables.ts'
 
-/** `BATCH` in `peers/secure.c`. */
+/** Must equal `BATCH` in `peers/secure.c`. */
 const CLIENTS_AT_ONCE = 50
 
 /**

@@ -22,7 +22,7 @@ const LAYOUT = { title: 'messages per second, tcp', own: 'czmq', peers: ['C', 'z
 const LIST_LAYOUT = { columns: { rate: 'messages/s', cpu: 'CPU µs, both ends' }, peers: LAYOUT.peers }
 const ROLES: Record<string, Role> = { 'receives 32 B': 'receives', 'sends 32 B': 'sends' }
 const SUBSCRIBER_COUNT = 10
-/** From this size on, receivers that reuse one buffer take part. */
+/** For messages of at least this size, the tables also include receivers that reuse one buffer. */
 const LARGE_MESSAGE_BYTES = 2 ** 16
 const ALL_FLOWS: Record<string, Flow> = {
   ...Object.fromEntries(
@@ -38,7 +38,7 @@ function compareFlows(all: Contestants, role: Role, flow: Flow): Promise<Results
   return compareRates(flowStarters(all, role, flow), flow)
 }
 
-/** Measures two processes of the same contestant. */
+/** Measures throughput with the same contestant as sender and receiver, in two processes. */
 export function measureBothEnds(): Promise<string> {
   const all = { C: cProgram('throughput', 'zmq'), ...libraryContestants() }
   return tabulate<Flow>(LAYOUT, SIZES, (flow) => compareFlows(all, 'both', flow))

@@ -9,7 +9,10 @@ const USAGE = `Usage: node ../czmq/scripts/install.mjs [options] [arguments for 
   --library=system  use the system's libczmq, for example for PGM, NORM or GSSAPI
   --native-only     add only the native package to a project that has czmq`
 
-/** npm would ignore such an option, and take a separate value for a package to install. `--libc` is npm's. */
+/**
+ * Matches misspellings of this script's options, but not npm's own `--libc`. They are rejected, because npm
+ * would ignore the unknown option, and treat a value after it as a package to install.
+ */
 const MISTYPED_OPTION = /^-+(lib(?!c)|nativ|system)/i
 
 runScript('czmq', () => {

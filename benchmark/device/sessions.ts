@@ -13,7 +13,7 @@ import {
 import { reportMissing, settings } from '../method/settings.ts'
 import { listContestants, tabulate } from '../method/tables.ts'
 
-/** The name of a job in the clients, and its number of devices or MiB. */
+/** The job name that the client programs accept, and the job's size in devices or MiB. */
 type Job = readonly [name: string, count: number]
 
 const PYTHON = process.env.CZMQ_NETMIKO_PYTHON ?? '/usr/bin/python3'

@@ -18,7 +18,10 @@ const CLIENTS = {
   '@czmq/device, transport ssh2': 'ssh2',
 }
 
-/** Starts an sshd for the current user, writes the clients' `config`, and resolves to a function that stops it. */
+/**
+ * Starts an sshd for the current user, writes the clients' `config`, and resolves to a function that stops
+ * the server.
+ */
 export async function startSshd(pathTo: (name: string) => string): Promise<() => void> {
   const probe = createServer().listen(0, '127.0.0.1')
   await once(probe, 'listening')
@@ -30,7 +33,7 @@ export async function startSshd(pathTo: (name: string) => string): Promise<() =>
     `ListenAddress 127.0.0.1:${port}`,
     `HostKey ${pathTo('host')}`,
     `AuthorizedKeysFile ${pathTo('id.pub')}`,
-    // The server offers one cipher, so that all clients use the same
+    // Offer only one cipher, so that all clients are measured with the same encryption
     'Ciphers aes128-gcm@openssh.com',
   ]
   writeFileSync(

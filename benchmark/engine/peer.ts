@@ -1,4 +1,5 @@
-// Runs one contestant: `peer.ts CONTESTANT STEP [PORT]`. It reads counts from stdin, and submits STEP tasks at once.
+// Runs one contestant: `peer.ts CONTESTANT STEP [PORT]`. It reads counts from stdin, and submits STEP tasks
+// at once.
 
 import { serveTurns } from '../method/turns.ts'
 import { CONTESTANTS } from './contestants.ts'

@@ -1,5 +1,5 @@
-// Short tasks through a durable queue, from submission to the last result read: a JetStreamQueue, and BullMQ on
-// Redis with its append-only file. In both, this process submits, serves and reads.
+// The durable queues: a JetStreamQueue, and BullMQ on Redis with its append-only file. With either queue,
+// this process submits short tasks, serves the queue, and reads all results.
 
 import { check } from '../method/turns.ts'
 import { importEngines, importUntyped, numbers, twice, type Work } from './work.ts'

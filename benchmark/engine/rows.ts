@@ -19,7 +19,7 @@ import { PYTHON } from './work.ts'
 
 interface Contestant extends Program {
   startServer?: () => Promise<Server | null>
-  /** A Python module that may not be installed. */
+  /** A Python module that the contestant needs, and that might not be installed. */
   module?: string
 }
 

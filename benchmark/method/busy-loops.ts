@@ -1,7 +1,10 @@
 import { availableParallelism } from 'node:os'
 import { start } from './programs.ts'
 
-/** Runs `work` beside a busy loop for each core. With the policy `idle`, the loops only keep the cores awake. */
+/**
+ * Runs `work` while one busy loop per core is running. With the scheduling policy `idle`, the loops yield to
+ * other processes, and only keep the cores from sleeping.
+ */
 export async function withBusyLoops<Result>(
   policy: 'idle' | 'other',
   work: () => Promise<Result>,

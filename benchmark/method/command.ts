@@ -14,7 +14,10 @@ import { settings } from './settings.ts'
 export interface Suite {
   /** The page with the results, relative to the repository's root. */
   readonly page: string
-  /** Functions that measure and return a table, by the name on the command line and in the page's marker. */
+  /**
+   * The functions that each run a benchmark and return its table. The key is the benchmark's name, as used on
+   * the command line and in the page's `results` marker.
+   */
   readonly benchmarks: Readonly<Record<string, () => Promise<string> | string>>
   /** Returns the names and versions of the peers. */
   describePeers(): string[]

@@ -25,7 +25,7 @@ export type Starter = () => Promise<Runner | null> | Runner | null
 export interface Plan {
   /** The minimum number of warm-up operations. The default is 10,000, so that V8 has optimised the code. */
   readonly warmUp?: number
-  /** Each count is a multiple of this number. The default is 1. */
+  /** The number of operations in a turn (one call of `run`) is a multiple of `step`. The default is 1. */
   readonly step?: number
   /** The intended duration of a turn in milliseconds. The default is 150. */
   readonly turnMs?: number
@@ -34,7 +34,10 @@ export interface Plan {
 const DEFAULT_PLAN = { warmUp: 10_000, step: 1, turnMs: 150 }
 const TURNS_PER_RUN = 4
 const MIN_WARM_UP_TURNS = 4
-/** A rate is steady if the last two turns exceed the better of the two before them by at most this factor. */
+/**
+ * A rate is steady if the best rate of the last two turns is at most this factor times the best rate of the
+ * two turns before them.
+ */
 const STEADY_FACTOR = 1.05
 /** Limits the growth of the count from turn to turn, because a very short turn predicts little. */
 const MAX_GROWTH = 10
@@ -63,7 +66,10 @@ function isSteady(rates: number[]): boolean {
   return Math.max(...rates.slice(-2)) <= STEADY_FACTOR * Math.max(...rates.slice(-MIN_WARM_UP_TURNS, -2))
 }
 
-/** Runs a contestant until it has done the plan's minimum and its rate is steady. Returns the operations per turn. */
+/**
+ * Runs a contestant until it has done at least `plan.warmUp` operations and its rate is steady. Returns the
+ * number of operations for each measured turn.
+ */
 export async function warmUp(runner: Runner, plan: Plan = {}): Promise<number> {
   const { warmUp: minimum, step, turnMs } = { ...DEFAULT_PLAN, ...plan }
   if (settings.smoke) return step
@@ -72,7 +78,7 @@ export async function warmUp(runner: Runner, plan: Plan = {}): Promise<number> {
   let [count, done] = [step, 0]
   while (done < minimum || !isSteady(rates)) {
     const time = await measureTime(() => runner.run(count))
-    // The first turn can include the start of the contestant's processes
+    // Ignore very short turns, and the first turn, which can include the start of the processes
     if (done > 0 && time >= turnMs / 2) rates.push(count / time)
     done += count
     count = roundToSteps(count * Math.min(MAX_GROWTH, turnMs / time))
@@ -122,7 +128,7 @@ export async function compareRates(starters: Record<string, Starter>, plan: Plan
  * Compares jobs that are measured whole, such as the start of a program. Each job first runs once unmeasured,
  * which fills the system's caches. A job must throw or reject if its work was not done.
  *
- * @param repeats - For short jobs: a run's sample has the medians of this many executions.
+ * @param repeats - How often each job is executed per run. The run's sample holds the medians.
  */
 export async function compareJobs(
   jobs: Record<string, () => Promise<Sample> | Sample>,

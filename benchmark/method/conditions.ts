@@ -18,7 +18,10 @@ export function hasChangedCode(): boolean {
   return git('status', '--porcelain', '--untracked-files=no', '--', '.', ':!*.md', ':!*.svg') !== ''
 }
 
-/** Returns the idle percentage of the cores. The load average would still include the previous benchmark. */
+/**
+ * Returns the idle percentage of the cores. The load average is not used, because it would still include the
+ * previous benchmark.
+ */
 async function measureIdleShare(): Promise<number> {
   const readIdleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0) / cpus().length
   const [before, start] = [readIdleMs(), performance.now()]

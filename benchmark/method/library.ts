@@ -31,7 +31,10 @@ export function usesNativePackage(): boolean {
   return process.env.CZMQ_LIBRARY === nativeFile
 }
 
-/** Returns the environment for the base checkout. A native package contains the addon, so the base needs its own. */
+/**
+ * Returns the environment for the base checkout. A native package contains the addon, so that checkout must
+ * use its own native package.
+ */
 export function baseLibraryEnv(): Record<string, string> {
   if (!settings.base || !usesNativePackage()) return {}
   const file = findNativeFile(settings.base)

@@ -37,7 +37,7 @@ export function stopPrograms(): void {
   for (const child of children) child.kill('SIGKILL')
 }
 
-/** Starts a program with more arguments. */
+/** Starts a program, and appends `more` to its arguments. */
 export function start(program: Program, ...more: (string | number)[]): RunningProgram {
   mkdirSync(BUILD_FOLDER, { recursive: true })
   const child = spawn(program.command, [...program.args, ...more.map(String)], {

@@ -2,7 +2,7 @@
 export interface Settings {
   /** The number of runs of each contestant. */
   runs: number
-  /** Whether to do the least work that shows that a benchmark runs. The results then mean nothing. */
+  /** Whether to do only enough work to show that a benchmark runs. The results are then meaningless. */
   smoke: boolean
   /** Whether the tables will replace those in the benchmark's page. */
   publish: boolean
@@ -22,7 +22,7 @@ export function selectRows<Row>(rows: Readonly<Record<string, Row>>): [string, R
   return Object.entries(rows).filter(([title]) => settings.row?.some((part) => title.includes(part)) ?? true)
 }
 
-/** Returns the contestants that `--without` leaves, with their names. */
+/** Returns the contestants that `--without` does not exclude, with their names. */
 export function selectContestants<Contestant>(all: Record<string, Contestant>): [string, Contestant][] {
   return Object.entries(all).filter(([name]) => !settings.without?.some((part) => name.includes(part)))
 }

@@ -19,12 +19,15 @@ function formatDigits(value: number, digits: number): string {
   return value.toLocaleString('en', { minimumSignificantDigits: digits, maximumSignificantDigits: digits })
 }
 
-/** Returns one value of each sample. */
+/** Returns the value named `key` from each sample. */
 export function pick(samples: Sample[] | undefined, key: string): number[] {
   return (samples ?? []).map((sample) => sample[key] ?? Number.NaN)
 }
 
-/** Formats the median of the runs, and half their range: `620,000 ±8%`. Below ±5%, the median has three digits. */
+/**
+ * Formats the median of the runs, and half their range: `620,000 ±8%`. The median has three significant
+ * digits if the spread is below ±5%, or else two.
+ */
 export function formatValue(runs: number[]): string {
   const value = median(runs)
   if (!Number.isFinite(value)) return NO_RESULT
@@ -33,7 +36,9 @@ export function formatValue(runs: number[]): string {
   return `${formatDigits(value, percent < 5 ? 3 : 2)} ±${percent}%`
 }
 
-/** Divides run by run, and formats the median, the lowest and the highest ratio: `5.7 (5.2–6.1)`. */
+/**
+ * Computes a ratio for each run, and formats the median, the lowest and the highest ratio: `5.7 (5.2–6.1)`.
+ */
 export function formatRatio(dividends: number[], divisors: number[]): string {
   const ratios = dividends.map((value, run) => value / (divisors[run] ?? Number.NaN))
   if (ratios.length === 0 || !ratios.every(Number.isFinite)) return NO_RESULT
@@ -85,7 +90,7 @@ export interface ListLayout {
   readonly title: string
   /** The columns' titles, by the name of the value in the samples. */
   readonly columns: Readonly<Record<string, string>>
-  /** The contestants by whose results the first value is divided. */
+  /** Each of these contestants adds a ratio column: a row's first value divided by that contestant's. */
   readonly peers?: readonly string[]
 }
 

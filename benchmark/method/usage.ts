@@ -17,8 +17,8 @@ function readStat(pid: number): string[] {
 }
 
 /**
- * Returns the CPU time in microseconds, with all threads and exited children. The resolution is 10 ms. Returns
- * NaN on other systems, and for an empty list.
+ * Returns the CPU time in microseconds, with all threads and exited children. The resolution is 10 ms.
+ * Returns NaN on systems other than Linux, and for an empty list.
  */
 export function readCpuTime(pids: readonly number[]): number {
   if (process.platform !== 'linux' || pids.length === 0) return Number.NaN

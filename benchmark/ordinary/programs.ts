@@ -142,7 +142,7 @@ export function dealer(count: number, inFlight: number, { hasProxy = false } = {
 export function publishing(count: number, burst: number): Row {
   return {
     count,
-    // Each message is received a hundred times
+    // A short warm-up is enough, because each message is received a hundred times
     warmUp: 500,
     async server(zmq) {
       const [publisher, control] = [new zmq.XPublisher({ verbosity: 'allSubs' }), new zmq.Pull()]

@@ -8,14 +8,17 @@ const RATIOS: Record<string, Cell> = {
   'grpc-js': ['benchmark/remote/README.md', 'encrypted', '64 calls in flight', '÷ gRPC'],
 }
 
-/** The pages that have headlines. */
+/** The pages that quote a ratio in a headline, a phrase such as "5 times the rate of zeromq.js". */
 export const HEADLINE_PAGES = ['README.md', 'packages/remote/README.md']
 
 /** Matches the amount in a headline, and captures the peer's name. */
 export const HEADLINE =
   /(?:several|(?:about\s+|[\d.]+\s+to\s+)?[\d.]+)(?=\s+times\s+the\s+rate\s+of\s+\[?(zeromq\.js|grpc-js))/g
 
-/** Describes a ratio by the range of its runs, in whole numbers. A ratio without a spread gets no digits. */
+/**
+ * Describes a ratio by the range of its runs, in whole numbers. Returns "several" if the table gives no
+ * range.
+ */
 export function describeRatio([median, ...spread]: [number, ...number[]]): string {
   if (median < 2.5) throw new Error(`A ratio of ${median} is too low for whole numbers. Reword its headline`)
   const [low, high] = spread.map(Math.round)

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { context, Pull, Push } from 'czmq'
 
 const WARM_UP_MESSAGES = 10_000
-/** The first paced messages still wait behind the warm-up, and are not measured. */
+/** The first messages after the warm-up are not measured, because they queue behind its backlog. */
 const DISCARDED_MESSAGES = 20
 const COMPUTE_MS = 5
 

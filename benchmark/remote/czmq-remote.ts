@@ -15,7 +15,8 @@ interface Bench {
 
 /**
  * `--base` sets CZMQ_REMOTE to another build. That build has its own czmq, so certificates are passed as
- * paths. Do not import czmq here: a second copy would enlarge only that build's heap, and so change its speed.
+ * paths. Do not import czmq here: the other build would then run with two copies of czmq, and the larger heap
+ * would change its speed.
  */
 const { batch, call, Context, Daemon, oneway } = await load<typeof Remote>(
   process.env.CZMQ_REMOTE ?? '@czmq/remote',

@@ -39,7 +39,7 @@ interface Grpc {
 const grpc = await load<Grpc & { default?: Grpc }>('@grpc/grpc-js').then((found) => found.default ?? found)
 const { loadSync } = await load<{ loadSync(path: string): unknown }>('@grpc/proto-loader')
 const { Bench } = grpc.loadPackageDefinition(loadSync(join(import.meta.dirname, 'bench.proto')))
-// channelz collects statistics for debugging, at a cost for each call
+// Disable channelz, whose debugging statistics slow down each call
 const options = {
   'grpc.enable_channelz': 0,
   'grpc.max_receive_message_length': -1,

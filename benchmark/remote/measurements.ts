@@ -18,7 +18,7 @@ export interface Measurement extends Plan {
 const MIB = 1024 * 1024
 const IN_FLIGHT = 64
 const BATCH = 1000
-/** Some contestants still get faster after the default warm-up. */
+/** Calls get a longer warm-up, because some contestants are still speeding up after the default one. */
 const CALL_PLAN = { warmUp: 15_000 }
 
 function withClient(createWork: (client: Client) => Work | undefined, plan: Plan = {}): Measurement {

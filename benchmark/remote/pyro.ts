@@ -13,7 +13,7 @@ import { listContestants } from '../method/tables.ts'
 
 const CACHE = process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache')
 const PYTHON = process.env.CZMQ_PYRO_PYTHON ?? join(CACHE, 'czmq/pyro5/bin/python')
-/** The minimum warm-up of short calls. */
+/** The minimum number of warm-up calls in the rows with short calls. */
 const CALLS = 10_000
 const TURNS_PER_RUN = 3
 

@@ -48,7 +48,7 @@ export function installInProject(machine, folder, options) {
     const choice = chooseLibrary(machine, folder, options.library)
     const tarballs = options.isNativeOnly ? [] : packPackages(machine, choice, options)
     if (choice.target) tarballs.push(packNativeTarball(machine, choice.target))
-    // The next installation from this clone overwrites the files
+    // Read the tarballs while holding the lock, because another installation would overwrite them
     return { choice, tarballs: tarballs.map((each) => ({ ...each, content: readFileSync(each.file) })) }
   })
   if (!installTarballs(project, tarballs, { npmArgs: options.npmArgs, unwanted })) return

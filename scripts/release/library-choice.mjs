@@ -23,8 +23,8 @@ const KEPT_NOTES = {
 }
 
 /**
- * Chooses the library, and builds the native package if that is the choice. A failed build throws, except in
- * a new project without `requested`, which gets the system's library.
+ * Chooses the library, and builds the native package if that is the choice. Throws if the build fails, unless
+ * the project has no czmq yet and no library was requested. Such a project gets the system's library instead.
  *
  * @param {Machine} machine
  * @param {string} folder the user's project
@@ -40,7 +40,7 @@ export function chooseLibrary(machine, folder, requested) {
     buildPackage(machine, target)
     return { target, ...kept }
   } catch (error) {
-    // The cache folder may be read-only, for example
+    // System errors also count as a failed build. For example, the cache folder may be read-only
     if (!(error instanceof SetupError || (error instanceof Error && 'syscall' in error))) throw error
     const problem = `The native package could not be built: ${shortenOutput(error.message)}`
     if (kind === 'native')
@@ -68,7 +68,7 @@ export function listNativeDependencies(folder) {
 function findCurrentKind(machine, folder) {
   if (listNativeDependencies(folder).length > 0) return 'native'
   const isDeclared = listDependencies(folder).some((name) => name === 'czmq' || name.startsWith('@czmq/'))
-  // npm writes this file last, so the file does not list what an interrupted installation left behind
+  // npm writes .package-lock.json last, so czmq is listed there only if its installation was completed
   const isComplete = readText(folder, 'node_modules/.package-lock.json').includes('"node_modules/czmq"')
   const isLeftover = !isComplete && existsSync(join(folder, TARBALL_FOLDER))
   if (!isDeclared && (isLeftover || !existsSync(join(folder, 'node_modules/czmq')))) return undefined

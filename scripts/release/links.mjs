@@ -1,5 +1,5 @@
 // The fields of package.json that lead readers of a published package to its source. They are set once, in
-// czmq's package.json, and packing gives them to the other packages.
+// czmq's package.json, and packing copies them to the other packages.
 
 /** @typedef {string | { url?: string }} Link */
 /** @typedef {{ repository?: Link, bugs?: Link, homepage?: Link }} Links */
@@ -7,7 +7,7 @@
 const LINK_FIELDS = /** @type {const} */ (['repository', 'bugs', 'homepage'])
 
 /**
- * @param {Links} manifest czmq's
+ * @param {Links} manifest czmq's package.json
  * @returns {string[]}
  */
 export function findLinkProblems(manifest) {
@@ -17,9 +17,9 @@ export function findLinkProblems(manifest) {
 }
 
 /**
- * Returns the fields for a package.
+ * Returns the `repository`, `bugs` and `homepage` fields for another package of this repository.
  *
- * @param {Links} manifest czmq's
+ * @param {Links} manifest czmq's package.json
  * @param {string} directory the package's folder in the repository
  */
 export function inheritLinks({ repository, bugs, homepage }, directory) {
@@ -28,9 +28,9 @@ export function inheritLinks({ repository, bugs, homepage }, directory) {
 }
 
 /**
- * Returns the URL below which the repository's files of this version can be read, or null if it is unknown.
+ * Returns the base URL of the repository's files at this version's tag, or null if the URL is unknown.
  *
- * @param {Links & { version: string }} manifest czmq's
+ * @param {Links & { version: string }} manifest czmq's package.json
  */
 export function findFilesUrl({ repository, version }) {
   const address = webAddressOf(repository)

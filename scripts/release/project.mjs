@@ -33,8 +33,8 @@ export function listDependencies(folder) {
 
 /**
  * Copies tarballs into the project, and installs them. If npm fails or is interrupted, and after a dry run,
- * the previous files are restored. Otherwise `npm ci` would fail, because the lock file has the checksums of
- * the previous tarballs.
+ * the previous files are restored. If the new tarballs stayed, `npm ci` would fail, because the lock file has
+ * the checksums of the previous tarballs.
  *
  * @param {Machine} machine its `project` is the user's project
  * @param {{ file: string, content: Buffer }[]} tarballs
@@ -44,7 +44,7 @@ export function listDependencies(folder) {
 export function installTarballs(machine, tarballs, { npmArgs, unwanted }) {
   const copies = tarballs.map(({ file }) => pathOfCopy(file))
   const restore = backUp(machine.project, ['package.json', 'package-lock.json', ...copies])
-  // Ctrl-C also reaches npm. This process must outlive npm, to restore the files
+  // Ignore these signals, so that this process can restore the files. Ctrl-C still stops npm
   const ignore = () => undefined
   for (const signal of STOP_SIGNALS) process.on(signal, ignore)
   let isInstalled = false
@@ -67,7 +67,8 @@ function pathOfCopy(tarball) {
 }
 
 /**
- * Returns a function that restores the files, and removes those that do not exist now.
+ * Reads the files, and returns a function that restores them. That function deletes any of the files that did
+ * not exist at the time of the backup.
  *
  * @param {string} folder
  * @param {string[]} names
@@ -91,7 +92,7 @@ function prepareManifest(machine, unwanted) {
   // Without a package.json, npm would install in the nearest parent directory that has one
   const manifest = join(machine.project, 'package.json')
   if (!existsSync(manifest)) writeFileSync(manifest, NEW_MANIFEST)
-  // npm installs nothing while package.json requires a native package for another platform
+  // Remove unwanted native packages first, because `npm install` fails if one is for another platform
   const keys = unwanted.flatMap((name) => DEPENDENCY_FIELDS.map((field) => `${field}.${name}`))
   if (keys.length > 0) runNpm(machine, ['pkg', 'delete', ...keys])
 }

@@ -46,7 +46,7 @@ function reportPass(what) {
 
 /** @param {{ skipped: string, need: string }} part */
 function reportSkip({ skipped, need }) {
-  // As in `npm test`, a build server must have what .ci/install installs
+  // As in `npm test`, a missing tool is an error in CI, where .ci/install should have installed it
   if (machine.env.CI === 'true') throw new SetupError(`${skipped}: there is no ${need}`)
   skippedCount++
   console.log(`skipped without ${need}: ${skipped}`)

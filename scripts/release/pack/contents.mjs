@@ -15,7 +15,7 @@ const EXPECTED_FILES = {
     /^docs\/guide\/[\w.-]+\.(md|svg)$/,
     /^native\/(binding\.gyp|.+\.[ch])$/,
     /^examples\/README\.md$|^examples\/(?!deploy\/)[\w-]+\/(README\.md|[\w-]+\.ts)$/,
-    // Users create keys and settings in this folder, so its files are named exactly
+    // Users create keys and settings in examples/deploy, so list its files by name, without wildcards
     /^examples\/deploy\/(README\.md|Dockerfile|\.dockerignore|make-keys\.sh|(compose|kustomization)\.yaml)$/,
     /^examples\/deploy\/app\/((names|package)\.json|(squares|stock)\.mjs)$/,
     /^examples\/deploy\/kubernetes\/(engines|gateway|names|stock)\.yaml$/,
@@ -80,7 +80,7 @@ export function isExpectedFile(name, path) {
  * @param {string[]} entries
  */
 export function findPageProblems(path, text, entries) {
-  // The changelog also reports what has changed for those who work in a clone
+  // The changelog is exempt, because it also describes changes for users of a clone
   const assumptions = path === 'CHANGELOG.md' ? [] : findCloneAssumptions(text, entries)
   return [
     ...findDeadLinks(path, text, entries),

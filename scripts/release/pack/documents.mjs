@@ -6,7 +6,10 @@ import { dirname, join, relative, resolve, sep } from 'node:path'
 /** A passage that applies only to the repository. */
 const REPOSITORY_PASSAGE = /<!-- repository -->\n.*?<!-- \/repository -->\n/gs
 const LINK_PATTERN = /(?<!!)\[([^\]]+)\]\(([^)\s#:]+)(#[^)\s]*)?\)/g
-/** The package has the sources of the examples, and Node runs no TypeScript inside node_modules. */
+/**
+ * The commands that replace `npm run build` in the examples' pages. They copy the examples out of the
+ * package, because Node does not run TypeScript files inside node_modules.
+ */
 const COPY_EXAMPLES = 'npm install --save-dev tsx\nmkdir -p build && cp -Rn node_modules/czmq/examples .'
 
 /**

@@ -11,7 +11,7 @@ const COMMENT = /<!--.*?-->/gs
 /**
  * @param {string} text
  * @param {string[]} entries the files of the package
- * @returns {string[]} the words that assume a clone
+ * @returns {string[]} the notes and commands that apply only to a clone of the repository
  */
 export function findCloneAssumptions(text, entries) {
   const paragraphs = text.replace(CODE_BLOCK, '').replace(COMMENT, '').split('\n\n')

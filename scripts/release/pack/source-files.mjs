@@ -10,8 +10,8 @@ import { isExpectedFile } from './contents.mjs'
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 
 /**
- * Copies the files that git tracks, and names the others. Without git, it copies the files whose names the
- * package is expected to have.
+ * Copies the files that git tracks, and prints the names of the untracked files. Without git, it copies the
+ * files whose names the package is expected to have.
  *
  * @param {Machine} machine
  * @param {{ name: string, folder: string }} own the package, with its folder relative to the project
@@ -24,7 +24,7 @@ export function copySourceFiles(machine, { name, folder }, paths, destination) {
   const isPacked = (/** @type {string} */ path) => tracked?.has(path) ?? isExpectedFile(name, path)
   const files = paths.flatMap((path) => listFiles(source, path))
   for (const path of files.filter(isPacked)) cpSync(join(source, path), join(destination, path))
-  // npm never packs a .gitignore
+  // Do not report a .gitignore, because npm never packs that file anyway
   const others = files.filter((path) => !isPacked(path) && basename(path) !== '.gitignore')
   const reason = tracked ? 'git does not track them' : 'they are unknown, and git cannot be asked'
   if (others.length > 0) machine.say(`Not packed into ${name}, because ${reason}: ${formatFileList(others)}`)
@@ -36,7 +36,7 @@ export function copySourceFiles(machine, { name, folder }, paths, destination) {
  * @returns {Set<string> | null} paths relative to the folder; null without git
  */
 function listTrackedFiles(machine, folder) {
-  // Otherwise git would answer for a repository into which the source tree was unpacked
+  // Without its own .git, the source tree may be inside another repository, which git would use instead
   if (!existsSync(join(machine.project, '.git'))) return null
   const { ok, output } = run(machine, 'git', ['-C', folder, 'ls-files', '-z'])
   return ok && output !== '' ? new Set(output.split('\0')) : null

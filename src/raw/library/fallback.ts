@@ -18,7 +18,7 @@ export function warnOfFallback(path: string, failures: readonly LoadFailure[]): 
 /** Warns that no addon is loaded, because the native package belongs to another version of czmq. */
 export function warnOfMismatch(path: string): void {
   if (!claimWarning('czmq:addon-mismatch')) return
-  // Not `warnNow`, because listeners must not run while czmq is loading
+  // `warnNow` is not used here, because warning listeners must not run while czmq is loading
   process.emitWarning(
     `The addon is not used, because ${path} was built for another version of czmq. ` +
       `Install czmq and ${packageName} from the same release or commit.`,

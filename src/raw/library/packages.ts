@@ -15,11 +15,12 @@ export function packageFolder(): string | null {
 }
 
 function findPackageFolder(): string | null {
-  // Node's resolver is slow, and is needed only if this code is in a program's bundle, not in `dist`
+  // Try the parent of `dist` first. Node's resolver is slow, and is needed only if this code is bundled
   const parent = join(ownPath, '../..')
   if (attempt(() => existsSync(join(parent, 'native/io/send-pool.c')))) return parent
   let manifest = attempt(() => ownRequire.resolve('czmq/package.json'))
-  // With pnpm, a bundle can resolve only its project's direct dependencies
+  // With pnpm, a bundle can resolve only its project's direct dependencies, so also search from the packages
+  // that depend on czmq
   for (const name of DEPENDENTS)
     manifest ??= attempt(() => createRequire(ownRequire.resolve(name)).resolve('czmq/package.json'))
   manifest ??= findInNodeModules('.pnpm/node_modules/czmq/package.json', ownPath)
@@ -28,7 +29,8 @@ function findPackageFolder(): string | null {
 
 /**
  * Searches for a dependency of czmq, first from the running file and then from czmq's folder. With pnpm, a
- * bundle finds dependencies only in the second way. Returns null if `find` throws or returns null both times.
+ * bundle finds dependencies only from czmq's folder. Returns null if `find` throws or returns null both
+ * times.
  */
 export function findDependency(find: (from: string) => string | null): string | null {
   const found = attempt(() => find(ownPath))

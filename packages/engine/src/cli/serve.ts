@@ -20,8 +20,8 @@ export interface HostFlags
 const NO_NAMESERVER_WARNING = `no nameserver is configured, so Engines.find cannot find this host. Set --nameserver or ${NAMESERVER_VARIABLE}`
 const TERMINATION_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /**
- * How long a host delays reporting its address while it waits for a nameserver that is set only in the
- * environment.
+ * If the nameserver is set only by the environment variable, the host waits at most this long for its
+ * registration before it prints its address.
  */
 const REGISTRATION_WAIT_MS = 5000
 
@@ -47,8 +47,8 @@ export async function serve(flags: HostFlags): Promise<void> {
 }
 
 /**
- * Starts a host with the nameservers of the environment. The variable may be meant for another command, so it
- * never keeps the host from starting.
+ * Starts a host with the nameservers from the environment variable. The variable may be meant for another
+ * command, so if that start fails, the host is started without a nameserver. `note` describes the outcome.
  */
 async function startWithVariable(
   flags: HostFlags,

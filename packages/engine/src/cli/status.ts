@@ -21,8 +21,8 @@ interface Hosts {
 }
 
 /**
- * Looks up the hosts. The environment's nameserver may be meant for another command, so if it yields no
- * hosts, the default nameserver is asked, too.
+ * Looks up the hosts. If the nameserver from the environment variable yields no hosts, the default nameserver
+ * is asked too, because the variable may be meant for another command.
  */
 async function findHosts(flags: ConnectionFlags, certificate: Identity | undefined): Promise<Hosts> {
   const nameserver = resolveNameservers(flags)

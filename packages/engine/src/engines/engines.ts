@@ -121,9 +121,9 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
 
   /**
    * Finds engines on other machines, whose hosts (`czmq-engine`) are registered with a nameserver. Engines
-   * join and leave with their hosts, even during a `map`. While there are none, tasks wait for up to
-   * `connectTimeout`. The engines stop on `close`, unless they belong to a `session`. Until `close`, they keep
-   * the program alive.
+   * join and leave with their hosts, even during a `map`. While there are no engines, tasks wait for up to
+   * `connectTimeout`. The engines stop on `close`, unless they belong to a `session`. Until `close`, they
+   * keep the program alive.
    *
    * @throws Error if no host has accepted this program within `connectTimeout`; the message lists the reasons
    * @example

@@ -18,8 +18,8 @@ export interface FindOptions extends StartOptions {
    */
   session?: string | undefined
   /**
-   * How long to wait for a host to accept this program, in milliseconds; 5000 by default. It applies to the
-   * first host, and to tasks while no host is left.
+   * How long to wait for a host to accept this program, in milliseconds; 5000 by default. `Engines.find`
+   * waits this long for the first host. If all hosts leave later, tasks wait this long for a new host.
    */
   connectTimeout?: number | undefined
   /**

@@ -169,7 +169,7 @@ export class Child {
     this.#process.kill()
   }
 
-  /** Kills the process as soon as all its running tasks have been cancelled. */
+  /** Kills the process as soon as each of its running tasks has either finished or been cancelled. */
   killAfterOtherTasks(): void {
     this.#isKillRequested = true
     if (this.#getRunningTasks().every((task) => this.#stopper.isStopping(task))) this.kill()

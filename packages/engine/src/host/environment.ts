@@ -16,7 +16,10 @@ export function computeThreadLimit(processors: number, count: number): number | 
   return count > 1 && Number.isFinite(count) ? Math.max(1, Math.floor(processors / count)) : undefined
 }
 
-/** What an engine has inherited from this process. Automatic replacements inherit the same. */
+/**
+ * The environment and working directory that an engine inherited from this process. If the engine's process
+ * is replaced automatically, the new process gets the same values.
+ */
 export interface Inherited {
   readonly env: NodeJS.ProcessEnv
   /** The absolute path of the working directory; undefined if that directory was already deleted. */
@@ -32,7 +35,10 @@ export function captureInherited({ cwd }: EngineOptions): Inherited {
   return { env: { ...process.env }, cwd: resolveFolder(cwd) }
 }
 
-/** If the inherited directory no longer exists, the `cwd` option is resolved from the current directory. */
+/**
+ * Adds the inherited environment and working directory to the options. If that directory no longer exists,
+ * the `cwd` option is resolved against the current directory instead.
+ */
 export function applyInherited(options: EngineOptions, { env, cwd }: Inherited): LaunchOptions {
   const hasMoved = cwd !== undefined && cwd !== resolveFolder(options.cwd) && existsSync(cwd)
   return { ...options, cwd: hasMoved ? cwd : options.cwd, inheritedEnv: env }

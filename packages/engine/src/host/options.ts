@@ -16,7 +16,7 @@ export interface EngineOptions {
   watchesMemory?: true | undefined
   /** How many microseconds the engine polls for a message before it sleeps. Early builds of 0.1.0 ignore it. */
   spin?: number | undefined
-  /** Whether this process takes over from a process of the same engine that still has open streams or tasks. */
+  /** Whether the new process replaces an earlier process that is still finishing its streams or tasks. */
   isSuccessor?: true | undefined
 }
 

@@ -49,7 +49,7 @@ export class SharedEngine {
   readonly #programs = new Map<EngineUser, number>()
   /** The tasks without a reply, in the order in which they were sent. */
   readonly #pendingTasks = new Map<number, PendingTask>()
-  /** The program of each stream that may be open, keyed by the stream's key. */
+  /** Maps the key of each stream that may still be open to the program that opened the stream. */
   readonly #streams = new Map<string, EngineUser>()
   /** The body of the last READY message; null while the engine is not ready. */
   #readyBody: Buffer | null = null
@@ -134,7 +134,7 @@ export class SharedEngine {
 
   /**
    * Returns the requests that close the streams of programs that have left. A stream with a pending request
-   * is closed once the reply has arrived.
+   * is skipped, and is closed by a later call, after the reply has arrived.
    */
   closeAbandonedStreams(): OutgoingMessage[] {
     const requests: OutgoingMessage[] = []

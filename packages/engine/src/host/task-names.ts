@@ -1,5 +1,5 @@
-// Extracts the names of a program's tasks, for the host's metrics and tables, and the keys of its streams. Only
-// the start of each message is parsed.
+// Extracts task names and stream keys from a program's messages. The names appear in the host's metrics and
+// tables. Only the start of each message is parsed.
 
 import { KIND } from '../message/message.ts'
 
@@ -14,7 +14,7 @@ const FALLBACK_NAME = '(unnamed)'
 export interface TaskDescription {
   /** The name of the task's function. */
   readonly name: string
-  /** Present if the task is a request of a stream. */
+  /** Present if the task opens a stream, pulls items from it, or closes it. */
   readonly stream?: { readonly key: string; readonly step: 'open' | 'pull' | 'close' }
 }
 

@@ -1,6 +1,6 @@
 // Stops cancelled tasks in stages: a short grace period, then an interrupt, and finally killing the process.
-// A task that outlasts its interrupt is stuck. The program may ask to postpone the kill, so that the other
-// tasks can finish.
+// A task that is still running `KILL_DELAY_MS` after its interrupt is called stuck. The program may ask the
+// host to postpone the kill, so that the process's other tasks can finish.
 
 import { DeadlineTimer } from './deadline-timer.ts'
 
@@ -8,7 +8,7 @@ export interface TaskStopperListener {
   /** Returns whether the task is running, as far as the host knows. */
   isRunning(task: number): boolean
   interrupt(task: number): void
-  /** @param problem the reason that the other tasks fail with */
+  /** @param problem an explanation for the errors of the process's other tasks */
   kill(problem?: string): void
   /** Called instead of `kill` if the kill is postponed. */
   onStuck(task: number): void
@@ -28,7 +28,7 @@ export class TaskStopper {
 
   /** The time at which each task was interrupted. */
   readonly #interruptTimes = new Map<number, number>()
-  /** How many milliseconds the kill is postponed if a task is stuck, keyed by the task. */
+  /** For each cancelled task, the milliseconds by which the kill is postponed if the task gets stuck. */
   readonly #postponements = new Map<number, number>()
   #postponedKill: DeadlineTimer | null = null
 

@@ -15,7 +15,10 @@ import type { Store } from './store.ts'
 
 /** The memory limit for buffered items and results. */
 const MAX_BUFFERED_BYTES = 64_000_000
-/** The limit for tasks that the server has not confirmed, so that a slow link slows down the source. */
+/**
+ * The maximum total size of the tasks that the server has not confirmed yet. At this limit, the run stops
+ * taking items from its source, so that they do not pile up on a slow link.
+ */
 const MAX_UNCONFIRMED_BYTES = 8_000_000
 const ITEMS_PER_TAKE = 16
 
@@ -27,7 +30,7 @@ export interface BatchRunOptions {
   options: FetchOptions
   /** Absent if the run only reads results. */
   writer?: BatchWriter
-  /** Called before the run starts. Resolves to the error that follows the last result, if any. */
+  /** Called before the run starts. Resolves to an error to throw after the last result, or to null. */
   prepare(signal: AbortSignal): Promise<Error | null>
   origin: CallOrigin
 }
@@ -52,7 +55,7 @@ export class BatchRun implements ResultRun {
   #isCountStored = false
   #isSubmissionOver = false
   #isAllTaken = false
-  /** The source's error, once the results that precede it are in the buffer. */
+  /** The source's error. It is set only after the stored results of the earlier items have been buffered. */
   #sourceFailure: { error: unknown } | null = null
   #failure: { error: unknown } | null = null
   #finalError: Error | null = null
@@ -95,7 +98,8 @@ export class BatchRun implements ResultRun {
 
   take(): ItemOutcome | undefined | null {
     if (this.#failure !== null) throw this.#failure.error
-    // The outcomes of settled() have an index, so a gap cannot mislead their reader
+    // After a source error, some items may have no result. Only settled() skips those items, because its
+    // outcomes include their indexes
     const skipsGaps = this.#sourceFailure !== null && this.#isSettling
     const outcome = skipsGaps ? this.#outcomes.shiftPastGaps(this.#takenCount) : this.#outcomes.shift()
     if (outcome === undefined && this.#sourceFailure !== null) throw this.#sourceFailure.error
@@ -175,7 +179,10 @@ export class BatchRun implements ResultRun {
     if (writer !== undefined) writer.check.hasSourceEnded = true
   }
 
-  /** Collects the results that are stored already. It waits for no task, because there may be no worker. */
+  /**
+   * Ends the run after its source has thrown: withdraws the pending tasks, and reads the results that are
+   * already stored. Does not wait for unfinished tasks, because no worker may be serving the queue.
+   */
   async #endWithSourceError(): Promise<void> {
     const items = this.#pendingItems.removeAfter(-1)
     void this.#settings.writer?.withdraw(items)
@@ -191,7 +198,7 @@ export class BatchRun implements ResultRun {
     this.#isAllTaken = true
     const { writer } = this.#settings
     if (writer !== undefined) {
-      // Once the count is stored, readers treat an item without a task as withdrawn
+      // Store all tasks first. Once the count is stored, readers treat an item without a task as withdrawn
       await this.#pendingItems.whenSubmitted()
       await writer.setCount(this.#takenCount, this.#endController.signal)
     }

@@ -1,4 +1,5 @@
-// The writes of one `map` or `submit`: it registers the batch, submits tasks, and cleans up if it ends early.
+// Performs the writes of one run, which is one call of `map` or `submit`: registers the batch, submits its
+// tasks, and cleans up if the run ends early.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { BatchExtent, Batches } from './batches.ts'
@@ -10,8 +11,9 @@ import type { Wait } from './waits.ts'
 import { Withdrawal, type WrittenItem } from './withdrawal.ts'
 
 /**
- * If a resumed run has not written for this long, it extends `keep` and clears the mark of a stopped
- * submission. Otherwise results could expire, and readers would give up, while the run is checking its items.
+ * A run that resumes a batch checks its items before it writes. If the run has not written after this delay,
+ * it extends `keep` and clears the batch's stop marker anyway, so that results do not expire and readers do
+ * not give up during the check.
  */
 const RESUME_NOTICE_MS = 1000
 
@@ -21,7 +23,7 @@ export interface WriterOptions extends BatchSource {
   store: Store
   batches: Batches
   keep: number
-  /** The unfinished cleanups of the queue's runs, each with its batch. */
+  /** Maps each unfinished cleanup of this queue to the id of its batch. */
   cleanups: Map<Promise<void>, string>
   /** Aborted when the queue is closed. Tasks that were already submitted stay in the queue. */
   closing: AbortSignal
@@ -31,15 +33,15 @@ export class BatchWriter {
   readonly check: ItemCheck
   /** Whether the batch had records when this run began. */
   isResumed = false
-  /** Whether the items have passed the check, and the batch is registered. */
+  /** Whether this run has registered the batch. A resumed run does so only after `check` has passed. */
   isRegistered = false
   readonly #options: WriterOptions
   readonly #withdrawal: Withdrawal
   #registration: Promise<void> | null = null
   #noticeTimer: NodeJS.Timeout | undefined
   /**
-   * Resolves to the item count of the stopped submission that this run has marked as active again, or to null
-   * if there was none.
+   * Set when `#noticeTimer` clears the batch's stop marker. Resolves to the marker's item count, or to null
+   * if there was no marker. If the item check then fails, the marker is restored with this count.
    */
   #clearedStopCount: Promise<number | null> | null = null
   /** The batch's item count as this run has last read or written it. */
@@ -54,7 +56,7 @@ export class BatchWriter {
 
   async start(signal: AbortSignal): Promise<void> {
     const { store, batch, cleanups } = this.#options
-    // An earlier run's cleanup could delete a task that this run relies on
+    // Wait for the cleanups of earlier runs, because they could delete a task that this run relies on
     for (const [cleanup, cleaned] of cleanups) if (cleaned === batch) await cleanup
     this.isResumed = await store.hasRecords(batch, signal)
     if (!this.isResumed) return this.#register(signal)
@@ -79,7 +81,7 @@ export class BatchWriter {
     return this.#registration
   }
 
-  /** Stores the batch's record, unless the server has it. */
+  /** Marks the batch as active, and stores the batch's record unless that record already exists. */
   async announce(signal: AbortSignal): Promise<void> {
     await this.#markActive(signal)
     this.#storedCount = (await this.#options.batches.announce(this.#options.batch, signal)) ?? 0
@@ -96,7 +98,8 @@ export class BatchWriter {
   }
 
   /**
-   * Submits an item's task, unless the item has a result. The task replaces one that has failed.
+   * Submits an item's task, unless the item has a result. If the item's earlier task has failed, the new task
+   * replaces it.
    *
    * @param record the item's stored record, if any
    * @returns the task's sequence number, or the result
@@ -145,14 +148,17 @@ export class BatchWriter {
   /**
    * Cleans up after the run has failed or was cancelled, if possible.
    *
-   * @param extent how far the submission has got; null if it is complete or has not begun
+   * @param extent the items taken so far; null if no item was taken, or the final count is already stored
    */
   stop(extent: BatchExtent | null, withdrawn: readonly WrittenItem[] = []): Promise<void> {
     clearTimeout(this.#noticeTimer)
     return this.#cleanUp(withdrawn, extent)
   }
 
-  /** If the server is unreachable, or the queue is closed, the tasks still run, and their results are stored. */
+  /**
+   * Withdraws the items' tasks, and records how far the submission got. If the server is unreachable or the
+   * queue is closed, nothing is withdrawn: the tasks still run, and their results are stored.
+   */
   #cleanUp(items: readonly WrittenItem[], extent: BatchExtent | null): Promise<void> {
     const { store, batch, cleanups, closing } = this.#options
     const previous = this.#lastCleanup
@@ -160,7 +166,7 @@ export class BatchWriter {
     const cleanup = store.connection.bestEffort(async (signal, onProgress) => {
       const withdrawn = this.#withdrawal.add(items, signal, onProgress)
       await Promise.allSettled([previous, withdrawn, extent && this.#saveExtent(extent, signal)])
-      // A later item count would invalidate the withdrawal record
+      // Save the withdrawal record last, because it is ignored if it is older than the batch's item count
       await this.#withdrawal.save(signal)
     })
     this.#lastCleanup = cleanup

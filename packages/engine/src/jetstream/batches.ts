@@ -1,5 +1,6 @@
 // Stores the number of items of each batch. The batch's record in the result stream is null while items are
-// being submitted, and then their count.
+// being submitted, and then holds their count. If a submission ends early, a separate message (the stop
+// marker) holds the number of items submitted so far.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { BatchSizes } from './sizes.ts'
@@ -13,7 +14,7 @@ const RESUME_POLLS = 4
 /** The items of a batch that a reader can expect. */
 export interface BatchExtent {
   count: number
-  /** Whether the submission was stopped, so that the batch may have more items. */
+  /** Whether the submission ended early, so that its source may have had more than `count` items. */
   isStopped: boolean
 }
 
@@ -54,8 +55,9 @@ export class Batches {
   }
 
   /**
-   * Waits until all items of the batch are submitted, unless the submission was stopped before this call and
-   * is not resumed at once. After a later stop, it keeps waiting, because the program may be restarting.
+   * Waits until all items of the batch are submitted. If the submission was already stopped before this call,
+   * the wait ends after `RESUME_POLLS` polls, unless the submission has resumed by then. A stop during this
+   * call does not end the wait, because the submitting program may be restarting.
    *
    * @returns null if the batch does not exist
    */

@@ -1,15 +1,20 @@
 // Limits a connection's bytes in flight to what its link carries in about a second. Without a limit, heartbeats
 // would wait behind the backlog, and the server would drop a reader as a slow consumer.
 //
-// Transfers wait in flows, such as the tasks of one batch. A flow keeps its order, and the flows take turns.
+// Each transfer waits in a named queue, called a flow. For example, the tasks of one batch form a flow.
+// Transfers within a flow start in order, and the flows are served round-robin.
 
 const [MIN_LIMIT_BYTES, MAX_LIMIT_BYTES] = [128_000, 8_000_000]
 const PERIOD_MS = 1000
-/** The bytes after which a flow's turn ends. With one transfer per turn, small reads would lag behind uploads. */
+/**
+ * The number of bytes that a flow may start before the next flow is served. If each flow started only one
+ * transfer per turn, a flow of small reads would fall behind a flow of large uploads.
+ */
 const TURN_BYTES = 32_000
 /**
- * A flow's maximum number of reads of unknown size: a base, and more for each millisecond of the round trip.
- * This limits how far the budget is exceeded if small results are followed by large ones.
+ * A flow may have `BASE_READS` reads of unknown size in flight, plus `READS_PER_MS` for each millisecond of
+ * round-trip time. This cap limits how far the budget is exceeded if small results are followed by large
+ * ones.
  */
 export const BASE_READS = 32
 const READS_PER_MS = 8
@@ -20,7 +25,7 @@ export interface Transfer {
   /**
    * Sends the request. Returns false if the request is no longer wanted.
    *
-   * @param finish must be called with the bytes that were transferred, which are 0 after a loss
+   * @param finish must be called with the number of bytes transferred, or with 0 if there was no response
    */
   start(finish: (bytes: number) => void): boolean
 }
@@ -47,7 +52,7 @@ export class ByteBudget {
   #previousPeriodBytes = 0
   #roundTripMs = Number.POSITIVE_INFINITY
 
-  /** The number of bytes in flight at which transfers wait. */
+  /** New transfers wait while at least this many bytes are in flight. */
   get limit(): number {
     return Math.min(MAX_LIMIT_BYTES, Math.max(MIN_LIMIT_BYTES, this.#periodBytes, this.#previousPeriodBytes))
   }
@@ -83,7 +88,7 @@ export class ByteBudget {
   #canStart({ waiting: [next], activeCount, finishedCount }: Flow): boolean {
     if (next === undefined || this.room <= 0) return false
     if (next.bytes !== undefined) return true
-    // Reads of unknown size begin with two at a time, and double with each round trip
+    // Allow two concurrent reads of unknown size at first. The number doubles with each round trip
     return activeCount < Math.min(2 + finishedCount, BASE_READS + READS_PER_MS * this.#roundTripMs)
   }
 

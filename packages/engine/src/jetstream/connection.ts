@@ -88,7 +88,7 @@ export class Connection {
     return this.#transport.createInbox(this.#options.inboxPrefix)
   }
 
-  /** Creates the headers for a write that requires this sequence number of its subject's last message. */
+  /** Creates headers that make a write fail unless the subject's last message has this sequence number. */
   expectSequence(lastSequence: number): MsgHdrs {
     const headers = this.#transport.headers()
     headers.append('Nats-Expected-Last-Subject-Sequence', String(lastSequence))
@@ -102,8 +102,8 @@ export class Connection {
   }
 
   /**
-   * Disconnects from a server that is silent for about this long, unless the user controls pings or limits
-   * reconnects.
+   * Makes the client reconnect whenever the server is silent for about this long. The connection is never
+   * dropped if the user has set `pingInterval`, or has disabled or limited reconnects.
    */
   limitSilence(milliseconds: number): void {
     const { pingInterval, reconnect, maxReconnectAttempts = -1 } = this.#options
@@ -112,8 +112,8 @@ export class Connection {
   }
 
   /**
-   * Waits for work that must not block the program, for as long as a request may take on this link. Also gives
-   * up if the server is silent. Errors are ignored.
+   * Runs optional work, such as a cleanup, and ignores its errors. Stops waiting for the work when a request
+   * would count as lost (see link-monitor.ts), or when the server has been silent for several seconds.
    *
    * @param work gets a signal that is aborted when the wait ends, and a function that restarts the timeout
    */
@@ -143,8 +143,9 @@ export class Connection {
   /**
    * Makes a request, and retries it after temporary errors. The request must be idempotent.
    *
-   * @param signal one of this package's own signals, because its listener limit is lifted
-   * @throws a final error of the request, the signal's reason, or an Error if the connection was closed
+   * @param signal must not be a user's signal, because this method removes the signal's listener limit
+   * @throws the request's error if it is not temporary, the signal's reason, or an Error if the connection
+   *   was closed
    */
   async retry<T>(request: () => Promise<T>, signal: AbortSignal): Promise<T> {
     const start = performance.now()
@@ -161,7 +162,7 @@ export class Connection {
           if (signal.aborted || this.nats.isClosed()) continue
           const reason = describeTemporary(error)
           if (reason === null) throw error
-          // A lost connection has its own warning, so its duration does not count
+          // `#beginOutage` warns of a lost connection, so retry without reporting this error
           if (error === CONNECTION_CHANGED || !this.isConnected) {
             wait ??= this.waits.begin()
             continue
@@ -178,8 +179,8 @@ export class Connection {
   }
 
   /**
-   * Makes a request. While the connection is down, sends nothing and waits for the connection's state to
-   * change.
+   * Makes a request. If the connection is down, sends nothing, and rejects with `CONNECTION_CHANGED` once the
+   * connection is restored or closed.
    */
   #attempt<T>(request: () => Promise<T>, signal: AbortSignal): Promise<T> {
     return new Promise((resolve, reject) => {

@@ -51,7 +51,7 @@ export class Delivery {
   readonly index: number
   /** The number of times the task has started, including this attempt. */
   attempts = 0
-  /** The size of the task's message, and of its result once that exists. */
+  /** The size of the task's message, plus the size of the result once the task has succeeded. */
   bytes: number
   /** The location of the worker that last started the task. */
   place = ''
@@ -62,7 +62,7 @@ export class Delivery {
   readonly #subject: string
   /** The sequence number of the current record, which the next write replaces. */
   #recordSequence = 0
-  /** Whether `begin` was interrupted, so that the server may or may not have stored the start record. */
+  /** True while `begin` runs, and after it has thrown. The start record may or may not be stored then. */
   #isBeginning = false
 
   constructor(store: Store, message: TaskMessage, worker: WorkerName) {
@@ -93,10 +93,12 @@ export class Delivery {
   }
 
   /**
-   * Examines a redelivered task. It is a `suspect` if so many attempts were lost that it must run alone. Such a
-   * task may be crashing its process, or may only have run alongside a task that does.
+   * Examines a redelivered task. Returns `withdrawn` if its submitter withdrew it before it started, or
+   * `suspect` if it has lost so many attempts that it must run alone. A suspect may be crashing its process,
+   * or may only have run alongside a task that does.
    *
-   * @param shared `engine` if tasks share engines here. Otherwise only the loss of a worker affects others
+   * @param shared what the task shares with other tasks: `engine` if an engine runs several tasks at once, or
+   *   else `worker`. With `worker`, a task is a suspect only if its last attempt was lost with a whole worker
    */
   async examine(shared: 'engine' | 'worker', signal: AbortSignal): Promise<'withdrawn' | 'suspect' | null> {
     const { seq } = this.#message
@@ -194,7 +196,8 @@ export class Delivery {
       (await this.#store.put(this.#subject, data, this.#recordSequence, signal)) !== null
     if (await write()) return this.acknowledge()
     while (this.#decide(await this.#readRecord(signal)) !== 'done' && !(await write()));
-    // If the streams were lost and created again, the acknowledgement would remove an unrelated task
+    // Acknowledge only if the task is still queued under the same sequence number. If the streams were lost
+    // and created again, that number may now belong to an unrelated task
     const queued = await this.#store.getTask(this.#batch, this.index, signal)
     if (queued?.seq === this.#message.seq) this.acknowledge()
   }

@@ -1,12 +1,16 @@
-// Compares a run's items with the stored results of its batch. A run that resumes a batch reads at once, but
-// writes only after `complete`, so that a run with the wrong id changes nothing.
+// Compares a run's items with the stored results of its batch. A run that resumes a batch may read results
+// immediately, but submits tasks only after `complete` has resolved. That keeps a run with the wrong id from
+// adding its tasks to another batch.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Items } from '../schedule/source.ts'
 import { checkSameItem, computeFingerprint, isSameItem, type TaskRecord } from './payload.ts'
 import type { Store } from './store.ts'
 
-/** How long the check waits for the next item of a lazy source. The source may be waiting for results. */
+/**
+ * How long the check waits for the next item of a lazy source. The wait is limited because the source may
+ * itself be waiting for results.
+ */
 const SOURCE_WAIT_MS = 1000
 const SOURCE_POLL_MS = 10
 /** The number of items of a collection that are compared at a time. */
@@ -51,7 +55,7 @@ export class ItemCheck {
     }
   }
 
-  /** Verifies an item with the record that `read` returns, and resolves to that record. */
+  /** Verifies an item against the record that `read` returns, and resolves to that record. */
   compare(
     index: number,
     payload: Uint8Array,
@@ -71,7 +75,7 @@ export class ItemCheck {
 
   /**
    * Waits while a task with a different item runs at this index, because that task's result would make this
-   * run fail the check. Returns whether the task has ended.
+   * run fail the check. Returns true once the task has ended, or false at once if the task has the same item.
    */
   async #awaitOtherItem(index: number, payload: Uint8Array, signal: AbortSignal): Promise<boolean> {
     const { batch } = this.#source
@@ -94,7 +98,10 @@ export class ItemCheck {
     }
   }
 
-  /** Resolves when all items that can be read beforehand match their results. */
+  /**
+   * Compares the items with their stored results, and rejects if any item differs. Arrays and other
+   * collections are checked completely. A lazy source is checked only as far as the run takes its items.
+   */
   async complete(signal: AbortSignal): Promise<void> {
     const { batch, items } = this.#source
     const indexes = this.hasSourceEnded ? [] : await this.#store.listRecords(batch, signal)
@@ -110,7 +117,7 @@ export class ItemCheck {
     if (this.refusal !== null) throw this.refusal
   }
 
-  /** Waits until the run has taken an item, or takes no more items for now. */
+  /** Waits until the run has taken the item at `index`, or the source has ended or stalled. */
   async #awaitItem(index: number, signal: AbortSignal): Promise<void> {
     for (let idleMs = 0; this.takenCount <= index && !this.hasSourceEnded && idleMs < SOURCE_WAIT_MS; ) {
       const before = this.takenCount
@@ -143,7 +150,7 @@ export class ItemCheck {
   }
 }
 
-/** Returns the items of a source that can be read twice without any effect, or else null. */
+/** Returns the items as a list if the source can be iterated twice without side effects, or else null. */
 function toList(items: Items): ArrayLike<unknown> | null {
   if (Array.isArray(items)) return items
   const isCollection = items instanceof Set || items instanceof Map || ArrayBuffer.isView(items)

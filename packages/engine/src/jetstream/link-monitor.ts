@@ -1,9 +1,10 @@
 // Distinguishes a slow link from a lost request and from a silent server.
 //
-// A ping travels behind everything that was sent before it, and its pong behind everything that the server has
-// sent so far. So a request is lost only if it stays unanswered while later pings return, however slow the
-// link is. The NATS client's own pings do not help: their interval is fixed before the queue's `ackWait` is
-// known, and they wait for unsent data, which a frozen server never takes.
+// The connection keeps messages in order: a ping arrives after everything that the client sent before it, and
+// the pong arrives after everything that the server sent before it. So however slow the link is, a request
+// counts as lost only if several later pings are answered first. The NATS client's own pings are unsuitable.
+// Their interval is fixed before the queue's `ackWait` is known, and when they fail, the client waits to
+// write its unsent data, which a frozen server never reads.
 
 import type { Socket } from 'node:net'
 import type { NatsConnection } from '@nats-io/transport-node'
@@ -14,15 +15,18 @@ import type { Wait, Waits } from './waits.ts'
 const TICK_MS = 1000
 /** A request counts as lost after this many pongs. At most one ping is sent per tick. */
 const MAX_PONGS = 6
-/** The silence in ms that ends a wait with `endsOnStall`. */
+/** An expectation with `endsOnStall` counts as lost once the server has been silent for this long. */
 const STALL_MS = 5000
 const MIN_SILENCE_MS = 3000
-/** The server is silent while a message is being uploaded. The link is assumed to carry 1 Mbit/s. */
+/**
+ * The assumed upload speed, 1 Mbit/s. The server cannot respond until an upload is complete, so the allowed
+ * silence grows with the size of the upload.
+ */
 const UPLOAD_BYTES_PER_MS = 125
-/** The size from which an upload may be the reason for a silence. */
+/** Only uploads above this size extend the allowed silence. */
 const LARGE_UPLOAD_BYTES = 8000
 
-/** Something that waits for the server. */
+/** An operation that waits for the server. The monitor calls `onLost` when it gives up on the response. */
 export interface Expectation {
   /** The number of pings that were sent before the wait began. */
   earlierPings?: number
@@ -36,7 +40,10 @@ export interface Expectation {
 }
 
 export class LinkMonitor {
-  /** The connection's unanswered requests. They are expectations, but too many to `add` one by one. */
+  /**
+   * The requester's map of unanswered requests. The monitor reads the map directly, which saves a call of
+   * `add` and `remove` for every request.
+   */
   requests: ReadonlyMap<unknown, Expectation> = new Map()
   pingCount = 0
   readonly #nats: NatsConnection
@@ -93,7 +100,7 @@ export class LinkMonitor {
   }
 
   #tick(): void {
-    // Bytes are counted if possible, because a single message may take many ticks
+    // Count bytes rather than messages if possible, because one message may take many ticks to arrive
     const received = getSocket(this.#nats)?.bytesRead ?? this.#nats.stats().inMsgs
     if (this.#isConnected() && (received !== this.#received || !this.#isPinging)) this.#endSilence('over')
     else this.#handleSilence()
@@ -137,7 +144,7 @@ export class LinkMonitor {
         : limitMs)
     if (exceeds(STALL_MS))
       for (const each of expectations) if (each.endsOnStall || this.#maxSilenceMs === null) this.#lose(each)
-    // A lost connection has its own warning
+    // Do not warn while disconnected, because `Connection` already warns of the outage
     if (!this.#isConnected() || this.#maxSilenceMs === null) return
     this.#silenceWait ??= this.#waits.begin(performance.now() - TICK_MS)
     if (expectations.length > 0) this.#silenceWait.report(NO_RESPONSE)
@@ -154,7 +161,7 @@ export class LinkMonitor {
   }
 }
 
-/** The socket is not public API, so a later version of the client may lack it. */
+/** Returns the NATS client's socket. It is not public API, so a later version of the client may lack it. */
 function getSocket(nats: NatsConnection): Socket | undefined {
   return (nats as { protocol?: { transport?: { socket?: Socket } } }).protocol?.transport?.socket
 }

@@ -57,7 +57,10 @@ export class QueueNames {
     return `${this.#prefix}.batch.${batch}`
   }
 
-  /** The subject that marks a stopped submission. No batch has this subject, because ids have `!` encoded. */
+  /**
+   * The subject that marks a stopped submission. It cannot clash with another batch's subject, because `!` is
+   * escaped in batch ids.
+   */
   stopSubject(batch: string): string {
     return `${this.batchSubject(batch)}!stopped`
   }

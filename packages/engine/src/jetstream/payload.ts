@@ -182,7 +182,7 @@ function computeLegacyFingerprint(task: Uint8Array): number {
   return hashItem([Buffer.from(older), ...frames])
 }
 
-/** Returns whether a task's item has this fingerprint, as far as that is known. */
+/** Returns whether a task's item has this fingerprint. The fingerprint 0 (unknown) matches any item. */
 export function isSameItem(task: Uint8Array, fingerprint: number): boolean {
   return (
     fingerprint === 0 ||

@@ -10,7 +10,9 @@ export interface PendingItem extends WrittenItem {
   readonly payload: Uint8Array | null
   /** The sequence number of the task's message; 0 until it is known. */
   task: number
-  /** Whether a worker has sent a result or failure that has not been read. */
+  /**
+   * Whether the subscription has seen a worker publish an outcome, which must now be read from the stream.
+   */
   isAnnounced: boolean
   /** The size of the last record that was announced or read. */
   recordBytes: number
@@ -18,7 +20,7 @@ export interface PendingItem extends WrittenItem {
   isRunning: boolean
   /** The sequence number of a failed task that a later task has replaced, or 0. */
   replacedTask: number
-  /** The last of the item's steps, which run one at a time. */
+  /** Resolves when the item's last scheduled step (a submission, read or check) ends. Steps run in order. */
   step: Promise<void>
   stepCount: number
 }

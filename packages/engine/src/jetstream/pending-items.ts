@@ -1,8 +1,8 @@
 // The items of a batch that have no result yet. Submits their tasks, and reads their results from the stream.
 //
-// result-watcher.ts tells the reader when to look, but may miss a result or a lost task. So a reader that makes
-// no progress checks its oldest item every second. It checks all items if that reveals a change, after a
-// reconnect, and every 30 seconds.
+// result-watcher.ts triggers most reads, but it can miss a result, and does not notice a lost task. So after
+// each second without a result, the oldest item is checked. All items are checked if that check finds a
+// missed result or a lost task, after a reconnect, and every 30 seconds.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { BatchWriter } from './batch-writer.ts'
@@ -21,7 +21,10 @@ import type { Store } from './store.ts'
 
 const PROBE_INTERVAL_MS = 1000
 const PROBES_PER_FULL_CHECK = 30
-/** The delays between attempts to read a result that was sent. A cluster stores it after replicating it. */
+/**
+ * The delays between attempts to read a result that a worker has published. The first read may be too early,
+ * because a cluster stores a message only after replicating it.
+ */
 const READ_DELAYS_MS = [2, 10, 50, 250]
 /**
  * The delay before confirming that an item has neither a task nor a result. A server that has just lost its
@@ -36,7 +39,7 @@ export interface ItemListener {
   onRecord(bytes: number): void
   /** Called when `unconfirmedBytes` has fallen. */
   onConfirmed(): void
-  /** Called when all items are checked, because the server may have lost data. */
+  /** Called when a check of all items begins, so that the listener can restore data that the server lost. */
   onFullCheck(): void
   onError(error: unknown): void
 }
@@ -64,7 +67,7 @@ export class PendingItems {
   /** Whether the last task that was read is large; null if none was read. */
   #hasLargeTasks: boolean | null = null
 
-  /** @param signal ends all work */
+  /** @param signal stops all submissions, reads and timers when it is aborted */
   constructor(
     { store, batch, writer }: { store: Store; batch: string; writer?: BatchWriter },
     listener: ItemListener,
@@ -219,14 +222,19 @@ export class PendingItems {
     }
   }
 
-  /** Settles an item, unless it has a task in the queue. A task that is missing is submitted again if possible. */
+  /**
+   * Reads an item's task and record, and settles the item if it has an outcome. If it has neither an outcome
+   * nor a task, the task is submitted again. A program that only reads results cannot do that, so it reports
+   * the item as missing after a second check.
+   */
   async #check(item: PendingItem, isConfirming = false): Promise<void> {
     if (await this.#checkWithoutDownload(item)) return
     // Read the task first, because it is removed only after its result is stored
     const task = await this.#store.getTask(item.batch, item.index, this.#signal)
     const record = await this.#read(item)
     if (task !== null) this.#hasLargeTasks = task.data.length > LARGE_MESSAGE_BYTES
-    // Without a task of its own, a reader accepts a failure unless a later task is in the queue
+    // A program that only reads results does not know the item's task number, so it accepts any stored
+    // failure, unless a later task is in the queue
     const wanted = item.payload === null ? (task?.seq ?? record?.task) : item.task
     const outcome = toOutcome(record, wanted)
     if (outcome !== null) return this.#settle(item, outcome)
@@ -243,12 +251,12 @@ export class PendingItems {
   }
 
   /**
-   * Checks an item with a large task by asking only whether the task exists. Returns whether that check was
-   * enough.
+   * Checks an item with a large task by asking only whether the task exists. Returns false if the caller
+   * still has to download the task.
    */
   async #checkWithoutDownload(item: PendingItem): Promise<boolean> {
-    // A program that only reads results learns the size from one task, and until then assumes that tasks are
-    // large
+    // A program that only reads results does not know how large the tasks are. Its first check downloads a
+    // task to find out. Until a task has arrived, the other checks assume that tasks are large
     const hasLargeTasks = this.#hasLargeTasks
     this.#hasLargeTasks ??= true
     const isLarge = item.payload === null ? hasLargeTasks : item.payload.length > LARGE_MESSAGE_BYTES
@@ -276,21 +284,22 @@ export class PendingItems {
       if (item.isAnnounced && item.stepCount === 0) this.#schedule(item, this.#check)
     if (hasProgressed || oldest === undefined) return
     void this.#watcher.checkRoom()
-    // Allow a second step, because the first may be only a poll
+    // Schedule the check even if one step is pending: that step may be a poll, which misses a lost task
     if (oldest.stepCount < 2) this.#schedule(oldest, this.#checkOldest)
   }
 
   async #checkOldest(item: PendingItem): Promise<void> {
     const { task } = item
     await this.#check(item)
-    // While the watcher polls, it is normal that this check finds a result first
+    // A result counts as missed only if the watcher is subscribed, or items are missing. While the watcher
+    // polls, this check may simply have run before the next poll
     const wasMissed = !this.#items.has(item.index) && (this.#watcher.isListening || this.#hasMissingItems)
     if (!this.#signal.aborted && (item.task !== task || wasMissed)) this.#checkAll()
   }
 
   #checkAll(): void {
     this.#mayHaveRecords = true
-    // Allow a second step, because the running step may have read the stream too early
+    // Schedule the check even if one step is running, because that step may have read outdated data
     for (const item of this.#items.values()) if (item.stepCount < 2) this.#schedule(item, this.#check)
     this.#listener.onFullCheck()
   }

@@ -8,7 +8,10 @@ import { DEFAULTS, type QueueOptions } from './options.ts'
 import { describeTemporary, ERROR_CODES, getErrorCode, isNotFound, Unavailable } from './server-errors.ts'
 import { dropsOldMessages, FIXED_VERSION } from './task-room.ts'
 
-/** How much the creation times that the servers of a cluster report for one stream may differ. */
+/**
+ * The servers of a cluster may report different creation times for the same stream. So a stream counts as
+ * replaced only if its creation time has advanced by more than this tolerance.
+ */
 const CREATION_TOLERANCE_MS = 2000
 /**
  * The delay before a lost stream is created again. A server reports a stream as missing while it is still
@@ -98,7 +101,7 @@ export class QueueStreams {
   }
 
   /**
-   * Creates whatever is missing. Concurrent calls share one attempt.
+   * Creates any missing stream or consumer. Concurrent calls share one attempt.
    *
    * @throws Unavailable with the reason, so that the request that needs the streams is retried
    */
@@ -113,7 +116,10 @@ export class QueueStreams {
     return this.#restoring
   }
 
-  /** Like `restore`, for a worker that finds no result stream. A worker does not know the batches' `keep`. */
+  /**
+   * Like `restore`, for a worker that finds no result stream. A worker does not know the batches' `keep`, so
+   * it creates the stream with the default.
+   */
   restoreResults(): Promise<void> {
     this.#needsResults = true
     return this.restore()
@@ -131,7 +137,7 @@ export class QueueStreams {
     return this.#prepareStream(resultStream, config, model)
   }
 
-  /** @param model the stream whose limits apply if this program has not seen the stream itself */
+  /** @param model the stream whose limits are copied if this program has never seen the stream `name` */
   async #prepareStream(name: string, config: Partial<StreamConfig>, model = name): Promise<StreamInfo> {
     const { streams } = this.#connection.manager
     const known = this.#known.get(name) ?? this.#known.get(model)

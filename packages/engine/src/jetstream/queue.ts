@@ -55,7 +55,7 @@ export class JetStreamQueue implements AsyncDisposable {
   readonly #closing = new AbortController()
   readonly #workers = new Set<Promise<void>>()
   readonly #batches: Batches
-  /** The writes that cancelled batches have yet to finish, each with its batch. */
+  /** Maps each unfinished cleanup of a failed or cancelled run to the id of its batch. */
   readonly #cleanups = new Map<Promise<void>, string>()
 
   private constructor(store: Store, batches: Batches) {
@@ -136,7 +136,7 @@ export class JetStreamQueue implements AsyncDisposable {
       writer,
       signal: anySignal(signal, end.signal),
     })
-    // A refused submission does not go on reading and writing in the background
+    // If an item differs from the stored batch, abort the submission's remaining reads and writes
     return submission.run(items).finally(() => writer.check.refusal && end.abort())
   }
 

@@ -1,5 +1,6 @@
-// Sends the messages that every task needs. The NATS client's own `request` creates several Error objects and
-// a timer for each call, and writes to the socket after each microtask; that costs more than a short task.
+// Sends JetStream requests and acknowledgements with little overhead. The NATS client's own `request` is not
+// used, because it creates several Error objects and a timer for each call, and writes to the socket after
+// each microtask. That overhead takes longer than running a short task.
 
 import type { Msg, MsgHdrs, NatsConnection, PublishOptions } from '@nats-io/transport-node'
 import { ByteBudget } from './byte-budget.ts'
@@ -18,7 +19,7 @@ const OVERHEAD_BYTES = 200
 
 export interface RequestOptions {
   headers?: MsgHdrs | undefined
-  /** The flow in which the request waits for the byte budget. Without a flow, it is sent at once. */
+  /** The queue in which the request waits (see byte-budget.ts). Without a flow, it is sent at once. */
   flow?: string | undefined
   /** The size of the message that is written or read, if it is known. */
   bytes?: number | undefined
@@ -97,7 +98,7 @@ export class Requester {
     })
   }
 
-  /** Fails all requests, including new ones until `resume` is called, because the connection is lost. */
+  /** Called when the connection is lost. Rejects all pending requests, and all new ones until `resume`. */
   suspend(): void {
     this.#isSuspended = true
     for (const id of this.#pending.keys()) this.#take(id)?.reject(CONNECTION_CHANGED)

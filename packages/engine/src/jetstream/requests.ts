@@ -60,11 +60,11 @@ export class PullRequests {
       failure = new Unavailable(NO_RESPONSE)
       void this.#drainRequest(request)
     }
-    // A request is lost if the consumer's leader changes
+    // Monitor the request, because it gets no response if the consumer's leader changes
     const expectation = { extraSeconds: 1, onLost }
     connection.monitor.add(expectation)
     this.#openRequests.add(request)
-    // Bypass the requester's outbox, because the request must precede a drain
+    // Publish directly. The requester would defer the request, so a `drain` could reach the server first
     connection.nats.publish(names.pullSubject, JSON.stringify(limits), { reply })
     this.#requestedCount += remaining
     await request.closed
@@ -74,7 +74,10 @@ export class PullRequests {
     if (failure !== null) throw failure
   }
 
-  /** `max_bytes` is not used, because in a cluster the status that ends such a request can overtake its tasks. */
+  /**
+   * Returns the limits for a pull request. They omit `max_bytes`, because in a cluster, the status message
+   * that ends such a request can arrive before the request's tasks.
+   */
   #getLimits(count: number): { batch: number; expires: number } {
     const { max_batch, max_expires } = this.#store.streams.consumer
     const batch = Math.min(count, max_batch || count)
@@ -105,13 +108,14 @@ export class PullRequests {
     if (!connection.isConnected) this.close()
     else if (open.length > 0)
       this.#drained = Promise.all(open.map((request) => this.#drainRequest(request)))
-        // This makes the server discard the requests. Otherwise nats-server 2.9 assigns the next returned
-        // task to one of them, and delivers that task only after `ackWait`
+        // Asking for the consumer's info makes the server discard the drained requests. Without that,
+        // nats-server 2.9 assigns the next returned task to one of them, and delivers that task only after
+        // `ackWait`
         .then(() => streams.getConsumerInfo())
         .catch(() => {})
   }
 
-  /** Resolves when tasks can be returned to the queue. */
+  /** Resolves when the server has discarded the drained requests, so that it is safe to requeue tasks. */
   whenDrained(): Promise<unknown> {
     return this.#drained
   }

@@ -1,5 +1,6 @@
-// Polls the records of pending items in groups. A poll must take few round trips: behind an upload on a slow
-// link, each takes a second, and a map holds its items in memory until their results are read.
+// Polls the records of pending items in groups, to save round trips. On a slow link that is busy with
+// uploads, each round trip takes about a second, and a map keeps its items in memory until their results are
+// read.
 
 import { BASE_READS } from './byte-budget.ts'
 import type { PendingItem } from './pending-item.ts'
@@ -8,7 +9,10 @@ import { LARGE_MESSAGE_BYTES } from './result-watcher.ts'
 const MAX_GROUP_SIZE = 128
 
 export interface PolledItems {
-  /** Schedules a read as the item's next step. Without `expectedBytes`, only a few reads begin at once. */
+  /**
+   * Schedules a read as the item's next step. Without `expectedBytes`, the byte budget allows only a few
+   * concurrent reads at first.
+   */
   read(item: PendingItem, expectedBytes: number | undefined): void
   isPending(item: PendingItem): boolean
 }
@@ -54,7 +58,8 @@ export class ResultPoller {
 
   /** Removes up to `size` items from the list, starts to read them, and returns them. */
   #readGroup(items: PendingItem[], size: number): PendingItem[] {
-    // A group is requested at once only after as many small results
+    // Passing an expected size lets all reads of the group start together. Do so only after at least as many
+    // consecutive small results as the group has items
     const expectsSmall = this.#smallCount >= Math.min(size, BASE_READS)
     const group = items.splice(0, Math.min(size, expectsSmall ? BASE_READS : MAX_GROUP_SIZE))
     for (const item of group) this.#items.read(item, expectsSmall ? this.#lastResultBytes : undefined)

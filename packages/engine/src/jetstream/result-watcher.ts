@@ -11,13 +11,13 @@ import { STREAM_FULL } from './server-errors.ts'
 import type { Store } from './store.ts'
 import type { Wait } from './waits.ts'
 
-/** The size above which a second copy of a message costs more than further requests. */
+/** Above this size, downloading a message an extra time costs more than the requests that avoid it. */
 export const LARGE_MESSAGE_BYTES = 4096
 /** How many small results must follow a large one before the reader subscribes again. */
 const SMALL_RESULTS_AFTER_LARGE = 32
 /**
- * A map with at most this many pending items subscribes before its first result, if other batches have small
- * results.
+ * A map with at most this many pending items subscribes without waiting for its first result, provided that
+ * the last result read from this queue was small.
  */
 export const FEW_ITEMS = 8
 /** The subscription ends after this many bytes of records that the reader is not waiting for. */
@@ -25,14 +25,18 @@ const MAX_UNWANTED_BYTES = 64_000
 /** The delay between polls is a fraction of the time since the last result, within these limits. */
 const [POLL_FRACTION, MIN_POLL_MS, MAX_POLL_MS] = [1 / 8, 2, 250]
 /**
- * Workers take tasks in order, so a poll ends after a number of items in a row that have not started. Now and
- * then it looks further, because a dead worker may hold these items.
+ * Workers take tasks in order, so a poll ends after `NEAR_LOOKAHEAD` consecutive items that have not started.
+ * A dead worker may hold those items while later ones finish, so every `FAR_POLL_INTERVAL_MS`, one poll uses
+ * `FAR_LOOKAHEAD` instead.
  */
 const [NEAR_LOOKAHEAD, FAR_LOOKAHEAD, FAR_POLL_INTERVAL_MS] = [2, 128, 5000]
 
 export interface ResultReader {
   isSmallMap(): boolean
-  /** Receives a record that the server may still refuse. Returns whether the reader waits for the item. */
+  /**
+   * Called with a record that a worker has published, but that the server may still refuse to store. Returns
+   * whether the reader is waiting for that item.
+   */
   onSent(index: number, data: Uint8Array): boolean
   /** Reads the oldest pending items. Resolves to the number of those whose tasks are running. */
   poll(lookahead: number): Promise<number>
@@ -46,7 +50,7 @@ export class ResultWatcher {
   #subscription: Subscription | null = null
   #smallResultsNeeded = 1
   #lastResultTime = performance.now()
-  /** The size of the largest record that workers have sent since the last result or room check. */
+  /** The size of the largest record that workers have sent since the last result or `checkRoom`. */
   #sentBytes = 0
   #isNearlyFull = false
   #isCheckingRoom = false
@@ -101,7 +105,10 @@ export class ResultWatcher {
     this.#fullStreamWait = null
   }
 
-  /** Subscribes, and resolves when the subscription has become too costly. */
+  /**
+   * Subscribes to the batch's records. Resolves when the subscription ends, which happens after a large
+   * record, or after too many records that the reader is not waiting for.
+   */
   async #listen(): Promise<void> {
     const { connection, names } = this.#store
     if (connection.nats.isClosed()) await connection.throwClosed()

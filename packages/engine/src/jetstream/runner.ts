@@ -17,8 +17,8 @@ import type { TaskBody } from './payload.ts'
  */
 const MAX_ENGINE_WAIT_MS = 1000
 /**
- * How many milliseconds of work an engine is sent in advance. It saves a round trip for each short task, and
- * leaves longer tasks to the first engine that is free.
+ * How many milliseconds of work an engine is sent in advance. This small amount saves a round trip for each
+ * short task, while longer tasks still go to the first engine that is free.
  */
 const AHEAD_MS = 1
 
@@ -78,7 +78,7 @@ export class Runner {
       body: `[${callee.id},[${body.item}]]`,
       frames: body.frames,
     })
-    // An AbortSignal for each task would cost more than a short task does
+    // Share the caller's signal, because creating an AbortSignal takes longer than running a short task
     const removeListener = onAbort(signal, () => this.#queue.abort(task, signal.reason))
     let timer: DeadlineTimer | undefined
     try {
@@ -86,10 +86,11 @@ export class Runner {
         this.#queue.run(task).then(resolve, reject)
         const check = (isFirst: boolean) => {
           const turns = task.engineQueue?.countTurnsBefore(task) ?? Number.POSITIVE_INFINITY
-          // A returned task counts as unstarted, so a task that kills its engine would never use up its retries
+          // Keep a task that is running or has lost an attempt. Returning a task to the queue does not count
+          // as an attempt, so a task that kills its engine would never use up its retries
           if (turns === 0 || task.hasLostAttempt) return
-          // A task that is next in line may start before a cancellation arrives, so wait until the engine
-          // seems stuck
+          // A task that is next in line could start before its cancellation reaches the engine, so wait for
+          // one more period before giving up on the task
           if (turns === 1 && isFirst) timer = new DeadlineTimer(MAX_ENGINE_WAIT_MS, () => check(false))
           else this.#giveUp(task, reject)
         }
@@ -103,7 +104,10 @@ export class Runner {
     }
   }
 
-  /** Does not wait for the engine to drop the task, because the engine may be stuck in another task. */
+  /**
+   * Cancels a task, and rejects with `NoEngineFree` at once. Does not wait for the engine to drop the task,
+   * because the engine may be stuck in another task.
+   */
   #giveUp(task: Task, reject: (error: Error) => void): void {
     const error = new NoEngineFree()
     this.#queue.abort(task, error)

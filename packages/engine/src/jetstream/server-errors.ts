@@ -24,7 +24,8 @@ const TEMPORARY_CODES = new Set([
   10007, 10009,
   // The stream or consumer is offline
   10118, 10119, 10194, 10195,
-  // Another write to the subject is being replicated. Unlike 10071, this does not tell which write wins
+  // Another write to the subject is being replicated. Unlike 10071, this code leaves open which of the two
+  // writes will be stored
   10164,
 ])
 
@@ -44,7 +45,7 @@ export class ServerError extends Error {
   }
 }
 
-/** A request was not served, but may be later. The message is the reason. */
+/** The error for a request that failed, but may succeed if it is retried. The message gives the reason. */
 export class Unavailable extends Error {}
 
 /** No server listens to the request's subject: the stream has no leader, or does not exist. */
@@ -57,9 +58,9 @@ export class NoResponders extends Unavailable {
 export const NO_RESPONSE = 'NATS does not respond'
 export const STREAM_FULL = 'NATS reports "maximum bytes exceeded"'
 
-/** The rejection of a request whose response cannot arrive any more. It is retried without a delay. */
+/** The error for a request that failed because the connection was lost. The retry needs no delay. */
 export const CONNECTION_CHANGED: Error = new Unavailable(NO_RESPONSE)
-/** The rejection of a request that was no longer wanted when its turn came. */
+/** The error for a request that was cancelled before it was sent. */
 export const NOT_SENT: Error = new Error('The request was cancelled before it was sent')
 
 export function getErrorCode(error: unknown): unknown {

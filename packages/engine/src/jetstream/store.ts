@@ -17,7 +17,7 @@ import {
 } from './server-errors.ts'
 import { TaskRoom } from './task-room.ts'
 
-/** The bytes that a stored message takes beyond its subject and data: 34 in the file, and its header. */
+/** The storage that a message needs besides its subject and data: 34 bytes of framing, plus its headers. */
 const [TASK_OVERHEAD_BYTES, RECORD_OVERHEAD_BYTES] = [86, 100]
 /** A record up to this size does not wait for the byte budget. */
 const SMALL_RECORD_BYTES = 512
@@ -89,7 +89,7 @@ export class Store {
       if (seq !== null) return seq
       const waiting = await this.getTask(batch, index, signal)
       if (waiting === null) continue
-      // The failed task's acknowledgement is still on its way, or was lost
+      // A failed task is still queued if its acknowledgement is delayed or was lost, so remove the task
       if (waiting.seq === failedTask && isFirst) await this.removeTask(waiting.seq, signal)
       else if (waiting.data.equals(payload)) {
         if (writes?.isUncertain) writes.ownTask = waiting.seq
@@ -276,7 +276,8 @@ export class Store {
   /** Rethrows a request's error. If a stream may be missing, restores it first, so that a retry succeeds. */
   async #restore(error: unknown, stream: 'tasks' | 'results' = 'tasks'): Promise<never> {
     if (error === CONNECTION_CHANGED || (error as Error).message === STREAM_FULL) throw error
-    // A write to a missing stream times out if a reader subscribes to its subject
+    // A timeout (`Unavailable`) can also mean that the stream is missing: if a reader subscribes to the
+    // subject, the server does not report "no responders"
     if (!(error instanceof Unavailable) && !isNotFound(error)) throw error
     await (stream === 'tasks' ? this.streams.restore() : this.streams.restoreResults())
     throw new Unavailable((error as Error).message)

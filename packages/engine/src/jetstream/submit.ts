@@ -4,7 +4,10 @@ import type { NewTask, Store } from './store.ts'
 
 /** The maximum number of unconfirmed tasks. */
 const MAX_UNCONFIRMED = 256
-/** How far a resumed submission reads ahead, while its tasks wait for the check of the items. */
+/**
+ * The maximum number and total size of the tasks that a resumed submission holds back until its items have
+ * been compared with the stored results.
+ */
 const [MAX_UNCHECKED, MAX_UNCHECKED_BYTES] = [10_000, 64_000_000]
 
 export interface SubmissionOptions {
@@ -37,7 +40,8 @@ export class Submission {
       while (this.#isUnfinished) await this.#nextConfirmation()
       if (this.#failures.length > 0) throw this.#failures[0]
     } catch (error) {
-      // The items before a source's error belong to the batch, even if the program closes the queue next
+      // Finish storing the tasks of the earlier items before throwing, because the caller may close the queue
+      // as soon as it gets the error
       await store.connection.bestEffort(async (_, onProgress) => {
         while (this.#isUnfinished) await this.#nextConfirmation().then(onProgress)
       })

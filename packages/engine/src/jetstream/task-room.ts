@@ -1,11 +1,12 @@
-// Keeps a submitter within the task stream's `max_bytes` on older servers. Such a server admits a message by a
-// size that is too small, and then removes the oldest message to make room (nats-server issue 4771).
+// Keeps a submitter within the task stream's `max_bytes` on older servers. Such a server underestimates a new
+// message's size, accepts the message, and then removes the oldest message to make room (nats-server issue
+// 4771).
 
 import type { StreamInfo } from '@nats-io/jetstream'
 
 /** The version whose release notes list the fix, pull request 4772. */
 export const FIXED_VERSION = '2.10.5'
-/** How long a measurement is used. Another program may have filled the stream since. */
+/** How long the stream's measured size is trusted. The time is short because other programs write too. */
 const MAX_AGE_MS = 100
 
 export function dropsOldMessages(version: string = FIXED_VERSION): boolean {
@@ -19,7 +20,7 @@ export class TaskRoom {
   /** The total sizes of all writes that have begun, and of those that have ended. */
   #begunBytes = 0
   #endedBytes = 0
-  /** The value that `#begunBytes` may reach. */
+  /** The value of `#begunBytes` at which the stream is full, according to the last measurement. */
   #allowedBytes = 0
   #measuredAt = Number.NEGATIVE_INFINITY
   #measuring: Promise<void> | null = null
@@ -45,7 +46,7 @@ export class TaskRoom {
   }
 
   async #measure(): Promise<void> {
-    // The response is certain to include only the writes that have ended by now
+    // Read the counter before the request, because the reported size may omit writes that end later
     const endedBytes = this.#endedBytes
     const { config, state } = await this.#getInfo()
     this.#allowedBytes =

@@ -8,13 +8,16 @@ export const QUIET_WAIT_MS = 5000
 export interface Wait {
   /** Records that the wait goes on. Warns if it has lasted long enough. */
   report(reason: string): void
-  /** @param outcome `abandoned` if the caller has stopped waiting, so that the reason may still hold */
+  /**
+   * @param outcome `abandoned` if the caller has stopped waiting, although the problem may persist. Only
+   *   `over` reports that the queue has resumed
+   */
   end(outcome: 'over' | 'abandoned'): void
 }
 
 export class Waits {
   readonly #queue: string
-  /** The reported reasons, with the number of their waits and the start of the first one. */
+  /** For each reported reason, the number of ongoing waits and the time at which the first wait began. */
   readonly #reported = new Map<string, { count: number; start: number }>()
 
   constructor(queue: string) {
@@ -51,7 +54,7 @@ export class Waits {
     if (outcome === 'over') this.warn(`has resumed after ${seconds} s. It was waiting because ${reason}`)
   }
 
-  /** @param text the rest of a sentence whose subject is the queue */
+  /** @param text the words that follow "The queue NAME" in the warning */
   warn(text: string): void {
     process.emitWarning(`The queue ${this.#queue} ${text}`, 'QueueWarning')
   }

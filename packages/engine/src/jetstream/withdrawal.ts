@@ -52,8 +52,8 @@ export class Withdrawal {
   }
 
   /**
-   * Clears an earlier run's record before the batch is resumed. A worker may be about to drop a listed task, so
-   * the unstarted ones are deleted here, and the new run submits them again.
+   * Clears an earlier run's withdrawal record before the batch is resumed. A worker may be about to drop a
+   * listed task, so the unstarted ones are deleted here, and the new run submits them again.
    */
   async clear(signal: AbortSignal): Promise<void> {
     const entries = await this.#read(signal)
@@ -71,7 +71,8 @@ export class Withdrawal {
     const { names } = this.#store
     const stored = await this.#store.getLast(names.resultStream, names.withdrawalSubject(this.#batch), signal)
     if (stored === null) return []
-    // A program of an earlier version resumes a batch without clearing the record, but stores the item count
+    // Ignore a withdrawal record that is older than the item count. Earlier versions of this package resume a
+    // batch without clearing the record, but they do store the count again
     const count = await this.#store.getLast(names.resultStream, names.batchSubject(this.#batch), signal)
     return (count?.seq ?? 0) > stored.seq ? [] : JSON.parse(String(stored.data))
   }

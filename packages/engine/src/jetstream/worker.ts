@@ -181,7 +181,10 @@ export class Worker {
     this.#release(1)
   }
 
-  /** Requeues a task that has not run. An unreachable server redelivers the task after `ackWait`. */
+  /**
+   * Requeues a task that has not run. If the server cannot be reached, the task is redelivered after
+   * `ackWait` instead.
+   */
   async #returnTask(delivery: Delivery): Promise<void> {
     const isStopping = this.#pullController.signal.aborted
     if (isStopping && !this.#store.connection.isConnected) return
@@ -226,7 +229,7 @@ export class Worker {
       return delivery.fail({ kind: 'travel', message: delivery.decodeProblem }, signal)
     const begun = performance.now()
     try {
-      // If no engine runs the task's language, this throws. The worker then stops, so that it does not keep
+      // If no engine runs the task's language, `run` throws. The worker then stops, so that it does not keep
       // taking such tasks from workers that can run them
       const { frames, averageMs } = await this.#runner.run(delivery.task, signal)
       const ran = performance.now() - begun

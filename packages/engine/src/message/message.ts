@@ -62,7 +62,10 @@ export const TIMEOUT_CANCEL_BODY = '"timeout"'
 /** The body of RESTART if the user has called `restart()`. */
 export const MANUAL_RESTART_BODY = '"manual"'
 
-/** The body of STUCK if other programs may use the engine. Such an engine cannot have a successor. */
+/**
+ * The body of STUCK if other programs may use the engine. The program must then not start a second process (a
+ * successor) for the engine.
+ */
 export const SHARED_STUCK_BODY = '"shared"'
 
 /** A message to send. */
@@ -77,7 +80,10 @@ export interface OutgoingMessage {
    * number, starting at 1, because the body itself is frame 0.
    */
   frames?: readonly Uint8Array[]
-  /** The task's run time in milliseconds; for CANCEL, how long the other tasks may go on if this task is stuck. */
+  /**
+   * The task's run time in milliseconds. In a CANCEL message, it is instead how long the host postpones
+   * killing the process if the task cannot be interrupted.
+   */
   time?: number
   /** The host's number for the engine. */
   engine?: number

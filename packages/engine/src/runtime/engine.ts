@@ -57,7 +57,7 @@ export class Engine {
   /** The number of the running task, or 0. */
   get current(): number {
     const number = this.#current.get()?.number ?? 0
-    // A host drops the messages of a task that has ended
+    // Return 0 for a task that has ended, because a host would drop output that has that task's number
     return this.#running.has(number) ? number : 0
   }
 

@@ -52,7 +52,8 @@ export class Streams {
           : describeValue(iterable)
       throw new TypeError(`stream() needs a generator, but the function returned ${what}`)
     }
-    // A Readable's iterator listens for errors only from its first step on. It still reports an earlier error
+    // A Readable's iterator adds its error listener only on the first `next()`, so an earlier error would be
+    // uncaught. This listener prevents that, and the iterator still reports the error
     if (isReadable(source)) source.on('error', () => {})
     this.#openStreams.set(key, { source: iterable, iterator, task, isRunning: false, shortSteps: 0 })
     task.isStream = true
@@ -103,12 +104,12 @@ export class Streams {
       Promise.resolve()
         .then(() => stream.iterator.return?.())
         .then(markEnded, markEnded)
-    // A Readable's iterator cannot destroy the stream while a step is pending
+    // Destroy a Readable directly, because its iterator cannot do so while a `next()` is pending
     if (isReadable(stream.source)) stream.source.destroy()
   }
 }
 
-/** Also recognises the streams of other packages, such as readable-stream. */
+/** Detects a Readable by its methods, so that streams from packages such as readable-stream match too. */
 function isReadable(source: unknown): source is Readable {
   const { on, destroy, pipe } = Object(source) as Partial<Readable>
   return [on, destroy, pipe].every((method) => typeof method === 'function')

@@ -44,7 +44,7 @@ export class RunningTask implements Task {
   hasReturned = false
   /** Whether the function or generator has ended in any way. An interrupted `async` function may still run. */
   hasEnded = false
-  /** Whether the task runs a generator, which lives on between its requests. */
+  /** Whether the task runs a generator. Such a task spans all the requests of its stream. */
   isStream = false
   readonly #report: (task: number, value: unknown) => void
   // Created lazily, because most tasks never read `signal`
@@ -63,7 +63,9 @@ export class RunningTask implements Task {
     return this
   }
 
-  /** Records that a request's code has returned or thrown. A generator outlives its requests. */
+  /**
+   * Records that the code for a request has returned or thrown. That ends the task, unless it is a stream.
+   */
   endCall(): void {
     this.hasEnded ||= !this.isStream
   }
@@ -112,9 +114,12 @@ export class CurrentTask {
   get(): RunningTask | undefined {
     const own = this.#storage.getStore()
     if (!this.#isSerial) return own
-    // Attribute a callback to the running task, even if an earlier task or `setup` has opened its connection
+    // A callback can have the context of an earlier task or of `setup`, for example if that code opened the
+    // socket that calls it. Attribute such a callback to the running task
     if (own === undefined || own.hasReturned) return this.#onlyTask
-    // Code after an `await` keeps its task, because the other branches of a failed `Promise.all` go on
+    // The same applies if the earlier task failed, was cancelled or was a stream, except for code after an
+    // `await`. That code still belongs to the earlier task: it may be another branch of a failed
+    // `Promise.all`
     return own.hasEnded && !isPromiseContinuation() ? (this.#onlyTask ?? own) : own
   }
 

@@ -285,7 +285,10 @@ export class EngineQueue {
     this.#drainWaiters.check()
   }
 
-  /** Returns how many turns a job must still wait: 0 if it is running, 1 if it starts next, and so on. */
+  /**
+   * Returns a job's position on this engine, counted in groups of `concurrency` jobs: 0 if the job is
+   * running, 1 if it is in the next group, and so on.
+   */
   countTurnsBefore(job: Job): number {
     const position = [...this.#sentJobs.values()].findIndex((sent) => sent.job === job)
     return Math.floor(Math.max(0, position) / this.concurrency)
@@ -336,7 +339,8 @@ export class EngineQueue {
     const isShared = String(frames[0]) === SHARED_STUCK_BODY
     process.hasStuckTask = true
     sent.job.onStuck?.()
-    // Without other work, the task fails when its process exits, and its error has that exit as the cause
+    // If the process can be killed now, the task is settled when the process exits, so that the task's error
+    // has that exit as its cause
     if (!isShared && this.#processes.killIfFinished(process)) return
     const canRetire = !isShared && this.#processes.canRetire && !this.#processState.isEnding
     if (canRetire && process === this.currentProcess) this.#retire('after a task could not be interrupted')

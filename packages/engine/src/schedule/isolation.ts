@@ -1,5 +1,6 @@
-// With `concurrency`, a task that kills its engine also ends the engine's other tasks. A suspected task
-// therefore gets an engine to itself when it is retried, so that only the task at fault fails.
+// With `concurrency`, a task that kills its engine also ends the engine's other tasks. Each of them loses an
+// attempt, and any of them may be the cause. A task that has lost too many attempts (a suspect) is therefore
+// retried alone on an engine, so that only the task at fault fails.
 
 /**
  * The number of lost attempts after which a task runs alone. With 1, a single crashed machine would force all
@@ -13,7 +14,7 @@ const SUSPECT_ATTEMPTS = 2
  */
 export const ISOLATION_WAIT_MS = 10_000
 
-/** Returns whether a task has lost two attempts, or has lost one and has only one left. */
+/** Returns true if a task has lost at least two attempts, or has lost one and is on its last retry. */
 export function mustRunAlone(lostAttempts: number, retries: number): boolean {
   return lostAttempts > 0 && lostAttempts >= Math.min(SUSPECT_ATTEMPTS, retries)
 }
@@ -60,7 +61,10 @@ export class Isolation<Job> {
     this.#hasTimedOut = false
   }
 
-  /** Records that a job has ended. Without an argument, records that the engine's process has exited. */
+  /**
+   * Records that a job has ended. Without an argument, records that the engine's process has exited or been
+   * retired.
+   */
   end(job: Job | null = this.#job): void {
     if (job === this.#job) this.#job = null
   }

@@ -316,7 +316,9 @@ export class MapRun implements JobSource, ItemListener {
     )
   }
 
-  /** @throws the source's error, which follows the results of the earlier items */
+  /**
+   * @throws the source's error, if any. It is thrown only here, so that the earlier results are read first
+   */
   #complete(): null {
     if (!this.#hasEnded) this.#failure = this.#source.error
     this.#progress.end()

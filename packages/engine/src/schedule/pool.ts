@@ -7,7 +7,7 @@ export class Pool {
   readonly #sources = new Set<JobSource>()
   /** How long work waits for an engine while the pool has none, in milliseconds. */
   #joinTimeout = 0
-  /** The work that is waiting for an engine. Its timer is null once the time is up. */
+  /** The tasks, maps and queue workers that wait for an engine. `timer` is null once a wait has timed out. */
   readonly #waiters = new Map<object, { timer: NodeJS.Timeout | null; recheck(): void }>()
 
   get engineQueues(): ReadonlySet<EngineQueue> {
@@ -37,7 +37,8 @@ export class Pool {
     const expire = () => {
       this.#waiters.set(work, { timer: null, recheck })
       recheck()
-      // A map checks in a microtask. Work that has ended meanwhile does not check at all
+      // The next `waitsForEngine` call deletes the entry, but work that has ended never makes that call. So
+      // delete the entry here too, though not at once, because a map makes its call in a microtask
       setImmediate(() => this.#waiters.get(work)?.timer === null && this.#waiters.delete(work))
     }
     this.#waiters.set(work, { timer: setTimeout(expire, this.#joinTimeout).unref(), recheck })

@@ -23,7 +23,10 @@ export interface ProcessSettings<Engine> {
   mustLoad(job: Job<Engine>): boolean
 }
 
-/** How long the other tasks may go on beside a stuck task. A call that holds Python's GIL blocks them all. */
+/**
+ * How long a process's other tasks may keep running once a task is stuck. The time is limited because a stuck
+ * call that holds Python's GIL would block them forever.
+ */
 export const STUCK_GRACE_MS = 30_000
 
 /** The last task number used. The counter is shared, so that task numbers are unique across all engines. */
@@ -95,8 +98,8 @@ export class Processes<Engine> {
   }
 
   /**
-   * Kills a process with a stuck task, unless the process has other work and a thread for that work. Returns
-   * whether the process was killed.
+   * Asks the host to kill a process that has a stuck task, unless the process still has other tasks or
+   * streams, and a thread that can run them. Returns whether the kill was requested.
    */
   killIfFinished({ number, jobs, streams, hasStuckTask }: Process<Engine>): boolean {
     if (!hasStuckTask) return false

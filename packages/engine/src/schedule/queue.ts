@@ -66,7 +66,10 @@ export class TaskQueue implements JobSource {
     return this.#waitingTasks[this.#findNext(engineQueue)]?.isSuspect ?? false
   }
 
-  /** Finds the first task that an engine can run. It is nearly always the first in the queue. */
+  /**
+   * Returns the index of the first task that the engine can run, or the array's length if there is no such
+   * task. The search nearly always ends at the first waiting task.
+   */
   #findNext(engineQueue: EngineQueue): number {
     let index = this.#nextIndex
     while (
@@ -97,7 +100,7 @@ export class TaskQueue implements JobSource {
     if (this.#withdraw(task)) task.fail(createNoEngineError(task.callee, this.#pool.engineQueues))
   }
 
-  /** Returns whether an engine can run the task, or one may still join. */
+  /** Returns whether the task may stay queued: an engine can run it, or the pool is waiting for an engine. */
   #mayWait(task: Task): boolean {
     for (const engineQueue of this.#pool.engineQueues) if (canRun(task.callee, engineQueue)) return true
     return this.#pool.waitsForEngine(task, () => this.#check(task))

@@ -14,7 +14,7 @@ export interface SentJob<Engine> {
   isLoading: boolean
   /** Whether `interrupt()` was called after the job was sent, so that an interrupt is expected. */
   mayBeInterrupted: boolean
-  /** Whether the job is stuck, and its caller has the error already. The job still occupies a thread. */
+  /** Whether the job was settled although it could not be interrupted. Such a job still occupies a thread. */
   isAbandoned: boolean
 }
 

@@ -155,7 +155,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
   /** Closes the generator after an abort, even if the reader never asks for another item. */
   #closeUnread(): void {
     this.#closing ??= this.#close()
-    // The reader gets the signal's reason instead
+    // Ignore an error from closing, because the reader's next call rejects with the signal's reason
     this.#closing.catch(() => {})
   }
 
@@ -224,7 +224,7 @@ export class Stream implements AsyncIterableIterator<unknown> {
     if (this.#owner === null) return true
     const { engineQueue, process } = this.#owner
     request.owner = process
-    // A generator whose thread is blocked cannot be closed
+    // A generator whose thread is stuck cannot be closed, so release its process without closing it
     request.onStuck = () => this.#release()
     try {
       return await this.#run(request, this.#parts.getTaskQueue(engineQueue))

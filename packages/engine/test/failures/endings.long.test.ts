@@ -1,8 +1,8 @@
 // A matrix of what an engine runs, how it ends, and where the engine is. In each cell, the program gets the right
 // outcome, the function's resources are closed, and the engine is free again with its variables.
 //
-// Work is stopped over ssh only with ENGINE_MATRIX=all. There the host is another process, whose timers the test
-// cannot postpone, so it kills an engine that the machine has stalled for a second.
+// The cells that stop work over ssh run only with ENGINE_MATRIX=all. Over ssh, the host is another process,
+// whose timers the test cannot postpone. On a busy machine, that host may kill an engine that is merely slow.
 
 import { equal, match } from 'node:assert/strict'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
@@ -78,7 +78,7 @@ class Cell {
 
   /** Resolves to the result or the number of items, or to the error. */
   async run(engines: Engines, row: Row, ending: Ending, kills: RescheduledTimers): Promise<string> {
-    // The requests of a stream get what is left of its timeout
+    // Match a range of delays, because each request of a stream gets only the rest of the stream's timeout
     using timeouts = rescheduleTimers([LONG_TIMEOUT_MS - 60_000, LONG_TIMEOUT_MS], LONG_TIMEOUT_MS)
     const engine = engines.at(0) as Engine
     let hasEnded = false
@@ -97,13 +97,14 @@ class Cell {
     if (ending === 'interrupt') await engine.interrupt()
     if (ending === 'break') {
       const left = this.#iterator?.return?.()
-      // A generator's time to finish its item is as long as the delay of a kill, and so was postponed, too
+      // The timer that lets a generator finish its item has the same delay as the kill timer, so `kills` has
+      // postponed it too. Fire it now
       kills.fire()
       await left
     }
     if (ending === 'kill') process.kill(engine.info.pid, 'SIGKILL')
     if (ending === 'close') await engines.close()
-    // The reader of a cancelled stream need not come back
+    // A cancelled stream must close even if its reader never asks for another item
     if (this.#isPaused && ending === 'signal') await this.whenClosed()
     this.#hasActed = true
     return await outcome
@@ -121,7 +122,7 @@ class Cell {
     const view = engines.with(options)
     if (call === 'run') return view.run(work, this.#log, ending)
     if (call === 'stream') return this.#read(view.stream(work, this.#log, ending), name === 'rows')
-    // Only the item that waits can time out, because the timers are fired when it is midway
+    // The test fires the timers once the blocking item is midway, so only that item can time out
     if (call === 'map') return this.#read(view.starmap(work, this.#items(ending), { ahead: 0 }), false)
     const path = join(import.meta.dirname, '../modules/endings')
     const code =
@@ -155,7 +156,10 @@ class Cell {
   }
 }
 
-/** Starts engines with a shell in place of ssh. For Python, it finds only Python, and so runs host.py. */
+/**
+ * Starts engines with a shell in place of ssh. For Python engines, the shell's PATH has no czmq-engine, so
+ * host.py is used as the host.
+ */
 function startOverSsh(options: StartOptions): Promise<Engines> {
   const folder = temporaryFolder()
   const words = [process.execPath, ...TYPESCRIPT_FLAGS, COMMAND].map((word) => `'${word}'`)
@@ -204,7 +208,7 @@ function describeCells(place: 'local' | 'host' | 'ssh', language: Language): voi
         if (!engines?.length) engines = await start()
         const engine = engines.at(0) as Engine
         await engine.set({ kept: ending })
-        // An interrupt that arrives late would end the next cell's task
+        // Close engines whose work was stopped, because a late interrupt would end the next cell's task
         await using _ = STOPPED.includes(ending) ? engines : null
         const cell = new Cell()
         match(await cell.run(engines, row, ending, getKills()), OUTCOMES[ending])

@@ -8,7 +8,7 @@ import { useMachines } from './machines.ts'
 
 const twice = (value: number) => 2 * value
 
-/** Holds a lock file until it is closed. */
+/** Yields rows, and keeps a lock file until the generator ends or is closed. */
 async function* lockedRows(lock: string): AsyncGenerator<number> {
   const { writeFileSync, rmSync } = await import('node:fs')
   writeFileSync(lock, '')

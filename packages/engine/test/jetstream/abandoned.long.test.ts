@@ -90,7 +90,7 @@ describeNats('a run that is refused or ends early', function (nats) {
     void queue.serve(engines)
     await until(() => existsSync(`${gate}-0`))
     const refused = rejects(queue.submit(block, [7, 8, 9], { id: 'a', args: [gate] }), /is different/)
-    // A later submission has made the same requests by the time it ends
+    // Use a second submission as a barrier: when it ends, the run above has made its first requests
     await queue.submit(twice, [0], { id: 'marker' })
     writeFileSync(gate, '')
     await refused

@@ -1,7 +1,7 @@
 // A worker or producer of the cluster test, which runs until SIGTERM: cluster-member.ts ROLE SERVERS [COUNT]
 //
-// The producer maps COUNT items, or else endlessly many, and the reader reads the stored results. Both print a
-// line for each item: its index, and its result as JSON or its error.
+// The producer maps COUNT items, or an endless sequence if COUNT is omitted. The reader reads the stored
+// results. Both print a line for each item: its index, and its result as JSON or its error.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import { Engines } from '../../src/index.ts'
@@ -9,7 +9,7 @@ import { JetStreamQueue } from '../../src/jetstream.ts'
 
 const [, , role = '', servers = '', count = 'Infinity'] = process.argv
 
-/** The token tells the runs of a task apart. */
+/** Returns the item with a random token, which distinguishes repeated runs of the same task. */
 async function work(item: number): Promise<{ item: number; token: number }> {
   await new Promise((resolve) => setTimeout(resolve, 10))
   if (item % 50 === 7) throw new RangeError(`item ${item}`)
@@ -20,7 +20,7 @@ function* items(): Generator<number> {
   for (let item = 0; item < Number(count); item++) yield item
 }
 
-/** `open` fails while the cluster elects a leader. A supervisor would start the program again. */
+/** Retries opening the queue, as a supervisor would, because it fails while the cluster elects a leader. */
 async function open(): Promise<JetStreamQueue> {
   for (;;) {
     try {

@@ -17,7 +17,7 @@ import { describeWithNats, type Nats } from './nats.ts'
 const ROUNDS = Number(process.env.QUEUE_FAULT_ROUNDS ?? 1)
 const TARGETS = ['server', 'worker', 'producer'] as const
 const SIGNALS = ['SIGTERM', 'SIGKILL', 'SIGSTOP'] as const
-/** More than the producer's window, so that these results need new tasks. */
+/** The number of results to await after a fault. It exceeds the producer's window, so new tasks must run. */
 const RESULTS_PER_STEP = 50
 
 type Signal = (typeof SIGNALS)[number]
@@ -61,7 +61,7 @@ class Deployment {
     await until(hasProgressed, { timeout: 120_000, interval: 50, description: `results after ${fault}` })
   }
 
-  /** The batch must go on without the server. */
+  /** Stops or pauses a random server, checks that the batch continues, and brings the server back. */
   async server(signal: Signal): Promise<void> {
     const server = this.#cluster.servers[this.#random.below(3)] as Nats
     if (signal === 'SIGSTOP') server.signal(signal)
@@ -72,7 +72,7 @@ class Deployment {
     await this.#cluster.whenHealthy()
   }
 
-  /** The other worker must take over the tasks. */
+  /** Stops or pauses a random worker. The other worker must take over its tasks. */
   async worker(signal: Signal): Promise<void> {
     await until(() => this.#workers.every(({ out }) => out !== ''), { timeout: 120_000 })
     const index = this.#random.below(2)
@@ -84,7 +84,7 @@ class Deployment {
     }
   }
 
-  /** A new producer must resume the batch. */
+  /** Pauses the producer, or replaces it with a new producer, which must resume the batch. */
   async producer(signal: Signal): Promise<void> {
     if (signal === 'SIGSTOP') await pause(this.#producer, () => delay(500))
     else {
@@ -93,7 +93,7 @@ class Deployment {
     }
   }
 
-  /** Replaces the producer by one whose items end, and resolves to their count when it has read them. */
+  /** Restarts the producer with a finite number of items. Resolves to that number when the producer exits. */
   async finish(): Promise<number> {
     await end(this.#producer, 'SIGKILL')
     const count = this.readCount + 2 * RESULTS_PER_STEP
@@ -104,7 +104,7 @@ class Deployment {
   }
 }
 
-/** Uses `process.kill`, so that the program does not count as killed. */
+/** Pauses a program during `meanwhile`. Uses `process.kill`, because `child.kill` would set `killed`. */
 async function pause(
   { process: { pid = Number.NaN } }: Program,
   meanwhile: () => Promise<void>,
@@ -149,7 +149,7 @@ describeWithNats('a JetStreamQueue on a cluster', function () {
     equal(stored.length, count)
     for (const [item, line] of stored.entries())
       match(line, new RegExp(item % 50 === 7 ? `^${item} .*item ${item}$` : `^${item} \\{"item":${item},`))
-    // Each producer has read the stored results, in order, and not those of another run of a task
+    // Each producer must have read the stored results in order, and no result of a duplicate run
     for (const lines of deployment.producers.map(readLines)) deepEqual(lines, stored.slice(0, lines.length))
     equal(readLines(deployment.producers.at(-1) as Program).length, count)
   })

@@ -31,7 +31,7 @@ describeNats('the results of a batch', function (nats) {
     const read = queue.map(twice, items(), { id: 'a', window, signal }).toArray()
     read.catch(() => {})
     await until(() => taken === Math.min(length, window))
-    // The server confirms tasks in order
+    // The server confirms tasks in order, so the map's tasks are stored once this submission ends
     await queue.submit(twice, [0], { id: 'marker' })
     return { read }
   }
@@ -45,7 +45,7 @@ describeNats('the results of a batch', function (nats) {
     await served
     await queue.submit(twice, range(4), { id: 'a' })
     const read = queue.results('a').toArray()
-    // A later reader has made the same requests by the time it ends
+    // Use a second reader as a barrier: when it ends, the first reader has made the same requests
     await rejects(queue.results('none').toArray(), /has no batch/)
     void queue.serve(engines)
     deepEqual(await read, [0, 2, 4, 6])
@@ -108,7 +108,7 @@ describeNats('the results of a batch', function (nats) {
     const options = nats().createQueueOptions()
     const closing = await JetStreamQueue.open(options)
     const { read } = await startMap(closing, { length: 20, window: 100 })
-    // The count follows the confirmation of the tasks
+    // The map stores its item count only after its tasks are confirmed, so wait for another submission
     await closing.submit(twice, [0], { id: 'second marker' })
     await closing.close()
     await rejects(read, /The queue was closed/)

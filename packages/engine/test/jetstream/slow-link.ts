@@ -5,7 +5,7 @@ import { portOf } from '../../../../test/helpers/port.ts'
 import { JetStreamQueue, type QueueOptions } from '../../src/jetstream.ts'
 
 const PIECE_BYTES = 16_384
-/** The time that the link may make up for after a late timer. */
+/** After a late timer, the link sends faster to catch up, but makes up for at most this much time. */
 const CATCH_UP_MS = 500
 
 export interface SlowQueue extends AsyncDisposable {

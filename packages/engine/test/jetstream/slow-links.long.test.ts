@@ -66,7 +66,7 @@ describeNats('a queue over a slow link', function (nats) {
       // Only the time spent waiting counts, because all roles and their links share this process
       const time = (performance.eventLoopUtilization(start).idle / 1000) * (bytesPerSecond / (count * size))
       const traffic = (link.bytes.toBackend + link.bytes.toClient) / (count * size)
-      // The server sends stored results in base64
+      // The reader's limit is higher, because the server sends stored results in base64
       ok(traffic < (name === 'reader' ? 1.5 : 1.2), `${name}: ${traffic} times the bytes`)
       ok(count === 1 || time < 2, `${name}: ${time} times the time`)
       equal(link.forwarder.connections, 1, name)

@@ -59,7 +59,7 @@ describeNats('workers of a queue', function (nats) {
     await using queue = await nats().open({ ackWait })
     await using engines = await Engines.start({ count: 1 })
     void queue.serve(engines)
-    // Short tasks make the worker keep a request for more open
+    // After short tasks, the worker prefetches, so it keeps a pull request open while it holds a task
     await queue.map((value: number) => value, range(50), { id: 'short' }).toArray()
     const busy = engines.run(() => new Promise((resolve) => setTimeout(resolve, 2500)))
     deepEqual(await queue.map((value: number) => 2 * value, [1], { id: 'a' }).toArray(), [2])

@@ -1,5 +1,6 @@
-// The functions of failures/endings.long.test.ts; endings.py has the same ones. Each notes in a log when it has
-// opened, got midway and closed. Midway, it throws or waits to be stopped, unless its mode is `returns`.
+// The functions of failures/endings.long.test.ts; endings.py has the same ones. Each function writes
+// `opened`, `midway` and `closed` to a log file as it reaches those points. Midway, it throws or waits to be
+// stopped, unless its mode is `returns`.
 
 import { appendFileSync, createReadStream, type ReadStream } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -38,7 +39,7 @@ export async function polite(log: string, mode: string): Promise<number> {
   }
 }
 
-/** Looks at its signal only after the engine has given up on it. */
+/** Checks its signal so rarely that the engine interrupts the task before the function sees the abort. */
 export async function slow(log: string, mode: string): Promise<number> {
   await delay(0)
   if (mode !== 'returns' && mode !== 'throws') note(log, 'opened')
@@ -82,7 +83,7 @@ export function* rows(log: string): Generator<number> {
   }
 }
 
-/** Opens its file after it was cancelled. */
+/** Opens a file stream only after the task has been cancelled. */
 export async function lateFile(log: string, mode: string): Promise<ReadStream> {
   note(log, 'opened')
   await awaitAbort(log, mode).catch((error) => {

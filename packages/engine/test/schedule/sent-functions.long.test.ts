@@ -40,10 +40,11 @@ for (const [language, returning] of Object.entries(LANGUAGES) as ['node' | 'pyth
     })
 
     it('can be used again after they were evicted', async () => {
-      // Node.js starts a thread for each first call. Python needs the real limit, to fill its cache of sources
+      // Lower the limit for Node.js, where the first call of each function is slow because it starts a
+      // thread. Python needs the real limit, to fill its cache of sources
       if (language === 'node') SentFunctions.limit = 100
       const functions = Array.from({ length: SentFunctions.limit + 1 }, (_, number) => returning(number))
-      // Tasks that are known to be short share their round trips
+      // Mark the functions as short, so that their tasks are sent ahead and the test needs fewer round trips
       if (language === 'python') for (const each of functions) resolveFunction(each).averageMs = 0.01
       const results = await Promise.all(functions.map((each) => engines().run(each)))
       deepEqual(results, [...functions.keys()])

@@ -32,7 +32,7 @@ describe('the documented options', () => {
     const page = readFileSync(join(import.meta.dirname, '../docs/options.md'), 'utf8')
     const names = Object.keys({ ...DAEMON_OPTIONS, ...CONTEXT_OPTIONS, ...LOCATE_OPTIONS })
     const undocumented = names.filter((name) => !page.includes(`\`${name}\``))
-    // These are marked as internal
+    // These options are internal, so the manual omits them
     assert.deepEqual(undocumented, ['lost', 'peerInterval', 'pythonTypes', 'reach'])
   })
 })

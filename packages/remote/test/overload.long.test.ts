@@ -21,7 +21,7 @@ interface Busy {
   saved(): number
   /** Begins a job that blocks the daemon for `step` milliseconds in each event loop iteration. */
   beginJob(step: number): void
-  /** Each returns the number of steps that the job has taken. */
+  /** `steps` and `stepsLater` return the number of steps that the job has taken. */
   steps(): number
   stepsLater(): Promise<number>
 }

@@ -1,7 +1,10 @@
 import { ConfigurationError, RemoteError } from '../common/errors.ts'
 import { isError } from '../common/realms.ts'
 
-/** The library's messages name options. These are the flags that set them; the first match applies. */
+/**
+ * The library's error messages refer to its options. This table maps such messages to the command-line flags
+ * that set those options. The first match applies.
+ */
 const FLAGS_BY_MESSAGE: readonly (readonly [RegExp, string])[] = [
   [/insecure: true/, '--certificate or --insecure'],
   [/Set advertise/, '--advertise'],

@@ -27,7 +27,10 @@ function interrupt(name: NodeJS.Signals): void {
   stopController.abort(new Error(name))
 }
 
-/** Stops the command. A reader such as `head` may close the pipe, but any other error is a failure. */
+/**
+ * Stops the command after an error on stdout. EPIPE is not reported as a failure, because it only means that
+ * a reader such as `head` has closed the pipe.
+ */
 function onOutputError(error: NodeJS.ErrnoException): void {
   stopController.abort(error)
   if (error.code === 'EPIPE' || hasOutputFailed) return

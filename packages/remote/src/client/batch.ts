@@ -32,7 +32,7 @@ interface BatchOutcome {
 
 const CALL_INDEX = Symbol('callIndex')
 
-/** The return value of a recorded call. */
+/** What a call returns while a batch is being recorded. It holds the call's position in the batch. */
 interface Placeholder {
   readonly [CALL_INDEX]: number
 }

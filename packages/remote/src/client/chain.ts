@@ -1,4 +1,5 @@
-// Makes the calls of a chain such as `stock.order().owner.name`. All steps have the options of the first.
+// Makes the calls of a chain such as `stock.order().owner.name`. Each method call or attribute read is a
+// step. Later steps inherit the call options of the first step.
 
 import { findMemberKind } from '../interface/member-names.ts'
 import type { MemberAccess } from '../session/member.ts'
@@ -27,7 +28,8 @@ export function accessMember(route: Route, options: CallOptions, name: string): 
 function createPipe(route: Route, options: CallOptions, isLaterStep: boolean = false): PipelinedCall {
   return (method, args) => {
     if (route.hasResult) return null
-    // The target may arrive by value. Its methods then run locally, and accept any argument
+    // Do not pipeline a call whose arguments cannot be sent. The call may still succeed: if its target
+    // arrives by value, the method runs locally and accepts any argument
     if (isLaterStep && !isSendable(args)) return null
     const { result, pipe } = route.call(method, args, options)
     return { result, pipe: pipe && createPipe(pipe, options, true) }
@@ -40,7 +42,8 @@ export function createChain(options: CallOptions): Chain {
     call(result, method, args) {
       const isRead = method[0] === '.'
       const member: unknown = Reflect.get(Object(result), isRead ? method.slice(1) : method)
-      // The target is the result, or a function by reference in one of its fields
+      // If the result arrived by value, the called member may itself be a remote function. That function is
+      // then the target of the call
       const target = isRead || findBinding(result as object) ? result : member
       const binding = typeof member === 'function' ? bindStep(target, options) : undefined
       if (!binding) return LOCAL_CHAIN.call(result, method, args)
@@ -60,8 +63,8 @@ function bindStep(target: unknown, options: CallOptions): ProxyBinding | undefin
   const binding = findBinding(target as object)
   if (!binding) return undefined
   const { route, origin = target as object } = binding
-  // `wants` applies only to the first interface. The token must not be sent to another service whose proxy is
-  // in a result
+  // Omit `wants`, which is the required version of the first step's interface. Pass the token only to stubs,
+  // because any other proxy in a result may lead to a different service
   const { wants: _, token, ...others } = options
   return {
     route,

@@ -7,7 +7,7 @@ import type { Outbox } from './outbox.ts'
 /** The options of a channel. Times are in milliseconds. */
 export interface ChannelOptions extends ClientSocketOptions {
   connectTimeout: number
-  /** The timeout for calls of functions and objects by reference. */
+  /** The timeout for calls to functions and objects that the daemon has passed by reference. */
   timeout?: number | undefined
   /** How long calls that are not idempotent wait for a lost connection to be restored. */
   patience: number

@@ -79,7 +79,7 @@ export class ClientSession {
   #timers: NodeJS.Timeout[] = []
   /** Whether the connection has been lost for longer than `patience`. */
   #isOverdue = false
-  /** Ends the wait of {@link close} for the daemon. */
+  /** Resolves the promise with which {@link close} waits for the daemon's confirmation. */
   #onClosed: (() => void) | undefined
 
   constructor(options: ChannelOptions, owner: SessionOwner) {
@@ -266,8 +266,8 @@ export class ClientSession {
   }
 
   /**
-   * Fails the streams if `patience` has expired and the daemon is dead. If the daemon is only silent, the
-   * streams wait for `linger`.
+   * Fails the streams if `patience` has expired and nothing listens at the daemon's address. If the daemon
+   * merely does not respond, the streams stay open until `linger` expires.
    */
   #failStreamsIfDead(): void {
     const { code } = (this.#connector.reason ?? {}) as { code?: unknown }
@@ -411,9 +411,9 @@ export class ClientSession {
   }
 
   /**
-   * Sends BYE, and ends the session once the daemon has it. Closing a socket while data arrives resets the
-   * connection, and the BYE can then be lost. A PING follows the BYE. The daemon's refusal of that PING confirms
-   * that the BYE has arrived.
+   * Sends BYE, and ends the session once the daemon has received it. Closing a socket while data arrives
+   * resets the connection, and the BYE can then be lost. A PING follows the BYE. The daemon's refusal of that
+   * PING confirms that the BYE has arrived.
    */
   async #deliverBye(): Promise<void> {
     this.#isUsable = false

@@ -124,7 +124,7 @@ export class Context {
     return this.#connect(address, name, given)
   }
 
-  /** @param overrides - Replace the fields that send all calls to `address`. */
+  /** @param overrides - Replaces fields of the default `Instances`, which sends all calls to `address`. */
   #connect<T extends object>(
     address: string,
     name: string,
@@ -357,8 +357,8 @@ export class Context {
   }
 
   /**
-   * Returns a proxy of the nameserver that is asked first. If that one cannot be reached, calls go to the next.
-   * A discovered nameserver is available only after the first lookup.
+   * Returns a proxy of the nameserver that is asked first. If that nameserver cannot be reached, calls go to
+   * the next one. A nameserver that is found by discovery is available only after the first lookup.
    */
   nameserver(): Remote<NameserverApi> {
     const addresses = this.#locators.ownLocator.nameservers.knownAddresses

@@ -18,8 +18,8 @@ const LOOKUP_TIMEOUT_MS = 2500
  */
 const LOST_LOOKUP_TIMEOUT_MS = 250
 /**
- * A lookup is outdated when its age exceeds both this minimum and twice `cache`. So a proxy that is in
- * constant use never waits for a lookup.
+ * The result of a lookup is outdated when its age exceeds both this minimum and twice `cache`. Calls then
+ * wait for a new lookup. The minimum keeps a busy proxy from waiting if `cache` is very short.
  */
 const MIN_OUTDATED_AGE_MS = 250
 /** How long an instance may take to reply to a ping if there are other instances. */
@@ -32,9 +32,9 @@ const [WAITING_REFRESH_MS, FAILING_REFRESH_MS] = [200, 1000]
 
 interface LookupResult {
   channels: Channel[]
-  /** The addresses of all instances, including those without a channel, and the names of their services. */
+  /** Maps the address of each instance to its service name. Includes the instances without a channel. */
   endpoints: ReadonlyMap<string, string>
-  /** When this result was received, or when a later lookup began. */
+  /** When this result was received. Reset by later lookups, even if they fail. */
   fetchedAt: number
 }
 
@@ -55,10 +55,11 @@ export interface InstanceGroupOptions {
 }
 
 /**
- * The instances of an interface, as a nameserver last reported them. A nameserver that reports none may have
- * lost its records. The known instances are then kept, unless their records no longer match or have another
- * address. An instance that does not respond is avoided as long as others respond. It gets calls again when a
- * nameserver reports a new daemon at its address.
+ * The instances of an interface, as a nameserver last reported them. If a lookup finds no instance, the
+ * nameserver may have lost its records, so the known instances are kept. An instance is still removed if its
+ * service is now listed at another address, or no longer matches the options. An instance that does not
+ * respond is avoided as long as others respond. It gets calls again when a nameserver reports a new daemon at
+ * its address.
  *
  * If all known instances are failing, a call first asks the nameserver for new ones, because the known ones
  * may never recover. The client does not reconnect to a service that has shut down gracefully, and a crashed
@@ -172,7 +173,10 @@ export class InstanceGroup implements Instances {
     return this.#balancer.choose(untried)
   }
 
-  /** Returns a promise if a call must wait for a new lookup. The call keeps at least half of its timeout. */
+  /**
+   * If the last lookup is outdated, returns a promise that the call must wait for. The promise resolves when
+   * a new lookup has ended, or at the latest after half of the call's timeout.
+   */
   #waitIfOutdated(timeout: number): Promise<void> | undefined {
     const age = performance.now() - this.#lastLookup.fetchedAt
     if (!this.#lookupWait && age <= Math.max(2 * this.#cacheMs, MIN_OUTDATED_AGE_MS)) return undefined
@@ -192,7 +196,8 @@ export class InstanceGroup implements Instances {
   async pickAfterLookup(tried: ReadonlySet<Channel>): Promise<Channel | null> {
     if (this.#areNameserversLost()) return null
     await this.#pendingRefresh?.catch(() => undefined)
-    // The previous lookup may have been answered before the new instance registered
+    // If all instances have been tried, look up again. The previous lookup may have been answered just before
+    // a new instance registered
     if (this.channels.every((each) => tried.has(each))) await this.refresh().catch(() => undefined)
     return this.#chooseUntried(tried)
   }

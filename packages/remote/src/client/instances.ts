@@ -24,7 +24,7 @@ export interface Instances {
    * Chooses the channel for the next call, avoiding those in `tried` if there are others. Returns null if
    * there is none.
    *
-   * @param timeout - The call's timeout, which limits the wait for an optional lookup.
+   * @param timeout - The call's timeout. It limits the wait for an outdated lookup to be renewed.
    */
   pick(tried: ReadonlySet<Channel>, timeout?: number): Channel | null | Promise<Channel | null>
   /** Like `pick`, but waits for a current list of instances, even if the nameserver is slow. */

@@ -21,7 +21,8 @@ import {
 
 /**
  * Creates an outgoing call from its options. If it is made while an incoming call is running, it inherits
- * that call's deadline and signal, unless either call is one-way, or the new call is `detached` or cleanup.
+ * that call's deadline and signal. Neither is inherited if either call is one-way, or if the outgoing call is
+ * `detached` or is made by a stream's cleanup code.
  */
 export function createLinkCall(
   target: CallTarget,

@@ -35,8 +35,9 @@ export class Balancer {
   }
 
   /**
-   * Goes through the channels in the order of their endpoints, because lookups return them in any order. It
-   * starts at random, so that proxies that make only one call do not all use the same instance.
+   * Returns the next channel for `roundRobin`. Channels are ordered by endpoint, because the order of a
+   * lookup's results can vary. The first choice is random, so that proxies that make only one call do not all
+   * use the same instance.
    */
   #pickNext(channels: readonly Channel[]): Channel {
     const last = this.#lastEndpoint ?? pickRandom(channels).endpoint

@@ -25,7 +25,7 @@ export interface FoundInstances {
   readonly endpoints: ReadonlyMap<string, string>
 }
 
-/** Whether a lookup shows that an instance from an earlier lookup must not be called any more. */
+/** Returns true for a previously found instance that must no longer be called. */
 export type Exclusion = (endpoint: string, service: string) => boolean
 
 /**
@@ -59,8 +59,8 @@ export class Locator {
    * Finds the instances of an interface, and opens channels to all of them, or to a subset if there are many.
    * Rejects with {@link ServiceNotFound}.
    *
-   * @param exclude - Called after each lookup without a match, to exclude the services that are listed but
-   *   do not match the options, and the former addresses of listed services.
+   * @param exclude - Called after each lookup without a match. It receives a predicate that is true for
+   *   instances whose service no longer matches the options, or has moved to another address.
    */
   async find(
     name: string,
@@ -73,7 +73,7 @@ export class Locator {
       const matches = providers.filter((each) => matchesOptions(each, options))
       const named =
         matches.length > 0 || options.service === undefined ? [] : await this.lookup(options.service)
-      // A service that has registered no interfaces is assumed to provide any
+      // A service that has registered no interfaces is assumed to provide the requested interface
       const bareServices = named.filter((each) => each.interfaces.length === 0)
       const records = [...matches, ...bareServices.filter((each) => matchesOptions(each, options))]
       if (records.length > 0) {
@@ -150,7 +150,10 @@ function getOnlyInterface(records: readonly NameRecord[], uri: string): string {
   throw new ConfigurationError(`${uri} provides ${[...names].join(', ')}: choose one, as in ${first}@${uri}`)
 }
 
-/** @param others - Records that are used only for the current addresses of their services. */
+/**
+ * Returns a predicate that excludes all addresses in `mismatches`. It also excludes an address if a record in
+ * either list shows that the service is no longer at that address.
+ */
 function createExclusion(mismatches: readonly NameRecord[], others: readonly NameRecord[]): Exclusion {
   const excluded = new Set(mismatches.flatMap((each) => each.address))
   const addresses = new Map([...mismatches, ...others].map((each) => [each.service, each.address]))

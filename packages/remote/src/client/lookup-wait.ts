@@ -1,8 +1,8 @@
 import { nextTick } from 'node:process'
 
 /**
- * Lets calls wait for an optional lookup. The wait ends with the lookup, or at the earliest deadline of any
- * call. All calls then continue together, and so keep their order.
+ * Lets calls wait a limited time for a lookup. The wait ends when the lookup settles, or at the earliest
+ * deadline of any waiting call. All calls then continue together, and so keep their order.
  */
 export class LookupWait {
   readonly #ended: Promise<void>
@@ -16,7 +16,8 @@ export class LookupWait {
       this.#end = resolve
     })
     lookup.then(this.#end, this.#end)
-    // The calls continue in microtasks, which all run before the next tick
+    // Defer `onEnd` until the waiting calls have continued. They do so in microtasks, which all run before
+    // this `nextTick` callback
     void this.#ended.then(() =>
       nextTick(() => {
         clearTimeout(this.#timer)

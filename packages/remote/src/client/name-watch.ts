@@ -47,7 +47,7 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
   #hasEnded = false
   #hasStarted = false
   #hasWarned = false
-  /** The error that has ended the watch, until a reader has received it. */
+  /** The error that has ended the watch. It is cleared once a reader has received it. */
   #refusal: BadRequest | null = null
   readonly #removeAbortListener: (() => void) | undefined
   #wake: () => void = () => undefined
@@ -113,8 +113,8 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
   }
 
   /**
-   * Ends the watch if its filter is refused. Other errors may be temporary or limited to one nameserver, so the
-   * watch continues.
+   * Ends the watch if its filter is refused. Other errors may be temporary or limited to one nameserver, so
+   * the watch continues.
    */
   #handleFailedStart(error: unknown): void {
     if (error instanceof BadRequest) {

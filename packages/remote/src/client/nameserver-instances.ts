@@ -3,7 +3,7 @@ import type { Instances } from './instances.ts'
 
 /**
  * Returns the fields of {@link Instances} that send calls to the first of several nameservers that responds.
- * Calls stay with that nameserver, so they see each other's changes.
+ * Later calls use the same nameserver until it fails, so that they see the changes of earlier calls.
  */
 export function failOverAmong(
   channels: readonly Channel[],

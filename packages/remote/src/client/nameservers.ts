@@ -40,8 +40,8 @@ export class Nameservers {
   }
 
   /**
-   * The addresses that can be used without discovery, in the order in which they are asked. Throws unless the
-   * first nameserver is among them.
+   * The nameservers' addresses in order of preference, without those that have yet to be discovered. Throws
+   * if there is no nameserver, or if the first nameserver has not been discovered yet.
    */
   get knownAddresses(): [first: string, ...others: string[]] {
     if (this.#addresses.length === 0) throw new ConfigurationError('The context has no nameserver')

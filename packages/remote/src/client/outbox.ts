@@ -2,7 +2,10 @@ import { Timeout } from '../common/errors.ts'
 import { isUnlimited, setLongTimeout } from '../common/timer.ts'
 import { quoteReason, warnOfLostCast } from '../protocol/delivery-warning.ts'
 
-/** How long a context without a timeout waits for the streams of one-way calls, which may never end. */
+/**
+ * How long a closing context waits for the streams in the arguments of one-way calls, if the context has no
+ * timeout. A limit is needed because a stream may never end.
+ */
 const UPLOAD_TIMEOUT_MS = 5000
 
 /**

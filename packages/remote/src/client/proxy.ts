@@ -72,13 +72,14 @@ function getConversionMember(
 const NON_REMOTE_NAMES = new Set(['then', 'toJSON', 'constructor'])
 
 function isHiddenName(name: string): boolean {
-  // NestJS needs `Reflect.getMetadata`. If that function is missing, NestJS's hook names are ordinary names
+  // Hide NestJS's lifecycle hooks only if the program may use NestJS, which requires `Reflect.getMetadata`
   return NON_REMOTE_NAMES.has(name) || (LIFECYCLE_HOOKS.has(name) && 'getMetadata' in Reflect)
 }
 
 /**
- * Creates a proxy that makes its calls through a route. `isReference` is true if the proxy stands for an object
- * that a peer has passed by reference. If such a proxy is sent back, the peer receives its original object.
+ * Creates a proxy that makes its calls through a route. `isReference` is true if the proxy stands for an
+ * object that a peer has passed by reference. If such a proxy is sent back, the peer receives its original
+ * object.
  */
 export function makeProxy(route: Route, options: CallOptions, isReference: boolean = false): object {
   const members = new Map<string, unknown>()
@@ -104,7 +105,7 @@ export function makeProxy(route: Route, options: CallOptions, isReference: boole
 
 function getSymbolMember(proxy: object, route: Route, name: symbol): unknown {
   if (name !== Symbol.dispose && name !== Symbol.asyncDispose) return getConversionMember(proxy, route, name)
-  // A `using` declaration reads one of these symbols when it begins
+  // A `using` declaration reads one of these symbols when it begins, so count the read as a new use
   const { origin = proxy } = getBinding(proxy)
   const dispose = stubOrigins.get(origin)?.table?.beginUse(origin) ?? (() => release(proxy))
   return name === Symbol.dispose ? dispose : async () => dispose()
@@ -260,7 +261,10 @@ export function ping(proxy: object, options: CallOptions = {}): Promise<number> 
   return route.ping({ ...proxyOptions, ...checkedOptions })
 }
 
-/** Releases a proxy, so that the peer can free its object. That affects all holders in this context. */
+/**
+ * Releases a proxy, so that the peer can free its object. Other code in this context that has received the
+ * same object can then no longer call it either.
+ */
 export function release(proxy: object): void {
   const { route, origin = proxy } = getBinding(proxy)
   route.release(origin)

@@ -29,7 +29,7 @@ export interface CallRequest {
 export interface FailedAttempt {
   readonly channel: Channel
   readonly request: CallRequest
-  /** The state of the retries, which a first attempt may lack. */
+  /** The call's retry state. It may be undefined if this was the first attempt. */
   readonly retries: RetryState | undefined
 }
 
@@ -87,7 +87,10 @@ async function waitForRetryDelay(error: unknown, { options, deadline }: CallRequ
   return true
 }
 
-/** Resolves to null at the call's deadline, and rejects as soon as the call is cancelled. */
+/**
+ * Waits for `picked`. Resolves to null if the call's deadline passes first or no service is available, and
+ * rejects as soon as the call is cancelled.
+ */
 function limitToCall(
   picked: Promise<Channel | null>,
   { options, deadline }: CallRequest,
@@ -100,7 +103,10 @@ function limitToCall(
   )
 }
 
-/** Settles a call that is not retried. A batch whose calls were all refused reports their outcomes. */
+/**
+ * Rejects with the error of a call that is not retried. For a batch whose calls were all refused, returns the
+ * outcomes of those calls instead.
+ */
 function giveUp(error: unknown): unknown {
   return refusedBatches.get(error as object) ?? rejectWithCallerStack(error)
 }
@@ -128,9 +134,9 @@ export class RetryPolicy {
    * caller's async context. The function restores that context, so that the retry inherits the same token,
    * deadline, signal and trace as the first attempt.
    *
-   * Do not inline this method. If a function literal is assigned directly to a
-   * property, V8 allocates it in the old generation. There it keeps the call's arguments alive until a full
-   * garbage collection, which makes batches take 25% longer.
+   * Do not inline this method. If a function literal is assigned directly to a property, V8 allocates the
+   * function in the old generation. There it keeps the call's arguments alive until a full garbage
+   * collection, which makes batches take 25% longer.
    */
   createHandler(call: LinkCall, attempt: FailedAttempt): (error: unknown) => Promise<unknown> {
     return (error) =>

@@ -139,7 +139,8 @@ export class ServiceRoute implements Route {
       make,
     )
     return callWithHooks().catch((error: unknown) => {
-      // If a hook has thrown after the call, the program never gets the result
+      // If a hook throws after the call was made, the program never gets the result, so release the
+      // references in that result
       for (const each of attempts) each.then(releaseReceived, () => undefined)
       throw error
     })
@@ -188,8 +189,8 @@ export class ServiceRoute implements Route {
     } catch (error) {
       return outbox.addCast(Promise.reject(error as Error))
     }
-    // If the interface was withdrawn, use a batch. The daemon refuses it, and the call moves to another
-    // instance
+    // If the interface was withdrawn, send the call as a one-way batch. Unlike a CAST, a batch gets a reply,
+    // so the daemon's refusal causes a retry at another instance
     const canCast = channel.isUsable && channel.meta(this.#interface)?.withdrawn !== true
     if (canCast && link.cast(createLinkCall(this.#target, method, args, options)))
       return void this.#session.checkOnewayCall(channel)
@@ -200,7 +201,8 @@ export class ServiceRoute implements Route {
     const retries = createRetryState(request)
     call.recover = this.#retryPolicy.createHandler(call, { channel, request, retries })
     const { result } = link.startCallOrThrow(call, batch)
-    // The session of a queued call is known only once it has been delivered. A retry checks the session itself
+    // Check for a lost session after the delivery, because only then is the session of a queued call known. A
+    // retried call was already checked by its retry
     void result.then(
       () => retries.hasRetried || this.#session.checkOnewayCall(channel),
       () => undefined,

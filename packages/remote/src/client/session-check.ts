@@ -24,7 +24,10 @@ export class SessionCheck {
   readonly #interface: string
   readonly #instances: Instances
   readonly #lastSession = new LastSession()
-  /** One-way calls leave this unchanged, so that the next two-way call still reports a loss. */
+  /**
+   * Tracked separately, so that a two-way call throws for a lost session even after a one-way call has warned
+   * of the loss.
+   */
   readonly #lastTwoWaySession = new LastSession()
 
   constructor(name: string, instances: Instances) {
@@ -48,14 +51,15 @@ export class SessionCheck {
   /** Warns if a one-way call has been made in a new session. */
   checkOnewayCall(channel: Channel): void {
     if (this.#lastSession.differsFrom(channel)) {
-      // A new daemon may not provide the interface yet. A later call then notices the loss
+      // A new daemon may not provide the interface yet. Keep the old session recorded, so that a later call
+      // detects the loss
       if (!this.#hasSession(channel)) return
       this.#warn()
     }
     this.#lastSession.record(channel)
   }
 
-  /** Records the session of a call that has a reply. */
+  /** Records the session of a two-way call. */
   remember(channel: Channel): void {
     this.#lastSession.record(channel)
     this.#lastTwoWaySession.record(channel)

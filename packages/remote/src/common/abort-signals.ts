@@ -39,12 +39,12 @@ function listenTo(signal: AbortSignal): AbortListeners {
   return listeners
 }
 
-/** Removes the listeners of targets that were garbage-collected. */
+/** Removes the abort listeners of streams that were garbage-collected. */
 const listenerFinalizer = new FinalizationRegistry<() => void>((remove) => remove())
 
 /**
- * Aborts a stream with a signal, now or later. The signal does not keep the stream alive. Returns a function
- * that stops listening.
+ * Aborts a stream when the signal is aborted, or at once if it already is. The signal does not keep the
+ * stream alive. Returns a function that stops listening.
  */
 export function abortWeakly(signal: AbortSignal, stream: { abort(error: Error): void }): () => void {
   const reference = new WeakRef(stream)

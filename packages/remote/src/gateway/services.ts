@@ -41,7 +41,7 @@ const [FOUND_CACHE_LIMITS, MISSING_CACHE_LIMITS] = [
   { maxSize: 1000, ttlMs: 1000 },
 ]
 
-/** The limits of the table of sessions. When it is full, the session that was unused longest is forgotten. */
+/** The limits of the cache of session proxies. When it is full, the least recently used proxy is evicted. */
 const SESSION_TABLE_LIMITS = { maxSize: 10_000, ttlMs: Number.POSITIVE_INFINITY }
 
 /** Finds and caches the interfaces that a gateway exposes. */
@@ -50,7 +50,10 @@ export class InterfaceLocator {
   readonly #context: Context
   readonly #located = new ExpiringCache<LocatedInterface>(FOUND_CACHE_LIMITS)
   readonly #missing = new ExpiringCache<ServiceNotFound>(MISSING_CACHE_LIMITS)
-  /** The proxies of interfaces with sessions. A new proxy might choose a service that lacks the session. */
+  /**
+   * The proxies of interfaces that keep session state. They are reused, because a new proxy might choose
+   * another instance, which does not have that state.
+   */
   readonly #sessionProxies = new ExpiringCache<object>(SESSION_TABLE_LIMITS)
   /** Lookups in progress. Concurrent requests for the same interface share one. */
   readonly #pendingLookups = new Map<string, Promise<LocatedInterface>>()
@@ -124,7 +127,10 @@ export class InterfaceLocator {
     }
   }
 
-  /** Describes an interface through the proxy that has its session, or else through `newProxy`. */
+  /**
+   * Introspects an interface through its cached session proxy. Uses `newProxy` if no proxy is cached, or if
+   * the cached proxy's service is lost.
+   */
   async #describeInSession(name: string, target: CallTarget, newProxy: object): Promise<LocatedInterface> {
     const { service, token } = target
     const key = cacheKeyOf(name, { service })
@@ -132,8 +138,8 @@ export class InterfaceLocator {
     const keep = (): void => {
       if (getBinding(proxy).route.hasSession) this.#sessionProxies.set(key, proxy)
     }
-    // Concurrent lookups with other tokens must find this proxy. A lazy route knows only after a call whether
-    // it has a session
+    // Cache the proxy before the call, so that concurrent lookups with other tokens find it. Try again after
+    // the call, because a lazy route knows only then whether it has a session
     keep()
     try {
       const about = await introspect(token === undefined ? proxy : call(proxy, { token }))

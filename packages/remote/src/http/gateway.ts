@@ -176,11 +176,13 @@ export class HttpGateway {
     }
   }
 
-  /** A service that has crashed cannot log the call that it lost, so the gateway reports it. */
+  /**
+   * Warns of a call whose connection was lost. The service may have crashed, and then cannot log the call.
+   */
   #warnOfLostCall({ url = '' }: IncomingMessage): void {
     if (performance.now() < this.#nextWarningAt) return
     this.#nextWarningAt = performance.now() + WARNING_INTERVAL_MS
-    // The query has the caller's arguments, which may be secret
+    // Omit the query, because it contains the caller's arguments, which may be secret
     const path = JSON.stringify(url.replace(/\?.*/s, '').slice(0, 200))
     process.emitWarning(
       `The request for ${path} got a 502, because the connection to a service was lost. The call may have been made. This is reported at most once a minute`,

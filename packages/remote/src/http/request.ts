@@ -21,7 +21,10 @@ export interface RawArguments {
 
 type NamedArguments = Readonly<Record<string, unknown>>
 
-/** A first parameter with one of these names receives the upload, even if a query field has the same name. */
+/**
+ * If a method's first parameter has one of these names, it receives the binary body of a request, even if a
+ * query field has the same name.
+ */
 const UPLOAD_NAME = /^(bytes|data|body|buffer|contents?|blob|payload)$/
 
 /**

@@ -9,7 +9,7 @@ import { isStream, toPlainJson } from './plain-json.ts'
 
 export const JSON_TYPE = 'application/json; charset=utf-8'
 
-/** The format of each response that is an unfinished stream. */
+/** The stream format of each response that is still streaming. */
 const streamFormats = new WeakMap<ServerResponse, StreamFormat>()
 
 /** Sends the result of a call as bytes, a stream or JSON. */
@@ -28,8 +28,8 @@ export async function sendResult(
 }
 
 /**
- * Serialises a result or an item. If that fails, as it does for references, releases the value's references
- * and throws.
+ * Serialises a result or a stream item. If that fails, for example because the value contains a remote
+ * object, releases the references in the value and throws.
  */
 function serialiseResult(value: unknown): string {
   try {
@@ -41,8 +41,8 @@ function serialiseResult(value: unknown): string {
 }
 
 /**
- * Writes a failure as the last item of a response, if it is an unfinished stream. Without chunked encoding,
- * as behind nginx, merely closing the connection would make the stream look complete.
+ * If a response is still streaming, writes an error as its last item. Merely closing the connection would
+ * make the stream look complete if the response is not chunked, for example behind nginx.
  */
 export function cutStream(response: ServerResponse, error: unknown): void {
   const format = streamFormats.get(response)

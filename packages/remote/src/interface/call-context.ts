@@ -92,7 +92,7 @@ export class CallContext {
   #endingController: AbortController | null = null
   #nestedController: AbortController | null = null
   #owner: CallOwner | undefined
-  /** Whether the call is over, but the streams that it has returned are not. */
+  /** Whether the call has ended, but a stream that it has returned is still open. */
   #isStreaming = false
   #timer: NodeJS.Timeout | undefined
   #releaseCallbacks: (() => void)[] = []
@@ -164,8 +164,8 @@ export class CallContext {
   }
 
   /**
-   * Whether remote calls inherit this call's deadline and signal. False once this call has ended, although
-   * its timers and promises still have it as their current call. @internal
+   * Whether remote calls made from this call inherit its deadline and signal. False once this call has ended,
+   * although timers and promises that its method created still run in this context. @internal
    */
   get limitsNestedCalls(): boolean {
     return !this.#isOver && !this.isOneway && !this.#isCleanup
@@ -233,8 +233,9 @@ export class CallContext {
   }
 
   /**
-   * Aborted when the caller cancels, closes its context or leaves the returned stream, or when the call times
-   * out. If the caller is killed or cut off, the signal is aborted after the daemon's `linger`.
+   * Aborted when the caller cancels the call, closes its context or stops reading the returned stream early,
+   * or when the call times out. If the caller is killed or loses its connection, the signal is aborted after
+   * the daemon's `linger`.
    */
   get signal(): AbortSignal {
     this.#controller ??= this.#createController()
@@ -242,8 +243,8 @@ export class CallContext {
   }
 
   /**
-   * The signal that nested calls inherit. Unlike {@link signal}, it is not aborted after the call has ended,
-   * so work that continues is not limited by a stream that the call has returned. @internal
+   * The signal that nested calls inherit. Unlike {@link signal}, it is never aborted after this call has
+   * ended. So closing a returned stream does not cancel nested calls that are still running. @internal
    */
   get nestedSignal(): AbortSignal {
     this.#nestedController ??= this.#createController()
@@ -280,7 +281,7 @@ export class CallContext {
     this.#timer = setLongTimeout(this.remaining, onTimeout).unref()
   }
 
-  /** Moves the deadline, if there is one, to `time` milliseconds from now. @internal */
+  /** Extends the deadline to at least `time` milliseconds from now, unless the call was aborted. @internal */
   extendDeadline(time: number): void {
     if (this.#abortReason !== undefined) return
     this.#monotonicDeadline = Math.max(this.#monotonicDeadline, performance.now() + time)
@@ -365,7 +366,10 @@ export class CallContext {
     return context
   }
 
-  /** Creates the context for closing this stream. Its signal is aborted, but is not inherited. @internal */
+  /**
+   * Creates the context in which a stream's cleanup code runs. The context's signal is already aborted, but
+   * remote calls made by that code do not inherit the signal. @internal
+   */
   forCleanup(): CallContext {
     const context = this.derived()
     context.#isCleanup = true
@@ -410,7 +414,10 @@ export class CallContext {
     clearTimeout(this.#timer)
   }
 
-  /** Ends the call. If it is `streaming`, its signals work until {@link endStreams}. @internal */
+  /**
+   * Ends the call. In the state `streaming`, `signal` can still be aborted until {@link endStreams} is
+   * called. @internal
+   */
   end(state: 'complete' | 'streaming' = 'complete'): void {
     this.answered()
     this.#isOver = true
@@ -422,7 +429,8 @@ export class CallContext {
   /** Handles the end of the last stream that the call has returned. @internal */
   endStreams(end: 'complete' | 'cut'): void {
     this.#isStreaming = false
-    // Timers that the method has started keep this context alive. They should not keep its arguments, too
+    // Drop the owner, which holds the call's arguments. Timers that the method has started keep this context
+    // alive, and would otherwise keep the arguments alive, too
     this.#owner = undefined
     if (end === 'cut') this.abort()
     else this.#forgetEnding()

@@ -6,7 +6,10 @@ import type { Member, Members } from './members.ts'
 /** The names of methods and attributes. */
 export type MemberNames = readonly string[]
 
-/** Each reference to an object carries the list, so only this many methods are named. */
+/**
+ * The maximum number of methods listed for an object. It is low because the list is sent with every reference
+ * to the object.
+ */
 const MAX_METHODS_OF_OBJECT = 32
 
 /** Lists all attributes, and up to `maxMethods` methods. */

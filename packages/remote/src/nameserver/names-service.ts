@@ -58,7 +58,7 @@ export interface NamesServiceOptions {
   callerScope: NetworkScope
   /**
    * Resolves when all peer nameservers have sent their records, or have failed to respond. Methods that use
-   * the records wait for it.
+   * the records await this promise first.
    */
   ready: Promise<void>
   /** Returns the number of peer nameservers, and how many of them are connected. */

@@ -27,7 +27,7 @@ type Owner = Pick<NameRecord, 'boot' | 'address'>
 
 /**
  * Whether two records of a name are from the same process. Records that were registered by hand have no
- * `boot` id, so their addresses decide.
+ * `boot` id, so their addresses are compared instead.
  */
 export function isSameOwner(one: Owner, other: Owner): boolean {
   return one.boot === other.boot && (one.boot !== '' || one.address.join() === other.address.join())

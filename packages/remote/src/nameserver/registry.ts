@@ -9,7 +9,8 @@ import { type Tombstone, Tombstones } from './tombstones.ts'
 
 /**
  * A record, or the marker of a deleted name, as it is sent to other nameservers. `left` is its remaining
- * lifetime in milliseconds. A record's `tombstone` marks the earlier versions that were removed or replaced.
+ * lifetime in milliseconds. If a record has a `tombstone`, the name's earlier records up to that version were
+ * removed or replaced.
  */
 export type ReplicationEntry =
   | { record: NameRecord; left: number; tombstone?: { version: NameVersion } }
@@ -32,7 +33,10 @@ const UPDATE_LOG_SIZE = 10_000
  * between the read and the write.
  */
 const MAX_WRITE_ATTEMPTS = 20
-/** A tombstone's lifetime grows by its time in transit, so extensions below this minimum are ignored. */
+/**
+ * A peer's copy of a known tombstone is ignored unless it expires at least this much later. Lifetimes are
+ * sent as durations, so every copy appears to expire later by its time in transit.
+ */
 const MIN_EXTENSION_MS = 1000
 
 /** Manages a nameserver's records: their store, versions, indexes and recent changes. */
@@ -129,8 +133,8 @@ export class Registry {
   }
 
   /**
-   * Stores a record; `expected` is the condition of {@link Store.put}. If the record expires before the one
-   * that it replaces, a tombstone keeps peers from restoring the old record.
+   * Stores a record; `expected` is passed to {@link Store.put}. If the new record has a shorter lease and
+   * expires before the old record, also stores a tombstone, so that peers cannot restore the old record.
    */
   async #storeRecord(record: NameRecord, expected?: NameRecord | null): Promise<boolean> {
     const { service, version, lease, expires } = record
@@ -145,7 +149,9 @@ export class Registry {
     return true
   }
 
-  /** Returns a tombstone that also covers everything that the name's current tombstone covers. */
+  /**
+   * Combines a tombstone with the name's current tombstone, taking the later version and the later expiry.
+   */
   #combineTombstone(tombstone: Tombstone): Tombstone {
     const known = this.#tombstones.get(tombstone.service) ?? tombstone
     const { version } = compareVersions(known.version, tombstone.version) > 0 ? known : tombstone
@@ -204,8 +210,8 @@ export class Registry {
     this.#clock.observe(incoming.version.epoch)
     if (!local) return this.#storeRecord(incoming)
     const [older, newer] = isNewer(incoming, local) ? [local, incoming] : [incoming, local]
-    // A nameserver accepted a renewal before it learned of `set_metadata`. The renewal must not undo the new
-    // tags
+    // The newer record can have outdated tags if a nameserver accepted a renewal before it learned of a
+    // `set_metadata` call. In that case, keep the tags of the older record
     if (hasLaterTags(older, newer) && isNewer(older, tombstone))
       return this.#storeRecord({ ...withTagsOf(newer, older), version: this.#increment(newer.version) })
     return newer === incoming && this.#storeRecord(incoming)
@@ -225,7 +231,8 @@ export class Registry {
     if (record && !removed) await this.#store.put(record, record, tombstone)
     else await this.#store.delete(service, undefined, tombstone)
     this.#tombstones.set(tombstone)
-    // A mere extension is not forwarded, because it could circulate among the nameservers forever
+    // Do not replicate a tombstone of which only the expiry has changed. Such updates could circulate among
+    // the nameservers forever
     if (isNews) this.updates.append(service)
     return true
   }
@@ -239,7 +246,8 @@ export class Registry {
   }
 
   /**
-   * Lists the record first, because a tombstone with the same version would make the peer reject the record.
+   * Returns the replication entries of a name. The record precedes the tombstone, because a peer rejects a
+   * record if it already has a tombstone with the same version.
    */
   #entriesOf(service: string): ReplicationEntry[] {
     const [record, tombstone, now] = [this.get(service), this.#tombstones.get(service), Date.now()]

@@ -119,7 +119,7 @@ class Peer {
   readonly initialSync: Promise<void>
   readonly ended: Promise<void>
   #resolveInitialSync: () => void = () => undefined
-  /** Ends the wait for the initial records. Each batch restarts it. */
+  /** Ends the wait for the peer's initial records. The timer restarts whenever a batch arrives. */
   #syncTimer: NodeJS.Timeout | undefined
   #isClosed = false
   #wake: () => void = () => undefined
@@ -165,7 +165,7 @@ class Peer {
     for await (const entries of await peer.read()) {
       if (this.#isClosed) return
       this.#syncTimer?.refresh()
-      // Merge a batch at once, so that a journal flushes it with one write
+      // Merge the entries concurrently, so that a journal store can flush them with one write
       await Promise.allSettled(entries.map((each) => this.#registry.merge(each)))
       if (entries.length > 0) continue
       onSynced()

@@ -17,8 +17,8 @@ export function quoteReason(reason: unknown): string {
 }
 
 /**
- * Emits a `DeliveryWarning` for a failure that no caller waits for, unless `source` has emitted one with this
- * `text` within the last minute. So `text` must not come from a peer.
+ * Emits a `DeliveryWarning` for a failure that no caller waits for, at most once a minute for each `source`
+ * and `text`. `text` must not come from a peer, which could vary it to bypass the limit.
  */
 export function warnOfFailedDelivery(source: object, text: string, reason: unknown): void {
   const now = performance.now()
@@ -36,7 +36,7 @@ export function warnOfLostCast(source: object, reason: unknown): void {
 
 const warnedOfUploads = new WeakSet<object>()
 
-/** Emits a `StreamWarning` about uploads that stay open, once for each `source`. */
+/** Emits a `StreamWarning` about unread streams in the arguments of calls, once for each `source`. */
 export function warnOfUnreadUploads(source: object, count: number): void {
   if (warnedOfUploads.has(source)) return
   warnedOfUploads.add(source)
@@ -48,7 +48,7 @@ export function warnOfUnreadUploads(source: object, count: number): void {
 
 const streamWarnings = new Set<string>()
 
-/** Emits a `StreamWarning` about an argument that may lack items, once for each reason. */
+/** Emits a `StreamWarning` about a stream argument that may arrive incomplete, once for each reason. */
 export function warnOfPartialUpload(reason: string): void {
   if (streamWarnings.has(reason)) return
   streamWarnings.add(reason)

@@ -41,7 +41,7 @@ export interface QueueDelay {
   readonly backlog: number
   /** Set if the message is a call that was refused or cancelled instead of being executed. */
   isSkipped: boolean
-  /** Set to the caller's timeout if the message is a call that has one. */
+  /** Set to the caller's timeout if the message is a call with a timeout. */
   timeout: number
 }
 

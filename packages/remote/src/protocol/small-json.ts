@@ -25,10 +25,12 @@ const MAX_DEPTH = 8
 const STRING_CACHE_SIZE = 512
 const MAX_CACHED_LENGTH = 40
 const stringCache: string[] = new Array<string>(STRING_CACHE_SIZE).fill('')
-/** The bytes of the cached strings, which compare faster than their characters. */
+/**
+ * The bytes of the cached strings. Comparing the input with bytes is faster than with a string's characters.
+ */
 const cachedBytes = new Uint8Array(STRING_CACHE_SIZE * MAX_CACHED_LENGTH)
 
-/** A constant object, because V8 updates its fields faster than variables of the module. */
+/** The parser's state. V8 updates the fields of a constant object faster than module-level variables. */
 const input: { bytes: Buffer; offset: number } = { bytes: Buffer.alloc(0), offset: 0 }
 
 /** Parses small JSON. Returns undefined for invalid or unusual input, which is left to `JSON.parse`. */

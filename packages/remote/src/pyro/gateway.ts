@@ -54,7 +54,7 @@ export interface PyroGatewayOptions {
   timeout?: number
   /**
    * The number of a stream's items that are fetched before Python asks for them; more than 256 counts as 256.
-   * That is faster, but the items that Python does not read are lost. Default: 0, as in Pyro.
+   * Prefetching is faster, but fetched items that Python never reads are lost. Default: 0, as in Pyro.
    */
   ahead?: number
   /** How long {@link PyroGateway.close} waits for calls and streams. Default: 5000. */

@@ -22,7 +22,7 @@ const NON_CALL_PACING = { stride: 16, slice: 5 * SLICE_MS }
  * CANCEL for them.
  */
 const MAX_LOOK_AHEAD_MS = 1000
-/** A daemon that has kept up for this long forgets the limits of its slices. */
+/** The slice limits are reset once the daemon has had no backlog for this long. */
 const FORGET_LIMITS_MS = 1000
 /** Beyond these limits, nothing more is read until some messages are handled. */
 const [MAX_QUEUED_MESSAGES, MAX_QUEUED_BYTES] = [32_768, 64 * 2 ** 20]
@@ -70,7 +70,8 @@ export class Backlog {
   add(messages: readonly IncomingMessage[], hasMore: boolean, waited: number): void {
     const now = performance.now()
     const hasCalls = this.#queuedCalls > 0 || messages.some(isCall)
-    // Messages that have waited may be followed by a CANCEL in the next read
+    // If more messages are unread, or these messages have waited, read again before executing any call. The
+    // next read may contain a CANCEL for one of the calls
     const looksAhead = hasCalls && (hasMore || waited > 0)
     if (hasCalls) this.cancellations.recordCancels(messages)
     else this.#catchUp(2 * messages.length)
@@ -140,7 +141,8 @@ export class Backlog {
       if (isDone) this.#endBacklog(now)
       else finish = this.#runSlice(now)
     })
-    // Only microtasks run between two adjacent immediates, so this one sees the end of the slice's own work
+    // Finish the slice's report in a second immediate. Only microtasks run between two adjacent immediates,
+    // so the measured time includes the microtasks of the slice's methods, but no unrelated work
     setImmediate(() => isDone || this.#scheduleSlice(finish?.()))
   }
 
@@ -150,7 +152,10 @@ export class Backlog {
     this.cancellations.clear()
   }
 
-  /** Handles messages up to the limits. Returns a function to call once their microtasks have run. */
+  /**
+   * Handles messages up to the slice limits. Returns a function that creates the slice's report, and that
+   * must be called after the microtasks of the invoked methods have run.
+   */
   #runSlice(start: number): () => SliceReport {
     const { duration, quota } = this.#limits
     const runningBefore = this.#countRunning()

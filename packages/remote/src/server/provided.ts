@@ -107,7 +107,8 @@ function provideClass(name: unknown, target: AnyClass, options: ProvideOptions):
     mode: declaredOptions.instance ?? 'single',
     createInstance: createInstanceFactory(target, declaredOptions, options.methods && members),
     ownsInstances: true,
-    // The spread must not be first: each interface would get its own hidden class, which slows down calls
+    // Keep the spread last. If it were first, V8 would give each of these objects its own hidden class, which
+    // slows down calls
     ...description,
   }
 }

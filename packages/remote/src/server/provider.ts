@@ -126,7 +126,7 @@ export class Provider {
     throw this.findWithdrawal(name) ?? this.createUnsupportedError(name)
   }
 
-  /** Returns the error for an interface that was withdrawn. */
+  /** Returns a `Moved` error if the interface was withdrawn, and undefined if it was not. */
   findWithdrawal(name: string): Moved | undefined {
     return this.#withdrawn.has(name)
       ? new Moved(`The interface ${name} is no longer provided here`)

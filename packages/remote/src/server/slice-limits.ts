@@ -15,12 +15,12 @@ export interface SliceReport {
   readonly start: number
   /** When the slice and the microtasks of its methods had ended. */
   readonly end: number
-  /** The number of messages, without the calls that were skipped. */
+  /** The number of messages handled, not counting calls that were refused or cancelled. */
   readonly handled: number
-  /** The longest timeout of the calls, or 0 if there was none. */
+  /** The longest timeout among the slice's calls, or 0 if no call had a timeout. */
   readonly timeout: number
   readonly hasEmptiedQueue: boolean
-  /** Whether calls were still running at the end. */
+  /** Whether more calls were running at the end of the slice than at its start. */
   readonly hasLeftCallsRunning: boolean
 }
 
@@ -28,7 +28,8 @@ export interface SliceReport {
  * Decides how much a daemon that has fallen behind does in one slice, which is a period in which it handles
  * messages and reads no new ones. The longer the process spends on other work, the longer the slices are.
  *
- * A limit on time misses the work that methods do after an `await`, so the number of messages has a limit, too.
+ * A time limit does not cover the work that methods do after an `await`. So a slice also has a quota, which
+ * limits its number of messages.
  */
 export class SliceLimits {
   /** The maximum duration of the next slice in milliseconds. */
@@ -36,7 +37,10 @@ export class SliceLimits {
   /** The maximum number of messages in the next slice. */
   quota: number = Number.POSITIVE_INFINITY
   #timeout = DEFAULT_TIMEOUT_MS
-  /** The shortest event loop iteration whose slice has used its quota: an upper bound on the other work. */
+  /**
+   * The duration of the shortest event loop iteration in which a slice used its whole quota. It is an upper
+   * bound on the time that unrelated work takes in each iteration.
+   */
   #shortestIteration = Number.POSITIVE_INFINITY
   /** The milliseconds per message in each of the last three slices; 0 if the slice has emptied the queue. */
   #recentCosts = [0, 0, 0]
@@ -68,10 +72,10 @@ export class SliceLimits {
   }
 
   /**
-   * Adjusts the quota when calls are still running after their slice. Their remaining work cannot be told
-   * apart from unrelated work, which must not throttle calls. So the quota is first lowered when an event
-   * loop iteration is long enough to risk timeouts. It drops to one message, then grows while iterations do
-   * not get much longer.
+   * Adjusts the quota if calls are still running after their slice. Their remaining work cannot be measured
+   * separately from unrelated work, and unrelated work should not lower the quota. So the quota is not
+   * lowered until an event loop iteration is long enough to risk timeouts. The quota then drops to one
+   * message, and grows again as long as iterations do not get much longer.
    */
   #fitQuotaToIteration(handled: number, iteration: number): void {
     if (handled >= this.quota) {

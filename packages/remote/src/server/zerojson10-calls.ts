@@ -97,7 +97,8 @@ export class ZeroJson10Calls {
     const { interface: name, method } = request
     if (method.startsWith('.') || method.startsWith('=')) throw createNotFoundError(method, name)
     const invocation = { interface: name, method, args: readArguments(request, member), context }
-    // ZeroJSON 1.0 cannot send streams. Hooks may still read them, so they are closed at the end
+    // ZeroJSON 1.0 cannot send the streams in a result. Hooks may still read those streams, so release them
+    // only when the call has ended
     const sources: StreamSource[] = []
     const keepResult = (value: unknown): void => {
       for (const each of holdStreams(value, 'result'))

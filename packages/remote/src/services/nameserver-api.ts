@@ -37,7 +37,10 @@ export interface NameRecord {
    * Whether the tags were set with `set_metadata`. If so, they are kept when the service renews its record.
    */
   tagged?: boolean
-  /** When `set_metadata` was last called, on the scale of `Date.now()`. Earlier versions do not set it. */
+  /**
+   * When `set_metadata` was last called, on the scale of `Date.now()`. Nameservers of earlier releases do not
+   * set this field.
+   */
   taggedAt?: number
   /** Orders the versions of this record across nameservers. */
   version: NameVersion

@@ -7,11 +7,14 @@ import { serialiseValue } from './serialised-values.ts'
 /** The nesting depth of a result in the reply: inside an outcome, inside the array of outcomes. */
 const RESULT_DEPTH = 2
 
-/** The result of a batch. Each outcome is serialised when its call ends, because later calls may change it. */
+/**
+ * The results and errors of a batch's calls. Each is serialised as soon as its call ends, because a later
+ * call may modify the returned object.
+ */
 export class BatchOutcomes {
   readonly sent: SentReferences
   readonly encoder: RevocableEncoder
-  /** The JSON of the outcomes, each after a comma. */
+  /** The JSON of the outcomes. Each outcome is preceded by a comma. */
   #entries = ''
 
   constructor(sent: SentReferences) {
@@ -44,7 +47,7 @@ export class BatchOutcomes {
     try {
       add((data) => (isSendable(data) ? data : safeToString(data)))
     } catch {
-      // The data exceeds a limit of the whole reply
+      // The error's data would make the reply exceed a limit, so send the error without its data
       add(() => undefined)
     }
   }

@@ -12,7 +12,7 @@ export interface CallExecutor {
   execute(served: ServedCall): unknown
   /** Executes a one-way call. */
   cast(header: Header, attachments: Buffer[]): void
-  /** Ends a call that has failed. Emits a warning if its method never ran, and no caller waits. */
+  /** Ends a call that has failed. Emits a warning if the call is one-way and its method never ran. */
   failCall(served: ServedCall, error: unknown): void
   /** Releases the references in the arguments of skipped calls. */
   releaseUnusedReferences(calls: unknown): void

@@ -5,8 +5,9 @@ import type { CallOptions, Route } from './route.ts'
 let hasWarned = false
 
 /**
- * Emits a `CancelWarning`, once per process, if a new call will inherit a cancellation that has already
- * happened. The new call may be cleanup or a notification, and no caller is left to receive its error.
+ * Emits a `CancelWarning`, once per process, if a method makes a remote call after it was cancelled or has
+ * timed out. Such a call fails at once. Without the warning, a failed cleanup or notification would go
+ * unnoticed, because the method's caller no longer waits for errors.
  */
 export function warnIfCancelled(route: Route, method: string, { detached, signal }: CallOptions): void {
   const outer = hasWarned ? undefined : currentOrNone()

@@ -24,7 +24,7 @@ export interface CallHost {
   onRefused?: ((header: Header, error: Error, waited: number) => void) | undefined
   /** Returns whether a method is one-way, and whether it is idempotent. */
   getTraits(interfaceName: string, method: string): MethodTraits
-  /** Returns the error for an interface that was withdrawn. */
+  /** Returns an error if the interface was withdrawn, and undefined if it was not. */
   findWithdrawal?: ((interfaceName: string) => Error | undefined) | undefined
   readonly stacks: Stacks
   readonly maxInFlight: number

@@ -47,14 +47,19 @@ export class Invoker implements CallExecutor {
     return this.#invokeInScope(served, this.#table.getExported(header.object), this.#scopeOf(header))
   }
 
-  /** Executes a pipelined call. If its target exists, it begins at once, so that no later call overtakes it. */
+  /**
+   * Executes a pipelined call, whose target is the result of an earlier call. If that result is available,
+   * the method is invoked synchronously, so that no later call overtakes it.
+   */
   #invokeOnResult(served: ServedCall): unknown {
     const result = this.#resultOf(served.header.on)
     if (result instanceof Promise) return result.then((each) => this.#invokeOnObject(served, each))
     return this.#invokeOnObject(served, result)
   }
 
-  /** Restarts the timeout, because a pipelined call is timed from the moment when its target exists. */
+  /**
+   * Invokes a pipelined call on its target. The timeout restarts, so the wait for the target does not count.
+   */
   #invokeOnObject(served: ServedCall, { value, scope }: ResultObject): unknown {
     served.restartTimeout()
     served.context.checkWanted()
@@ -93,7 +98,8 @@ export class Invoker implements CallExecutor {
       return outcome
     } finally {
       isDeferred = true
-      // A result that the hooks return unchanged is encoded at once, and need not be searched for streams
+      // Hold the streams of each result, unless the hooks have returned that result unchanged. It is then
+      // encoded at once, and need not be searched for streams
       for (const each of results) if (each !== outcome) keepResult(served, each)
     }
   }
@@ -118,10 +124,10 @@ export class Invoker implements CallExecutor {
   }
 }
 
-/** Passes a method's result to the owner of its call, as soon as the method has returned it. */
+/** Lets `served` hold the streams in a method's result, as soon as the result is available. */
 function keepResult(served: ServedCall, result: unknown): void {
   const keep = (value: unknown): void => served.keepResult(value)
-  // Leave other thenables alone. Some of them, such as query builders, run again for each `then`
+  // Wait only for native promises. Other thenables, such as query builders, may run again for each `then`
   if (result instanceof Promise) result.then(keep, () => undefined)
   else keep(result)
 }

@@ -75,7 +75,10 @@ export interface LinkOptions {
   maxUnreadBytes: number
   /** The load of the link's connection. */
   load: ConnectionLoad
-  /** Receives a promise for each stream of a one-way call. It rejects if the stream is not delivered. */
+  /**
+   * Called for each stream in the arguments of a one-way call. `delivery` rejects if the stream is not
+   * delivered.
+   */
   onOnewayUpload?: ((delivery: Promise<void>) => void) | undefined
 }
 
@@ -338,7 +341,8 @@ export class Link implements ReferencePort {
       return
     }
     if (pending.references) {
-      // FAIL means that the peer could not read the call, and so has not seen its references
+      // Treat the call as unsent after a FAIL, so that its references are revoked. The peer could not parse
+      // the call, and so will never release them
       pending.isSent = command === 'OK'
       if (header.oneway === true) this.#trackOnewayUploads(pending.references)
     }

@@ -33,7 +33,7 @@ const READ_BY_WRAPPERS: ReadonlySet<string> = new Set([
   'restore',
 ])
 
-/** The markers of libraries, such as `__esModule`, `_isMockFunction` and `$$typeof`. */
+/** Matches the properties with which libraries tag values: `__esModule`, `_isMockFunction`, `$$typeof`. */
 const MARKER_NAME = /^(__|_is[A-Z]|\$\$|@@)/
 
 const PROMISE_METHODS = ['then', 'catch', 'finally'] as const
@@ -47,8 +47,9 @@ function bindPromiseMethod(access: MemberAccess, name: PromiseMethod): (...handl
 }
 
 /**
- * Creates a member. It can be called as a method, and awaited as an attribute, because its kind may be
- * unknown. Unless it is known to be a method, its properties are the members of the attribute's value.
+ * Creates the object for an expression such as `proxy.member`. The object can be both called and awaited,
+ * because the member may be a method or an attribute. Unless the member is known to be a method, reading a
+ * property of the object continues the chain, as in `proxy.owner.name`.
  *
  * @param owner - What the member belongs to. Programs pass a proxy's methods to libraries, so a member of a
  * proxy keeps the `name` and `length` of a function, unless it is known to be an attribute.
@@ -81,7 +82,10 @@ class MemberHandler implements ProxyHandler<object> {
     return name in target || (!this.#belongsToProxy && isPromiseMethod(name))
   }
 
-  /** `promisify` copies a method's descriptors. With `then`, its result would be mistaken for a promise. */
+  /**
+   * Hides `then`, `catch` and `finally` from `util.promisify`, which copies a function's property
+   * descriptors. A promisified method that had `then` would be mistaken for a promise.
+   */
   getOwnPropertyDescriptor(target: object, name: string | symbol): PropertyDescriptor | undefined {
     const descriptor = Reflect.getOwnPropertyDescriptor(target, name)
     const isHidden = descriptor?.writable && isPromiseMethod(name) && this.#kind !== 'attribute'
@@ -94,7 +98,8 @@ class MemberHandler implements ProxyHandler<object> {
     if (isPromiseMethod(name)) return this.#belongsToProxy ? local : bindPromiseMethod(this.#access, name)
     if (typeof name === 'symbol' || !this.#isChainStep(target, name)) return local
     const step = createMember(this.#access.child(name))
-    // Code that treats the member as a function can still print its name, and compare its length
+    // For `name` and `length`, make the step convert to the local function's value. Code that treats the
+    // member as a function can then still print its name, and compare its length
     return local === undefined ? step : Object.assign(step, { [Symbol.toPrimitive]: () => local })
   }
 
@@ -105,8 +110,8 @@ class MemberHandler implements ProxyHandler<object> {
     const kind = this.#kind
     if (kind === 'method') return false
     const reader = getReaderFrame()
-    // `AsyncResource.bind` refuses a name that is not a string, and `pipeline` mistakes a function with `pipe`
-    // and `on` for a stream
+    // Give Node's own modules the properties of the local function. `AsyncResource.bind` refuses a `name`
+    // that is not a string, and `pipeline` mistakes a function with `pipe` and `on` for a stream
     if (/[ (]node:/.test(reader)) return false
     if (kind === 'attribute' || !this.#belongsToProxy || !READ_BY_WRAPPERS.has(name)) return true
     if (!/\(<anonymous>\)|[\\/]node_modules[\\/]/.test(reader)) warnOfUnknownKind(name, reader)

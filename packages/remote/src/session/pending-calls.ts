@@ -107,13 +107,13 @@ export class PendingCalls {
   /** Returns the reason why there is no connection, if it is known. */
   reason: () => Error | undefined = () => undefined
   /**
-   * Whether the last call to end overlapped a call outside its chain. If so, its reply may be for another
-   * task.
+   * Whether the most recently ended call was pending together with a call outside its own chain. If so,
+   * several async tasks of the program may be receiving the same reference.
    */
   isReplyConcurrent = false
   #hadOtherCalls = false
   readonly #calls = new NumberedTable<PendingCall>()
-  /** The calls that were sent, and have failed without a reply. */
+  /** The ids of abandoned calls: those that were sent, and have failed locally before a reply arrived. */
   readonly #abandoned = new Set<number>()
   /** All calls up to this id are settled. */
   #settledUpTo = 0
@@ -241,7 +241,10 @@ export class PendingCalls {
     }
   }
 
-  /** Restarts a call's timeout, because a part of the call, of an upload or of its reply was transferred. */
+  /**
+   * Restarts the timeout of a call and of the calls pipelined on it. Called on progress, such as the transfer
+   * of a message fragment, or of an item of a stream in the arguments.
+   */
   restartTimeout(id: number): void {
     const pending = this.#calls.get(id)
     if (!pending) return
@@ -342,11 +345,13 @@ export class PendingCalls {
   }
 
   /**
-   * Whether a reply is the first one for a call that was given up, so that its references must be released.
-   * Other replies without a pending call are repetitions, whose references are in use.
+   * Returns true for the first reply to an abandoned call, and forgets that call. The references in such a
+   * reply must be released. Any other reply without a pending call is a duplicate, whose references the
+   * program may still be using.
    */
   takeAbandoned({ id, code }: Header): boolean {
-    // Daemons of earlier versions send the method's own reply after a `Timeout`
+    // Keep the id after a `Timeout` reply, because daemons of earlier releases then also send the method's
+    // result
     return code !== CODES.TIMEOUT && this.#abandoned.delete(id as number)
   }
 
@@ -389,7 +394,10 @@ export class PendingCalls {
     }
   }
 
-  /** Fails the calls whose uploads were partly read, because the peer is dead and they cannot be repeated. */
+  /**
+   * Fails the calls that cannot be repeated, because a stream in their arguments was already read from.
+   * Called when the peer refuses connections.
+   */
   failPartlyUploaded(): void {
     for (const each of this.#calls.sortedItems())
       if (each.references?.canResend === false)
@@ -431,12 +439,13 @@ export class PendingCalls {
     this.#schedule(Number.POSITIVE_INFINITY)
   }
 
-  /** Ends a call that has no reply. */
+  /** Rejects a call whose reply has not arrived. */
   #fail(pending: PendingCall, error: RemoteError): void {
     if (!this.take(pending.id)) return
     if (pending.isSent) this.#abandon(pending.id)
     pending.reject(error)
-    // After `Moved`, a chained call waits for the final outcome of this call, which may be retried
+    // Fail the unsent pipelined calls with `Moved`. That error makes them wait for the final outcome of
+    // `pending`, which may still succeed in a retry
     for (const each of this.#chainedOf(pending))
       if (!each.isSent) this.#fail(each, new Moved('The call refers to a result that is not available'))
   }

@@ -33,8 +33,8 @@ export const LOCAL_CHAIN: Chain = {
 }
 
 /**
- * Reads a field. As in a service, reading a method throws: the method would lose `this` and the chain's
- * options.
+ * Reads a field of a result that was sent by value. Throws if the field is a method, as a service does. A
+ * method that was returned from here would be called without `this` and without the chain's options.
  */
 function readField(result: unknown, name: string): unknown {
   const value = (result as Record<string, unknown>)[name]
@@ -57,14 +57,14 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   #pipe: PipelinedCall | undefined
   #chain = LOCAL_CHAIN
   #isOptional = false
-  /** The result, once it is known. A promise would reveal it only in a later microtask. */
+  /** The result, once it is known. It is stored because a promise's value cannot be read synchronously. */
   #result: unknown = NO_RESULT
   /** The number of chained calls that wait for the result. */
   #waitingCount = 0
 
   /**
-   * Like the constructor, but also records the result, so that calls made after `resolve` start
-   * synchronously.
+   * Like the constructor, but also records the result. Calls that are chained on the reply after it has
+   * resolved can then start synchronously.
    */
   static create(start: (resolve: (value: unknown) => void) => void): Reply<unknown> {
     let reply: Reply<unknown> | undefined
@@ -119,8 +119,7 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   }
 
   #callMember(method: string, args: readonly unknown[]): Reply<unknown> {
-    // If this call fails, the call on its result rejects, too. So this call must not also cause an unhandled
-    // rejection
+    // Mark this reply as handled. If it rejects, the chained call rejects, too, and reports the error
     this.catch(() => undefined)
     const piped = this.#pipe?.(method, args)
     if (!piped) return Reply.chain(this, this.#callOnResult(method, args))
@@ -142,8 +141,8 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   }
 
   /**
-   * Reads an attribute. If the member is a method, resolves to a function: returning an uncalled method from
-   * an async function also causes this read.
+   * Reads an attribute of the result. If the member turns out to be a method, resolves to a function that
+   * calls it. A program can await a method unintentionally, by returning it from an async function.
    */
   async #readMember(name: string): Promise<unknown> {
     try {
@@ -181,7 +180,10 @@ Object.setPrototypeOf(Reply.prototype, pipeliningPrototype)
 // new promise, which is slower
 Reflect.defineProperty(Reply.prototype, 'constructor', { value: Promise })
 
-/** A reply is not an `instanceof Promise`, because a proxy takes the place of that prototype. */
+/**
+ * Whether a value is a promise or a reply. `instanceof Promise` is false for a reply, because
+ * `pipeliningPrototype` replaces `Promise.prototype` in its prototype chain.
+ */
 const isPending = (value: unknown): value is Promise<unknown> =>
   value instanceof Promise || value instanceof Reply
 

@@ -104,8 +104,9 @@ export class Responder {
   }
 
   /**
-   * Sends the unacknowledged replies that contain references again, after a reconnection. A caller that has
-   * given up does not ask for its reply, but needs the reply to release the references.
+   * After a reconnection, resends the unacknowledged replies that contain references. A caller that has
+   * abandoned a call does not ask for the reply again, but can release the references only if it receives
+   * them.
    */
   resendReferences(): void {
     for (const each of this.#replies.withReferences) this.#sendWhenRoom(each)
@@ -201,9 +202,9 @@ function packReplyExtensions(
 }
 
 /**
- * Whether calls on a call's result are executed here. Otherwise the caller makes them once it has the result.
- * A result that is a proxy qualifies only in the first call of a chain. The caller uses later proxies
- * directly, under its own identity.
+ * Whether this end executes pipelined calls on a result. If not, the caller makes those calls after it has
+ * received the result. A proxy accepts pipelined calls only if the first call of a chain has returned it. The
+ * caller must call proxies from later steps directly, under its own identity.
  */
 function acceptsPipelinedCalls(value: object, { on }: Header): boolean {
   return isRemoteProxy(value) ? on === undefined : membersOf(value) !== null

@@ -106,6 +106,9 @@ export interface Route {
   readonly hasSession?: boolean
   /** The target's members, as far as the peer has reported them. */
   readonly memberNames?: MemberNames | undefined
-  /** Whether the target's peer has left, or has itself given up the incoming call `outer`. */
+  /**
+   * Whether a call on this route is expected to be cancelled, and so needs no warning. That is the case if
+   * the peer has disconnected, or if the same peer has made and then abandoned the incoming call `outer`.
+   */
   expectsCancellation?(outer: CallContext): boolean
 }

@@ -169,7 +169,8 @@ export class RunningCalls {
   #findRefusal(header: Header): Error | null {
     if (this.#host.draining.hasBegun && !this.#isFollowUp(header))
       return new Moved('The daemon is shutting down')
-    // A one-way batch is confirmed before it runs, so its caller would not learn of a later refusal
+    // Check a one-way batch for a withdrawn interface now. Such a batch is confirmed before it runs, so its
+    // caller would not learn of a later refusal
     const withdrawal = header.oneway === true && this.#host.findWithdrawal?.(String(header.interface))
     if (withdrawal) return withdrawal
     return this.#load.running < this.#host.maxInFlight ? null : this.#createBusyError()
@@ -309,7 +310,7 @@ export class RunningCalls {
     })
   }
 
-  /** Ends a call with its result. Throws if the result is not sent. */
+  /** Ends a call with its result. Throws if the call has timed out, or if the result cannot be sent. */
   #succeed(id: number, served: ServedCall, value: unknown, { oneway, idempotent }: MethodTraits): void {
     const { timeout } = served.context
     if (!oneway && !timeout) {
@@ -317,8 +318,8 @@ export class RunningCalls {
       return
     }
     served.keepResult(value)
-    // The caller's own timer may fire slightly later than ours. It must not mistake the result of an aborted
-    // method for a complete one
+    // Report the timeout instead of the result, which may be incomplete because the method was aborted. The
+    // caller may still be waiting, because its timer can fire slightly later than ours
     if (timeout) throw timeout
     served.succeed()
   }
@@ -331,8 +332,9 @@ export class RunningCalls {
   }
 
   /**
-   * Resolves to the object that another call has returned, or will return. After `Moved`, the caller waits
-   * for that call's outcome, and makes this call again.
+   * Resolves to the object that the call `id` returns, for use as the target of a pipelined call. Rejects
+   * with `Moved` if there is no such object. The caller then waits for the outcome of the call `id`, and
+   * repeats the pipelined call on that result.
    */
   async #waitForResultObject(id: unknown): Promise<ResultObject> {
     await this.#running.get(id as number)?.result

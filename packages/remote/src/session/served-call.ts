@@ -12,7 +12,10 @@ import { Inflow, type InflowOwner } from './streams/inflow.ts'
 import type { StreamSource } from './streams/stream-source.ts'
 import type { UnreadReason } from './streams/unread-streams.ts'
 
-/** While a method reads an upload, its caller is notified at most this many times within its timeout. */
+/**
+ * While a method reads an upload (a stream in its arguments), progress is reported to the caller at most this
+ * many times per timeout period.
+ */
 const REPORTS_PER_TIMEOUT = 10
 const NO_STREAMS: readonly SentStream[] = []
 
@@ -27,7 +30,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
   readonly context: CallContext
   /** Whether the arguments were decoded. If not, the method has not run. */
   isDecoded = false
-  /** The outcomes so far, if this is a batch whose caller wants them. */
+  /** The outcomes of the calls that have ended so far, if this is a two-way batch. */
   outcomes: BatchOutcomes | undefined
   readonly #table: ReferenceTable
   readonly #batch: ServedCall | undefined
@@ -37,7 +40,10 @@ export class ServedCall implements CallOwner, InflowOwner, References {
   /** The calls of this batch that have streams. */
   #parts: Set<ServedCall> | undefined
   #hasEnded = false
-  /** Whether the reply has references. A hook may have wrapped a returned stream in one of them. */
+  /**
+   * Whether the reply has references. If so, the streams that the method has returned must stay open, because
+   * a hook may have wrapped them in one of those references.
+   */
   #isResultInUse = false
   #reportedAt = 0
 
@@ -55,13 +61,13 @@ export class ServedCall implements CallOwner, InflowOwner, References {
     if (!batch) context.setOwner(this)
   }
 
-  /** Begins a batch. From here on, each of its calls takes care of its own arguments. */
+  /** Begins a batch. From here on, each call of the batch decodes or releases its own arguments. */
   beginBatch(): void {
     this.isDecoded = true
     if (!this.context.isOneway) this.outcomes = new BatchOutcomes(new SentReferences(this.#table, 'result'))
   }
 
-  /** Creates the owner for one call of this batch. */
+  /** Creates the `ServedCall` for one call of this batch. */
   createPart(header: Header): ServedCall {
     return new ServedCall({ header, attachments: this.attachments }, this.context, this.#table, this)
   }
@@ -132,11 +138,14 @@ export class ServedCall implements CallOwner, InflowOwner, References {
     if (sources.length === 0) return
     this.#results = this.#results?.concat(sources) ?? sources
     this.#joinBatch()
-    // A hook can end the call before the method has returned
+    // Release the streams at once if a hook has ended the call before the method returned
     if (this.#hasEnded && !this.#isResultInUse) releaseAll(this.#takeResults(), 'failed')
   }
 
-  /** The caller of a one-way call disconnects once its uploads have arrived, so these must stay readable. */
+  /**
+   * Aborts the streams in the arguments. A one-way call keeps those that have arrived completely, because its
+   * caller may disconnect before the method has read them.
+   */
   abortUploads(reason: Error): void {
     this.#abortUploads(reason, this.context.isOneway ? 'incomplete' : 'all')
   }
@@ -152,7 +161,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
     return ofParts.concat(this.#results?.splice(0) ?? [])
   }
 
-  /** Ends a call that has no result for its caller. */
+  /** Ends a call that has failed, and releases the references in its arguments and result. */
   fail(): void {
     this.#hasEnded = true
     this.outcomes?.sent.revoke()
@@ -163,14 +172,14 @@ export class ServedCall implements CallOwner, InflowOwner, References {
   }
 
   /**
-   * Ends a call that has returned. If its reply has streams, the call's uploads and signals last until those
-   * streams end.
+   * Ends a call that has returned. If the reply has streams, the call's uploads and signal can still be
+   * aborted until those streams have ended.
    *
    * @param sent - The references in the reply; undefined for a one-way call.
    */
   succeed(sent?: SentReferences): void {
     this.#hasEnded = true
-    // A batch has withdrawn the streams of the results that could not be sent
+    // Skip streams that have already ended. A batch revokes the streams in a result that it cannot send
     const streams = sent?.streams.length ? sent.streams.filter(({ outflow }) => !outflow.hasLeft) : NO_STREAMS
     this.outcomes = undefined
     if (!this.isDecoded && hasReferences(this.header.args)) this.#decodeForLater()
@@ -181,7 +190,10 @@ export class ServedCall implements CallOwner, InflowOwner, References {
     this.context.end(streams.length > 0 ? 'streaming' : 'complete')
   }
 
-  /** Keeps what the result may still need, such as the call's instance, until the caller has released it. */
+  /**
+   * Defers the call's cleanup until the caller has released all references in the reply. Those references may
+   * still need the call's instance, or the streams that the method has returned.
+   */
   #releaseWith(sent: SentReferences): void {
     this.#isResultInUse = true
     this.#table.whenReleased(sent, createRelease(this.#takeResults(), this.context.takeAfterwards()))
@@ -193,7 +205,10 @@ export class ServedCall implements CallOwner, InflowOwner, References {
       part.#follow(part.#results?.flatMap((each) => streamsBySource.get(each) ?? []) ?? [])
   }
 
-  /** Decodes the arguments of a call that a hook has answered. The hook may still run the method later. */
+  /**
+   * Decodes the arguments after a hook has returned a result without running the method. The hook may still
+   * run the method later, so the references in the arguments must not be released.
+   */
   #decodeForLater(): void {
     try {
       this.decodeArguments()
@@ -235,7 +250,10 @@ function releaseAll(sources: readonly StreamSource[], reason: UnreadReason): voi
   for (const each of sources) each.release(reason)
 }
 
-/** Returns the function that releases a result. It does not keep the call and its arguments alive. */
+/**
+ * Returns a function that releases `sources` and runs `callbacks`. It is created outside the class, so that
+ * its closure does not keep the call and its arguments alive.
+ */
 function createRelease(sources: readonly StreamSource[], callbacks: readonly (() => void)[]): () => void {
   return () => {
     releaseAll(sources, 'failed')

@@ -8,7 +8,10 @@ import type { ReferenceTable } from './references/reference-table.ts'
 import { decodeAnnotations } from './reply-annotations.ts'
 import { Inflow, type InflowOwner } from './streams/inflow.ts'
 
-/** Maps the error that triggers a refused batch's retry to the outcomes of the batch's calls. */
+/**
+ * The outcomes of each batch whose calls were all refused, by the error with which the batch was rejected.
+ * The caller gets these outcomes if the batch is not retried.
+ */
 export const refusedBatches = new WeakMap<object, unknown>()
 
 /** Settles a call with its response. */
@@ -41,7 +44,8 @@ export function settleCall(
     if (refusal) pending.reject(refusal)
     else pending.resolve(applyStreamOptions(value, pending))
   } catch (error) {
-    // The decoder works in place, so a result that has failed is partly decoded
+    // Release both decoded and still encoded references. The decoder works in place, so after a decoding
+    // error `result` can contain both kinds
     releaseReceived(value ?? result)
     if (value === undefined) table.releaseUnusedReferences(result)
     pending.reject(error)
@@ -49,7 +53,8 @@ export function settleCall(
 }
 
 /**
- * Returns an owner that applies a call's options to its streams. `ahead` does not apply to nested streams.
+ * Returns an owner that applies a call's options to the streams in its result. Streams inside the items of
+ * those streams get `signal`, but not `ahead`.
  */
 function createOwner({ signal, ahead }: Pick<PendingCall, 'signal' | 'ahead'>): InflowOwner {
   return {
@@ -62,7 +67,10 @@ function createOwner({ signal, ahead }: Pick<PendingCall, 'signal' | 'ahead'>): 
   }
 }
 
-/** Returns the error for a batch that was not executed, because all its calls were refused with `Moved`. */
+/**
+ * If all calls of a batch were refused with `Moved`, returns the first error, so that the batch can be
+ * retried.
+ */
 function findRefusal(outcomes: unknown): Error | undefined {
   if (!Array.isArray(outcomes) || outcomes.length === 0) return undefined
   const failureOf = (outcome: { failure?: Header } | null): Header | undefined => outcome?.failure

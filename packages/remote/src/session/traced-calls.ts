@@ -91,7 +91,8 @@ function sendTraced(
   if (!callee) return send(options)
   const fields = options.trace ?? currentOrNone()?.traceFields
   const event: CallEvent = { ...callee, ...details, trace: toTrace(fields) }
-  // Baggage without a trace is not part of the event, and joins the trace that a subscriber starts
+  // The event cannot hold baggage without a trace. Keep such baggage here, and send it together with any
+  // trace that a subscriber starts
   const baggage = event.trace ? undefined : fields
   const sentTo = (address: string): void => {
     event.address = address

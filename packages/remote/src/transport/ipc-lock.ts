@@ -1,6 +1,6 @@
 /**
- * Locks the paths of `ipc://` addresses while a daemon checks and binds them. The system frees these locks even
- * if the process is killed. If a lock cannot be taken, the daemon continues without it.
+ * Locks the paths of `ipc://` addresses while a daemon checks and binds them. The operating system frees
+ * these locks even if the process is killed. If a lock cannot be taken, the daemon continues without it.
  */
 
 import { createHash } from 'node:crypto'
@@ -18,10 +18,13 @@ const MAX_ATTEMPTS = 250
 /** The flag with which `open` takes an exclusive `flock` on macOS and BSD. Node has no constant for it. */
 const O_EXLOCK = 0x20
 
-/** The folders that this thread has locked. Some file systems have no `flock`. */
+/**
+ * The folders that this thread has locked. They are also tracked here because some file systems do not
+ * support `flock`.
+ */
 const lockedFolders = new Set<string>()
 
-/** Takes the locks, always in the same order. Resolves to a function that frees them. */
+/** Locks the paths in sorted order, to avoid deadlocks. Resolves to a function that frees the locks. */
 export async function lockPaths(paths: readonly string[]): Promise<Unlock> {
   const isLinux = process.platform === 'linux'
   const names = new Set<string>()
@@ -46,7 +49,7 @@ async function retry(lock: (name: string) => Attempt | Promise<Attempt>, name: s
   return () => undefined
 }
 
-/** Listens on a name that is derived from the path, in Linux's abstract socket namespace. */
+/** Locks a path by listening on a name derived from it, in Linux's abstract socket namespace. */
 function lockAbstractName(path: string): Promise<Attempt> {
   const digest = createHash('sha256').update(path).digest('hex')
   const server = createServer((peer) => peer.destroy())

@@ -1,4 +1,4 @@
-// Cases of calls with streams and references that are not cells of the matrix in `../matrix`.
+// Tests of calls with streams and references that the matrix in `../matrix` does not cover.
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'

@@ -12,7 +12,7 @@ import { collect, useServe } from '../helpers/serve.ts'
 
 type Stream = AsyncIterable<unknown>
 
-/** Each stream of these tests has this one item, with which this file begins. */
+/** The only item of each test stream. It is the first word of this file, which the file streams read. */
 const ITEM = 'import'
 const openFile = (): Readable =>
   createReadStream(import.meta.filename, { encoding: 'utf8', end: ITEM.length - 1 })

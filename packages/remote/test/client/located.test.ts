@@ -132,7 +132,8 @@ describe('a located proxy', () => {
     await withStoppedClock(async (advance) => {
       advance(11_000)
       const first = db.write(1)
-      // This call can wait for only half of its timeout, and takes the earlier one with it
+      // The second call stops waiting for the lookup after half of its timeout, which also ends the wait of
+      // the first call
       const second = call(db, { timeout: 1000 })
         .write(2)
         .catch(() => undefined)
@@ -174,7 +175,7 @@ describe('a located proxy', () => {
       interfaces.map((name) => com.locate<Database>(name, { balance: 'roundRobin' })),
     )
     const reached: string[] = []
-    // An instance that is slow to connect is left out for a while
+    // Repeat the calls, because an instance that is slow to connect gets no calls for a while
     await until(async () => {
       for (const each of proxies) reached.push(await each.write())
       return new Set(reached.slice(-4)).size === 4

@@ -3,13 +3,16 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Nameserver, ping } from '../../src/index.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
 
-/** Longer than a call waits for a lookup if it could also use a known instance. */
+/** A delay that exceeds the time after which a call normally stops waiting for a lookup. */
 const SLOW_LOOKUP_MS = 2700
 
 describe('a call of a withdrawn interface', () => {
   const { daemon: start, context, also } = useFixtures()
 
-  /** Locates the first service. Later lookups are answered at once, but arrive only after `delay`. */
+  /**
+   * Locates the first service. The replies to later lookups are computed at once, but held until `delay`
+   * resolves.
+   */
   async function setUp(delay: () => Promise<unknown>) {
     const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
     const startService = async (name: string) => {

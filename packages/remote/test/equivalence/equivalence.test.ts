@@ -1,4 +1,5 @@
-// Runs generated programs on a local object and through a proxy, and compares the results and the final state.
+// Runs generated programs on a local object and through a proxy, and compares the results and the final
+// state.
 
 import assert from 'node:assert/strict'
 import { PassThrough } from 'node:stream'

@@ -25,7 +25,10 @@ export async function observe(body: () => unknown): Promise<unknown> {
   }
 }
 
-/** The steps that begin in order, even if they are not awaited. A local result is copied, as sending does. */
+/**
+ * The steps that start in order even if they are not awaited. In a local run, `list` copies its result,
+ * because a remote call also returns a copy.
+ */
 export const ORDERED_STEPS: Readonly<Record<string, Step>> = {
   add: ({ store }, value) => store.add(value),
   list: ({ store }) => (isProxy(store) ? store.list() : structuredClone(store.list())),
@@ -57,7 +60,7 @@ export const ORDERED_STEPS: Readonly<Record<string, Step>> = {
   },
 }
 
-/** All steps. Those that are not ordered run alone. */
+/** All steps. A step that is not in `ORDERED_STEPS` never runs concurrently with another step. */
 export const STEPS: Readonly<Record<string, Step>> = {
   ...ORDERED_STEPS,
   get: ({ store }) => store.label,

@@ -1,4 +1,5 @@
-// Makes remote calls from a cancelled method, and prints the warnings as JSON. Usage: `cancelled-calls.ts KIND`.
+// Makes remote calls from a cancelled method, and prints the warnings as JSON. Usage: `cancelled-calls.ts
+// KIND`.
 import { once } from 'node:events'
 import { Context, call, current, Daemon } from '../../src/index.ts'
 

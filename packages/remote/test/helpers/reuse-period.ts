@@ -1,6 +1,9 @@
 import { reusePeriod } from '../../src/session/streams/reuse-period.ts'
 
-/** Closes the unread uploads of failed calls after 1 ms, so that the calling suite need not wait for that. */
+/**
+ * Shortens the reuse period to 1 ms for the calling suite, so that the unread stream arguments of failed
+ * calls are closed almost at once.
+ */
 export function useShortReusePeriod(): void {
   const { durationMs } = reusePeriod
   before(() => {

@@ -1,5 +1,5 @@
-// Uses a proxy that has no connection. Prints the names of the warnings after wrapping a method, and again after
-// reading the `name` and `length` of an attribute.
+// Uses a proxy that has no connection. Prints the names of the warnings after wrapping a method, and again
+// after reading the `name` and `length` of an attribute.
 import { AsyncResource } from 'node:async_hooks'
 import { setImmediate } from 'node:timers/promises'
 import { promisify } from 'node:util'

@@ -40,7 +40,7 @@ export class Caller {
     }
   }
 
-  /** A further argument, which may be one that cannot be sent. */
+  /** An additional argument that the ending supplies, such as a value that cannot be sent. */
   get extra(): unknown {
     return this.#cell.ending.createExtra?.()
   }

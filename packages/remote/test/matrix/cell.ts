@@ -16,8 +16,8 @@ export const TRACEPARENT = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331
 type Side = 'caller' | 'service'
 
 /**
- * One combination of a way, a payload and an ending, and what its caller and its service have seen. Its call
- * pauses midway, where the ending interrupts it.
+ * One test case of the matrix: a combination of a `Way`, a `Payload` and an `Ending`. It records what the
+ * caller and the service observe. The call pauses midway, so that the ending can interrupt it there.
  */
 export class Cell {
   readonly way: Way
@@ -33,14 +33,14 @@ export class Cell {
   startCount = 0
   /** The sizes of the uploads that a method has read to their end. */
   readonly stored: number[] = []
-  /** The signals of the methods that are in progress midway. */
+  /** The abort signals of the methods that are running when the call pauses. */
   readonly signals: AbortSignal[] = []
   /** The open files, and the running generators and methods. */
   readonly inUse: Set<{ name: string }> = new Set()
   /** The functions and objects that were passed by reference. */
   readonly references: WeakRef<object>[] = []
   readonly problems: Set<string> = new Set()
-  /** Streams are kept alive, because garbage collection would close those that the package has forgotten. */
+  /** Keeps streams alive. Garbage collection would close a leaked stream, and so hide the leak. */
   readonly pinned: unknown[] = []
   readonly #resumed = deferred()
   readonly #openings: Promise<void>[] = []
@@ -93,7 +93,9 @@ export class Cell {
     }
   }
 
-  /** Opens a file that is read one character at a time. Like most programs, it ignores the event `error`. */
+  /**
+   * Opens a file stream that reads one character at a time. As in most programs, it has no `error` listener.
+   */
   openFile(side: Side): ReadStream {
     const path = import.meta.filename + (this.ending.isFileMissing ? '.missing' : '')
     let readCount = 0
@@ -125,7 +127,7 @@ export class Cell {
   }
 }
 
-/** A file's stream may join several characters into one item. */
+/** Returns the size of an item. Strings count by length, because a file stream may join several reads. */
 export function sizeOf(item: unknown): number {
   return typeof item === 'string' ? item.length : 1
 }

@@ -18,7 +18,7 @@ import type { Way } from './ways.ts'
 export interface Ending {
   /** What the caller of a two-way call must get. */
   readonly outcome: RegExp
-  /** Whether the caller may instead be told that the service or the reply is gone. */
+  /** Whether the caller may get an error that matches `LOST` instead of `outcome`. */
   readonly mayBeLost?: (payload: Payload) => unknown
   /** Whether the method must not run. */
   readonly isRefused?: true
@@ -26,7 +26,10 @@ export interface Ending {
   readonly aborts?: true
   /** Whether a one-way call must be completed, although a two-way call fails. */
   readonly delivers?: true
-  /** Whether the port refuses connections. The caller's session then waits on, and keeps its references. */
+  /**
+   * Whether the port refuses connections afterwards. The caller's session then keeps its references while it
+   * tries to reconnect.
+   */
   readonly closesPort?: true
   /** Limits the cells to those in which the ending can happen. */
   readonly appliesTo?: (payload: Payload, way: Way) => unknown
@@ -54,7 +57,7 @@ export interface Ending {
 }
 
 export const SUCCESS: RegExp = /^ok /
-/** The errors for a lost service, also in the words of the gateways. */
+/** Matches the errors for a lost service, including those that the gateways report. */
 export const LOST: RegExp =
   /ConnectionLost|ServiceNotAvailable|SessionExpired|Gone|Moved|CommunicationError|DaemonError|refused the connection/
 
@@ -66,7 +69,7 @@ const waitForOutcome = ({ cell }: Setup): Promise<void> =>
   until(() => cell.outcome !== undefined, { description: 'the outcome' })
 
 function closeDaemon({ daemon, forwarder }: Setup): Promise<void> {
-  // Another server may get the daemon's port
+  // Stop forwarding, because another server may reuse the daemon's port
   forwarder.backends = []
   return daemon.close()
 }
@@ -83,7 +86,10 @@ function createBusyOnceHook(): Hook {
   }
 }
 
-/** With these options, both ends soon give up a lost connection. Only the caller's streams could wait on. */
+/**
+ * Makes the daemon's session and the caller's calls expire soon after a connection is lost. The caller's
+ * `linger` stays long, so its streams must fail without waiting for it.
+ */
 const IMPATIENT = {
   daemon: { linger: 20, heartbeat: { interval: 50, timeout: 60_000 } },
   context: { patience: 20 },
@@ -192,7 +198,7 @@ export const ENDINGS: Readonly<Record<string, Ending>> = {
       await ping(service)
       await startSpare()
       daemon.unprovide(INTERFACE)
-      // One-way calls that are already on their way are lost, so let the news of the withdrawal arrive
+      // Wait until the client has learned of the withdrawal. One-way calls sent before that would be lost
       await ping(service)
     },
     appliesTo: (_, way) => !way.gateway,
@@ -275,7 +281,7 @@ export const ENDINGS: Readonly<Record<string, Ending>> = {
   'the service is dead, and another takes idempotent calls': {
     ...IMPATIENT,
     outcome: SUCCESS,
-    // Batches, calls of the dead service's objects, and streams that have begun cannot move
+    // Batches, calls to the dead service's objects, and partly read streams cannot be retried elsewhere
     mayBeLost: ({ upload, result, readsLate, usesObject, isBatch }) =>
       (upload && !readsLate) || result || usesObject || isBatch,
     hasSpare: true,

@@ -42,7 +42,10 @@ function isPossible(way: Way, payload: Payload, { appliesTo }: Ending): boolean 
   return !appliesTo || Boolean(appliesTo(payload, way))
 }
 
-/** Runs a cell. A timeout must expire midway, so it is doubled until the machine gets that far in time. */
+/**
+ * Runs a cell. If the call is meant to time out during its pause, but times out earlier on a slow machine,
+ * the cell runs again with twice the timeout.
+ */
 async function runCell(way: Way, payload: Payload, ending: Ending, own: Own): Promise<Cell> {
   for (let timeout = ending.timesOut ? FIRST_TIMEOUT_MS : NEVER_MS; ; timeout *= 2) {
     const cell = new Cell(way, payload, ending, timeout)
@@ -103,7 +106,10 @@ function judge(cell: Cell): void {
   else if (ending.aborts) cell.expect(stored.length === 0, 'the upload is stored after the call has failed')
 }
 
-/** Waits until no function or object is kept any more, while the sessions are still open. */
+/**
+ * Waits until all functions and objects passed by reference have been garbage-collected. The sessions are
+ * still open, so closing them cannot hide a leak.
+ */
 async function checkReleased(cells: readonly Cell[]): Promise<void> {
   for (const each of cells) each.pinned.length = each.signals.length = 0
   const isReleased = ({ references }: Cell): boolean => references.every((each) => !each.deref())

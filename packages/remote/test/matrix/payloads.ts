@@ -21,7 +21,7 @@ export interface Payload {
   readonly isNested?: true
   /** Whether the context has a hook that waits. Such a hook also turns pipelining off. */
   readonly hasHook?: true
-  /** Whether the call that pauses is one of an object by reference. */
+  /** Whether the call that pauses is made on an object that was passed by reference. */
   readonly usesObject?: true
   /** Whether the call takes an argument from the ending. */
   readonly hasExtra?: true
@@ -29,7 +29,7 @@ export interface Payload {
   readonly callsAgain?: true
   /** Whether the reply is too large to be kept for a reconnection. */
   readonly isLarge?: true
-  /** The gateways that support it. */
+  /** The gateways that support this payload. */
   readonly gateways?: readonly Gateway[]
 }
 

@@ -8,7 +8,7 @@ export const INTERFACE = 'org.example.matrix'
 type Stream = AsyncIterable<unknown>
 type Streamed = Promise<Stream> & Stream
 
-/** An object by reference. */
+/** An object that the service returns by reference. */
 export interface Handle {
   value(): Promise<number>
   put(upload: Stream): Promise<number>
@@ -39,7 +39,8 @@ export interface Service extends Handle {
 const store = new AsyncLocalStorage<Cell>()
 
 /**
- * Provides the service of a cell. Its hook sets a store, but not for calls of objects, which must inherit it.
+ * Provides the service of a cell. A hook puts the cell into an `AsyncLocalStorage` for calls to the
+ * interface. Calls to returned objects must inherit that value without the hook.
  *
  * @param backend - Returns the service to which `relay` makes its nested calls.
  */
@@ -150,7 +151,8 @@ function createMethods(cell: Cell, backend: Backend | undefined): Record<keyof S
         for await (const item of upload) {
           size += sizeOf(item)
           if (size > MIDWAY) throwIfWanted()
-          // Without a further `yield`, only the upload itself can stop this loop
+          // Yield only the first items. A generator that no longer yields cannot be stopped by `return`, so
+          // the loop then ends only if the upload ends or fails
           else yield item
         }
         cell.stored.push(size)

@@ -68,7 +68,7 @@ export async function setUp(cell: Cell, own: Own): Promise<Setup> {
   return { cell, daemon, forwarder, client: own(client), caller: new Caller(cell, client), startSpare }
 }
 
-/** Gateways also ask for the methods of a service, which must not count as its call. */
+/** Whether a call is to one of the service's own methods. The `introspect` calls of gateways do not count. */
 function isOfService(invocation: Parameters<Hook>[0]): boolean {
   return invocation.interface === INTERFACE && invocation.method !== 'introspect'
 }

@@ -12,14 +12,14 @@ export interface Closable {
   close(): unknown
 }
 
-/** The caller's end of a way. */
+/** The client through which a cell calls its service. */
 export interface Client extends Closable {
   readonly gateway?: Closable
   /** Returns a proxy of the service with these options. */
   bind(options: CallOptions, mode: 'one-way' | 'two-way'): Service
 }
 
-/** The way that a call takes. */
+/** How a call reaches the service: directly, with encryption, or through a gateway. */
 export interface Way {
   readonly gateway?: Gateway
   readonly isSecure?: true

@@ -1,4 +1,5 @@
-// Compares nameservers with a model in generated scripts. `NAMES_SCRIPTS` is the number for each setup.
+// Runs generated scripts, and compares the nameservers with a model. `NAMES_SCRIPTS` sets the number of
+// scripts for each setup.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { temporaryFolder } from '../../../../test/helpers/folder.ts'

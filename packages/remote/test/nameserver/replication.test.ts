@@ -346,7 +346,8 @@ describe('peered nameservers', () => {
       () => names(com, 'b'),
       (list) => list.length === 2,
     )
-    // A watch that waited for its session to resume would not continue
+    // With this `linger`, the test hangs if the watch waits for its old session instead of switching to the
+    // other nameserver
     const watcher = context({ nameserver, linger: 3_600_000 })
     const changes = watcher.watch({ interface: 'com.foo.other' })
     assert.equal((await changes.next()).value?.type, 'registered')

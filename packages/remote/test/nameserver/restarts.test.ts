@@ -28,7 +28,7 @@ describe('a nameserver that restarts', () => {
   const at = (name: string): string => `ipc://${folder()}/${name}`
 
   async function start(name: string, peers: string[], store?: Store) {
-    // Without slack, the journal is also compacted
+    // Set `slack` to 0, so that the tests also cover the compaction of the journal
     const journal =
       store ?? (await JournalStore.open(`${folder()}/${name}.journal`, { slack: 0, sync: 'never' }))
     const server = also(
@@ -67,7 +67,8 @@ describe('a nameserver that restarts', () => {
     await renewal
     const [renewed] = await api.list()
     const { value } = await (await news).next()
-    // After a stall, the nameserver has rightly stopped waiting
+    // Skip the checks if the process has stalled, because the nameserver may then have stopped waiting for
+    // its peer
     if (performance.now() - start > 1000) skipWithout(this, 'a second without a stall')
     assert.deepEqual([renewed?.metadata, renewed?.version.epoch], [['draining'], 1])
     assert.deepEqual(

@@ -108,8 +108,9 @@ export class EtcdStore implements Store {
   }
 
   /**
-   * Returns the key's etcd lease if the write only sets tags, which must not extend the lease. The record's
-   * `expires` is then that of the local copy, which is later than the real one.
+   * Returns the key's current etcd lease if the write only sets tags. Such a write must reuse the lease. A
+   * new lease would extend the record's lifetime, because `expires` is taken from the local copy, where it is
+   * later than the expiry in etcd.
    */
   #findLeaseForNewTags(record: NameRecord, old: NameRecord | null | undefined): string | undefined {
     const hasSameLease = record.expires === old?.expires && record.lease === old.lease

@@ -32,7 +32,7 @@ export interface JournalOptions {
   slack?: number
 }
 
-/** A tombstone is a field of the line that needs it, so both are written atomically. */
+/** A line of the journal. A change and its tombstone share one line, so that they are written atomically. */
 type Line = ({ put: NameRecord } | { gone: string }) & { tombstone?: Tombstone | undefined }
 
 /** The state that results from replaying a journal. */

@@ -56,7 +56,7 @@ export const createClosedError = (): Error => new ServiceNotAvailable('The Pyro 
 
 /** Runs the calls of one proxy in order, and owns its connection. Calls are never retried. */
 export class CallQueue {
-  /** The number of streams that have not ended. They need the connection. */
+  /** The number of open streams. The connection must not be evicted while a stream uses it. */
   streamCount = 0
   /** When the latest task was added, from `performance.now()`. */
   usedAt = 0

@@ -3,32 +3,43 @@ import { pause } from '../../common/waiting.ts'
 import type { CallQueue } from './call-queue.ts'
 import { promptCollection } from './garbage-collection.ts'
 
-/** The origin of a queue's proxy. A nameserver has no sessions, so its connections can always be closed. */
+/**
+ * Whether a queue's proxy is for a nameserver, was received from Python, or was created by the program. A
+ * nameserver keeps no session state, so closing an idle connection to it loses nothing.
+ */
 export type ProxyKind = 'nameserver' | 'received' | 'created'
 
 const MAX_IDLE_NAMESERVER_CONNECTIONS = 4
 /** The fraction of idle connections that is closed when their daemon has no free thread. */
 const EVICTED_SHARE = 1 / 4
 /**
- * With this many idle connections to a daemon, the client assumes that it has used up the daemon's threads.
+ * If a daemon has no free thread, and this client has at least this many idle connections to it, the client
+ * assumes that its own connections are the cause.
  */
 const MANY_CONNECTIONS = 16
-/** This many new idle connections to a daemon prompt a garbage collection. Pyro5 has 80 threads by default. */
+/**
+ * The number of new idle connections to one daemon that prompts a garbage collection. It is well below the 80
+ * threads that a Pyro5 daemon has by default.
+ */
 const CONNECTIONS_PER_COLLECTION = 32
-/** How long idle connections to a full daemon stay limited, so that other clients can use its threads. */
+/**
+ * How long the number of idle connections to a daemon stays limited after the daemon has run out of threads.
+ * The limit leaves threads for other clients.
+ */
 const LIMIT_DURATION_MS = 10_000
-/** The pauses before further attempts to connect, while the daemon notices the closed connections. */
+/** The delays between attempts to connect. They give the daemon time to notice the closed connections. */
 const RETRY_DELAYS_MS = [10, 40, 150, 500]
 
 /**
  * The queues that are connected or connecting. Each connection occupies a thread of its daemon. A Python
- * client disconnects as soon as a proxy is dropped. JavaScript's garbage collection runs too late, so this class
- * prompts collections, and closes idle connections as a last resort.
+ * client disconnects as soon as a proxy is unreachable, but JavaScript may collect a proxy only after the
+ * daemon has run out of threads. So this class prompts garbage collections, and closes idle connections as a
+ * last resort.
  */
 export class OpenQueues {
-  /** Oldest first. */
+  /** The queues in the order in which they were last added. */
   readonly #queues = new Map<CallQueue, ProxyKind>()
-  /** The maximum number of idle connections to each daemon that was full recently, by its address. */
+  /** The maximum number of idle connections to each daemon that recently ran out of threads, by address. */
   readonly #limits = new Map<string, { maxIdle: number; until: number }>()
   readonly #maxIdle: number
   /** The queues that were idle when a garbage collection was prompted. */
@@ -99,14 +110,19 @@ export class OpenQueues {
     return [...this.#queues.keys()].filter((each) => each.idleAddress === address && !this.#checked.has(each))
   }
 
-  /** Frees the threads of dropped proxies. Unlike an eviction, that loses no session that is still in use. */
+  /**
+   * Prompts a garbage collection, which closes the connections of unreachable proxies. Unlike an eviction, a
+   * collection never ends a session that the program still uses.
+   */
   #collect({ deadline, signal }: { deadline: number; signal: AbortSignal }): Promise<void> {
     this.#isCollectionDue = false
     for (const each of this.#queues.keys()) if (each.isIdle) this.#checked.add(each)
     return promptCollection(deadline, signal)
   }
 
-  /** Closes some idle connections to a full daemon. Returns false if none may be closed. */
+  /**
+   * Closes some idle connections to a daemon that has no free thread. Returns false if none may be closed.
+   */
   #freeThreads(address: string): boolean {
     const idle = this.#listEvictable(address)
     const count = Math.ceil(idle.length * EVICTED_SHARE)
@@ -125,7 +141,10 @@ export class OpenQueues {
     if (limit) for (const each of this.#listEvictable(address).slice(0, -limit.maxIdle)) this.#evict(each)
   }
 
-  /** Lists the idle queues of a daemon, beginning with those whose proxies were most likely dropped. */
+  /**
+   * Lists the idle queues of a daemon that may be evicted, beginning with those least likely to be used
+   * again. Proxies that the program has created are included only if there are many of them.
+   */
   #listEvictable(address: string): CallQueue[] {
     const idle = [...this.#queues.keys()].filter((each) => each.idleAddress === address)
     idle.sort((one, other) => Number(one.isReused) - Number(other.isReused) || one.usedAt - other.usedAt)

@@ -205,7 +205,7 @@ export class Dispatcher {
   }
 }
 
-/** Converts a result or an item. If Python cannot receive it, the streams in it are closed. */
+/** Converts a result or a stream item for Python. If that fails, discards the value's streams and throws. */
 function convertResult(converter: Converter, value: unknown): PythonValue {
   try {
     return converter.convert(value)

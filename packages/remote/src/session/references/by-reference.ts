@@ -51,7 +51,7 @@ export function findByReference(value: unknown): object[] {
     if (prototype !== null && !Array.isArray(each) && codecFor(prototype)) return
     if (!Array.isArray(each) && isReference(each)) return void found.push(each)
     const children = childrenOf(each, prototype)
-    // Only values that contain objects can be circular, so the others need not be remembered
+    // Only a value that contains objects can be part of a cycle, so other values are not added to `seen`
     if (depth > MAX_VALUE_DEPTH || !children.some(isObject) || seen?.has(each)) return
     seen ??= new Set()
     seen.add(each)

@@ -13,7 +13,10 @@ function findSources(value: unknown): StreamSource[] {
   return findStreams(value).filter(StreamSource.needsClosing).map(StreamSource.of)
 }
 
-/** Holds the streams in a value, and so handles their errors. The caller must release them. */
+/**
+ * Holds the streams in a value, which keeps them open and keeps their `error` events from being uncaught. The
+ * caller must release each returned source.
+ */
 export function holdStreams(value: unknown, role: StreamRole): StreamSource[] {
   const sources = findSources(value)
   for (const each of sources) each.hold(role)
@@ -29,7 +32,7 @@ export function discardStreams(
   for (const each of holdStreams(value, role)) each.release(reason)
 }
 
-/** Returns why the uploads of a call that has failed with `error` are no longer sent. */
+/** Returns the reason with which to release the stream arguments of a call that has failed with `error`. */
 export function toUnreadReason(error: unknown): UnreadReason {
   return error instanceof Cancelled || error instanceof ServiceNotAvailable || isRefusal(error)
     ? 'aborted'
@@ -45,7 +48,8 @@ export function holdArguments(args: unknown, result: Promise<unknown>): Promise<
   if (sources.length === 0) return result
   return result.then(
     (value) => {
-      // A hook may have wrapped a stream in another one, which is still being sent or was returned
+      // Leave a stream open if it is no longer in the arguments, or if the result has streams. A hook may
+      // have wrapped it in another stream that is still in use
       const unwrapped = new Set(findStreams(value).length > 0 ? [] : findSources(args))
       for (const each of sources) unwrapped.has(each) ? each.release('ignored') : each.disown()
       return value

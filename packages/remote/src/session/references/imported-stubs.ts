@@ -24,7 +24,10 @@ interface ImportEntry {
   count: number
   /** The number of `using` declarations that have not ended. */
   useCount: number
-  /** Pending while another task may have received the stub, but has not yet run its `using` declaration. */
+  /**
+   * Delays the release of the stub while another async task may have received it, but has not yet reached its
+   * own `using` declaration.
+   */
   handover: Promise<void> | undefined
 }
 
@@ -39,7 +42,10 @@ export class ImportedStubs {
     this.#port = port
   }
 
-  /** This must be a separate method: a callback in the caller's scope could keep the first stub alive. */
+  /**
+   * Do not inline this method. A callback created in `receive` could keep the first stub alive through its
+   * closure.
+   */
   #createFinalizer(): FinalizationRegistry<number> {
     return new FinalizationRegistry((id) => {
       if (this.#entries.get(id)?.stub.deref() === undefined) this.#drop(id)
@@ -101,14 +107,15 @@ export class ImportedStubs {
   }
 
   /**
-   * Begins a `using` declaration, and returns the function that ends it. The last declaration releases the
-   * stub. The others each decrement its reference count, so code that only tests for `Symbol.dispose` does
-   * not keep the stub alive.
+   * Records the start of a `using` declaration, and returns its dispose function. The stub is released when
+   * the last declaration ends. Each dispose also decrements the reference count. So the stub is released even
+   * if some code has read `Symbol.dispose` without ever calling it.
    */
   beginUse(stub: object): () => void {
     const entry = this.#findEntry(stub)
     if (!entry) return () => undefined
-    // Each declaration has received the stub, so any further reads of the symbol are only tests
+    // Count at most one declaration for each time that the reference was received. Further reads of
+    // `Symbol.dispose` are assumed to be feature tests
     entry.useCount = Math.min(entry.useCount + 1, entry.count)
     const releaseIfUnused = (): void => {
       if (entry.useCount === 0 && this.#findEntry(stub)) this.release(stub)

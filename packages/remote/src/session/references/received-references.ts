@@ -3,7 +3,7 @@ import { Inflow, type InflowOwner } from '../streams/inflow.ts'
 import { findByReference, stubOrigins } from './by-reference.ts'
 import { discardStreams } from './held-streams.ts'
 
-/** Returns the references for decoding a message whose streams belong to `owner`. */
+/** Wraps `table` for decoding a message, so that `owner` adopts every stream in the message. */
 export function receiveFor(owner: InflowOwner, table: Required<References>): References {
   return {
     pythonTypes: table.pythonTypes,

@@ -35,7 +35,7 @@ export interface ReferencePort extends StreamPort, StubPort {
    * deadline.
    */
   createStreamContext(): CallContext
-  /** Called while many uploads are open and unread. */
+  /** Called if finished calls have left too many streams in their arguments open and unread. */
   warnOfUnreadUploads(count: number): void
 }
 
@@ -52,7 +52,7 @@ interface ReplyReferences {
   readonly onReleased: () => void
 }
 
-/** A session warns when finished calls have left this many uploads unread. */
+/** A session warns when finished calls have left this many uploads (streams in their arguments) unread. */
 const MAX_UNREAD_UPLOADS = 100
 /** The number of ended streams that are remembered, because their items may still arrive. */
 const MAX_ENDED_STREAMS = 1000
@@ -64,7 +64,7 @@ export class ReferenceTable implements References {
   readonly uploadListeners: Map<number, () => void> = new Map()
   readonly stubs: ImportedStubs
   readonly pythonTypes = { here: false, peer: false }
-  /** Whether the peer's port refuses connections. Streams then fail instead of waiting for it. */
+  /** Whether the peer's port refuses connections. Streams then fail instead of waiting for a reconnection. */
   isPeerDead = false
   hasHadStreams = false
   readonly #port: ReferencePort
@@ -75,7 +75,10 @@ export class ReferenceTable implements References {
   readonly #repliesById = new Map<number, ReplyReferences[]>()
   readonly #waiting: (() => void)[] = []
   readonly #unreadUploads = new Set<number>()
-  /** The number of items that each ended stream has received. Items that arrive twice are released once. */
+  /**
+   * The number of items that each ended stream has received, by stream id. The count identifies resent items,
+   * whose references must not be released twice.
+   */
   readonly #endedStreams = new Map<number, number>()
   #lastId: number | undefined
   #hasEnded = false
@@ -241,7 +244,7 @@ export class ReferenceTable implements References {
     this.#endedStreams.set(id as number, Math.max(receivedCount, Number(seq) + values.length))
   }
 
-  /** Stops expecting items of a stream, because its END has arrived after all of them. */
+  /** Forgets an ended stream once all its items and its END message have arrived. */
   forgetEndedStream(id: number): void {
     this.#endedStreams.delete(id)
   }
@@ -322,7 +325,10 @@ export class ReferenceTable implements References {
     this.#endedStreams.clear()
   }
 
-  /** Ends all streams because the peer is dead, except the arguments of calls that are sent again. */
+  /**
+   * Ends the streams because the peer refuses connections. Streams in the arguments of pending calls stay
+   * open, because those calls may be sent again.
+   */
   failStreams(): void {
     this.isPeerDead = true
     const keptCounts = this.#countPendingArguments()
@@ -345,7 +351,10 @@ export class ReferenceTable implements References {
   }
 }
 
-/** Returns the async context in which a reference runs. The arguments of a call share one context. */
+/**
+ * Returns the async context in which the peer's calls to a reference run. All references in the arguments of
+ * one call share a context.
+ */
 function scopeFor(sent: SentReferences | undefined): AsyncScope {
   return sent?.kind === 'arguments' ? sent.scope : captureScope()
 }

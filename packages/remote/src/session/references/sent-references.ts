@@ -11,7 +11,7 @@ import { toUnreadReason } from './held-streams.ts'
 interface Exporter extends Required<References> {
   send(value: object, sent?: SentReferences): unknown
   handleDrop(refs: unknown): void
-  /** The listeners for progress, by the id of an upload whose call waits for its reply. */
+  /** The progress listeners for the streams in the arguments of pending calls, by stream id. */
   readonly uploadListeners: Map<number, () => void>
 }
 
@@ -24,9 +24,9 @@ export interface SentStream {
 const NOTHING: readonly never[] = []
 
 /**
- * The functions, objects and streams in one outgoing message. Encode the message with this object as its
- * references. If the message is a call, this object owns the references until the call ends with
- * {@link succeed} or {@link fail}.
+ * Records the functions, objects and streams in one outgoing message. Pass this object to the message's
+ * encoder. If the message is a call, this object owns the references until the call ends with {@link succeed}
+ * or {@link fail}.
  */
 export class SentReferences implements References {
   readonly kind: 'arguments' | 'result' | 'items'
@@ -89,7 +89,8 @@ export class SentReferences implements References {
   }
 
   /**
-   * Begins a call. A daemon that refuses a call also cancels its streams, so they are held for a retry.
+   * Holds the call's streams until the call ends. A daemon that refuses a call also cancels its streams, and
+   * the hold keeps them open for a retry.
    *
    * @param onProgress - Called when items of a stream are sent or read.
    */
@@ -100,16 +101,16 @@ export class SentReferences implements References {
     }
   }
 
-  /** Ends a call that has returned. Its method may still read its streams. */
+  /** Releases the hold on the streams of a call that has returned. The remote method may still read them. */
   succeed(): void {
     this.#stopListening()
     this.#release('ignored')
   }
 
   /**
-   * Ends a call that has failed, and its streams. `settle` may retry the call, so unread streams stay open
-   * until its promise has settled. `settle` runs in the caller's async context, which resent references then
-   * keep.
+   * Stops sending the streams of a failed call, and calls `settle`. `settle` may retry the call, so unread
+   * streams stay open until its promise has settled. It runs in the async context of the original call, so
+   * that the references in a retry are bound to the same context.
    */
   async fail({ isSent }: { isSent: boolean }, settle: () => Promise<unknown>): Promise<unknown> {
     this.#stopListening()
@@ -136,7 +137,7 @@ export class SentReferences implements References {
   }
 }
 
-/** The encoder for the items of one message of a stream. */
+/** An encoder whose references can be withdrawn. It encodes stream items and the outcomes of batches. */
 export class RevocableEncoder extends Encoder {
   readonly #sent: SentReferences
 

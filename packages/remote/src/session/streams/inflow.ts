@@ -46,9 +46,11 @@ export interface InflowEvents {
 
 /** The call that a stream belongs to. */
 export interface InflowOwner {
-  /** Takes ownership of a stream in the call's values, or in an item of one of its streams. */
+  /**
+   * Takes ownership of a stream in the call's arguments or result, or in an item of another of its streams.
+   */
   adopt(inflow: Inflow): void
-  /** Called when items arrive, and when one is read. */
+  /** Called when items arrive, and when an item is read. */
   noteProgress?(inflow: Inflow): void
 }
 
@@ -80,7 +82,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
   /** The iterator's return value. Only the first read after the end gets it. */
   #result: unknown
   #lastAnnotations: Annotations | undefined
-  /** Whether the reader has received the end or the error, or has left. */
+  /** Whether the reader has received the end or an error, or has closed the stream. */
   #isFinished = false
   #hasFailed = false
   /** Stops listening to the signal. */
@@ -129,7 +131,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     return this.#isFinished
   }
 
-  /** Whether the reader has received an error. Further reads look like an end. */
+  /** Whether the reader has received an error. Further reads return `done`, as after a normal end. */
   get hasFailed(): boolean {
     return this.#hasFailed
   }
@@ -139,7 +141,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     return this.#receivedCount
   }
 
-  /** Shows the sender that its items are being read, with a request that changes nothing. */
+  /** Notifies the sender that its items are being read, by sending a NEXT that requests no items. */
   reportProgress(): void {
     this.#port.emit('NEXT', { id: this.id, from: 0, credit: 0 })
   }

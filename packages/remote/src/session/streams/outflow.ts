@@ -16,8 +16,9 @@ export interface AnyIterator {
 }
 
 /**
- * Why an outflow is over: its reader has left after the last item was sent, or has dropped the stream unread
- * (`complete`); the reader has left earlier, or after an error (`cut`); or this end has given up (`aborted`).
+ * How an outflow has ended. `complete` means that the reader stopped after the last item was sent, or dropped
+ * the stream without reading it. `cut` means that the reader stopped early or after an error. `aborted` means
+ * that the sender ended the stream.
  */
 export type OutflowEnd = 'complete' | 'cut' | 'aborted'
 
@@ -247,15 +248,15 @@ export class Outflow {
     this.#port.sendFrames(end)
   }
 
-  /** Ends the iterator, because the reader has left. */
+  /** Ends the stream because the reader has closed or dropped it. */
   cancel(reason: CancelReason): void {
     const isIgnored = reason === 'dropped' && this.#limit === 0
     this.#leave(this.#isComplete || isIgnored ? 'complete' : 'cut', reason)
   }
 
   /**
-   * Ends the iterator, although the reader has not left. A reader that waits gets `error`. A later request
-   * for items fails, because the stream no longer exists.
+   * Ends the stream from the sender's side. If the reader has already requested items, it gets `error`. A
+   * later request for items fails, because the stream no longer exists.
    */
   abort(reason: CancelReason, error?: Error): void {
     if (error && this.#limit > 0 && !this.#isOver)

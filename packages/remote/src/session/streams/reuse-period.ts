@@ -2,7 +2,7 @@ import { runDetached } from '../../common/async-scope.ts'
 
 const MAX_WAITING_STREAMS = 500
 
-/** Delays closing the unread uploads of failed calls, so that the program can still use them. */
+/** Delays closing the unread stream arguments of failed calls, so that the program can still use them. */
 export class ReusePeriod {
   durationMs = 1500
   /** The streams that wait, oldest first. */
@@ -20,7 +20,7 @@ export class ReusePeriod {
     if (this.#waiting.size > MAX_WAITING_STREAMS) this.#expire(oldest)
   }
 
-  /** Leaves a stream open, because a call has taken it. */
+  /** Cancels the scheduled closing of a stream, for example because another call now uses the stream. */
   cancel(stream: object): void {
     clearTimeout(this.#waiting.get(stream)?.timer)
     if (this.#waiting.delete(stream) && this.#waiting.size === 0) process.off('beforeExit', this.#expireAll)

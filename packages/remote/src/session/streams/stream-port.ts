@@ -11,12 +11,12 @@ export const MAX_WINDOW_ITEMS = 1024
 export const WINDOW_BYTES: number = 1024 * 1024
 
 /**
- * Why a peer gives up a stream that it has not read: its program has `closed` the stream, the stream's call has
- * `failed`, or the stream was `dropped` by garbage collection or with its session.
+ * Why the receiver of a stream cancels it: the receiving program has `closed` the stream, the stream's call
+ * has `failed`, or the stream was `dropped` because it was garbage-collected or its session ended.
  */
 export type CancelReason = 'closed' | 'failed' | 'dropped'
 
-/** An encoder whose references, except for the first `keptCount`, can be withdrawn if they are not sent. */
+/** An encoder that can withdraw references that will not be sent. `revoke` keeps the first `keptCount`. */
 export type ItemEncoder = Encoder & { countReferences?(): number; revoke?(keptCount?: number): void }
 
 /** The parts of a link that a stream uses. Nothing is sent while there is no connection. */

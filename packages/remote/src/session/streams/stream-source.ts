@@ -10,7 +10,7 @@ import { getStreamIterator, isStream } from './stream-iterators.ts'
 import type { CancelReason } from './stream-port.ts'
 import { chooseDisposal, type StreamRole, type UnreadReason } from './unread-streams.ts'
 
-/** The latest state of each stream, by the stream and by its iterator. */
+/** The latest `StreamSource` of each stream. Both the stream and its iterator are keys. */
 const sources = new WeakMap<object, StreamSource>()
 
 /** The reason that is sent to the producer of a forwarded stream when the stream is closed unread. */
@@ -27,7 +27,7 @@ const ignore = (): void => undefined
 const createUsedError = (): TypeError =>
   new TypeError('The stream cannot be sent, because an earlier call has read or closed it. Create a new one')
 
-/** Whether all iterators of a stream take their items from the same place. */
+/** Whether all iterators of a stream consume the same items, so that each item reaches only one iterator. */
 function sharesItems(stream: object): boolean {
   return stream instanceof Readable || stream instanceof ReadableStream
 }
@@ -47,34 +47,39 @@ function isExhausted(stream: object): boolean {
 }
 
 /**
- * A stream of the program that is to be sent. Calls *hold* it while they may still send it, and outflows are
- * *attached* while they send it. It is closed when its last outflow has left. If it is still unread,
- * `chooseDisposal` decides after the last hold, so that a retry can send it.
+ * Tracks the users of a local stream that is to be sent. A call *holds* the stream while it may still send
+ * it, and an outflow is *attached* while it sends the items. A stream that was read from is closed when its
+ * last outflow detaches. An unread stream stays open for a retry until the last hold is released.
+ * `chooseDisposal` then decides whether to close it.
  */
 export class StreamSource implements AnyIterator {
   /** Whether an item was requested. From then on, a retry cannot send the stream. */
   isRead = false
   readonly #stream: object
   #iterator: AnyIterator | null
-  /** How the stream ended when it was last sent, until the first read shows whether it has new items. */
+  /** How the stream ended when it was last sent. Cleared if the first read shows that it has new items. */
   #earlierEnd: 'complete' | 'cut' | undefined
   #end: 'complete' | 'cut' | undefined
   #holdCount = 0
   #outflowCount = 0
-  /** Whether several calls have sent the stream at the same time, and must all fail if it throws. */
+  /** Whether several calls have sent the stream at the same time. If it throws, all its readers must fail. */
   #isShared = false
   #isDraining = false
   #role: StreamRole = 'result'
-  /** Why the stream's latest user has given it up. */
+  /** Why the latest call or outflow has stopped using the stream. */
   #reason: UnreadReason | undefined
-  /** The latest read, until the stream ends. It keeps the async context of its call alive. */
+  /**
+   * The promise of the latest read. Cleared when the stream ends, because the promise keeps the async context
+   * of its call alive.
+   */
   #lastRead: Promise<unknown> | undefined
 
   private constructor(stream: object, iterator: AnyIterator | null, earlier: StreamSource | undefined) {
     this.#stream = stream
     this.#iterator = iterator
     this.#earlierEnd = earlier ? earlier.#end : undefined
-    // A `Readable` can fail before its first read. Its iterator reports that error later
+    // Prevent an uncaught exception if a `Readable` fails before its first read. Its iterator reports the
+    // error later
     if (stream instanceof Readable && !earlier) stream.on('error', ignore)
   }
 
@@ -112,7 +117,8 @@ export class StreamSource implements AnyIterator {
   /** Undoes {@link hold}, and disposes of the stream if nothing else uses it. */
   release(reason: UnreadReason): void {
     this.#holdCount--
-    // For an unread argument, the caller's reason is more accurate than the peer's
+    // If the call of an argument has failed, the local reason replaces the less accurate one from the peer's
+    // CANCEL, unless the peer has explicitly closed the stream
     const isFailedArgument = this.#role === 'argument' && reason !== 'ignored' && this.#reason !== 'closed'
     if (isFailedArgument || !this.#reason) this.#reason = reason
     if (this.#holdCount === 0 && this.#outflowCount === 0) void this.#dispose()
@@ -124,8 +130,9 @@ export class StreamSource implements AnyIterator {
   }
 
   /**
-   * Adds an outflow, which later calls {@link detach}. The result of a method may be a stream that other
-   * callers have read to its end, such as a queue of jobs. An argument may not.
+   * Adds an outflow, which later calls {@link detach}. A method may return a stream that other callers have
+   * already read to its end, such as a queue of jobs. A single-use stream that an earlier call has consumed
+   * is not allowed as an argument.
    *
    * @throws TypeError for an argument that was used before.
    */
@@ -134,7 +141,7 @@ export class StreamSource implements AnyIterator {
     const stream = this.#stream
     if (role === 'argument') this.#checkUnused()
     this.#isShared ||= this.#outflowCount > 0 && (role === 'argument' || isSingleUse(stream))
-    // This throws, so that the call fails before it is sent
+    // Requesting the iterator of a locked web stream throws, so the call fails before it is sent
     if (stream instanceof ReadableStream && stream.locked) this.#getIterator()
     if (this.#isDraining && stream instanceof Readable) stream.pause()
     this.#isDraining = false
@@ -143,8 +150,9 @@ export class StreamSource implements AnyIterator {
   }
 
   /**
-   * Throws for a used stream. Shared and exhausted streams only cause a warning, because a program may share
-   * work among calls, or send the empty rest of a stream.
+   * Throws for a single-use stream that an earlier call has consumed or closed. Only warns if another call is
+   * still sending the stream, or if the program itself has read it to the end. Both can be intended: a
+   * program may distribute items among calls, or send whatever is left of a stream.
    */
   #checkUnused(): void {
     const stream = this.#stream
@@ -167,7 +175,10 @@ export class StreamSource implements AnyIterator {
     return this.#earlierEnd ? this.#checkNotEmpty(next) : next
   }
 
-  /** An iterator throws for only one of its readers. The others must not see a normal end. */
+  /**
+   * Throws if the stream has failed for another reader. An iterator throws its error only once, so the
+   * remaining readers would otherwise see a normal end.
+   */
   checkNotCut(): void {
     if (hasFailed(this.#stream) || (this.#isShared && this.#end === 'cut'))
       throw new Gone('The stream has failed for another reader')
@@ -204,7 +215,8 @@ export class StreamSource implements AnyIterator {
 
   async #disposeUnread(reason: UnreadReason): Promise<void> {
     const stream = this.#stream
-    // A call's reply can be sent in place of the stream that the call returns
+    // The stream may be the `Reply` of another call, which is an iterable promise. In that case, dispose of
+    // the stream to which it resolves
     if (types.isPromise(stream)) return this.#disposeResultOf(stream, reason)
     const disposal = chooseDisposal({ stream, iterator: this.#iterator, role: this.#role, reason })
     if (disposal === 'close') await this.#close(REASONS_FOR_PEER[reason])
@@ -221,8 +233,8 @@ export class StreamSource implements AnyIterator {
   }
 
   #drain(stream: Readable): void {
-    // A later caller may get the rest of a result. An argument that has lost its first items must not be sent
-    // again
+    // Draining discards items, so mark an argument as ended to keep it from being sent again. A result stays
+    // usable, because a later caller may want its remaining items
     if (this.#role === 'argument') this.#end = 'cut'
     this.#isDraining = true
     stream.resume()
@@ -231,14 +243,16 @@ export class StreamSource implements AnyIterator {
   async #close(reason: CancelReason): Promise<void> {
     try {
       const iterator = this.#getIterator()
-      // An unread iterator without `return`, such as that of an array, still has all its items
+      // Do not mark an unread iterator without `return`, such as an array's, as ended. It still has all its
+      // items, and can be sent again
       if (!this.isRead && !iterator.return) return
       const lastRead = this.#lastRead
       this.markEnded('cut')
-      // A running generator would queue `return`, and run its `finally` in the async context of the last read
+      // Wait for a generator's pending read. A running generator would queue `return`, and then run its
+      // `finally` block in the async context of that read instead of the cleanup context
       if (lastRead && types.isGeneratorObject(iterator)) await lastRead.catch(ignore)
-      // A method may still try to read a stream that it has forwarded. After `return`, the stream would look
-      // complete
+      // Abort a forwarded stream, so that a method that still tries to read it gets an error. After `return`,
+      // the stream would look complete
       if (iterator instanceof Inflow)
         iterator.abort(new Gone('The stream was forwarded, and has ended'), reason)
       else await iterator.return?.()

@@ -10,8 +10,8 @@ import { REMOTE_STREAM } from './stream-iterators.ts'
 import type { CancelReason } from './stream-port.ts'
 
 /**
- * Why a stream is no longer to be sent. Besides the peer's reasons, its call can have succeeded without
- * sending it (`ignored`), or can have been cancelled or never made (`aborted`).
+ * Why a stream is no longer to be sent. In addition to the values of `CancelReason`, `ignored` means that the
+ * call succeeded without sending the items, and `aborted` that the call was cancelled or never executed.
  */
 export type UnreadReason = CancelReason | 'ignored' | 'aborted'
 
@@ -31,13 +31,18 @@ export interface UnreadStream {
 export function chooseDisposal(unread: UnreadStream): 'keep' | 'drain' | 'close' {
   if (isInUse(unread)) return 'keep'
   if (unread.reason === 'closed') return 'close'
-  // A child process dies of SIGPIPE if its output is closed, and blocks if its output is not read
+  // Drain the output of a child process. The child would die of SIGPIPE if its output were closed, and would
+  // block if its output were not read
   if (isChildOutput(unread.stream)) return 'drain'
   const mustClose = unread.role === 'argument' ? mustCloseArgument(unread) : mustCloseResult(unread)
   return mustClose ? 'close' : 'keep'
 }
 
-/** A closed iterator looks complete, so the program would lose its items in silence. */
+/**
+ * Whether to close an unread stream in a call's arguments. Generators always stay open, and other local
+ * iterators do unless the peer has dropped them. A closed iterator looks complete, so a program that read it
+ * later would lose the items without an error.
+ */
 function mustCloseArgument({ stream, iterator, reason }: UnreadStream): boolean {
   if (types.isGeneratorObject(iterator)) return false
   if (reason === 'dropped') return true
@@ -53,7 +58,10 @@ function mustCloseResult({ stream, iterator, reason }: UnreadStream): boolean {
   return stream instanceof Readable ? hasCleanup(stream) : !types.isGeneratorObject(iterator)
 }
 
-/** Whether the program uses a stream itself. `pipe` and `socket.end`, for example, return such streams. */
+/**
+ * Whether the program itself is reading or writing a stream. A method can return such a stream by accident,
+ * for example as the return value of `pipe` or `socket.end`.
+ */
 function isInUse({ stream, role, reason }: UnreadStream): boolean {
   if (stream instanceof ReadableStream) return stream.locked
   if (!(stream instanceof Readable)) return false
@@ -69,13 +77,20 @@ function ownsResource(stream: Readable): boolean {
   return (Object.getPrototypeOf(stream) as Readable)._destroy !== Readable.prototype._destroy
 }
 
-/** Whether closing a stream releases something, possibly through a `pipeline` or a listener of the program. */
+/**
+ * Whether closing a stream may release a resource, either directly or through a `close` listener that
+ * `pipeline` or the program has added.
+ */
 function hasCleanup(stream: Readable): boolean {
-  // A plain `pipe` adds one listener for each of these events, and releases nothing
+  // Do not count the `close` listeners of `pipe`, which release nothing. Each `pipe` also adds one `unpipe`
+  // listener
   return ownsResource(stream) || stream.listenerCount('close') > stream.listenerCount('unpipe')
 }
 
-/** Node has no class for a child's output. It is a socket without an address, whose `close` Node awaits. */
+/**
+ * Whether a stream appears to be the stdout or stderr of a child process. Node has no class for these
+ * streams. They are sockets without an address, server or `fd`, to which Node has added a `close` listener.
+ */
 function isChildOutput(stream: object): boolean {
   if (!(stream instanceof Socket) || stream.connecting || stream.remoteAddress !== undefined) return false
   return !Reflect.get(stream, 'server') && !('fd' in stream) && stream.listenerCount('close') > 0

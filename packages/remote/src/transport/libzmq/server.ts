@@ -21,7 +21,10 @@ import { packNoKeyRefusal } from './unauthenticated.ts'
 const COMMAND_INDEX = 2
 /** The libzmq properties that identify the sender of a message. */
 const METADATA_PROPERTIES = ['User-Id', 'Peer-Address']
-/** The socket counts large frames as several messages, so a read of this size may have stopped at its limit. */
+/**
+ * A read of this many bytes may have left messages unread, even if it returned few messages. The socket
+ * counts a large frame as several messages towards the limit of a read.
+ */
 const FULL_READ_BYTES = 2 ** 20
 
 /** A daemon's socket on a libzmq ROUTER. */

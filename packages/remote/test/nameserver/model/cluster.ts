@@ -9,7 +9,7 @@ import {
 } from '../../../src/index.ts'
 import { LONG_TIMEOUTS } from '../../helpers/fixtures.ts'
 
-/** The kind of a {@link Cluster}. */
+/** The configuration of a {@link Cluster}. */
 export interface Setup {
   store: 'memory' | 'journal' | 'etcd'
   size: number

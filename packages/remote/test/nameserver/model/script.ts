@@ -139,7 +139,9 @@ class Script {
     return { service, address: await freeAddress(), interfaces, metadata, declared: metadata, data }
   }
 
-  /** A daemon takes a name that is free, or at whose address nothing listens. */
+  /**
+   * Starts a daemon under a name that is free, or that is registered for an address where nothing listens.
+   */
   async #startDaemon(): Promise<void> {
     const name = this.#pick(NAMES.filter((each) => !this.#services.get(each)?.daemon))
     if (name === undefined) return
@@ -191,11 +193,12 @@ class Script {
     this.log.push(`close ${service.service}`)
     this.#services.delete(service.service)
     await service.daemon?.close()
-    // A daemon waits only briefly for its nameservers, and otherwise leaves the name to its lease
+    // Also unregister the name directly. A closing daemon waits only briefly for its nameservers, so the name
+    // could stay registered until its lease ends
     await this.#cluster.api(this.#pickNameserver()).unregister(service.service)
   }
 
-  /** Leaves the record of a service that was killed. */
+  /** Simulates a killed service by registering an address where nothing listens. */
   async #crash(): Promise<void> {
     const name = this.#pick(NAMES.filter((each) => !this.#services.has(each)))
     if (name === undefined) return
@@ -369,7 +372,10 @@ class Script {
   }
 }
 
-/** Runs the script of a seed. Rejects with its steps if the nameservers differ from the model. */
+/**
+ * Runs the script of a seed. If the nameservers differ from the model, rejects with an error that lists the
+ * script's steps.
+ */
 export async function runScript(seed: number, setup: Setup): Promise<void> {
   const script = new Script(seed, setup, await Promise.all(Array.from({ length: setup.size }, freeAddress)))
   try {

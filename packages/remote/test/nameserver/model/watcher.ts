@@ -1,7 +1,7 @@
 import type { Context, NameFilter } from '../../../src/index.ts'
 import { type Entry, toEntry } from './model.ts'
 
-/** Adds up the events of a watch, and notes those that cannot be right. */
+/** Rebuilds the list of records from the events of a watch, and records inconsistent events as problems. */
 export class Watcher {
   readonly filter: NameFilter
   readonly entries: Map<string, Entry> = new Map()

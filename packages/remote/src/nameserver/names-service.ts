@@ -120,8 +120,9 @@ export class NamesService implements AsyncNameserverApi {
     }
     const isExclusive = options?.exclusive === true
     // Await only if there is a conflicting record. Awaiting could let a later call overtake this one
-    const rival = this.#findRival(draft)
-    const abandonedRecord = rival && (await hasExited(rival.address, this.#callerScope)) ? rival : undefined
+    const conflict = this.#findConflict(draft)
+    const abandonedRecord =
+      conflict && (await hasExited(conflict.address, this.#callerScope)) ? conflict : undefined
     await this.#registry.put(service, (old) => {
       const isFree =
         !old ||
@@ -244,7 +245,7 @@ export class NamesService implements AsyncNameserverApi {
    * exited without unregistering. With CURVE, always returns undefined: a restarted service reclaims its name
    * with its key instead.
    */
-  #findRival(draft: RecordDraft): NameRecord | undefined {
+  #findConflict(draft: RecordDraft): NameRecord | undefined {
     const old = this.#registry.get(draft.service)
     return !old || this.#hasKeys || this.#mayReplace(old, draft, false) ? undefined : old
   }

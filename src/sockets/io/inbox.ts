@@ -64,7 +64,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   /** Whether the last drain emptied libzmq's queue, rather than stopping at a limit. */
   #isDrained = false
   #awaitsReply = false
-  /** Whether {@link storeBacklog} has added messages since the queue was last rewound. */
+  /** Whether {@link storeBacklog} has added messages since `#rewind` last reset the queue to empty. */
   #hasStoredBacklog = false
 
   constructor(core: Core) {

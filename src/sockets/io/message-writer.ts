@@ -156,8 +156,8 @@ export class MessageWriter {
 }
 
 /**
- * Calls `send` without spreading `frames`. V8 calls the addon directly only if it knows the number of
- * arguments.
+ * Calls `send` with the frames as arguments. Two or three frames are passed without spread syntax, because V8
+ * calls the addon directly only if it knows the number of arguments.
  */
 function callWithFixedArity(send: SendParts, frames: Frame[]): number | undefined {
   if (frames.length === 2) return send(frames[0] ?? EMPTY_FRAME, frames[1] ?? EMPTY_FRAME)

@@ -8,7 +8,7 @@ export const MAX_CD_STEPS = 64
 /** What commands have changed in a session since its login. It is plain data, because agents send it. */
 export interface SessionState {
   readonly mode: string
-  /** The last prompt, if a new session cannot reach that prompt by entering a mode. Otherwise null. */
+  /** The prompt of the current mode, if a new session cannot restore that mode; null if it can. */
   readonly unreachablePrompt: string | null
   /** The `cd` commands that lead to the shell's directory. */
   readonly cdCommands: readonly string[]

@@ -61,7 +61,7 @@ function defineFunctions(mark: string, restore: string, state: string): string {
  */
 const QUIET = { posix: '2>&-', zsh: '2>&$_czmq' }
 
-/** Returns the command that calls one of the functions for wrapping. */
+/** Returns a command that calls a shell function such as `_czmq_begin`, with errors and traces hidden. */
 export function call(name: string, dialect: Dialect): string {
   // `&& :` keeps a non-zero status from ending a shell that has `set -e`
   return `{ ${name} && :; } 3>&2 ${dialect === 'zsh' ? QUIET.zsh : QUIET.posix}`

@@ -59,7 +59,10 @@ export interface Traits {
 
 const READ_LINE = 'IFS= read -r line && printf %s "$line"'
 const PRINT_STATE = 'pwd; umask; env _='
-/** @param statuses an expression for the statuses of the last pipeline */
+/**
+ * Creates a shell's `buildInternal` function. `statuses` is that shell's expression for the exit statuses of
+ * the last pipeline.
+ */
 const callInternal = (statuses: string) => (command: string) =>
   ` _czmq_run "$?" "${statuses}" '${command}' "\${_-}" && : "\${_-}"`
 const sh: Traits = {

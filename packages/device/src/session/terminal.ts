@@ -58,7 +58,10 @@ export class Terminal implements Listener {
   readonly #decoder = new StringDecoder('utf8')
   #chunkCount = 0
   #waiter: Waiter | null = null
-  /** The number of characters received since the last wait, or null while the screen is in use. */
+  /**
+   * The number of characters received while idle, which is limited to `MAX_IDLE_LENGTH`. Null while
+   * `keepOutput` has suspended the limit, and until the first wait has ended.
+   */
   #idleLength: number | null = null
   /**
    * Set when the session has ended. The `SessionEnded` error is created only on demand, because its stack

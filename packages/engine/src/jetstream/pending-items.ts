@@ -284,7 +284,8 @@ export class PendingItems {
       if (item.isAnnounced && item.stepCount === 0) this.#schedule(item, this.#check)
     if (hasProgressed || oldest === undefined) return
     void this.#watcher.checkRoom()
-    // Schedule the check even if one step is pending: that step may be a poll, which misses a lost task
+    // The item may already have a step scheduled. Add the check anyway, because that step may be a poll, and
+    // polls cannot detect a lost task
     if (oldest.stepCount < 2) this.#schedule(oldest, this.#checkOldest)
   }
 

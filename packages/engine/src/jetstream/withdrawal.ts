@@ -28,7 +28,7 @@ export class Withdrawal {
     this.#batch = batch
   }
 
-  /** Withdraws the tasks that a run has stored for these items, once the server has confirmed them. */
+  /** Waits for the items' pending writes, and then withdraws the tasks that this run has stored. */
   async add(items: readonly WrittenItem[], signal: AbortSignal, onProgress: () => void): Promise<void> {
     await Promise.all(items.map(async ({ lastWrite }) => lastWrite?.then(onProgress)))
     const stored = items.filter(({ ownTask }) => ownTask > 0)

@@ -52,7 +52,10 @@ export interface ClientSocketEvents {
 
 /** One attempt to connect to a daemon, and the connection that results from it. */
 export interface ClientSocket {
-  /** Whether the last messages can be lost if the socket is closed while data arrives. */
+  /**
+   * Whether closing while data is still arriving resets the connection, which can discard the messages that
+   * were sent last.
+   */
   readonly resetsOnClose?: boolean
   /** Begins to connect; throws if that fails at once. */
   begin(): void

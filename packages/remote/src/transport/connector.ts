@@ -90,7 +90,10 @@ export class Connector {
     return this.#isActive
   }
 
-  /** Whether the last messages can be lost if the connection is closed while data arrives. */
+  /**
+   * Whether closing while data is still arriving resets the connection, which can discard the messages that
+   * were sent last.
+   */
   get resetsOnClose(): boolean {
     return this.#connection?.resetsOnClose === true
   }

@@ -43,7 +43,10 @@ const RULE_CONTEXT = [
  */
 const UPPER_CASE_NAME = String.raw`(?=[A-Z\d_-]{0,64}(?:KEY|TOKEN|PASS(?![WPC])|COMMUNITY|CIPHER|CREDENTIAL))(?<=${RULE_CONTEXT})(?<!\b(?:env|environment|setenv|export|define|set|var|variable|option|global|local) )[A-Z\d_-]{4,64}`
 
-/** Matches the names in a command, such as `api-key` in `ip prefix-list api-key seq 5`. */
+/**
+ * Matches the name of a configured object, which could be mistaken for the keyword before a secret. An
+ * example is `api-key` in `ip prefix-list api-key seq 5`.
+ */
 export const NAMES: RegExp = new RegExp(
   String.raw`(?<= )(?!(?:${NEVER_A_NAME}) )(?:(?<=(?:^|\s)(?:${BEFORE_NAME}) )[\w.-]+|${UPPER_CASE_NAME})(?= (?:${AFTER_NAME})(?![^\s;]))(?<!^ {0,64}[!#].{0,400})`,
   'g',

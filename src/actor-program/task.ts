@@ -8,7 +8,10 @@ type Task = (...args: unknown[]) => unknown
 /** Exports whose names clash with globals. A task function sees them only as properties of `czmq`. */
 const GLOBAL_NAMES = ['Proxy', 'Request']
 
-/** Exports whose names are also common names of variables. */
+/**
+ * Exports of czmq whose names are also common variable names. A task that uses such a name without declaring
+ * it gets a warning, because its author may have meant a variable outside the task.
+ */
 const COMMON_VARIABLE_NAMES = [
   'capability',
   'context',

@@ -18,8 +18,8 @@ const TIMER_TOLERANCE_MS = 5
 /** The delay before the user is told that the command is waiting. */
 const WAIT_NOTICE_DELAY_MS = 5000
 /**
- * The longest finite linger, about 25 days. It is used instead of -1, because with -1 and a system's libzmq,
- * process exit stops waiting for an inactive peer.
+ * The longest finite linger, about 25 days. It replaces an infinite linger (-1). With -1 and a system's
+ * libzmq, the exiting process would give up on a peer that has stopped reading.
  */
 const MAX_LINGER_MS = 2 ** 31 - 1
 /** The linger after an error, if the configured linger is infinite. */
@@ -42,7 +42,8 @@ export async function flushAndClose(opened: OpenedSocket): Promise<void> {
 
 /**
  * Closes a socket after an error, and tries to deliver the earlier messages, unless a signal has stopped the
- * command. Resolves to the error that ends the command, which says how many messages may be lost, if any.
+ * command. Resolves to the error that the caller must throw: either `error`, or a new error that states how
+ * many messages may have been lost.
  */
 export async function closeAfterError(opened: OpenedSocket, error: unknown): Promise<unknown> {
   const { socket, sent, linger } = opened

@@ -60,7 +60,8 @@ export async function sendAndReceive(
     await awaitPeers(opened, options)
     const sentTally = new ProgressCounter()
     let isInputSent = false
-    // The timeout of the receiving side covers both directions, unless nothing is to be received
+    // `--timeout` normally applies only to receiving, because a receive timeout also ends the sending. With
+    // `--count 0` nothing is received, so apply the timeout to sending
     const timeout = options.count === 0 ? options.timeout : undefined
     const sent = sendAll(opened, readMessages(options, routed), { rate, timeout }, sentTally).then(() => {
       isInputSent = true

@@ -6,7 +6,10 @@ import { checkSignals } from './ending.ts'
 import { type Format, type FormatOptions, selectFormat } from './formats.ts'
 import { Failure } from './problems.ts'
 
-/** How long a signal may take to reach JavaScript if the system has delivered it to another thread. */
+/**
+ * How long to wait for a signal after the input has ended. A signal reaches JavaScript late if the operating
+ * system has delivered it to another thread.
+ */
 const SIGNAL_DELAY_MS = 100
 const LF = 0x0a
 

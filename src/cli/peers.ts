@@ -99,7 +99,10 @@ export class Peers {
     return this.#isRefused
   }
 
-  /** Whether libzmq has dropped the queue of an endpoint, after messages were sent. */
+  /**
+   * Whether sent messages may have been lost, because libzmq dropped an endpoint's queue after a failed
+   * handshake.
+   */
   get hasLostQueue(): boolean {
     return this.#hasLostQueue
   }

@@ -2,7 +2,8 @@ import { parseTime } from './parsing.ts'
 import { Failure } from './problems.ts'
 
 /**
- * A hint that states the timeout in ms if `--timeout` has no unit, because the user may have meant seconds.
+ * A suffix for timeout errors that states the timeout in milliseconds. It is set only if `--timeout` was
+ * given without a unit, because the user may have meant seconds.
  */
 let unitHint = ''
 

@@ -1,9 +1,9 @@
 // Code that is ported from C may pass arguments that the JavaScript function does not take, such as the size
 // in `zframe.new(data, size)`. These checks accept such an extra argument if it would not change the result.
-// For any other extra argument, they throw a TypeError if the result would certainly be wrong. If that is
-// uncertain, they only warn, because the function may be used as a callback whose caller passes further
-// arguments. Both messages show the correct call. Functions that run for every message test `extra.length`
-// before they call a check, so that V8 need not create the array.
+// They throw a TypeError if ignoring the argument would certainly give a wrong result. In doubtful cases they
+// only warn, because the function may be used as a callback whose caller passes further arguments. Both
+// messages show the correct call. Functions that run for every message test `extra.length` before they call a
+// check, so that V8 need not create the array.
 
 import { types } from 'node:util'
 import { sizeOf } from './arguments.ts'

@@ -106,7 +106,8 @@ function checkSecurity({ handle, socket }: AttachTarget, action: 'bind' | 'conne
 
 function warnOfOptions(target: AttachTarget, address: string): void {
   warn(target, takeHeartbeatWarning(target.socket, address))
-  // An asynchronous socket gets the multipart warning only at its first receive, because it may never receive
+  // For an asynchronous socket, the warning that `conflate` damages incoming multipart messages is postponed
+  // until the first receive, because the program may use the socket only for sending
   warn(target, takeConflateWarning(target.socket, !target.isAsync))
 }
 

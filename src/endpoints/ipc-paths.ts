@@ -24,7 +24,7 @@ const warnedAddresses = new Set<string>()
 export function checkIpcPath(socket: Pointer | null, address: string): Error | null {
   const path = /^ipc:\/\/([^*@].*)$/s.exec(address)?.[1]
   if (path === undefined || platform.isWindows) return null
-  // libzmq leaves the path alone if it is given a listening descriptor
+  // With ZMQ_USE_FD, libzmq listens on an existing descriptor and deletes no file, so no check is needed
   if (socket && (readInteger(socket, socketOptions.use_fd.number) ?? -1) !== -1) return null
   const file = findFile(path)
   if (file?.isFile() && file.size > 0) throw nonEmptyFileError(address)

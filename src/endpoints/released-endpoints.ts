@@ -18,8 +18,8 @@ interface ReleasedEndpoint {
 }
 
 /**
- * The most recently released endpoints, oldest first. The key is the result of `resourceOf`, or else the
- * endpoint.
+ * The most recently released endpoints, oldest first. The key is the port or the abstract IPC name, or the
+ * whole endpoint if it has neither.
  */
 const releasedEndpoints = new Map<string, ReleasedEndpoint>()
 

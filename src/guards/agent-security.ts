@@ -19,7 +19,8 @@ export function checkCurveKey(name: string, value: unknown): string {
 
 /**
  * Warns if one of the program's security settings does not apply to a new endpoint of a proxy or a gossip
- * node. The `options` object also serves as the socket's identity.
+ * node. Always pass the same `options` object for a socket, because the socket's endpoints are recorded under
+ * that object.
  */
 export function checkAgentSecurity(
   handle: AnyHandle,

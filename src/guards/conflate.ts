@@ -16,7 +16,8 @@ const givenWarnings = new Set<string>()
  * most once per thread. The program must be warned in advance, because libzmq does not report that it has
  * dropped a frame.
  *
- * @param mayReceive Whether the socket may receive before the next check.
+ * @param mayReceive - Pass false to omit the warning about incoming multipart messages. The caller must then
+ *   check again before the socket's first receive.
  */
 export function takeConflateWarning(socket: Pointer, mayReceive: boolean): Error | null {
   if (readInteger(socket, zmq.CONFLATE) !== 1) return null

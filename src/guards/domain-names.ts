@@ -1,6 +1,6 @@
 import type { Pointer } from '../raw/types.ts'
 
-/** Reads and writes the name under which the program sees a socket's private ZAP domain. */
+/** Reads and writes the `zapDomain` that the program sees on a socket that `curveServer` has set up. */
 export interface DomainName {
   read(): string
   write(name: string): void

@@ -24,7 +24,7 @@ type SocketKey = Pointer | object
 export interface AttachedSocket {
   readonly context: Pointer
   readonly endpoints: Map<string, SecuredEndpoint>
-  /** The options that the socket has now. */
+  /** The socket's current security options. Its endpoints may have been created with different options. */
   security: Security
   hasWarned: boolean
 }

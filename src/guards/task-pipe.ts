@@ -51,8 +51,8 @@ export class TaskPipe implements ActorPipe {
       const deadline = toDeadline(flags & DONTWAIT ? 0 : timeoutOf(socket, RCVTIMEO))
       if (!this.#wait(socket, POLLIN, deadline)) return handleFailedReceive('zmq_msg_recv')
     }
-    // The task sets its failure flag before it signals. If the flag is clear, the message is not the failure
-    // signal
+    // The task sets its failure flag before it sends the failure signal. So if the flag is clear, the next
+    // message is an ordinary message, and the caller can receive it directly from the socket
     if (!this.#thread.hasFailed) return undefined
     const signal = Buffer.from(signalFrame(FAILURE_STATUS))
     const data = receiveBytes(socket, DONTWAIT)

@@ -19,8 +19,9 @@ export interface Outgoing {
 }
 
 /**
- * The connection to an actor, used if a plain socket would not behave like the pipe of CZMQ's actor. Every
- * namespace function that sends or receives first checks for such a pipe (`actorPipeOf`).
+ * Intercepts the sends and receives on an actor's handle, to emulate the pipe of a CZMQ actor when a plain
+ * socket would behave differently. Functions such as `zstr.send` and `zmsg.recv` look for this object with
+ * `actorPipeOf` before they use the socket.
  */
 export interface ActorPipe {
   send(outgoing: Outgoing): void

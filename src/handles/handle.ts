@@ -40,8 +40,8 @@ export class Handle<Name extends string = string> {
   /** Keeps the owner from being garbage-collected before this object. */
   readonly #owner: AnyHandle | null
   /**
-   * Stored here and not in `#state`, because the pipe refers to this handle, and a reference from the state
-   * would prevent the handle's garbage collection.
+   * The actor's pipe, if this handle is an actor. It is stored here and not in `#state`, because the pipe
+   * refers to this handle, and a reference from the state would prevent the handle's garbage collection.
    */
   #actorPipe: ActorPipe | null = null
 
@@ -264,7 +264,7 @@ export function actorPipeOf(value: unknown): ActorPipe | null {
   return readActorPipe(value)
 }
 
-/** Makes the namespaces send to and receive from a handle through `pipe`. Returns the handle. */
+/** Routes a handle's sends and receives, such as `zstr.send`, through `pipe`. Returns the handle. */
 export function withActorPipe<Self extends AnyHandle>(handle: Self, pipe: ActorPipe | null): Self {
   writeActorPipe(handle, pipe)
   return handle
@@ -377,8 +377,8 @@ export function onUse(handle: AnyHandle, callback: (() => void) | null): void {
 }
 
 /**
- * Calls the callback that {@link onUse} has set. Code that uses a cached pointer to the object must call
- * this.
+ * Reports a use of the object to the callback set by {@link onUse}. Call this function when you access the
+ * object through a cached pointer, because the handle cannot detect such an access.
  */
 export function markUsed(handle: AnyHandle): void {
   stateOf(handle)?.onUse?.()

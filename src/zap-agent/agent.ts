@@ -61,7 +61,7 @@ export class Agent {
    * context. It is null if there is no such handler.
    */
   #timeout: number | null = null
-  /** The names of the servers whose missing keys have been reported. */
+  /** The `zapDomain` names for which `NO_KEYS_WARNING` has already been emitted. */
   readonly #reportedNames = new Set<string>()
   #maxPending = DEFAULT_MAX_PENDING
   #rateLimit = new RateLimit(Number.POSITIVE_INFINITY)
@@ -211,7 +211,10 @@ export class Agent {
     this.#warn(NO_KEYS_WARNING)
   }
 
-  /** Returns a copy of a request, with the program's name for its domain. */
+  /**
+   * Returns a copy of a request in which a private domain is replaced by the `zapDomain` that the program
+   * sees.
+   */
   #withName(request: ZapRequest): ZapRequest {
     return { ...request, domain: this.#policy.curve.nameOf(request.domain) }
   }

@@ -10,7 +10,8 @@ export interface CurveServer<Keys, Handler> {
   /** The socket's `zapDomain`, as the program sees it. Other sockets may have the same name. */
   name: string
   /**
-   * The allowed clients; null if they were set on an earlier authenticator, and not yet on the current one.
+   * The keys of the allowed clients. Reset to null when a new authenticator replaces the previous
+   * authenticator.
    */
   keys: Keys | null
   /** Whether `keys` comes from a later `setKeys` call for `name`, instead of from `curveServer`. */
@@ -44,7 +45,7 @@ export class CurveSettings<Keys, Handler> {
   /** The private domains of closed servers. libzmq may still finish their handshakes. */
   readonly #retired = new Set<string>()
 
-  /** @param noKeys - The keys that allow no client. */
+  /** Creates empty settings. `noKeys` is the value of type `Keys` that allows no client. */
   constructor(noKeys: Keys) {
     this.#noKeys = noKeys
   }
@@ -64,7 +65,7 @@ export class CurveSettings<Keys, Handler> {
     return this.list().filter((each) => each.isOpen && each.name === name)
   }
 
-  /** Returns the program's name for a socket's domain. */
+  /** Converts a socket's domain in libzmq to the `zapDomain` that the program sees. */
   nameOf(domain: string): string {
     return this.#servers.get(domain)?.name ?? nameInDomain(domain)
   }
@@ -112,7 +113,7 @@ export class CurveSettings<Keys, Handler> {
     for (const each of this.#servers.values()) Object.assign(each, { keys: null, followsName: false })
   }
 
-  /** Whether a domain has a setting of its own. */
+  /** Whether keys were set for exactly this domain. The keys for all domains are not used as a fallback. */
   hasKeys(name: string): boolean {
     return this.#keys.getOwn(name) !== null
   }

@@ -14,7 +14,10 @@ const PRIVATE_PREFIX = 'czmq.private.'
 const NAME_END = `\0${PRIVATE_PREFIX}`
 const MAX_DOMAIN_BYTES = 255
 
-/** Returns a unique, unguessable ZAP domain for one socket. A name that is too long to fit is left out. */
+/**
+ * Returns a unique, unguessable ZAP domain for one socket. The domain begins with `name`, unless `name` is
+ * null or the result would exceed `MAX_DOMAIN_BYTES`.
+ */
 export function newPrivateDomain(name: string | null): string {
   const unnamed = PRIVATE_PREFIX + randomUUID()
   const named = `${name}\0${unnamed}`

@@ -37,8 +37,9 @@ function keepAlive(self: Zauth, context: Zctx): void {
 /**
  * Keeps an authenticator alive until it is destroyed.
  *
- * @param cleanups - The functions that run before the ZeroMQ context is terminated. The authenticator is
- * destroyed there, because termination would otherwise wait for its socket.
+ * @param cleanups - The functions that run before the ZeroMQ context is terminated. A function that destroys
+ *   the authenticator is added to them, because termination would otherwise wait for the authenticator's
+ *   socket.
  */
 function keepUntilDestroyed(self: Zauth, cleanups: Set<() => void> | undefined): void {
   const destroy = (): void => self.destroy()

@@ -37,8 +37,8 @@ export type { Loader } from './source.ts'
  * C: `zcertstore_new`
  * @param location - A directory of certificates, including subdirectories. It is checked on each access, so
  *   it may change and need not exist yet. Hidden files and invalid certificates are ignored. If two files
- *   have the same key, the first by name is used. A relative path is resolved at once. `null` creates an
- *   empty store in memory.
+ *   have the same key, the first by name is used. A relative path is resolved when the store is created.
+ *   `null` creates an empty store in memory.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
  */
 function create(location: string | null): Zcertstore

@@ -63,9 +63,10 @@ interface MonitorState {
   ended: boolean
   verbose: boolean
   /**
-   * Tracks an event that is being received as three strings: name, value and endpoint. It holds the value
-   * after the name was received, is null after the value was received, and is undefined between events. The
-   * endpoint stays in the socket until it is received, so that polling and `rcvmore` work.
+   * The progress through an event that the program receives as three frames: name, value and endpoint. This
+   * field is the event's value if the value frame is next, null if the endpoint frame is next, and undefined
+   * between events. The endpoint frame stays in the socket until it is received, so that polling and
+   * `rcvmore` work.
    */
   unreadValue?: string | null | undefined
 }

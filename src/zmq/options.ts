@@ -65,8 +65,8 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
  * the option's own function, such as `zsocket.setLinger`, which validates the value.
  *
  * C: `zmq_setsockopt`
- * @param option - `zmq.LINGER`, … `USE_FD`, `SOCKS_PROXY` and `CONNECT_ROUTING_ID` are refused, because a bad
- *   value aborts the process later.
+ * @param option - An option constant, such as `zmq.LINGER`. The options `USE_FD`, `SOCKS_PROXY` and
+ *   `CONNECT_ROUTING_ID` are refused, because a bad value aborts the process later.
  * @param value - Copied. An option that is not a number also takes a string, as UTF-8.
  * @throws {@link CzmqError} `EINVAL` for an invalid option or value; `ERR_CZMQ_SOCKET_TYPE` if the option
  *   does not apply to this socket type; `EBUSY` for a high-water mark once the socket is bound or connected,

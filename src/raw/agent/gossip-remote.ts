@@ -7,8 +7,8 @@ import { currentVersion, type GossipStore, nameOf, ORIGIN, type Pair, type Tuple
 import type { UnversionedValues } from './gossip-unversioned.ts'
 
 /**
- * The pause before libzmq reconnects. The socket is not writable meanwhile, so a node that checks at shorter
- * intervals notices every reconnection.
+ * The delay before libzmq reconnects. The socket is not writable during the delay, so a node can detect every
+ * reconnection by checking writability more often than this.
  */
 export const RECONNECT_INTERVAL_MS = 250
 /** The interval between pings. CZMQ's server forgets a client that has sent nothing for a second. */
@@ -22,7 +22,7 @@ const MAX_PONG_GAP_MS = 900
 const MAX_BACKLOG = 10_000
 const NOTHING_CONFIRMED = -1
 
-/** What a connection needs from its node. */
+/** The state and functions of a gossip node that its `GossipRemote` connections use. */
 export interface RemoteHost {
   readonly store: GossipStore
   readonly unversioned: UnversionedValues
@@ -43,7 +43,10 @@ export class GossipRemote {
   #socket: Pointer
   #state: 'connecting' | 'listing' | 'synchronised' | 'lost' = 'connecting'
   #hasVersions = false
-  /** The values at the time of `connect`, and later changes; null once they have been sent to the server. */
+  /**
+   * The values to send after the first connection: those that the node had when `connect` was called,
+   * followed by later changes. Null once they have been sent.
+   */
   #backlog: Tuple[] | null
   /**
    * For each key whose value the server already has, the sequence number of that value in the local store.
@@ -185,8 +188,9 @@ export class GossipRemote {
     let isLate = performance.now() - this.#pongedAt > MAX_PONG_GAP_MS
     this.#pongedAt = performance.now()
     if (this.#state === 'listing') {
-      // If the server's list is late twice in a row, the list is long or the link is slow. Accept it the
-      // second time, because the node would otherwise reconnect forever
+      // A late PONG normally causes a reconnection. But if the PONG that ends the server's list is late on
+      // two consecutive connections, the list is long or the link is slow. Ignore the second delay, or the
+      // node would reconnect forever
       isLate &&= !this.#wasListLate
       this.#wasListLate = isLate
       this.#synchronise(hasVersions)

@@ -26,7 +26,10 @@ export class GossipServer {
   readonly #unversioned: UnversionedValues
   readonly #clients = new Map<string, Client>()
 
-  /** @param socket - A ROUTER with `ZMQ_ROUTER_MANDATORY`, so that sending to a disconnected peer fails. */
+  /**
+   * Creates the server. `socket` must be a ROUTER with `ZMQ_ROUTER_MANDATORY`, so that sending to a
+   * disconnected peer fails.
+   */
   constructor(socket: Pointer, store: GossipStore, unversioned: UnversionedValues) {
     this.socket = socket
     this.#store = store

@@ -87,8 +87,12 @@ export class GossipStore {
   }
 
   /**
-   * Stores a value if its version is greater than the current one. However, an unversioned peer can resend an old
-   * value when it connects. If this node has replaced that value, this node republishes the current one.
+   * Stores a received value if its version is greater than the stored version. If the versions are equal, the
+   * value with the greater bytes is kept.
+   *
+   * There is one exception. An unversioned peer can resend an old value when it connects, which gives that
+   * value a new version. If this node has itself replaced that value, it republishes its current value
+   * instead.
    */
   merge(pair: Pair, version: number, source: object): void {
     const current = this.get(pair.key)

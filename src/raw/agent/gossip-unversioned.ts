@@ -1,13 +1,16 @@
 import { type GossipStore, nameOf, ORIGIN, type Origin, type Pair, type Tuple } from './gossip-store.ts'
 
 /**
- * A value that arrives within this time after it was replaced is suspect: a peer may have echoed it, or it
- * may have travelled around a cycle of nodes.
+ * If a key's old value arrives again within this time after being replaced, it may not be a real change: a
+ * peer may have echoed the value, or the value may have travelled around a cycle of nodes.
  */
 const ECHO_TIME_MS = 5000
 /** How long a possible echo is held, in case the peer sends a later value. */
 const HOLD_TIME_MS = 1000
-/** A key is flipping if it changes back to recent values this often within `ECHO_TIME_MS`. */
+/**
+ * If a key changes back to a recent value this many times within `ECHO_TIME_MS`, the key counts as
+ * "flipping". The node then warns, and delays such changes.
+ */
 const MAX_FLIPS = 50
 
 /**
@@ -67,8 +70,8 @@ export class UnversionedValues {
       for (const [name, { pair, origin, current, until }] of values) {
         if (performance.now() < until) break
         values.delete(name)
-        // The peer may have adopted this node's value meanwhile. The peer is not recorded as the source, so
-        // that the held value is sent to it, too
+        // Pass `this` instead of the peer as the source, so that the held value is also sent back to the
+        // peer. The peer may have adopted this node's value in the meantime
         if (this.#store.get(pair.key)?.value.equals(current.value)) this.#store.adopt(pair, origin, this)
       }
       if (values.size === 0) this.#held.delete(peer)

@@ -23,8 +23,8 @@ function destroyFrame(frame: HeldFrame): void {
 }
 
 /**
- * The message that a proxy is forwarding. It is received whole before its first frame is sent, because
- * sending may have to wait, and libzmq must not wait in the middle of a message.
+ * The message that a proxy is forwarding. All its frames are received before the first frame is sent, so that
+ * the source socket is never left with a partly read message while the destination is full.
  */
 export class HeldMessage {
   readonly #frames: HeldFrame[] = [newFrame()]

@@ -14,8 +14,9 @@ let getsockopt: Callable | undefined
 let disconnect: Callable | undefined
 
 /**
- * Binds both functions together, so that neither is first bound during cleanup. koffi aborts the process if
- * it binds a function while its worker is being terminated.
+ * Creates the koffi bindings of `zmq_getsockopt` and `zmq_disconnect` together, so that neither binding has
+ * to be created during a worker's cleanup. koffi aborts the process if it binds a function while its worker
+ * is being terminated.
  */
 function bindFunctions(): { getsockopt: Callable; disconnect: Callable } {
   const { handle } = library()

@@ -157,8 +157,8 @@ export interface Addon {
    */
   noteClosed: (endpoint: string, linger: number, type: number) => void
   /**
-   * Makes the process print `line` and exit with 1 if the addon gives up on the connection of a closed socket
-   * that has undelivered messages. Not available on Windows.
+   * Makes the process print `line` and exit with code 1 if the addon stops waiting for a closed socket's
+   * messages to be delivered. Not available on Windows.
    */
   failOnLoss?: (line: string) => void
   /** Writes a message to stderr when this worker ends. The caller chooses the id. */

@@ -4,7 +4,10 @@ import type { LoadFailure } from './library-problems.ts'
 import { findDependency, findInNodeModules, packageFolder } from './packages.ts'
 import { packageName, platformPackageFile } from './platform-package.ts'
 
-/** Warns if the system's library was loaded although the program may expect the native package. */
+/**
+ * Warns once if the system's library was loaded because the native package is broken, or because a bundle
+ * cannot find that package.
+ */
 export function warnOfFallback(path: string, failures: readonly LoadFailure[]): void {
   const cause = describeCause(failures)
   if (cause === null || !claimWarning('czmq:library-fallback')) return
@@ -26,7 +29,10 @@ export function warnOfMismatch(path: string): void {
   )
 }
 
-/** Returns true only on the first call with a key. Worker threads inherit the keys that were used. */
+/**
+ * Marks the warning `key` as emitted, and returns false if it was already marked. Worker threads that start
+ * later inherit the marks, and so do not repeat the warning.
+ */
 function claimWarning(key: string): boolean {
   if (getEnvironmentData(key)) return false
   setEnvironmentData(key, true)

@@ -79,12 +79,12 @@ function mustInferLinger(): boolean {
 }
 
 /**
- * Replaces an explicit linger of -1 with the longest finite linger. Call it before closing a socket whose
- * linger the program has set. The addon receives only the number from libzmq, and treats -1 as the default,
- * with which process exit stops waiting for an inactive peer.
+ * Replaces a linger of -1 with the longest finite linger. Call it before closing a socket whose linger the
+ * program has set. The addon cannot distinguish an explicit -1 from the default of -1, and with the default,
+ * an exiting process waits only a limited time for an inactive peer.
  *
- * With a system's libzmq, -1 keeps the limit, for compatibility: without the limit, a parent that reads only
- * after its child has exited would deadlock.
+ * With a system's libzmq, this function does nothing, for compatibility: an unlimited wait would deadlock a
+ * parent process that reads only after its child has exited.
  */
 export function markLingerAsChosen(socket: Pointer): void {
   if (!attachments.has(socket) || !library().has('zmq_set_linger_handler')) return

@@ -3,8 +3,8 @@
 import { parentPort, type Worker } from 'node:worker_threads'
 
 /**
- * A posted warning. The key distinguishes it from the messages that Node posts on the same port in watch
- * mode.
+ * The message with which a worker posts a warning. The property name `czmqWarning` distinguishes it from the
+ * messages that Node posts on the same port in watch mode.
  */
 interface WarningMessage {
   readonly czmqWarning?: string

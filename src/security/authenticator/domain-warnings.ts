@@ -47,7 +47,7 @@ function warn(member: Member, cause: string): void {
 }
 
 /**
- * Warns if a restriction of the domain `name` does not apply to a member.
+ * Warns if the server `member` accepts clients that other settings for its domain `name` would reject.
  *
  * @param setting - The authenticator's setting for the domain, or else for all domains.
  * @param servers - The settings of the open `curveServer` sockets in the domain.
@@ -73,7 +73,10 @@ export function checkMember(
     )
 }
 
-/** Warns if a member accepts more clients now that a `curveServer` socket has left the domain `name`. */
+/**
+ * Warns if the server `member` accepts more clients than before, because the `curveServer` socket whose
+ * settings it shared was closed or has left the domain `name`.
+ */
 export function checkRemainingMember(member: Member, name: string, before: Admission): void {
   if (member.joined === 'byOptions' && isMorePermissive(member, before))
     warn(
@@ -83,8 +86,8 @@ export function checkRemainingMember(member: Member, name: string, before: Admis
 }
 
 /**
- * Warns if members have different settings, ignoring members that have already caused a warning. Returns
- * whether it warned.
+ * Warns if the servers in the domain `name` have different keys or handlers. Servers that have no keys, or
+ * have already caused a warning, are ignored. Returns whether a warning was emitted.
  */
 export function warnOfConflict(name: string, members: readonly Member[]): boolean {
   const compared = members.filter(({ keys, socket }) => keys !== null && !socket.hasWarned)

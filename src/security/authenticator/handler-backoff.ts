@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { monotonicTime } from '../../common/timers.ts'
 import type { ZapRequest } from '../../zap/request.ts'
 
-/** The number of failures in a row that cause no pause. */
+/** How many times in a row the handlers may fail for a client before calls for that client are paused. */
 const FAILURES_WITHOUT_PAUSE = 2
 const FIRST_PAUSE_MS = 200
 const MAX_PAUSE_MS = 5000
@@ -24,7 +24,9 @@ interface Failures {
 export class HandlerBackoff {
   readonly #clients = new Map<string, Failures>()
 
-  /** Returns the last failure, if the handlers must not be called for this client yet. */
+  /**
+   * If handler calls for this client are paused, returns the failure that caused the pause; otherwise null.
+   */
   findPause(request: ZapRequest): { readonly error: unknown } | null {
     const failures = this.#clients.size > 0 ? this.#clients.get(identifyClient(request)) : undefined
     return failures && monotonicTime() < failures.pauseEnd ? failures : null

@@ -213,8 +213,8 @@ export class Authenticator {
    * up to the timeout. `null` removes the handler.
    *
    * There is one such handler for **all** sockets of the context, so replacing it causes a warning if several
-   * servers are open. The option `handler` of `curveServer` decides for one server, and is called if this
-   * handler accepts the client.
+   * servers are open. The option `handler` of `curveServer` decides for one server, and is called only after
+   * the shared handler has accepted the client.
    *
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError}
    *   `ERR_CZMQ_DESTROYED`.

@@ -114,7 +114,10 @@ export class ServerDomains {
       .map(({ domain }) => domain)
   }
 
-  /** Adds a server, and returns its private domain. `name` is the program's name for the domain, or null. */
+  /**
+   * Adds a server, and returns its private domain. `name` is the `zapDomain` that the program has set, or
+   * null.
+   */
   add(name: string | null, { source, handler }: ServerSettings): string {
     const domain = newPrivateDomain(name)
     const server: Server = {
@@ -130,7 +133,7 @@ export class ServerDomains {
     return domain
   }
 
-  /** Returns the program's name for a server's domain. */
+  /** Returns the `zapDomain` that the program sees for the server whose private domain is `domain`. */
   nameOf(domain: string): string {
     return this.#settings.nameOf(domain)
   }
@@ -145,9 +148,9 @@ export class ServerDomains {
   }
 
   /**
-   * Removes the settings of a server, when its socket is closed. If the socket connects and lingers, the
-   * settings stay in force for that socket alone, because it still authenticates peers while it delivers its
-   * queued messages. Only the latest `MAX_LINGERING_SERVERS` such servers are kept.
+   * Removes the settings of a server, when its socket is closed. If the socket has outgoing connections and
+   * lingers, the settings stay in force for that socket alone, because it still authenticates peers while it
+   * delivers its queued messages. Only the latest `MAX_LINGERING_SERVERS` such servers are kept.
    */
   release(domain: string, linger: number | null): void {
     const server = this.#settings.serverOf(domain)
@@ -190,7 +193,10 @@ export class ServerDomains {
       )
   }
 
-  /** Warns if the open CURVE servers in the domain `name` lack a restriction, or have different settings. */
+  /**
+   * Warns if an open CURVE server in the domain `name` accepts clients that the domain's other settings would
+   * reject, or if the domain's servers have different settings.
+   */
   #checkName(name: string): void {
     const members = this.#listMembers(name)
     const servers = this.#settings.listOpen(name).map(({ domain }) => this.#admissionOf(domain))

@@ -59,8 +59,8 @@ export class CertificateStore implements AsyncIterable<Certificate> {
    *
    * @param directory - The directory of the certificates, including subdirectories. It need not exist yet,
    *   and may change at any time. Hidden files and names that end with `_secret` are ignored. If two files
-   *   have the same key, the first by name is used. A relative path is resolved at once. Without a directory,
-   *   the store is in memory and starts empty.
+   *   have the same key, the first by name is used. A relative path is resolved when the store is created.
+   *   Without a directory, the store is in memory and starts empty.
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
    */
   constructor(directory?: string) {

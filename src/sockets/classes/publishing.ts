@@ -196,8 +196,8 @@ export interface XPublisher
   /** The setter also accepts bytes. */
   set welcomeMessage(value: string | Uint8Array | null)
   /**
-   * Whether later frames of a received message can be subscriptions only if its first frame is one;
-   * `false` by default. Takes effect immediately. Draft.
+   * If `true`, a received multipart message is treated as plain data unless its first frame subscribes or
+   * unsubscribes; `false` by default. Takes effect immediately. Draft.
    *
    * C: `ZMQ_ONLY_FIRST_SUBSCRIBE`
    */
@@ -230,8 +230,8 @@ export class XSubscriber extends Socket {
 }
 export interface XSubscriber extends Readable, Writable, TopicsCountOption {
   /**
-   * Whether later frames of a sent message can be subscriptions only if its first frame is one;
-   * `false` by default. Takes effect immediately. Draft.
+   * If `true`, a sent multipart message is treated as plain data unless its first frame subscribes or
+   * unsubscribes; `false` by default. Takes effect immediately. Draft.
    *
    * C: `ZMQ_ONLY_FIRST_SUBSCRIBE`
    */

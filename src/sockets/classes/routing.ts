@@ -52,7 +52,7 @@ export interface RouterConnectOptions {
  * const router = new Router({ mandatory: true })
  * for await (const [id = '', ...frames] of router) {
  *   await router.send([id, ...frames]).catch((error) => {
- *     if (error.code !== 'EHOSTUNREACH') throw error // Otherwise the client has disconnected
+ *     if (error.code !== 'EHOSTUNREACH') throw error // Ignore clients that have disconnected
  *   })
  * }
  * ```

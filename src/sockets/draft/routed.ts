@@ -48,7 +48,7 @@ function encodeLabel(options: ServerRoutingOptions | undefined): Uint8Array {
  * await server.bind('tcp://127.0.0.1:*')
  * for await (const [question, { routingId }] of server) {
  *   await server.send('answer', { routingId }).catch((error) => {
- *     if (error.code !== 'EHOSTUNREACH') throw error // Otherwise the client has disconnected
+ *     if (error.code !== 'EHOSTUNREACH') throw error // Ignore clients that have disconnected
  *   })
  * }
  * ```

@@ -146,7 +146,8 @@ export class Observer implements EventSubscriber {
 
   #beforeSocketCloses(): void {
     const socket = observedSockets.get(this)
-    // Closing depends on the handshake's state, so apply the events that the program has not received yet
+    // Closing may wait for a handshake in progress, so first update the handshake state from the events that
+    // the program has not received yet
     for (const each of this.#receiver.peekAll()) trackHandshake(this.#source, interpretEvent(each))
     // With inproc, libzmq delays the `end` event until the socket's peers are used or its endpoint is bound.
     // Stopping the monitor sends that event at once

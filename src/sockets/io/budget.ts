@@ -3,16 +3,18 @@ import { currentIteration } from './iteration.ts'
 
 /** The number of messages that a socket may send and receive before it yields to timers and other I/O. */
 const SOCKET_BUDGET = 512
-/** The total budget, per event loop iteration, that all throttled sockets of a thread share. */
+/**
+ * The number of messages that is divided among a thread's throttled sockets when their budgets are refilled.
+ */
 const THREAD_BUDGET = 4096
 /**
- * The number of bytes that count as one message. If size did not count, 512 frames of 1 MiB would delay a
- * timer by a second.
+ * A large frame is charged to the budget as one extra message per this many bytes. Without that charge, 512
+ * frames of 1 MiB would delay a timer by a second.
  */
 export const BYTES_PER_BUDGET_UNIT = 8192
-/** A socket also yields after it has run for this long within one event loop iteration. */
+/** How long a socket may run in one event loop iteration before it yields, even if it has budget left. */
 export const TIME_SLICE_MS = 5
-/** While messages follow each other quickly, the maximum number of messages between two clock readings. */
+/** The maximum number of messages between two readings of the clock that enforces `TIME_SLICE_MS`. */
 const MAX_CLOCK_STRIDE = 16
 /** If two clock readings are further apart than this, the clock is read for every message. */
 const SLOW_STRIDE_MS = 1

@@ -17,7 +17,7 @@ import { isThreadSafe, labelledBackend, labelOf } from './draft-types.ts'
 import { EventReader } from './event-reader.ts'
 import { closedError } from './waiting.ts'
 
-/** The delay before waiting calls are retried, if libzmq has no event that signals when they can continue. */
+/** The polling interval for waiting calls that no libzmq event would resume. */
 const RETRY_DELAY_MS = 100
 
 /** Calls that wait for a socket: the pending sends, the pending receives, or a poll. */
@@ -29,7 +29,7 @@ export interface WaitQueue {
    * continue.
    */
   readonly awaitedEvents: number
-  /** Completes waiting calls, until libzmq refuses one or the budget is used up. */
+  /** Completes waiting calls, until the next call would block or the socket's budget is used up. */
   serve: () => void
   /** Settles the waiting calls, because the socket is closed. */
   end: () => void
@@ -84,7 +84,7 @@ export class Core {
   readonly eventReader: EventReader
   /** The index of the queue that is served first. It rotates, so that no queue always gets the whole budget. */
   #firstQueue = 0
-  /** The queue that used the C socket last; null if the last user was not a queue. */
+  /** The queue that used the C socket last; null if code outside the queues has used the socket since. */
   #lastUser: WaitQueue | null = null
   #mustServeAgain = false
   #isRetryScheduled = false
@@ -292,11 +292,12 @@ export class Core {
   }
 
   /**
-   * Retries all waiting calls. Call it after any operation that may have processed commands.
+   * Retries all waiting calls. Call it after any operation in which libzmq may have processed the socket's
+   * internal commands.
    *
-   * Such an operation can consume the descriptor's notification. So this method goes back to waiting for the
-   * descriptor only if libzmq has reported, since the last use of the socket, that no waiting call can
-   * continue.
+   * The socket's file descriptor (`ZMQ_FD`) is edge-triggered, and such an operation can consume its
+   * notification. So this method keeps retrying until libzmq reports that no waiting call can continue, or
+   * the budget is used up.
    */
   servePending(): void {
     this.useCount++
@@ -330,10 +331,11 @@ export class Core {
   }
 
   /**
-   * Whether it is safe to wait for the descriptor, because no waiting call can continue. If only one queue is
-   * waiting and that queue used the socket last, libzmq has just refused its call, so waiting is safe. In all
-   * other cases the events are read again, because the last use may have consumed a notification that the
-   * descriptor does not repeat.
+   * Returns true if no waiting call can continue, so that it is safe to wait for the file descriptor.
+   *
+   * If only one queue is waiting and that queue used the socket last, its call has just failed to complete,
+   * so no further check is needed. In other cases `ZMQ_EVENTS` is read again, because the last use of the
+   * socket may have consumed the descriptor's notification.
    */
   #maySleep(waitingQueues: number): boolean {
     if (this.#mustServeAgain) return false
@@ -405,8 +407,8 @@ export class Core {
   }
 
   /**
-   * Resumes the waiting calls after the budget has been refilled. They are served later, so that the callers
-   * of `waitForBudget` run first.
+   * Resumes the waiting calls after the budget has been refilled. The calls are retried in a microtask, so
+   * that the callers of `waitForBudget` run first.
    */
   readonly #resume = (): void => {
     this.#firstQueue = (this.#firstQueue + 1) % this.#queues.length

@@ -7,10 +7,10 @@ import type { ReadAhead } from './read-ahead.ts'
 
 const { Subscriber, XSubscriber, Router, Reply, Stream, Dish, Server, Peer, Pair, Channel } = SocketType
 
-/** The types for which `ZMQ_EVENTS` takes the first frame of the next message out of its queue. */
+/** The socket types for which reading `ZMQ_EVENTS` makes libzmq prefetch the next message's first frame. */
 const PEEKING_TYPES: readonly number[] = [Subscriber, XSubscriber, Router, Reply, Stream, Dish]
 
-/** The types whose sends wait for one particular peer. */
+/** The socket types that send each message to one particular peer, and wait if that peer's queue is full. */
 const PEER_BOUND_TYPES: readonly number[] = [Router, Stream, Server, Peer, Pair, Channel]
 
 /** The members of a receiver that {@link EventReader} uses. */
@@ -35,13 +35,20 @@ export class EventReader {
   readonly #pointer: Pointer
   readonly #type: number
   readonly #peeks: boolean
-  /** Set by the socket's receiver. */
+  /**
+   * Holds the messages that were read ahead. It is null until the socket's receiver registers itself here.
+   */
   store: MessageStore | null = null
   /** Whether libzmq has prefetched the first frame of a message. Code that receives must reset this flag. */
   hasPeeked = false
-  /** Whether processing commands in the middle of a message can damage that message. */
+  /**
+   * Whether libzmq may corrupt a partly read message when it processes the socket's commands. Set by
+   * `expectRemovedConnections`.
+   */
   mayBreakMessages = false
-  /** Whether the socket may be listening, and so may have to accept a restarted peer under its old id. */
+  /**
+   * Whether the socket may have been bound. If so, a restarted peer may connect with its previous routing id.
+   */
   mayListen = false
   /** Whether a new connection takes over the routing id of an old one. */
   hasHandover = false
@@ -57,12 +64,15 @@ export class EventReader {
     return this.#type === Reply && this.store?.hasMessage === true
   }
 
-  /** Returns `zmq.POLLIN` and `zmq.POLLOUT`. A message that was read ahead also sets `POLLIN`. */
+  /**
+   * Returns the socket's events as a bit mask of `POLLIN` and `POLLOUT`. `POLLIN` is also set if a message
+   * that was read ahead is still stored.
+   */
   read(): number {
     if (!this.store?.hasMessage) return this.#readFromLibzmq()
     if (!this.#peeks || !this.mayBreakMessages) return this.#readFromLibzmq() | POLLIN
-    // Do not read ZMQ_EVENTS, which would prefetch another message. POLLOUT is assumed; if a mandatory Router
-    // is full, its next send detects that
+    // Do not read ZMQ_EVENTS, which would prefetch another message. Assume instead that a socket that can
+    // send is writable. If that is wrong, as for a full Router with `mandatory`, the next send finds out
     processCommands(this.#pointer)
     return this.#type === Subscriber || this.#type === Dish || this.#type === Reply
       ? POLLIN
@@ -81,9 +91,9 @@ export class EventReader {
    * Processes the commands of a socket on which no call waits. Returns false if the context was terminated.
    *
    * libzmq releases the connections of disconnected peers only when `ZMQ_EVENTS` is read or a message is
-   * received. For {@link PEEKING_TYPES}, reading the events prefetches a frame, so it is avoided. The
-   * exception is a listening Router or Reply without `handover`, which must free the routing ids of those
-   * peers.
+   * received. For {@link PEEKING_TYPES}, reading the events prefetches a frame, so this method does not read
+   * them. The exception is a listening Router or Reply without `handover`, which must free the routing ids of
+   * those peers.
    */
   processWhileIdle(): boolean {
     if (!this.#peeks) return releaseEndedPipes(this.#pointer)
@@ -98,8 +108,8 @@ export class EventReader {
   }
 
   /**
-   * Whether no event signals that a waiting send would now fail. That happens when a Router's peer
-   * disconnects while its queue is full.
+   * Whether a waiting send must poll to detect an error. This is true for a Router, because libzmq signals no
+   * event when a peer with a full queue disconnects.
    */
   get hidesSendErrors(): boolean {
     return this.#type === Router
@@ -114,7 +124,7 @@ export class EventReader {
     if (!isPatched() && this.sendsToOnePeer) this.store?.storeBacklog()
   }
 
-  /** Reads the rest of a message whose first frame libzmq holds. */
+  /** If libzmq has prefetched the first frame of a message, reads and stores that whole message. */
   finishMessage(): void {
     if (this.hasPeeked) this.store?.storeNext()
   }

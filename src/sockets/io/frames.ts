@@ -11,7 +11,7 @@ import { MAX_PARTS } from '../../event-loop/index.ts'
  */
 export type MessageLike = ArrayBufferView | ArrayBuffer | SharedArrayBuffer | string | number | null
 
-/** A frame that has been checked. */
+/** The content of a frame, after a `MessageLike` has been validated and converted. */
 export type Frame = Uint8Array | string
 
 /** Returns the size of a frame in bytes, or in characters for a string. */
@@ -40,8 +40,8 @@ function invalidFrameError(name: string, value: unknown): TypeError {
 }
 
 /**
- * Converts and checks all frames of a message, so that an invalid frame is found before any is sent. It calls
- * no method of the caller's array.
+ * Converts and checks all frames of a message, so that an invalid frame is found before any is sent. The
+ * array is read by index, because the caller may have overridden its methods.
  */
 export function framesOf(message: readonly (MessageLike | undefined)[]): Frame[] {
   const frames: Frame[] = new Array(Math.min(message.length, MAX_PARTS))

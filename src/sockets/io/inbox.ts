@@ -40,7 +40,8 @@ export type MessageFilter = (message: ReceivedMessage) => boolean
 
 /**
  * A queue of received messages, which are read from libzmq in batches ("drained") and returned one at a time.
- * A drain always ends between two messages. docs/internals/event-loop.md has the rule for reading ahead.
+ * A drain never stops in the middle of a multipart message. docs/internals/event-loop.md has the rule for
+ * reading ahead.
  */
 export abstract class Inbox implements WaitQueue, MessageStore {
   readonly #core: Core
@@ -57,7 +58,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   /** During a drain, the frames of a multipart message that is not complete yet. */
   #partial: ReceivedMessage | null = null
   readonly readAhead: ReadAhead = new ReadAhead()
-  /** The filter for the drained messages, if subscriptions have changed since libzmq filtered them. */
+  /** Filters the drained messages again after the subscriptions have changed; null if that is not needed. */
   #filter: MessageFilter | null = null
   #hasCheckedConflate = false
   #metadataFrames = NO_METADATA
@@ -126,7 +127,10 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     return this.hasMessage || !this.#isDrained
   }
 
-  /** Returns whether a message can be taken, after asking libzmq if necessary. Throws like {@link take}. */
+  /**
+   * Reads from libzmq if the queue is empty, and returns whether a message is now available. Throws like
+   * {@link take}.
+   */
   fill(): boolean {
     if (this.hasMessage) return true
     const count = this.#drain(this.readAhead.nextLimit())
@@ -142,9 +146,9 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   }
 
   /**
-   * Takes the next message for code that receives from the C socket itself. If a message was read ahead,
-   * returns the result of `convert` for that message. Otherwise returns the result of `receive`, which must
-   * be undefined if libzmq has no message. Nothing is published to the diagnostics channel.
+   * Takes the next message for a caller that has its own `receive` function, such as a proxy. If a message
+   * was read ahead, returns `convert(message)`. Otherwise calls `receive`, which must read from the C socket
+   * and return undefined if no message has arrived. Nothing is published to the diagnostics channel.
    */
   takeWith<Form>(
     convert: (message: ReceivedMessage) => Form,
@@ -212,7 +216,10 @@ export abstract class Inbox implements WaitQueue, MessageStore {
       this.#hasStoredBacklog = true
   }
 
-  /** Stops reading ahead, because other code may receive from the C socket. Warns if a backlog is stored. */
+  /**
+   * Stops reading ahead, because other code may receive from the C socket. Warns if messages from
+   * `storeBacklog` are still queued here, because that code cannot receive them.
+   */
   expectOtherReader(): void {
     this.readAhead.restrict('otherReader')
     if (this.#hasStoredBacklog && this.hasMessage)
@@ -279,8 +286,9 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   }
 
   /**
-   * Sets the filter for the messages that were read ahead. Like libzmq's own filter, it is applied only when
-   * a message is asked for, so a subscription that is removed and added again loses nothing.
+   * Sets the subscription filter for the messages that were read ahead. As in libzmq, a message is tested
+   * only when the program asks for it. So no message is lost if the program unsubscribes and subscribes again
+   * before it receives.
    */
   setFilter(isWanted: MessageFilter): void {
     this.#filter = null

@@ -12,7 +12,9 @@ import { EMPTY_FRAME, type Frame, lengthOf } from './frames.ts'
 /** Passes messages to libzmq without waiting. */
 export class MessageWriter {
   readonly #core: Core
-  /** The native send function. It is created on first use, because that is slow. */
+  /**
+   * The native function that sends one frame. Creating the function is slow, so that is done on first use.
+   */
   #send: Send | undefined
   /** The native function for multipart messages, created on first use. */
   #sendParts: SendParts | undefined
@@ -21,10 +23,11 @@ export class MessageWriter {
    * than sending a message.
    */
   #isMultipartAllowed = false
-  /** The queued message that libzmq has refused. */
+  /** The queued message for which libzmq had no room at the last attempt, or null. */
   #refused: Frame[] | null = null
   /**
-   * A native copy of the large frame of `#refused`, so that retries need not copy or encode that frame again.
+   * A copy of the first data frame of `#refused` in libzmq's memory, made only if that frame is large.
+   * Retries send this copy, so that they need not copy or encode the frame again.
    */
   #prepared: PreparedFrame | null = null
 
@@ -66,7 +69,9 @@ export class MessageWriter {
   }
 
   /**
-   * Copies the first frame after any label to libzmq's memory. Returns null for a small frame or a datagram.
+   * Copies a message's first data frame to libzmq's memory. On draft sockets that begin each message with a
+   * label (a group or routing id), the data is the second array element. Returns null if the frame is small,
+   * or the message is a datagram.
    */
   #prepare([first = '', second = '']: Frame[]): PreparedFrame | null {
     const { label } = this.#core
@@ -75,7 +80,9 @@ export class MessageWriter {
     return PreparedFrame.from(content, label && { kind: label, value: Buffer.from(first) })
   }
 
-  /** Sends a message that begins with a prepared frame, with the same results as {@link SendParts}. */
+  /**
+   * Sends a message, using `prepared` as its first data frame. The return value is as for {@link SendParts}.
+   */
   #sendPrepared(prepared: PreparedFrame, frames: Frame[]): number | undefined {
     const next = this.#core.label === null ? 1 : 2
     const errno = prepared.send(this.#core.pointer, next < frames.length ? DONTWAIT | SNDMORE : DONTWAIT)
@@ -91,8 +98,8 @@ export class MessageWriter {
 
   /**
    * Sends all frames of a message; an empty array sends nothing. The high-water mark applies only to the
-   * first frame. If the peer disconnects in the middle, libzmq drops the earlier frames, and the whole
-   * message is sent again.
+   * first frame. If the peer disconnects in the middle of the message, libzmq drops the earlier frames. This
+   * method then returns false, as for a full queue, so that the caller can resend the whole message.
    */
   #sendAll(frames: Frame[]): boolean {
     if (frames.length > 1 && (this.#core.isHandleShared || !this.#isMultipartAllowed))
@@ -109,7 +116,7 @@ export class MessageWriter {
     return this.#sendEach(frames, 0)
   }
 
-  /** Sends a message frame by frame, with the same results as {@link SendParts}. */
+  /** Sends the frames from index `start`, one by one. The return value is as for {@link SendParts}. */
   #sendEach(frames: Frame[], start: number): number | undefined {
     const last = frames.length - 1
     for (let index = start; index <= last; index++) {
@@ -143,8 +150,8 @@ export class MessageWriter {
   }
 
   /**
-   * Handles a failed send. Returns false for `EAGAIN`, which means that the message can be sent later;
-   * otherwise throws. A negative `result` means that the message was partly sent.
+   * Handles the errno of a failed send. Returns false for `EAGAIN`, which means that the message can be sent
+   * later, and throws for any other errno. `result` is the negated errno if the message was partly sent.
    */
   throwUnlessFull(result: number): false {
     const errno = Math.abs(result)

@@ -2,18 +2,20 @@ import { queueMicrotask } from '../../common/timers.ts'
 import { currentIteration } from './iteration.ts'
 
 /**
- * The warning is emitted after the number of waiting calls has reached a new peak in this many event loop
- * iterations.
+ * The threshold for the warning. An event loop iteration counts towards it if more calls are waiting in that
+ * iteration than ever before.
  */
 const MAX_GROWING_ITERATIONS = 24
-/** How many synchronous bursts of calls are counted on a new socket. Counting a burst costs a microtask. */
+/**
+ * A burst is a group of receives that are started synchronously. Only this many bursts are measured on each
+ * socket, because each measurement costs a microtask.
+ */
 const COUNTED_BURSTS = 16
 
 /**
- * Warns once if waiting receives pile up. That indicates abandoned calls, which take the messages meant for
- * later calls. A high count alone proves nothing, because a program may run any number of concurrent readers.
- * But such a pool of readers reaches its size in a few steps, while the number of abandoned calls keeps
- * growing.
+ * Warns once if the number of waiting receives keeps growing. Such growth suggests that the program abandons
+ * calls, for example with `Promise.race`, and abandoned calls take the messages meant for later calls. A high
+ * but stable number causes no warning, because a program may run many concurrent readers.
  */
 export class PileUpDetector {
   #peakCalls = 0
@@ -23,8 +25,9 @@ export class PileUpDetector {
   #callsInBurst = 0
 
   /**
-   * Counts a receive, even if it does not wait, to learn the size of a pool of readers that start together.
-   * If messages are already queued, those readers begin to wait one by one, which would look like a pile-up.
+   * Counts a receive towards the current burst, even if the receive does not wait. A burst's size is accepted
+   * as a normal number of waiting calls. Without this, readers that start together while messages are queued
+   * would cause a false warning, because they begin to wait one by one.
    */
   countCall(): void {
     if (this.#burstsLeft > 0 && this.#callsInBurst++ === 0) queueMicrotask(this.#endBurst.bind(this))

@@ -3,11 +3,11 @@ import { nextTick } from '../../common/timers.ts'
 /** The maximum number of messages that are read from libzmq before the program asks for them. */
 export const MAX_PREFETCH = 256
 /**
- * The number of consecutive messages that are read before counting starts. Counting needs `nextTick`, which
- * would slow down request-reply round trips.
+ * The number of consecutive messages that are read singly before `ReadAhead` starts to count messages for its
+ * batch size. Counting needs `nextTick`, which would slow down request-reply round trips.
  */
 const UNCOUNTED_MESSAGES = 2
-/** The high-water mark that is used if the socket's high-water mark is greater or unlimited. */
+/** Caps the high-water mark from which the read-ahead limits are computed, even if the mark is unlimited. */
 const MAX_HIGH_WATER_MARK = 100_000
 
 /** A reason to read one message at a time. */
@@ -21,26 +21,30 @@ export type Restriction =
   /** A proxy forwards messages without copying them out of libzmq. */
   | 'proxy'
   /**
-   * libzmq may have queued messages that no longer match a subscription. Reading ahead would discard them,
-   * although the program may subscribe again before it would receive them. This restriction ends when libzmq
-   * has no message left.
+   * The subscriptions have changed, so libzmq may hold messages that no longer match. Reading ahead would
+   * make libzmq discard those messages too early: the program may still subscribe again before its next
+   * receive. This restriction ends when libzmq's queue is empty.
    */
   | 'unwanted'
 
 /**
- * Decides how many messages a socket reads from libzmq at once. When the program asks for a message, the
- * socket reads as many messages as the program has already received without returning to the event loop. So
- * the batches grow in a tight loop, and nothing is read ahead for a program that awaits I/O between messages.
+ * Decides how many messages a socket reads from libzmq in one batch. The batch size is the number of messages
+ * that the program has received since it last returned to the event loop. So the batches grow in a tight
+ * loop, and nothing is read ahead for a program that awaits I/O between messages.
  */
 export class ReadAhead {
   /**
    * The number of messages that were read since libzmq's queue was last empty, up to `UNCOUNTED_MESSAGES`.
    */
   #consecutiveCount = 0
-  /** The number of messages that were read since counting began. */
+  /**
+   * The number of messages read since the last call to `#startCounting`. It is the size of the next batch.
+   */
   #count = 0
   #isCounting = false
-  /** Null until the first restriction, because most sockets have none. */
+  /**
+   * The restrictions that apply. The set is created on first use, because most sockets have no restriction.
+   */
   #restrictions: Set<Restriction> | null = null
   /** Whether a restriction other than `unwanted` applies. */
   #readsOneAtATime = false
@@ -71,14 +75,15 @@ export class ReadAhead {
     return !this.has('lockstep')
   }
 
-  /** Whether a message may be kept outside libzmq. */
+  /** Whether a message may be read from libzmq and stored until the program asks for it. */
   get mayStore(): boolean {
     return !this.has('otherReader')
   }
 
   /**
-   * How many messages may be stored while a send waits. It is 0 until the program has received a message,
-   * because the program may intend to receive through the handle.
+   * The maximum number of incoming messages that `storeBacklog` may store while a send is waiting. It is 0
+   * until the program has received a message, because the program may intend to receive through
+   * `socket.handle`, which bypasses stored messages.
    */
   get capacity(): number {
     return this.#readsOneAtATime || this.#lastFrameCount === 0 ? 0 : this.#highWaterMark + MAX_PREFETCH
@@ -115,12 +120,12 @@ export class ReadAhead {
     this.#isCounting = false
   }
 
-  /** Records the number of frames in the last message of any read. */
+  /** Records the number of frames in the message that was read last. Call it after every successful read. */
   recordFrames(count: number): void {
     this.#lastFrameCount = count
   }
 
-  /** Records the number of messages that a read with {@link nextLimit} has returned. */
+  /** Records how many messages were read in a batch whose size was chosen by {@link nextLimit}. */
   record(messages: number): void {
     if (messages === 0) this.restrict('unwanted', false)
     this.#consecutiveCount =

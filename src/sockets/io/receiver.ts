@@ -36,11 +36,10 @@ interface PendingReceive {
 export class Receiver extends Inbox implements TimedOperation {
   readonly #core: Core
   readonly #pending = new Queue<PendingReceive>()
-  /** Null until a REQ socket has sent a request. */
+  /** Matches a REQ socket's receives with its requests. It is created when the first request is sent. */
   #requests: RequestTracker | null = null
   /**
-   * The sequence number of the request whose reply is left in libzmq for now, because the request's sender
-   * may not have called `receive` yet; 0 if no reply is held back.
+   * The sequence number of the request whose reply `#holdReply` is holding back; 0 if no reply is held back.
    */
   #heldRequest = 0
   readonly #pileUpDetector = new PileUpDetector()
@@ -81,9 +80,9 @@ export class Receiver extends Inbox implements TimedOperation {
   }
 
   /**
-   * Holds back the reply to the newest request, so that the request's sender has time to call `receive`. The
-   * hold lasts until after the next refill of the budget, because the promise of `send` may resolve only
-   * then.
+   * Leaves the reply to the newest request in libzmq for a moment, so that an older `receive` cannot take the
+   * reply before the request's sender has called `receive`. The delay extends past the next refill of the
+   * budget, because the sender's `await send()` may not finish before that refill.
    */
   #holdReply(request: number): void {
     const release = (): void => {
@@ -150,9 +149,7 @@ export class Receiver extends Inbox implements TimedOperation {
     }
   }
 
-  /**
-   * Whether a new call may take a message without waiting. If so, the message has been charged to the budget.
-   */
+  /** Returns whether a new receive may take a message at once. If so, charges one message to the budget. */
   mayTakeNow(): boolean {
     this.#pileUpDetector.countCall()
     return this.#pending.size === 0 && this.#heldRequest === 0 && this.#core.budget.take()
@@ -177,8 +174,9 @@ export class Receiver extends Inbox implements TimedOperation {
   readonly #fill = (): true | undefined => this.fill() || undefined
 
   /**
-   * Waits until a message can be taken, without a timeout. Unless the caller's last operation on the socket
-   * was a receive that found no message, the caller must schedule a retry.
+   * Waits, without a timeout, until a message can be taken. The caller must also call `scheduleServe`,
+   * because the descriptor does not signal messages that arrived earlier. That is unnecessary directly after
+   * a receive that found no message.
    */
   waitForMessage(signal: AbortSignal): Promise<unknown> {
     return this.#wait(this.#fill, -1, signal)
@@ -225,13 +223,13 @@ export class Receiver extends Inbox implements TimedOperation {
   #deliver(deliver: (messages: ReceivedMessage[]) => boolean): void {
     const core = this.#core
     let deadline = 0
-    // `serve` has taken the budget for the first message
+    // `serve` has already charged the first message to the budget, so the limit is `left + 1`
     do {
       const messages = this.takeBatch(Math.min(MAX_PREFETCH, core.budget.left + 1))
       if (!messages) return
       this.#spinner?.onMessage()
-      // Keep a separate deadline, because the budget reads the clock too rarely to notice slow batches in
-      // time
+      // Enforce the time slice here too. The budget reads the clock only once in several batches, so it would
+      // notice slow batches too late
       if (messages.length > 1) deadline ||= monotonicTime() + TIME_SLICE_MS
       const { useCount } = core
       if (!deliver(messages) || core.closed) return

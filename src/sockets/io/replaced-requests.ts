@@ -37,9 +37,9 @@ export class RequestTracker {
   }
 
   /**
-   * Records a `receive` that is called while a reply is awaited. Returns the sequence number of the oldest
-   * request whose receives may keep waiting. Several senders are assumed to call `receive` in the order of
-   * their requests.
+   * Records a call to `receive` that is made while a reply is outstanding. Returns a request's sequence
+   * number: the waiting receives of all earlier requests must be rejected. Concurrent senders are assumed to
+   * call `receive` in the order in which they sent their requests.
    */
   addCall(): number {
     const replacesCall = this.#hasReceive && this.expectsOldCall

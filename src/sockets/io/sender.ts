@@ -84,7 +84,10 @@ export class Sender implements WaitQueue, TimedOperation {
     return this.#sendIfFirst(message)
   }
 
-  /** Like {@link trySend}, for the first message of a queue that the caller keeps. The message must not change. */
+  /**
+   * Like {@link trySend}, but for a caller that has its own send queue. If this method returns false, the
+   * caller must retry with the same, unchanged array.
+   */
   trySendQueued(frames: Frame[]): boolean {
     this.#check(frames)
     this.#core.markUsed(this)

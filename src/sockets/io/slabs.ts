@@ -20,20 +20,26 @@ const FastBuffer = Reflect.get(Buffer, Symbol.species) as BufferClass
 const hasFastBuffer = typeof FastBuffer === 'function' && (FastBuffer as unknown) !== Buffer
 
 /**
- * Returns the first argument for {@link sliceOf}. Call it once per slab, because reading `slab.buffer` takes
- * 15 ns.
+ * Returns a slab's memory in the form that {@link sliceOf} takes. Call it only once per slab, because reading
+ * `slab.buffer` takes 15 ns.
  */
 const memoryOf = hasFastBuffer
   ? (slab: Buffer): ArrayBufferLike => slab.buffer
   : (slab: Buffer): Buffer => slab
 
-/** Like `subarray`, but without checking the arguments: 20 ns instead of 55. */
+/**
+ * Returns a Buffer that views part of a slab. On Node.js, it skips the argument checks of `subarray`, and so
+ * takes 20 ns instead of 55 ns.
+ */
 export const sliceOf: (memory: ArrayBufferLike | Buffer, offset: number, size: number) => Buffer =
   hasFastBuffer
     ? (memory, offset, size) => new FastBuffer(memory as ArrayBufferLike, offset, size)
     : (slab, offset, size) => (slab as Buffer).subarray(offset, offset + size)
 
-/** All sockets of a thread share these two arrays, which are read directly after the call that fills them. */
+/**
+ * Native receive calls write their results to these two arrays. All sockets of a thread can share the arrays,
+ * because the results are read directly after each call.
+ */
 const frameSizes = new Int32Array(MAX_PREFETCH * 2)
 export const moreFlag: Int32Array = new Int32Array(1)
 

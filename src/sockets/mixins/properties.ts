@@ -142,7 +142,7 @@ function applyToQueues(socket: Socket, property: OptionProperty): void {
   if (PREFETCH_OPTIONS.includes(property)) limitPrefetch(socket)
 }
 
-/** Whether an option now lets libzmq remove a connection that has unread messages. */
+/** Whether the option's current value lets libzmq remove a connection that still has unread messages. */
 function removesConnections(socket: Socket, property: OptionProperty): boolean {
   const { immediate, reconnectInterval, reconnectStop } = generalProperties
   if (property === reconnectInterval) return Number(readOption(socket, '', property)) <= 0

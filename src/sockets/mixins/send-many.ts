@@ -51,8 +51,9 @@ export async function sendEach<M>(
 const countedErrors = new WeakSet<object>()
 
 /**
- * Adds the property `sent` to an error that lacks it. Calls that share a signal reject with the same object; if
- * their counts differ, the property becomes undefined.
+ * Adds the property `sent` to an error that lacks it. Several `sendMany` calls that share an AbortSignal
+ * reject with the same error object. If those calls have sent different numbers of messages, `sent` is set to
+ * undefined.
  */
 function addSentCount(error: object, sent: number): void {
   if ('sent' in error) {

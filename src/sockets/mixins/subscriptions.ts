@@ -36,8 +36,8 @@ function addCount<Key>(counts: Map<Key, number>, key: Key, step: number): void {
 const subscriptions = new WeakMap<Socket, Prefixes>()
 
 /**
- * Records a subscribe or unsubscribe for each of the prefixes; other options are ignored. Messages that
- * were read ahead are filtered again.
+ * Records that a SUB socket has subscribed to or unsubscribed from `prefixes`, and filters the messages that
+ * were read ahead accordingly. Does nothing unless `option` is `SUBSCRIBE` or `UNSUBSCRIBE`.
  */
 export function recordSubscriptionChange(
   socket: Socket & { invertMatching?: boolean },

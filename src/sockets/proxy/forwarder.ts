@@ -83,7 +83,9 @@ export class Forwarder {
     return true
   }
 
-  /** Returns undefined if no message is available. */
+  /**
+   * Receives the next message into `#message` and returns true. Returns undefined if no message is available.
+   */
   readonly #receive = (): true | undefined => {
     if (this.#message.receive(this.#from.pointer)) return true
     const errno = lastErrno()

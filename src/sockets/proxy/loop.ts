@@ -10,9 +10,11 @@ export interface ProxySockets {
   readonly capture: Internals | null
 }
 
-/** The entry through which a proxy waits for the events of one of its sockets. */
+/** Registers a proxy as a waiter on one of its sockets, so that the socket's events resume the proxy. */
 class SocketWait implements WaitQueue {
-  /** The events that were not set when the socket's events were last read. */
+  /**
+   * The events to wait for: those of `POLLIN` and `POLLOUT` that the last `readEvents` call did not report.
+   */
   awaitedEvents = POLLIN | POLLOUT
   readonly core: Core
   readonly #loop: ProxyLoop
@@ -168,7 +170,8 @@ export class ProxyLoop {
     this.#toBackEnd.destroy()
     this.#toFrontEnd?.destroy()
     for (const { core } of [this.#front, this.#back]) if (!core.closed) core.close()
-    // Lets the process exit if no other call waits for the capture socket
+    // Make the capture socket check for waiting calls again. If it has none, it stops keeping the process
+    // alive
     this.#capture?.core.scheduleServe()
     if (error === undefined) this.#resolve()
     else this.#reject(error)

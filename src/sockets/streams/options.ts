@@ -29,8 +29,9 @@ export function checkStreamOptions(
 }
 
 /**
- * Returns the number of received messages that a stream may buffer. With `manual`, the program must handle
- * each message before the next is received. With `conflate`, a buffered message would not be the latest.
+ * Returns the number of received messages that a stream may buffer. With `manual` the result is 0, because
+ * the program must handle each message before the next is received. With `conflate` the default is 0, because
+ * a buffered message could become outdated.
  */
 export function readBufferSize(
   socket: Socket & { manual?: boolean; manualLastValue?: boolean; conflate?: boolean },

@@ -80,7 +80,11 @@ export class ClaimedDevices {
     ]
   }
 
-  /** @throws Moved if another agent drives the device */
+  /**
+   * Returns the device with this name.
+   *
+   * @throws Moved if this agent does not drive the device
+   */
   deviceFor(name: string): ManagedDevice {
     const managed = this.#managedDevices.get(name)
     if (managed === undefined) throw new Moved(`This agent does not drive ${JSON.stringify(name)}`)
@@ -113,7 +117,7 @@ export class ClaimedDevices {
     const record = this.#agents.get(service)
     if (record?.boot === boot) this.#ownRecord = record
     const self = this.#ownRecord
-    // This agent is not registered yet, so the others cannot see it
+    // Claim nothing until this agent is registered, because the other agents cannot see it yet
     if (self === undefined) return
     const wanted = this.#assignedDevices()
     for (const [name, managed] of this.#managedDevices)

@@ -4,7 +4,7 @@ export class CoalescedTask {
   #running: Promise<void> | null = null
   #isRequested = false
 
-  /** @param work must not reject */
+  /** Creates a task that runs `work`, which must never reject. */
   constructor(work: () => Promise<void>) {
     this.#work = work
   }

@@ -23,7 +23,7 @@ export class FactsReader {
   readonly #abortController = new AbortController()
   #timer: NodeJS.Timeout | undefined
 
-  /** @param changed called when a device's facts have changed and must be published */
+  /** Creates a reader that calls `changed` when a device's facts have changed and must be published. */
   constructor(
     options: FactsOptions,
     managed: ReadonlyMap<string, ManagedDevice>,

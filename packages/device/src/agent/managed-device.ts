@@ -23,7 +23,11 @@ export class ManagedDevice {
   readonly #abortController = new AbortController()
   #isEnding = false
 
-  /** @param isHeld returns whether this agent's lease on the device is still valid */
+  /**
+   * Installs a guard that blocks sending to the device once this agent no longer drives it.
+   *
+   * @param isHeld returns whether this agent's lease on the device is still valid
+   */
   constructor(device: Device, isHeld: () => boolean) {
     this.device = device
     this.#isHeld = isHeld
@@ -98,8 +102,8 @@ export class ManagedDevice {
   }
 
   /**
-   * Closes the session. Closing resets the session state of the caller that closes, so a new `Caller` is
-   * used, and the real callers keep their copies of the state.
+   * Closes the session on behalf of a throwaway `Caller`. Closing erases the closing caller's copy of the
+   * session state, and the real callers must keep their copies.
    */
   #close(): Promise<void> {
     return queueOf(this.device)

@@ -99,7 +99,11 @@ interface SentAnswer {
   readonly secret?: string
 }
 
-/** @throws SecretMissing if a secret among the answers cannot be read here */
+/**
+ * Converts command options to the form that is sent to an agent.
+ *
+ * @throws SecretMissing if a secret among the answers cannot be read here
+ */
 export async function serializeOptions({
   signal: _,
   answers,

@@ -30,9 +30,9 @@ function agentTooOldError(device: string, feature: string): TypeError {
 const VERDICT_VERSION = 2
 
 /**
- * Returns whether an agent has refused a transfer because it names no local file. An agent that is too old
- * for folder transfers fails in this way. Calling `version` is not an alternative, because the agent's access
- * rules may deny that method.
+ * Returns whether an error is an agent's complaint that a transfer request has no local file. An agent that
+ * is too old for folder transfers fails in this way. Asking for the agent's `version` would not be reliable,
+ * because its access rules may deny that method.
  */
 function lacksFileName(error: unknown): boolean {
   return (

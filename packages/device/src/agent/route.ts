@@ -46,7 +46,8 @@ export class Route {
       } catch (error) {
         if (!isUndelivered(error)) throw deserializeError(error, this.#name, signal)
         this.#agent = null
-        // Restart the timeout: the call may have been queued at the old agent, behind another client's call
+        // The device has moved to another agent. Restart the lookup timeout, because the call may have used
+        // it up while waiting in the old agent's queue
         if (isFirst && error instanceof Moved) end = performance.now() + LOOKUP_TIMEOUT_MS
         if (error instanceof ServiceNotFound && !isKnown) isKnown = await this.#checkKnown()
         if (performance.now() > end) {

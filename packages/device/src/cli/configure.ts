@@ -48,7 +48,7 @@ export async function configure(file: string, flags: ConfigureFlags): Promise<vo
       throw new InvalidDriver(
         'The device rolls a trial commit back when its session ends, so no line was sent. Leave out --confirm, or use configure() and confirm() in one program',
       )
-    // An empty list would confirm a trial commit
+    // Pass `''` if there are no lines, because an empty array would confirm a trial commit
     const own = linesFor(entry)
     const replies = await device.configure(own.length === 0 ? '' : own, { ...options, signal })
     if (replies.length === 0 && configuration?.confirm !== undefined) mayExpectConfirmation = true

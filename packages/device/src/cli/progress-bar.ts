@@ -10,7 +10,7 @@ export class ProgressBar {
   #endedCount = 0
   #endedBytes = 0
 
-  /** @param count the number of devices */
+  /** Creates a progress bar for `count` devices. */
   constructor(count: number) {
     this.#deviceCount = count
   }

@@ -8,7 +8,11 @@ export class Progress {
   #failedCount = 0
   #timer: NodeJS.Timeout | null = null
 
-  /** @param detail returns the start of the line, such as a bar; it is polled on every redraw */
+  /**
+   * Creates a progress line for `count` devices.
+   *
+   * @param detail returns the start of the line, such as a bar; it is polled on every redraw
+   */
   constructor(count: number, detail?: () => string) {
     this.#detail = detail
     this.#deviceCount = count

@@ -11,6 +11,8 @@ export class FileCache<Content> {
   readonly #entries = new Map<string, { modified: number; content: Content }>()
 
   /**
+   * Creates an empty cache.
+   *
    * @param ReadError the class of the error that is thrown if a file cannot be read.
    * @param parse receives the text of a file and its base name.
    */

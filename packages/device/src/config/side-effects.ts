@@ -73,7 +73,10 @@ class CommandLog {
     }
   }
 
-  /** Returns whether a command that drops or changes `line` was recorded after `line` was last sent. */
+  /**
+   * Returns whether `line` must be sent again, because a command has dropped or changed it since it was last
+   * sent.
+   */
   isLost(line: string, { paths, parents }: Scope): boolean {
     const sentAt = this.#commands.get(`${paths.at(-1)}\n${line}`) ?? 0
     return this.#rules.some(({ lost }, index) => {

@@ -40,7 +40,11 @@ export function splitSourceLines(text: string, side: Side): SourceLine[] {
     })
 }
 
-/** @throws InvalidTemplate if the line contains a control character or undecodable bytes */
+/**
+ * Checks that a configuration line is plain text.
+ *
+ * @throws InvalidTemplate if the line contains a control character or undecodable bytes
+ */
 export function checkText(source: SourceLine): void {
   if (CONTROL_CHARACTER.test(source.text))
     throw invalidLineError(source, 'has a control character, or bytes of another encoding')

@@ -56,7 +56,7 @@ export class PrefixSet {
   readonly #maxLength: number
   readonly #outer: PrefixSet | undefined
 
-  /** @param outer the prefixes of the enclosing block, which also apply */
+  /** Creates a set of the prefixes in `all`. Lookups also search `outer`, the set of the enclosing block. */
   constructor(all: Iterable<string>, outer?: PrefixSet) {
     this.#prefixes = new Set(all)
     this.#maxLength = [...this.#prefixes].reduce((most, { length }) => Math.max(most, length), 0)

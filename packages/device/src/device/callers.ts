@@ -28,13 +28,16 @@ export interface TemporaryUse {
    * `AsyncLocalStorage`, which slows down every promise of the process before Node.js 24.
    */
   runImmediate<T>(work: () => Promise<T>): Promise<T>
-  /** Whether this use has opened the session, and has left a trial commit that closing would roll back. */
+  /**
+   * Whether this run or poll has opened the session and made a trial commit that is still pending. Closing
+   * the session would roll that commit back.
+   */
   readonly hasLeftTrial: boolean
-  /** Whether this use has called the device. */
+  /** Whether this run or poll has called the device. */
   readonly hasCalled: boolean
   /**
-   * Ends this use. If the session was opened for temporary uses, the last use to end closes the session,
-   * unless another caller relies on the session's state.
+   * Records that this run or poll has finished. If a run or poll opened the session, the last of them to
+   * finish closes it, unless another caller relies on the session's state.
    */
   end(): Promise<void>
 }

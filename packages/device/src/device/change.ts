@@ -218,8 +218,8 @@ export class Change {
       const reply = connection.replyFactory.forChange(
         await connection.exchange(this.#fillPlaceholders(session), this.#limits),
       )
-      // Fail if the device knows the command but refused it. In the plain mode `config`, each line would take
-      // effect at once
+      // Fail if the device supports named candidates but has refused to open one. Falling back to the
+      // ordinary mode `config` would be unsafe, because each line would take effect at once
       if (connection.mode !== 'config' && !reply.ok && !UNKNOWN_COMMAND.test(reply.text))
         throw connection.replyFactory.refusalError(reply, this.#log.replies)
     }

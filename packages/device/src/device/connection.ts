@@ -108,10 +108,9 @@ export class Connection {
 
   /**
    * Resolves to a session in the state that the caller's last command left behind, logging in again if
-   * necessary.
+   * necessary. `command` is the command that is about to run. A lost directory or user is not reported if
+   * only that same command had set it, because running the command sets it again.
    *
-   * @param command the command that is about to run. If the lost state came from this same command alone,
-   *   running it restores the state, so the loss is not reported
    * @throws ConnectionLost once, if a session has ended in a state that cannot be restored
    */
   async open(signal?: AbortSignal, command: Command = new Command('')): Promise<Session> {
@@ -156,8 +155,8 @@ export class Connection {
       if (!this.#driverChoice.isFinal) {
         await this.#driverChoice.finalize(session, this.#addDefaults({ signal }), replay?.driver)
         this.observer.title = this.#formatTitle()
-        // The login replaced the shell's prompt, but this driver recognises its modes by the original prompt.
-        // In that case, log in again
+        // If the login has replaced the shell's prompt, but the selected driver needs the original prompt to
+        // recognise its modes, log in again
         isUsable = !(session.position.isShell && this.profile.needsOwnPrompt)
       }
       const refused = isUsable ? await session.setUp(signal) : null
@@ -238,7 +237,11 @@ export class Connection {
     })
   }
 
-  /** @throws InvalidTemplate if any of the commands would be truncated in the current mode */
+  /**
+   * Checks the line lengths of commands before any of them is sent. Logs in if necessary.
+   *
+   * @throws InvalidTemplate if any of the commands would be truncated in the current mode
+   */
   async checkLengths(commands: readonly string[], limits: CallLimits): Promise<void> {
     await this.#attempt(await this.open(limits.signal), async ({ runner }) => {
       for (const each of commands) await runner.checkLength(each, { timeout: this.timeout, ...limits })
@@ -262,7 +265,12 @@ export class Connection {
     }
   }
 
-  /** @param typedCount the session's `typedCount` before the step that failed */
+  /**
+   * Resolves to the error to throw for a failed step. Closes the session, unless the device is known to be
+   * still at its prompt.
+   *
+   * @param typedCount the session's `typedCount` before the step that failed
+   */
   async #handleFailure(session: Session, error: unknown, typedCount: number): Promise<unknown> {
     // Nothing was sent, so the session is still at its prompt
     if (

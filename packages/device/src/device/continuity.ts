@@ -20,7 +20,7 @@ import { TemporaryVariables } from './temporary-variables.ts'
 export interface Caller {
   /** The tracker's epoch at the end of this caller's last call. */
   epoch: string
-  /** The session's state at that time, or null if the caller has set none of it. */
+  /** The session's state at the end of this caller's last call, or null if the caller does not rely on it. */
   state: SessionState | null
 }
 
@@ -39,7 +39,10 @@ export type LostState = SessionState | { readonly what: string }
  * keeps a copy of the state that it relies on, and the epoch shows whether the session still has that state.
  */
 export class SessionStateTracker {
-  /** A random ID, which changes whenever state is discarded. An epoch is the time between two changes. */
+  /**
+   * A random ID that is replaced whenever the session state is discarded. The period during which one ID is
+   * valid is called an epoch.
+   */
   epoch: string = randomUUID()
   readonly temporaries: TemporaryVariables = new TemporaryVariables()
   /** The mode and prompt after the login, and after the last command. */
@@ -81,7 +84,8 @@ export class SessionStateTracker {
     try {
       return await call()
     } finally {
-      // If the call has not used the session, an outdated caller keeps its old copy of the state
+      // If `#expected` is still set, the call has neither restored the caller's earlier state nor reported
+      // its loss. The caller then keeps its old copy for the next call
       if (this.#expected === null) {
         const { state, epoch } = this
         const isOwner = this.#isCallerOwner || (before !== state && !isDeepStrictEqual(before, state))

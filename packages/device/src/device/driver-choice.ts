@@ -51,7 +51,11 @@ export class DriverChoice {
   #driver: Driver
   #isAutomatic: boolean
 
-  /** @throws DriverNotFound */
+  /**
+   * Looks up the driver to use for the first login.
+   *
+   * @throws DriverNotFound if the name is unknown
+   */
   constructor(name: string, platform: string = name) {
     this.#platform = platform
     this.#driver = findDriver(name)

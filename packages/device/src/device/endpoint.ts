@@ -30,7 +30,11 @@ export class Endpoint {
     this.#keyring = new Keyring(secrets, user === null ? host : `${user}@${host}`, this.redactor)
   }
 
-  /** @param reached called with each host that accepts the login */
+  /**
+   * Returns the settings for the transports on the route to this device.
+   *
+   * @param reached called with each host that accepts the login
+   */
   createContext(reached: (hop: string) => void = () => {}): TransportContext {
     const { connectTimeout, settle } = this.options
     const { name: device, redactor } = this
@@ -61,7 +65,11 @@ export class Endpoint {
     await this.#shared?.close()
   }
 
-  /** @throws SecretMissing if the device has neither `secrets.enable` nor `password` */
+  /**
+   * Resolves to the password for sudo: `secrets.enable` if it is set, or else `password`.
+   *
+   * @throws SecretMissing if the device has neither
+   */
   readSudoPassword(): Promise<string> {
     return this.#keyring.takeWithoutLimit(this.#keyring.has('enable') ? 'enable' : 'password')
   }
@@ -76,7 +84,11 @@ export class Endpoint {
     })
   }
 
-  /** @throws InvalidTemplate if the text has a character that the device's encoding cannot represent */
+  /**
+   * Checks that a text can be sent to the device.
+   *
+   * @throws InvalidTemplate if the text has a character that the device's encoding cannot represent
+   */
   checkEncoding(text: string): void {
     const missing = this.encoding.findUnencodable(text)
     if (missing === null) return

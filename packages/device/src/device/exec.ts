@@ -59,7 +59,10 @@ export function exec(connection: Connection, call: ExecCall): Promise<ExecReply>
   return execUnrecorded(connection, call)
 }
 
-/** Like {@link exec}, for a command that a transcript is not expected to contain. */
+/**
+ * Like {@link exec}, but skips the check for an active recording. It is meant for internal commands, such as
+ * the checksum commands of a folder transfer.
+ */
 export async function execUnrecorded(connection: Connection, call: ExecCall): Promise<ExecReply> {
   const [{ endpoint, name }, { command, options, streams }] = [connection, call]
   const collector = new Collector(endpoint.encoding, options.maxOutput ?? endpoint.options.maxOutput)

@@ -9,8 +9,8 @@ import type { CopyOutcome, Transferred } from '../transfer/types.ts'
 type FolderCopier = (end: FolderEnd, remote: string) => Promise<CopyOutcome>
 
 /**
- * Matches the errors of a route that copies only files: a device without SFTP, or an old agent. The message
- * is matched because agents send no field that identifies these errors.
+ * Matches the errors that mean that folder transfers are unsupported, because the device lacks SFTP or the
+ * agent is too old. The message is matched because agents send no field that identifies these errors.
  */
 const FILES_ONLY = /does not start SFTP, which a folder needs|is too old for the option recursive/
 /** Matches the errors that SFTP and SCP report if a path is a folder instead of a file. */

@@ -108,7 +108,11 @@ const DEFAULTS: Required<DeviceOptions> = {
   maxOutput: 64 * 1024 * 1024,
 }
 
-/** @throws RangeError for a value that is not a positive number */
+/**
+ * Validates the options of a device, and fills in the defaults.
+ *
+ * @throws RangeError for a value that is not a positive number
+ */
 export function withDefaults(options: DeviceOptions): Required<DeviceOptions> {
   const names = Object.keys(DEFAULTS)
   checkNames('option of device()', options, names)

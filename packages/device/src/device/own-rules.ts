@@ -7,7 +7,11 @@ import { InvalidDriver } from '../target/errors.ts'
  * until the rule fires.
  */
 export class DeviceRules extends Map<string, Rule> {
-  /** @throws InvalidDriver if the rule is invalid */
+  /**
+   * Validates a rule, and stores it under `name`.
+   *
+   * @throws InvalidDriver if the rule is invalid
+   */
   override set(name: string, rule: Rule): this {
     for (const [field, problem] of validateRule(name, rule))
       throw new InvalidDriver(`The rule is invalid: ${field} ${problem}`)

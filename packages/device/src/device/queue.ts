@@ -10,7 +10,11 @@ export class Queue {
     this.#device = device
   }
 
-  /** @throws Cancelled as soon as `signal` is aborted, if `work` has not begun. `work` then never runs */
+  /**
+   * Runs `work` after all earlier calls have finished.
+   *
+   * @throws Cancelled as soon as `signal` is aborted, if `work` has not begun. `work` then never runs
+   */
   run<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     return new Promise<T>((resolve, reject) => {
       const cancel = () =>

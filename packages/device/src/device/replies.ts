@@ -75,8 +75,8 @@ export class ReplyFactory {
   }
 
   /**
-   * Returns the warning for a reply, or null. Of the unclear replies that are `ok`, only the first gets a
-   * warning.
+   * Returns the warning for an unclear reply, or null if no warning is due. If unclear replies count as `ok`
+   * (see `forPlainChange`), only the first such reply gets a warning.
    */
   takeWarning(reply: Reply): string | null {
     if (!reply.unclear || (reply.ok && this.#hasWarnedOfRemarks)) return null

@@ -43,7 +43,7 @@ export class Reply {
   readonly #device: Platform
   readonly #hide: (text: string) => string
 
-  /** @param hide masks the device's secrets in a text */
+  /** Creates a reply from its fields. `hide` masks the device's secrets in a text. */
   constructor(
     { command, text, ok, unclear = false, status, duration }: Fields,
     device: Platform,

@@ -12,7 +12,10 @@ interface Restorable {
   run(command: string, limits: CallLimits): Promise<{ ok: boolean }>
 }
 
-/** Restores a mode and a directory. After a cancel or another lost connection, the next call tries again. */
+/**
+ * Restores the mode and working directory of an earlier session. If restoring is cancelled or the connection
+ * is lost, the state is kept, so that the next call can try again.
+ */
 export async function restoreState(
   target: Restorable,
   state: SessionState,

@@ -13,8 +13,9 @@ export interface SessionState {
   /** The `cd` commands that lead to the shell's directory. */
   readonly cdCommands: readonly string[]
   /**
-   * The hashes of the commands that changed the directory or user in a way that cannot be repeated. Two are
-   * enough to decide whether any of them differs from the next command, so no more are kept.
+   * The hashes of the commands that changed the directory or user in a way that cannot be restored
+   * automatically. They are used only to test whether any of these commands differs from the next command, so
+   * at most two distinct hashes are kept.
    */
   readonly unrepeatable: readonly string[]
   readonly hasVariables: boolean
@@ -55,7 +56,10 @@ export function formatLoss(device: string, what: string): string {
   return `The session with ${device} has ended, which lost ${what}. The command was not sent; the next one runs in a new session`
 }
 
-/** Returns whether a peer has sent a valid state. A valid state can restore only a mode and a directory. */
+/**
+ * Returns whether a value from a peer is a valid `SessionState`. `cdCommands` may hold only plain `cd`
+ * commands, so that restoring the state cannot run arbitrary commands.
+ */
 export function isSessionState(value: unknown): value is SessionState {
   const { mode, unreachablePrompt, cdCommands, unrepeatable, hasVariables } = Object(value)
   const isList = (list: unknown, max: number, isValid: (item: string) => boolean) =>

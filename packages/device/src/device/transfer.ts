@@ -51,7 +51,7 @@ export async function transfer(
       )
     const runChecksum = (command: string) => readDeviceChecksum(copied, own, { ...data, command }, run)
     let found = await runChecksum(checksum.command)
-    // A log file may have grown since it was copied
+    // A log file may have grown since it was downloaded, so after a mismatch compare only the copied part
     if (found.sum !== own && 'sink' in end) {
       // Compare a prefix only if bytes were copied, because an empty prefix always matches. SCP copies no
       // bytes of a virtual file, whose reported size is 0
@@ -126,7 +126,8 @@ export class TransferStage {
   }
 
   deliveredAt(error: DeviceError): false | 'unknown' {
-    // Opening the destination truncates it, unless the device has refused to open it
+    // Opening the destination truncates it. So the file is known to be intact only if the transfer failed
+    // while connecting, or if the device refused to open the file
     const isUntouched =
       this.#stage === 'connecting' || (this.#stage === 'opening' && error.delivered === true)
     return isUntouched ? false : 'unknown'

@@ -41,7 +41,7 @@ export class TrialTracker {
     return this.#pending?.needsSession === true
   }
 
-  /** @param commit the pending commit, or null if there is no longer one */
+  /** Records the pending trial commit. Pass null once no commit is pending. */
   set(commit: TrialCommit | null): void {
     this.#pending = commit
     this.#isLost = false

@@ -62,7 +62,7 @@ function* findDeadEnds(modes: Readonly<Record<string, Mode>>): Iterable<FieldErr
   const next = (mode: string) => Object.keys(modes[mode]?.to ?? {})
   const reached = findReachable([first], next)
   for (const [name, { to = {} }] of Object.entries(modes)) {
-    // A mode that leads to the first mode need not be reachable from it, because a login may end there
+    // Accept an unreachable mode if it leads to the first mode, because a session may start in such a mode
     const leadsToFirstMode = findReachable([name], next).has(first)
     if (!reached.has(name) && !leadsToFirstMode)
       yield [`modes.${name}`, `cannot be reached: no mode has it in "to"`]

@@ -61,7 +61,11 @@ export function normalizeDriverName(name: string): string {
     .replace(/-(telnet|ssh|serial)$/, '')
 }
 
-/** @throws DriverNotFound suggesting the closest name */
+/**
+ * Returns the driver for a driver name, alias or platform name.
+ *
+ * @throws DriverNotFound if the name is unknown. The message suggests valid names
+ */
 export function findDriver(name: string): Driver {
   const found = lookUpDriver(name) ?? lookUpFamily(name)
   if (found === undefined)

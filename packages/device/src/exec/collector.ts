@@ -11,13 +11,21 @@ export class Collector {
   /** The bytes of an incomplete character at the end of each stream. */
   readonly #partialBytes: Record<OutputName, Buffer> = { stdout: Buffer.alloc(0), stderr: Buffer.alloc(0) }
 
-  /** @param limit the maximum number of characters in stdout and stderr together */
+  /**
+   * Creates an empty collector.
+   *
+   * @param limit the maximum number of characters in stdout and stderr together
+   */
   constructor(encoding: Encoding, limit: number) {
     this.#encoding = encoding
     this.#limit = Math.min(limit, constants.MAX_STRING_LENGTH - 16)
   }
 
-  /** @throws OutputTooLarge */
+  /**
+   * Decodes a chunk of stdout or stderr, and appends it to that stream's text.
+   *
+   * @throws OutputTooLarge if the collected text would exceed the limit
+   */
   add(name: OutputName, bytes: Buffer): undefined {
     // Decoding is slow if a buffer ends inside a character. Split the chunk at its last line break, so that
     // only the last, partial line can take the slow path

@@ -26,8 +26,8 @@ export function execute(connection: SharedConnection, job: Job): Promise<Complet
     throw new InvalidTemplate(
       `If shell is false, the command cannot be sent in ${job.encoding.name}. Use only ASCII`,
     )
-  // Log in again if there is input. A reused connection may refuse the channel, and the input could not be
-  // read again for a second attempt
+  // Use a new connection if the command has input. A reused connection may refuse the channel, and the input
+  // could not be read again for a second attempt
   if (job.input !== null) connection.discard()
   return connection.use((login) => runBare(connection, login, job), job)
 }

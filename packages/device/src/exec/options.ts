@@ -125,7 +125,11 @@ function checkTypes(options: ExecOptions): void {
   }
 }
 
-/** @throws TypeError or RangeError unless a shell can export the variable */
+/**
+ * Checks that a shell can export a variable with this name and value.
+ *
+ * @throws TypeError or RangeError if the name or the value is invalid
+ */
 export function checkVariable(name: string, value: string | Secret): void {
   if (!/^[A-Za-z_]\w*$/.test(name))
     throw new TypeError(

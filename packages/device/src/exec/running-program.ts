@@ -82,7 +82,10 @@ export class RunningProgram {
     return isOver()
   }
 
-  /** Like `until`, but also gives up at the first event after a total of `ms` has passed. */
+  /**
+   * Like `until`, but also limits the total wait to `ms`. That limit has no timer of its own, and is checked
+   * only when there is activity on the channel.
+   */
   async within(isDone: () => boolean, ms: number, silence: number = ms): Promise<boolean> {
     const deadline = performance.now() + ms
     await this.until(() => isDone() || performance.now() > deadline, silence)
@@ -155,7 +158,7 @@ export class RunningProgram {
 }
 
 function encode(text: string, encoding: Encoding): Buffer {
-  // The character is not named, because the text may be a secret
+  // The error message omits the offending character, because the text may be a secret
   if (encoding.findUnencodable(text) !== null)
     throw new InvalidTemplate(
       `The input or an option has a character that the encoding ${encoding.name} lacks`,

@@ -31,7 +31,11 @@ export class CallStreams {
   readonly #lastWrites = new Map<OutputName, Promise<void>>()
   readonly #cleanups: (() => void)[] = []
 
-  /** @throws TypeError if `stdin` is a stream that has been used */
+  /**
+   * Starts watching the streams and the signal in `options`.
+   *
+   * @throws TypeError if `stdin` is a stream that has been used
+   */
   constructor(options: ExecOptions) {
     const { stdin, signal } = options
     if (stdin !== undefined && !isData(stdin)) this.#watchInput(stdin)

@@ -15,7 +15,11 @@ export type Variable =
   | { readonly name: string; readonly value: string }
   | { readonly name: string; readonly secret: string }
 
-/** @throws SecretMissing if a secret among the variables cannot be read */
+/**
+ * Converts the option `env` to a list of variables, and reads the values that are secrets.
+ *
+ * @throws SecretMissing if a secret among the variables cannot be read
+ */
 export function readVariables(env: ExecOptions['env']): Promise<Variable[]> {
   return Promise.all(
     Object.entries(env ?? {}).map(async ([name, value]) => {

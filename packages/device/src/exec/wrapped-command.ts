@@ -69,7 +69,11 @@ export class WrappedCommand {
     return this.#stderr.status ?? this.#stdout.status
   }
 
-  /** @param shellTimeout how long in ms the first shell may take to start */
+  /**
+   * Starts the wrapper shell, runs the command in it, and resolves when the command has exited.
+   *
+   * @param shellTimeout how long in ms to wait for the initial shell, which starts before any sudo
+   */
   async run(shellTimeout: number = this.#job.connectTimeout): Promise<Completion> {
     const { sudo, shell, encoding } = this.#job
     const first = await this.#awaitShell(shellTimeout)
@@ -143,7 +147,8 @@ export class WrappedCommand {
   async #awaitStatus(): Promise<number> {
     const streams = [this.#stdout, this.#stderr]
     const isComplete = () => streams.every(({ status }) => status !== null)
-    // The command may be waiting for a reply to the bytes that are held back
+    // Output that looks like the start of a mark is held back. The caller may need that output before it
+    // sends more input, so release the output after `HOLD_MS` to avoid a deadlock
     const mayBeBlocked = () => this.#stdout.isHolding && this.#isInputOpen && this.status === null
     while (!isComplete() && this.program.exit === null) {
       if (!(await this.program.until(() => isComplete() || mayBeBlocked(), this.#job.timeout)))
@@ -162,7 +167,7 @@ export class WrappedCommand {
     )
   }
 
-  /** Formats the end of the host's messages for an error. */
+  /** Quotes the last 500 characters of `messages`, with secrets hidden, as a suffix for an error message. */
   #quote(messages: string = this.#stderr.preamble.toString()): string {
     const text = this.#job
       .hide(messages.replaceAll(`${this.#id}:password:`, '').replaceAll(this.#id, '…'))

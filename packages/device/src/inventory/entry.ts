@@ -89,7 +89,11 @@ export function getOriginalValue({ data }: Entry, name: string): unknown {
   return typeof value === 'string' && /:.*@/s.test(value) ? undefined : value
 }
 
-/** @throws InvalidUrl, UnsupportedProtocol or DriverNotFound */
+/**
+ * Converts a target to a draft entry, applying the defaults.
+ *
+ * @throws InvalidUrl, UnsupportedProtocol or DriverNotFound
+ */
 export function draftFromTarget(given: Target, line: number, defaults: PlaceDefaults): Draft {
   const target = normalizeTarget(given, defaults)
   const { name } = target

@@ -7,7 +7,7 @@ import { isEmpty, isRecord, Literal, mapValues, resolveValue, Unevaluated, type 
  * listed wins.
  */
 const FIELD_ALIASES = {
-  // If another field holds the address, these hold the device's name
+  // If another field holds the address, `hostname` or `host` is the device's name
   label: ['hostname', 'host'],
   name: ['name', 'inventory_hostname'],
   url: ['url'],

@@ -147,7 +147,11 @@ const CLI_OPTION_BY_FIELD: Readonly<Record<string, string>> = {
 const LOGIN_FIELDS = ['username', 'protocol', 'port', 'driver', 'password', 'secrets', 'encoding']
 const SSH_OPTIONS = ['hostKey', 'legacy', 'identity', 'knownHosts', 'sshConfig', 'jump', 'onward']
 
-/** @throws TypeError for an unknown field, or a password given as a plain string. */
+/**
+ * Validates the default fields of an inventory.
+ *
+ * @throws TypeError for an unknown field, or a password given as a plain string.
+ */
 export function checkDefaults(defaults: PlaceDefaults): void {
   const known = [...LOGIN_FIELDS, ...SSH_OPTIONS]
   const unknown = Object.keys(defaults).find((name) => !known.includes(name))

@@ -14,7 +14,11 @@ export interface Contents {
   readonly warnings: readonly string[]
 }
 
-/** @throws InvalidInventory naming the file and the line */
+/**
+ * Reads an inventory file or folder, and resolves to its entries and warnings.
+ *
+ * @throws InvalidInventory naming the file and the line
+ */
 export async function readEntries(
   file: string,
   defaults: PlaceDefaults,
@@ -41,8 +45,9 @@ export async function readEntries(
 }
 
 /**
- * @throws InvalidInventory if no device is usable. It lists the problems together, so that they can be fixed
- *   in one pass
+ * Checks that an inventory with problems still has a usable device.
+ *
+ * @throws InvalidInventory listing the problems together, so that they can be fixed in one pass
  */
 function checkAnyUsable(drafts: readonly Draft[], warnings: readonly string[]): void {
   if (drafts.some(({ error }) => error === undefined)) return

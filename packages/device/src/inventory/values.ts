@@ -14,7 +14,7 @@ export class Unevaluated {
     this.reason = reason
   }
 
-  /** @throws InvalidInventory */
+  /** Always throws `InvalidInventory`, so that the value cannot be used as text. */
   toString(): never {
     throw new InvalidInventory(`A value of the inventory ${this.reason}`)
   }

@@ -33,7 +33,11 @@ export interface Dialect {
 
 /** A parsed YAML or JSON file. */
 export interface Yaml extends Source {
-  /** @throws InvalidInventory */
+  /**
+   * Converts the document to JavaScript values.
+   *
+   * @throws InvalidInventory if the content is invalid or too large
+   */
   content(dialect?: Partial<Dialect>): unknown
   /** Returns the line of a key or item in an object or list that `content` returned. */
   lineOf(parent: unknown, key: string | number): number
@@ -42,7 +46,11 @@ export interface Yaml extends Source {
 type Library = typeof import('yaml')
 type Lines = WeakMap<object, ReadonlyMap<string | number, number>>
 
-/** @throws InvalidInventory */
+/**
+ * Parses a YAML or JSON file.
+ *
+ * @throws InvalidInventory if the file is malformed or too large
+ */
 export async function parseYaml(source: Source): Promise<Yaml> {
   checkSize(source)
   // Loaded on demand, so that programs without YAML files do not pay for it

@@ -38,7 +38,10 @@ export interface AnalysedStatement extends Statement {
   readonly sudoReadsInput: boolean
   /** Whether the statement may start an unknown program with a prompt. */
   readonly mayShowPrompt: boolean
-  /** Whether the statement starts a known program with a prompt, and nothing else that takes time. */
+  /**
+   * Whether the statement starts a shell or another known interactive program, with no slow command before
+   * it.
+   */
   readonly startsShell: boolean
   /** Whether the statement runs `source`, `.` or `eval`, or names a prompt variable such as `PS1`. */
   readonly mayChangePrompt: boolean
@@ -65,7 +68,10 @@ export class Command {
   readonly #expanded: ReadonlySet<string>
   readonly #statements = new Map<number, AnalysedStatement>()
 
-  /** @param whole the command of which `text` is a part */
+  /**
+   * Splits `text` into lines. If `text` is a part of a longer command, pass that command as `whole`, so that
+   * the analysis knows which variables the other parts read.
+   */
   constructor(text: string, whole?: Command) {
     this.#expanded = whole ? whole.#expanded : listExpandedVariables(text)
     this.text = text
@@ -93,7 +99,10 @@ export class Command {
     return commands.flatMap(({ words }) => words.filter((_, at) => words[at - 1] === 'cd'))
   }
 
-  /** The kind of path if the text is only a `cd` that is safe to repeat. Otherwise null. */
+  /**
+   * If the text is a single `cd` that is safe to repeat, whether its path is absolute or relative. Null for
+   * any other text.
+   */
   get plainCd(): 'absolute' | 'relative' | null {
     const [name, ...rest] = this.text.trim().split(' ')
     const operand = rest.join(' ').replace(/^ +/, '')
@@ -102,7 +111,10 @@ export class Command {
     return path.startsWith('/') || operand.startsWith('~') ? 'absolute' : 'relative'
   }
 
-  /** @param position the offset of the statement's first line; each line break counts as one character */
+  /**
+   * Returns the analysed statement that begins at the offset `position` of the text. In this offset, each
+   * line break counts as one character, even CRLF.
+   */
   statementAt(position: number): AnalysedStatement {
     const statement =
       this.#statements.get(position) ??

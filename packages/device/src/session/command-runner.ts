@@ -35,13 +35,13 @@ export interface Output extends Omit<LineResult, 'ending'> {
    * `changes` took place.
    */
   readonly isUnchanged?: boolean
-  /** Whether an inner shell has ended, which the caller may not expect. */
+  /** Whether the command has ended a nested shell in a way that the caller may not have intended. */
   readonly hasEndedShell?: boolean
 }
 
 type RunnerOptions = SessionParts & { abandon(): Promise<void> }
 
-/** Runs commands line by line, and judges their output. */
+/** Runs commands line by line, and determines from the replies whether they have succeeded. */
 export class CommandRunner {
   readonly prompts: Prompts
   readonly #conversation: Conversation
@@ -98,13 +98,20 @@ export class CommandRunner {
     return Object.assign(output, { text, isMixed, hasLatePrompt, statements, hasEndedShell })
   }
 
-  /** @throws LineTooLong if a line of the command would be truncated, which never happens in a replay */
+  /**
+   * Checks that no line of a command is too long to be typed. A replay skips the check.
+   *
+   * @throws LineTooLong if a line would be truncated
+   */
   async checkLength(command: string, limits: Limits): Promise<void> {
     this.#options.dialogue.selectRules()
     if (!this.#options.recording) await checkLines(this.prompts, command, limits)
   }
 
-  /** Like {@link exchange}, but if the mode changes, also runs the new mode's entry rule. */
+  /**
+   * Like {@link exchange}, but if the line changes the mode, also runs the rule that fires on entering the
+   * new mode.
+   */
   async runLine(line: Input | string, request: Request): Promise<Output & LineResult> {
     const before = this.prompts.mode
     const output = await this.exchange(line, request)
@@ -118,7 +125,7 @@ export class CommandRunner {
     if (typeof rule?.send === 'string') await this.exchange(rule.send, limits)
   }
 
-  /** Sends one input, and judges its output. */
+  /** Sends one line or wrapped statement, and determines from the reply whether it has succeeded. */
   async exchange(given: Input | string, request: Request): Promise<Output & LineResult> {
     const { terminal, dialogue, recording, abandon } = this.#options
     const { prompts } = this
@@ -130,8 +137,8 @@ export class CommandRunner {
     const wasShell = prompts.isShell
     const { answers, timeout } = request
     await prompts.shell?.prepareListing(input, request)
-    // A replay may always answer `su`, because its output pauses at a question only if the transcript
-    // contains the answer
+    // In a replay, always allow the rule that answers `su`. This is safe because replayed output stops at a
+    // question only if the question was answered in the recording
     dialogue.selectRules({
       line,
       answers,

@@ -21,10 +21,12 @@ const ERASE_LINE = '\x15'
 export class Conversation {
   readonly prompts: Prompts
   readonly shells: ShellStack
-  /** Whether the peer is treated as a shell, but has refused our prompt. */
+  /**
+   * Whether exit statuses are unavailable: the peer appears to be a shell, but our prompt could not be set.
+   */
   lacksStatus = false
   readonly #options: SessionParts
-  /** How a peer other than a shell echoes. */
+  /** Whether the peer echoes typed text. Applies only if the peer is not a shell. */
   #echoing: EchoMode = 'unknown'
 
   constructor(options: SessionParts) {
@@ -49,11 +51,11 @@ export class Conversation {
       if (end === 'new') await this.detectPrompt(limits, this.prompts.isShell ? 'shell' : 'other')
       else if (state?.prompt === 'changed') text = await this.#repairPrompt(text, limits)
       const { hasLatePrompt } = exchange
-      // If the learned prompt is our prompt, the line that was accepted at the timeout was only output of a
-      // command that had paused. Report the timeout after all
+      // At the timeout, the last line was taken for a new prompt. If our prompt has appeared since, that line
+      // was only output of a slow command, so report the timeout
       if (hasLatePrompt && this.shells.shared.ourPrompt.isIn(this.prompts.last?.text ?? ''))
         throw new Timeout(`Nothing was received for ${limits.timeout} ms`)
-      // A rule may have changed the state
+      // A rule may have entered a state of its own, so return to the mode that the prompt shows
       dialogue.enter(this.prompts.mode)
       const { lacksCharacters } = exchange.echo
       // Output that arrives while the prompt is being set is discarded, so a job's output may be incomplete
@@ -93,7 +95,10 @@ export class Conversation {
     dialogue.enter(prompts.mode)
   }
 
-  /** Sets our prompt. If no dialect works, the program keeps its own prompt. */
+  /**
+   * Sets our prompt, trying the shell syntax `dialect` first. If every attempt fails, the peer keeps its own
+   * prompt.
+   */
   async #setPrompt(dialect: Dialect, limits: Limits): Promise<void> {
     let isUnknown = false
     await this.shells.setUp(dialect, this.prompts.shell?.state.id ?? null, async (line, newPrompt) => {

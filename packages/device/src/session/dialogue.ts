@@ -11,8 +11,8 @@ const ERROR_CLASSES = { AuthenticationFailed, ConnectionLost, ConnectionRefused 
 /** The silence after which a question on the last line counts as complete. */
 const QUESTION_SILENCE_MS = 5
 /**
- * The silence in ms to wait for before answering a line that looks like a password question, but may be a
- * label whose value a startup file is about to print.
+ * How long in ms the device must stay silent before a doubtful password question is answered. Such a line may
+ * instead be a label in ordinary output, whose value is about to follow.
  */
 const LABEL_SILENCE_MS = 2000
 const WITHHELD_MESSAGE =
@@ -81,7 +81,10 @@ export class Dialogue {
     this.behaviour = options.behaviour
   }
 
-  /** Selects the rules for a login or a line. Also allows each secret to be typed again. */
+  /**
+   * Selects the rules that apply during the next login or command line. Also resets the keyring, so that each
+   * secret may be sent once more.
+   */
   selectRules(selection: Selection = {}): void {
     const { line = '', answers = [] } = selection
     const { keyring, deviceRules } = this.#options
@@ -167,8 +170,8 @@ export class Dialogue {
   }
 
   /**
-   * After a timeout, acts on an ambiguous last line, because no output has followed it. If there is no such
-   * line, rethrows the error.
+   * Handles a timeout by checking whether the last line is a question or prompt that was too ambiguous to act
+   * on earlier. Returns the matching rule or the awaited value, and rethrows the error if there is neither.
    */
   #inspectAtTimeout<T>(condition: WaitCondition<T>, error: unknown): Finding<T> {
     if (!(error instanceof Timeout) || this.#findRuleForError(error) !== null) throw error

@@ -52,7 +52,7 @@ export class Echo {
   #nextLineIndex = 0
   #matchedLength = 0
 
-  /** @param typed one line, or several joined by carriage returns */
+  /** Prepares to find the echo of `typed`, which is one line, or several joined by carriage returns. */
   constructor(
     typed: string,
     options: { logs?: readonly RegExp[]; echoing?: EchoMode; isLong?: boolean } = {},
@@ -110,8 +110,7 @@ export class Echo {
     if (textBeforeLog(shown, this.#logs) !== null)
       return line.endsWith(rest) && (this.#matchedLength > 0 || rest.length > 3)
     const common = commonPrefixLength(line, rest)
-    // Recognise a long echo by its start, because a terminal drops parts of it if it cannot send them fast
-    // enough
+    // Recognise a long echo by its start, because a terminal that cannot keep up drops parts of the echo
     const isWrapped = common === line.length && common <= MAX_ROW_WIDTH
     if (this.#isLong && common >= IDENTIFYING_LENGTH && !isWrapped) return true
     const isInterrupted = common > 0 && isLog(textAfter(shown, common), this.#logs)

@@ -73,8 +73,9 @@ export class Exchange {
   run(limits: Limits): Promise<ReplyEnd> {
     const { terminal, dialogue, isLong = false, wrapped, prompts, echoing } = this.#parts
     const mayPrintMarks = prompts.isShell || this.#parts.newPrompt === 'late' || this.#parts.isLeaving
-    // Do not search for a prompt inside the output in fish, which redraws its prompt within the echo, or if
-    // several lines are typed, each of which may be followed by a prompt
+    // If background jobs are printing, our prompt is normally also searched for in the middle of the output.
+    // That search would match too early in two cases: fish redraws its prompt within the echo, and lines that
+    // are typed together may each be followed by a prompt
     const mayFollowPrompt = echoing !== 'first line' && !this.#isTypedAhead
     terminal.screen.clear(
       mayPrintMarks ? this.#watchMarks : this.echo.watch,
@@ -98,8 +99,8 @@ export class Exchange {
    */
   #excludes(rule: Rule, line: string): boolean {
     const { terminal, ourPrompt, prompts, wrapped, recording } = this.#parts
-    // A replay skips the check for sudo, because its output pauses at a question only if the transcript
-    // contains the answer
+    // Never answer our own prompt, or a sudo that reads its password from stdin. A replay needs no check for
+    // sudo, because replayed output stops at a question only if the question was answered in the recording
     if (ourPrompt.read(line) !== null || (!recording && this.#sudo.isAnsweredByInput(line))) return true
     if (rule === SU_RULE && wrapped?.includes(SU_MARK))
       return !terminal.screen.above.at(-1)?.endsWith(SU_MARK)
@@ -196,12 +197,14 @@ export class Exchange {
   #silenceAfterShellPrompt(): number {
     const { terminal, dialogue, prompts, mayEnd, statement } = this.#parts
     const { retypeNotice, promptsAtExit } = prompts.shell?.traits ?? {}
-    // Our prompt was printed as a line, so wait for the shell's own prompt, which follows unless it is empty
+    // Our prompt was printed as a line of output, so the shell's own prompt is still to come. Wait for it
+    // only briefly, because it may be empty
     if (this.#printedPrompt !== null && terminal.screen.pendingText === '') return AMBIGUOUS_SILENCE_MS
     if (this.#isTypedAhead) return AMBIGUOUS_SILENCE_MS
     if (retypeNotice && terminal.screen.last(10).some((line) => line.startsWith(retypeNotice)))
       return AMBIGUOUS_SILENCE_MS
-    // A background job may print continuously, so stop waiting for silence once the prompt is old enough
+    // A background job may print continuously, so require no further silence once `AMBIGUOUS_SILENCE_MS` has
+    // passed since the prompt arrived
     const elapsed = performance.now() - (this.jobOutput?.prompt?.time ?? Number.POSITIVE_INFINITY)
     const mayContinue = dialogue.isAnswered || (mayEnd && promptsAtExit)
     if (!mayContinue || elapsed >= AMBIGUOUS_SILENCE_MS) return 0

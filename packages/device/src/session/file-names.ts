@@ -15,7 +15,10 @@ const NEUTRAL_PROGRAM =
   /^(cd|pwd|echo|true|false|:|test|\[|for|end|sleep|date|id|whoami|hostname|uname|uptime|free|df|tee|readlink|realpath|(base|dir)name|(md5|sha\d+)sum)$/
 const MAX_DEPTH = 2
 
-/** Returns whether commands print file names, and have no other result that depends on the locale. */
+/**
+ * Returns whether at least one of the commands prints file names, and the locale affects none of the other
+ * commands.
+ */
 export function isListing(commands: readonly Program[]): boolean {
   const all = commands.flatMap((each) => listStarted(each))
   return all.some(printsNames) && all.every((each) => printsNames(each) || isNeutral(each))

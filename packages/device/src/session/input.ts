@@ -1,6 +1,6 @@
 import type { AnalysedStatement } from './analysis.ts'
 
-/** The text of one exchange, and what to expect of it. */
+/** The text to type in one exchange, with the facts that are needed to interpret the reply. */
 export interface Input {
   /** A line of the command, or all lines of a wrapped statement. */
   readonly line: string

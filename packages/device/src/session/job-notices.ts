@@ -8,7 +8,8 @@ const JOB_END = /\[\d+\] {0,2}[+-]? {1,4}(?:\d+ )?[A-Za-z][\w() ]{2,40}? {2,}(\S
 /** Matches the further lines of a notice: bash's current directory, or zsh's next command of a pipeline. */
 const FURTHER_LINE = /^\(wd now: .*\)$|^ {7}(?:\d+ )?[a-z][\w() ]{2,40}? {2,}(\S.*)/
 /**
- * The maximum number of lines of a job's command in a notice, and the number of words that are remembered.
+ * The maximum number of lines in one notice, and the maximum number of words from the commands of background
+ * jobs that are stored for recognising notices.
  */
 const [MAX_NOTICE_LINES, MAX_WORDS] = [50, 10_000]
 
@@ -51,7 +52,10 @@ export class JobNotices {
     return hasJob ? JOB_START.exec(line.slice(0, -1)) : null
   }
 
-  /** Counts the further lines of a notice whose command has a loop, a quote or a here-document. */
+  /**
+   * Returns how many of `lines` continue a notice. A notice quotes the job's command, which may span several
+   * lines if it has a loop, a quoted string or a here-document.
+   */
   #countFurtherLines(command: string, lines: readonly string[]): number {
     const isWhole = (count: number) =>
       readStatement([`${command}\n`, ...lines.slice(0, count)].join('')).isComplete
@@ -60,8 +64,9 @@ export class JobNotices {
       0,
       [...lines, ''].findIndex((_, at) => isWhole(at)),
     )
-    // dash truncates the command in a notice, which may then look unfinished. So unless the command is a
-    // block, the next lines count only if all their words have occurred in a job
+    // dash truncates the command in a notice, so a one-line command may look unfinished. To avoid removing
+    // real output, treat the next lines as part of the notice only if the command is a block, or if all their
+    // words have occurred in the commands of background jobs
     const hasBlock = /^[({ ]*(for|while|until|if|case)\b/.test(command)
     let count = hasBlock || lines.slice(0, end).every(isFromJob) ? end : 0
     // bash ends a here-document with an empty line

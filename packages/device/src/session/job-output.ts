@@ -65,8 +65,8 @@ export class JobOutput {
     if (this.prompt === null) return ''
     const text = ourPrompt.removeMarks(terminal.screen.lines.slice(this.prompt.index + 1).join('\n'))
     if (mayEnd && CSH_EXIT_MESSAGE.test(text)) return ''
-    // Drop blank text after an answer, because the answer's return may have caused an empty line and another
-    // prompt
+    // Drop blank text if a question was answered. The carriage return after the answer may have reached the
+    // shell, which then prints an empty line and another prompt
     return dialogue.isAnswered && text.trim() === '' ? '' : text
   }
 

@@ -17,12 +17,12 @@ export class Keyring {
    */
   placeholders: readonly string[] = []
 
-  /** @param owner the user and host that the secrets belong to, for error messages */
+  /** Stores the secrets of one account. `owner` names its user and host in error messages. */
   constructor(secrets: Readonly<Record<string, Secret>>, owner: string, redactor: Redactor) {
     this.#secrets = secrets
     this.#owner = owner
     this.#redactor = redactor
-    // Redact them from the start, because a device may print a secret before asking for it
+    // Redact the secrets from the start, because a device may print a secret before asking for it
     for (const [name, each] of Object.entries(secrets)) this.#remember(getKnownText(each), name)
   }
 

@@ -29,7 +29,8 @@ export async function checkLines(
     if (bytes <= TERMINAL_LINE_BYTES || (modes.names.length > 0 && mode !== 'other')) return
     throw new LineTooLong(bytes, `but a terminal may cut it after ${TERMINAL_LINE_BYTES}`)
   }
-  // In this shell every statement is wrapped, and wrapping splits long lines
+  // No check is needed if the shell's prompt is read-only. Every statement is then wrapped (see
+  // `shell-wrapping.ts`), which splits long lines
   if (shell.state.prompt === 'foreign') return
   if (bytes > (shell.longLines?.bytes ?? 0))
     await shell.probeLongLines(bytes, { ...limits, maxOutput: undefined })
@@ -53,7 +54,11 @@ function isWholeCommand(line: string): boolean {
   return isComplete && !hasBlock && !/[\\`]/.test(line)
 }
 
-/** @throws LineTooLong for an answer that a shell's terminal may truncate */
+/**
+ * Checks that each answer fits on one line of a terminal.
+ *
+ * @throws LineTooLong if an answer may be truncated
+ */
 export function checkAnswers(answers: Answers = []): void {
   for (const [, answer] of answers) {
     const bytes = typeof answer === 'string' ? Buffer.byteLength(answer) : 0

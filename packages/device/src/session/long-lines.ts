@@ -20,8 +20,8 @@ const PIECE = /[^\r]{200}(?=[^\r])/gu
 
 /**
  * How a long line reaches a shell: typed at its prompt, or as input to the `read` command. `read` bypasses
- * the line editors of busybox and fish, which cannot be turned off. The first truncates long lines, and the
- * second takes minutes for one.
+ * the line editors of busybox and fish, which cannot be turned off. The editor of busybox truncates a long
+ * line, and the editor of fish takes minutes to process it.
  */
 export type Delivery = 'prompt' | 'read'
 
@@ -30,7 +30,7 @@ export class LineTooLong extends Error {
   /** The number of the command's lines that were already sent. */
   linesSent = 0
 
-  /** @param problem the text that follows "The line has N bytes" */
+  /** Builds the message from "The line has N bytes", followed by `problem`. */
   constructor(bytes: number, problem: string) {
     super(`The line has ${bytes} bytes, ${problem}`)
   }

@@ -48,8 +48,8 @@ export class Observer {
   #isOutputExpected = true
 
   /**
-   * @param user the user name, which is recorded as a placeholder so that another user can replay the
-   *   transcript
+   * Creates an observer. Transcripts store a placeholder instead of the user name `user`, so that another
+   * user can replay them.
    */
   constructor(title: string, user: string | null, redactor: Redactor) {
     this.title = title
@@ -70,7 +70,11 @@ export class Observer {
     }
   }
 
-  /** @param line the current prompt, or null if no session is open */
+  /**
+   * Starts recording a transcript to `file`.
+   *
+   * @param line the current prompt, or null if no session is open
+   */
   record(file: string, line: string | null): void {
     // Release the old file first, because the new one may be the same
     this.#recorder?.release()
@@ -96,7 +100,10 @@ export class Observer {
     this.#recorder?.begin(this.title)
   }
 
-  /** @param isOutputExpected whether output from the device is currently expected */
+  /**
+   * Passes received data to the listeners and the transcript. If `isOutputExpected` is false, the data is
+   * recorded as unsolicited.
+   */
   received(bytes: Uint8Array, isOutputExpected: boolean): void {
     if (this.#recorder === null && this.#listeners.output.size === 0) return
     const text = this.#decoder.write(bytes)
@@ -113,7 +120,11 @@ export class Observer {
     this.#recorder?.typed(isUser ? '<user>\r' : this.#marks.hide(this.#redactor.hide(text)))
   }
 
-  /** @param isByDevice whether the device ended the session */
+  /**
+   * Flushes any held-back text when a session ends, and closes the transcript file.
+   *
+   * @param isByDevice whether the device ended the session
+   */
   ended(isByDevice: boolean, status?: number): void {
     try {
       this.#flush()
@@ -139,8 +150,9 @@ export class Observer {
   }
 
   /**
-   * Passes text to the listeners. A trailing fragment of the session's random mark is held back only if it
-   * looks like the start of our prompt, because ordinary output often ends with the mark's first digit.
+   * Passes text to the listeners, but holds back an incomplete escape sequence or shell prompt at its end.
+   * Matching the start of the prompt's random mark is not enough to hold text back, because ordinary output
+   * often ends with the mark's first digit.
    */
   #show(text: string): void {
     if (text === '') return
@@ -153,7 +165,7 @@ export class Observer {
   }
 
   #emit(topic: Topic, text: string): void {
-    // The promise also catches rejections from async listeners
+    // Call each listener inside a promise, to catch both exceptions and the rejections of async listeners
     for (const each of [...this.#listeners[topic]])
       new Promise((resolve) => resolve(each.listener(text))).catch((error: unknown) => {
         if (!each.hasFailed) process.emitWarning(error instanceof Error ? error : String(error))

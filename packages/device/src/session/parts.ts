@@ -8,7 +8,7 @@ import type { Recording } from './transport.ts'
 export interface SessionParts {
   terminal: Terminal
   dialogue: Dialogue
-  /** The silence in ms after a prompt that ends a reply. */
+  /** How long in ms the device must stay silent after a prompt before the reply counts as complete. */
   settle: number
   /** Returns whether the peer is known to be a shell, regardless of its prompt. */
   isShell?: (() => boolean) | undefined

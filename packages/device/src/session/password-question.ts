@@ -1,6 +1,9 @@
 import type { Rule } from './machine.ts'
 
-/** The boundaries of a word that is not part of a name such as `policy-gw` or `will@fw1`. */
+/**
+ * Patterns for the start and end of a word. Unlike `\b`, they do not match inside a name such as `policy-gw`
+ * or `will@fw1`.
+ */
 const [WORD_START, WORD_END] = [String.raw`(?<![\w@.-])`, String.raw`(?![\w@-]|\.\w)`]
 /**
  * Matches lines that request a different password, ask a question about a password, or merely mention one. It
@@ -14,8 +17,8 @@ const OTHER_PASSWORD_LINE = String.raw`.*(\?|\by(es)?\/no?\b|(^|\s)(new|old|\(?c
 const QUESTION_END = String.raw`(?!s\b|less| +(age|aging|status|strength|length|history|hint)\b)[^:]*: ?$`
 
 /**
- * Matches a question in which only the account or the purpose follows the word "password". A line with other
- * words may be a label in ordinary output.
+ * Matches a line that certainly asks for a password, such as "Password:" or "Password for ada:". A line such
+ * as "Password policy:" does not match, because it may be a label in ordinary output.
  */
 export const CERTAIN_QUESTION: RegExp =
   /(pass(word|code|phrase)|secret)(?![a-z])(?! +(?!(for|of|on|to|at|in|or|and|please|here|now|is|required|needed)\b)[a-z]+[ :])[^:]*: ?$/i
@@ -38,9 +41,15 @@ export const SECRET_QUESTION: RegExp = new RegExp(
  */
 export const SU_RULE: Rule = { when: /^password: ?$/i, send: { secret: 'su' }, hide: true }
 
-/** The line that precedes the question of `su` in a statement that also runs other programs. */
+/**
+ * The marker line that is printed just before `su` starts. It distinguishes the password question of `su`
+ * from the questions of other programs in the same statement.
+ */
 export const SU_MARK = '_czmq_su'
-/** The lines that show where the next sudo reads its password. */
+/**
+ * The marker lines that are printed just before sudo starts. They show whether sudo will read its password
+ * from stdin or from the terminal.
+ */
 export const SUDO_MARKS = { input: '_czmq_input', terminal: '_czmq_terminal' } as const
 export const MARK_LINE: RegExp = /_czmq_(su|input|terminal)\n/g
 

@@ -44,13 +44,17 @@ export class Prompts {
   hasCountdown = false
   modes: Modes
   #countdown: RegExp | undefined
-  /** The symbol of the first shell's prompt. */
+  /**
+   * `#` if the session's first shell ran as root, and `$` if it ran as another user. Null before any shell.
+   */
   #firstSign: string | null = null
   readonly #settle: number
   /** The non-shell prompts seen so far, to which `exit` may return. */
   readonly #nonShellPrompts = new Map<string, Prompt>()
 
-  /** @param settle the silence in ms that ends a reply */
+  /**
+   * Creates a tracker for a driver's modes. `settle` is the silence in ms after a prompt that ends a reply.
+   */
   constructor({ modes, countdown }: Behaviour, settle: number) {
     this.modes = modes
     this.#countdown = countdown

@@ -14,7 +14,11 @@ export class Recorder {
   readonly #writer = new TranscriptWriter(() => this.#time)
   #fd: number | null = null
 
-  /** @throws TranscriptFailed if the file cannot be written */
+  /**
+   * Creates the transcript file if necessary, and checks that it can be opened.
+   *
+   * @throws TranscriptFailed if the file cannot be written
+   */
   constructor(file: string) {
     this.#file = resolve(file)
     this.#attempt(() => this.#open())
@@ -62,7 +66,7 @@ export class Recorder {
     this.#fd = openSync(this.#file, 'a', 0o600)
     openFiles.add(this.#file)
     const stats = fstatSync(this.#fd)
-    // An existing file may be accessible to other users
+    // Restrict the permissions of an existing file, which may be accessible to other users
     if (stats.isFile() && (stats.mode & 0o077) !== 0) fchmodSync(this.#fd, 0o600)
     return this.#fd
   }

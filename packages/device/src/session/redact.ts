@@ -97,8 +97,8 @@ function characterPattern(letter: string): string {
 }
 
 /**
- * Returns a pattern for output that ends inside a character's encoding, or inside a line wrap before it.
- * `length` is the minimum length to match.
+ * Returns a pattern for an incomplete encoded form of `letter`: a lone backslash, or the start of its
+ * percent-encoding. If `length` is 0, the pattern also matches an incomplete line wrap.
  */
 function partialCharacterPattern(letter: string, length: 0 | 1): string {
   const encoded = percentEncode(letter)

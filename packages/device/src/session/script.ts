@@ -16,7 +16,7 @@ export class Script {
   index = 0
   /** The statements that `take` has consumed. */
   readonly statements: AnalysedStatement[] = []
-  /** Whether an inner shell has ended, which the caller may not expect. */
+  /** Whether the command has ended a nested shell in a way that the caller may not have intended. */
   hasEndedShell = false
   /** The shell that has received the last input. */
   #shell: Shell | null = null
@@ -26,7 +26,10 @@ export class Script {
   readonly #prompts: Prompts
   #position = 0
   #statement: AnalysedStatement | undefined
-  /** The position up to which the last statement was read. No text is read twice, to keep the time linear. */
+  /**
+   * The end position of the last parsed statement. Lines before this position are analysed on their own,
+   * because parsing the rest of the statement again for each line would take quadratic time.
+   */
   #readUpTo = 0
   /** The statement's commands that may run `su`. */
   #su: readonly Program[] = []
@@ -39,7 +42,11 @@ export class Script {
     this.#baseShell = prompts.shell
   }
 
-  /** @param isContinued whether the shell waits for the rest of a statement */
+  /**
+   * Consumes the next line or wrapped statement, and returns the input to type.
+   *
+   * @param isContinued whether the shell waits for the rest of a statement
+   */
   take(isContinued = false): Input {
     const line = this.#command.lines[this.index] ?? ''
     if (!isContinued) this.#statement = this.#read(line)
@@ -58,10 +65,13 @@ export class Script {
   }
 
   /**
-   * Returns whether the remaining lines must be skipped because the last input has ended an inner shell. If
-   * that shell existed before the script, the script continues only after Ctrl-D or an unconditional `exit`
-   * without a status. If the script started that shell, it stops only after a conditional `exit` with a
-   * status, such as `test -d data && exit 0`.
+   * Returns whether the remaining lines must be skipped because the last input has ended a nested shell.
+   *
+   * If that shell was running before the script began, the lines are skipped by default. They still run after
+   * Ctrl-D, or after an unconditional `exit` without an argument.
+   *
+   * If the script itself started that shell, the lines run by default. They are skipped only after a
+   * conditional `exit` with an argument, such as `test -d data && exit 0`.
    */
   checkEnd({ statement, line }: Input): boolean {
     if (!this.#shell?.hasEnded) return false

@@ -18,11 +18,18 @@ export interface Change {
    */
   readonly kind: 'move' | 'setting' | 'temporary'
   readonly variable?: string
-  /** Whether a probe is needed to detect the change, because the command may not have run. */
+  /**
+   * Whether the command is conditional, and comparing the shell's state before and after it can show whether
+   * the change took place.
+   */
   readonly needsProbe: boolean
 }
 
-/** @param expanded the variables that the command's script reads */
+/**
+ * Returns the changes that a command may make to the shell's directory, user, variables or options.
+ *
+ * @param expanded the variables that are read anywhere in the enclosing script
+ */
 export function findChanges(program: Program, expanded?: ReadonlySet<string>): Change[] {
   const { name, args, launchers, words, terminator, isConditional } = program
   if (program.isInSubshell) return []

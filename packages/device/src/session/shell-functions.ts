@@ -27,8 +27,9 @@ export class ShellFunctions {
   }
 
   /**
-   * The changes that `commands` may make. A newly defined function that would make lasting changes is listed
-   * as a temporary variable called `name()`, so that its loss is reported if a later command calls it.
+   * The changes that `commands` may make. A function definition also counts as a change if the function's
+   * body changes the directory, the user or a setting. The definition is listed as a temporary variable
+   * called `name()`, so that calling the function after the session was lost reports the loss.
    */
   get changes(): Change[] {
     const definitions = [...this.#newBodies]

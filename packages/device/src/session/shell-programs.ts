@@ -18,7 +18,10 @@ const LAUNCHERS: ReadonlyMap<string, RegExp> = new Map([
   ['builtin', /^$/],
   ['time', /^$/],
 ])
-/** Programs with a prompt, each with the maximum number of operands with which it shows the prompt. */
+/**
+ * Interactive programs such as database clients. With more than `maxOperands` operands, such a program is not
+ * expected to show a prompt.
+ */
 const CLIENTS: readonly (readonly [name: RegExp, maxOperands: number])[] = [
   [/^psql$/, 2],
   [/^(mysql|mariadb|sqlite3|mongo(sh)?)$/, 1],
@@ -122,9 +125,9 @@ function countOperands(args: readonly string[], withValue: RegExp): number {
 }
 
 /**
- * Returns whether a command is expected to ask for another account's password: directly, indirectly through
- * an `su` in its arguments, or not at all (null). `su` never asks root, so for root any question comes from
- * the program that `su` runs.
+ * Returns whether a command is expected to ask for another account's password. The result is `direct` if the
+ * program itself asks, `indirect` if its arguments contain an `su`, and null if no question is expected. `su`
+ * does not ask root for a password, so a question to root comes from the program that `su` runs.
  */
 export function findSu(program: Program, { isRoot }: { isRoot: boolean }): 'direct' | 'indirect' | null {
   const { name, launchers, words } = program

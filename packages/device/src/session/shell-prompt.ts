@@ -30,8 +30,9 @@ export interface ShellState {
   /** The ID that the setup has given the shell, or null if the prompt lacks this field. */
   readonly id: number | null
   /**
-   * - `changed`: text has been added to our prompt, or a new shell has inherited it without the setup.
-   * - `foreign`: the prompt or its hook is read-only. A function has printed our prompt as a line.
+   * The condition of our prompt. It is `changed` if text has been added to it, or if a new shell has
+   * inherited it without being set up. It is `foreign` if the shell's own prompt or prompt hook is read-only,
+   * so that `_czmq_end` has printed our prompt as a line of output.
    */
   readonly prompt: 'intact' | 'changed' | 'foreign'
 }

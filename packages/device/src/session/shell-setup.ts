@@ -32,12 +32,15 @@ const DEFINITIONS = [
   `_czmq_next() { _czmq_status=$?; bash -pc 'read -t 0' && IFS= read -r _czmq_line; }`,
 ].join('; ')
 
-/** The value of `PS1` in POSIX shells, after its mark. `$_czmq` is not exported, so a new shell lacks it. */
+/**
+ * The part of `PS1` that follows the random mark in POSIX shells. `$_czmq` holds the user ID and the shell's
+ * kind and ID. It is not exported, so these fields are empty in a new shell that inherits the prompt.
+ */
 // biome-ignore lint/suspicious/noTemplateCurlyInString: the shell expands these
 const POSIX_PROMPT = '$?:${_czmq-:}:${#PS1}> '
 /**
- * The length that our prompt reports while it is unmodified. It must not change, because transcripts contain
- * it.
+ * The length of `PS1` that our prompt reports unless a command has modified `PS1`. Do not change this value,
+ * because recorded transcripts contain it.
  */
 export const PROMPT_LENGTH: number = '_12345678:'.length + POSIX_PROMPT.length
 
@@ -55,9 +58,9 @@ function defineFunctions(mark: string, restore: string, state: string): string {
 }
 
 /**
- * The redirections that hide errors and `set -x` traces. They close stderr, because a restricted shell cannot
- * redirect to a file. In zsh, tracing to a closed stderr is a failure, so `$_czmq` is `/dev/null` there, or
- * `-` if the shell is restricted.
+ * The redirections that hide errors and `set -x` traces. In POSIX shells, stderr is closed, because a
+ * restricted shell cannot redirect to /dev/null. zsh treats tracing to a closed stderr as a failure, so it
+ * redirects to `$_czmq`, which holds `/dev/null`, or `-` (close) if the shell is restricted.
  */
 const QUIET = { posix: '2>&-', zsh: '2>&$_czmq' }
 
@@ -163,7 +166,10 @@ export function detectDialectFromPrompt(received: string): Dialect | null {
   return / {20}\r\S \r/.test(received) ? 'fish' : null
 }
 
-/** Identifies a shell from its reply to the setup for POSIX shells, including the setups in transcripts. */
+/**
+ * Identifies a shell from its reply to the POSIX setup line. Also recognises the replies to the setup lines
+ * of earlier releases, which occur in transcripts.
+ */
 export function detectDialectFromReply(reply: string): Dialect | null {
   if (/^fish: /m.test(reply)) return 'fish'
   if (/^Illegal variable name\.$/m.test(reply)) return 'csh'

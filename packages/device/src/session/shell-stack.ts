@@ -7,8 +7,8 @@ import { buildSetup, type Dialect, detectDialectFromReply } from './shell-setup.
 import { findTraits } from './shell-traits.ts'
 
 /**
- * The time in ms that a new job gets before the session is closed. The delay is needed because the prompt may
- * appear before `nohup` has begun to ignore SIGHUP.
+ * The minimum time in ms between starting a background job and closing the session. The delay is needed
+ * because the prompt may appear before `nohup` has begun to ignore SIGHUP.
  */
 const JOB_START_MS = 250
 

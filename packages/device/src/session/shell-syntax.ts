@@ -38,7 +38,7 @@ export function readStatement(script: string, start = 0, typed: string = script)
   return { text, lineCount, isComplete, commands, expansions, inputStart, hasJob, hasContinuedDocument }
 }
 
-/** The state of a statement, or of a command substitution in it. */
+/** The parser's state for one list of commands: the whole statement, or a command substitution in it. */
 interface List {
   readonly context: Context
   /** The open blocks: each one's keyword or bracket, and the index of its first command. */
@@ -91,7 +91,9 @@ class Reader {
     return depth === 0 && isClosed(list) && !this.#isIncomplete && this.#documents.length === 0
   }
 
-  /** Returns whether the operator ends the list. */
+  /**
+   * Ends the current command at an operator such as `|` or `;`. Returns whether the whole list ends there.
+   */
   #addOperator(list: List, operator: string, depth: number): boolean {
     const { blocks, command } = list
     const isPipe = operator === '|' || operator === '|&'
@@ -113,7 +115,7 @@ class Reader {
     return operator === '\n' && this.#endLine(list, depth)
   }
 
-  /** Returns whether the line ends the statement. */
+  /** Handles a line break, and skips any here-documents after it. Returns whether the statement has ended. */
   #endLine(list: List, depth: number): boolean {
     this.#skipDocuments()
     if (depth > 0 || !isClosed(list)) return false
@@ -133,7 +135,7 @@ class Reader {
     blocks.push({ keyword, context: this.#context, first: this.commands.length })
   }
 
-  /** Returns whether a block was open. */
+  /** Closes the innermost open block. Returns false if no block was open. */
   #closeBlock(list: List): boolean {
     list.endedBlock = list.blocks.pop()?.first
     this.#context = contextOf(list)

@@ -18,7 +18,10 @@ export interface Traits {
    * off.
    */
   readonly editedCharacters?: RegExp
-  /** The keys that discard an incomplete statement, and the silence in ms after the resulting prompts. */
+  /**
+   * `keys` make the shell discard an incomplete statement. The shell may then print several prompts, so
+   * `quiet` is the silence in ms to wait for after a prompt.
+   */
   readonly interrupt: { readonly keys: string; readonly quiet: number }
   /** Whether a line break follows the output of each command. */
   readonly addsLineBreak?: boolean
@@ -53,7 +56,9 @@ export interface Traits {
    * probe omits.
    */
   readonly assignsWithSet?: boolean
-  /** Whether no prompt follows a continued line of a here-document. */
+  /**
+   * Whether the shell prints no continuation prompt after a here-document line that ends with a backslash.
+   */
   readonly omitsDocumentPrompt?: boolean
 }
 
@@ -148,7 +153,10 @@ const TRAITS: Readonly<Record<'sh' | 'busybox' | 'bash' | 'zsh' | 'fish' | 'csh'
   },
 }
 
-/** @param dialect the dialect of the last setup, for a prompt without a kind */
+/**
+ * Returns the traits of a shell. `kind` is the index in `TRAITS` that the shell's prompt reports. If the
+ * prompt reports none, the traits are chosen by `dialect`, and wrapping is disabled.
+ */
 export function findTraits(kind: number | null, dialect: Dialect): Traits {
   return (
     Object.values(TRAITS)[kind ?? -1] ?? {

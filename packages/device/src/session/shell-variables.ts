@@ -19,7 +19,10 @@ export function listExpandedVariables(text: string): Set<string> {
   return new Set(Array.from(text.matchAll(EXPANSION), ([, name = '']) => name))
 }
 
-/** Returns the accesses in the order in which the shell makes them. */
+/**
+ * Returns the reads and assignments of variables in a statement, in the order in which the shell performs
+ * them.
+ */
 export function listAccesses(commands: readonly Program[], expansions: readonly Expansion[]): Access[] {
   return [
     ...expansions.flatMap(listInExpansion),

@@ -110,7 +110,10 @@ export function hasTypedInput(wrapped: string): boolean {
   return wrapped.includes('\r', wrapped.lastIndexOf('_czmq_end'))
 }
 
-/** Returns whether typing would change a statement, or whether our prompt may not follow it. */
+/**
+ * Returns whether a statement must be wrapped, either because the terminal or line editor would act on some
+ * of its characters, or because our prompt might not appear afterwards.
+ */
 function needsWrapping(statement: AnalysedStatement, traits: Traits): boolean {
   const { text, hasContinuedDocument, mayChangePrompt } = statement
   const hasKeys = /[!-~]/.test(text) && (CONTROL_CHARACTER.test(text) || traits.editedCharacters?.test(text))
@@ -140,8 +143,8 @@ function markSudo({ commands }: AnalysedStatement): Insertion[] {
 }
 
 /**
- * Inserts `disown` after the jobs of a statement that uses `nohup`, if the session may end before the hook of
- * our prompt has disowned them.
+ * Inserts `disown` after each background job of a statement that uses `nohup`. Jobs are normally disowned at
+ * the next prompt, so this is done only if a slow command may delay that prompt, or if wrapping is forced.
  */
 function disownJobs({ commands }: AnalysedStatement, { traits, isForced }: Wrapping): Insertion[] {
   if (traits.disownCommand === undefined || !commands.some(({ words }) => words.includes('nohup'))) return []

@@ -20,7 +20,10 @@ const LESS_WARNING = /^WARNING: terminal is not fully functional\n\n/gm
 const EXIT_NOTICE = /^(.*)(?:logout|exit)\n/s
 const FINAL_EXIT_NOTICE = /(?<=^|\n)(exit|logout)\n$/
 const JOB_BUILTINS = new Set(['wait', 'jobs', 'fg', 'bg', 'kill', 'disown'])
-/** The exit status that marks the end of a failed probe. No fragment of a truncated probe exits with it. */
+/**
+ * The exit status of a marker command that is sent after a long-line probe has failed. No fragment of a
+ * truncated probe exits with this status, so it identifies the last prompt.
+ */
 const SENTINEL_STATUS = 77
 /**
  * The minimum timeout for this package's internal commands. A call's own timeout may be too short for them.
@@ -72,7 +75,7 @@ export class Shell {
     const hasNotice = (this.hasEnded || !shared.terminal.isOpen) && this.traits.hasExitNotice
     if (exitStatus !== null || (hasNotice && statement.exits.length > 0))
       text = text.replace(EXIT_NOTICE, '$1')
-    // A function or a trap may have called `exit`
+    // The statement has no `exit`, but a function or trap may have ended the shell, so remove a final notice
     else if (hasNotice && !statement.mayEnd) text = text.replace(FINAL_EXIT_NOTICE, '')
     // Report 0 for a line without a command, because `$?` still holds the previous command's status
     const isBlank = !isContinued && statement.isBlank && typeof result.status === 'number'
@@ -144,8 +147,8 @@ export class Shell {
    * any other statement; see `file-names.ts`.
    */
   async prepareListing({ statement, isContinued, isAfterJob }: Input, limits: Limits): Promise<void> {
-    // Send no internal command if it would interrupt a statement, consume the output of the script's jobs, or
-    // make the shell forget a job
+    // Changing the variables takes an extra command. Skip that command if it would land inside an unfinished
+    // statement, swallow the output of a background job, or make the shell forget a finished job
     if (isContinued || isAfterJob || (!statement?.hasJob && this.#mayLoseJob(statement?.commands ?? [])))
       return
     await this.#setListing(statement?.isListing === true, limits)

@@ -5,7 +5,7 @@
 export class StoredText {
   readonly #pieces: Buffer[] = []
 
-  /** @param text must not begin or end inside a surrogate pair */
+  /** Appends text, which must not begin or end inside a surrogate pair. */
   append(text: string): void {
     this.#pieces.push(Buffer.from(text))
   }

@@ -7,8 +7,8 @@ import { findSudo } from './shell-programs.ts'
 const REFUSAL = /^(Sorry|sudo.*), try again\.?$/
 
 /**
- * Prevents typing a password if sudo reads a pipe, because the shell would receive the password. Also
- * prevents repeating a password that sudo has refused.
+ * Decides when sudo's password question must not be answered. If sudo reads its password from a pipe, a typed
+ * password would reach the shell instead. A password that sudo has refused is not sent again.
  */
 export class SudoQuestions {
   readonly #input: Input
@@ -32,7 +32,10 @@ export class SudoQuestions {
   }
 
   /**
-   * @throws AuthenticationFailed if sudo has just refused this answer. More attempts could lock the account
+   * Records an answer that is about to be sent, and checks that sudo has not just refused the same answer.
+   * Repeating a wrong password could lock the account.
+   *
+   * @throws AuthenticationFailed if the answer was refused
    */
   checkAnswer(question: string, answer: string, screen: Screen): void {
     const last = this.#last

@@ -5,7 +5,10 @@ import type { Listener, Transport, WriteOptions } from './transport.ts'
 
 /** How long in ms a cleanup step still waits for its reply after its call was cancelled. */
 const CLEANUP_GRACE_MS = 3000
-/** The number of characters after which output that arrives between two commands is discarded. */
+/**
+ * The maximum number of characters that are kept while no command is running. Above it, the screen is
+ * cleared.
+ */
 const MAX_IDLE_LENGTH = 2 ** 20
 
 /** A match on the screen, which is accepted if nothing else is received for `quiet` ms. */
@@ -21,8 +24,8 @@ export interface Limits {
   /** The maximum output in characters. */
   readonly maxOutput?: number | undefined
   /**
-   * Whether this step makes the device safe after a failure, as discarding a candidate does. Such a step is
-   * typed even after a cancel. The cancel only limits the wait for the step's reply.
+   * Whether this step cleans up after a failure, for example by discarding a candidate configuration. Such a
+   * step is sent even if the call was cancelled; cancelling only shortens the wait for its reply.
    */
   readonly isCleanup?: boolean | undefined
   /** How long in ms to wait for the reply after a cancel, so that a cleanup can follow in this session. */

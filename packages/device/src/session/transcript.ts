@@ -40,7 +40,7 @@ export class TranscriptWriter {
   #rest = ''
   #mark: '<' | '*' = '<'
 
-  /** @param time returns the timestamp to write before `<` and `>` */
+  /** Creates a writer. `time` returns the timestamp to write before `<` and `>`. */
   constructor(time: () => string) {
     this.#time = time
   }
@@ -49,7 +49,7 @@ export class TranscriptWriter {
     return `${this.#finish()}${TITLE_PREFIX}${escapeText(text)}\n`
   }
 
-  /** @param isOutputExpected whether output from the device was expected */
+  /** Formats received text. Its lines are marked with `<` if output was expected, and with `*` if not. */
   received(text: string, isOutputExpected: boolean): string {
     const mark = isOutputExpected ? '<' : '*'
     const end = mark === this.#mark ? '' : this.#finish()

@@ -85,7 +85,11 @@ export interface Route {
   readonly target: Destination
 }
 
-/** @throws InvalidUrl or UnsupportedProtocol */
+/**
+ * Parses targets into a route. The last target is the device, and the others are its jump hosts.
+ *
+ * @throws InvalidUrl or UnsupportedProtocol
+ */
 export function parseRoute(targets: Target | readonly Target[]): Route {
   const hops = flattenTargets(targets).map(parseDestination)
   const target = hops.pop()
@@ -121,7 +125,11 @@ function flattenTargets(targets: Target | readonly Target[]): Place[] {
   })
 }
 
-/** @throws InvalidUrl or UnsupportedProtocol */
+/**
+ * Parses the URL of one target, and validates its other fields.
+ *
+ * @throws InvalidUrl or UnsupportedProtocol
+ */
 export function parseDestination(target: Target): Destination {
   const place: Place = typeof target === 'string' ? { url: target } : correctHostKeyFields(target)
   const { url, driver, password, secrets, jump, ...options } = place

@@ -27,6 +27,8 @@ export class TemplateIndex {
   readonly #patterns = new Map<string, RegExp>()
 
   /**
+   * Parses an `index` file.
+   *
    * @param text the content of the file.
    * @param file its name, for messages.
    * @throws {@link InvalidTemplate} if columns are missing.

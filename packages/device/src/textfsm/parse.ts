@@ -60,7 +60,7 @@ class Parser {
     return this.#rows
   }
 
-  /** @throws {@link InvalidTemplate} naming the current rule and output line. */
+  /** Throws an {@link InvalidTemplate} error that names the current rule and output line. */
   fail(cause: string): never {
     const { rule, line, number } = this.#current
     const shown = line.length > 200 ? `${line.slice(0, 200)}…` : line

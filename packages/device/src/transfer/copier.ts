@@ -48,7 +48,9 @@ async function copyBySftp(job: Job, options: CopyOptions): Promise<CopyResult | 
   }
 }
 
-/** @param noSftp why SFTP was not used */
+/**
+ * Copies a file by SCP. `noSftp` is the error of the earlier SFTP attempt, or null if there was no attempt.
+ */
 async function copyByScp(job: Job, options: CopyOptions, noSftp: DeviceError | null): Promise<CopyResult> {
   const { remote, report } = job
   const request = scpRequest('source' in job ? 'upload' : 'download', quoteFileName(remote, options.transfer))

@@ -39,9 +39,9 @@ export type FolderSink = (index: number, bytes: Uint8Array) => Promise<void>
 export type FolderEnd = { readonly folderSource: FolderSource } | { readonly folderSink: FolderSink }
 
 /**
- * Lists a folder, without following links.
+ * Lists a folder recursively, without following links.
  *
- * @param list calls `add` for each member of one folder, with its name as `path`
+ * @param list reads one folder, and calls `add` for each member, with the member's name as `path`
  */
 export async function walkFolder(
   mode: number,
@@ -95,8 +95,8 @@ function invalidNameError(path: string): TransferFailed {
 }
 
 /**
- * Returns whether a link's target is inside the copied folder. `..` after a name counts as outside, because
- * the name could be another link.
+ * Returns whether a link's target is inside the copied folder. A target such as `a/../b` counts as outside,
+ * because `a` could itself be a link.
  */
 export function staysInside({ path, target = '' }: FolderEntry): boolean {
   const steps = target.split('/').filter((each) => each !== '' && each !== '.')

@@ -4,7 +4,7 @@ import type { Transfer } from './types.ts'
 /** Matches a name that needs no quoting on any command line. */
 const PLAIN_NAME = /^[\w./][\w@+=:,./-]*$/
 
-/** @throws TypeError if `name` is not a valid file name */
+/** Throws a `TypeError` unless `name` is a non-empty string without control characters. */
 export function checkName(what: string, name: unknown): asserts name is string {
   if (typeof name !== 'string' || name === '')
     throw new TypeError(`The ${what} file is ${name === '' ? 'empty' : typeof name}, not a path`)
@@ -25,8 +25,8 @@ export function joinRemotePath(folder: string, name: string): string {
 }
 
 /**
- * Returns the name of a device's file without its folder or file system. A backslash separates folders only
- * if one side is Windows.
+ * Returns the last component of a path on a device, without a prefix such as `flash:`. A backslash counts as
+ * a separator only if this machine runs Windows, or if the path begins like a Windows path.
  *
  * @throws TransferFailed if the path names a folder
  */

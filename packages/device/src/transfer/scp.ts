@@ -18,7 +18,11 @@ const [MAX_LINE_BYTES, MAX_REPORT_BYTES] = [8192, 1 << 20]
  */
 const [MAX_BUFFERED_BYTES, MIN_BYTES_PER_MS] = [4 << 20, 8]
 
-/** @param argument the file name, quoted for the device's command line */
+/**
+ * Returns the request that starts `scp` on the device.
+ *
+ * @param argument the file name, quoted for the device's command line
+ */
 export function scpRequest(direction: 'upload' | 'download', argument: string): Request {
   if (direction === 'upload')
     return { kind: 'command', text: `scp -t ${argument}`, greeting: Buffer.alloc(0) }

@@ -15,7 +15,7 @@ import type { ProgressCallback } from './types.ts'
 
 /** One copied file in a folder transfer. */
 export interface CopiedFile {
-  /** Its path within the folder. */
+  /** The file's path, relative to the copied folder. */
   readonly path: string
   readonly bytes: number
   /** The SHA-256 checksum of the copied bytes. */

@@ -45,6 +45,8 @@ export class JumpHost implements Jump {
   readonly key: string
 
   /**
+   * Describes a jump host, without connecting to it yet.
+   *
    * @param own the jump host's secrets; devices with different secrets do not share a connection
    * @param reached called when the host has accepted the login
    */
@@ -154,7 +156,7 @@ class Connection {
       return Object.assign(errorFromLog(reason, about), { hop })
     }
     if (!(failure instanceof ConnectionLost)) return failure
-    // If the jump host is the cause, its connection ends at about the same time
+    // Wait briefly to see whether the jump host's connection ends too, which would make it the cause
     if (!(await settlesWithin(this.#ended, END_DETECTION_MS))) return failure
     return new ConnectionLost(`The connection to the jump host ${this.#hop} was lost`, {
       ...failure,

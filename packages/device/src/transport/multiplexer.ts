@@ -24,7 +24,10 @@ export interface ProgramListener {
 
 /** The standard streams of a program that runs without a terminal. */
 export interface ProgramChannel {
-  /** Resolves when the channel can take more. May never resolve if the program has stopped reading. */
+  /**
+   * Writes to the program's stdin, and resolves when the channel can take more data. May never resolve if the
+   * program has stopped reading.
+   */
   write(bytes: Uint8Array): Promise<void>
   endInput(): void
   /** Pauses or resumes both output streams. */

@@ -85,8 +85,9 @@ export class Replay implements Transport, Recording {
       order.find((recorded) => recorded.prompt === prompt && this.#matchesWithPlaceholders(recorded, text)) ??
       // After an unsolicited line, the prompt is unknown
       order.find((recorded) => (prompt === '' || recorded.prompt === '') && recorded.typed === text) ??
-      // A line that is long or has a tab may have been recorded at the continuation prompt, after a `read`
-      // command. A replay does not send that command, so accept the line at any prompt
+      // When the transcript was recorded, a long line or a line with a tab may have been typed as input to
+      // the shell's `read`, at the continuation prompt. A replay does not send `read`, so accept such a line
+      // whatever the current prompt is
       order.find(
         (recorded) =>
           recorded.typed === text &&

@@ -8,7 +8,11 @@ export class Semaphore {
     this.#limit = limit
   }
 
-  /** @throws the result of `cancelled` if the signal is aborted before `work` has started. */
+  /**
+   * Runs `work` as soon as a slot is free.
+   *
+   * @throws the result of `cancelled` if the signal is aborted before `work` has started.
+   */
   async run<T>(work: () => Promise<T>, signal: AbortSignal, cancelled: () => Error): Promise<T> {
     if (signal.aborted) throw cancelled()
     if (this.#running < this.#limit) this.#running++

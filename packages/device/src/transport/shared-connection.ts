@@ -58,7 +58,7 @@ export class SharedConnection {
     const login = this.#create()
     this.#logins.add(login)
     await login.open(options.signal)
-    // Add the login again, because `close` may have removed it before it was open
+    // Register the login again, because a call of `close` during the wait may have removed it from `#logins`
     this.#logins.add(login)
     checkSending(options)
     this.#current = login

@@ -90,7 +90,8 @@ export class Tcp implements Stream {
   async close(): Promise<void> {
     const socket = this.#socket
     if (socket === null || socket.closed) return
-    // Not events.once, which would reject: a cancelled connection emits its error before 'close'
+    // `events.once` is not used, because it would reject when a cancelled connection emits an error before
+    // 'close'
     await new Promise((resolve) => socket.destroy().once('close', resolve))
   }
 

@@ -105,7 +105,11 @@ export class TypedHop implements Transport {
     }
   }
 
-  /** @param text the output since the last answer, which includes the host key printed before the question */
+  /**
+   * Resolves to the answer to `line`, a question from the ssh client on the jump host.
+   *
+   * @param text the output since the last answer, which includes the host key printed before the question
+   */
   async #answerTo(line: string, text: string): Promise<string> {
     const { address, answer } = this.#options
     const [, user, host] = /([^\s('"]+)@([^\s)'"]+)/.exec(line) ?? []
@@ -194,8 +198,8 @@ class SwitchableTransport implements Transport {
 
 /**
  * Ends the session when the jump host shows its prompt again, which means that the client has exited. Text
- * that looks like that prompt is held back until a short silence confirms it. If the session saw it, it would
- * take it for the next host's prompt, and run commands on the jump host.
+ * that looks like that prompt is held back until a short silence confirms it. Without this, the session would
+ * mistake the text for the next host's prompt, and run commands on the jump host.
  */
 class HopPromptWatcher implements Listener {
   readonly #listener: Listener

@@ -6,7 +6,7 @@ import { ciscoLikeRemarks, percentLine, percentRefusal, plainRefusal } from './r
 export const ciscoIosConfiguration: Configuration = {
   show: 'show running-config',
   save: 'write memory',
-  // The first save after an upgrade asks this
+  // The device asks for confirmation at the first save after an upgrade
   answers: [[/Overwrite the previous NVRAM configuration\? ?\[confirm\] ?$/, '']],
   refusals: [
     percentRefusal,

@@ -24,7 +24,7 @@ export const fortinetFortios: DriverData = {
   },
   backup: {
     mode: 'exec',
-    // Filtered output is not paged
+    // Try `grep .` first, because the device does not page filtered output
     commands: ['show | grep .', 'show', 'show full-configuration'],
     end: /^end$/,
     volatile: [/^#conf_file_ver=/],

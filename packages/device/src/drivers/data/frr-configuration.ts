@@ -42,7 +42,7 @@ const grammar: Grammar = {
     /^address-family /,
     /^line vty$/,
     /^(segment-routing|link-params)$/,
-    // Removing these would make logins impossible
+    // Removing passwords or users would make logins impossible
     /^(enable )?password /,
     /^username /,
     /^(agentx|service integrated-vtysh-config)$/,

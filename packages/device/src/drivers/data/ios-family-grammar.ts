@@ -52,8 +52,8 @@ export const short: readonly RegExp[] = [
 /** Named objects that other lines refer to. Each kind may refer to the kinds listed before it. */
 export const definitions: readonly RegExp[] = [
   /^feature (\S+)/,
-  // These patterns capture no name, so obsolete VLANs and VRFs are removed first instead of last. A new one
-  // may reuse the name or route distinguisher
+  // This pattern captures no name, so obsolete VLANs and VRFs are removed first instead of last. That order
+  // lets a new VLAN or VRF reuse the name or route distinguisher
   /^(?:vlan \d+|(?:vrf definition|vrf context|vrf instance|ip vrf) \S+)$/,
   /^(?:object-group (?:ipv6 address|ip address|ip port|\S+)|time-range) (\S+)/,
   /^(?:ip access-list(?: standard| extended)?|access-list) (?!logging|log-update|persistent|resequence)(\S+)/,
@@ -95,7 +95,8 @@ export const switchport: NonNullable<Grammar['resets']>[number] = {
 }
 
 /**
- * Matches the part of an OSPF area's line to negate. Negating the whole line would remove only its options.
+ * Matches the start of an OSPF `area` line, without its options. The line is removed by negating only this
+ * part, because negating the whole line would remove only the options.
  */
 export const areaShort: RegExp = /^area \S+ (stub|nssa|range \S+( [\d.]+)?(?= ))/
 
@@ -103,7 +104,8 @@ export const areaShort: RegExp = /^area \S+ (stub|nssa|range \S+( [\d.]+)?(?= ))
  * The side effects of commands for BGP neighbours and OSPF areas. FRRouting's grammar also uses this list.
  */
 export const sideEffects: NonNullable<Grammar['sideEffects']> = [
-  // A neighbour inherits its group's address families on joining, and whenever those families change
+  // A neighbour inherits the address families of its peer group when it joins the group, and again whenever
+  // the group's families change
   {
     command: /^(neighbor \S+) (?:interface (?:v6only )?)?peer[ -]group \S+$/,
     lost: /^(?:no )?(neighbor \S+) activate$/,

@@ -22,7 +22,7 @@ export class HostKeyCheck {
   #knownHosts: KnownHost[] = []
   #acceptedKey: Buffer | null = null
 
-  /** @param hostKey `new`, `known` or a fingerprint */
+  /** Prepares the check for one host. `hostKey` is `new`, `known` or a fingerprint. */
   constructor(settings: Settings, hostKey: string, about: Circumstances) {
     this.#settings = settings
     this.#name = [settings.alias ?? settings.host, settings.alias === null ? settings.port : 22]
@@ -52,7 +52,11 @@ export class HostKeyCheck {
     return [...new Set([...kinds.filter((each) => known.includes(each)), ...kinds])]
   }
 
-  /** @throws HostKeyRefused */
+  /**
+   * Verifies the key that the host has presented.
+   *
+   * @throws HostKeyRefused if the key is not trusted
+   */
   async check(key: Buffer): Promise<void> {
     // The key is presented again whenever a long session rekeys
     if (this.#acceptedKey?.equals(key)) return

@@ -19,7 +19,11 @@ export class Login {
   readonly #username: string
   #hasStarted = false
 
-  /** @param fail called if a question has no answer */
+  /**
+   * Lists the credentials to try.
+   *
+   * @param fail called if a question has no answer
+   */
   constructor(ssh2: Ssh2Package, settings: Settings, answer: SshAnswer, fail: (error: unknown) => void) {
     const { user: username, identities, agent } = settings
     this.#username = username

@@ -47,8 +47,9 @@ export async function serve(flags: HostFlags): Promise<void> {
 }
 
 /**
- * Starts a host with the nameservers from the environment variable. The variable may be meant for another
- * command, so if that start fails, the host is started without a nameserver. `note` describes the outcome.
+ * Starts a host that registers with the nameservers in `NAMESERVER_VARIABLE`. If that fails, starts the host
+ * without a nameserver, because the user may have set the variable for another command. The returned `note`
+ * tells the user whether the host is registered.
  */
 async function startWithVariable(
   flags: HostFlags,

@@ -16,9 +16,11 @@ export class Host {
   }
 
   /**
-   * Starts an engine and returns its number. The outcome arrives as a message: READY, or DIED with `final`.
+   * Starts an engine and returns its number. The outcome arrives later as a message: READY on success, or
+   * DIED with the `final` flag on failure.
    *
-   * @param predecessor the engine whose working directory and environment the new engine gets
+   * @param predecessor the number of an engine whose working directory and environment the new engine
+   *   inherits
    */
   start(options: EngineOptions, predecessor = 0): number {
     const number = ++this.#lastNumber

@@ -8,7 +8,11 @@ export interface TaskStopperListener {
   /** Returns whether the task is running, as far as the host knows. */
   isRunning(task: number): boolean
   interrupt(task: number): void
-  /** @param problem an explanation for the errors of the process's other tasks */
+  /**
+   * Kills the engine's process.
+   *
+   * @param problem an explanation to include in the errors of the other tasks that die with the process
+   */
   kill(problem?: string): void
   /** Called instead of `kill` if the kill is postponed. */
   onStuck(task: number): void

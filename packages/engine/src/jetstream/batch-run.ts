@@ -98,8 +98,8 @@ export class BatchRun implements ResultRun {
 
   take(): ItemOutcome | undefined | null {
     if (this.#failure !== null) throw this.#failure.error
-    // After a source error, some items may have no result. Only settled() skips those items, because its
-    // outcomes include their indexes
+    // After a source error, some items may have no result. `settled()` can skip those items, because each of
+    // its outcomes carries an index. Plain iteration must stop at the first gap
     const skipsGaps = this.#sourceFailure !== null && this.#isSettling
     const outcome = skipsGaps ? this.#outcomes.shiftPastGaps(this.#takenCount) : this.#outcomes.shift()
     if (outcome === undefined && this.#sourceFailure !== null) throw this.#sourceFailure.error
@@ -228,7 +228,11 @@ export class BatchRun implements ResultRun {
     this.#largestMessageBytes = Math.max(this.#largestMessageBytes, bytes)
   }
 
-  /** @throws Error if the stored result belongs to a different item */
+  /**
+   * Settles an item with its stored result or failure. If `record` is null, the item fails as missing.
+   *
+   * @throws Error if the stored result belongs to a different item
+   */
   #handleOutcome(index: number, record: FinalRecord | null, payload: Uint8Array | null): void {
     if (record?.state === 'value') {
       if (payload !== null) this.#settings.writer?.check.verify(index, payload, record)

@@ -11,9 +11,9 @@ import type { Wait } from './waits.ts'
 import { Withdrawal, type WrittenItem } from './withdrawal.ts'
 
 /**
- * A run that resumes a batch checks its items before it writes. If the run has not written after this delay,
- * it extends `keep` and clears the batch's stop marker anyway, so that results do not expire and readers do
- * not give up during the check.
+ * How long a run that resumes a batch may spend checking its items before it marks the batch as active.
+ * Marking the batch extends `keep` and clears the stop marker (see batches.ts). That keeps results from
+ * expiring, and readers from giving up, during a long check.
  */
 const RESUME_NOTICE_MS = 1000
 
@@ -146,9 +146,11 @@ export class BatchWriter {
   }
 
   /**
-   * Cleans up after the run has failed or was cancelled, if possible.
+   * Cleans up after the run has failed or was cancelled. Errors during the cleanup are ignored.
    *
-   * @param extent the items taken so far; null if no item was taken, or the final count is already stored
+   * @param extent the number of items taken from the source, and whether the submission ended early; null if
+   *   no item was taken, or the final count is already stored
+   * @param withdrawn the items whose tasks are to be withdrawn
    */
   stop(extent: BatchExtent | null, withdrawn: readonly WrittenItem[] = []): Promise<void> {
     clearTimeout(this.#noticeTimer)
@@ -166,7 +168,8 @@ export class BatchWriter {
     const cleanup = store.connection.bestEffort(async (signal, onProgress) => {
       const withdrawn = this.#withdrawal.add(items, signal, onProgress)
       await Promise.allSettled([previous, withdrawn, extent && this.#saveExtent(extent, signal)])
-      // Save the withdrawal record last, because it is ignored if it is older than the batch's item count
+      // Save the withdrawal record last. Workers ignore a withdrawal record that was stored before the
+      // batch's item count
       await this.#withdrawal.save(signal)
     })
     this.#lastCleanup = cleanup

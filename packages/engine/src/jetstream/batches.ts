@@ -11,7 +11,7 @@ const COUNT_POLL_MS = 500
 /** How many times a reader polls while it waits for a stopped submission to resume. */
 const RESUME_POLLS = 4
 
-/** The items of a batch that a reader can expect. */
+/** How many items of a batch were submitted, and whether the submission ended early. */
 export interface BatchExtent {
   count: number
   /** Whether the submission ended early, so that its source may have had more than `count` items. */
@@ -55,11 +55,12 @@ export class Batches {
   }
 
   /**
-   * Waits until all items of the batch are submitted. If the submission was already stopped before this call,
-   * the wait ends after `RESUME_POLLS` polls, unless the submission has resumed by then. A stop during this
-   * call does not end the wait, because the submitting program may be restarting.
+   * Waits until all items of the batch are submitted, and returns their count. Returns null if the batch does
+   * not exist.
    *
-   * @returns null if the batch does not exist
+   * If the submission had already stopped early when this method was called, the submitter gets
+   * `RESUME_POLLS` polls to resume. If it does not resume, the partial count is returned. A submission that
+   * stops later does not end the wait, because the submitting program may be restarting.
    */
   async awaitExtent(batch: string, signal: AbortSignal): Promise<BatchExtent | null> {
     const { names, connection } = this.#store

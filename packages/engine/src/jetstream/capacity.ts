@@ -46,11 +46,11 @@ export class Capacity {
   }
 
   /**
-   * Adjusts the prefetch depth after a task.
+   * Adjusts the number of tasks to prefetch, based on a task that has just finished.
    *
-   * @param runMs the usual run time of such a task, in milliseconds
-   * @param overheadMs the time spent on its messages, in milliseconds
-   * @param maxTasks how many such tasks fit into the connection's byte budget
+   * @param runMs the average run time of the task's function, in milliseconds
+   * @param overheadMs the time spent on the task's messages to and from the server, in milliseconds
+   * @param maxTasks how many tasks of this size fit into the connection's byte budget
    */
   recordTask(runMs: number, overheadMs: number, maxTasks: number): void {
     const wanted = Math.ceil(overheadMs / Math.max(runMs, 0.01) - MAX_IDLE_FRACTION)

@@ -102,8 +102,9 @@ export class Connection {
   }
 
   /**
-   * Makes the client reconnect whenever the server is silent for about this long. The connection is never
-   * dropped if the user has set `pingInterval`, or has disabled or limited reconnects.
+   * Makes the client drop the connection and reconnect whenever the server is silent for about
+   * `milliseconds`. No limit applies if the user has set `pingInterval`, or has disabled or limited
+   * reconnects.
    */
   limitSilence(milliseconds: number): void {
     const { pingInterval, reconnect, maxReconnectAttempts = -1 } = this.#options
@@ -112,10 +113,12 @@ export class Connection {
   }
 
   /**
-   * Runs optional work, such as a cleanup, and ignores its errors. Stops waiting for the work when a request
-   * would count as lost (see link-monitor.ts), or when the server has been silent for several seconds.
+   * Runs optional work, such as a cleanup, and ignores its errors. Stops waiting if the work makes no
+   * progress within the timeout for a request (see link-monitor.ts), or if the server is silent for several
+   * seconds.
    *
-   * @param work gets a signal that is aborted when the wait ends, and a function that restarts the timeout
+   * @param work receives a signal that is aborted when the wait ends, and a function that restarts the
+   *   timeout
    */
   async bestEffort(work: (signal: AbortSignal, onProgress: () => void) => Promise<unknown>): Promise<void> {
     const controller = new AbortController()
@@ -133,7 +136,10 @@ export class Connection {
     return this.requester.request(`$JS.API.${path}`, body === undefined ? '' : JSON.stringify(body))
   }
 
-  /** @throws Error with the client's reason, such as a rejected password */
+  /**
+   * Throws an error saying that the connection is closed. The message includes the NATS client's reason, if
+   * there is one, such as a rejected password.
+   */
   async throwClosed(): Promise<never> {
     const cause = await this.nats.closed()
     if (!cause) throw new Error('The connection to NATS is closed')

@@ -93,12 +93,13 @@ export class Delivery {
   }
 
   /**
-   * Examines a redelivered task. Returns `withdrawn` if its submitter withdrew it before it started, or
-   * `suspect` if it has lost so many attempts that it must run alone. A suspect may be crashing its process,
-   * or may only have run alongside a task that does.
+   * Decides whether a redelivered task needs special treatment. Returns `withdrawn` if the task was withdrawn
+   * before it started. Returns `suspect` if so many of its attempts have ended in a crash that the task must
+   * now run alone, to show whether it causes the crashes. Returns null in all other cases.
    *
-   * @param shared what the task shares with other tasks: `engine` if an engine runs several tasks at once, or
-   *   else `worker`. With `worker`, a task is a suspect only if its last attempt was lost with a whole worker
+   * @param shared `engine` if an engine runs several tasks at once, and `worker` if each task has an engine
+   *   to itself. In the second case, a task is a suspect only if the whole worker was lost during its last
+   *   attempt
    */
   async examine(shared: 'engine' | 'worker', signal: AbortSignal): Promise<'withdrawn' | 'suspect' | null> {
     const { seq } = this.#message
@@ -212,7 +213,8 @@ export class Delivery {
    * `countsAsAttempt` is true.
    */
   async requeue(countsAsAttempt: boolean, signal: AbortSignal): Promise<void> {
-    // Find out whether an interrupted `begin` has counted an attempt
+    // An interrupted `begin` may or may not have stored the start record, which counts the attempt. Repeat
+    // `begin`, so that the stored number of attempts is known
     if (this.#isBeginning && (await this.begin(signal).catch(() => null)) !== 'run') this.attempts = 0
     const attempts = countsAsAttempt ? this.attempts : Math.max(0, this.attempts - 1)
     // Update the start record with a delivery count of 0, which marks the task as returned rather than lost

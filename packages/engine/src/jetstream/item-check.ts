@@ -45,7 +45,11 @@ export class ItemCheck {
     this.#source = source
   }
 
-  /** @throws Error if the record is the result of a different item */
+  /**
+   * Checks that a stored result belongs to the item in `payload`. The first mismatch is kept in `refusal`.
+   *
+   * @throws Error if the record is the result of a different item
+   */
   verify(index: number, payload: Uint8Array, record: TaskRecord | null): void {
     try {
       if (record?.state === 'value') checkSameItem(index, payload, record.item)
@@ -74,8 +78,9 @@ export class ItemCheck {
   }
 
   /**
-   * Waits while a task with a different item runs at this index, because that task's result would make this
-   * run fail the check. Returns true once the task has ended, or false at once if the task has the same item.
+   * Waits while an earlier run's task is running at this index with a different item. If that task stores a
+   * result, this run must fail the check. Returns true once the task has ended. Returns false without waiting
+   * if the task has the same item as `payload`.
    */
   async #awaitOtherItem(index: number, payload: Uint8Array, signal: AbortSignal): Promise<boolean> {
     const { batch } = this.#source

@@ -15,7 +15,7 @@ import type { Wait, Waits } from './waits.ts'
 const TICK_MS = 1000
 /** A request counts as lost after this many pongs. At most one ping is sent per tick. */
 const MAX_PONGS = 6
-/** An expectation with `endsOnStall` counts as lost once the server has been silent for this long. */
+/** An operation that sets `endsOnStall` is given up once the server has been silent for this long. */
 const STALL_MS = 5000
 const MIN_SILENCE_MS = 3000
 /**
@@ -32,7 +32,7 @@ export interface Expectation {
   earlierPings?: number
   /** The size of the request. */
   readonly uploadBytes?: number
-  /** How many seconds the server may take, beyond the usual limit. */
+  /** The number of seconds by which this operation's timeout is extended. */
   readonly extraSeconds?: number
   /** Whether the wait also ends if the server is silent or unreachable for several seconds. */
   readonly endsOnStall?: boolean
@@ -73,8 +73,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Drops the connection whenever the server is silent for about this long. Before this method is called, a
-   * silence fails all requests instead.
+   * Makes the monitor drop the connection whenever the server is silent for about `milliseconds`. Until this
+   * method is called, the monitor reacts to a silent server by failing all requests.
    */
   limitSilence(milliseconds: number): void {
     this.#maxSilenceMs = Math.max(MIN_SILENCE_MS, 0.75 * milliseconds)
@@ -90,7 +90,8 @@ export class LinkMonitor {
   }
 
   recordResponse({ uploadBytes = 0, earlierPings }: Expectation): void {
-    // A large upload that needed less than a tick shows that the link is fast
+    // A large upload that finished within one tick shows that the link is fast, so reset the extra time
+    // allowed for uploads
     if (uploadBytes > LARGE_UPLOAD_BYTES && earlierPings === this.pingCount && !this.#isPinging)
       this.#uploadFactor = 1
   }

@@ -14,7 +14,9 @@ export interface PendingItem extends WrittenItem {
    * Whether the subscription has seen a worker publish an outcome, which must now be read from the stream.
    */
   isAnnounced: boolean
-  /** The size of the last record that was announced or read. */
+  /**
+   * The size of the item's latest record, whether it was seen by the subscription or read from the stream.
+   */
   recordBytes: number
   /** Whether the last record that was read is a start record. */
   isRunning: boolean
@@ -51,8 +53,8 @@ export function isNewFailure(record: TaskRecord | null, { replacedTask }: Pendin
 }
 
 /**
- * Returns the record if it is the item's outcome. A failure must belong to `task`, but a value may be from
- * any task.
+ * Returns the record if it settles the item, and null if it does not. A successful result always settles the
+ * item. A failure does so only if it comes from the task whose sequence number is `task`.
  */
 export function toOutcome(record: TaskRecord | null, task: number | undefined): FinalRecord | null {
   if (record === null || record.state === 'begun') return null

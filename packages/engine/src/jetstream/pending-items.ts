@@ -33,7 +33,11 @@ const READ_DELAYS_MS = [2, 10, 50, 250]
 const MISSING_DELAY_MS = 1000
 
 export interface ItemListener {
-  /** @param record the item's result or failure; null if the item has no result, failure or task */
+  /**
+   * Called when an item is no longer pending.
+   *
+   * @param record the item's result or failure; null if the item has no result, failure or task
+   */
   onOutcome(index: number, record: FinalRecord | null, payload: Uint8Array | null): void
   /** Called with the size of each record. */
   onRecord(bytes: number): void
@@ -60,14 +64,21 @@ export class PendingItems {
   })
   /** Whether the server may have records for this batch that this run has not seen. */
   #mayHaveRecords = false
-  /** Whether an item was found without a task or result, so that others are likely to be missing, too. */
+  /**
+   * Whether an item has turned out to have neither a task nor a result. If so, other items are probably
+   * missing, too.
+   */
   #hasMissingItems = false
   #hasProgressed = false
   #probeCount = 0
   /** Whether the last task that was read is large; null if none was read. */
   #hasLargeTasks: boolean | null = null
 
-  /** @param signal stops all submissions, reads and timers when it is aborted */
+  /**
+   * Creates an empty set of pending items. Without a `writer`, results are read, but no tasks are submitted.
+   *
+   * @param signal stops all submissions, reads and timers when it is aborted
+   */
   constructor(
     { store, batch, writer }: { store: Store; batch: string; writer?: BatchWriter },
     listener: ItemListener,
@@ -233,8 +244,8 @@ export class PendingItems {
     const task = await this.#store.getTask(item.batch, item.index, this.#signal)
     const record = await this.#read(item)
     if (task !== null) this.#hasLargeTasks = task.data.length > LARGE_MESSAGE_BYTES
-    // A program that only reads results does not know the item's task number, so it accepts any stored
-    // failure, unless a later task is in the queue
+    // Choose the task whose failure would settle the item. A program that only reads results has submitted no
+    // task, so it uses the queued task or, if none is queued, the task that wrote the record
     const wanted = item.payload === null ? (task?.seq ?? record?.task) : item.task
     const outcome = toOutcome(record, wanted)
     if (outcome !== null) return this.#settle(item, outcome)
@@ -292,15 +303,17 @@ export class PendingItems {
   async #checkOldest(item: PendingItem): Promise<void> {
     const { task } = item
     await this.#check(item)
-    // A result counts as missed only if the watcher is subscribed, or items are missing. While the watcher
-    // polls, this check may simply have run before the next poll
+    // If the check has settled the item, the subscription has missed its outcome and may have missed others,
+    // so check all items. That does not follow while the watcher polls, because this check may simply have
+    // run before the next poll. Missing items always need a full check, because polls cannot detect them
     const wasMissed = !this.#items.has(item.index) && (this.#watcher.isListening || this.#hasMissingItems)
     if (!this.#signal.aborted && (item.task !== task || wasMissed)) this.#checkAll()
   }
 
   #checkAll(): void {
     this.#mayHaveRecords = true
-    // Schedule the check even if one step is running, because that step may have read outdated data
+    // Check an item even if a read or check of it is in progress, because that operation may have seen
+    // outdated data. Skip the item only if a second operation is already queued
     for (const item of this.#items.values()) if (item.stepCount < 2) this.#schedule(item, this.#check)
     this.#listener.onFullCheck()
   }

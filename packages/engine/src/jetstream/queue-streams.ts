@@ -137,7 +137,11 @@ export class QueueStreams {
     return this.#prepareStream(resultStream, config, model)
   }
 
-  /** @param model the stream whose limits are copied if this program has never seen the stream `name` */
+  /**
+   * Returns the info of the stream `name`, and creates the stream first if it does not exist.
+   *
+   * @param model the stream whose limits are copied if this program has never seen the stream `name`
+   */
   async #prepareStream(name: string, config: Partial<StreamConfig>, model = name): Promise<StreamInfo> {
     const { streams } = this.#connection.manager
     const known = this.#known.get(name) ?? this.#known.get(model)
@@ -184,7 +188,8 @@ async function findOrCreate<T>(find: () => Promise<T>, create: () => Promise<T>)
   } catch (error) {
     if (!isNotFound(error)) throw error
   }
-  // Another program may be creating it concurrently, with different options
+  // Creating fails if another program has just created the same stream or consumer with different options. So
+  // call `find` again before reporting the error
   return create().catch((error) =>
     find().catch(() => {
       if (getErrorCode(error) !== ERROR_CODES.maxBytesRequired) throw error

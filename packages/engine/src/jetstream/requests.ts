@@ -17,7 +17,7 @@ const END_STATUSES = new Set([404, 408])
 export class PullRequests {
   readonly #store: Store
   readonly #openRequests = new Set<Subscription>()
-  /** Resolves when the server has forgotten the drained requests. */
+  /** Resolves when the server has discarded the pull requests that `drain` has ended. */
   #drained: Promise<unknown> = Promise.resolve()
   /** The number of tasks that are requested, but have not arrived. */
   #requestedCount = 0
@@ -75,8 +75,8 @@ export class PullRequests {
   }
 
   /**
-   * Returns the limits for a pull request. They omit `max_bytes`, because in a cluster, the status message
-   * that ends such a request can arrive before the request's tasks.
+   * Returns the limits for a pull request. `max_bytes` is deliberately not set. With that limit, a cluster
+   * can deliver the status message that ends the request before it delivers the request's tasks.
    */
   #getLimits(count: number): { batch: number; expires: number } {
     const { max_batch, max_expires } = this.#store.streams.consumer

@@ -35,8 +35,8 @@ export class ResultPoller {
   }
 
   /**
-   * Reads the items in growing groups, until `lookahead` items in a row have not started. Resolves to the number
-   * of running tasks.
+   * Reads the items' records in groups of increasing size. Stops after `lookahead` consecutive items whose
+   * tasks have not started. Resolves to the number of running tasks that it has seen.
    */
   async poll(items: PendingItem[], lookahead: number): Promise<number> {
     let [unstarted, running, found] = [0, 0, 0]

@@ -11,7 +11,10 @@ import { STREAM_FULL } from './server-errors.ts'
 import type { Store } from './store.ts'
 import type { Wait } from './waits.ts'
 
-/** Above this size, downloading a message an extra time costs more than the requests that avoid it. */
+/**
+ * Messages above this size count as large. For a large message, it is cheaper to make extra requests than to
+ * download the message twice.
+ */
 export const LARGE_MESSAGE_BYTES = 4096
 /** How many small results must follow a large one before the reader subscribes again. */
 const SMALL_RESULTS_AFTER_LARGE = 32
@@ -50,7 +53,10 @@ export class ResultWatcher {
   #subscription: Subscription | null = null
   #smallResultsNeeded = 1
   #lastResultTime = performance.now()
-  /** The size of the largest record that workers have sent since the last result or `checkRoom`. */
+  /**
+   * The size of the largest record that workers have published. It is reset by each result, and by
+   * `checkRoom`.
+   */
   #sentBytes = 0
   #isNearlyFull = false
   #isCheckingRoom = false

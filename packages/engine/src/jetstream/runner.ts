@@ -63,7 +63,11 @@ export class Runner {
     return [...this.pool.engineQueues].some(({ concurrency }) => concurrency > 1)
   }
 
-  /** @throws NoEngineFree, the task's error, or TypeError if no engine runs the task's language */
+  /**
+   * Runs a task on an engine. Resolves to the encoded result and the average run time of the task's function.
+   *
+   * @throws NoEngineFree, the task's error, or TypeError if no engine runs the task's language
+   */
   async run(body: TaskBody, signal: AbortSignal): Promise<RunResult> {
     signal.throwIfAborted()
     const known = registerTaskFunction(body)
@@ -86,11 +90,12 @@ export class Runner {
         this.#queue.run(task).then(resolve, reject)
         const check = (isFirst: boolean) => {
           const turns = task.engineQueue?.countTurnsBefore(task) ?? Number.POSITIVE_INFINITY
-          // Keep a task that is running or has lost an attempt. Returning a task to the queue does not count
-          // as an attempt, so a task that kills its engine would never use up its retries
+          // Do not give up on a task that is running, or whose engine has already died while running it.
+          // Giving up requeues the task without counting an attempt, so a task that kills its engine would be
+          // retried forever
           if (turns === 0 || task.hasLostAttempt) return
-          // A task that is next in line could start before its cancellation reaches the engine, so wait for
-          // one more period before giving up on the task
+          // A task that is next in line could start before its cancellation reaches the engine, so wait
+          // another `MAX_ENGINE_WAIT_MS` before giving up on the task
           if (turns === 1 && isFirst) timer = new DeadlineTimer(MAX_ENGINE_WAIT_MS, () => check(false))
           else this.#giveUp(task, reject)
         }

@@ -24,8 +24,8 @@ const TEMPORARY_CODES = new Set([
   10007, 10009,
   // The stream or consumer is offline
   10118, 10119, 10194, 10195,
-  // Another write to the subject is being replicated. Unlike 10071, this code leaves open which of the two
-  // writes will be stored
+  // Another write to the same subject is still being replicated. Unlike 10071 (wrong last sequence), this
+  // code does not mean that the other write has succeeded
   10164,
 ])
 
@@ -79,7 +79,7 @@ export function describeTemporary(error: unknown): string | null {
   if (error instanceof Unavailable) return message
   if (name === 'TimeoutError') return NO_RESPONSE
   if (name === 'NoResponders') return new NoResponders().message
-  // The NATS client rejects a pending flush in this way when it reconnects
+  // The NATS client rejects a pending `flush()` with this error when it reconnects
   if (name === 'RequestError' && message === 'connection disconnected') return NO_RESPONSE
   if (TEMPORARY_STATUSES.has(status) || TEMPORARY_CODES.has(code))
     return TOO_LARGE.test(message) ? null : `NATS reports "${message}"`

@@ -36,7 +36,10 @@ export interface ItemKey {
 
 /** What a run has written for one item, so that the run can withdraw the task. */
 export interface TaskWrites {
-  /** Once this is false, no further write is sent. */
+  /**
+   * Whether the run still wants the task to be stored. If false, writes that have not been sent are
+   * cancelled.
+   */
   isWanted: boolean
   /** Settles when the last write has ended. */
   lastWrite: Promise<unknown> | null
@@ -51,7 +54,7 @@ export interface NewTask {
   batch: string
   index: number
   payload: Uint8Array
-  /** The sequence number of the item's earlier task, if that has failed. */
+  /** The sequence number of an earlier, failed task for the same item, which the new task replaces. */
   failedTask?: number | undefined
   writes?: TaskWrites
 }
@@ -101,7 +104,9 @@ export class Store {
     }
   }
 
-  /** Resolves to the task's sequence number, or to null if its subject already has a task. */
+  /**
+   * Stores a task. Resolves to its sequence number, or to null if the item already has a task in the stream.
+   */
   #putTask(task: NewTask, signal: AbortSignal): Promise<number | null> {
     const { batch, index, payload, writes } = task
     const subject = this.names.taskSubject(batch, index)
@@ -134,7 +139,10 @@ export class Store {
     )
   }
 
-  /** Resolves to false if the removal fails, for example because a worker has just finished the task. */
+  /**
+   * Deletes a task from the stream. Resolves to false if the deletion fails, for example because a worker has
+   * just finished the task.
+   */
   removeTask(seq: number, signal: AbortSignal): Promise<boolean> {
     const remove = () =>
       this.connection.callApi(`STREAM.MSG.DELETE.${this.names.taskStream}`, { seq, no_erase: true })

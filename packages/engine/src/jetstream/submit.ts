@@ -31,7 +31,7 @@ export class Submission {
     this.#options = options
   }
 
-  /** Resolves to the number of items. */
+  /** Submits the items, and resolves to their number once the server has confirmed all tasks. */
   async run(items: Items): Promise<number> {
     const { store, writer, signal } = this.#options
     await writer.start(signal)

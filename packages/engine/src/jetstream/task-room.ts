@@ -4,7 +4,7 @@
 
 import type { StreamInfo } from '@nats-io/jetstream'
 
-/** The version whose release notes list the fix, pull request 4772. */
+/** The first version of nats-server without this bug, according to its release notes (pull request 4772). */
 export const FIXED_VERSION = '2.10.5'
 /** How long the stream's measured size is trusted. The time is short because other programs write too. */
 const MAX_AGE_MS = 100
@@ -17,7 +17,9 @@ export function dropsOldMessages(version: string = FIXED_VERSION): boolean {
 
 export class TaskRoom {
   readonly #getInfo: () => Promise<StreamInfo>
-  /** The total sizes of all writes that have begun, and of those that have ended. */
+  /**
+   * The total size of all writes that have begun. `#endedBytes` counts only the writes that have also ended.
+   */
   #begunBytes = 0
   #endedBytes = 0
   /** The value of `#begunBytes` at which the stream is full, according to the last measurement. */

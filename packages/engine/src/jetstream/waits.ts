@@ -4,13 +4,15 @@
 /** How long a wait lasts before it is reported. */
 export const QUIET_WAIT_MS = 5000
 
-/** Something that a queue is waiting for. */
+/** Tracks one period in which a queue cannot proceed, for example because the server is unreachable. */
 export interface Wait {
-  /** Records that the wait goes on. Warns if it has lasted long enough. */
+  /** Reports why the queue is still waiting. After `QUIET_WAIT_MS`, each reason causes one warning. */
   report(reason: string): void
   /**
-   * @param outcome `abandoned` if the caller has stopped waiting, although the problem may persist. Only
-   *   `over` reports that the queue has resumed
+   * Ends the wait.
+   *
+   * @param outcome `over` if the problem is solved, or `abandoned` if the caller has merely stopped waiting.
+   *   Only `over` can emit the warning that the queue has resumed
    */
   end(outcome: 'over' | 'abandoned'): void
 }
@@ -24,7 +26,11 @@ export class Waits {
     this.#queue = queue
   }
 
-  /** @param start the time from `performance.now()` at which the wait began */
+  /**
+   * Starts tracking a wait. No warning is emitted until the caller calls `report` on the returned object.
+   *
+   * @param start the time from `performance.now()` at which the wait began
+   */
   begin(start: number = performance.now()): Wait {
     const reasons = new Set<string>()
     return {
@@ -54,7 +60,7 @@ export class Waits {
     if (outcome === 'over') this.warn(`has resumed after ${seconds} s. It was waiting because ${reason}`)
   }
 
-  /** @param text the words that follow "The queue NAME" in the warning */
+  /** Emits a `QueueWarning` whose message is "The queue NAME", followed by `text`. */
   warn(text: string): void {
     process.emitWarning(`The queue ${this.#queue} ${text}`, 'QueueWarning')
   }

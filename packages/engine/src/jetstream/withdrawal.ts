@@ -52,8 +52,9 @@ export class Withdrawal {
   }
 
   /**
-   * Clears an earlier run's withdrawal record before the batch is resumed. A worker may be about to drop a
-   * listed task, so the unstarted ones are deleted here, and the new run submits them again.
+   * Clears an earlier run's withdrawal record before the batch is resumed. Also deletes the listed tasks that
+   * have not started, because a worker that has already read the record could still drop them. The new run
+   * then submits those tasks again.
    */
   async clear(signal: AbortSignal): Promise<void> {
     const entries = await this.#read(signal)

@@ -57,7 +57,8 @@ export class Engine {
   /** The number of the running task, or 0. */
   get current(): number {
     const number = this.#current.get()?.number ?? 0
-    // Return 0 for a task that has ended, because a host would drop output that has that task's number
+    // Return 0 if the task has ended. Output is labelled with this number, and a host drops the output of
+    // finished tasks
     return this.#running.has(number) ? number : 0
   }
 

@@ -42,7 +42,10 @@ export class RunningTask implements Task {
   start: number = performance.now()
   /** Whether the task has ended with a result, so that its function is no longer running. */
   hasReturned = false
-  /** Whether the function or generator has ended in any way. An interrupted `async` function may still run. */
+  /**
+   * Whether the task's function or generator has ended, successfully or not. An interrupt alone does not
+   * imply this, because an interrupted `async` function may keep running.
+   */
   hasEnded = false
   /** Whether the task runs a generator. Such a task spans all the requests of its stream. */
   isStream = false
@@ -91,7 +94,8 @@ export class RunningTask implements Task {
 }
 
 function isPromiseContinuation(): boolean {
-  // From Node.js 24 on, AsyncLocalStorage does not track promises, so their continuations have the id 0
+  // From Node.js 24 on, AsyncLocalStorage no longer enables async hooks for promises, so code after an
+  // `await` runs with the async id 0
   return executionAsyncId() === 0 || executionAsyncResource() instanceof Promise
 }
 
@@ -114,12 +118,12 @@ export class CurrentTask {
   get(): RunningTask | undefined {
     const own = this.#storage.getStore()
     if (!this.#isSerial) return own
-    // A callback can have the context of an earlier task or of `setup`, for example if that code opened the
-    // socket that calls it. Attribute such a callback to the running task
+    // A callback can run in the async context of `setup` or of a finished task, for example as the listener
+    // of a socket that was opened there. Attribute such a callback to the running task
     if (own === undefined || own.hasReturned) return this.#onlyTask
-    // The same applies if the earlier task failed, was cancelled or was a stream, except for code after an
-    // `await`. That code still belongs to the earlier task: it may be another branch of a failed
-    // `Promise.all`
+    // If the earlier task failed, was cancelled or was a stream, its callbacks are attributed to the running
+    // task, too. But code after an `await` still belongs to the earlier task, because that code may be a
+    // remaining branch of a failed `Promise.all`
     return own.hasEnded && !isPromiseContinuation() ? (this.#onlyTask ?? own) : own
   }
 

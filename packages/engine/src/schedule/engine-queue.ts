@@ -128,7 +128,9 @@ export class EngineQueue {
     return this.#processes.current
   }
 
-  /** @param number the link's number for the process */
+  /**
+   * Returns one of the engine's processes, by the number that identifies it in messages to and from the host.
+   */
   getProcess(number: number): StreamOwner {
     return this.#processes.get(number)
   }

@@ -269,7 +269,10 @@ export class MapRun implements JobSource, ItemListener {
     this.#scheduleOffer()
   }
 
-  /** Fails the map if items remain that no engine can run, unless an engine may still join. */
+  /**
+   * Fails the map if it has items left, but no engine can run them. If the pool still expects an engine to
+   * join, the map waits instead.
+   */
   #checkEngines(): void {
     if (
       this.#hasEnded ||
@@ -317,7 +320,8 @@ export class MapRun implements JobSource, ItemListener {
   }
 
   /**
-   * @throws the source's error, if any. It is thrown only here, so that the earlier results are read first
+   * Ends the map after its last result was read. If the source of the items has thrown, that error is
+   * rethrown here, so that the reader gets the results of the earlier items first.
    */
   #complete(): null {
     if (!this.#hasEnded) this.#failure = this.#source.error

@@ -37,8 +37,9 @@ export class Pool {
     const expire = () => {
       this.#waiters.set(work, { timer: null, recheck })
       recheck()
-      // The next `waitsForEngine` call deletes the entry, but work that has ended never makes that call. So
-      // delete the entry here too, though not at once, because a map makes its call in a microtask
+      // The next `waitsForEngine` call normally deletes the entry, but a task or map that has ended never
+      // calls again. So delete the entry here, too. Use `setImmediate`, because a running map calls again in
+      // a microtask, and must still find the entry then
       setImmediate(() => this.#waiters.get(work)?.timer === null && this.#waiters.delete(work))
     }
     this.#waiters.set(work, { timer: setTimeout(expire, this.#joinTimeout).unref(), recheck })

@@ -98,8 +98,8 @@ export class Processes<Engine> {
   }
 
   /**
-   * Asks the host to kill a process that has a stuck task, unless the process still has other tasks or
-   * streams, and a thread that can run them. Returns whether the kill was requested.
+   * Asks the host to kill a process that has a stuck task. The process is left running if it has other tasks
+   * or streams, and at least one of its threads is not stuck. Returns whether the kill was requested.
    */
   killIfFinished({ number, jobs, streams, hasStuckTask }: Process<Engine>): boolean {
     if (!hasStuckTask) return false
@@ -135,7 +135,8 @@ export class Processes<Engine> {
     this.retired.set(number, this.current)
     this.current = this.#createProcess(successor)
     this.isStarting = true
-    // LOADED is tracked only for the current process, so the timeouts of loading jobs start now
+    // A job whose function is still loading normally starts its timeout at the LOADED message. That message
+    // is tracked only for the current process, so start the timeouts of the retired process's jobs now
     jobs.startTimers()
   }
 

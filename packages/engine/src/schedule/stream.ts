@@ -224,7 +224,8 @@ export class Stream implements AsyncIterableIterator<unknown> {
     if (this.#owner === null) return true
     const { engineQueue, process } = this.#owner
     request.owner = process
-    // A generator whose thread is stuck cannot be closed, so release its process without closing it
+    // If the request cannot be interrupted, the generator cannot be closed. Stop counting the stream as open,
+    // so that it does not keep the process alive
     request.onStuck = () => this.#release()
     try {
       return await this.#run(request, this.#parts.getTaskQueue(engineQueue))

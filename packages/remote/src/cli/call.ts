@@ -159,7 +159,10 @@ async function parseNamedArgument(
   return values.length === 1 ? values[0] : values
 }
 
-/** Fetches the parameters of a method, but only if their types or names matter for an argument. */
+/**
+ * Fetches a method's parameters from the service. Returns an empty list without a request if the arguments in
+ * `texts` can be parsed and checked without knowing the parameters.
+ */
 async function fetchParameters(
   proxy: object,
   method: string,

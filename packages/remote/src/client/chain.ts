@@ -36,7 +36,10 @@ function createPipe(route: Route, options: CallOptions, isLaterStep: boolean = f
   }
 }
 
-/** Returns the functions that continue a chain if a call is not pipelined. */
+/**
+ * Creates a `Chain`, which makes the later steps that are not pipelined. Each such step is made with
+ * `options`, after the result of the previous step has arrived.
+ */
 export function createChain(options: CallOptions): Chain {
   return {
     call(result, method, args) {
@@ -63,8 +66,9 @@ function bindStep(target: unknown, options: CallOptions): ProxyBinding | undefin
   const binding = findBinding(target as object)
   if (!binding) return undefined
   const { route, origin = target as object } = binding
-  // Omit `wants`, which is the required version of the first step's interface. Pass the token only to stubs,
-  // because any other proxy in a result may lead to a different service
+  // Omit `wants`, because that version requirement applies only to the first step's interface. Pass the token
+  // on only if the target is a stub, which the same peer has passed by reference. Any other proxy may lead to
+  // a different service
   const { wants: _, token, ...others } = options
   return {
     route,

@@ -266,8 +266,9 @@ export class ClientSession {
   }
 
   /**
-   * Fails the streams if `patience` has expired and nothing listens at the daemon's address. If the daemon
-   * merely does not respond, the streams stay open until `linger` expires.
+   * Fails the open streams if the connection has been down for longer than the `patience` option, and nothing
+   * listens at the daemon's address. If the daemon merely does not respond, the streams stay open until
+   * `linger` expires.
    */
   #failStreamsIfDead(): void {
     const { code } = (this.#connector.reason ?? {}) as { code?: unknown }
@@ -411,9 +412,11 @@ export class ClientSession {
   }
 
   /**
-   * Sends BYE, and ends the session once the daemon has received it. Closing a socket while data arrives
-   * resets the connection, and the BYE can then be lost. A PING follows the BYE. The daemon's refusal of that
-   * PING confirms that the BYE has arrived.
+   * Sends BYE, and ends the session once the daemon has received it, or after `BYE_TIMEOUT_MS`. Closing the
+   * socket immediately could reset the connection and discard the BYE.
+   *
+   * BYE has no reply, so a PING is sent after it. The daemon refuses the PING because the session has ended,
+   * and that refusal confirms the BYE.
    */
   async #deliverBye(): Promise<void> {
     this.#isUsable = false

@@ -124,7 +124,11 @@ export class Context {
     return this.#connect(address, name, given)
   }
 
-  /** @param overrides - Replaces fields of the default `Instances`, which sends all calls to `address`. */
+  /**
+   * Creates a proxy for the interface `name` of the daemon at `address`.
+   *
+   * @param overrides - Replaces fields of the default `Instances`, which sends all calls to `address`.
+   */
   #connect<T extends object>(
     address: string,
     name: string,
@@ -312,8 +316,8 @@ export class Context {
   }
 
   /**
-   * Yields the existing records, then every change. If a nameserver is lost, it continues with the next one.
-   * It ends when you leave the loop, abort the signal or close the context.
+   * Yields the existing records, then every change. If a nameserver is lost, the watch continues with the
+   * next nameserver. The watch ends when you leave the loop, abort the signal or close the context.
    *
    * @throws {@link BadRequest} (the iterator rejects with) if a nameserver refuses the filter.
    */

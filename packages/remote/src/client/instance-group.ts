@@ -18,8 +18,9 @@ const LOOKUP_TIMEOUT_MS = 2500
  */
 const LOST_LOOKUP_TIMEOUT_MS = 250
 /**
- * The result of a lookup is outdated when its age exceeds both this minimum and twice `cache`. Calls then
- * wait for a new lookup. The minimum keeps a busy proxy from waiting if `cache` is very short.
+ * The minimum age at which a lookup's result counts as outdated, so that calls wait for a new lookup. That
+ * age is normally twice the `cache` option. The minimum keeps a busy proxy from waiting if `cache` is very
+ * short.
  */
 const MIN_OUTDATED_AGE_MS = 250
 /** How long an instance may take to reply to a ping if there are other instances. */
@@ -34,7 +35,7 @@ interface LookupResult {
   channels: Channel[]
   /** Maps the address of each instance to its service name. Includes the instances without a channel. */
   endpoints: ReadonlyMap<string, string>
-  /** When this result was received. Reset by later lookups, even if they fail. */
+  /** The time from which this result's age is measured. Later lookups update the time, even if they fail. */
   fetchedAt: number
 }
 

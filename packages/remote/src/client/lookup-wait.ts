@@ -10,7 +10,11 @@ export class LookupWait {
   #deadline = Number.POSITIVE_INFINITY
   #timer: NodeJS.Timeout | undefined
 
-  /** @param onEnd - Called when the calls that waited have been sent. */
+  /**
+   * Starts a wait for `lookup`. Calls take part in the wait with `join`.
+   *
+   * @param onEnd - Called when the calls that waited have been sent.
+   */
   constructor(lookup: Promise<unknown>, onEnd: () => void) {
     this.#ended = new Promise((resolve) => {
       this.#end = resolve

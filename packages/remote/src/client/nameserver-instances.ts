@@ -2,8 +2,9 @@ import type { Channel } from './channel.ts'
 import type { Instances } from './instances.ts'
 
 /**
- * Returns the fields of {@link Instances} that send calls to the first of several nameservers that responds.
- * Later calls use the same nameserver until it fails, so that they see the changes of earlier calls.
+ * Returns overrides for {@link Instances} that implement failover among nameservers. Calls go to the first
+ * nameserver that responds. They stay with that nameserver until it fails, so that each call sees the changes
+ * made by earlier calls.
  */
 export function failOverAmong(
   channels: readonly Channel[],

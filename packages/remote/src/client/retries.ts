@@ -88,8 +88,8 @@ async function waitForRetryDelay(error: unknown, { options, deadline }: CallRequ
 }
 
 /**
- * Waits for `picked`. Resolves to null if the call's deadline passes first or no service is available, and
- * rejects as soon as the call is cancelled.
+ * Waits for a channel to be picked, but no longer than the call's deadline. Resolves to null if the deadline
+ * passes or no service is available. Rejects as soon as the call is cancelled.
  */
 function limitToCall(
   picked: Promise<Channel | null>,

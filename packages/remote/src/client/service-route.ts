@@ -116,7 +116,12 @@ export class ServiceRoute implements Route {
     return call
   }
 
-  /** Do not inline this method, for the reason given at {@link RetryPolicy.createHandler}. */
+  /**
+   * Creates a call's `shouldRedirect` callback, which tells whether the call should stop waiting for
+   * `channel`.
+   *
+   * Do not inline this method, for the reason given at {@link RetryPolicy.createHandler}.
+   */
   #createRedirectCheck(channel: Channel, { retries }: CallOptions): () => boolean {
     return () => (retries === 0 && channel.isDraining) || this.#instances.canRedirect?.(channel) === true
   }
@@ -201,8 +206,8 @@ export class ServiceRoute implements Route {
     const retries = createRetryState(request)
     call.recover = this.#retryPolicy.createHandler(call, { channel, request, retries })
     const { result } = link.startCallOrThrow(call, batch)
-    // Check for a lost session after the delivery, because only then is the session of a queued call known. A
-    // retried call was already checked by its retry
+    // Check for a lost session only after the delivery, because a queued call has no session until it is
+    // sent. Skip the check if the call was retried, because the retry makes its own check
     void result.then(
       () => retries.hasRetried || this.#session.checkOnewayCall(channel),
       () => undefined,

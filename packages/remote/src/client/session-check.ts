@@ -25,8 +25,8 @@ export class SessionCheck {
   readonly #instances: Instances
   readonly #lastSession = new LastSession()
   /**
-   * Tracked separately, so that a two-way call throws for a lost session even after a one-way call has warned
-   * of the loss.
+   * The session of the last two-way call. It is tracked separately from `#lastSession`, so that a two-way
+   * call still throws for a lost session after a one-way call has warned of the loss.
    */
   readonly #lastTwoWaySession = new LastSession()
 

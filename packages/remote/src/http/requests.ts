@@ -66,7 +66,9 @@ export class RequestTracker {
     })
   }
 
-  /** Ends the streams that are still open with a failure, so that none of them looks complete. */
+  /**
+   * Sends an error as the last item of each open stream, so that no client mistakes its stream for complete.
+   */
   async cutOff(): Promise<void> {
     if (this.#open.size === 0) return
     for (const each of this.#open) cutStream(each, new ConnectionLost('The gateway has shut down'))

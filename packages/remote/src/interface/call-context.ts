@@ -43,7 +43,7 @@ export interface CallReply {
   readonly annotations: Record<string, unknown>
 }
 
-/** The owner of a call's streams. */
+/** The object that is responsible for closing the streams in a call's arguments and result. */
 export interface CallOwner {
   /** Takes ownership of the streams in a method's result, if the result is not sent at once. */
   keepResult(value: unknown): void
@@ -130,7 +130,7 @@ export class CallContext {
     return this.#traceFields?.baggage
   }
 
-  /** The trace or baggage that calls made from this call inherit. @internal */
+  /** The trace context and baggage that nested calls inherit from this call. @internal */
   get traceFields(): TraceFields | undefined {
     return this.#traceFields
   }

@@ -18,8 +18,8 @@ export interface Along {
   /** An id shared by related calls. By default, it is inherited from the current incoming call. */
   correlationId?: string | undefined
   /**
-   * The trace that the call belongs to, or only baggage. By default, it is inherited from the current
-   * incoming call.
+   * The W3C trace context to send with the call, or an object that has only `baggage`. By default, the value
+   * is inherited from the current incoming call.
    */
   trace?: TraceFields | undefined
 }

@@ -37,7 +37,7 @@ export function readTraceContext({ traceparent, tracestate, baggage }: Header): 
   return { traceparent: parent, ...(state && { tracestate: state }), ...(entries && { baggage: entries }) }
 }
 
-/** Returns the fields as a trace, or undefined if they are only baggage. */
+/** Returns `fields` if it has a `traceparent`, and undefined if it is missing or has only `baggage`. */
 export function toTrace(fields: TraceFields | undefined): TraceContext | undefined {
   return fields && 'traceparent' in fields ? fields : undefined
 }

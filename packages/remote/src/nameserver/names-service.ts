@@ -119,7 +119,8 @@ export class NamesService implements AsyncNameserverApi {
       lease,
     }
     const isExclusive = options?.exclusive === true
-    // Await only if there is a conflicting record. Awaiting could let a later call overtake this one
+    // Avoid `await` unless there is a conflicting record, because a later call could overtake this
+    // registration during the wait
     const conflict = this.#findConflict(draft)
     const abandonedRecord =
       conflict && (await hasExited(conflict.address, this.#callerScope)) ? conflict : undefined

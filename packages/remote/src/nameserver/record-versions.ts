@@ -33,7 +33,9 @@ export function isSameOwner(one: Owner, other: Owner): boolean {
   return one.boot === other.boot && (one.boot !== '' || one.address.join() === other.address.join())
 }
 
-/** Returns `record` with the tags and data that `set_metadata` has given to another record. */
+/**
+ * Returns a copy of `record` with the tags and data of the second argument, marked as set by `set_metadata`.
+ */
 export function withTagsOf<Draft>(record: Draft, { metadata, data, taggedAt }: NameRecord): Draft {
   return { ...record, metadata, ...(data && { data }), tagged: true, ...(taggedAt && { taggedAt }) }
 }

@@ -8,9 +8,9 @@ import type { Store } from './stores/memory.ts'
 import { type Tombstone, Tombstones } from './tombstones.ts'
 
 /**
- * A record, or the marker of a deleted name, as it is sent to other nameservers. `left` is its remaining
- * lifetime in milliseconds. If a record has a `tombstone`, the name's earlier records up to that version were
- * removed or replaced.
+ * A record, or the marker of a deleted name, in the form that is sent to other nameservers. `left` is the
+ * entry's remaining lifetime in milliseconds. If `tombstone` is present, all records of the name up to
+ * `tombstone.version` were removed or replaced.
  */
 export type ReplicationEntry =
   | { record: NameRecord; left: number; tombstone?: { version: NameVersion } }
@@ -231,8 +231,8 @@ export class Registry {
     if (record && !removed) await this.#store.put(record, record, tombstone)
     else await this.#store.delete(service, undefined, tombstone)
     this.#tombstones.set(tombstone)
-    // Do not replicate a tombstone of which only the expiry has changed. Such updates could circulate among
-    // the nameservers forever
+    // Do not replicate the tombstone if only its expiry has changed. Such updates could circulate among the
+    // nameservers forever
     if (isNews) this.updates.append(service)
     return true
   }

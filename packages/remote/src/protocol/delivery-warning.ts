@@ -8,7 +8,7 @@ const WARNING_INTERVAL_MS = 60_000
 /** The number of characters at which an error's text is cut off. The text may be from a peer. */
 const MAX_REASON_LENGTH = 200
 
-/** The time of the last warning, by its source and its text. */
+/** For each source, maps the text of a warning to the time at which that warning was last emitted. */
 const warnedAt = new WeakMap<object, Map<string, number>>()
 
 /** Formats an error as one short line for a log. */

@@ -41,7 +41,9 @@ export interface QueueDelay {
   readonly backlog: number
   /** Set if the message is a call that was refused or cancelled instead of being executed. */
   isSkipped: boolean
-  /** Set to the caller's timeout if the message is a call with a timeout. */
+  /**
+   * The caller's timeout. The message's handler fills in this field if the message is a call with a timeout.
+   */
   timeout: number
 }
 

@@ -60,7 +60,11 @@ export class Backlog {
    */
   #pausedAt = 0
 
-  /** @param countRunning - Returns the number of calls that have begun, and have not ended. */
+  /**
+   * Creates an empty backlog that passes each message to `handle`.
+   *
+   * @param countRunning - Returns the number of calls that have begun, and have not ended.
+   */
   constructor(handle: MessageHandler, countRunning: () => number = () => 0) {
     this.#handle = handle
     this.#countRunning = countRunning
@@ -70,8 +74,8 @@ export class Backlog {
   add(messages: readonly IncomingMessage[], hasMore: boolean, waited: number): void {
     const now = performance.now()
     const hasCalls = this.#queuedCalls > 0 || messages.some(isCall)
-    // If more messages are unread, or these messages have waited, read again before executing any call. The
-    // next read may contain a CANCEL for one of the calls
+    // If the socket has more messages, or these messages were read late, read again before executing any
+    // call. The next read may contain a CANCEL for one of the calls
     const looksAhead = hasCalls && (hasMore || waited > 0)
     if (hasCalls) this.cancellations.recordCancels(messages)
     else this.#catchUp(2 * messages.length)
@@ -126,7 +130,11 @@ export class Backlog {
     this.#scheduleSlice()
   }
 
-  /** @param previous - The report of the slice in this event loop iteration, if there was one. */
+  /**
+   * Schedules the next slice with `setImmediate`. Slices continue until the queues are empty.
+   *
+   * @param previous - The report of the slice in this event loop iteration, if there was one.
+   */
   #scheduleSlice(previous?: SliceReport): void {
     let finish: (() => SliceReport) | undefined
     let isDone = false

@@ -180,8 +180,8 @@ export class Daemon {
   }
 
   /**
-   * Returns whether the option `rules` lets the caller of the running method call the method `name`, such as
-   * `com.foo.stock.buy`. Use it in a method that can have the same effect as `name`.
+   * Returns whether the `rules` option allows the current caller to call the method `name`, such as
+   * `com.foo.stock.buy`. Use this check inside any other method that can have the same effect as `name`.
    */
   allows(name: string): boolean {
     const { caller, user } = current()

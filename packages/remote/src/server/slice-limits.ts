@@ -7,13 +7,13 @@ export const SLICE_MS = 10
 const SLICE_PER_PAUSE = 4
 /** The factor by which the number of messages may grow from one slice to the next. */
 const MAX_QUOTA_GROWTH = 4
-/** The timeout that is assumed until a call has been handled. */
+/** The callers' timeout that the limits are based on until a call has supplied its real timeout. */
 const DEFAULT_TIMEOUT_MS = 5000
 
 /** What the daemon has done in a slice. Times are from `performance.now()`. */
 export interface SliceReport {
   readonly start: number
-  /** When the slice and the microtasks of its methods had ended. */
+  /** The time at which the slice ended, including the microtasks queued by the methods that it invoked. */
   readonly end: number
   /** The number of messages handled, not counting calls that were refused or cancelled. */
   readonly handled: number
@@ -72,10 +72,12 @@ export class SliceLimits {
   }
 
   /**
-   * Adjusts the quota if calls are still running after their slice. Their remaining work cannot be measured
-   * separately from unrelated work, and unrelated work should not lower the quota. So the quota is not
-   * lowered until an event loop iteration is long enough to risk timeouts. The quota then drops to one
-   * message, and grows again as long as iterations do not get much longer.
+   * Adjusts the quota from the duration of a whole event loop iteration. This is used if calls keep running
+   * after their slice, because their work then cannot be measured separately from unrelated work.
+   *
+   * If the slice has used its whole quota, the quota is scaled so that an iteration takes about the `allowed`
+   * time. If not, the quota stays unchanged, so that unrelated work does not lower it. The exception is an
+   * iteration long enough to risk timeouts, after which the quota restarts at one message.
    */
   #fitQuotaToIteration(handled: number, iteration: number): void {
     if (handled >= this.quota) {

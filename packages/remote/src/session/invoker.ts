@@ -98,8 +98,9 @@ export class Invoker implements CallExecutor {
       return outcome
     } finally {
       isDeferred = true
-      // Hold the streams of each result, unless the hooks have returned that result unchanged. It is then
-      // encoded at once, and need not be searched for streams
+      // A hook may delay or replace the method's result, so make the call own the streams in that result.
+      // This is unnecessary if the hooks have returned the result unchanged, because it is then encoded at
+      // once
       for (const each of results) if (each !== outcome) keepResult(served, each)
     }
   }
@@ -124,7 +125,7 @@ export class Invoker implements CallExecutor {
   }
 }
 
-/** Lets `served` hold the streams in a method's result, as soon as the result is available. */
+/** Makes the call `served` own the streams in a method's result, as soon as the result is available. */
 function keepResult(served: ServedCall, result: unknown): void {
   const keep = (value: unknown): void => served.keepResult(value)
   // Wait only for native promises. Other thenables, such as query builders, may run again for each `then`

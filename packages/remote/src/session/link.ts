@@ -341,8 +341,8 @@ export class Link implements ReferencePort {
       return
     }
     if (pending.references) {
-      // Treat the call as unsent after a FAIL, so that its references are revoked. The peer could not parse
-      // the call, and so will never release them
+      // A FAIL reply means that the peer could not parse the call, and so will never release its references.
+      // Treat the call as unsent, so that the references are revoked locally
       pending.isSent = command === 'OK'
       if (header.oneway === true) this.#trackOnewayUploads(pending.references)
     }

@@ -51,8 +51,9 @@ function bindPromiseMethod(access: MemberAccess, name: PromiseMethod): (...handl
  * because the member may be a method or an attribute. Unless the member is known to be a method, reading a
  * property of the object continues the chain, as in `proxy.owner.name`.
  *
- * @param owner - What the member belongs to. Programs pass a proxy's methods to libraries, so a member of a
- * proxy keeps the `name` and `length` of a function, unless it is known to be an attribute.
+ * @param owner - `proxy` for a direct member of a proxy, or `chain` for a member of a result or attribute.
+ *   Programs pass direct members to libraries that expect ordinary functions. Such a member therefore keeps a
+ *   function's `name` and `length`, unless it is known to be an attribute.
  */
 export function createMember(access: MemberAccess, owner: 'proxy' | 'chain' = 'chain'): object {
   const handler = new MemberHandler(access, owner === 'proxy')
@@ -98,8 +99,9 @@ class MemberHandler implements ProxyHandler<object> {
     if (isPromiseMethod(name)) return this.#belongsToProxy ? local : bindPromiseMethod(this.#access, name)
     if (typeof name === 'symbol' || !this.#isChainStep(target, name)) return local
     const step = createMember(this.#access.child(name))
-    // For `name` and `length`, make the step convert to the local function's value. Code that treats the
-    // member as a function can then still print its name, and compare its length
+    // `name` and `length` exist on the local function, too. Return the local value when `step` is converted
+    // to a primitive, so that code that treats the member as a function can still print its name and compare
+    // its length
     return local === undefined ? step : Object.assign(step, { [Symbol.toPrimitive]: () => local })
   }
 

@@ -107,8 +107,8 @@ export class PendingCalls {
   /** Returns the reason why there is no connection, if it is known. */
   reason: () => Error | undefined = () => undefined
   /**
-   * Whether the most recently ended call was pending together with a call outside its own chain. If so,
-   * several async tasks of the program may be receiving the same reference.
+   * Whether unrelated calls were pending at the same time as the call that ended last. Calls of the same
+   * chain count as related. If true, several async tasks of the program may be receiving the same reference.
    */
   isReplyConcurrent = false
   #hadOtherCalls = false
@@ -254,8 +254,8 @@ export class PendingCalls {
   }
 
   /**
-   * Records that the call `id` is made on the result of the call `on`. The timeout of `id` restarts when that
-   * result arrives. If `on` has no result, `id` fails.
+   * Records that the call `id` is pipelined on the result of the call `on`. The pipelined call's timeout
+   * restarts when that result arrives. If the earlier call fails, the pipelined call fails, too.
    */
   chain(id: number, on: number): void {
     const first = this.#calls.get(on)
@@ -350,8 +350,8 @@ export class PendingCalls {
    * program may still be using.
    */
   takeAbandoned({ id, code }: Header): boolean {
-    // Keep the id after a `Timeout` reply, because daemons of earlier releases then also send the method's
-    // result
+    // Keep the id after a `Timeout` reply, because daemons of earlier releases follow that reply with a
+    // second reply, which has the method's result
     return code !== CODES.TIMEOUT && this.#abandoned.delete(id as number)
   }
 

@@ -13,9 +13,14 @@ export type PipelinedCall = (
   args: readonly unknown[],
 ) => { result: Promise<unknown>; pipe: PipelinedCall | null } | null
 
-/** Continues a chain on a result that has arrived, with the options of the call that began the chain. */
+/**
+ * Makes the later calls of a chain such as `stock.order().confirm()`, once the previous result has arrived.
+ * These calls use the options of the chain's first call.
+ */
 export interface Chain {
-  /** Calls a method of the result. The method `.name` reads an attribute. */
+  /**
+   * Calls a method of the result. If `method` begins with a dot, as in `.name`, reads that attribute instead.
+   */
   call(result: unknown, method: string, args: readonly unknown[]): unknown
   /** Whether the result has a method of this name. */
   hasMethod(result: unknown, name: string): boolean | Promise<boolean>

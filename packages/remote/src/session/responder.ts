@@ -113,10 +113,10 @@ export class Responder {
   }
 
   /**
-   * Sends the result of a call, and ends the call. With `keep`, the reply is stored, so that the call is not
-   * executed twice.
+   * Sends the result of a call, and ends the call. If `keep` is true, the reply is stored, so that a resent
+   * call is not executed twice.
    *
-   * @throws If the result cannot be sent, or has references and its caller has given up.
+   * @throws If the result cannot be sent, or if the call was aborted and the result contains references.
    */
   sendResult(id: number, value: unknown, keep: boolean, served: ServedCall): void {
     const { context } = served
@@ -202,9 +202,11 @@ function packReplyExtensions(
 }
 
 /**
- * Whether this end executes pipelined calls on a result. If not, the caller makes those calls after it has
- * received the result. A proxy accepts pipelined calls only if the first call of a chain has returned it. The
- * caller must call proxies from later steps directly, under its own identity.
+ * Whether pipelined calls on the result `value` are executed here. If not, the caller makes those calls
+ * itself after it has received the result.
+ *
+ * If the result is a proxy, pipelined calls are accepted only if it comes from the first call of a chain. The
+ * caller must call any later proxy directly, under the caller's own identity.
  */
 function acceptsPipelinedCalls(value: object, { on }: Header): boolean {
   return isRemoteProxy(value) ? on === undefined : membersOf(value) !== null

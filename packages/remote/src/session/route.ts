@@ -14,8 +14,8 @@ export interface CallOptions extends Along {
    * How long to wait for a reply; `Infinity` means no limit. Each part of a large attachment, and each item
    * of a stream in the arguments, restarts the timer.
    *
-   * Default: 5000. When a method calls a callback or another reference that its caller has passed, the
-   * default is the time that this caller will still wait.
+   * Default: 5000. If a method calls a function or object that it has received by reference from its caller,
+   * the default is the time left until the method's own deadline.
    */
   timeout?: number | undefined
   /** Cancels the call, also at the peer. */
@@ -107,8 +107,9 @@ export interface Route {
   /** The target's members, as far as the peer has reported them. */
   readonly memberNames?: MemberNames | undefined
   /**
-   * Whether a call on this route is expected to be cancelled, and so needs no warning. That is the case if
-   * the peer has disconnected, or if the same peer has made and then abandoned the incoming call `outer`.
+   * Whether to suppress the `CancelWarning` for a call on this route, made while the cancelled incoming call
+   * `outer` is running. Returns true if the route's peer has disconnected, or is itself the caller that has
+   * abandoned `outer`.
    */
   expectsCancellation?(outer: CallContext): boolean
 }

@@ -344,7 +344,10 @@ export class RunningCalls {
     return result
   }
 
-  /** Lets a caller that has reconnected release the references in replies that it no longer waits for. */
+  /**
+   * Called after a reconnection. Resends the unacknowledged replies that contain references, so that the
+   * caller can release those references even if it has abandoned the call.
+   */
   resume(): void {
     this.#responder.resendReferences()
   }

@@ -179,7 +179,8 @@ export class ServedCall implements CallOwner, InflowOwner, References {
    */
   succeed(sent?: SentReferences): void {
     this.#hasEnded = true
-    // Skip streams that have already ended. A batch revokes the streams in a result that it cannot send
+    // Skip streams that have already ended. That happens in a batch, if the result containing them could not
+    // be sent
     const streams = sent?.streams.length ? sent.streams.filter(({ outflow }) => !outflow.hasLeft) : NO_STREAMS
     this.outcomes = undefined
     if (!this.isDecoded && hasReferences(this.header.args)) this.#decodeForLater()
@@ -234,7 +235,10 @@ export class ServedCall implements CallOwner, InflowOwner, References {
       })
   }
 
-  /** Leaves the uploads to the method, which may read them later. */
+  /**
+   * Gives up ownership of the streams in the arguments. They stay open, because the service may read them
+   * later.
+   */
   #handOverUploads(): void {
     if (!this.#uploads) return
     for (const each of this.#uploads.splice(0)) {

@@ -53,8 +53,8 @@ export function settleCall(
 }
 
 /**
- * Returns an owner that applies a call's options to the streams in its result. Streams inside the items of
- * those streams get `signal`, but not `ahead`.
+ * Returns an `InflowOwner` that applies a call's `signal` and `ahead` options to each stream in its result. A
+ * stream that is nested in an item of another stream gets only `signal`.
  */
 function createOwner({ signal, ahead }: Pick<PendingCall, 'signal' | 'ahead'>): InflowOwner {
   return {

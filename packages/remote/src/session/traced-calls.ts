@@ -91,8 +91,8 @@ function sendTraced(
   if (!callee) return send(options)
   const fields = options.trace ?? currentOrNone()?.traceFields
   const event: CallEvent = { ...callee, ...details, trace: toTrace(fields) }
-  // The event cannot hold baggage without a trace. Keep such baggage here, and send it together with any
-  // trace that a subscriber starts
+  // `event.trace` requires a `traceparent`. If the call has only baggage, keep the baggage in this variable,
+  // and merge it below with any trace that a diagnostics channel subscriber starts
   const baggage = event.trace ? undefined : fields
   const sentTo = (address: string): void => {
     event.address = address

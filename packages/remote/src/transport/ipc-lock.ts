@@ -19,8 +19,8 @@ const MAX_ATTEMPTS = 250
 const O_EXLOCK = 0x20
 
 /**
- * The folders that this thread has locked. They are also tracked here because some file systems do not
- * support `flock`.
+ * The folders that this thread has locked. This set keeps the thread's own daemons from taking the same lock
+ * on file systems that do not support `flock`.
  */
 const lockedFolders = new Set<string>()
 

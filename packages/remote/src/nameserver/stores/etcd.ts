@@ -108,9 +108,10 @@ export class EtcdStore implements Store {
   }
 
   /**
-   * Returns the key's current etcd lease if the write only sets tags. Such a write must reuse the lease. A
-   * new lease would extend the record's lifetime, because `expires` is taken from the local copy, where it is
-   * later than the expiry in etcd.
+   * Returns the etcd lease to reuse for a write that only sets tags, or undefined for any other write.
+   *
+   * Setting tags must not extend the record's lifetime. A new lease would extend it, because the lease would
+   * be computed from the locally cached `expires`, which is later than the real expiry in etcd.
    */
   #findLeaseForNewTags(record: NameRecord, old: NameRecord | null | undefined): string | undefined {
     const hasSameLease = record.expires === old?.expires && record.lease === old.lease

@@ -29,9 +29,11 @@ export interface Store {
    */
   delete(service: string, old?: NameRecord, tombstone?: Tombstone): Promise<boolean>
   /**
-   * Returns the last tombstone that {@link put} or {@link delete} was given for each name, unless it has
-   * expired. If `delete` is called without `old` and finds no record, the store must still keep the
-   * tombstone. Without this method, a peer can restore a removed name after a restart.
+   * Returns each name's latest tombstone, as passed to {@link put} or {@link delete}. Expired tombstones are
+   * omitted. The store must keep a tombstone even if `delete` was called without `old` and found no record.
+   *
+   * If a store does not implement this method, the nameserver forgets its tombstones when it restarts, and a
+   * peer can then restore a removed name.
    */
   listTombstones?(): Tombstone[]
   /** Calls the listener for every change except renewals. Returns a function that removes the listener. */

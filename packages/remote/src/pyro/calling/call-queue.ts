@@ -72,7 +72,7 @@ export class CallQueue {
   #timer: NodeJS.Timeout | undefined
   #timerDue = NO_DEADLINE
   #isClosed = false
-  /** How the connection was lost, if the next call must report that with `SessionExpired`. */
+  /** Describes how the connection was lost. If set, the next call fails with `SessionExpired`. */
   #loss: string | undefined
 
   constructor(options: QueueOptions) {

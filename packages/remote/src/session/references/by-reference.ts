@@ -20,7 +20,7 @@ interface StubOrigin {
 
 export const stubOrigins = new WeakMap<object, StubOrigin>()
 
-/** Whether a value stands for a function or object of a peer. */
+/** Whether a value is a stub: the local proxy of a function or object that a peer has passed by reference. */
 export function isStub(value: object): boolean {
   return Boolean(stubOrigins.get(value)?.table)
 }

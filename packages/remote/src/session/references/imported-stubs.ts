@@ -25,8 +25,8 @@ interface ImportEntry {
   /** The number of `using` declarations that have not ended. */
   useCount: number
   /**
-   * Delays the release of the stub while another async task may have received it, but has not yet reached its
-   * own `using` declaration.
+   * While this promise is pending, the end of the last `using` declaration does not release the stub. Another
+   * async task may have received the same stub, and needs time to reach its own `using` declaration.
    */
   handover: Promise<void> | undefined
 }
@@ -43,6 +43,8 @@ export class ImportedStubs {
   }
 
   /**
+   * Creates the registry that releases a reference when its stub is garbage-collected.
+   *
    * Do not inline this method. A callback created in `receive` could keep the first stub alive through its
    * closure.
    */
@@ -108,8 +110,10 @@ export class ImportedStubs {
 
   /**
    * Records the start of a `using` declaration, and returns its dispose function. The stub is released when
-   * the last declaration ends. Each dispose also decrements the reference count. So the stub is released even
-   * if some code has read `Symbol.dispose` without ever calling it.
+   * the last declaration ends.
+   *
+   * Code that reads `Symbol.dispose` without calling it looks like a declaration that never ends. To cover
+   * that case, the dispose function also decrements the reference count, which releases the stub at zero.
    */
   beginUse(stub: object): () => void {
     const entry = this.#findEntry(stub)

@@ -231,7 +231,7 @@ export class ReferenceTable implements References {
     }
   }
 
-  /** Releases the references in an ITEM or END message of a stream that has ended here. */
+  /** Releases the references in an ITEM or END message that arrives after its stream was ended locally. */
   releaseLateItems({ id, seq, values, result }: Header): void {
     const receivedCount = this.#endedStreams.get(id as number)
     if (receivedCount === undefined) return

@@ -112,7 +112,7 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     this.#isLimited = true
   }
 
-  /** Sets the signal that ends the stream at both ends. */
+  /** Makes `signal` abort the stream, for both the reader and the sender. */
   setSignal(signal: AbortSignal): void {
     this.#removeAbortListener = abortWeakly(signal, this)
   }
@@ -279,7 +279,10 @@ export class Inflow implements AsyncIterableIterator<unknown> {
     this.#port.emit('CANCEL', { stream: this.id, ...(reason !== 'dropped' && { reason }) })
   }
 
-  /** Ends the stream at both ends. The reader gets `error` instead of the buffered items and the end. */
+  /**
+   * Cancels the stream, and discards its buffered items. The reader gets `error`, even if the sender has
+   * already finished successfully.
+   */
   abort(error: Error, reason?: CancelReason): void {
     if (this.#isFinished) return
     this.#discardItems()

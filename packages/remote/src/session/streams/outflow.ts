@@ -7,9 +7,9 @@ import { type CancelReason, MAX_WINDOW_ITEMS, type StreamPort, WINDOW_BYTES } fr
 export interface AnyIterator {
   next(): IteratorResult<unknown> | Promise<IteratorResult<unknown>>
   return?(): unknown
-  /** Called when an outflow no longer reads the iterator, which other outflows may share. */
+  /** Called when an `Outflow` stops reading the iterator. Other outflows may still be reading it. */
   detach?(reason: CancelReason): unknown
-  /** Called when the iterator reports its end. Throws if items are missing. */
+  /** Called when the iterator returns `done`. Throws if the stream has in fact failed or was closed early. */
   checkNotCut?(): void
   /** Called when the iterator has returned or thrown. */
   markEnded?(end: 'complete' | 'cut'): void
@@ -31,7 +31,7 @@ export interface OutflowEvents {
    * sent the stream.
    */
   run<Result>(body: () => Result): Result
-  /** Like {@link run}, but remote calls do not inherit the cancellation of the stream. */
+  /** Like {@link run}, for cleanup code. Remote calls made by `body` are not cancelled with the stream. */
   runCleanup(body: () => unknown): unknown
   /** Returns the annotations that the iterator has set since this was last called. */
   takeAnnotations(): object | undefined

@@ -57,12 +57,17 @@ export class StreamSource implements AnyIterator {
   isRead = false
   readonly #stream: object
   #iterator: AnyIterator | null
-  /** How the stream ended when it was last sent. Cleared if the first read shows that it has new items. */
+  /**
+   * How the stream ended when an earlier call sent it. Cleared if the stream turns out to yield new items.
+   */
   #earlierEnd: 'complete' | 'cut' | undefined
   #end: 'complete' | 'cut' | undefined
   #holdCount = 0
   #outflowCount = 0
-  /** Whether several calls have sent the stream at the same time. If it throws, all its readers must fail. */
+  /**
+   * Whether several calls have sent the stream at the same time. An error in a shared stream must be reported
+   * to all its readers.
+   */
   #isShared = false
   #isDraining = false
   #role: StreamRole = 'result'
@@ -84,8 +89,8 @@ export class StreamSource implements AnyIterator {
   }
 
   /**
-   * Returns the source for a stream. An iterable that restarts for each iteration gets a new source for each
-   * use.
+   * Returns the `StreamSource` that tracks a stream, and creates one if necessary. An iterable that returns a
+   * new iterator each time gets a new `StreamSource` each time it is sent.
    */
   static of(stream: object): StreamSource {
     const last = sources.get(stream)
@@ -99,7 +104,10 @@ export class StreamSource implements AnyIterator {
     return source
   }
 
-  /** Whether a stream can own resources before its iterator is requested. */
+  /**
+   * Whether a stream may hold resources even if it is never iterated. That is true of Node streams, web
+   * streams and iterators, but not of other iterables.
+   */
   static needsClosing(stream: object): boolean {
     return sharesItems(stream) || 'next' in stream
   }
@@ -117,8 +125,9 @@ export class StreamSource implements AnyIterator {
   /** Undoes {@link hold}, and disposes of the stream if nothing else uses it. */
   release(reason: UnreadReason): void {
     this.#holdCount--
-    // If the call of an argument has failed, the local reason replaces the less accurate one from the peer's
-    // CANCEL, unless the peer has explicitly closed the stream
+    // Normally, keep the reason that is already recorded. But if the stream is an argument of a failed call,
+    // `reason` is more accurate than the reason in the peer's CANCEL message, so use it instead. The reason
+    // `closed` is always kept, because the peer has then closed the stream on purpose
     const isFailedArgument = this.#role === 'argument' && reason !== 'ignored' && this.#reason !== 'closed'
     if (isFailedArgument || !this.#reason) this.#reason = reason
     if (this.#holdCount === 0 && this.#outflowCount === 0) void this.#dispose()
@@ -130,11 +139,14 @@ export class StreamSource implements AnyIterator {
   }
 
   /**
-   * Adds an outflow, which later calls {@link detach}. A method may return a stream that other callers have
-   * already read to its end, such as a queue of jobs. A single-use stream that an earlier call has consumed
-   * is not allowed as an argument.
+   * Registers an outflow that is about to send the stream. The outflow must call {@link detach} when it
+   * stops.
    *
-   * @throws TypeError for an argument that was used before.
+   * A stream that was already read to its end is allowed as a result, because a method may return the same
+   * stream, such as a queue of jobs, to several callers.
+   *
+   * @throws TypeError if the stream is an argument, can be read only once, and an earlier call has consumed
+   *   it.
    */
   attach(role: StreamRole): void {
     if (role === 'result' && this.#earlierEnd === 'complete') this.#earlierEnd = undefined
@@ -233,8 +245,8 @@ export class StreamSource implements AnyIterator {
   }
 
   #drain(stream: Readable): void {
-    // Draining discards items, so mark an argument as ended to keep it from being sent again. A result stays
-    // usable, because a later caller may want its remaining items
+    // Draining discards items. If the stream is an argument, mark it as ended, so that it cannot be sent
+    // again. If it is a result, leave it usable, because a later caller may want the remaining items
     if (this.#role === 'argument') this.#end = 'cut'
     this.#isDraining = true
     stream.resume()

@@ -1,5 +1,6 @@
-// Decides what happens to a stream that is no longer to be sent, and from which no item was requested. Such a
-// stream still belongs to the program, which may send it again, read it, or share it with other callers.
+// Decides whether to close a stream that no call needs any more, if the peer never requested an item from it.
+// Such a stream still belongs to the program, which may send it again, read it, or share it with other
+// callers.
 
 import { Socket } from 'node:net'
 import { Duplex, Readable, Transform } from 'node:stream'
@@ -39,9 +40,9 @@ export function chooseDisposal(unread: UnreadStream): 'keep' | 'drain' | 'close'
 }
 
 /**
- * Whether to close an unread stream in a call's arguments. Generators always stay open, and other local
- * iterators do unless the peer has dropped them. A closed iterator looks complete, so a program that read it
- * later would lose the items without an error.
+ * Whether to close an unread stream in a call's arguments. Generators are never closed. Other local iterators
+ * are closed only if the peer has dropped them. The reason is that a closed iterator looks complete, so a
+ * program that read it later would lose the items without an error.
  */
 function mustCloseArgument({ stream, iterator, reason }: UnreadStream): boolean {
   if (types.isGeneratorObject(iterator)) return false

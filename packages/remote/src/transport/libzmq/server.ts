@@ -22,8 +22,8 @@ const COMMAND_INDEX = 2
 /** The libzmq properties that identify the sender of a message. */
 const METADATA_PROPERTIES = ['User-Id', 'Peer-Address']
 /**
- * A read of this many bytes may have left messages unread, even if it returned few messages. The socket
- * counts a large frame as several messages towards the limit of a read.
+ * If one read returns at least this many bytes, assume that more messages are waiting. The number of messages
+ * is not a reliable sign, because the socket counts a large frame as several messages towards its read limit.
  */
 const FULL_READ_BYTES = 2 ** 20
 

@@ -8,13 +8,13 @@ export function formatValue(value: unknown): string {
   return Array.isArray(value) ? 'an array' : 'an object'
 }
 
-/** @throws TypeError if the value is not a string, or is blank */
+/** Throws a TypeError if the value is not a string, or is blank. */
 export function checkString(name: string, value: unknown): void {
   if (typeof value !== 'string') throw new TypeError(`${name} must be a string, not ${formatValue(value)}`)
   if (value.trim() === '') throw new TypeError(`${name} must not be empty`)
 }
 
-/** @throws TypeError if the value is not an array of non-blank strings */
+/** Throws a TypeError if the value is not an array of non-blank strings. */
 export function checkStrings(name: string, value: unknown): void {
   if (!Array.isArray(value))
     throw new TypeError(`${name} must be an array of strings, not ${formatValue(value)}`)
@@ -23,7 +23,7 @@ export function checkStrings(name: string, value: unknown): void {
   })
 }
 
-/** @throws TypeError if `values` is not a plain object */
+/** Throws a TypeError if `values` is not a plain object. */
 export function checkValues(values: unknown): void {
   if (!isRecord(values))
     throw new TypeError(
@@ -31,7 +31,7 @@ export function checkValues(values: unknown): void {
     )
 }
 
-/** @throws TypeError if the value is not a plain object */
+/** Throws a TypeError if the value is not a plain object. */
 export function checkRecord(name: string, value: unknown): void {
   if (!isRecord(value)) throw new TypeError(`${name} must be an object, not ${formatValue(value)}`)
 }

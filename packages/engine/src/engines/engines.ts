@@ -73,6 +73,8 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   #options: TaskOptions = {}
 
   /**
+   * Creates a group from engines that are already running.
+   *
    * @param engines running engines. They still belong to the `Engines` object that started them
    * @throws TypeError if the argument is not an iterable of engines
    */

@@ -37,7 +37,11 @@ const FIND_OPTIONS: OptionNames<FindOptions> = {
 /** The longest delay that a Node.js timer supports. */
 const MAX_TIMER_MS = 2 ** 31 - 1
 
-/** @throws TypeError or RangeError if an option is invalid */
+/**
+ * Validates the options of `Engines.find`.
+ *
+ * @throws TypeError or RangeError if an option is invalid
+ */
 export function checkFindOptions(options: FindOptions): void {
   checkStartOptions(options, FIND_OPTIONS)
   const { nameserver, tags = [], session, connectTimeout = 0, patience = 0 } = options

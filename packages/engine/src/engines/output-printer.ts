@@ -22,7 +22,11 @@ export class OutputPrinter {
     this.#output = output
   }
 
-  /** @param task the number of the task that printed the text, or 0 */
+  /**
+   * Handles text that the engine has written to stdout or stderr.
+   *
+   * @param task the number of the task that printed the text, or 0
+   */
   add(task: number, stream: OutputLine['stream'], text: string): void {
     if (this.#output === 'ignore') return
     const streams = this.#tasks.get(task) ?? this.#createStreams(this.#engineQueue.getTaskName(task))

@@ -12,7 +12,11 @@ export type Settled<T> =
 
 /** A source of results: a map on engines, or a batch in a JetStream queue. */
 export interface ResultRun {
-  /** @param isSettling whether to continue after an item fails */
+  /**
+   * Starts the run.
+   *
+   * @param isSettling whether to continue after an item fails
+   */
   begin(isSettling: boolean): void
   /** Returns the next result, undefined if it is not ready yet, or null after the last one. */
   take(): ItemOutcome | undefined | null

@@ -24,7 +24,11 @@ export interface SshOptions extends StartOptions {
 
 const SSH_OPTIONS: OptionNames<SshOptions> = { ssh: true, ...START_OPTIONS }
 
-/** @throws TypeError or RangeError if a host or an option is invalid */
+/**
+ * Validates the arguments of `Engines.ssh`.
+ *
+ * @throws TypeError or RangeError if a host or an option is invalid
+ */
 export function checkSshArguments(hosts: readonly string[], options: SshOptions): void {
   if (!Array.isArray(hosts) || hosts.length === 0)
     throw new TypeError("hosts must be a list of at least one name: Engines.ssh(['n1', 'ada@n2'])")

@@ -75,6 +75,8 @@ export const START_OPTIONS: OptionNames<StartOptions> = {
 }
 
 /**
+ * Validates the options for starting engines.
+ *
  * @param names the option names that the calling method accepts
  * @throws TypeError or RangeError if an option is invalid
  */
@@ -119,7 +121,11 @@ export interface StartSettings extends Omit<StartOptions, 'setup'> {
   threads?: number | undefined
 }
 
-/** @throws TypeError if `setup` cannot be sent, or is in another language */
+/**
+ * Returns the options with the `setup` task bound to its arguments.
+ *
+ * @throws TypeError if `setup` cannot be sent, or is in another language
+ */
 export function resolveStartOptions({ setup, ...options }: StartOptions): StartSettings {
   if (setup === undefined) return options
   const [task, ...args] = Array.isArray(setup) ? setup : [setup]

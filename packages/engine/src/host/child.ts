@@ -70,7 +70,11 @@ export class Child {
   #problem: string | undefined
   #resolveEnded: () => void = () => {}
 
-  /** @param name the name of the process's folder for installed source files */
+  /**
+   * Creates the object that controls one child process of an engine.
+   *
+   * @param name the name of the process's folder for installed source files
+   */
   constructor(name: string, options: LaunchOptions, listener: ChildListener) {
     this.#name = name
     this.#options = options

@@ -12,7 +12,11 @@ export interface Command {
   args: string[]
 }
 
-/** @param files the folder for source files that the program installs */
+/**
+ * Builds the command line that starts an engine's process.
+ *
+ * @param files the folder for source files that the program installs
+ */
 export function buildCommand(options: EngineOptions, files: string): Command {
   const { language, command, args, cwd, concurrency, watchesMemory, spin } = options
   const runtimeArgs = [

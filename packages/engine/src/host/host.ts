@@ -10,7 +10,11 @@ export class Host {
   readonly #slots = new Map<number, EngineSlot>()
   #lastNumber = 0
 
-  /** @param receive called with each message from an engine, including READY and DIED */
+  /**
+   * Creates a host without any engines.
+   *
+   * @param receive called with each message from an engine, including READY and DIED
+   */
   constructor(receive: (message: IncomingMessage) => void) {
     this.#receive = receive
   }

@@ -24,7 +24,12 @@ const PATH_FLAGS =
  */
 const INITIAL_CWD = process.cwd()
 
-/** @param cwd the engines' working directory */
+/**
+ * Returns the Node.js flags that engines inherit from this process. Paths in the flags are resolved if the
+ * engines run in another directory.
+ *
+ * @param cwd the engines' working directory
+ */
 export function inheritFlags(flags: readonly string[], cwd: string | undefined): string[] {
   const isOtherCwd = resolve(cwd ?? '') !== INITIAL_CWD
   let name = ''

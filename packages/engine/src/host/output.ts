@@ -39,7 +39,11 @@ export class LineSplitter {
   readonly #onLine: (text: string, isProgress: boolean) => void
   readonly #onFinalRedraw: () => void
 
-  /** @param onFinalRedraw called when a redrawn line is terminated, which makes its last state final */
+  /**
+   * Creates a splitter that calls `onLine` for each line of output.
+   *
+   * @param onFinalRedraw called when a redrawn line is terminated, which makes its last state final
+   */
   constructor(onLine: (text: string, isProgress: boolean) => void, onFinalRedraw: () => void = () => {}) {
     this.#onLine = onLine
     this.#onFinalRedraw = onFinalRedraw

@@ -32,7 +32,11 @@ export class ProgramConnection {
   #pendingChunks: Buffer[] = []
   #isDisconnected = false
 
-  /** @param write sends bytes to the program, in order */
+  /**
+   * Connects a program to the engines in `group`.
+   *
+   * @param write sends bytes to the program, in order
+   */
   constructor(group: EngineGroup, write: (pieces: Buffer[]) => void) {
     this.#group = group
     this.#write = write

@@ -48,7 +48,11 @@ export class EngineService implements AsyncDisposable {
     this.#metrics = new TaskMetrics((name) => daemon.workMetrics(ENGINES_INTERFACE, `task ${name}`))
   }
 
-  /** @throws ConfigurationError if unauthenticated programs could use the engines */
+  /**
+   * Starts a daemon that offers this machine's engines to other programs.
+   *
+   * @throws ConfigurationError if unauthenticated programs could use the engines
+   */
   static async start({
     count,
     tags = [],

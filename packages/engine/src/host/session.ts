@@ -7,7 +7,11 @@ export class HostSession {
   readonly #engines = new EngineGroup({ isShared: false, maxEngines: Number.POSITIVE_INFINITY })
   readonly #program: ProgramConnection
 
-  /** @param write sends bytes to the program, in order */
+  /**
+   * Creates a session for one program.
+   *
+   * @param write sends bytes to the program, in order
+   */
   constructor(write: (pieces: Buffer[]) => void) {
     this.#program = new ProgramConnection(this.#engines, write)
   }

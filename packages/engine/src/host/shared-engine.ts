@@ -60,7 +60,11 @@ export class SharedEngine {
   #lastTask = 0
   #mayHaveAbandonedStreams = false
 
-  /** @param number the host's number for the engine */
+  /**
+   * Creates the state of an engine that no program has joined yet.
+   *
+   * @param number the host's number for the engine
+   */
   constructor(number: number, options: EngineOptions, metrics: TaskMetrics) {
     this.#metrics = metrics
     this.number = number
@@ -80,7 +84,11 @@ export class SharedEngine {
     return this.#programs.has(program)
   }
 
-  /** @param programNumber the program's number for the engine */
+  /**
+   * Adds a program to the engine's users, and sends it READY if the engine has already started.
+   *
+   * @param programNumber the program's number for the engine
+   */
   join(program: EngineUser, programNumber: number): void {
     this.#programs.set(program, programNumber)
     if (this.#readyBody !== null)
@@ -172,7 +180,11 @@ export class SharedEngine {
     return performance.now() - startTime
   }
 
-  /** @param task the host's number for the task */
+  /**
+   * Records why a pending task was cancelled. Only the first reason is kept.
+   *
+   * @param task the host's number for the task
+   */
   markCancelled(task: number, reason: 'timeout' | 'unwanted'): void {
     const pending = this.#pendingTasks.get(task)
     if (pending !== undefined) pending.stopReason ??= reason

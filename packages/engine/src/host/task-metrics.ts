@@ -16,7 +16,11 @@ export class TaskMetrics implements TaskCounts {
   failed = 0
   readonly #getCounters: (name: string) => WorkMetrics | null
 
-  /** @param getCounters returns the daemon's counters for a name, if there is a daemon */
+  /**
+   * Creates the counters for a host's tasks.
+   *
+   * @param getCounters returns the daemon's counters for a name, if there is a daemon
+   */
   constructor(getCounters: (name: string) => WorkMetrics | null = () => null) {
     this.#getCounters = getCounters
   }
@@ -43,7 +47,11 @@ export class TaskMetrics implements TaskCounts {
     for (const error of failures) this.countFailure(name, each, error, counts)
   }
 
-  /** @param time the task's run time in milliseconds */
+  /**
+   * Counts a failed task.
+   *
+   * @param time the task's run time in milliseconds
+   */
   countFailure(
     name: string,
     time: number,

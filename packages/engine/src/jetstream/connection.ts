@@ -49,7 +49,11 @@ export class Connection {
     void this.#watchStatus()
   }
 
-  /** @throws Error if the NATS packages are missing, no server responds, or JetStream is not enabled */
+  /**
+   * Connects to NATS, and checks that JetStream is available.
+   *
+   * @throws Error if the NATS packages are missing, no server responds, or JetStream is not enabled
+   */
   static async open(options: QueueOptions): Promise<Connection> {
     const { transport, jetstream } = await loadPackages()
     const { name, creds, replicas: _, ackWait: __, maxBytes: ___, ...rest } = options

@@ -16,7 +16,11 @@ export class QueueNames {
   readonly consumer = 'engines'
   readonly #prefix: string
 
-  /** @throws TypeError if the name is not valid in NATS */
+  /**
+   * Derives the names of the streams and subjects from the queue's name.
+   *
+   * @throws TypeError if the name is not valid in NATS
+   */
   constructor(queue: string) {
     if (typeof queue !== 'string' || !QUEUE_NAME.test(queue))
       throw new TypeError(
@@ -40,7 +44,11 @@ export class QueueNames {
     return `$JS.API.CONSUMER.MSG.NEXT.${this.taskStream}.${this.consumer}`
   }
 
-  /** @param index the item's index, or * for all items */
+  /**
+   * Returns the subject on which an item's task is stored.
+   *
+   * @param index the item's index, or * for all items
+   */
   taskSubject(batch: string, index: number | '*'): string {
     return `${this.#prefix}.task.${batch}.${index}`
   }

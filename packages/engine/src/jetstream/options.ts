@@ -114,7 +114,7 @@ export const BATCH_OPTIONS: OptionNames<BatchOptions> = {
 }
 export const SERVE_OPTIONS: OptionNames<ServeOptions> = { signal: true, grace: true }
 
-/** @throws TypeError or RangeError if a numeric option is invalid */
+/** Throws a TypeError or RangeError if a numeric option is invalid. */
 function checkNumbers(options: object): void {
   for (const [name, value] of Object.entries(options)) {
     const minimum = MINIMUMS[name]
@@ -125,7 +125,11 @@ function checkNumbers(options: object): void {
   }
 }
 
-/** @throws TypeError or RangeError if an option is invalid */
+/**
+ * Validates the options of a queue method. `names` lists the options that the method accepts.
+ *
+ * @throws TypeError or RangeError if an option is invalid
+ */
 export function checkOptions(options: object, names: Readonly<Record<string, true>>): void {
   if (typeof options !== 'object' || options === null) throw new TypeError('The options must be an object')
   checkOptionNames(options, names)

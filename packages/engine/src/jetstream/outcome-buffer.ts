@@ -24,7 +24,11 @@ export class OutcomeBuffer {
   readonly #readers: WaitingReaders<ItemOutcome>
   #next = 0
 
-  /** @param take returns the next result without waiting, and decides when the results have ended */
+  /**
+   * Creates an empty buffer.
+   *
+   * @param take returns the next result without waiting, and decides when the results have ended
+   */
   constructor(isOrdered: boolean, take: () => ItemOutcome | undefined | null) {
     this.#isOrdered = isOrdered
     this.#readers = new WaitingReaders(take)

@@ -84,7 +84,11 @@ export interface StartRecord {
   worker: WorkerName
 }
 
-/** @throws SerializationError if the item cannot be sent */
+/**
+ * Encodes the task message for one item.
+ *
+ * @throws SerializationError if the item cannot be sent
+ */
 export function packTask(
   callee: RegisteredFunction,
   index: number,
@@ -191,7 +195,7 @@ export function isSameItem(task: Uint8Array, fingerprint: number): boolean {
   )
 }
 
-/** @throws Error if the stored result belongs to a different item */
+/** Throws if the task's item does not match `stored`, the item fingerprint in a stored result. */
 export function checkSameItem(index: number, task: Uint8Array, stored: number): void {
   if (!isSameItem(task, stored))
     throw new Error(
@@ -200,6 +204,8 @@ export function checkSameItem(index: number, task: Uint8Array, stored: number): 
 }
 
 /**
+ * Encodes the record of a task that has succeeded.
+ *
  * @param task the sequence number of the task's message
  * @param item the item's fingerprint. It is stored in the `time` field, which earlier versions ignore
  * @param result the frames of the engine's reply
@@ -209,7 +215,11 @@ export function packValue(task: number, item: number, result: readonly Buffer[])
   return Buffer.concat(pack({ kind: KIND.VALUE, task, time: item, body, frames }))
 }
 
-/** @param maxBytes the maximum message size in bytes. A larger failure is truncated */
+/**
+ * Encodes the record of a task that has failed.
+ *
+ * @param maxBytes the maximum message size in bytes. A larger failure is truncated
+ */
 export function packFailure(task: number, failure: Failure, maxBytes: number): Buffer {
   let data = packJson({ kind: KIND.ERROR, task }, failure)
   for (let maxLength = Math.floor(maxBytes / 4); data.length > maxBytes && maxLength > 0; maxLength >>= 1)
@@ -259,6 +269,8 @@ function readMessage(data: Uint8Array): IncomingMessage {
 }
 
 /**
+ * Checks that the data fits into one NATS message.
+ *
  * @param what the name of the value, for the error message
  * @throws RangeError if the data exceeds the maximum message size
  */

@@ -23,7 +23,11 @@ export class BatchSizes {
     this.#replicas = replicas
   }
 
-  /** @param count the number of items, or null while they are being submitted */
+  /**
+   * Stores the item count of a batch.
+   *
+   * @param count the number of items, or null while they are being submitted
+   */
   async set(batch: string, count: number | null, signal: AbortSignal): Promise<void> {
     const store = async () => {
       this.#exists ??= this.#create()

@@ -69,7 +69,7 @@ export function parseHostName(host: string): string {
   return host.startsWith('ssh://') ? name.replace(/^ssh:\/\//, '').replace(/:\d+\/?$|\/$/, '') : name
 }
 
-/** @throws TypeError if the value is not a valid host */
+/** Throws a TypeError if the value is not a valid host. */
 export function checkHost(host: unknown): void {
   if (typeof host !== 'string' || host === '')
     throw new TypeError(`A host must be a name such as 'n1' or 'ada@n1', not ${JSON.stringify(host)}`)

@@ -13,7 +13,11 @@ export class LoginLimiter {
   #activeCount = 0
   readonly #waiting: (() => void)[] = []
 
-  /** @throws Error that quotes ssh's output and suggests a fix */
+  /**
+   * Connects to a host. Waits first if `MAX_CONCURRENT_LOGINS` logins are already in progress.
+   *
+   * @throws Error that quotes ssh's output and suggests a fix
+   */
   async connect(target: SshTarget): Promise<SshConnection> {
     if (this.#activeCount === MAX_CONCURRENT_LOGINS)
       await new Promise<void>((resolve) => this.#waiting.push(resolve))

@@ -43,7 +43,11 @@ export interface SshConnection {
 const DEFAULT_TIMEOUT_MS = 30_000
 const PYTHON_ONLY_VERSION = 'python'
 
-/** @throws Error that quotes ssh's output and suggests a fix */
+/**
+ * Starts an engine host over ssh, and checks that its version is compatible.
+ *
+ * @throws Error that quotes ssh's output and suggests a fix
+ */
 export async function connect(target: SshTarget): Promise<SshConnection> {
   const { host, language, settings } = target
   const process = new SshProcess(
@@ -120,7 +124,11 @@ export class SshLink implements Link {
    */
   readonly #expectedMessages = new Map<number, number>()
 
-  /** @param receive called with each message from the engines */
+  /**
+   * Creates a link over an established ssh connection.
+   *
+   * @param receive called with each message from the engines
+   */
   constructor({ host, process }: SshConnection, receive: Receiver) {
     this.host = host
     this.#process = process

@@ -17,6 +17,8 @@ export class StreamLink implements Link {
   #pendingChunks: Buffer[] = []
 
   /**
+   * Creates a link that talks to a host over a byte stream.
+   *
    * @param write sends bytes to the host, in order
    * @param receive called with each message from the engines
    * @param onEnding called when the host starts shutting down and waits for its running tasks

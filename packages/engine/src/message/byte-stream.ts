@@ -12,7 +12,11 @@ export class ByteStream implements AsyncIterableIterator<Uint8Array> {
   #hasEnded = false
   readonly #onReturn: () => void
 
-  /** @param onReturn called when the reader stops iterating */
+  /**
+   * Creates an empty stream.
+   *
+   * @param onReturn called when the reader stops iterating
+   */
   constructor(onReturn: () => void = () => {}) {
     this.#onReturn = onReturn
   }

@@ -33,6 +33,8 @@ export class NdArray<T extends ArrayBufferView = TypedArray> {
   readonly shape: readonly number[]
 
   /**
+   * Creates an array of the given shape. The data is not copied.
+   *
    * @param data a typed array with all values
    * @param shape the length of each dimension
    * @throws RangeError if the shape does not match the number of values

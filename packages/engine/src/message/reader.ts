@@ -19,6 +19,8 @@ export class MessageReader {
   #partialMessage: PartialMessage | null = null
 
   /**
+   * Parses the next chunk of the byte stream.
+   *
    * @returns the messages that this chunk completes
    * @throws Error if the stream is malformed
    */

@@ -117,7 +117,11 @@ function encodeBigints(column: readonly unknown[]): EncodedColumn | null {
   return areInt64 ? ['array', new BigInt64Array(column as bigint[]), null] : sent
 }
 
-/** @param type the dtype; a capital letter means that values may be missing */
+/**
+ * Encodes a column as integers with `bits` bits. Returns null if a value does not fit that type.
+ *
+ * @param type the dtype; a capital letter means that values may be missing
+ */
 function encodeIntegers(column: Column, type: string, bits: number): EncodedColumn | null {
   const isNullable = type !== type.toLowerCase()
   if (ArrayBuffer.isView(column) && !types.isFloat64Array(column))

@@ -38,11 +38,15 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
   readonly length: number
 
   /**
+   * Creates a table from a map of columns.
+   *
    * @param columns the columns by name. Unlike an object, a `Map` keeps the order of names such as `'2024'`
    * @param length the number of rows, for a table without columns
    */
   constructor(columns: ReadonlyMap<string, Column>, length?: number)
   /**
+   * Creates a table from an object of columns.
+   *
    * @param columns arrays or typed arrays by name, which are not copied
    * @throws TypeError if a column is not an array; RangeError if the columns differ in length
    */

@@ -8,7 +8,11 @@ type Call = (...args: never[]) => unknown
 /** The number of iterations in the CPU benchmark, which takes about 20 ms. */
 const BENCHMARK_ITERATIONS = 1_000_000
 
-/** @param folder the folder for source files that the program installs */
+/**
+ * Returns the engine's built-in operations, by the names that CALL messages use.
+ *
+ * @param folder the folder for source files that the program installs
+ */
 export function createCalls(folder: string): Readonly<Record<string, Call>> {
   return {
     set: namespace.set,

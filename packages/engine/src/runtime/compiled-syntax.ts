@@ -112,7 +112,11 @@ async function* iterateAsync(source: AsyncIterable<unknown>): AsyncGenerator<unk
   return yield* source
 }
 
-/** @param members the instances that have the private member or, for a static member, its class */
+/**
+ * Returns whether `owner` has a private class member.
+ *
+ * @param members the instances that have the private member or, for a static member, its class
+ */
 function hasMember(members: Members | Callable, owner: object): boolean {
   return typeof members === 'function' ? members === owner : members.has(owner)
 }
@@ -121,7 +125,11 @@ function checkMember(owner: object, members: Members | Callable): void {
   if (!hasMember(members, owner)) throw new TypeError('The object does not have this private member')
 }
 
-/** @param kind the kind of member: a field, a method or an accessor */
+/**
+ * Reads a private class member of `owner`.
+ *
+ * @param kind the kind of member: a field, a method or an accessor
+ */
 function getMember(
   owner: object,
   members: Members,

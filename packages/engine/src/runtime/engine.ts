@@ -41,7 +41,11 @@ export class Engine {
   #lastInterrupted = 0
   #isYielding = false
 
-  /** @param spin the spin time in microseconds */
+  /**
+   * Creates an engine that runs up to `concurrency` tasks at once.
+   *
+   * @param spin the spin time in microseconds
+   */
   constructor(calls: Calls, concurrency: number, spin: number) {
     const streams = this.#streams
     this.#calls = {

@@ -10,6 +10,8 @@ import { findInstalledFile } from './installed.ts'
 type Exports = Record<string, unknown>
 
 /**
+ * Imports an installed source file, a local file or a package.
+ *
  * @returns the module's exports
  * @throws Error with installation advice if a package is missing
  */

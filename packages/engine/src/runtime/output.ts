@@ -13,7 +13,11 @@ const DESCRIPTORS = { stdout: 1, stderr: 2 } as const
  */
 const MAX_CHUNK_LENGTH = Math.floor((ATOMIC_WRITE_BYTES - 256) / 6)
 
-/** @param current returns the number of the running task, or 0 */
+/**
+ * Replaces `process.stdout` and `process.stderr` with streams that label output with its task's number.
+ *
+ * @param current returns the number of the running task, or 0
+ */
 export function redirectOutput(current: () => number): void {
   for (const name of ['stdout', 'stderr'] as const) {
     let stream: Writable | undefined

@@ -109,7 +109,11 @@ export class CurrentTask {
   /** The running task, if the engine runs one at a time. */
   #onlyTask: RunningTask | undefined
 
-  /** @param concurrency the maximum number of concurrent tasks */
+  /**
+   * Creates the tracker, and makes its `get` method available on `globalThis` under `CURRENT_TASK_KEY`.
+   *
+   * @param concurrency the maximum number of concurrent tasks
+   */
   constructor(concurrency: number) {
     this.#isSerial = concurrency === 1
     Object.defineProperty(globalThis, CURRENT_TASK_KEY, { value: () => this.get() })

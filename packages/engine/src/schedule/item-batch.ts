@@ -37,6 +37,8 @@ export class ItemBatch implements Job {
   readonly #map: ItemListener
 
   /**
+   * Encodes consecutive items of a map as one job.
+   *
    * @param first the index of the first item
    * @throws SerializationError if an item cannot be sent
    */

@@ -5,7 +5,11 @@ import type { Job, JobSource, StreamOwner } from './job.ts'
 
 /** The recipient of the jobs. */
 export interface JobSink<Engine> {
-  /** @param ahead how many milliseconds of work the engine may be sent in advance */
+  /**
+   * Returns whether the engine can be sent another job.
+   *
+   * @param ahead how many milliseconds of work the engine may be sent in advance
+   */
   hasRoom(ahead: number): boolean
   send(job: Job<Engine>): void
   /** Null if the engine runs one job at a time anyway. */

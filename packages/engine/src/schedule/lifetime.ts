@@ -54,7 +54,11 @@ export class Lifetime {
     this.#calls += calls
   }
 
-  /** @param bytes the process's memory use after a task */
+  /**
+   * Records whether the process has exceeded `maxMemory`.
+   *
+   * @param bytes the process's memory use after a task
+   */
   recordMemory(bytes: number): void {
     if (this.#maxMemory !== undefined) this.#isTooLarge = bytes > this.#maxMemory
   }

@@ -50,7 +50,11 @@ export class MapRun implements JobSource, ItemListener {
   /** The index of the last item that is still wanted. */
   #lastWantedIndex = Number.POSITIVE_INFINITY
 
-  /** @param origin the call site of the map */
+  /**
+   * Prepares a map. No task runs until `begin` is called.
+   *
+   * @param origin the call site of the map
+   */
   constructor(pool: Pool, callee: RegisteredFunction, items: Items, options: MapOptions, origin: CallOrigin) {
     this.ahead = options.ahead ?? DEFAULT_AHEAD_MS
     this.timeout = options.timeout
@@ -64,7 +68,11 @@ export class MapRun implements JobSource, ItemListener {
     this.#progress = new ProgressMeter(options.progress, this.#source.total)
   }
 
-  /** @param isSettling whether to continue after an item fails */
+  /**
+   * Starts sending items to the engines.
+   *
+   * @param isSettling whether to continue after an item fails
+   */
   begin(isSettling: boolean): void {
     this.#isSettling = isSettling
     const { signal } = this.#options

@@ -59,13 +59,21 @@ const MAP_OPTIONS: OptionNames<MapOptions> = {
   ...{ ordered: true, window: true, ahead: true, progress: true, args: true },
 }
 
-/** @throws TypeError or RangeError if an option is invalid */
+/**
+ * Validates the options of a task.
+ *
+ * @throws TypeError or RangeError if an option is invalid
+ */
 export function checkTaskOptions(options: TaskOptions): void {
   checkOptionNames(options, TASK_OPTIONS)
   checkValues(options)
 }
 
-/** @throws TypeError or RangeError if an option is invalid */
+/**
+ * Validates the options of a map.
+ *
+ * @throws TypeError or RangeError if an option is invalid
+ */
 export function checkMapOptions(options: MapOptions): void {
   checkOptionNames(options, MAP_OPTIONS)
   if (options.args !== undefined && !Array.isArray(options.args))

@@ -32,7 +32,7 @@ export class ProcessState {
   #failedSetups = 0
   readonly #waiting: { resolve(): void; reject(reason: unknown): void }[] = []
 
-  /** @param name the engine's name */
+  /** Creates the initial state for the engine called `name`. */
   constructor(name: string) {
     this.#name = name
   }

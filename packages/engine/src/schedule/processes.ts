@@ -42,7 +42,7 @@ export class Processes<Engine> {
   readonly #link: Link
   readonly #settings: ProcessSettings<Engine>
 
-  /** @param number the link's number for the first process */
+  /** Starts tracking an engine's first process. `number` identifies that process in messages to the host. */
   constructor(link: Link, number: number, settings: ProcessSettings<Engine>) {
     this.#link = link
     this.#settings = settings
@@ -129,7 +129,7 @@ export class Processes<Engine> {
     for (const number of this.retired.keys()) void this.#link.stop(number)
   }
 
-  /** @param successor the link's number for the process that takes over */
+  /** Retires the current process, and makes the process with the number `successor` the current one. */
   retire(successor: number): void {
     const { number, jobs } = this.current
     this.retired.set(number, this.current)

@@ -19,6 +19,8 @@ export class TaskQueue implements JobSource {
   #hasRequests = false
 
   /**
+   * Creates an empty queue.
+   *
    * @param pool the engines that run the tasks
    * @param ahead how many milliseconds of work each engine is sent in advance
    */

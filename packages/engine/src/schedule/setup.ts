@@ -24,7 +24,11 @@ export class SetupJob implements Job<EngineDetails> {
   readonly #origin: CallOrigin
   readonly #onEnd: (error: Error | null) => void
 
-  /** @param onEnd called with the setup's error, or with null on success */
+  /**
+   * Creates the job that runs an engine's `setup` task.
+   *
+   * @param onEnd called with the setup's error, or with null on success
+   */
   constructor({ callee, origin }: Setup, onEnd: (error: Error | null) => void) {
     this.callee = callee
     this.body = `[${callee.id},[]]`

@@ -27,6 +27,8 @@ export class ItemSource {
   #error: { error: unknown } | null = null
 
   /**
+   * Wraps the items of a map, which may be a synchronous or asynchronous iterable.
+   *
    * @param onChange called when an async source has produced an item or has ended
    * @throws TypeError if `items` is not iterable
    */

@@ -76,7 +76,11 @@ export class Stream implements AsyncIterableIterator<unknown> {
   #removeAbortListener: () => void = () => {}
   readonly #waiting: (() => void)[] = []
 
-  /** @throws TypeError if the function or an argument cannot be sent */
+  /**
+   * Prepares the request that opens the stream, without sending it yet.
+   *
+   * @throws TypeError if the function or an argument cannot be sent
+   */
   constructor(parts: StreamParts) {
     this.#parts = parts
     this.#opener = parts.buildOpener(this.#key)
@@ -219,7 +223,11 @@ export class Stream implements AsyncIterableIterator<unknown> {
     }
   }
 
-  /** @throws EngineDied if the process that held the generator has exited */
+  /**
+   * Runs a request in the process that holds the stream's generator.
+   *
+   * @throws EngineDied if the process that held the generator has exited
+   */
   async #runOnOwner(request: StreamRequest): Promise<unknown> {
     if (this.#owner === null) return true
     const { engineQueue, process } = this.#owner

@@ -8,7 +8,11 @@ export class WaitingReaders<Outcome> {
   readonly #take: () => Outcome | undefined | null
   readonly #readers: Reader<Outcome>[] = []
 
-  /** @param take returns the next result, undefined if it is not ready yet, or null after the last one */
+  /**
+   * Creates an empty list of readers.
+   *
+   * @param take returns the next result, undefined if it is not ready yet, or null after the last one
+   */
   constructor(take: () => Outcome | undefined | null) {
     this.#take = take
   }

@@ -104,7 +104,11 @@ export function bindFunction(
 /** Arguments in their encoded form. */
 export type EncodedArgs = Pick<Binding, 'args' | 'frames'>
 
-/** @throws SerializationError if an argument cannot be sent */
+/**
+ * Encodes a task's arguments as JSON and binary frames.
+ *
+ * @throws SerializationError if an argument cannot be sent
+ */
 export function encodeArgs(args: readonly unknown[]): EncodedArgs {
   checkNamedLast(args)
   const frames: Uint8Array[] = []
@@ -125,7 +129,7 @@ export function bindEncoded(
   return { ...known, id: ++lastId, averageMs: null, binding: { use, args, frames, ...needs } }
 }
 
-/** @throws TypeError if named arguments are followed by others */
+/** Throws a TypeError if `kwargs()` appears anywhere but as the last argument. */
 export function checkNamedLast(args: readonly unknown[]): void {
   for (let index = 0; index < args.length - 1; index++)
     if (args[index] instanceof NamedArguments) throw new TypeError('kwargs() must be the last argument')

@@ -62,7 +62,11 @@ export class Context {
   readonly #token: ClientToken
   readonly #introductions: Introductions
 
-  /** @throws {@link ConfigurationError} for an option that does not exist. */
+  /**
+   * Creates a context.
+   *
+   * @throws {@link ConfigurationError} for an option that does not exist.
+   */
   constructor(given: ContextOptions = {}) {
     const checked = checkOptions('A context', given, CONTEXT_OPTIONS)
     const { nameserver } = checked

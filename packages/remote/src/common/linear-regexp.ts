@@ -22,7 +22,11 @@ export class LinearRegExp {
   readonly #compiled: RE2JS
   #spentMs = 0
 
-  /** @throws {@link BadRequest} if the pattern is invalid, too large, or not supported by RE2. */
+  /**
+   * Compiles a pattern.
+   *
+   * @throws {@link BadRequest} if the pattern is invalid, too large, or not supported by RE2.
+   */
   static async compile(source: string): Promise<LinearRegExp> {
     if (source.length > MAX_PATTERN_LENGTH) fail(`is longer than ${MAX_PATTERN_LENGTH} characters`)
     const compiled = await compile(source)
@@ -35,6 +39,8 @@ export class LinearRegExp {
   }
 
   /**
+   * Returns whether the pattern matches the text.
+   *
    * @throws {@link BadRequest} if earlier matches in this event loop iteration have used up the time limit.
    */
   test(text: string): boolean {

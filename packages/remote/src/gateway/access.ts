@@ -7,7 +7,11 @@ const MIN_KEY_LENGTH = 16
 export class GatewayKey {
   readonly #digest: Buffer
 
-  /** @throws {@link ConfigurationError} if the key is too short. */
+  /**
+   * Stores a hash of the key, for comparison with the keys that clients send.
+   *
+   * @throws {@link ConfigurationError} if the key is too short.
+   */
   constructor(key: string) {
     if (key.length < MIN_KEY_LENGTH)
       throw new ConfigurationError(`The key of a gateway must have at least ${MIN_KEY_LENGTH} characters`)
@@ -38,13 +42,13 @@ export function isPublic(host: string): boolean {
   return isLoopback(host.replace(/^[^[]*:.*$/, '[$&]')) !== true
 }
 
-/** @throws {@link ConfigurationError} if the port is not an integer from 0 to 65535. */
+/** Throws a {@link ConfigurationError} if the port is not an integer from 0 to 65535. */
 export function checkPort(port: number): void {
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
     throw new ConfigurationError(`${port} is not a port number`)
 }
 
-/** @throws {@link ConfigurationError} for a context without nameservers. */
+/** Throws a {@link ConfigurationError} if the context has no nameservers. */
 export function checkHasNameserver({ nameservers }: { nameservers: readonly string[] }): void {
   if (nameservers.length === 0)
     throw new ConfigurationError(

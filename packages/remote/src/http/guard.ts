@@ -25,6 +25,8 @@ export class Guard {
   readonly #cors: readonly string[]
 
   /**
+   * Validates and stores the gateway's access options.
+   *
    * @throws {@link ConfigurationError} if the key is too short or an origin is invalid. Also if the key is
    *   missing while `host` is reachable from other machines or `cors` contains `*`.
    */
@@ -78,7 +80,11 @@ export class Guard {
     return (site === 'cross-site' || site === 'same-site') && !this.#cors.includes('*')
   }
 
-  /** @throws {@link HttpFailure} 401. */
+  /**
+   * Checks the key in a request's headers, if the gateway has a key.
+   *
+   * @throws {@link HttpFailure} 401 if the key is missing or wrong.
+   */
   checkKey({ headers }: IncomingMessage): void {
     if (!this.#key) return
     const bearer = /^Bearer +(.+)$/i.exec(headers.authorization ?? '')?.[1]

@@ -22,7 +22,11 @@ export class Scraper {
     this.#exposure = exposure
   }
 
-  /** @param statusCounts - The number of responses that the gateway has sent with each status. */
+  /**
+   * Returns the metrics of the services and of the gateway in the Prometheus text format.
+   *
+   * @param statusCounts - The number of responses that the gateway has sent with each status.
+   */
   async render(statusCounts: ReadonlyMap<number, number>): Promise<string> {
     return [
       prometheusText(await this.#scrape()),

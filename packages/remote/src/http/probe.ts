@@ -57,6 +57,8 @@ export class Prober {
   #proxy: Remote<MetricsApi> | null = null
 
   /**
+   * Creates a prober for the service instance that `record` describes.
+   *
    * @param onFailures - A callback that the instance calls when its methods begin to fail, at most once after
    *   each probe.
    */

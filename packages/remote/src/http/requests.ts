@@ -36,7 +36,11 @@ export class RequestTracker {
     if (this.#open.has(response)) this.#admitted.add(response)
   }
 
-  /** @throws {@link HttpFailure} 503 if the limit is reached. */
+  /**
+   * Checks that another request fits within the limit on concurrent requests.
+   *
+   * @throws {@link HttpFailure} 503 if the limit is reached.
+   */
   checkCapacity(): void {
     if (this.#admitted.size >= this.#maxConcurrent)
       throw new HttpFailure(503, 'Too many requests are in progress. Try again later')

@@ -7,7 +7,11 @@ export interface ContentType {
   readonly charset: string | undefined
 }
 
-/** @throws {@link HttpFailure} 415 if the header is not a valid media type. */
+/**
+ * Parses a `Content-Type` header into its media type and charset.
+ *
+ * @throws {@link HttpFailure} 415 if the header is not a valid media type.
+ */
 export function parseContentType(header: string): ContentType {
   try {
     const { essence, params } = new MIMEType(header)

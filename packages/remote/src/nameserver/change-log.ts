@@ -9,7 +9,7 @@ export class ChangeLog<Item> {
   readonly #waiting = new Set<() => void>()
   #isClosed = false
 
-  /** @param limit - The minimum number of recent items to keep. */
+  /** Creates an empty log that keeps at least the latest `limit` items. */
   constructor(limit: number) {
     this.#limit = limit
   }
@@ -71,7 +71,11 @@ export class ChangeLogReader<Item, Out> implements AsyncIterableIterator<Out> {
   #unlisten: (() => void) | null = null
   #hasEnded = false
 
-  /** @param first - The values to yield before the items of the log. */
+  /**
+   * Creates a reader that follows the log from `position`.
+   *
+   * @param first - The values to yield before the items of the log.
+   */
   constructor(log: ChangeLog<Item>, position: number, translate: Translate<Item, Out>, first: Out[] = []) {
     this.#log = log
     this.#position = position

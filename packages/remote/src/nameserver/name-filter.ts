@@ -7,14 +7,22 @@ import type { NameData, NameFilter, NameRecord } from '../services/nameserver-ap
 const MAX_LIST_LENGTH = 1000
 const MAX_NAME_LENGTH = 255
 
-/** @throws {@link BadRequest} if the value is not a valid name. */
+/**
+ * Validates a name, and returns it.
+ *
+ * @throws {@link BadRequest} if the value is not a valid name.
+ */
 export function checkName(name: string, value: unknown): string {
   if (typeof value !== 'string' || value === '' || value.length > MAX_NAME_LENGTH)
     throw new BadRequest(`${name} must be a string of 1 to ${MAX_NAME_LENGTH} characters`)
   return value
 }
 
-/** @throws {@link BadRequest} if the value is not a valid list of names. */
+/**
+ * Validates a list of names, and returns it.
+ *
+ * @throws {@link BadRequest} if the value is not a valid list of names.
+ */
 export function checkNames(name: string, value: unknown): string[] {
   const isList = Array.isArray(value) && value.length <= MAX_LIST_LENGTH
   if (!isList || !value.every((each) => typeof each === 'string' && each.length <= MAX_NAME_LENGTH))
@@ -31,7 +39,11 @@ const MAX_DATA_LENGTH = 16 * 1024
  */
 const MAX_DATA_DEPTH = 32
 
-/** @throws {@link BadRequest} if the value is not a JSON object, or is too large. */
+/**
+ * Validates the `data` of a record, and returns it.
+ *
+ * @throws {@link BadRequest} if the value is not a JSON object, or is too large.
+ */
 export function checkData(value: unknown): NameData {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
   if (!isObject || !isJson(value) || JSON.stringify(value).length > MAX_DATA_LENGTH)
@@ -96,7 +108,11 @@ export interface TagQuery {
   any?: readonly string[]
 }
 
-/** @throws {@link BadRequest} if neither `all` nor `any` is given. */
+/**
+ * Returns a predicate that matches records with every tag in `all`, and at least one tag in `any`.
+ *
+ * @throws {@link BadRequest} if neither `all` nor `any` is given.
+ */
 export function createTagFilter({ all, any }: TagQuery): (record: NameRecord) => boolean {
   if (!all && !any) throw new BadRequest('yplookup needs all or any')
   const requiredTags = all && checkNames('all', all)

@@ -80,6 +80,8 @@ export class Peers {
   readonly ready: Promise<void>
 
   /**
+   * Starts replication with the peer nameservers.
+   *
    * @throws {@link ConfigurationError} if this nameserver has a certificate, and a peer's address has no key.
    */
   constructor(registry: Registry, { peers, certificate, context, heartbeat }: PeersOptions) {

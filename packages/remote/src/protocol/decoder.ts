@@ -26,7 +26,11 @@ export class Decoder {
   readonly #references: References
   readonly #views: ViewFactories
 
-  /** @param frames - The attachments. Each is replaced by null when it is used. */
+  /**
+   * Creates a decoder for the values in one message.
+   *
+   * @param frames - The attachments. Each is replaced by null when it is used.
+   */
   constructor(frames: (Buffer | null)[], references: References, views: ViewFactories = VIEW_FACTORIES) {
     this.#views = views
     this.#frames = frames

@@ -30,7 +30,11 @@ export class Encoder {
     }
   }
 
-  /** @throws TypeError for a value that cannot be sent. */
+  /**
+   * Converts a value to its JSON representation in the protocol.
+   *
+   * @throws TypeError for a value that cannot be sent.
+   */
   encode(value: unknown, depth: number = 0): Json {
     switch (typeof value) {
       case 'string':

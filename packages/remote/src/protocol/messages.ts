@@ -149,7 +149,11 @@ export function unpack(body: Buffer[]): Packet {
   }
 }
 
-/** @throws {@link BadRequest} if the frame is not a JSON object in UTF-8. */
+/**
+ * Parses the header frame of a message.
+ *
+ * @throws {@link BadRequest} if the frame is not a JSON object in UTF-8.
+ */
 export function parseHeader(json: Buffer | undefined, small: number = MAX_SMALL_JSON_BYTES): Header {
   const header = parseJson(json, 'header', small)
   if (typeof header !== 'object' || header === null || Array.isArray(header))

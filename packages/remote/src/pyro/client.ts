@@ -120,7 +120,11 @@ export class PyroClient {
   readonly #callbacks: Callbacks
   #closing: Promise<void> | undefined
 
-  /** @throws `ConfigurationError` for an invalid or unknown option. */
+  /**
+   * Creates a client.
+   *
+   * @throws `ConfigurationError` for an invalid or unknown option.
+   */
   constructor(given: PyroClientOptions = {}) {
     const options = checkOptions('A Pyro client', given, OPTIONS)
     const { serializer = 'serpent', maxMessageSize = 256 * 2 ** 20, callbacks = {} } = options

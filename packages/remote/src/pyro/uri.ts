@@ -29,7 +29,11 @@ const MAX_URI_LENGTH = 4096
 /** The prefix of an IPv4-mapped IPv6 address. */
 const IPV4_MAPPED_PREFIX = /^::ffff:(?=\d+\.)/
 
-/** @throws {@link ConfigurationError} */
+/**
+ * Parses a `PYRO`, `PYRONAME` or `PYROMETA` URI.
+ *
+ * @throws {@link ConfigurationError} if the URI is invalid.
+ */
 export function parseUri(text: string): Uri {
   const isText = typeof text === 'string' && text.length <= MAX_URI_LENGTH
   const [, scheme, object, place] = (isText && /^(PYRO(?:NAME|META)?):([^\s@]+)(?:@(.+))?$/i.exec(text)) || []

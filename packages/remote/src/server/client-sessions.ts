@@ -97,7 +97,11 @@ export class SessionTable {
   readonly #probe: (session: Session) => boolean
   readonly #lingerMs: number
 
-  /** @param probe - Returns whether a session can be reached. */
+  /**
+   * Creates an empty session table.
+   *
+   * @param probe - Returns whether a session can be reached.
+   */
   constructor(linger: number, probe: (session: Session) => boolean) {
     this.#lingerMs = linger
     this.#probe = probe
@@ -212,7 +216,11 @@ export class SessionTable10 {
     return this.#sessions.values()
   }
 
-  /** @throws {@link SessionExpired} if the id is unknown, or belongs to another caller. */
+  /**
+   * Returns the session with this id, and marks it as recently used.
+   *
+   * @throws {@link SessionExpired} if the id is unknown, or belongs to another caller.
+   */
   find(id: string, caller: Caller): Session10 {
     const session = this.#sessions.get(id)
     if (!session || session.caller.key !== caller.key || this.#isExpired(session))

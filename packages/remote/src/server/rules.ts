@@ -50,6 +50,8 @@ export class Rules<Action extends string> {
   readonly #allowsByDefault: boolean
 
   /**
+   * Validates and copies the access rules.
+   *
    * @throws {@link ConfigurationError} for an invalid rule, because a misspelt rule must not grant access.
    */
   constructor({ rules, otherwise = 'deny' }: RuleOptions<Action>, actions: readonly Action[]) {

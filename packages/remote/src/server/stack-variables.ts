@@ -49,7 +49,11 @@ class ExceptionWatcher {
   readonly #discardTimer: NodeJS.Timeout
   #received: readonly unknown[] = []
 
-  /** @param isDebugged - Whether a debugger may be attached to this process. */
+  /**
+   * Connects the inspector session that is used to watch for exceptions.
+   *
+   * @param isDebugged - Whether a debugger may be attached to this process.
+   */
   constructor(session: Session, isDebugged: () => boolean) {
     this.#session = session
     this.#isDebugged = isDebugged

@@ -30,7 +30,11 @@ export class ZeroJson10Calls {
   readonly #maxAttachmentBytes: number
   readonly #maxJsonBytes: number
 
-  /** @param limits - The daemon's shutdown state, and the size limits in bytes; -1 means no limit. */
+  /**
+   * Creates the handler for calls from ZeroJSON 1.0 clients.
+   *
+   * @param limits - The daemon's shutdown state, and the size limits in bytes; -1 means no limit.
+   */
   constructor(
     provider: Provider,
     sessions: SessionTable10,

@@ -28,6 +28,8 @@ export class SendWindow {
   #heldBytes = 0
 
   /**
+   * Creates a window that limits how much sent data the peer may have left unread.
+   *
    * @param maxBytes - The maximum number of unread bytes; -1 means no limit.
    * @param requestConfirmation - Resolves when the peer has read everything sent until now; rejects if it
    *   never will.

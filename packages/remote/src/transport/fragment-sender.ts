@@ -51,6 +51,8 @@ export class FragmentSender {
   readonly #idleCallbacks: (() => void)[] = []
 
   /**
+   * Creates a sender that passes each fragment to `send`.
+   *
    * @param unsent - Receives the id of each call that was not sent completely when the connection was lost.
    * @param progressed - Receives the ids of the current and the waiting calls whenever the peer confirms a
    *   part.

@@ -15,7 +15,7 @@ export const LARGE_FRAME_BYTES: number = 2 ** 20
  */
 export const MAX_FRAME_BYTES: number = 3 * LARGE_FRAME_BYTES + 1024
 
-/** @throws {@link TooLarge} if the attachment exceeds the limit in bytes; -1 means no limit. */
+/** Throws {@link TooLarge} if the attachment exceeds `maxBytes`; -1 means no limit. */
 export function checkAttachmentSize({ length }: { length: number }, maxBytes: number): void {
   if (maxBytes >= 0 && length > maxBytes)
     throw new TooLarge(`An attachment has ${length} bytes, but at most ${maxBytes} are allowed`)
@@ -24,7 +24,7 @@ export function checkAttachmentSize({ length }: { length: number }, maxBytes: nu
 /** The default limit for the JSON of a call's values. Parsing more would delay all other calls. */
 export const DEFAULT_MAX_JSON_BYTES = 64 * 2 ** 20
 
-/** @throws {@link TooLarge} if the JSON of the values exceeds the limit in bytes; -1 means no limit. */
+/** Throws {@link TooLarge} if the JSON of the values exceeds `maxBytes`; -1 means no limit. */
 export function checkJsonSize({ length }: { length: number }, maxBytes: number): void {
   if (maxBytes >= 0 && length > maxBytes)
     throw new TooLarge(

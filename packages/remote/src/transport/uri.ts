@@ -26,7 +26,11 @@ export interface NameUri {
 const ADDRESS_URI = /^([^@:]+)@((?:tcp|ipc|inproc):\/\/.+)$/s
 const NAME_URI = /^(?:([^@:]+)@)?(name|meta):([^@]+)(?:@(.+))?$/s
 
-/** @throws {@link ConfigurationError} for an invalid URI. */
+/**
+ * Parses a URI of the form `interface@address`, `name:interface` or `meta:tag,tag`.
+ *
+ * @throws {@link ConfigurationError} for an invalid URI.
+ */
 export function parseUri(uri: string): ParsedUri {
   const [, at, address] = ADDRESS_URI.exec(uri) ?? []
   if (at !== undefined && address !== undefined) return { interface: at, address }

@@ -30,7 +30,11 @@ export class Dashboard {
     }
   }
 
-  /** @throws {@link HttpFailure} (rejects with) 404. */
+  /**
+   * Returns the data of the view `name`, together with the dashboard's summary.
+   *
+   * @throws {@link HttpFailure} (rejects with) 404 if there is no such view.
+   */
   async reply(name: string, query: URLSearchParams): Promise<Reply<keyof Views>> {
     if (!Object.hasOwn(this.#views, name)) throw new HttpFailure(404, 'The dashboard has no such view')
     await this.#monitor.noteViewer()

@@ -5,7 +5,11 @@ export class Outage {
   #wasUp = false
   #start: { at: number; isExact: boolean } | null = null
 
-  /** @param polledAt - The `Date.now()` at which the request was sent. */
+  /**
+   * Records the outcome of a poll. An outage lasts as long as `isUp` is false.
+   *
+   * @param polledAt - The `Date.now()` at which the request was sent.
+   */
   record(isUp: boolean | null, polledAt: number): void {
     if (isUp === false) this.#start ??= { at: polledAt, isExact: this.#wasUp }
     else this.#start = null

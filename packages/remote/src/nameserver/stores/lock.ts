@@ -22,7 +22,11 @@ export class FileLock {
     this.#inode = statSync(path).ino
   }
 
-  /** @throws {@link StoreError} `ELOCKED` if any process, including this one, holds the lock. */
+  /**
+   * Takes the lock at `path`. A lock that a dead process has left behind is replaced.
+   *
+   * @throws {@link StoreError} `ELOCKED` if any process, including this one, holds the lock.
+   */
   static acquire(path: string): FileLock {
     const text = `${identifyProcess(process.pid)} ${randomUUID()} ${readBootId()}`
     for (let attempt = 0; attempt < MAX_ACQUIRE_ATTEMPTS; attempt++) {
@@ -35,7 +39,11 @@ export class FileLock {
     throw createLockedError(path, '? ')
   }
 
-  /** @throws {@link StoreError} `ELOCKED` if another process has taken the lock over. */
+  /**
+   * Checks that this process still holds the lock.
+   *
+   * @throws {@link StoreError} `ELOCKED` if another process has taken the lock over.
+   */
   check(): void {
     const inode = statSync(this.#path, { throwIfNoEntry: false })?.ino
     if (inode !== this.#inode) throw createLockedError(this.#path, readLock(this.#path) ?? '? ')

@@ -72,7 +72,7 @@ export class CallQueue {
   #timer: NodeJS.Timeout | undefined
   #timerDue = NO_DEADLINE
   #isClosed = false
-  /** Describes how the connection was lost. If set, the next call fails with `SessionExpired`. */
+  /** How the connection was lost. If set, the next call that needs the session throws `SessionExpired`. */
   #loss: string | undefined
 
   constructor(options: QueueOptions) {

@@ -23,7 +23,11 @@ export function parseRequest(data: unknown): Request {
   return { object, method, args, kwargs }
 }
 
-/** @throws MethodNotFound, BadRequest */
+/**
+ * Converts a Pyro request into a method call or an attribute access on the target.
+ *
+ * @throws MethodNotFound if the target has no such member; BadRequest if the request is malformed.
+ */
 export function toTargetCall({ name, members }: Target, { method, args, kwargs }: Request): TargetCall {
   if (method !== '__getattr__' && method !== '__setattr__') {
     const member = findMember(members, method, name)

@@ -29,7 +29,11 @@ export class Converter {
     this.#exporter = exporter
   }
 
-  /** @throws TypeError for a value that cannot be sent. */
+  /**
+   * Converts a JavaScript value to the form that is serialised for Python.
+   *
+   * @throws TypeError for a value that cannot be sent.
+   */
   convert(value: unknown, depth: number = 0): PythonValue {
     switch (typeof value) {
       case 'number':

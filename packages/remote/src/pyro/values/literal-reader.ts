@@ -32,7 +32,11 @@ const ESCAPES = new Map(
 )
 const HEX_DIGITS: Readonly<Record<string, number>> = { x: 2, u: 4, U: 8 }
 
-/** @throws BadRequest, TooLarge */
+/**
+ * Parses UTF-8 text as one value in the given syntax.
+ *
+ * @throws BadRequest if the text is malformed; TooLarge if the value exceeds a limit.
+ */
 export function readLiteral(data: Buffer, builder: ValueBuilder, syntax: Syntax): unknown {
   return new LiteralReader(decodeUtf8(data, 0, data.length), builder, syntax).readAll()
 }

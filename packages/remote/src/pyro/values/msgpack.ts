@@ -11,7 +11,11 @@ const EXTENSION_TYPE = { COMPLEX: 0x30, INTEGER: 0x31, TIMESTAMP: 0x32, DATE: 0x
 /** Python's ordinals of `date(1970, 1, 1)` and `date.max`. */
 const [EPOCH_ORDINAL, MAX_ORDINAL] = [719_163, 3_652_059]
 
-/** @throws BadRequest, TooLarge */
+/**
+ * Parses one MessagePack value.
+ *
+ * @throws BadRequest if the data is malformed; TooLarge if the value exceeds a limit.
+ */
 export function readMsgpack(data: Buffer, builder: ValueBuilder): unknown {
   return new Reader(data, builder).readAll()
 }

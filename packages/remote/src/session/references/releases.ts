@@ -27,6 +27,8 @@ export class ReleaseSender {
   #isConfirming = false
 
   /**
+   * Creates the sender of a link's CANCEL and DROP messages.
+   *
    * @param nextId - Returns the id of the next call.
    * @param requestConfirmation - Sends a PING, to which the peer always replies.
    */

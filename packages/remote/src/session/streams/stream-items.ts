@@ -23,7 +23,7 @@ export class ItemMessage {
   #count = 0
   #bytes = 0
 
-  /** @param id - The id of the stream. */
+  /** Creates an empty ITEM message for the stream `id`. */
   constructor(id: number, seq: number, encoder: ItemEncoder) {
     this.#id = id
     this.seq = seq

@@ -1,9 +1,10 @@
-import { connect, type Socket } from 'node:net'
+import { connect, type Socket, type TcpNetConnectOpts } from 'node:net'
 import { createConnectError } from './client-socket.ts'
 
 const TCP_ENDPOINT = /^tcp:\/\/(?:\[([^\]]+)\]|([\d.]+)):(\d+)$/
 /** Matches IPC endpoints, except abstract names and wildcards. */
 const IPC_ENDPOINT = /^ipc:\/\/([^@*].*)$/s
+const LOOPBACK_HOSTS = ['127.0.0.1', '::1']
 
 /** Returns the path of an `ipc://` endpoint, if it names a file. */
 export function getIpcPath(endpoint: string): string | undefined {
@@ -20,7 +21,7 @@ export function getIpcPath(endpoint: string): string | undefined {
 export function probe(endpoint: string, done: (reason: NodeJS.ErrnoException | null) => void): Socket | null {
   const [, ipv6Host, host = ipv6Host, port] = TCP_ENDPOINT.exec(endpoint) ?? []
   const path = getIpcPath(endpoint)
-  const place = host === undefined ? path !== undefined && { path } : { host, port: Number(port) }
+  const place = host === undefined ? path !== undefined && { path } : toTcpOptions(host, Number(port))
   if (!place || Number(port) > 0xffff) return null
   const socket = connect(place)
   socket.on('error', ({ code = 'EIO' }: NodeJS.ErrnoException) => done(createConnectError(code, endpoint)))
@@ -36,4 +37,14 @@ export function probe(endpoint: string, done: (reason: NodeJS.ErrnoException | n
     done(isSelfConnection ? createConnectError('ECONNREFUSED', endpoint) : null)
   })
   return socket
+}
+
+/**
+ * Returns the options of a TCP probe. A probe that has connected to itself can be aborted before it notices
+ * that, and would then block the daemon's port for a minute. With a local address, Node sets SO_REUSEADDR,
+ * which keeps the port free on Linux.
+ */
+function toTcpOptions(host: string, port: number): TcpNetConnectOpts {
+  const isReusable = process.platform === 'linux' && LOOPBACK_HOSTS.includes(host)
+  return { host, port, ...(isReusable && { localAddress: host }) }
 }

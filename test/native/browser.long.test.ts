@@ -72,6 +72,9 @@ describeWith('Chromium', hasBrowser, 'ws:// with a web page', function () {
     it('passes frames that the browser splits into fragments', async () => {
       using server = new Router({ linger: 0 })
       await connectPage(server)
+      // A Router drops messages for a peer whose routing id has not arrived yet
+      await page.evaluate(`peer.send('ready')`)
+      await server.receive()
       const large = randomBytes(3_000_000)
       await server.send(['page', large])
       await page.evaluate(`peer.receive().then((bytes) => { peer.send(bytes, 1); peer.send('end') })`)

@@ -1,7 +1,10 @@
 import { deepEqual, equal } from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { Forwarder, mapChunks } from '../../../../test/helpers/forwarder.ts'
 import { portOf } from '../../../../test/helpers/port.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
 import { DRAIN_TIMEOUT_MS } from '../../src/jetstream/requests.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
@@ -43,13 +46,21 @@ describeNats('workers of a queue', function (nats) {
   it('requeue tasks that are stuck behind a task that never finishes', async () => {
     await using queue = await nats().open({ ackWait })
     await using engines = await Engines.start({ count: 2 })
-    const work = (value: number) => (value === 100 ? new Promise<number>(() => {}) : value)
-    const served = [queue.serve(engines.slice(0, 1), { grace: 0 })]
-    let count = 0
-    for await (const _ of queue.map(work, range(130), { id: 'a', ordered: false })) {
-      if (++count === 100) served.push(queue.serve(engines.slice(1), { grace: 0 }))
-      if (count === 129) break
+    const marker = join(temporaryFolder(), 'stuck')
+    // On a busy machine, tasks can return to the queue, and then run out of order or twice
+    const work = async (value: number, file: string) => {
+      const fs = process.getBuiltinModule('node:fs')
+      if (value !== 100 || fs.existsSync(file)) return value
+      fs.writeFileSync(file, '')
+      return new Promise<number>(() => {})
     }
+    const served = [
+      queue.serve(engines.slice(0, 1), { grace: 0 }),
+      until(() => existsSync(marker)).then(() => queue.serve(engines.slice(1), { grace: 0 })),
+    ]
+    let count = 0
+    for await (const value of queue.map(work, range(130), { id: 'a', ordered: false, args: [marker] }))
+      if (value !== 100 && ++count === 129) break
     await queue.close()
     await Promise.all(served)
     equal(count, 129)

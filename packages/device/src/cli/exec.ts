@@ -4,7 +4,7 @@ import { addAbortSignal, type Readable, Writable } from 'node:stream'
 import { CommandFailed, type Reply } from '../device/reply.ts'
 import { checkExec, type ExecOptions } from '../exec/options.ts'
 import type { Outcome, Work } from '../inventory/run.ts'
-import { encodingOf } from '../target/encoding.ts'
+import { encodingOf, escapeBytes } from '../target/encoding.ts'
 import { Cancelled } from '../target/errors.ts'
 import { type Secret, secret } from '../target/secret.ts'
 import { loadInventory } from './devices.ts'
@@ -33,13 +33,16 @@ export async function exec(words: readonly string[], flags: ExecFlags): Promise<
   const openInput = flags.stdin === undefined ? undefined : await prepareInput(flags.stdin, count)
   const isLive = count === 1 && !flags.json
   const outputs = isLive && {
-    stdout: process.stdout.isTTY ? createTextStream(process.stdout, flags) : process.stdout,
-    stderr: createTextStream(process.stderr, flags),
+    stdout: process.stdout.isTTY ? new TextStream(process.stdout, flags) : process.stdout,
+    stderr: new TextStream(process.stderr, flags),
   }
   const work: Work<Reply> = (host, _, signal) =>
     host
       .exec(command, { ...options, ...outputs, stdin: openInput?.(), signal })
       .catch((error: unknown) => (error instanceof CommandFailed ? error.reply : Promise.reject(error)))
+      .finally(() => {
+        for (const stream of Object.values(outputs)) if (stream instanceof TextStream) stream.flush()
+      })
   await runOnAll(inventory, work, toResult, { ...flags, effect: 'unknown', isImmediate: true, isLive })
 }
 
@@ -87,16 +90,28 @@ async function prepareInput(file: string, count: number): Promise<() => Readable
   return () => bytes
 }
 
-/** Returns a stream that prints a host's bytes as text, with control characters escaped. */
-function createTextStream(target: Writable, { encoding }: ExecFlags): Writable {
-  let rest: Buffer = Buffer.alloc(0)
-  return new Writable({
-    write: (bytes: Buffer, _, done) => {
-      const decoded = encodingOf(encoding).decode(Buffer.concat([rest, bytes]))
-      rest = decoded.rest
-      target.write(escapeUnprintable(decoded.text.replaceAll('\r\n', '\n')), () => done())
-    },
-  })
+/** A stream that prints a host's bytes as text, with control characters escaped. */
+class TextStream extends Writable {
+  readonly #target: Writable
+  readonly #encoding: ExecFlags['encoding']
+  #rest: Buffer = Buffer.alloc(0)
+
+  constructor(target: Writable, { encoding }: ExecFlags) {
+    super()
+    this.#target = target
+    this.#encoding = encoding
+  }
+
+  override _write(bytes: Buffer, _: BufferEncoding, done: () => void): void {
+    const { text, rest } = encodingOf(this.#encoding).decode(Buffer.concat([this.#rest, bytes]))
+    this.#rest = rest
+    this.#target.write(escapeUnprintable(text.replaceAll('\r\n', '\n')), () => done())
+  }
+
+  /** Prints the bytes of an incomplete final character as escapes. */
+  flush(): void {
+    if (this.#rest.length > 0) this.#target.write(escapeBytes(this.#rest))
+  }
 }
 
 function toResult(outcome: Outcome<Reply>): Result {

@@ -1,5 +1,5 @@
 import { constants } from 'node:buffer'
-import type { Encoding } from '../target/encoding.ts'
+import { type Encoding, escapeBytes } from '../target/encoding.ts'
 import { OutputTooLarge } from '../target/errors.ts'
 import type { OutputName } from '../transport/multiplexer.ts'
 
@@ -42,6 +42,6 @@ export class Collector {
   }
 
   textOf(name: OutputName): string {
-    return this.#texts[name] + this.#partialBytes[name].toString('hex').replace(/../g, '\\x$&')
+    return this.#texts[name] + escapeBytes(this.#partialBytes[name])
   }
 }

@@ -33,6 +33,11 @@ function canonicalName(name: string): string | null {
   return null
 }
 
+/** Formats bytes that cannot be decoded as escapes, such as `\xfc`. */
+export function escapeBytes(bytes: Buffer): string {
+  return bytes.toString('hex').replace(/../g, '\\x$&')
+}
+
 /** Converts between text and a device's bytes, without silently losing data. */
 export class Encoding {
   readonly name: string

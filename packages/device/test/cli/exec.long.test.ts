@@ -20,6 +20,11 @@ describeWithHost('czmq-device on a host', (server) => {
     equal((await czmqDevice(['exec', "printf '\\33'", ...one], { terminal: true })).out, '\\u001b')
   })
 
+  it('exec prints the bytes of an incomplete final character as escapes', async () => {
+    const command = "printf '\\351'; printf '\\351' >&2"
+    equal((await czmqDevice(['exec', command, ...one], { terminal: true })).out, '\\xe9\\xe9')
+  })
+
   it('exec gives each host the whole input, and names the host before its stderr', async () => {
     const { code, out, err } = await czmqDevice(['exec', 'cat; echo b >&2', ...two, '--stdin', '-'], {
       input: 'a',

@@ -88,6 +88,7 @@ export class ChangeLog {
     const connection = this.#connection
     const { onError, onUnclear, remarks = [] } = this.#options
     const reply = this.#judge(raw)
+    if (reply.ok) connection.warnings.checkAcceptedLine(raw.output)
     const isDefault = onUnclear === undefined && onError !== 'continue'
     if (reply.unclear && isDefault && connection.replyFactory.isLikelyRefused(raw, remarks))
       connection.likelyRefusal ??= reply

@@ -220,6 +220,7 @@ export class Connection {
     const isLine = this.mode === 'config' && !OPERATIONAL_PREFIX.test(text)
     const raw = await this.exchange(command, options)
     const reply = isLine ? this.replyFactory.forConfigCommand(raw) : this.replyFactory.forCommand(raw)
+    if (isLine && reply.ok) this.warnings.checkAcceptedLine(raw.output)
     const { accept, commit } = this.profile.configuration ?? {}
     if (reply.ok && this.trial.isHeld && [accept, commit].includes(text.trim())) this.trial.set(null)
     return reply

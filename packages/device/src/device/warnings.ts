@@ -6,6 +6,8 @@ const MIXED_OUTPUT_MESSAGE =
   'A background job may have printed while a line was typed. If so, the reply may lack some output, or contain that line. Put a script with jobs in parentheses, or redirect their output'
 const SHELL_ENDED_MESSAGE =
   'A script has ended an inner shell, such as that of su. Later commands run in the outer shell, possibly as another user. Put the script in parentheses to keep the inner shell'
+const DROPPED_CHARACTERS_MESSAGE =
+  'The non-ASCII characters of a configuration line are missing from its echo. Check whether the device has stored them. Further cases are not reported'
 const NEW_PROMPT_MESSAGE =
   'A command has shown an unknown prompt, which was accepted only after the timeout. Set newPrompt: true for that command'
 
@@ -45,5 +47,10 @@ export class Warnings {
     if (output.isMixed) this.emitOnce('CZMQ_DEVICE_MIXED_OUTPUT', MIXED_OUTPUT_MESSAGE)
     if (output.hasEndedShell) this.emitOnce('CZMQ_DEVICE_SHELL_ENDED', SHELL_ENDED_MESSAGE)
     if (output.hasLatePrompt) this.emitOnce('CZMQ_DEVICE_NEW_PROMPT', NEW_PROMPT_MESSAGE)
+  }
+
+  /** Warns if the device may have dropped characters of a configuration line whose reply is `ok`. */
+  checkAcceptedLine({ lacksCharacters, status }: Output): void {
+    if (lacksCharacters && status === null) this.emitOnce('CZMQ_DEVICE_UNCLEAR', DROPPED_CHARACTERS_MESSAGE)
   }
 }

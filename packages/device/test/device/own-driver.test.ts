@@ -1,6 +1,6 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { type DriverData, driver, type Reply } from '../../src/index.ts'
-import { fixedScript, withScript } from '../bed/scripted.ts'
+import { fixedScript, type Script, withScript } from '../bed/scripted.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
 const OLT: DriverData = {
@@ -45,6 +45,22 @@ describe("a user's own driver", () => {
       equal(warnings.length, 1)
       await rejects(host.configure('vlan 4', { onUnclear: 'stop' }), /is unclear/)
     }))
+
+  for (const method of ['configure', 'run'] as const)
+    it(`without remarks warns once if the device drops characters of a line from ${method}()`, () => {
+      const echo: Script['echo'] = (line, console) => console.write(`${line.replace(/[^ -~]/g, '')}\n`)
+      return withScript({ ...SCRIPT, echo }, { driver: OLT.name }, async ({ host }) => {
+        if (method === 'run') await host.run('setup')
+        const counts: number[] = []
+        for (const line of ['vlan 1', 'vlan 2 name Büro', 'vlan 3 name Küche']) {
+          const warnings = await captureWarnings(async () =>
+            equal([await host[method](line)].flat()[0]?.ok, true),
+          )
+          counts.push(warnings.filter((each) => each.includes('non-ASCII')).length)
+        }
+        deepEqual(counts, [0, 1, 0])
+      })
+    })
 
   it('with remarks has unclear replies that are not ok', () =>
     withScript(SCRIPT, { driver: 'olt-with-remarks' }, async ({ host }) => {

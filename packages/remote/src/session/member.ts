@@ -128,9 +128,20 @@ function isProbed(name: string): boolean {
 /** Returns the stack frame of the code that is reading a property of a member. */
 function getReaderFrame(): string {
   const trace: { stack?: unknown } = {}
-  Error.captureStackTrace(trace, Reflect.get(MemberHandler.prototype, 'get'))
-  const frames = String(trace.stack).split('\n').slice(1)
-  return frames.find((each) => !each.includes('Reflect.get ')) ?? ''
+  const limit = Error.stackTraceLimit
+  const prepare: unknown = Reflect.get(Error, 'prepareStackTrace')
+  // The program may have disabled or reformatted stack traces, so use the default settings for this trace.
+  // Unlike an assignment, `Reflect.set` does not throw if `Error` is frozen
+  Reflect.set(Error, 'stackTraceLimit', 10)
+  Reflect.set(Error, 'prepareStackTrace', undefined)
+  try {
+    Error.captureStackTrace(trace, Reflect.get(MemberHandler.prototype, 'get'))
+    const frames = String(trace.stack).split('\n').slice(1)
+    return frames.find((each) => !each.includes('Reflect.get ')) ?? ''
+  } finally {
+    Reflect.set(Error, 'stackTraceLimit', limit)
+    Reflect.set(Error, 'prepareStackTrace', prepare)
+  }
 }
 
 let hasWarned = false

@@ -106,6 +106,21 @@ describe('a chain', () => {
     await assert.rejects(pipeline(['line'], proxy.store), /AbortSignal cannot be sent/)
   })
 
+  for (const [setting, value] of Object.entries({ stackTraceLimit: 0, prepareStackTrace: () => 'custom' }))
+    it(`lets Node wrap a method if the program sets Error.${setting}`, async () => {
+      const { proxy } = await serve({ open: () => expose({ count: () => 3 }) })
+      let count: () => unknown = proxy.open().count
+      const original: unknown = Reflect.get(Error, setting)
+      Reflect.set(Error, setting, value)
+      try {
+        count = AsyncResource.bind(count)
+        assert.equal(Reflect.get(Error, setting), value)
+      } finally {
+        Reflect.set(Error, setting, original)
+      }
+      assert.equal(await count(), 3)
+    })
+
   it('reads named fields that were empty when their object was exposed, and calls unnamed functions', async () => {
     const lock = {
       owner: null as unknown,

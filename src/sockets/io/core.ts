@@ -25,8 +25,8 @@ export interface WaitQueue {
   /** Whether calls are waiting. */
   readonly waiting: boolean
   /**
-   * The events that the calls wait for (`zmq.POLLIN`, `zmq.POLLOUT`); 0 if no event shows when they can
-   * continue.
+   * The events that the calls wait for (`zmq.POLLIN`, `zmq.POLLOUT`). The value is 0 if neither event would
+   * signal that the calls can continue. The socket then retries the calls after a delay.
    */
   readonly awaitedEvents: number
   /** Completes waiting calls, until the next call would block or the socket's budget is used up. */

@@ -60,8 +60,9 @@ export class CallQueue {
   #useCount = 0
   #isSessionTemporary = false
   /**
-   * The last epoch (see `SessionStateTracker`) in which a caller other than a run or poll has set session
-   * state. While that state exists, the end of a temporary use leaves the session open.
+   * Identifies the latest session state that a caller other than a run or poll has set, by its
+   * `SessionStateTracker.epoch`. If the session still has that state when the last run or poll finishes, the
+   * session stays open.
    */
   #keptEpoch = ''
 

@@ -27,9 +27,9 @@ export function hashCommand(command: string): string {
 }
 
 /**
- * Describes the part of a state that a new session cannot restore, or returns null. A change of directory or
- * user does not count if `next` is the only command that caused it, because that command is about to run
- * again.
+ * Describes the part of `state` that a new session cannot restore, or returns null if nothing would be lost.
+ * `next` is the command that is about to run. If only earlier runs of that same command have changed the
+ * directory or user, the change is not reported, because `next` will make it again.
  */
 export function describeUnrestorable(state: SessionState, next: Command = new Command('')): string | null {
   const { cdPaths, text } = next

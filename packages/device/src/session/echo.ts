@@ -74,7 +74,10 @@ export class Echo {
     return this.#typed[0] !== ''
   }
 
-  /** Returns whether lines contain the first typed line, even if other text has interrupted its echo. */
+  /**
+   * Returns whether the screen output in `lines` contains the echo of the first line that was typed. The
+   * echo's characters must appear in order, but other output may appear between them.
+   */
   isSpreadOver(lines: readonly string[]): boolean {
     const letters = this.#typed[0] ?? ''
     return lines.length > 0 && countInOrder(extractVisibleLetters(lines.join('')), letters) === letters.length

@@ -9,7 +9,7 @@ export interface Tombstone {
   readonly service: string
   /** Records of this or an earlier version are not accepted from other nameservers. */
   readonly version: NameVersion
-  /** When the marker expires, on the scale of `Date.now()`. */
+  /** When the tombstone expires, in milliseconds since the Unix epoch. */
   readonly until: number
 }
 

@@ -35,7 +35,10 @@ export interface ReferencePort extends StreamPort, StubPort {
    * deadline.
    */
   createStreamContext(): CallContext
-  /** Called if finished calls have left too many streams in their arguments open and unread. */
+  /**
+   * Called if too many uploads (streams passed as arguments) are still open and unread after their calls have
+   * finished.
+   */
   warnOfUnreadUploads(count: number): void
 }
 
@@ -64,7 +67,10 @@ export class ReferenceTable implements References {
   readonly uploadListeners: Map<number, () => void> = new Map()
   readonly stubs: ImportedStubs
   readonly pythonTypes = { here: false, peer: false }
-  /** Whether the peer's port refuses connections. Streams then fail instead of waiting for a reconnection. */
+  /**
+   * Whether attempts to connect to the peer are refused. Streams then fail instead of waiting for a
+   * reconnection.
+   */
   isPeerDead = false
   hasHadStreams = false
   readonly #port: ReferencePort

@@ -87,10 +87,14 @@ describe("backup({ secrets: 'hide' })", () => {
       ' Description wifi key tulip',
       ' description wepkey tulip',
       ' 10 remark key tulip',
+      ' description token server tulip',
+      'snmp-server contact key account for acme tulip',
+      'banner motd ^C\ntoken ring and token service tulip\n^C',
       'snmp-server contact token service pin 123 tulip',
       'banner motd ^C\nThe login of the token server is tulip\n^C',
     ]
     deepEqual((await hide(lines.join('\n'))).match(/.*tulip.*/g), null)
+    equal(await hide(' description SNMP community library'), ' description SNMP community <hidden>')
   })
 
   it('ends a banner at its closing quote', async () => {

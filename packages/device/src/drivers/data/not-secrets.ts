@@ -62,10 +62,16 @@ export const PROSE_KEY: RegExp =
 
 const EVERYDAY_PHRASE = [
   'token(?= (?:ring|bucket|servers?|service)\\b)',
-  'community(?= (?:hall|cent(?:er|re)|college|school|hospital|library|bank|church|room|network)\\b)',
+  'community(?<!\\b(?:snmp\\w{0,3}|v[12]c?|r[ow]|read|write|trap)\\b.{0,40})(?= (?:hall|cent(?:er|re)|college|school|hospital|library|bank|church|room|network)\\b)',
   'key(?= (?:accounts?|customers?|servers?|west|largo)\\b)',
   'des(?= (?:moines|plaines)\\b)',
 ].join('|')
+
+/**
+ * A phrase that may label a secret, as in "token server tulip". Any word after it may be the secret, except
+ * for a few common words and other everyday phrases.
+ */
+const LABELLED_SECRET = String.raw`(?:token|key) (?:servers?|service|accounts?|customers?)\b(?!(?: (?:of|the|for|to|in|at|and|(?:${EVERYDAY_PHRASE}) [a-z]+)){0,30}[." ]{0,64}$)`
 
 /**
  * A word or a small number that may stay visible after an everyday phrase. Two kinds of words are excluded:
@@ -79,6 +85,6 @@ const PLAIN_WORD = String.raw`(?!(?!${EVERYDAY_PHRASE})(?:[a-z]{0,20}(?:key|comm
  * consists of plain words (see `PLAIN_WORD`).
  */
 export const PHRASES: RegExp = new RegExp(
-  String.raw`(?<![\w-])(?:${EVERYDAY_PHRASE})(?=(?:,? (?:${PLAIN_WORD})){1,30}[." ]{0,64}$)`,
+  String.raw`(?<![\w-])(?!${LABELLED_SECRET})(?:${EVERYDAY_PHRASE})(?=(?:,? (?:${PLAIN_WORD})){1,30}[." ]{0,64}$)`,
   'gi',
 )

@@ -14,6 +14,8 @@ const FILE_PROGRAM =
 const NEUTRAL_PROGRAM =
   /^(cd|pwd|echo|true|false|:|test|\[|for|end|sleep|date|id|whoami|hostname|uname|uptime|free|df|tee|readlink|realpath|(base|dir)name|(md5|sha\d+)sum)$/
 const MAX_DEPTH = 2
+/** Matches the wildcards `?` and `[…]`, which match one byte without a locale, and one character with it. */
+const CHARACTER_WILDCARD = /(?<!\$)\?|\[[^\s@*]/
 
 /**
  * Returns whether at least one of the commands prints file names, and the locale affects none of the other
@@ -21,6 +23,9 @@ const MAX_DEPTH = 2
  */
 export function isListing(commands: readonly Program[]): boolean {
   const all = commands.flatMap((each) => listStarted(each))
+  // The locale must not decide which files are copied or removed
+  if (all.some(changesFiles) && all.some(({ args }) => args.some((word) => CHARACTER_WILDCARD.test(word))))
+    return false
   return all.some(printsNames) && all.every((each) => printsNames(each) || isNeutral(each))
 }
 
@@ -39,6 +44,11 @@ function listStarted(program: Program, depth = 0): Program[] {
   ]
 }
 
+function changesFiles({ name, args }: Program): boolean {
+  if (name === 'tar') return !/^(-?[a-zJ]*t|--list$)/.test(args[0] ?? '')
+  return /^(cp|mv|rm|ln|install|rmdir|ch(mod|own|grp)|touch|rsync)$/.test(name)
+}
+
 function printsNames(program: Program): boolean {
   const { name, args } = program
   if (LISTING_PROGRAM.test(name) || (name === 'unzip' && args[0] === '-l')) return true
@@ -47,10 +57,15 @@ function printsNames(program: Program): boolean {
   return FILE_PROGRAM.test(name) && isNeutral(program) && args.some(showsNames)
 }
 
-function isNeutral({ name, args }: Program): boolean {
+/** Returns whether a program neither processes text nor sets variables. */
+export function isNeutral({ name, args }: Program): boolean {
   // `QUOTING_STYLE` would remove the quotes that the format `%N` asks for
   if (name === 'stat') return !args.some((word) => /%[-\d]*N/.test(word))
   return (
-    FILE_PROGRAM.test(name) || NEUTRAL_PROGRAM.test(name) || (name === 'wc' && /^-[lc]+$/.test(args[0] ?? ''))
+    FILE_PROGRAM.test(name) ||
+    NEUTRAL_PROGRAM.test(name) ||
+    (name === 'wc' &&
+      /^-[lc]+$/.test(args[0] ?? '') &&
+      !args.slice(1).some((word) => /^-.*[mwL]|^--chars/.test(word)))
   )
 }

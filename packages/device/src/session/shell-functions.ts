@@ -22,7 +22,13 @@ export class ShellFunctions {
       if (!this.#newBodies.has(name)) this.#newBodies.set(name, [])
       this.#newBodies.get(name)?.push(each)
     }
-    this.#bodies = new Map([...(earlier ? earlier.#bodies : []), ...this.#newBodies])
+    this.#bodies = new Map(earlier ? earlier.#bodies : [])
+    // An earlier body still counts, because the new definition may be in a skipped branch or an inner shell
+    for (const [name, body] of this.#newBodies) {
+      const both = [...(this.#bodies.get(name) ?? []), ...body]
+      const distinct = new Map(both.map((each) => [each.words.join(' ') + each.terminator, each]))
+      this.#bodies.set(name, [...distinct.values()])
+    }
     this.commands = this.#addCalled(all.filter((each) => each.functionName === undefined))
   }
 

@@ -29,7 +29,9 @@ const DEFINITIONS = [
   '_czmq_run() { echo "pipe:$2:"; eval "$3"; return $1; }',
   // Reads a line that was typed ahead, if there is one. bash is called because it can test for pending input
   // without consuming it
-  `_czmq_next() { _czmq_status=$?; bash -pc 'read -t 0' && IFS= read -r _czmq_line; }`,
+  `_czmq_read() { bash -pc 'read -t 0' && IFS= read -r _czmq_line; }`,
+  // Makes that line save its status, so that `eval` succeeds. Under `set -e`, `false && true` must not end the shell
+  `_czmq_next() { _czmq_status=\${_czmq_saved:-$?}; _czmq_saved=; _czmq_read && _czmq_line=$(printf '%s\\n_czmq_saved=$?' "$_czmq_line"); }`,
 ].join('; ')
 
 /**

@@ -149,7 +149,11 @@ class Reader {
     const keyword = this.#text.slice(start, this.at)
     list.isContinued = false
     if (command.words[0] === 'function')
-      this.#context = { ...this.#context, ...FUNCTION_BODY, functionName: command.words[1] }
+      this.#context = {
+        ...this.#context,
+        ...FUNCTION_BODY,
+        functionName: keyword === '{' ? command.words[1] : undefined,
+      }
     if (keyword === '{' && ['function', 'time', 'coproc'].includes(command.words[0] ?? ''))
       Object.assign(command, emptyCommand())
     if (command.words.length === 0) {
@@ -160,6 +164,8 @@ class Reader {
     if (command.start < 0 && !BEFORE_NAME.test(keyword)) command.start = start - this.#start
     command.words.push(word)
     command.ends.push(this.at - this.#start)
+    // The body after `function name` may begin on the next line
+    if (command.words.length === 2 && command.words[0] === 'function') this.#take(/\s+(?=\{\s)/y)
   }
 
   #addRedirection({ command, blocks, endedBlock }: List, operator: string, depth: number): void {

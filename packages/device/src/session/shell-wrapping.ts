@@ -78,6 +78,8 @@ function wrapFirstCommand(statement: AnalysedStatement, end: number, options: Wr
   const rest = text.slice(end).replaceAll('\n', '\r')
   const canLoop =
     !CONTROL_CHARACTER.test(rest) &&
+    // The loop's own commands would overwrite these variables
+    !/\$\{?(pipestatus|_)\b/i.test(rest) &&
     !commands.some(hasPrompt) &&
     rest.split('\r').every((line) => readStatement(line).isComplete)
   const su = options.su.filter(({ start }) => start < end)

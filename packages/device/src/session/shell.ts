@@ -1,4 +1,5 @@
 import type { AnalysedProgram, AnalysedStatement } from './analysis.ts'
+import { isNeutral } from './file-names.ts'
 import type { Input, LineResult } from './input.ts'
 import { buildProbe, type Delivery, measureLongestLine, SHORT_LINE_BYTES } from './long-lines.ts'
 import { splitEnding } from './output.ts'
@@ -135,7 +136,9 @@ export class Shell {
     // A trap may call a function that changes the state after both checksums have been taken
     const mayRunLater =
       commands.some(({ name }) => name === 'trap') && commands.some((each) => each.isInFunction)
-    if (mayRunLater || this.#mayLoseJob(commands)) return null
+    // In fish, the body after `function` is parsed as ordinary commands, so later calls are not detected
+    const hasUnknownBody = commands.some(({ name }) => name === 'function')
+    if (mayRunLater || hasUnknownBody || this.#mayLoseJob(commands)) return null
     await this.#setListing(false, limits)
     const probe = this.traits.buildStateProbe([...new Set(changes.flatMap(({ variable }) => variable ?? []))])
     const text = await this.#runInternal(`${probe} | cksum | sed s/^/_czmq_sum:/`, limits)
@@ -149,8 +152,11 @@ export class Shell {
   async prepareListing({ statement, isContinued, isAfterJob }: Input, limits: Limits): Promise<void> {
     // Changing the variables takes an extra command. Skip that command if it would land inside an unfinished
     // statement, swallow the output of a background job, or make the shell forget a finished job
-    if (isContinued || isAfterJob || (!statement?.hasJob && this.#mayLoseJob(statement?.commands ?? [])))
-      return
+    if (isContinued || isAfterJob) return
+    const commands = statement?.commands ?? []
+    const ignoresLocale = (each: Program) =>
+      each.name === '' || JOB_BUILTINS.has(each.name) || isNeutral(each)
+    if (!statement?.hasJob && this.#mayLoseJob(commands) && commands.every(ignoresLocale)) return
     await this.#setListing(statement?.isListing === true, limits)
   }
 

@@ -80,6 +80,7 @@ describe("after a shell's session has been cut", () => {
     [['all() { go; }', 'go() { cd /usr; }', 'all'], 'true', /directory/],
     [['go() { cd /usr; }', '$(echo go)'], 'true', /directory/],
     [['go() { cd /usr; }', 'trap go USR1', 'kill -USR1 $$'], 'true', /directory/],
+    [['go() { cd /usr; }', 'true || go() { :; }', 'go'], 'true', /directory/],
     [['true &', 'true && cd /usr'], 'true', /directory/],
     [['if true; then cd /usr; fi'], 'true', /directory/],
     [['false || cd /usr'], 'true', /directory/],

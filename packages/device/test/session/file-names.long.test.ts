@@ -78,6 +78,31 @@ describeWith('locale C.UTF-8', existsSync('/usr/lib/locale/C.utf8'), 'a shell se
       await rejects(host('pwd'), { name: 'ConnectionLost' })
     })
 
+  for (const [shell, ...commands] of [
+    ['fish', 'test -d /; and cd /'],
+    ['fish', 'function go -a path; true && cd $path; end', 'go /'],
+    ['bash', 'function go\n{\ncd /\n}', 'go'],
+  ] as const)
+    itNeeding([shell, 'script'], `reports a lost directory after ${JSON.stringify(commands)}`, async () => {
+      await using host = open(shell)
+      for (const command of commands) await host(command)
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+      await rejects(host('pwd'), { name: 'ConnectionLost' })
+    })
+
+  itNeeding(['bash', 'script'], 'sets no locale that would change which files or lines match', async () => {
+    const removals = ['rm -fv gr??e.txt', "find . -name 'gr??e.txt' -exec rm {} +"]
+    const texts = await runIn('bash', [
+      'true &',
+      ...removals,
+      'ls g*',
+      'wait; grep caf .latin1',
+      'ls g* | wc -l -m',
+    ])
+    deepEqual(texts.slice(3, 5), ['grüße.txt', String.raw`caf\xe9`])
+    deepEqual(texts[5]?.match(/\d+/g), ['1', '12'])
+  })
+
   itNeeding(['tcsh', 'script'], 'keeps non-ASCII text in a variable of tcsh', async () => {
     deepEqual(await runIn('tcsh', ['ls a*', 'set x=ü', 'ls a*', 'echo $x']), ['a b.txt', '', 'a b.txt', 'ü'])
   })
@@ -90,6 +115,19 @@ describeWith('locale C.UTF-8', existsSync('/usr/lib/locale/C.utf8'), 'a shell se
         deepEqual(await runIn(shell, ['. ./.ask\rada\rsleep 0.5; false\recho $? $name']), ['1 ada'])
       },
     )
+
+  itNeeding(
+    ['bash', 'script'],
+    'keeps the meaning of set -e and PIPESTATUS after a sourced file',
+    async () => {
+      const lines = ['false && true\recho $?', 'false | true\recho $PIPESTATUS']
+      deepEqual(await runIn('bash', ['set -e', ...lines.map((each) => `. /dev/null\r${each}`)]), [
+        '',
+        '1',
+        '1',
+      ])
+    },
+  )
 
   itNeeding(['bash', 'script'], 'sets no locale for another encoding', async () => {
     deepEqual(await runIn('bash', ['printenv LC_CTYPE', "find . -name 'gr*'"], 'latin1'), [

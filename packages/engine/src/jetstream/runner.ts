@@ -16,6 +16,8 @@ import type { TaskBody } from './payload.ts'
  * How long a task waits for a local engine before it returns to the queue, where another worker can take it.
  */
 const MAX_ENGINE_WAIT_MS = 1000
+/** How many times that wait is repeated for a task whose engine has died, while a replacement starts. */
+const MAX_RETRY_WAITS = 30
 /**
  * How many milliseconds of work an engine is sent in advance. This small amount saves a round trip for each
  * short task, while longer tasks still go to the first engine that is free.
@@ -88,18 +90,13 @@ export class Runner {
     try {
       const frames = await new Promise((resolve, reject) => {
         this.#queue.run(task).then(resolve, reject)
-        const check = (isFirst: boolean) => {
+        const check = (waitCount: number) => {
           const turns = task.engineQueue?.countTurnsBefore(task) ?? Number.POSITIVE_INFINITY
-          // Do not give up on a task that is running, or whose engine has already died while running it.
-          // Giving up requeues the task without counting an attempt, so a task that kills its engine would be
-          // retried forever
-          if (turns === 0 || task.hasLostAttempt) return
-          // A task that is next in line could start before its cancellation reaches the engine, so wait
-          // another `MAX_ENGINE_WAIT_MS` before giving up on the task
-          if (turns === 1 && isFirst) timer = new DeadlineTimer(MAX_ENGINE_WAIT_MS, () => check(false))
-          else this.#giveUp(task, reject)
+          if (turns === 0) return
+          if (waitCount >= this.#countAllowedWaits(task, turns)) this.#giveUp(task, reject)
+          else timer = new DeadlineTimer(MAX_ENGINE_WAIT_MS, () => check(waitCount + 1))
         }
-        timer = new DeadlineTimer(MAX_ENGINE_WAIT_MS, () => check(true))
+        timer = new DeadlineTimer(MAX_ENGINE_WAIT_MS, () => check(1))
       })
       return { frames: frames as readonly Buffer[], averageMs: callee.averageMs ?? Number.POSITIVE_INFINITY }
     } finally {
@@ -107,6 +104,15 @@ export class Runner {
       removeListener()
       if (bound) bound.tasks--
     }
+  }
+
+  /** Returns how many periods of `MAX_ENGINE_WAIT_MS` a task may wait before it returns to the queue. */
+  #countAllowedWaits(task: Task, turns: number): number {
+    // A returned task counts as unstarted, so a task that kills its engine would never use up its retries.
+    // Keep such a task longer, unless this worker has lost all its engines
+    if (task.hasLostAttempt && !this.pool.expectsEngines) return MAX_RETRY_WAITS
+    // A task that is next in line may start before a cancellation arrives, so wait until the engine seems stuck
+    return turns === 1 ? 2 : 1
   }
 
   /**

@@ -1,17 +1,21 @@
 import { deepEqual, equal, match, rejects, throws } from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
 import { temporaryFolder } from '../../../../test/helpers/folder.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { Engines, Table } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
+import { useMachines } from '../hosts/machines.ts'
 import { collect } from '../items.ts'
+import { rescheduleTimers } from '../timers.ts'
 import { describeNats, Nats } from './nats.ts'
 
 const twice = (n: number) => 2 * n
 
 describeNats('JetStreamQueue edge cases', (nats) => {
+  const machines = useMachines()
   let engines: Engines
   before(async () => {
     engines = await Engines.start({ count: 1 })
@@ -120,6 +124,34 @@ describeNats('JetStreamQueue edge cases', (nats) => {
     void queue.serve(slow.with({ retries: 1 }))
     await rejects(queue.map(crash, [file], { id: 'a', retries: 0 }).toArray(), { name: 'EngineDied' })
     equal(readFileSync(file, 'utf8'), 'xx')
+  })
+
+  it('returns a task to the queue if its retry waits on a worker that has lost its host', async () => {
+    const file = join(temporaryFolder(), 'started')
+    const hangOnce = async (path: string) => {
+      const fs = await import('node:fs')
+      if (fs.existsSync(path)) return 'done'
+      fs.writeFileSync(path, '')
+      return new Promise(() => {})
+    }
+    const { address: nameserver } = await machines.nameserver()
+    const host = await machines.host({ nameserver, grace: 1 })
+    const remote = await machines.find({ nameserver, connectTimeout: 600_000 })
+    await using queue = await nats().open()
+    // Postpone the worker's check of the task until the host has left
+    const checks = rescheduleTimers(1000)
+    const results = queue.map(hangOnce, [file], { id: 'a' }).toArray()
+    try {
+      void queue.serve(remote.with({ retries: 1 }))
+      await until(() => existsSync(file))
+    } finally {
+      checks[Symbol.dispose]()
+    }
+    await host.close()
+    await until(() => remote.length === 0)
+    checks.fire()
+    void queue.serve(engines)
+    deepEqual(await results, ['done'])
   })
 
   it('works in an account that requires max_bytes, on a server with a short duplicate window', async () => {

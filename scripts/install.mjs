@@ -9,10 +9,7 @@ const USAGE = `Usage: node ../czmq/scripts/install.mjs [options] [arguments for 
   --library=system  use the system's libczmq, for example for PGM, NORM or GSSAPI
   --native-only     add only the native package to a project that has czmq`
 
-/**
- * Matches misspellings of this script's options, but not npm's own `--libc`. They are rejected, because npm
- * would ignore the unknown option, and treat a value after it as a package to install.
- */
+/** Matches options that resemble this script's options, except npm's `--libc`. */
 const MISTYPED_OPTION = /^-+(lib(?!c)|nativ|system)/i
 
 runScript('czmq', () => {
@@ -28,14 +25,28 @@ function parseOptions(args) {
   for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
     if (arg === '--native-only') options.isNativeOnly = true
     else if (/^--library(=|$)/.test(arg)) options.library = parseKind(arg.split('=')[1] ?? args.shift())
-    else if (MISTYPED_OPTION.test(arg))
-      throw new SetupError(`unknown option ${JSON.stringify(arg)}\n${USAGE}`)
-    else options.npmArgs.push(arg)
+    else {
+      if (MISTYPED_OPTION.test(arg)) reportMistypedOption(arg, args[0])
+      options.npmArgs.push(arg)
+    }
   }
   if (!options.isNativeOnly) return options
   if (options.library === 'system') throw new SetupError('--native-only contradicts --library=system')
   options.library = 'native'
   return options
+}
+
+/**
+ * Warns of an option that npm will ignore. Throws for a command such as `--libary system`, because npm would
+ * install an unrelated package with the name "system".
+ *
+ * @param {string} option
+ * @param {string | undefined} nextArg
+ */
+function reportMistypedOption(option, nextArg) {
+  const problem = `unknown option ${JSON.stringify(option)}`
+  if (nextArg === 'native' || nextArg === 'system') throw new SetupError(`${problem}\n${USAGE}`)
+  console.error(`Warning: ${problem} is passed to npm\n${USAGE}`)
 }
 
 /** @param {string} value */

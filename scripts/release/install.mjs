@@ -38,8 +38,10 @@ The cases are in node_modules/czmq/SECURITY.md and node_modules/czmq/docs/guide/
  * @param {InstallOptions} options
  */
 export function installInProject(machine, folder, options) {
-  if (['', 'scripts'].includes(relative(realpathSync(machine.project), realpathSync(folder))))
-    throw new SetupError('this command installs in the current directory. Run it in your own project')
+  const pathInClone = relative(realpathSync(machine.project), realpathSync(folder))
+  const advice = 'this command installs in the current directory. Run it in your own project'
+  if (pathInClone === '') throw new SetupError(advice)
+  if (pathInClone === 'scripts') machine.say(`Warning: ${advice}`)
   requireNode(machine)
   const project = { ...machine, project: folder }
   if (options.isNativeOnly) checkSameAddon(machine, folder)
@@ -85,7 +87,8 @@ function reportLibrary(machine, { path, origin, patched, addon }, { target, note
     throw new SetupError(
       'czmq does not load the native package. If it is damaged, run npm ci. For the cause, run: npx --no -- czmq info',
     )
-  machine.say(patched ? "This library has czmq's patches." : UNPATCHED_NOTE)
+  // With --native-only, the project may have an older czmq, which lacks `library.patched`
+  if (patched !== undefined) machine.say(patched ? "This library has czmq's patches." : UNPATCHED_NOTE)
   if (note) machine.say(note)
 }
 
@@ -104,7 +107,7 @@ function findNativeFiles(machine) {
 
 /**
  * @param {Machine} machine
- * @returns {{ path: string, origin: string, patched: boolean, addon?: string }}
+ * @returns {{ path: string, origin: string, patched?: boolean, addon?: string }}
  */
 function describeLibrary(machine) {
   const outcome = run(machine, process.execPath, ['-p', PRINT_LIBRARY])

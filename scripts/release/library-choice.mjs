@@ -79,8 +79,8 @@ function findCurrentKind(machine, folder) {
 }
 
 /**
- * Compares the addon's sources in the project's czmq with the clone's. Throws if that czmq cannot load the
- * clone's addon, and warns of other differences.
+ * Warns if the addon's sources differ between the project's czmq and the clone. Throws if the project has no
+ * czmq.
  *
  * @param {Machine} machine
  * @param {string} folder the user's project
@@ -94,8 +94,10 @@ export function checkSameAddon(machine, folder) {
   const advice =
     'Check out that commit, or update all packages with --library=native instead of --native-only.'
   if (readInterfaceVersion(installed) !== readInterfaceVersion(machine.project))
-    throw new SetupError(`${problem}, and cannot load this addon. The project is unchanged.\n${advice}`)
-  if (listNativeFiles(machine).some((file) => readText(installed, file) !== readText(machine.project, file)))
+    machine.say(`Warning: ${problem}, and cannot load this addon. ${advice}`)
+  else if (
+    listNativeFiles(machine).some((file) => readText(installed, file) !== readText(machine.project, file))
+  )
     machine.say(`Warning: ${problem}. ${advice}`)
 }
 

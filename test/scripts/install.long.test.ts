@@ -74,9 +74,11 @@ describe('scripts/install.mjs --library=system', function () {
     assert.throws(() => install('--library=system', '--native-only'), /contradicts/)
   })
 
-  it('does not pass a mistyped option to npm', () => {
+  it('warns of a mistyped option, and refuses it only if npm would install its value', () => {
+    // The invalid last option ends the command before the slow installation
     for (const option of ['--libary=system', '--system', '--native'])
-      assert.throws(() => install(option), /unknown option.*Usage:/s)
+      assert.throws(() => install(option, '--library='), /Warning: unknown option.*--library must be/s)
+    assert.throws(() => install('--libary', 'system', '--library='), /czmq: unknown option.*Usage:/s)
   })
 
   it('installs the four packages from tarballs inside the project', () => {

@@ -76,9 +76,9 @@ describe('the check for --native-only', () => {
     return said.join()
   }
 
-  it('accepts the same sources, warns of other sources, and refuses another interface', () => {
+  it('accepts the same sources, and warns of other sources or another interface', () => {
     assert.equal(check('INTERFACE_VERSION = 2'), '')
     assert.match(check('INTERFACE_VERSION = 2;'), /^Warning: .*another commit/)
-    assert.throws(() => check('INTERFACE_VERSION = 1'), /cannot load this addon.*--library=native/s)
+    assert.match(check('INTERFACE_VERSION = 1'), /^Warning: .*cannot load this addon.*--library=native/s)
   })
 })

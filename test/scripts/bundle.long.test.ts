@@ -331,9 +331,9 @@ describe('a bundled program', function () {
     writeFileSync(join(native, 'package.json'), '{}')
     const strict = `import { library } from 'czmq'
       process.on('warning', (warning) => { throw warning })
-      try { library.origin } catch (error) { console.log(error.code, library.origin) }`
+      console.log(library.origin)`
     const { stdout, stderr } = spawnSync(process.execPath, [bundleProgram(strict, 'cjs')], withoutVariable)
-    assert.equal(stdout, 'CZMQ_LIBRARY system\n')
+    assert.equal(stdout, 'system\n')
     assert.match(stderr, /czmq\.node is missing beside/)
   })
 

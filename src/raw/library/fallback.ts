@@ -11,11 +11,14 @@ import { packageName, platformPackageFile } from './platform-package.ts'
 export function warnOfFallback(path: string, failures: readonly LoadFailure[]): void {
   const cause = describeCause(failures)
   if (cause === null || !claimWarning('czmq:library-fallback')) return
-  warnNow(
-    'CZMQ_LIBRARY',
+  const message =
     `The system's ${path} is used, which lacks czmq's patches, because ${cause}. ` +
-      `Install ${packageName} for this system, or set CZMQ_LIBRARY=${path} to choose the system's library.`,
-  )
+    `Install ${packageName} for this system, or set CZMQ_LIBRARY=${path} to choose the system's library.`
+  try {
+    warnNow('CZMQ_LIBRARY', message)
+  } catch {
+    // A `warning` listener has thrown. The library has loaded, so the call that needed it must not fail
+  }
 }
 
 /** Warns that no addon is loaded, because the native package belongs to another version of czmq. */

@@ -64,7 +64,7 @@ export function library(): Library {
   if (loadedLibrary) return loadedLibrary
   const failures: LoadFailure[] = []
   loadedLibrary = findAndLoad(failures)
-  // Warn only after `loadedLibrary` is set, because a `warning` listener may throw, or call czmq again
+  // Warn after `loadedLibrary` is set, because a `warning` listener may call czmq
   if (loadedLibrary.origin === 'system') warnOfFallback(loadedLibrary.path, failures)
   return loadedLibrary
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { C, type Pointer, zmq } from '../../src/index.ts'
+import { runCode } from '../helpers/child.ts'
 
 type Context = Pointer<'zctx_t'>
 type Socket = Pointer<'void'>
@@ -12,6 +13,30 @@ function setReceiveTimeout(socket: Pointer, milliseconds: number): void {
 function receiveTwo(socket: Pointer): [string | null, string | null] {
   return [C.zstr_recv(socket), C.zstr_recv(socket)]
 }
+
+describe('C.zproxy with a mandatory ROUTER', () => {
+  it('warns once of messages for an unknown peer, and continues', async () => {
+    const { stdout, stderr } = await runCode(`
+      import { C, zmq } from '$src/index.ts'
+      const context = C.zctx_new()
+      const [faucet, front, back, sink] = [zmq.PUSH, zmq.PULL, zmq.ROUTER, zmq.DEALER]
+        .map((type) => C.zsocket_new(context, type))
+      C.zsocket_set_router_mandatory(back, 1)
+      C.zsocket_set_identity(sink, 'known')
+      for (const [server, client, name] of [[front, faucet, 'front'], [back, sink, 'back']]) {
+        C.zsocket_bind(server, 'inproc://' + name)
+        C.zsocket_connect(client, 'inproc://' + name)
+      }
+      C.zproxy_new(context, front, back)
+      for (const id of ['unknown', 'unknown', 'known']) C.zstr_sendx(faucet, id, 'for ' + id, null)
+      console.log(C.zstr_recv(sink))
+      const deadline = setTimeout(() => {}, 30_000)
+      process.on('warning', () => clearTimeout(deadline))
+      process.once('beforeExit', () => C.zctx_destroy([context]))`)
+    assert.equal(stdout, 'for known\n')
+    assert.equal(stderr.match(/CZMQ_PROXY.*EHOSTUNREACH/g)?.length, 1, stderr)
+  })
+})
 
 describe('C.zproxy of CZMQ 3', () => {
   let context: Context

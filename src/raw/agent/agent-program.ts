@@ -28,7 +28,7 @@ const context = C.zctx_shadow_zmq_ctx(data.context as Pointer)
 const control = connectPair(data.control)
 const engine: Engine =
   data.agent === 'proxy'
-    ? new ProxyEngine(context)
+    ? new ProxyEngine(context, postWarning)
     : new GossipEngine(context, connectPair(data.updates), postWarning)
 
 bindEarly(context, data.control)

@@ -16,7 +16,7 @@ export function bindEarly(context: Pointer<'zctx_t'>, control: string): void {
   const address = `${control}.early-binding`
   const [front, back] = [C.zsocket_new(context, zmq.DEALER), C.zsocket_new(context, zmq.DEALER)]
   for (const each of [front, back]) closeAtThreadEnd(each)
-  const lane = new ProxyLane()
+  const lane = new ProxyLane(() => undefined)
   setOptions(front, { zapDomain: 'x' })
   writeInteger(front, zmq.SNDHWM, 0)
   bindTo(front, address)

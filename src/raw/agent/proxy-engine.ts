@@ -1,3 +1,4 @@
+import { errnoName } from '../../common/errors.ts'
 import * as zmq from '../generated/constants.ts'
 import { C } from '../index.ts'
 import { eventsOf } from '../io/socket-state.ts'
@@ -27,15 +28,18 @@ export interface SideConfiguration {
 /** Passes messages between two sockets, in both directions as far as their types allow. */
 export class ProxyEngine implements Engine {
   readonly #context: Pointer<'zctx_t'>
+  readonly #warn: (text: string) => void
   #frontend: Pointer | null = null
   #backend: Pointer | null = null
   #capture: Pointer | null = null
-  readonly #toBackend = new ProxyLane()
-  readonly #toFrontend = new ProxyLane()
+  readonly #toBackend = new ProxyLane((errno) => this.#warnOfDrop(errno))
+  readonly #toFrontend = new ProxyLane((errno) => this.#warnOfDrop(errno))
   #paused = false
   #verbose = false
+  #hasWarned = false
 
-  constructor(context: Pointer<'zctx_t'>) {
+  constructor(context: Pointer<'zctx_t'>, warn: (text: string) => void) {
+    this.#warn = warn
     this.#context = context
   }
 
@@ -147,6 +151,15 @@ export class ProxyEngine implements Engine {
     const toFront =
       this.#canForward(this.#toFrontend, back, front) && this.#toFrontend.forward(back, front, this.#capture)
     return toBack || toFront
+  }
+
+  #warnOfDrop(errno: number): void {
+    const code = errnoName(errno)
+    if (this.#hasWarned || code === 'ETERM') return
+    this.#hasWarned = true
+    this.#warn(
+      `A zproxy has dropped a message, because sending it failed with ${code}. Further drops are not reported.`,
+    )
   }
 
   #canForward(lane: ProxyLane, from: Pointer, to: Pointer): boolean {

@@ -14,6 +14,12 @@ export class ProxyLane {
   messages = 0
   bytes = 0
   readonly #message = new HeldMessage()
+  readonly #onDrop: (errno: number) => void
+
+  /** @param onDrop - Called if a send has failed. The dropped message still counts in `messages` and `bytes`. */
+  constructor(onDrop: (errno: number) => void) {
+    this.#onDrop = onDrop
+  }
 
   /** Whether a received message is still waiting to be sent. */
   get hasPending(): boolean {
@@ -34,6 +40,7 @@ export class ProxyLane {
       if (capture && !(eventsOf(capture) & POLLOUT)) return moved > 0
       if (!(this.hasPending || this.#message.receive(from)) || !this.#message.send(to, capture))
         return moved > 0
+      if (this.#message.errno !== 0) this.#onDrop(this.#message.errno)
       this.messages++
       this.bytes += this.#message.size
     }

@@ -120,15 +120,14 @@ function close(socket: Pointer): void {
 }
 
 /**
- * Starts an agent's thread, and emits the warnings that the thread posts; only gossip nodes post any. The
- * thread's `error` events are ignored, because the caller notices the missing reply.
+ * Starts an agent's thread, and emits the warnings that the thread posts. The thread's `error` events are
+ * ignored, because the caller notices the missing reply.
  */
 function launch(data: AgentData): ProgramThread {
   const thread = new ProgramThread('agent-program', { workerData: data, name: `czmq ${data.agent}` })
   thread.worker.on('error', () => undefined)
-  onWorkerWarning(thread.worker, (text) =>
-    process.emitWarning(text, { type: 'CzmqWarning', code: 'CZMQ_GOSSIP' }),
-  )
+  const code = data.agent === 'proxy' ? 'CZMQ_PROXY' : 'CZMQ_GOSSIP'
+  onWorkerWarning(thread.worker, (text) => process.emitWarning(text, { type: 'CzmqWarning', code }))
   return thread
 }
 

@@ -111,13 +111,14 @@ export class Daemon {
     this.#router = new MessageRouter({
       socket,
       provider,
+      rules,
       refused: countRefused,
       boot,
       service,
       introductions,
       ...limits,
     })
-    if (users) provider.use(users.hook)
+    if (users) provider.observe(users.hook)
     if (options.authentication) provider.use(createAuthenticationHook(options.authentication, provider))
     if (rules.hasRules) provider.use(createRulesHook(rules))
     const interval = resolveHeartbeat(options.heartbeat).interval || DEFAULT_HEARTBEAT.interval
@@ -174,7 +175,7 @@ export class Daemon {
       const members = provider.get(name)?.members
       return members !== undefined && (method === 'introspect' || members.has(method.replace(/^[.=]/, '')))
     })
-    provider.use(metrics.hook)
+    provider.observe(metrics.hook)
     provider.provide(undefined, metrics, {})
     return metrics
   }

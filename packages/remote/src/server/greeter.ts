@@ -8,8 +8,10 @@ import { parseRequestedInterval } from '../transport/heartbeat.ts'
 import { type NetworkScope, scopeOf } from '../transport/network-scope.ts'
 import type { ServerSocket } from '../transport/server-socket.ts'
 import type { Admission } from './admission.ts'
+import { AttributeReporter } from './attribute-reporter.ts'
 import { Session, type SessionTable } from './client-sessions.ts'
 import type { Provider } from './provider.ts'
+import type { Rules } from './rules.ts'
 import type { SessionlessTraffic } from './sessionless.ts'
 import type { Shutdown } from './shutdown.ts'
 
@@ -17,6 +19,7 @@ import type { Shutdown } from './shutdown.ts'
 export interface SessionOptions {
   socket: ServerSocket
   provider: Provider
+  rules: Rules<'call'>
   refused: CallHost['onRefused']
   boot: string
   service: string
@@ -49,6 +52,7 @@ export class Greeter {
   readonly #admission: Admission | null
   readonly #shutdown: Shutdown
   readonly #send: GreeterParts['send']
+  readonly #attributes: AttributeReporter
   /** How far away this daemon's clients can be, judging by the addresses that it listens on. */
   readonly #scope: NetworkScope
 
@@ -59,6 +63,7 @@ export class Greeter {
     this.#admission = admission
     this.#shutdown = shutdown
     this.#send = send
+    this.#attributes = new AttributeReporter(options.provider, options.rules)
     this.#scope = scopeOf(options.socket.boundAddresses)
   }
 
@@ -69,7 +74,7 @@ export class Greeter {
       throw new BadRequest(`HELLO requires version ${PROTOCOL_VERSION}`)
     const sessionAtAddress = this.#sessions.findByAddress(address, key)
     const resumedSession = sessionAtAddress ?? this.#sessions.resume(header.session_id, key, address)
-    const { boot, service, maxInFlight } = this.#options
+    const { boot, service, maxInFlight, provider } = this.#options
     if (!resumedSession && this.#sessions.loads.forAddress(address).sessions >= maxInFlight) {
       const { code, message } = new Busy(`More than ${maxInFlight} clients share this connection`)
       this.#traffic.sendIfRoom(address, pack('FAIL', { code, error: message, refused: true }))
@@ -78,13 +83,15 @@ export class Greeter {
     const session = resumedSession ?? this.#createSession(header.session_id, address, key)
     const { draining } = this.#shutdown
     session.link.readPeerFeatures(header)
+    const meta = provider.meta(session.link)
+    const reportedMeta = resumedSession && this.#attributes.getReportedMeta(session.link, provider.names)
     const welcome = {
       code: 0,
       session_id: session.id,
       boot,
       service,
       resumed: resumedSession !== undefined,
-      meta: this.#options.provider.meta(session.link),
+      meta: reportedMeta ? { ...meta, ...reportedMeta } : meta,
       smallParts: true,
       longChains: true,
       members: true,
@@ -127,7 +134,10 @@ export class Greeter {
   #createHost(session: Session): CallHost {
     const provider = this.#options.provider
     return {
-      invokeInterface: (invocation) => provider.invokeInterface(invocation, session.instances),
+      invokeInterface: (invocation) => {
+        this.#attributes.report(session.link, invocation)
+        return provider.invokeInterface(invocation, session.instances)
+      },
       runHooks: (invocation, next) => provider.runHooks(invocation, next),
       hasHooks: () => provider.hasHooks,
       onRefused: this.#options.refused,

@@ -20,7 +20,7 @@ import {
 } from './provided.ts'
 
 /** The properties of an interface that clients receive before they call it. */
-interface InterfaceMeta {
+export interface InterfaceMeta {
   readonly idempotent: readonly string[]
   readonly session: boolean
   readonly withdrawn?: true
@@ -47,6 +47,7 @@ export class Provider {
   /** The names of withdrawn interfaces. */
   readonly #withdrawn = new Set<string>()
   readonly #hooks: Hook[] = []
+  #mayDenyCalls = false
   /**
    * The cached results of {@link meta}, by `wantsMembers`. They are reset when interfaces or hooks change.
    */
@@ -67,7 +68,18 @@ export class Provider {
   /** Adds a hook that wraps every call. The first hook is the outermost. */
   use(hook: Hook): void {
     this.#hooks.push(hook)
+    this.#mayDenyCalls = true
     this.#meta.clear()
+  }
+
+  /** Like `use`, for a hook that never denies a call. */
+  observe(hook: Hook): void {
+    this.#hooks.push(hook)
+  }
+
+  /** Whether rules, tokens or the program's hooks may deny a call. */
+  get mayDenyCalls(): boolean {
+    return this.#mayDenyCalls
   }
 
   /** Provides an interface. `authenticates` is whether the daemon can validate tokens. */
@@ -206,8 +218,8 @@ export class Provider {
     const { members, mode } = provided
     const idempotentMethods = [...members].filter(([, each]) => each.kind === 'method' && each.idempotent)
     const meta = { idempotent: idempotentMethods.map(([each]) => each), session: mode === 'session' }
-    // Rules, tokens and other hooks may deny `introspect`, so a daemon with hooks does not list its methods
-    const names = wantsMembers ? listMemberNames(members, this.hasHooks ? 0 : members.size) : []
+    // A client that is denied access must not learn the names. `AttributeReporter` informs the other clients
+    const names = wantsMembers && !this.#mayDenyCalls ? listMemberNames(members, members.size) : []
     return names.length > 0 ? { ...meta, members: names } : meta
   }
 }

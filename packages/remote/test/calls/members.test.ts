@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { collectGarbage } from '../../../../test/helpers/gc.ts'
 import { until } from '../../../../test/helpers/until.ts'
-import { call, expose, Nameserver, ping, type Remote } from '../../src/index.ts'
+import { getBinding } from '../../src/client/proxy.ts'
+import { AccessDenied, call, expose, Nameserver, ping, type Remote } from '../../src/index.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
 import { startTypeScript } from '../helpers/programs.ts'
 import { useServe } from '../helpers/serve.ts'
@@ -55,9 +56,45 @@ describe('a proxy tells attributes from methods', () => {
     const { daemon } = await serve(bank)
     daemon.use((_, next) => next())
     const proxy = context().connect<typeof bank>(daemon.address, 'com.foo.it')
-    await ping(proxy)
+    await proxy.total()
     await checkAttribute(proxy)
     assert.notEqual(Reflect.get(proxy.total, 'cancel'), undefined)
+  })
+
+  it('of a daemon with metrics', async () => {
+    const daemon = await start({ metrics: true })
+    daemon.provide('com.foo.it', bank)
+    const proxy = context().connect<typeof bank>(daemon.address, 'com.foo.it')
+    await ping(proxy)
+    await checkMembers(proxy)
+  })
+
+  it('only if the rules let the caller read the attribute', async () => {
+    const daemon = await start({
+      authentication: { validate: (name) => ({ name, roles: [] }) },
+      rules: [
+        { allow: 'call', users: ['owner'] },
+        { allow: 'call', users: ['guest'], names: ['*.total'] },
+      ],
+    })
+    daemon.provide('com.foo.it', bank)
+    const proxy = context().connect<typeof bank>(daemon.address, 'com.foo.it')
+    const { route } = getBinding(proxy)
+    await assert.rejects(proxy.total(), AccessDenied)
+    assert.deepEqual(route.memberNames, [])
+    await call(proxy, { token: 'guest' }).total()
+    assert.deepEqual(route.memberNames, [])
+    const owner = call(proxy, { token: 'owner' })
+    await owner.total()
+    await checkAttribute(owner)
+  })
+
+  it('of many objects, whose method names would exceed the size limit of a message', async () => {
+    const daemon = await start({ maxMessageSize: 1000 })
+    const service = { check: (all: unknown[]) => checkAttribute(all.at(-1) as Bank) }
+    daemon.provide('com.foo.it', service)
+    const objects = Array.from({ length: 400 }, () => expose({ ['m'.repeat(10_000)]: () => 1 }))
+    await context().connect<typeof service>(daemon.address, 'com.foo.it').check([...objects, bank])
   })
 
   it('when their properties are copied', async () => {

@@ -18,6 +18,9 @@ import { ImportedStubs, type StubPort } from './imported-stubs.ts'
 import { releaseReceived } from './received-references.ts'
 import type { SentReferences } from './sent-references.ts'
 
+/** Later references in a message list only attributes, so that method names do not multiply its size. */
+const MAX_REFERENCES_WITH_METHODS = 32
+
 /** The parts of a link that a {@link ReferenceTable} uses. */
 export interface ReferencePort extends StreamPort, StubPort {
   readonly wantsMembers: boolean
@@ -163,8 +166,9 @@ export class ReferenceTable implements References {
     const object = this.#export(value, sent)
     if (!this.#port.wantsMembers) return { object }
     const own = membersOf(value)
-    const members = own ? listMemberNames(own) : findBinding(value)?.route.memberNames
-    return members ? { object, members } : { object }
+    const maxMethods = (sent?.ids.length ?? 0) > MAX_REFERENCES_WITH_METHODS ? 0 : undefined
+    const members = own ? listMemberNames(own, maxMethods) : findBinding(value)?.route.memberNames
+    return members?.length ? { object, members } : { object }
   }
 
   /**

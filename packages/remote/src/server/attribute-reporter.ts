@@ -1,0 +1,56 @@
+import type { User } from '../interface/call-context.ts'
+import type { Invocation } from '../interface/invocation.ts'
+import { listMemberNames } from '../interface/member-names.ts'
+import type { Link } from '../session/link.ts'
+import type { ProvidedInterface } from './provided.ts'
+import type { InterfaceMeta, Provider } from './provider.ts'
+import type { Rules } from './rules.ts'
+
+/** The attributes of one interface that a client has been sent. */
+interface Report {
+  /** The user for whom the rules were last checked. The calls of a session can have different users. */
+  readonly user: User | null
+  readonly names: ReadonlySet<string>
+}
+
+/**
+ * Sends the names of attributes to the clients of a daemon that may deny calls. Such a daemon cannot list
+ * them in its reply to HELLO, because tokens and hooks apply only to calls.
+ */
+export class AttributeReporter {
+  readonly #provider: Provider
+  readonly #rules: Rules<'call'>
+  readonly #reports = new WeakMap<Link, WeakMap<ProvidedInterface, Report>>()
+
+  constructor(provider: Provider, rules: Rules<'call'>) {
+    this.#provider = provider
+    this.#rules = rules
+  }
+
+  /** Given a call that all hooks have accepted, sends the attributes that the rules let its caller read. */
+  report(link: Link, { interface: name, context }: Invocation): void {
+    const provided = this.#provider.mayDenyCalls && link.wantsMembers && this.#provider.get(name ?? '')
+    if (!provided) return
+    const reports = this.#reports.get(link) ?? new WeakMap<ProvidedInterface, Report>()
+    const previous = reports.get(provided)
+    const { user, caller } = context
+    if (previous?.user === user) return
+    const names = new Set(previous?.names)
+    // The listed name of an attribute already begins with a dot
+    for (const each of listMemberNames(provided.members, 0))
+      if (this.#rules.allows('call', provided.name + each, { key: caller.key, user })) names.add(each)
+    this.#reports.set(link, reports.set(provided, { user, names }))
+    if (names.size > (previous?.names.size ?? 0))
+      link.emit('HELLO', { meta: this.getReportedMeta(link, [provided.name]) })
+  }
+
+  /** Returns the metadata of those of the interfaces whose attributes the client has been sent. */
+  getReportedMeta(link: Link, interfaces: readonly string[]): Record<string, InterfaceMeta> {
+    const entries = interfaces.flatMap((name): [string, InterfaceMeta][] => {
+      const provided = this.#provider.get(name)
+      const report = provided && this.#reports.get(link)?.get(provided)
+      return report ? [[name, { ...this.#provider.metaFor(name, link), members: [...report.names] }]] : []
+    })
+    return Object.fromEntries(entries)
+  }
+}

@@ -34,7 +34,7 @@ interface QueuedTask {
 export interface QueueOptions {
   readonly label: string
   readonly connectTimeout: number
-  readonly connect: (signal: AbortSignal, timeout: number) => Promise<Connection>
+  readonly connect: (signal: AbortSignal) => Promise<Connection>
 }
 
 /**
@@ -154,8 +154,7 @@ export class CallQueue {
       attempt.abort(this.#createTimeoutError(connectTimeout)),
     )
     try {
-      const timeLeft = (this.#running?.deadline ?? NO_DEADLINE) - performance.now()
-      this.#connection = await connect(attempt.signal, Math.min(connectTimeout, timeLeft))
+      this.#connection = await connect(attempt.signal)
       return this.#connection
     } catch (cause) {
       const error: unknown = attempt.signal.aborted ? attempt.signal.reason : cause

@@ -1,7 +1,6 @@
 import { Busy } from '../../common/errors.ts'
 import { pause } from '../../common/waiting.ts'
 import type { CallQueue } from './call-queue.ts'
-import { promptCollection } from './garbage-collection.ts'
 
 /**
  * Whether a queue's proxy is for a nameserver, was received from Python, or was created by the program. A
@@ -18,11 +17,6 @@ const EVICTED_SHARE = 1 / 4
  */
 const MANY_CONNECTIONS = 16
 /**
- * The number of new idle connections to one daemon that prompts a garbage collection. It is well below the 80
- * threads that a Pyro5 daemon has by default.
- */
-const CONNECTIONS_PER_COLLECTION = 32
-/**
  * How long the number of idle connections to a daemon stays limited after the daemon has run out of threads.
  * The limit leaves threads for other clients.
  */
@@ -33,8 +27,7 @@ const RETRY_DELAYS_MS = [10, 40, 150, 500]
 /**
  * The queues that are connected or connecting. Each connection occupies a thread of its daemon. A Python
  * client disconnects as soon as a proxy is unreachable, but JavaScript may collect a proxy only after the
- * daemon has run out of threads. So this class prompts garbage collections, and closes idle connections as a
- * last resort.
+ * daemon has run out of threads. So this class closes idle connections.
  */
 export class OpenQueues {
   /** The queues in the order in which they were last added. */
@@ -42,9 +35,6 @@ export class OpenQueues {
   /** The maximum number of idle connections to each daemon that recently ran out of threads, by address. */
   readonly #limits = new Map<string, { maxIdle: number; until: number }>()
   readonly #maxIdle: number
-  /** The queues that were idle when a garbage collection was prompted. */
-  readonly #checked = new WeakSet<CallQueue>()
-  #isCollectionDue = false
 
   constructor(maxIdle: number = Number.POSITIVE_INFINITY) {
     this.#maxIdle = maxIdle
@@ -76,20 +66,15 @@ export class OpenQueues {
    * Connects to a daemon. If it has no free thread, closes idle connections to it, and tries again.
    *
    * @param connect - Makes one attempt, and reports the address of each daemon that it has dialled.
-   * @param timeout - The time that the caller can wait. A garbage collection may take a quarter of it.
    */
   async connect<Result>(
     connect: (onDial: (address: string) => void) => Promise<Result>,
     signal: AbortSignal,
-    timeout: number,
   ): Promise<Result> {
-    const limits = { deadline: performance.now() + timeout / 4, signal }
-    if (this.#isCollectionDue) await this.#collect(limits)
     let address = ''
     const onDial = (dialled: string): void => {
       address = dialled
       this.#enforceLimit(address)
-      this.#isCollectionDue ||= this.#listUnchecked(address).length >= CONNECTIONS_PER_COLLECTION
     }
     for (let delays: number[] = []; ; await pause(delays.shift() ?? 0, signal)) {
       signal.throwIfAborted()
@@ -98,26 +83,10 @@ export class OpenQueues {
       } catch (error) {
         if (!(error instanceof Busy)) throw error
         if (delays.length > 0) continue
-        const unchecked = this.#listUnchecked(address)
-        if (unchecked.length > 0) await this.#collect(limits)
-        if (unchecked.every((each) => this.has(each)) && !this.#freeThreads(address)) throw error
+        if (!this.#freeThreads(address)) throw error
         delays = [...RETRY_DELAYS_MS]
       }
     }
-  }
-
-  #listUnchecked(address: string): CallQueue[] {
-    return [...this.#queues.keys()].filter((each) => each.idleAddress === address && !this.#checked.has(each))
-  }
-
-  /**
-   * Prompts a garbage collection, which closes the connections of unreachable proxies. Unlike an eviction, a
-   * collection never ends a session that the program still uses.
-   */
-  #collect({ deadline, signal }: { deadline: number; signal: AbortSignal }): Promise<void> {
-    this.#isCollectionDue = false
-    for (const each of this.#queues.keys()) if (each.isIdle) this.#checked.add(each)
-    return promptCollection(deadline, signal)
   }
 
   /**

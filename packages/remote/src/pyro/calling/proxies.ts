@@ -93,7 +93,7 @@ export class ProxyFactory {
   #createRoute(text: string, origin: Origin, kind: ProxyKind): PyroRoute {
     const uri = parseUri(text)
     const { connectTimeout = DEFAULT_TIMEOUT_MS } = this.#options
-    const connect = async (signal: AbortSignal, timeout: number): Promise<Connection> => {
+    const connect = async (signal: AbortSignal): Promise<Connection> => {
       if (this.#isClosed && !this.#queues.has(queue)) throw createClosedError()
       this.#queues.add(queue, uri.object === NAMESERVER ? 'nameserver' : kind)
       const attempt = {
@@ -103,7 +103,7 @@ export class ProxyFactory {
       }
       // Connect outside the current call, or the socket would keep that call's async context alive
       return outsideCalls(() =>
-        this.#queues.connect((onDial) => connectTo(uri, origin, { ...attempt, onDial }), signal, timeout),
+        this.#queues.connect((onDial) => connectTo(uri, origin, { ...attempt, onDial }), signal),
       )
     }
     const queue: CallQueue = new CallQueue({ label: text, connectTimeout, connect })

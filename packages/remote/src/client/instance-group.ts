@@ -13,6 +13,8 @@ import type { Outbox } from './outbox.ts'
  * How long a call waits for the nameserver to report the current instances, before it uses the known ones.
  */
 const LOOKUP_TIMEOUT_MS = 2500
+/** How much longer a call waits for the nameserver if all known instances have withdrawn the interface. */
+const WITHDRAWAL_LOOKUP_TIMEOUT_MS = 10_000
 /**
  * How long calls wait for an outdated lookup to be renewed if the connections to all nameservers were lost.
  */
@@ -196,11 +198,17 @@ export class InstanceGroup implements Instances {
 
   async pickAfterLookup(tried: ReadonlySet<Channel>): Promise<Channel | null> {
     if (this.#areNameserversLost()) return null
+    await withTimeout(this.#lookUpUntried(tried), WITHDRAWAL_LOOKUP_TIMEOUT_MS, undefined).catch(
+      () => undefined,
+    )
+    return this.#chooseUntried(tried)
+  }
+
+  async #lookUpUntried(tried: ReadonlySet<Channel>): Promise<void> {
     await this.#pendingRefresh?.catch(() => undefined)
     // If all instances have been tried, look up again. The previous lookup may have been answered just before
     // a new instance registered
-    if (this.channels.every((each) => tried.has(each))) await this.refresh().catch(() => undefined)
-    return this.#chooseUntried(tried)
+    if (this.channels.every((each) => tried.has(each))) await this.refresh()
   }
 
   #chooseUntried(tried: ReadonlySet<Channel>): Channel | null {

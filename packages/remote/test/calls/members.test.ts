@@ -94,7 +94,9 @@ describe('a proxy tells attributes from methods', () => {
     const service = { check: (all: unknown[]) => checkAttribute(all.at(-1) as Bank) }
     daemon.provide('com.foo.it', service)
     const objects = Array.from({ length: 400 }, () => expose({ ['m'.repeat(10_000)]: () => 1 }))
-    await context().connect<typeof service>(daemon.address, 'com.foo.it').check([...objects, bank])
+    await context()
+      .connect<typeof service>(daemon.address, 'com.foo.it')
+      .check([...objects, bank])
   })
 
   it('when their properties are copied', async () => {

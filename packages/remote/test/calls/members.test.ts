@@ -56,7 +56,7 @@ describe('a proxy tells attributes from methods', () => {
     const { daemon } = await serve(bank)
     daemon.use((_, next) => next())
     const proxy = context().connect<typeof bank>(daemon.address, 'com.foo.it')
-    await proxy.total()
+    assert.deepEqual(await proxy.me, me)
     await checkAttribute(proxy)
     assert.notEqual(Reflect.get(proxy.total, 'cancel'), undefined)
   })
@@ -94,9 +94,9 @@ describe('a proxy tells attributes from methods', () => {
     const service = { check: (all: unknown[]) => checkAttribute(all.at(-1) as Bank) }
     daemon.provide('com.foo.it', service)
     const objects = Array.from({ length: 400 }, () => expose({ ['m'.repeat(10_000)]: () => 1 }))
-    await context()
-      .connect<typeof service>(daemon.address, 'com.foo.it')
-      .check([...objects, bank])
+    const proxy = context().connect<typeof service>(daemon.address, 'com.foo.it')
+    await ping(proxy)
+    await proxy.check([...objects, bank])
   })
 
   it('when their properties are copied', async () => {

@@ -9,6 +9,7 @@ import type { Channel, Request } from '../transport/channel.ts'
 import { SharedConnection } from '../transport/shared-connection.ts'
 import type { DeviceOptions } from './options.ts'
 import { createChannelOpener, createMultiplexerOpener, type TransportContext } from './transport-of.ts'
+import { Warnings } from './warnings.ts'
 
 /** The state that all sessions and transfers of a device share: its route, secrets and encoding. */
 export class Endpoint {
@@ -18,12 +19,14 @@ export class Endpoint {
   readonly options: Required<DeviceOptions>
   readonly encoding: Encoding
   readonly #keyring: Keyring
+  readonly #warnings: Warnings
   #shared: SharedConnection | null = null
 
   constructor(route: Route, options: Required<DeviceOptions>) {
     const { name, address, encoding, secrets } = route.target
     const { user, host } = address
     this.name = name ?? defaultDeviceName(address)
+    this.#warnings = new Warnings(this.name)
     this.route = route
     this.options = options
     this.encoding = encodingOf(encoding)
@@ -38,7 +41,15 @@ export class Endpoint {
   createContext(reached: (hop: string) => void = () => {}): TransportContext {
     const { connectTimeout, settle } = this.options
     const { name: device, redactor } = this
-    return { keyring: this.#keyring, redactor, connectTimeout, settle, device, reached }
+    return {
+      keyring: this.#keyring,
+      redactor,
+      connectTimeout,
+      settle,
+      device,
+      reached,
+      warnings: this.#warnings,
+    }
   }
 
   /**

@@ -21,6 +21,7 @@ import type { Stream } from '../transport/stream.ts'
 import { Tcp } from '../transport/tcp.ts'
 import { Telnet } from '../transport/telnet.ts'
 import { TypedHop } from '../transport/typed-hop.ts'
+import type { Warnings } from './warnings.ts'
 
 /**
  * Matches the local:// programs that are an ordinary shell on this machine. Any other program or argument may
@@ -37,6 +38,7 @@ export interface TransportContext {
   redactor: Redactor
   connectTimeout: number
   settle: number
+  warnings: Warnings
   /** Called with each host on the route that accepts the login. */
   reached(hop: string): void
 }
@@ -208,6 +210,13 @@ function createTypedHop(
     answer: createSshAnswerer(next.keyring, hostKey, hop),
     about: { device, hop },
     reached: () => context.reached(from.to.hop),
+    onKeyNotAsked: () => {
+      if (address.protocol !== 'ssh' || !hostKey.startsWith('SHA256:')) return
+      context.warnings.emitOnce(
+        'CZMQ_DEVICE_HOST_KEY',
+        `The fingerprint in hostKey was not checked, because ssh on ${from.to.hop} accepted the key of ${hop} without asking. Check known_hosts and the ssh configuration on that jump host`,
+      )
+    },
   })
 }
 

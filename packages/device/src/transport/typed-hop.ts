@@ -26,6 +26,8 @@ export interface TypedHopOptions {
   about: Circumstances
   /** Called when the jump host has accepted the login. */
   reached(): void
+  /** Called if the client has connected without asking about the next host's key. */
+  onKeyNotAsked(): void
 }
 
 /** Matches a question from the ssh client, before the next host has a terminal. */
@@ -43,6 +45,7 @@ const TAIL_LENGTH = 4096
 export class TypedHop implements Transport {
   readonly #options: TypedHopOptions
   readonly #hopTransport: SwitchableTransport
+  #wasKeyAsked = false
 
   constructor(options: TypedHopOptions) {
     this.#options = options
@@ -64,6 +67,7 @@ export class TypedHop implements Transport {
     const hopPrompt = new RegExp(`^${escapeRegExp(prompt).replace(/\d+/g, '\\d+')}$`)
     const command = buildClientCommand(address, { isShell, isStrict })
     const rest = await this.#startClient(command, hopPrompt, { timeout: session.connectTimeout, signal })
+    if (!this.#wasKeyAsked) this.#options.onKeyNotAsked()
     // In a shell, the client was started with `exec`, so the session ends with it. Other devices return to
     // their own prompt, which must be detected
     this.#hopTransport.listener = isShell
@@ -115,6 +119,7 @@ export class TypedHop implements Transport {
     const [, user, host] = /([^\s('"]+)@([^\s)'"]+)/.exec(line) ?? []
     const isOwn = host === undefined || (host === address.host && user === (address.user ?? user))
     const isAboutKey = /\(yes\/no/.test(line)
+    this.#wasKeyAsked ||= isAboutKey
     return answer(isAboutKey ? text : line, isOwn || isAboutKey)
   }
 

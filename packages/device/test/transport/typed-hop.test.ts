@@ -13,6 +13,7 @@ import { describeNeeding, SSH_LOGIN } from '../bed/programs.ts'
 import { startSshd } from '../bed/sshd.ts'
 import { startTelnetd } from '../bed/telnetd.ts'
 import { startTerminalServer } from '../bed/terminal-server.ts'
+import { captureWarnings } from '../bed/warnings.ts'
 
 describeNeeding(
   [...SSH_LOGIN, 'busybox', 'which'],
@@ -137,6 +138,20 @@ describeNeeding(
           name: 'ConnectionRefused',
           message: /cannot be reached from ada@127\.0\.0\.1:\d+: .*Connection refused$/,
         })
+    })
+
+    it('warns once of an unchecked fingerprint if the hop already knows the key', async () => {
+      const [hop, target] = [await run(startPasswordServer({ programs })), await run(startPasswordServer())]
+      const to = (more: Partial<Place>) => through(ssh(hop.port, { onward: 'shell' }), ssh(target.port, more))
+      const warnings = await captureWarnings(async () => {
+        const pinned = to({ hostKey: `SHA256:${'A'.repeat(43)}` })
+        for (const host of [to({}), pinned, pinned]) {
+          equal(await host('echo a'), 'a')
+          await host.close()
+        }
+      })
+      equal(warnings.length, 1)
+      match(warnings.join(), /The fingerprint in hostKey was not checked/)
     })
 
     it('enforces the hostKey option of the device', async () => {

@@ -93,6 +93,8 @@ describe('Engines.find', () => {
     const third = await find(options)
     equal(await third.at(0)?.get('a'), 5)
     equal((await status()).length, 1)
+    const separate = await find({ ...options, env: { OTHER: '1' } })
+    await rejects(async () => separate.at(0)?.evaluate('a'), /is not defined/)
     await end()
     deepEqual(await status(), [])
   })

@@ -45,6 +45,15 @@ describe('the metrics of a host', () => {
     return { service, engines, url }
   }
 
+  it("count a cancellation as a timeout if the signal's reason is a TimeoutError", async () => {
+    const { engines, url } = await start()
+    const stop = new AbortController()
+    const report = () => stop.abort(new DOMException('late', 'TimeoutError'))
+    await rejects(engines.with({ report, signal: stop.signal }).run(compute), { name: 'TimeoutError' })
+    await engines.run(() => null)
+    match(await (await fetch(`${url}metrics`)).text(), /method="task compute".*class="TimeoutError".*\} 1$/m)
+  })
+
   it('count tasks and their error classes', async () => {
     const { service, engines, url } = await start()
     const metrics = async () => (await fetch(`${url}metrics`)).text()

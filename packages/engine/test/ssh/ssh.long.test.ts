@@ -133,6 +133,7 @@ describeWith(missingPrerequisite ?? 'sshd', missingPrerequisite === null, 'Engin
     const stuck = rejects(engine.run(loop), EngineDied)
     process.kill(connection, 'SIGSTOP')
     await stuck
+    ok(process.kill(engine.info.pid, 0), 'the engine runs until sshd ends the connection')
     process.kill(connection, 'SIGKILL')
     await waitForExit(engine.info.pid)
   })

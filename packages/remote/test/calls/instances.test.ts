@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { until } from '../../../../test/helpers/until.ts'
 import {
   batch,
+  call,
   expose,
   method,
   Nameserver,
@@ -42,6 +43,21 @@ describe('instances of a service class', () => {
       each.connect<Stock>(daemon.address, 'com.foo.stock'),
     )
     assert.deepEqual([await one?.count(), await one?.count(), await other?.count()], [1, 2, 1])
+  })
+
+  it('by reference cannot be called after their daemon has closed', async () => {
+    const com = context()
+    const bank = { account: () => expose({ balance: () => 1 }) }
+    const first = await start()
+    first.provide('com.foo.bank', bank)
+    const account = await com.connect<typeof bank>(first.address, 'com.foo.bank').account()
+    await first.close()
+    // Until the client has seen the connection end, the call fails with another error, such as Moved
+    await until(async () => {
+      const [outcome] = await Promise.allSettled([call(account, { timeout: 200 }).balance()])
+      assert.equal(outcome.status, 'rejected')
+      return outcome.reason.name === 'ServiceNotAvailable'
+    })
   })
 
   it('are lost with their session when the daemon restarts, and each proxy rejects once with SessionExpired', async () => {

@@ -92,6 +92,7 @@ describeEtcd('names in etcd', function (etcd) {
     await assert.rejects(fill, { name: 'StoreError', reason: 'ENOSPC', message: /etcdctl alarm disarm/ })
     await register(store, 'a', { version: { epoch: 1, count: 1, origin: '' } })
     assert.equal(store.get('a')?.version.count, 1)
+    await assert.rejects(register(store, 'a', { interfaces: ['com.foo.new'] }), { reason: 'ENOSPC' })
     await store.close()
     await own.close()
   })

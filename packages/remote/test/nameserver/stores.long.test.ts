@@ -327,6 +327,14 @@ describeEtcd('EtcdStore', function (etcd) {
     for (const each of [other, later]) await each.close()
   })
 
+  it('keeps a name with a shorter lease in its copy for 15 s', async () => {
+    const store = await etcd().fresh()
+    const start = Date.now()
+    await store.put(record('a', { lease: 14_000 }))
+    assert.ok((store.get('a')?.expires ?? 0) >= start + 15_000)
+    await store.close()
+  })
+
   it('serves cached reads and rejects writes while etcd is down, then recovers', async () => {
     const [one, other] = [await etcd().fresh(), await etcd().open()]
     await one.put(record('a'))

@@ -215,6 +215,7 @@ class Odd:
         if (serializer === 'serpent')
           assert.deepEqual(await lab.echo(new Map([[[1], 2]])), new Map([[[1], 2]]))
         else await assert.rejects(lab.echo(new Map([[1, 2]])), /keys that are not strings/)
+        if (serializer === 'json') assert.deepEqual(await lab.run('{1: 2}'), { 1: 2 })
         if (serializer === 'json') return assert.rejects(lab.echo(bytes), /cannot send bytes/)
         assert.deepEqual(await lab.run('type(value).__name__, value', bytes), ['bytes', bytes])
         assert.deepEqual(await lab.run('{1: 2}'), new Map([[1, 2]]))
@@ -323,6 +324,17 @@ class Odd:
     controller.abort()
     await assert.rejects(cancelled, { name: 'Cancelled' })
     assert.equal(await next, 1)
+  })
+
+  it('keeps the session if a call times out in the queue', async () => {
+    const lab = client().proxy<Lab>(uri)
+    assert.equal(await lab.count(), 1)
+    const running = lab.wait('queued')
+    await waitForEvent('queued begun')
+    await assert.rejects(call(lab, { timeout: 5 }).count(), { name: 'Timeout' })
+    await python().run("events['queued'].set()")
+    await running
+    assert.equal(await lab.count(), 2)
   })
 
   it('closes the connection on release() only after earlier calls have finished', async () => {

@@ -57,10 +57,10 @@ const INFO_CENTER_LOG = /^[%#*]?[A-Z][a-z]{2} +\d+ [\d :.+-]{8,40}\S+ (%%\d\d)?[
 export const common: DriverData = {
   name: 'common',
   suCommands: [
-    /^\s*(su(p|pe|per)?|en(a|ab|abl|able)?)(\s+\S+){0,2}\s*$/,
+    /^\s*(su(p|pe|per)?|en(a|ab|abl|able)?)(\s+\S+)?(\s+\S+)?\s*$/,
     // Commands that start a shell, such as `start shell user root` on Junos. They are listed here so that
     // their password prompt is answered even without the platform's own driver
-    /^\s*((run|do|start|system|request)\s+)*(su|shell|expert|start.sh\w*)(\s|$)/,
+    /^(\s|(run|do|start|system|request)\s)*(su|shell|expert|start.sh\w*)(\s|$)/,
   ],
   aliases: ['generic', 'generic_telnet', 'autodetect'],
   rules: {

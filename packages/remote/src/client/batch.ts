@@ -72,7 +72,10 @@ export async function batchSettled<T extends object>(
   return listed.map((index) => toSettled(entries[index] ?? {}))
 }
 
-/** Releases the references in the results that the caller does not get. */
+/**
+ * Releases the references in each result whose index is not in `listed`, because the caller never receives
+ * those results.
+ */
 function releaseUnlisted(entries: readonly BatchOutcome[], listed: readonly number[]): void {
   if (listed.length === entries.length && listed.every((index, position) => index === position)) return
   const indexes = new Set(listed)

@@ -37,8 +37,8 @@ function createPipe(route: Route, options: CallOptions, isLaterStep: boolean = f
 }
 
 /**
- * Creates a `Chain`, which makes the later steps that are not pipelined. Each such step is made with
- * `options`, after the result of the previous step has arrived.
+ * Creates the `Chain` that is used if a later step cannot be pipelined. Such a step is made with `options`,
+ * after the result of the previous step has arrived.
  */
 export function createChain(options: CallOptions): Chain {
   return {

@@ -13,16 +13,18 @@ import type { Outbox } from './outbox.ts'
  * How long a call waits for the nameserver to report the current instances, before it uses the known ones.
  */
 const LOOKUP_TIMEOUT_MS = 2500
-/** How much longer a call waits for the nameserver if all known instances have withdrawn the interface. */
+/**
+ * If all known instances have withdrawn the interface, a call waits up to this much longer for the nameserver
+ * to report another instance.
+ */
 const WITHDRAWAL_LOOKUP_TIMEOUT_MS = 10_000
 /**
  * How long calls wait for an outdated lookup to be renewed if the connections to all nameservers were lost.
  */
 const LOST_LOOKUP_TIMEOUT_MS = 250
 /**
- * The minimum age at which a lookup's result counts as outdated, so that calls wait for a new lookup. That
- * age is normally twice the `cache` option. The minimum keeps a busy proxy from waiting if `cache` is very
- * short.
+ * Calls wait for a new lookup if the last result is older than both this age and twice the `cache` option.
+ * Without this minimum, a very short `cache` would make even a frequently used proxy wait.
  */
 const MIN_OUTDATED_AGE_MS = 250
 /** How long an instance may take to reply to a ping if there are other instances. */

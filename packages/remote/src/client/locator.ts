@@ -151,8 +151,9 @@ function getOnlyInterface(records: readonly NameRecord[], uri: string): string {
 }
 
 /**
- * Returns a predicate that excludes all addresses in `mismatches`. It also excludes an address if a record in
- * either list shows that the service is no longer at that address.
+ * Returns a predicate that is true for an instance that must no longer be called. That is the case if its
+ * address belongs to a record in `mismatches`, or if a record in either list shows that its service has moved
+ * to another address.
  */
 function createExclusion(mismatches: readonly NameRecord[], others: readonly NameRecord[]): Exclusion {
   const excluded = new Set(mismatches.flatMap((each) => each.address))

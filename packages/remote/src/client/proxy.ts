@@ -105,8 +105,8 @@ export function makeProxy(route: Route, options: CallOptions, isReference: boole
 
 function getSymbolMember(proxy: object, route: Route, name: symbol): unknown {
   if (name !== Symbol.dispose && name !== Symbol.asyncDispose) return getConversionMember(proxy, route, name)
-  // A `using` declaration reads the dispose method when it begins, so treat this read as the start of such a
-  // declaration
+  // A `using` declaration reads the dispose method as soon as the variable is declared. So assume that such a
+  // declaration has just begun
   const { origin = proxy } = getBinding(proxy)
   const dispose = stubOrigins.get(origin)?.table?.beginUse(origin) ?? (() => release(proxy))
   return name === Symbol.dispose ? dispose : async () => dispose()

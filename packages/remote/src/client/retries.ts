@@ -104,8 +104,8 @@ function limitToCall(
 }
 
 /**
- * Rejects with the error of a call that is not retried. For a batch whose calls were all refused, returns the
- * outcomes of those calls instead.
+ * Settles a call that will not be retried, normally by rejecting with `error`. If the call is a batch whose
+ * calls were all refused, returns the outcome of each call instead.
  */
 function giveUp(error: unknown): unknown {
   return refusedBatches.get(error as object) ?? rejectWithCallerStack(error)

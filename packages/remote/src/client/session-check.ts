@@ -36,8 +36,9 @@ export class SessionCheck {
   }
 
   /**
-   * Returns whether the interface keeps session state. If the state was lost, throws `SessionExpired` once,
-   * or warns if the proxy has made only one-way calls.
+   * Checks a two-way call for a lost session, and returns whether the interface keeps session state. If that
+   * state was lost, throws `SessionExpired` once. If the proxy has made only one-way calls so far, emits a
+   * warning instead of throwing.
    */
   checkCall(channel: Channel): boolean {
     const hasSession = this.#hasSession(channel)

@@ -23,7 +23,10 @@ export function createCallbackStub(link: Link, { id, kind, members }: StubTarget
   return createStub(new CallbackRoute(link, { object: id }, members), kind, {})
 }
 
-/** Keeps a stub alive while its route is in use, for example by a method that the program has stored. */
+/**
+ * Keeps a stub alive as long as its route is reachable. A program may keep only a method, as in
+ * `const { buy } = stub`. Garbage collection of the stub would then release the remote object too early.
+ */
 const stubsByRoute = new WeakMap<Route, object>()
 
 function createStub(route: Route, kind: 'function' | 'object', options: CallOptions): object {

@@ -77,7 +77,7 @@ export class RequestTracker {
     if (this.#open.size === 0) return
     for (const each of this.#open) cutStream(each, new ConnectionLost('The gateway has shut down'))
     await setImmediate()
-    // A client that reads too slowly to receive the failure gets a reset instead
+    // If a client reads too slowly to receive the error, reset its connection instead
     for (const each of this.#open) if (each.writableLength > 0) each.socket?.resetAndDestroy()
   }
 }

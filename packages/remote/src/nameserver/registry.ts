@@ -8,8 +8,8 @@ import type { Store } from './stores/memory.ts'
 import { type Tombstone, Tombstones } from './tombstones.ts'
 
 /**
- * A record, or the marker of a deleted name, in the form that is sent to other nameservers. `left` is the
- * entry's remaining lifetime in milliseconds. If `tombstone` is present, all records of the name up to
+ * A record or a tombstone, in the form that is sent to other nameservers. `left` is the entry's remaining
+ * lifetime in milliseconds. If a record's entry has the `tombstone` field, all records of that name up to
  * `tombstone.version` were removed or replaced.
  */
 export type ReplicationEntry =
@@ -34,8 +34,9 @@ const UPDATE_LOG_SIZE = 10_000
  */
 const MAX_WRITE_ATTEMPTS = 20
 /**
- * A peer's copy of a known tombstone is ignored unless it expires at least this much later. Lifetimes are
- * sent as durations, so every copy appears to expire later by its time in transit.
+ * If a peer sends a tombstone that is already known, the peer's copy is ignored unless it expires at least
+ * this much later than the local copy. Lifetimes are sent as durations, so network delay makes every received
+ * copy appear to expire slightly later.
  */
 const MIN_EXTENSION_MS = 1000
 

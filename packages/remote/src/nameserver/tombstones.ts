@@ -14,7 +14,8 @@ export interface Tombstone {
 }
 
 /**
- * Expired tombstones are removed when the table reaches this size plus twice its size after the last sweep.
+ * The table size that triggers the first sweep, which removes expired tombstones. If a sweep leaves N
+ * tombstones, the next sweep runs at a size of `2 * N + MIN_SWEEP_SIZE`.
  */
 const MIN_SWEEP_SIZE = 1000
 

@@ -27,7 +27,10 @@ export class AttributeReporter {
     this.#rules = rules
   }
 
-  /** Given a call that all hooks have accepted, sends the attributes that the rules let its caller read. */
+  /**
+   * Sends a client the names of the interface's attributes that the rules allow it to read. Called after all
+   * hooks have accepted a call from that client.
+   */
   report(link: Link, { interface: name, context }: Invocation): void {
     const provided = this.#provider.mayDenyCalls && link.wantsMembers && this.#provider.get(name ?? '')
     if (!provided) return
@@ -44,7 +47,10 @@ export class AttributeReporter {
       link.emit('HELLO', { meta: this.getReportedMeta(link, [provided.name]) })
   }
 
-  /** Returns the metadata of those of the interfaces whose attributes the client has been sent. */
+  /**
+   * Returns the metadata of `interfaces`, including the attribute names that were reported to this client. An
+   * interface is omitted if there is no report for it yet.
+   */
   getReportedMeta(link: Link, interfaces: readonly string[]): Record<string, InterfaceMeta> {
     const entries = interfaces.flatMap((name): [string, InterfaceMeta][] => {
       const provided = this.#provider.get(name)

@@ -218,7 +218,8 @@ export class Provider {
     const { members, mode } = provided
     const idempotentMethods = [...members].filter(([, each]) => each.kind === 'method' && each.idempotent)
     const meta = { idempotent: idempotentMethods.map(([each]) => each), session: mode === 'session' }
-    // A client that is denied access must not learn the names. `AttributeReporter` informs the other clients
+    // If the daemon may deny calls, omit the member names, because a client without access must not learn
+    // them. `AttributeReporter` sends the attribute names later, once a call has been accepted
     const names = wantsMembers && !this.#mayDenyCalls ? listMemberNames(members, members.size) : []
     return names.length > 0 ? { ...meta, members: names } : meta
   }

@@ -7,7 +7,10 @@ export const SLICE_MS = 10
 const SLICE_PER_PAUSE = 4
 /** The factor by which the number of messages may grow from one slice to the next. */
 const MAX_QUOTA_GROWTH = 4
-/** The callers' timeout that the limits are based on until a call has supplied its real timeout. */
+/**
+ * The slice limits depend on the callers' timeout. This value is assumed until a call with a timeout has been
+ * handled.
+ */
 const DEFAULT_TIMEOUT_MS = 5000
 
 /** What the daemon has done in a slice. Times are from `performance.now()`. */
@@ -42,7 +45,10 @@ export class SliceLimits {
    * bound on the time that unrelated work takes in each iteration.
    */
   #shortestIteration = Number.POSITIVE_INFINITY
-  /** The milliseconds per message in each of the last three slices; 0 if the slice has emptied the queue. */
+  /**
+   * The average time per message, in milliseconds, in each of the last three slices. The value is 0 for a
+   * slice that emptied the queue.
+   */
   #recentCosts = [0, 0, 0]
 
   /** The longest time for which the daemon may deliberately delay calls. */

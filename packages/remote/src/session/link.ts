@@ -416,7 +416,10 @@ export class Link implements ReferencePort {
     this.table.stopWaiting()
   }
 
-  /** Ends the streams, and the calls that depend on them, because the peer's port refuses connections. */
+  /**
+   * Ends the streams, and the calls that depend on them. Called if attempts to connect to the peer are
+   * refused.
+   */
   failStreams(): void {
     this.pendingCalls.failPartlyUploaded()
     this.table.failStreams()

@@ -38,8 +38,9 @@ export const LOCAL_CHAIN: Chain = {
 }
 
 /**
- * Reads a field of a result that was sent by value. Throws if the field is a method, as a service does. A
- * method that was returned from here would be called without `this` and without the chain's options.
+ * Reads a field of a result that was sent by value. If the field is a method, throws `MethodNotFound`, just
+ * as a remote read would. If the method were returned instead, the program would call it without `this` and
+ * without the chain's options.
  */
 function readField(result: unknown, name: string): unknown {
   const value = (result as Record<string, unknown>)[name]

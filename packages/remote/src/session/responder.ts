@@ -105,8 +105,8 @@ export class Responder {
 
   /**
    * After a reconnection, resends the unacknowledged replies that contain references. A caller that has
-   * abandoned a call does not ask for the reply again, but can release the references only if it receives
-   * them.
+   * abandoned a call never asks for the reply again. Without the reply, that caller could not release the
+   * references in it.
    */
   resendReferences(): void {
     for (const each of this.#replies.withReferences) this.#sendWhenRoom(each)

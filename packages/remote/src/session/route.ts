@@ -107,8 +107,8 @@ export interface Route {
   /** The target's members, as far as the peer has reported them. */
   readonly memberNames?: MemberNames | undefined
   /**
-   * Whether to suppress the `CancelWarning` for a call on this route, made while the cancelled incoming call
-   * `outer` is running. Returns true if the route's peer has disconnected, or is itself the caller that has
+   * Called if a method makes a call on this route after its own call, `outer`, was cancelled. Returns true to
+   * suppress the `CancelWarning`, which is done if the route's peer has disconnected, or is the caller that
    * abandoned `outer`.
    */
   expectsCancellation?(outer: CallContext): boolean

@@ -126,7 +126,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
     upload.reportProgress()
   }
 
-  /** Restarts the timeout of a call that has waited for the result of another one. */
+  /** Restarts a pipelined call's timeout, so that the wait for the earlier call's result does not count. */
   restartTimeout(): void {
     const { ttl } = (this.#batch ?? this).header
     if (typeof ttl === 'number') this.context.extendDeadline(ttl)

@@ -9,8 +9,8 @@ import { decodeAnnotations } from './reply-annotations.ts'
 import { Inflow, type InflowOwner } from './streams/inflow.ts'
 
 /**
- * The outcomes of each batch whose calls were all refused, by the error with which the batch was rejected.
- * The caller gets these outcomes if the batch is not retried.
+ * If all calls of a batch are refused, the batch is rejected with one error, so that it can be retried. This
+ * table maps that error to the outcomes of the calls, which the caller receives if there is no retry.
  */
 export const refusedBatches = new WeakMap<object, unknown>()
 

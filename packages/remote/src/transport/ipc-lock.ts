@@ -19,8 +19,8 @@ const MAX_ATTEMPTS = 250
 const O_EXLOCK = 0x20
 
 /**
- * The folders that this thread has locked. This set keeps the thread's own daemons from taking the same lock
- * on file systems that do not support `flock`.
+ * The folders that this thread has locked. Even if a file system does not support `flock`, this set prevents
+ * two daemons in this thread from locking the same folder at the same time.
  */
 const lockedFolders = new Set<string>()
 

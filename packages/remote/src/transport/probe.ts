@@ -40,9 +40,11 @@ export function probe(endpoint: string, done: (reason: NodeJS.ErrnoException | n
 }
 
 /**
- * Returns the options of a TCP probe. A probe that has connected to itself can be aborted before it notices
- * that, and would then block the daemon's port for a minute. With a local address, Node sets SO_REUSEADDR,
- * which keeps the port free on Linux.
+ * Returns the options of a TCP probe.
+ *
+ * If nothing listens on a local port, the kernel may choose that port as the probe's source port, so that the
+ * probe connects to itself. If the probe is aborted before it notices that, the daemon cannot bind the port
+ * for a minute. Setting `localAddress` prevents this on Linux, because Node then sets SO_REUSEADDR.
  */
 function toTcpOptions(host: string, port: number): TcpNetConnectOpts {
   const isReusable = process.platform === 'linux' && LOOPBACK_HOSTS.includes(host)

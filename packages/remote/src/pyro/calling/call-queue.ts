@@ -220,7 +220,10 @@ export class CallQueue {
     this.#connection?.close()
   }
 
-  /** Closes an idle connection to free its thread. The next call reports the lost session. */
+  /**
+   * Closes an idle connection to free a thread in the daemon. The next call that needs the session throws
+   * `SessionExpired`.
+   */
   evict(): void {
     this.#connection?.close()
     this.#loss =

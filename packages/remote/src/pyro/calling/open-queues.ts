@@ -111,8 +111,9 @@ export class OpenQueues {
   }
 
   /**
-   * Lists the idle queues of a daemon that may be evicted, beginning with those least likely to be used
-   * again. Proxies that the program has created are included only if there are many of them.
+   * Lists the idle queues whose connections to `address` may be closed, beginning with those least likely to
+   * be used again. Queues of the kind `created` are included only if at least `MANY_CONNECTIONS` of them are
+   * idle.
    */
   #listEvictable(address: string): CallQueue[] {
     const idle = [...this.#queues.keys()].filter((each) => each.idleAddress === address)

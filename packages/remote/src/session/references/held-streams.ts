@@ -14,8 +14,8 @@ function findSources(value: unknown): StreamSource[] {
 }
 
 /**
- * Holds the streams in a value, which keeps them open and keeps their `error` events from being uncaught. The
- * caller must release each returned source.
+ * Holds the streams in a value. A held stream stays open, and its `error` event does not cause an uncaught
+ * exception. The caller must release each returned `StreamSource`.
  */
 export function holdStreams(value: unknown, role: StreamRole): StreamSource[] {
   const sources = findSources(value)

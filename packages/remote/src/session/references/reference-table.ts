@@ -18,7 +18,10 @@ import { ImportedStubs, type StubPort } from './imported-stubs.ts'
 import { releaseReceived } from './received-references.ts'
 import type { SentReferences } from './sent-references.ts'
 
-/** Later references in a message list only attributes, so that method names do not multiply its size. */
+/**
+ * Only this many references in one message include the names of their object's methods. Further references
+ * include only the names of attributes, to keep the message small.
+ */
 const MAX_REFERENCES_WITH_METHODS = 32
 
 /** The parts of a link that a {@link ReferenceTable} uses. */
@@ -97,7 +100,10 @@ export class ReferenceTable implements References {
     this.stubs = new ImportedStubs(port)
   }
 
-  /** Cancels streams that were garbage-collected without being read, so that the peer can free them. */
+  /**
+   * Creates the registry that cancels a stream if it is garbage-collected without having been read. The peer
+   * can then free the stream.
+   */
   #createStreamFinalizer(): FinalizationRegistry<number> {
     return new FinalizationRegistry((id) => {
       this.#unreadUploads.delete(id)
@@ -259,7 +265,10 @@ export class ReferenceTable implements References {
     this.#endedStreams.delete(id)
   }
 
-  /** Counts an upload that its method has not begun to read by the end of its call. */
+  /**
+   * Records that a call has ended before its method began to read this upload. Warns if there are too many
+   * unread uploads.
+   */
   noteUnreadUpload({ id }: Inflow): void {
     const { size } = this.#unreadUploads.add(id)
     if (size >= MAX_UNREAD_UPLOADS) this.#port.warnOfUnreadUploads(size)
@@ -346,7 +355,7 @@ export class ReferenceTable implements References {
     for (const each of [...this.outflows.values()]) if (!keptCounts.has(each.id)) each.abort('dropped')
   }
 
-  /** Returns how often the pending calls have sent each id. */
+  /** Counts how many times each reference id occurs in the arguments of the pending calls. */
   #countPendingArguments(): Map<number, number> {
     const counts = new Map<number, number>()
     for (const { ids } of this.#port.pendingCalls.references)

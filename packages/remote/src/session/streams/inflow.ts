@@ -47,7 +47,8 @@ export interface InflowEvents {
 /** The call that a stream belongs to. */
 export interface InflowOwner {
   /**
-   * Takes ownership of a stream in the call's arguments or result, or in an item of another of its streams.
+   * Takes ownership of a stream in the call's arguments or result. Also called for a stream that is nested in
+   * an item of such a stream.
    */
   adopt(inflow: Inflow): void
   /** Called when items arrive, and when an item is read. */

@@ -142,11 +142,11 @@ export class StreamSource implements AnyIterator {
    * Registers an outflow that is about to send the stream. The outflow must call {@link detach} when it
    * stops.
    *
-   * A stream that was already read to its end is allowed as a result, because a method may return the same
-   * stream, such as a queue of jobs, to several callers.
+   * If `role` is `result`, the stream is accepted even if it was already read to its end. A method may return
+   * the same stream, such as a queue of jobs, to several callers.
    *
    * @throws TypeError if the stream is an argument, can be read only once, and an earlier call has consumed
-   *   it.
+   * it.
    */
   attach(role: StreamRole): void {
     if (role === 'result' && this.#earlierEnd === 'complete') this.#earlierEnd = undefined

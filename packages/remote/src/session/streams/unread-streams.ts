@@ -16,7 +16,10 @@ import type { CancelReason } from './stream-port.ts'
  */
 export type UnreadReason = CancelReason | 'ignored' | 'aborted'
 
-/** Whether a stream is an argument or a result of its call. A stream in an item counts as a result. */
+/**
+ * Whether a stream is an argument or a result of its call. A stream that is nested in an item of another
+ * stream counts as a result.
+ */
 export type StreamRole = 'argument' | 'result'
 
 /** A stream from which no item was requested. */

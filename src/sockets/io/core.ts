@@ -333,9 +333,9 @@ export class Core {
   /**
    * Returns true if no waiting call can continue, so that it is safe to wait for the file descriptor.
    *
-   * If only one queue is waiting and that queue used the socket last, its call has just failed to complete,
-   * so no further check is needed. In other cases `ZMQ_EVENTS` is read again, because the last use of the
-   * socket may have consumed the descriptor's notification.
+   * Any use of the socket may consume the descriptor's notification, so this method normally reads
+   * `ZMQ_EVENTS` again. It skips the read if the only waiting queue was also the last to use the socket,
+   * because that queue has just found that its call would block.
    */
   #maySleep(waitingQueues: number): boolean {
     if (this.#mustServeAgain) return false

@@ -71,8 +71,9 @@ export class EventReader {
   read(): number {
     if (!this.store?.hasMessage) return this.#readFromLibzmq()
     if (!this.#peeks || !this.mayBreakMessages) return this.#readFromLibzmq() | POLLIN
-    // Do not read ZMQ_EVENTS, which would prefetch another message. Assume instead that a socket that can
-    // send is writable. If that is wrong, as for a full Router with `mandatory`, the next send finds out
+    // Do not read ZMQ_EVENTS, which would prefetch another message. Instead, report POLLOUT based on the
+    // socket type alone. The result may be wrong, as for a full Router with `mandatory`, but the next send
+    // then detects the full queue
     processCommands(this.#pointer)
     return this.#type === Subscriber || this.#type === Dish || this.#type === Reply
       ? POLLIN

@@ -297,8 +297,9 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   }
 
   /**
-   * Prepares the C socket for a receive. libzmq processes commands at every hundredth frame, even in the
-   * middle of a message. If that can damage the message, the commands are processed beforehand.
+   * Prepares the C socket for a receive. libzmq processes the socket's commands after every 100 frames, even
+   * in the middle of a message. If a command could corrupt a partly read message, this method processes the
+   * pending commands before reading starts.
    */
   #prepareToReceive(): void {
     const { eventReader } = this.#core

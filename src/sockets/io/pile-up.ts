@@ -2,8 +2,8 @@ import { queueMicrotask } from '../../common/timers.ts'
 import { currentIteration } from './iteration.ts'
 
 /**
- * The threshold for the warning. An event loop iteration counts towards it if more calls are waiting in that
- * iteration than ever before.
+ * The warning is emitted once the number of waiting calls has reached a new peak in this many event loop
+ * iterations.
  */
 const MAX_GROWING_ITERATIONS = 24
 /**
@@ -25,9 +25,9 @@ export class PileUpDetector {
   #callsInBurst = 0
 
   /**
-   * Counts a receive towards the current burst, even if the receive does not wait. A burst's size is accepted
-   * as a normal number of waiting calls. Without this, readers that start together while messages are queued
-   * would cause a false warning, because they begin to wait one by one.
+   * Counts a receive towards the current burst, even if the receive does not wait. After a burst of N
+   * receives, up to N waiting calls do not count as growth. This prevents a false warning if N readers start
+   * together, and then begin to wait one by one as the queued messages run out.
    */
   countCall(): void {
     if (this.#burstsLeft > 0 && this.#callsInBurst++ === 0) queueMicrotask(this.#endBurst.bind(this))

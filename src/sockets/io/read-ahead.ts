@@ -3,11 +3,11 @@ import { nextTick } from '../../common/timers.ts'
 /** The maximum number of messages that are read from libzmq before the program asks for them. */
 export const MAX_PREFETCH = 256
 /**
- * The number of consecutive messages that are read singly before `ReadAhead` starts to count messages for its
- * batch size. Counting needs `nextTick`, which would slow down request-reply round trips.
+ * Batching starts only after this many consecutive messages have been read one at a time. Choosing a batch
+ * size needs a `nextTick` callback, which would slow down request-reply round trips.
  */
 const UNCOUNTED_MESSAGES = 2
-/** Caps the high-water mark from which the read-ahead limits are computed, even if the mark is unlimited. */
+/** If the socket's high-water mark is higher or unlimited, the read-ahead limits use this value instead. */
 const MAX_HIGH_WATER_MARK = 100_000
 
 /** A reason to read one message at a time. */

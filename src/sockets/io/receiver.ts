@@ -80,9 +80,9 @@ export class Receiver extends Inbox implements TimedOperation {
   }
 
   /**
-   * Leaves the reply to the newest request in libzmq for a moment, so that an older `receive` cannot take the
-   * reply before the request's sender has called `receive`. The delay extends past the next refill of the
-   * budget, because the sender's `await send()` may not finish before that refill.
+   * Leaves the reply to the newest request in libzmq for a moment. That gives the code that sent the request
+   * time to call `receive`, so that an older `receive` does not take the reply. The reply is held until after
+   * the budget's next refill, because that code's `await send()` may be waiting for the refill.
    */
   #holdReply(request: number): void {
     const release = (): void => {
@@ -174,9 +174,9 @@ export class Receiver extends Inbox implements TimedOperation {
   readonly #fill = (): true | undefined => this.fill() || undefined
 
   /**
-   * Waits, without a timeout, until a message can be taken. The caller must also call `scheduleServe`,
-   * because the descriptor does not signal messages that arrived earlier. That is unnecessary directly after
-   * a receive that found no message.
+   * Waits, without a timeout, until a message can be taken. The file descriptor does not signal messages that
+   * have already arrived, so the caller must also call `scheduleServe`, unless a receive has just found no
+   * message.
    */
   waitForMessage(signal: AbortSignal): Promise<unknown> {
     return this.#wait(this.#fill, -1, signal)

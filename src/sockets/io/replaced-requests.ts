@@ -37,9 +37,10 @@ export class RequestTracker {
   }
 
   /**
-   * Records a call to `receive` that is made while a reply is outstanding. Returns a request's sequence
-   * number: the waiting receives of all earlier requests must be rejected. Concurrent senders are assumed to
+   * Records a call to `receive` that is made while a reply is outstanding. Concurrent senders are assumed to
    * call `receive` in the order in which they sent their requests.
+   *
+   * @returns a sequence number. The caller must reject each waiting receive whose request has a lower number
    */
   addCall(): number {
     const replacesCall = this.#hasReceive && this.expectsOldCall

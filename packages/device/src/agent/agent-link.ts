@@ -90,7 +90,7 @@ export class AgentLink {
   }
 }
 
-/** Resolves to whether an agent is known to be older than a version. */
+/** Resolves to true if the agent's API version is below `version`. An unknown version gives false. */
 async function isOlderThan(agent: Remote<AgentApi>, version: number): Promise<boolean> {
   try {
     return (await fetchVersion(agent)) < version

@@ -70,8 +70,9 @@ export async function requestExec(
 }
 
 /**
- * Returns the methods, besides `exec`, that the client must be allowed to call. This request can do the same
- * as those methods, so without the check a client could use `exec` to bypass a rule that denies them.
+ * Returns the methods, besides `exec`, that the client must be allowed to call. Without this requirement, a
+ * client could use `exec` to bypass an access rule. For example, a command with input can write a file, so it
+ * also needs permission for `transfer`.
  */
 export function listImpliedMethods({ sudo, read }: SentExec): string[] {
   return ['run', ...(sudo ? ['enter'] : []), ...(read ? ['transfer'] : [])]

@@ -86,8 +86,9 @@ export function serializeError(error: unknown, caller: Caller | null = null): un
 }
 
 /**
- * Returns `answer`, or throws its first warning as an error if the client is too old to read warnings. It is
- * used for calls that return no value, which such a client would mistake for a success.
+ * Returns `answer`. If `answer` has warnings and the client is too old to read them, throws the first warning
+ * as an error instead. The call has no return value, so that client would otherwise see no sign of the
+ * problem.
  */
 export function throwUnreadWarning(
   device: string,

@@ -25,8 +25,8 @@ export class Route {
   /**
    * Calls the agent that drives the device. Retries with the next agent only if nothing reached the device.
    *
-   * @param madeAt when the call was made. Time spent queued behind a call that found no agent counts towards
-   *   the lookup timeout
+   * @param madeAt when the call was queued. If an earlier call has failed to find an agent since then, the
+   *   lookup timeout is measured from `madeAt` instead of from now
    * @throws DeviceError, or RangeError if no agent has such a device
    */
   async call<T>(

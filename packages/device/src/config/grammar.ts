@@ -34,9 +34,10 @@ export interface Grammar {
   /**
    * Commands that make the device drop or change other lines. After a command that matches `command`, the
    * wanted lines that match `lost` are sent again. This applies to lines in the command's block and its
-   * nested blocks or, if `isGlobal` is set, in the whole configuration. If the patterns have a capture group,
-   * both must capture the same name, or `command` must capture the parent (see `owners`) of the object that
-   * `lost` captures.
+   * nested blocks or, if `isGlobal` is set, in the whole configuration.
+   *
+   * Each pattern may capture an object's name. A line is then sent again only if the command names the same
+   * object as the line, or that object's parent (see `owners`).
    */
   sideEffects?: readonly { readonly command: RegExp; readonly lost: RegExp; readonly isGlobal?: true }[]
   /**
@@ -44,9 +45,9 @@ export interface Grammar {
    */
   single?: readonly RegExp[]
   /**
-   * Settings in `single` whose old options stay on the device if the new line has no options, that is, if it
-   * consists of the matched text only. To remove the old options, the setting is negated directly before the
-   * new line is sent.
+   * Settings in `single` for which the device keeps the old options if a new line has none. A line has no
+   * options if the pattern matches the whole line. Directly before such a line is sent, the setting is
+   * negated to remove the old options.
    */
   keepsOptions?: readonly RegExp[]
   /**

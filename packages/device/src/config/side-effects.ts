@@ -73,10 +73,7 @@ class CommandLog {
     }
   }
 
-  /**
-   * Returns whether `line` must be sent again, because a command has dropped or changed it since it was last
-   * sent.
-   */
+  /** Returns whether a command has dropped or changed `line` since the line was last sent. */
   isLost(line: string, { paths, parents }: Scope): boolean {
     const sentAt = this.#commands.get(`${paths.at(-1)}\n${line}`) ?? 0
     return this.#rules.some(({ lost }, index) => {

@@ -62,7 +62,8 @@ function* findDeadEnds(modes: Readonly<Record<string, Mode>>): Iterable<FieldErr
   const next = (mode: string) => Object.keys(modes[mode]?.to ?? {})
   const reached = findReachable([first], next)
   for (const [name, { to = {} }] of Object.entries(modes)) {
-    // Accept an unreachable mode if it leads to the first mode, because a session may start in such a mode
+    // A mode that cannot be reached from the first mode is still valid, because a session may start there.
+    // But every mode needs a path back to the first mode
     const leadsToFirstMode = findReachable([name], next).has(first)
     if (!reached.has(name) && !leadsToFirstMode)
       yield [`modes.${name}`, `cannot be reached: no mode has it in "to"`]

@@ -71,7 +71,8 @@ async function kill(
   processes: ProcessIds,
   stopped: Job,
 ): Promise<string | null> {
-  // The kill script must not run for session 1, because `kill` takes the group -1 to mean all processes
+  // The kill script signals a process group by its negated ID. For session 1 that would be -1, which makes
+  // `kill` signal all processes
   if (processes.session <= 1) return 'it is the first process of a container'
   let messages = ''
   const job: Job = {

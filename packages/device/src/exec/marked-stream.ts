@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto'
 
 /**
- * The size of the field after a mark: four characters and a line break. The characters are `open` before the
- * command's output, and the number 1000 plus the exit status after the output.
+ * The size of the field that follows each mark: four characters and a line break. After the opening mark, the
+ * characters are `open`. After the closing mark, they are 1000 plus the exit status, such as `1002` for
+ * status 2.
  */
 const FIELD_BYTES = 5
 const MAX_PREAMBLE_BYTES = 256 * 1024

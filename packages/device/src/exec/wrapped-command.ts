@@ -14,8 +14,8 @@ import { RunningProgram } from './running-program.ts'
 import { buildRequest, buildScript, buildSudoLine, type ProcessIds } from './scripts.ts'
 
 /**
- * The limits in ms for reading the output of background processes after the command has exited: the longest
- * silence, and the total time.
+ * After the command has exited, its background processes may still print. Reading stops when they have been
+ * silent for `BACKGROUND_SILENCE_MS`, or after `BACKGROUND_TOTAL_MS` in total.
  */
 const [BACKGROUND_SILENCE_MS, BACKGROUND_TOTAL_MS] = [1000, 10_000]
 /**

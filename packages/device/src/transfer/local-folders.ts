@@ -77,7 +77,7 @@ export async function openFolderSource(root: string): Promise<FolderSource | nul
 
 /**
  * The local end of a folder's download. Files are first written to a temporary folder, with numbers as names.
- * No name from the device is used before all names have been checked.
+ * They get their real names only after all names that the device has sent have been validated.
  */
 export class FolderDownload {
   readonly #root: string

@@ -29,9 +29,10 @@ export class SharedConnection {
   }
 
   /**
-   * Runs `work`, which starts one channel. `isKept` is true if an existing login is reused. If `work` fails
-   * on a reused login before its command has started, it is retried once on that login, and then on a new
-   * login. After a timeout, it is retried only on a new login.
+   * Runs `work`, which starts one channel. `isKept` is true if an existing login is reused.
+   *
+   * If `work` fails on a reused login before the command has started, `work` is retried once on the same
+   * login, and then on a new login. If the failure was a timeout, the retry on the same login is skipped.
    */
   async use<T>(work: (login: Multiplexer, isKept: boolean) => Promise<T>, options: UseOptions): Promise<T> {
     this.#useCount++

@@ -26,7 +26,7 @@ export interface TypedHopOptions {
   about: Circumstances
   /** Called when the jump host has accepted the login. */
   reached(): void
-  /** Called if the client has connected without asking about the next host's key. */
+  /** Called if the client on the jump host has connected without asking to confirm the next host's key. */
   onKeyNotAsked(): void
 }
 
@@ -202,9 +202,10 @@ class SwitchableTransport implements Transport {
 }
 
 /**
- * Ends the session when the jump host shows its prompt again, which means that the client has exited. Text
- * that looks like that prompt is held back until a short silence confirms it. Without this, the session would
- * mistake the text for the next host's prompt, and run commands on the jump host.
+ * Ends the session when the jump host shows its prompt again, which means that the ssh or telnet client there
+ * has exited. Output that looks like that prompt is held back, and counts as the prompt if a short silence
+ * follows. If the output were forwarded at once, the session would mistake it for the next host's prompt, and
+ * run commands on the jump host.
  */
 class HopPromptWatcher implements Listener {
   readonly #listener: Listener

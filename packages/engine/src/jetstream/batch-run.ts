@@ -30,7 +30,10 @@ export interface BatchRunOptions {
   options: FetchOptions
   /** Absent if the run only reads results. */
   writer?: BatchWriter
-  /** Called before the run starts. Resolves to an error to throw after the last result, or to null. */
+  /**
+   * Called before the run starts. If it resolves to an error, the run throws that error after the last
+   * result.
+   */
   prepare(signal: AbortSignal): Promise<Error | null>
   origin: CallOrigin
 }
@@ -198,7 +201,8 @@ export class BatchRun implements ResultRun {
     this.#isAllTaken = true
     const { writer } = this.#settings
     if (writer !== undefined) {
-      // Store all tasks first. Once the count is stored, readers treat an item without a task as withdrawn
+      // Store all tasks before the item count. Once the count is stored, readers assume that a missing task
+      // was withdrawn
       await this.#pendingItems.whenSubmitted()
       await writer.setCount(this.#takenCount, this.#endController.signal)
     }

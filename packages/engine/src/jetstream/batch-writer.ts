@@ -11,9 +11,9 @@ import type { Wait } from './waits.ts'
 import { Withdrawal, type WrittenItem } from './withdrawal.ts'
 
 /**
- * How long a run that resumes a batch may spend checking its items before it marks the batch as active.
- * Marking the batch extends `keep` and clears the stop marker (see batches.ts). That keeps results from
- * expiring, and readers from giving up, during a long check.
+ * A run that resumes a batch first compares its items with the stored results. If that takes longer than this
+ * delay, the run extends `keep` and clears the stop marker (see batches.ts) without waiting for the
+ * comparison. Otherwise results could expire in the meantime, and readers could stop waiting.
  */
 const RESUME_NOTICE_MS = 1000
 

@@ -57,7 +57,7 @@ export class ByteBudget {
     return Math.min(MAX_LIMIT_BYTES, Math.max(MIN_LIMIT_BYTES, this.#periodBytes, this.#previousPeriodBytes))
   }
 
-  /** The number of bytes that are not in use. Negative if the last transfer has exceeded the limit. */
+  /** How many bytes of the budget are left. Negative if the bytes in flight exceed `limit`. */
   get room(): number {
     return this.limit - this.#bytesInFlight
   }

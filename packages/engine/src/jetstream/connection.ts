@@ -135,7 +135,10 @@ export class Connection {
     controller.abort()
   }
 
-  /** Calls the JetStream API. Unlike `manager`, it has no timeout that a slow link could exceed. */
+  /**
+   * Calls the JetStream API. Calls through `manager` have a fixed timeout, and so can fail on a slow link.
+   * This method has no fixed timeout.
+   */
   callApi<T>(path: string, body?: object): Promise<T> {
     return this.requester.request(`$JS.API.${path}`, body === undefined ? '' : JSON.stringify(body))
   }

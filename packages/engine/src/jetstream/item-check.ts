@@ -78,9 +78,11 @@ export class ItemCheck {
   }
 
   /**
-   * Waits while an earlier run's task is running at this index with a different item. If that task stores a
-   * result, this run must fail the check. Returns true once the task has ended. Returns false without waiting
-   * if the task has the same item as `payload`.
+   * If the queue holds an earlier run's task for a different item at this index, waits for that task to stop
+   * running. The task may still store a result, which must make this run fail the check.
+   *
+   * @returns true if the task is gone or no longer running; false, without waiting, if the task has the same
+   *   item as `payload`
    */
   async #awaitOtherItem(index: number, payload: Uint8Array, signal: AbortSignal): Promise<boolean> {
     const { batch } = this.#source
@@ -149,7 +151,7 @@ export class ItemCheck {
     try {
       return this.#source.pack(index, item)
     } catch {
-      // The run reports the error when it takes the item
+      // Skip an item that cannot be encoded. The run encodes the item again later, and reports the error then
       return null
     }
   }

@@ -133,7 +133,10 @@ export class PendingItems {
     return removed
   }
 
-  /** Reports the stored outcomes of removed items, unless the server is unavailable. */
+  /**
+   * Reads the outcomes that are already stored for `items`, which are no longer tracked, and passes them to
+   * the listener. Gives up if the server is unavailable.
+   */
   readStored(items: readonly PendingItem[]): Promise<void> {
     return this.#store.connection.bestEffort(async (signal, onProgress) => {
       const read = async (item: PendingItem) => {
@@ -303,9 +306,10 @@ export class PendingItems {
   async #checkOldest(item: PendingItem): Promise<void> {
     const { task } = item
     await this.#check(item)
-    // If the check has settled the item, the subscription has missed its outcome and may have missed others,
-    // so check all items. That does not follow while the watcher polls, because this check may simply have
-    // run before the next poll. Missing items always need a full check, because polls cannot detect them
+    // If the check has settled the item although the subscription is active, the subscription has missed an
+    // outcome and may have missed more, so check all items. While the watcher polls, that is unnecessary,
+    // because the next poll finds the other outcomes. The exception is a batch with missing items, which
+    // polls cannot detect
     const wasMissed = !this.#items.has(item.index) && (this.#watcher.isListening || this.#hasMissingItems)
     if (!this.#signal.aborted && (item.task !== task || wasMissed)) this.#checkAll()
   }

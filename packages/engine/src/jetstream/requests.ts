@@ -11,7 +11,7 @@ const REQUEST_EXPIRY_MS = 5000
 /** How long a stopping worker waits for the server to confirm that its requests are drained. */
 export const DRAIN_TIMEOUT_MS = 2000
 
-/** The statuses with which a request ends normally: no messages, and expired. */
+/** The statuses with which a pull request ends normally: 404 (no messages) and 408 (request expired). */
 const END_STATUSES = new Set([404, 408])
 
 export class PullRequests {
@@ -108,9 +108,9 @@ export class PullRequests {
     if (!connection.isConnected) this.close()
     else if (open.length > 0)
       this.#drained = Promise.all(open.map((request) => this.#drainRequest(request)))
-        // Asking for the consumer's info makes the server discard the drained requests. Without that,
-        // nats-server 2.9 assigns the next returned task to one of them, and delivers that task only after
-        // `ackWait`
+        // Ask for the consumer's info, which makes the server discard the drained requests. Otherwise
+        // nats-server 2.9 would send the next requeued task to a drained request, and no worker would receive
+        // that task until `ackWait` has passed
         .then(() => streams.getConsumerInfo())
         .catch(() => {})
   }

@@ -54,8 +54,8 @@ export class ResultWatcher {
   #smallResultsNeeded = 1
   #lastResultTime = performance.now()
   /**
-   * The size of the largest record that workers have published. It is reset by each result, and by
-   * `checkRoom`.
+   * The size of the largest record that workers have published since the last result was read, or since
+   * `checkRoom` reset this value.
    */
   #sentBytes = 0
   #isNearlyFull = false

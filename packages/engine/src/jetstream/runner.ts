@@ -16,7 +16,10 @@ import type { TaskBody } from './payload.ts'
  * How long a task waits for a local engine before it returns to the queue, where another worker can take it.
  */
 const MAX_ENGINE_WAIT_MS = 1000
-/** How many times that wait is repeated for a task whose engine has died, while a replacement starts. */
+/**
+ * If a task's engine has died, the task waits up to this many periods of `MAX_ENGINE_WAIT_MS` for a
+ * replacement engine.
+ */
 const MAX_RETRY_WAITS = 30
 /**
  * How many milliseconds of work an engine is sent in advance. This small amount saves a round trip for each
@@ -108,10 +111,12 @@ export class Runner {
 
   /** Returns how many periods of `MAX_ENGINE_WAIT_MS` a task may wait before it returns to the queue. */
   #countAllowedWaits(task: Task, turns: number): number {
-    // A returned task counts as unstarted, so a task that kills its engine would never use up its retries.
-    // Keep such a task longer, unless this worker has lost all its engines
+    // If the task's engine has died, wait longer, so that the retry runs on this worker. A requeued task
+    // counts as unstarted, so a task that kills every engine would otherwise never use up its retries. The
+    // longer wait does not apply if this worker has lost all its engines
     if (task.hasLostAttempt && !this.pool.expectsEngines) return MAX_RETRY_WAITS
-    // A task that is next in line may start before a cancellation arrives, so wait until the engine seems stuck
+    // If the task is next in its engine's queue, the engine could start it before the cancellation arrives.
+    // So wait one more period, after which the engine is probably stuck in its current task
     return turns === 1 ? 2 : 1
   }
 

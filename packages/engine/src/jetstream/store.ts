@@ -284,8 +284,8 @@ export class Store {
   /** Rethrows a request's error. If a stream may be missing, restores it first, so that a retry succeeds. */
   async #restore(error: unknown, stream: 'tasks' | 'results' = 'tasks'): Promise<never> {
     if (error === CONNECTION_CHANGED || (error as Error).message === STREAM_FULL) throw error
-    // A timeout (`Unavailable`) can also mean that the stream is missing: if a reader subscribes to the
-    // subject, the server does not report "no responders"
+    // Restore the streams after a timeout (`Unavailable`) too. A write to a missing stream normally fails
+    // with "no responders", but it times out instead if a reader is subscribed to the subject
     if (!(error instanceof Unavailable) && !isNotFound(error)) throw error
     await (stream === 'tasks' ? this.streams.restore() : this.streams.restoreResults())
     throw new Unavailable((error as Error).message)

@@ -1,7 +1,7 @@
 /*
- * The known cases in which a keyword of secrets.ts introduces no secret. Each pattern also checks the words
- * after the keyword, because a match leaves those words visible. If a case is missing here, a harmless word
- * is hidden.
+ * The known cases in which a keyword from secrets.ts is not followed by a secret. If a pattern here matches,
+ * the words after the keyword stay visible, so each pattern also checks that those words are harmless. A
+ * missing case is safe: it only causes a harmless word to be hidden.
  */
 
 /** The keywords that are followed by the name of an object, such as an access list. */
@@ -68,8 +68,9 @@ const EVERYDAY_PHRASE = [
 ].join('|')
 
 /**
- * A phrase that may label a secret, as in "token server tulip". Any word after it may be the secret, except
- * for a few common words and other everyday phrases.
+ * Matches a phrase that may be followed by a secret, such as "token server" in "token server tulip". It does
+ * not match if the rest of the text has only common words, such as "of the", and phrases from
+ * `EVERYDAY_PHRASE`.
  */
 const LABELLED_SECRET = String.raw`(?:token|key) (?:servers?|service|accounts?|customers?)\b(?!(?: (?:of|the|for|to|in|at|and|(?:${EVERYDAY_PHRASE}) [a-z]+)){0,30}[." ]{0,64}$)`
 

@@ -17,9 +17,10 @@ import { readOrEmpty, type SshProcess, sshEnvironment } from './ssh-process.ts'
 import { createOpenSsh, type OpenSshTarget } from './transport.ts'
 
 /**
- * The options for the ssh processes that share the master connection. They request forwarding of ssh-agent
- * and of all variables, because the master limits both to what the user's configuration allows. At DEBUG2,
- * the log shows whether the exit status 255 is the program's or ssh's own.
+ * The options for the ssh processes that share the master connection. It is safe to request forwarding of
+ * ssh-agent and of all environment variables, because the master forwards only what the user's configuration
+ * allows. The log level DEBUG2 shows whether an exit status of 255 comes from the remote program or from ssh
+ * itself.
  */
 const CLIENT_OPTIONS = 'LogLevel DEBUG2\nForwardAgent yes\nSendEnv *\n'
 const REFUSAL = /(?<=session request failed: ).*|Control socket (connect|.* does not exist).*/

@@ -166,8 +166,8 @@ export class SshProcess implements Channel {
         child.once('error', (error) => void end(spawnError(error, about)))
         child.once('close', (code) => {
           const hasFailed = code === 255 || code === null
-          // ssh exits with 255 for its own failures too, so 255 counts as the remote status only if the log
-          // shows it
+          // The exit code 255 may come from the remote program or from a failure of ssh itself. Report it as
+          // the program's status only if ssh has logged "Exit status 255"
           const hasStatus = this.#failure === null && (!hasFailed || /: Exit status 255\s*$/m.test(this.log))
           const failure = this.#failure ?? (hasFailed ? errorFromLog(this.log, about, this.#options) : null)
           void end(failure, hasStatus ? (code ?? undefined) : undefined)

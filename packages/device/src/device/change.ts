@@ -27,8 +27,8 @@ const EMPTY_COMMIT_REPLIES = [/^No (configuration to commit|confirm pending)/]
  */
 const UNKNOWN_COMMAND = /\b(invalid|incomplete|unavailable|unknown|unrecognized)\b/i
 /**
- * How long in ms to wait for a line's reply after a cancel, so that the session stays open and the candidate
- * can be discarded.
+ * If the call is cancelled while a line's reply is outstanding, how long in ms to keep waiting for that
+ * reply. Waiting keeps the session open, so that the candidate configuration can still be discarded.
  */
 const CANDIDATE_GRACE_MS = 1000
 
@@ -234,8 +234,9 @@ export class Change {
     if (lock === undefined) return
     const path = connection.profile.behaviour.modes.findPath(connection.mode ?? 'other', 'config') ?? []
     const [previous, last] = [path.at(-2), path.at(-1)]
-    // Lock only if the lock command extends the command that normally enters the mode. A derived driver may
-    // use a different command, such as `configure private`, which must not be replaced
+    // The lock command replaces the command that enters the mode, so it must begin with that command, as
+    // `configure exclusive` begins with `configure`. If a derived driver enters the mode in another way, such
+    // as `configure private`, do not lock
     if (last === undefined || !lock.command.startsWith(`${last.send} `)) return
     if (!connection.accepts(lock.command)) return
     if (previous !== undefined) await this.#log.enter(previous.to)

@@ -56,7 +56,8 @@ export class SessionStateTracker {
   /** A state that has yet to be restored, or null. It takes precedence over the tracked state. */
   #pending: SessionState | null = null
   /**
-   * The current caller's state from an earlier epoch, until the state is restored or its loss is reported.
+   * The state that the current caller relies on, if that state dates from an earlier epoch. It is reset to
+   * null once the state has been restored or its loss has been reported.
    */
   #expected: SessionState | null = null
   #isCallerOwner = false
@@ -195,7 +196,8 @@ export class SessionStateTracker {
     this.#expected = null
     if (expected !== null) {
       const { state } = this
-      // If another caller has set a different state since, report a loss instead of replacing that state
+      // If another caller has changed the session's state in the meantime, restoring would undo that change.
+      // So report the current caller's state as lost instead
       const hasOtherState = state !== null && !isDeepStrictEqual(state, expected)
       const what =
         describeUnrestorable(expected, next) ?? (hasOtherState ? describeLostState(expected) : null)

@@ -36,7 +36,9 @@ export interface Profile {
    * the session must not replace a shell's prompt.
    */
   readonly needsOwnPrompt: boolean
-  /** Whether this is a user's driver that declares no remarks of its own. */
+  /**
+   * Whether this is a user's driver that declares no `remarks` (patterns for harmless messages) of its own.
+   */
   readonly lacksRemarks: boolean
 }
 

@@ -50,7 +50,10 @@ export function limitsOf({ timeout, signal }: CommandOptions): CallLimits {
   return { ...(timeout !== undefined && { timeout }), ...(signal && { signal }) }
 }
 
-/** Returns the limits for a cleanup step, such as discarding a candidate. It is sent even after a cancel. */
+/**
+ * Returns the limits for a cleanup step, such as discarding a candidate configuration. With these limits, the
+ * step runs even if the call has been cancelled.
+ */
 export function cleanupLimitsOf(options: CommandOptions): CallLimits {
   return { ...limitsOf(options), isCleanup: true }
 }

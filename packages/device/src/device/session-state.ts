@@ -33,7 +33,8 @@ export function hashCommand(command: string): string {
  */
 export function describeUnrestorable(state: SessionState, next: Command = new Command('')): string | null {
   const { cdPaths, text } = next
-  // `cd ..` leads to another directory each time, so running it again does not restore the state
+  // If `next` has a command such as `cd ..`, do not rely on `next` to restore the directory, because each run
+  // leads to a different directory
   const leadsUp = cdPaths.some((path) => posix.basename(posix.normalize(path)) === '..')
   const repeated = leadsUp ? null : hashCommand(text)
   if (state.unrepeatable.some((each) => each !== repeated)) return "the shell's directory or user"

@@ -38,8 +38,8 @@ export class TemporaryVariables {
       if (kind === 'set' && !isInSubshell) set.add(name)
       if (!isInFunction && !(isInSubshell ? setAnywhere : set).has(name)) missing.push(name)
     }
-    // A function may be called after any assignment, so a variable that a function reads is missing only if
-    // the command never sets it
+    // The loop above does not check reads inside functions, because a function may be called long after its
+    // definition. Count such a variable as missing only if the command does not set it anywhere
     for (const { name } of accesses) if (!setAnywhere.has(name)) missing.push(name)
     const [first = null] = missing.filter((name) => this.#lost.delete(name))
     if (first === null) for (const name of set) this.#lost.delete(name)

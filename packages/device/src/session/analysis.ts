@@ -22,8 +22,8 @@ const QUIET_COMMANDS = new Set(['', 'cd', 'export', 'unset', 'umask', 'ulimit', 
 /** The commands that leave a shell, or the command line of a network device. */
 const LEAVING_COMMANDS = new Set(['exit', 'logout', 'quit', 'logoff', 'bye'])
 /**
- * Matches a word in which no shell expands anything but `~`. The pattern must not be widened, because agents
- * of earlier releases reject a session state that has any other path.
+ * Matches a path in which a shell expands nothing except `~`. Do not widen the pattern: agents of earlier
+ * releases reject a session state if one of its `cd` paths does not match this pattern.
  */
 const LITERAL_PATH = /^((?!-)[\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*")$/
 
@@ -45,7 +45,10 @@ export interface AnalysedStatement extends Statement {
   readonly startsShell: boolean
   /** Whether the statement runs `source`, `.` or `eval`, or names a prompt variable such as `PS1`. */
   readonly mayChangePrompt: boolean
-  /** Whether the statement asks the shell to end, at once or when a command fails. */
+  /**
+   * Whether the statement may make the shell exit, either at once (`exit`) or after a later failure
+   * (`set -e`).
+   */
   readonly mayEnd: boolean
   readonly turnsEchoOff: boolean
   /** Whether the statement is empty, or only a comment. */

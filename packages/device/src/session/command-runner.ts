@@ -137,8 +137,8 @@ export class CommandRunner {
     const wasShell = prompts.isShell
     const { answers, timeout } = request
     await prompts.shell?.prepareListing(input, request)
-    // In a replay, always allow the rule that answers `su`. This is safe because replayed output stops at a
-    // question only if the question was answered in the recording
+    // In a replay, always allow the rule that answers `su`. The rule cannot send an extra answer, because a
+    // replay waits for input only where the recorded session sent some
     dialogue.selectRules({
       line,
       answers,

@@ -55,7 +55,7 @@ export class Conversation {
       // was only output of a slow command, so report the timeout
       if (hasLatePrompt && this.shells.shared.ourPrompt.isIn(this.prompts.last?.text ?? ''))
         throw new Timeout(`Nothing was received for ${limits.timeout} ms`)
-      // A rule may have entered a state of its own, so return to the mode that the prompt shows
+      // A rule may have changed the dialogue's state. Reset that state to the mode that the prompt shows
       dialogue.enter(this.prompts.mode)
       const { lacksCharacters } = exchange.echo
       // Output that arrives while the prompt is being set is discarded, so a job's output may be incomplete

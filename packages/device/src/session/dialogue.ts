@@ -11,8 +11,8 @@ const ERROR_CLASSES = { AuthenticationFailed, ConnectionLost, ConnectionRefused 
 /** The silence after which a question on the last line counts as complete. */
 const QUESTION_SILENCE_MS = 5
 /**
- * How long in ms the device must stay silent before a doubtful password question is answered. Such a line may
- * instead be a label in ordinary output, whose value is about to follow.
+ * How long in ms the device must stay silent before a line that only might be a password question is
+ * answered. Such a line may instead be a label in ordinary output, whose value is about to follow.
  */
 const LABEL_SILENCE_MS = 2000
 const WITHHELD_MESSAGE =

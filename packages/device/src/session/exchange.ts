@@ -99,8 +99,8 @@ export class Exchange {
    */
   #excludes(rule: Rule, line: string): boolean {
     const { terminal, ourPrompt, prompts, wrapped, recording } = this.#parts
-    // Never answer our own prompt, or a sudo that reads its password from stdin. A replay needs no check for
-    // sudo, because replayed output stops at a question only if the question was answered in the recording
+    // Never answer our own prompt, or a sudo that reads its password from stdin. In a replay, skip the check
+    // for sudo: if the replay waits at a question, the recorded session answered that question
     if (ourPrompt.read(line) !== null || (!recording && this.#sudo.isAnsweredByInput(line))) return true
     if (rule === SU_RULE && wrapped?.includes(SU_MARK))
       return !terminal.screen.above.at(-1)?.endsWith(SU_MARK)
@@ -190,9 +190,11 @@ export class Exchange {
   }
 
   /**
-   * Returns the silence in ms to wait for after our shell prompt, because more may follow it. After a syntax
-   * error, fish first shows its prompt with the previous exit status, and then the refused line. After an
-   * answered question, an extra prompt may follow. tcsh prints a prompt before it exits.
+   * Returns how long in ms the shell must stay silent after our prompt before the reply counts as complete.
+   * The wait is needed if the prompt may not be the end of the reply, for example:
+   * - After a syntax error, fish shows a prompt with the previous exit status, and then the refused line.
+   * - After a question has been answered, the shell may print an extra prompt.
+   * - tcsh prints one more prompt before it exits.
    */
   #silenceAfterShellPrompt(): number {
     const { terminal, dialogue, prompts, mayEnd, statement } = this.#parts

@@ -14,7 +14,10 @@ const FILE_PROGRAM =
 const NEUTRAL_PROGRAM =
   /^(cd|pwd|echo|true|false|:|test|\[|for|end|sleep|date|id|whoami|hostname|uname|uptime|free|df|tee|readlink|realpath|(base|dir)name|(md5|sha\d+)sum)$/
 const MAX_DEPTH = 2
-/** Matches the wildcards `?` and `[…]`, which match one byte without a locale, and one character with it. */
+/**
+ * Matches the wildcards `?` and `[…]`. Their meaning depends on the locale: they stand for one character in a
+ * UTF-8 locale, but for one byte if no locale is set.
+ */
 const CHARACTER_WILDCARD = /(?<!\$)\?|\[[^\s@*]/
 
 /**
@@ -23,7 +26,8 @@ const CHARACTER_WILDCARD = /(?<!\$)\?|\[[^\s@*]/
  */
 export function isListing(commands: readonly Program[]): boolean {
   const all = commands.flatMap((each) => listStarted(each))
-  // The locale must not decide which files are copied or removed
+  // If a statement changes files and has a wildcard such as `?`, do not treat it as a listing. Setting a
+  // locale could change which files are copied or removed
   if (all.some(changesFiles) && all.some(({ args }) => args.some((word) => CHARACTER_WILDCARD.test(word))))
     return false
   return all.some(printsNames) && all.every((each) => printsNames(each) || isNeutral(each))

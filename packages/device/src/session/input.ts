@@ -8,7 +8,7 @@ export interface Input {
   readonly wrapped?: string | undefined
   /** The statement that the line belongs to, if the peer may be a shell. */
   readonly statement?: AnalysedStatement | undefined
-  /** Whether the shell has been waiting for this line, as the rest of a statement. */
+  /** Whether this line continues a statement that an earlier line has left incomplete. */
   readonly isContinued?: boolean
   /** Whether the statement continues after this line. */
   readonly isUnfinished?: boolean | undefined

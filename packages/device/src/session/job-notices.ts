@@ -8,8 +8,8 @@ const JOB_END = /\[\d+\] {0,2}[+-]? {1,4}(?:\d+ )?[A-Za-z][\w() ]{2,40}? {2,}(\S
 /** Matches the further lines of a notice: bash's current directory, or zsh's next command of a pipeline. */
 const FURTHER_LINE = /^\(wd now: .*\)$|^ {7}(?:\d+ )?[a-z][\w() ]{2,40}? {2,}(\S.*)/
 /**
- * The maximum number of lines in one notice, and the maximum number of words from the commands of background
- * jobs that are stored for recognising notices.
+ * `MAX_NOTICE_LINES` limits the lines of one notice. `MAX_WORDS` limits how many words of the jobs' commands
+ * are stored in order to recognise their notices.
  */
 const [MAX_NOTICE_LINES, MAX_WORDS] = [50, 10_000]
 

@@ -47,8 +47,9 @@ export class JobOutput {
     if (end < 0 || end === text.length || this.prompt !== null) return -1
     const prompt = line + text.slice(0, end)
     const state = ourPrompt.read(prompt)
-    // Ignore a modified prompt, which a nested shell may have inherited. Also ignore an unexpected
-    // continuation prompt, which `set` prints as the value of PS2
+    // Ignore a modified prompt, because it may come from a nested shell that has inherited our prompt. Also
+    // ignore a continuation prompt after a complete statement, because it may be ordinary output: `set`, for
+    // example, prints the value of PS2
     if (state?.prompt !== 'intact' || (state.status === '+' && !isUnfinished)) return -1
     // A prompt before the echo belongs to an earlier line
     const isAfterEcho =

@@ -56,7 +56,10 @@ export type Rules = readonly (readonly Rule[])[]
 /** The number of characters at the end of a line that are matched. Devices can send lines of any length. */
 const MAX_MATCH_LENGTH = 512
 
-/** The `wait` that delays a rule's first firing until the command would otherwise time out. */
+/**
+ * A special value for a rule's `wait`. With this value, the rule first fires only when the command is about
+ * to time out.
+ */
 export const UNTIL_TIMEOUT: number = 2 ** 31 - 1
 
 /** Returns whether a rule's pattern matches the last line. */

@@ -150,9 +150,9 @@ export class Observer {
   }
 
   /**
-   * Passes text to the listeners, but holds back an incomplete escape sequence or shell prompt at its end.
-   * Matching the start of the prompt's random mark is not enough to hold text back, because ordinary output
-   * often ends with the mark's first digit.
+   * Passes text to the listeners. If the text ends with an incomplete escape sequence or shell prompt, that
+   * part is held back until more text arrives. An ending that merely matches the first digits of the prompt's
+   * random mark is not held back, because ordinary output often ends with such a digit.
    */
   #show(text: string): void {
     if (text === '') return

@@ -11,8 +11,8 @@ const [WORD_START, WORD_END] = [String.raw`(?<![\w@.-])`, String.raw`(?![\w@-]|\
  */
 const OTHER_PASSWORD_LINE = String.raw`.*(\?|\by(es)?\/no?\b|(^|\s)(new|old|\(?current\)?|confirm|verify|repeat|re-?(enter|type)|change|set|choose|last|failed)\s.*pass|pass\w+ (?!(for|of) (user )?\S+ ?: ?$).*${WORD_START}(again|chang(e[ds]?|ing)|expir\w+|policy|must|will)${WORD_END})`
 /**
- * Matches the rest of a question after the word "password", but not of a known label such as "Password age:
- * ".
+ * Matches the text that follows the word "password" in a question. Known labels in ordinary output, such as
+ * "Password age: ", do not match.
  */
 const QUESTION_END = String.raw`(?!s\b|less| +(age|aging|status|strength|length|history|hint)\b)[^:]*: ?$`
 

@@ -24,7 +24,7 @@ export interface SessionOptions extends Omit<DialogueOptions & SessionParts, 'te
   redactor: Redactor
   /** The inactivity timeout during the login, in ms. */
   connectTimeout: number
-  /** Whether the login is over when the transport has opened, as it usually is with ssh. */
+  /** Whether opening the transport also completes the login, as it usually does with ssh. */
   isLoggedIn?: boolean | undefined
 }
 

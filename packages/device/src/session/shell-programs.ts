@@ -126,8 +126,10 @@ function countOperands(args: readonly string[], withValue: RegExp): number {
 
 /**
  * Returns whether a command is expected to ask for another account's password. The result is `direct` if the
- * program itself asks, `indirect` if its arguments contain an `su`, and null if no question is expected. `su`
- * does not ask root for a password, so a question to root comes from the program that `su` runs.
+ * program itself asks, `indirect` if its arguments contain an `su`, and null if no question is expected.
+ *
+ * If root runs `su -c program`, the result is null, because `su` does not ask root for a password. Any
+ * password question then comes from `program`.
  */
 export function findSu(program: Program, { isRoot }: { isRoot: boolean }): 'direct' | 'indirect' | null {
   const { name, launchers, words } = program

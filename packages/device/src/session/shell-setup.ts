@@ -11,8 +11,8 @@ export type Dialect = 'posix' | 'zsh' | 'fish' | 'csh'
 /** Programs cut their lines at the terminal's width, and assume 80 columns if the width is not set. */
 const RESIZE = 'stty cols 1000 rows 200'
 /**
- * `LESS` keeps less from warning about the terminal and from waiting at the end. It also sets a prompt that
- * the pager rules match.
+ * The environment variables for pagers. `LESS` keeps the program less from warning about the terminal, and
+ * from waiting at the end of its input. It also gives less a prompt that the pager rules match.
  */
 const PAGERS = { PAGER: 'cat', GIT_PAGER: 'cat', SYSTEMD_PAGER: 'cat', MANPAGER: 'cat', LESS: '-dEP--More--' }
 const ASSIGNMENTS = Object.entries(PAGERS).map(([name, value]) => `${name}=${value}`)
@@ -30,7 +30,9 @@ const DEFINITIONS = [
   // Reads a line that was typed ahead, if there is one. bash is called because it can test for pending input
   // without consuming it
   `_czmq_read() { bash -pc 'read -t 0' && IFS= read -r _czmq_line; }`,
-  // Makes that line save its status, so that `eval` succeeds. Under `set -e`, `false && true` must not end the shell
+  // Reads the next line with `_czmq_read`, and appends an assignment that saves the line's exit status.
+  // Because the assignment runs last, `eval` returns 0. Without the assignment, a line such as
+  // `false && true` would make `eval` fail, which ends the shell under `set -e`
   `_czmq_next() { _czmq_status=\${_czmq_saved:-$?}; _czmq_saved=; _czmq_read && _czmq_line=$(printf '%s\\n_czmq_saved=$?' "$_czmq_line"); }`,
 ].join('; ')
 
@@ -73,11 +75,12 @@ export function call(name: string, dialect: Dialect): string {
 }
 
 /**
- * The lines of the setup for each dialect, each of at most 1,000 bytes. The first line sets our prompt. The
- * second is sent only if the first has worked, and contains the mark, by which a replay recognises it.
+ * The setup lines for each dialect, each of at most 1,000 bytes. The first line sets our prompt. The second
+ * line is sent only if the first has worked. It contains the prompt's mark, so that a replay can recognise it
+ * as part of the setup.
  *
- * `mark` leaves a single quote open, which the text after it must close. Extra quotes inside `mark` keep the
- * echo from matching the prompt.
+ * The argument `mark` is shell text with an unclosed single quote, which the text after it must close. It
+ * also has extra quotes, so that the echo of a setup line is not mistaken for our prompt.
  */
 const SETUPS: Readonly<Record<Dialect, (mark: string, id: number) => string[]>> = {
   posix: (mark, id) => {
@@ -87,7 +90,7 @@ const SETUPS: Readonly<Record<Dialect, (mark: string, id: number) => string[]>> 
       `command unset HISTFILE && [ "\${BASH-}" ] && HISTFILE=/dev/null`,
       `PS1=$_czmq_ps1 PS2=${mark}+:> '`,
       // Turn history expansion and line editing off again, in case a sourced file has turned them on.
-      // `export -n` is needed because `set -a` exports every assigned variable
+      // `export -n` keeps these variables out of the environment, even if `set -a` has exported them
       `[ "\${BASH-}" ] && set +H +o emacs +o vi && PROMPT_COMMAND='{ export -n PS1=$_czmq_ps1 PS2 PROMPT_COMMAND HISTFILE; disown -ah; } 2>&-'`,
     ].join('; ')
     const options = [

@@ -32,8 +32,8 @@ export class ShellStack {
     const top = this.#shells.at(-1)
     // The continuation prompt has no shell ID, so assume the innermost shell
     if (state.status === '+' && top !== undefined) return top
-    // Replace a shell without an ID, because it cannot be recognised again. Such a shell has inherited our
-    // prompt, or comes from the transcript of an earlier release
+    // If the innermost shell has no ID, drop its entry, because no prompt can be matched to it. The ID is
+    // missing if the shell has inherited our prompt, or if a transcript of an earlier release is replayed
     if (top?.state.id === null) this.#shells.pop()
     const known = this.#shells.findLast((each) => each.state.id === state.id)
     while (known !== undefined && this.#shells.at(-1) !== known) this.leave()

@@ -44,7 +44,10 @@ interface List {
   /** The open blocks: each one's keyword or bracket, and the index of its first command. */
   readonly blocks: { keyword: string; context: Context; first: number }[]
   command: { words: string[]; ends: number[]; start: number; isRedirected: boolean }
-  /** The index of the first command of a block that has just ended, to which a redirection applies. */
+  /**
+   * If a block has just ended, the index of its first command. A redirection after the block, as in
+   * `done < file`, applies to all commands from this index on.
+   */
   endedBlock?: number | undefined
   /** Whether an operator such as `&&` still lacks its command. */
   isContinued: boolean

@@ -19,13 +19,16 @@ export interface Traits {
    */
   readonly editedCharacters?: RegExp
   /**
-   * `keys` make the shell discard an incomplete statement. The shell may then print several prompts, so
-   * `quiet` is the silence in ms to wait for after a prompt.
+   * How to make the shell discard an incomplete statement. `keys` is the text to type. The shell may then
+   * print several prompts, so a prompt counts as the last only after `quiet` ms of silence.
    */
   readonly interrupt: { readonly keys: string; readonly quiet: number }
   /** Whether a line break follows the output of each command. */
   readonly addsLineBreak?: boolean
-  /** The start of a syntax error, after which the shell shows its prompt and then the refused line. */
+  /**
+   * The text with which the shell's message for a syntax error begins. After that message, the shell shows
+   * its prompt and then the refused line.
+   */
   readonly retypeNotice?: string
   /** Whether the shell prints "exit" or "logout" when it exits, with no prompt before that word. */
   readonly hasExitNotice?: boolean
@@ -52,8 +55,8 @@ export interface Traits {
   /** Whether the shell cannot read non-ASCII characters without a locale. */
   readonly needsLocale?: boolean
   /**
-   * Whether `set` assigns variables. In other shells, `set` changes options and arguments, which the state
-   * probe omits.
+   * Whether `set` assigns variables in this shell. If not, `set` changes options and positional parameters,
+   * and the command from `buildStateProbe` cannot detect those changes.
    */
   readonly assignsWithSet?: boolean
   /**

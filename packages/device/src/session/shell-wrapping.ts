@@ -78,7 +78,7 @@ function wrapFirstCommand(statement: AnalysedStatement, end: number, options: Wr
   const rest = text.slice(end).replaceAll('\n', '\r')
   const canLoop =
     !CONTROL_CHARACTER.test(rest) &&
-    // The loop's own commands would overwrite these variables
+    // Do not use the loop if the remaining lines read `PIPESTATUS` or `$_`, because the loop overwrites both
     !/\$\{?(pipestatus|_)\b/i.test(rest) &&
     !commands.some(hasPrompt) &&
     rest.split('\r').every((line) => readStatement(line).isComplete)
@@ -99,8 +99,8 @@ function buildInputLoop({ setup, evalCommand }: Traits): string {
 }
 
 /**
- * Returns whether typing would truncate lines or drop their tabs. Tabs are ignored if the text has a key such
- * as Ctrl-D, because such text is meant to be typed.
+ * Returns whether typing the text unwrapped could truncate its lines or drop its tabs. If the text has a
+ * control character such as Ctrl-D, it is meant as keystrokes, so only its line lengths are checked.
  */
 function isAlteredByTyping(text: string, { editedCharacters }: Traits): boolean {
   const losesTabs = editedCharacters !== undefined && text.includes('\t') && !CONTROL_CHARACTER.test(text)
@@ -128,8 +128,9 @@ function markSu({ commands }: AnalysedStatement, su: readonly Program[]): Insert
 }
 
 /**
- * Makes each sudo print where it reads its password, if one sudo reads stdin and another may read the
- * terminal. Marks inside a shell function are also printed when later commands call it.
+ * Returns insertions that make each sudo print one of `SUDO_MARKS`, which shows where that sudo reads its
+ * password. Marks are needed only if one sudo reads stdin and another may read the terminal. A mark inserted
+ * into a shell function stays there, so it is also printed when a later command calls the function.
  */
 function markSudo({ commands }: AnalysedStatement): Insertion[] {
   const sources = commands.map((each) => findSudo(each))
@@ -145,8 +146,9 @@ function markSudo({ commands }: AnalysedStatement): Insertion[] {
 }
 
 /**
- * Inserts `disown` after each background job of a statement that uses `nohup`. Jobs are normally disowned at
- * the next prompt, so this is done only if a slow command may delay that prompt, or if wrapping is forced.
+ * Inserts `disown` after the background jobs of a statement that uses `nohup`. The shell disowns all jobs at
+ * the next prompt anyway. So `disown` is inserted only if a slow command after the job may delay that prompt,
+ * or if wrapping is forced.
  */
 function disownJobs({ commands }: AnalysedStatement, { traits, isForced }: Wrapping): Insertion[] {
   if (traits.disownCommand === undefined || !commands.some(({ words }) => words.includes('nohup'))) return []

@@ -22,8 +22,8 @@ const EXIT_NOTICE = /^(.*)(?:logout|exit)\n/s
 const FINAL_EXIT_NOTICE = /(?<=^|\n)(exit|logout)\n$/
 const JOB_BUILTINS = new Set(['wait', 'jobs', 'fg', 'bg', 'kill', 'disown'])
 /**
- * The exit status of a marker command that is sent after a long-line probe has failed. No fragment of a
- * truncated probe exits with this status, so it identifies the last prompt.
+ * If a long-line probe is truncated, the shell may print several prompts. A command that exits with this
+ * status is then sent, so that the last prompt can be recognised. No fragment of a probe has this status.
  */
 const SENTINEL_STATUS = 77
 /**
@@ -92,7 +92,8 @@ export class Shell {
     if ((isLong && this.longLines?.delivery === 'read') || isEdited) {
       // The quotes keep the echo from matching the prompt
       const result = await send({ line: buildReadCommand(`'_''${ourPrompt.mark}:+:> '`) }, limits)
-      // Without the continuation prompt, `read` is not running, and the line editor would receive the line
+      // If no continuation prompt has appeared, `read` is not running. Fail without sending the line, because
+      // the line would go to the line editor
       if (result.status !== '+') return { ...result, status: result.status || 1, hasFailed: true }
     }
     return send({ ...input, isLong }, limits)
@@ -136,7 +137,8 @@ export class Shell {
     // A trap may call a function that changes the state after both checksums have been taken
     const mayRunLater =
       commands.some(({ name }) => name === 'trap') && commands.some((each) => each.isInFunction)
-    // In fish, the body after `function` is parsed as ordinary commands, so later calls are not detected
+    // Our parser does not recognise the body of a fish function, so it cannot tell what a later call of that
+    // function changes
     const hasUnknownBody = commands.some(({ name }) => name === 'function')
     if (mayRunLater || hasUnknownBody || this.#mayLoseJob(commands)) return null
     await this.#setListing(false, limits)

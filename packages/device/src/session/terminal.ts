@@ -28,7 +28,10 @@ export interface Limits {
    * step is sent even if the call was cancelled; cancelling only shortens the wait for its reply.
    */
   readonly isCleanup?: boolean | undefined
-  /** How long in ms to wait for the reply after a cancel, so that a cleanup can follow in this session. */
+  /**
+   * If the call is cancelled, how long in ms to keep waiting for the reply. Waiting keeps the session open
+   * for a cleanup step.
+   */
   readonly cancelGrace?: number | undefined
 }
 
@@ -62,8 +65,8 @@ export class Terminal implements Listener {
   #chunkCount = 0
   #waiter: Waiter | null = null
   /**
-   * The number of characters received while idle, which is limited to `MAX_IDLE_LENGTH`. Null while
-   * `keepOutput` has suspended the limit, and until the first wait has ended.
+   * The number of characters received while no command is running; see `MAX_IDLE_LENGTH`. Null while that
+   * limit does not apply: before the first wait has ended, and from `keepOutput` to the end of the next wait.
    */
   #idleLength: number | null = null
   /**
@@ -81,8 +84,8 @@ export class Terminal implements Listener {
   }
 
   /**
-   * Types text. No other method writes to the transport, so only cleanup steps reach the device after a
-   * cancel.
+   * Types text. This is the only method that writes to the transport, so its check of `signal` ensures that a
+   * cancelled call sends nothing but cleanup steps.
    *
    * @throws Cancelled if the signal is aborted, unless the text is part of a cleanup
    */

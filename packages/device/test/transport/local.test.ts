@@ -72,6 +72,17 @@ describeWith('script of util-linux', HAS_SCRIPT, 'a local:// device', () => {
     throws(() => device(['ssh://gate', 'local://']), { name: 'InvalidUrl' })
   })
 
+  it('passes a variable to its program if the password is only a part of the value', async () => {
+    process.env.DEVICE_TEST_FLAGS = '--password=lovelace'
+    try {
+      const host = device({ url: 'local:///bin/sh', password: secret('lovelace') })
+      opened.push(host)
+      equal(await host('echo "$DEVICE_TEST_FLAGS" | tr a-z A-Z'), '--PASSWORD=LOVELACE')
+    } finally {
+      delete process.env.DEVICE_TEST_FLAGS
+    }
+  })
+
   it('does not pass secret environment variables to its program', async () => {
     process.env.DEVICE_TEST_PASSWORD = 'lovelace'
     secret.env('DEVICE_TEST_PASSWORD')

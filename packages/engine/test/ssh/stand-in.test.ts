@@ -1,5 +1,5 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
@@ -48,6 +48,28 @@ describe('Engines.ssh refuses', () => {
     it(what, async () => {
       await rejects(Engines.ssh(hosts as string[], { ssh: nothing, ...options }), { message })
     })
+})
+
+describe('Engines.ssh', () => {
+  it('logs in to eight hosts at a time for each call', async () => {
+    const folder = temporaryFolder()
+    const [logins, released] = [join(folder, 'logins'), join(folder, 'released')]
+    writeFileSync(logins, '')
+    const options = createShellOptions(
+      `printf x >> '${logins}'; until [ -e '${released}' ]; do sleep 0.1; done; exit 255`,
+    )
+    const hosts = Array.from({ length: 9 }, (_, index) => `n${index}`)
+    const ssh = { ...options.ssh, timeout: LONG_TIMEOUT_MS }
+    const calls = Promise.allSettled([1, 2].map(() => Engines.ssh(hosts, { ...options, ssh })))
+    try {
+      await until(() => readFileSync(logins).length >= 16)
+      equal(readFileSync(logins).length, 16)
+    } finally {
+      writeFileSync(released, '')
+      await calls
+    }
+    equal(readFileSync(logins).length, 18)
+  })
 })
 
 describe('Engines.ssh reports', () => {

@@ -367,6 +367,29 @@ describe('the command czmq-remote', () => {
     await fails(1, /must either allow or deny/, 'ns', '--rules', '[{}]', '-a', 'tcp://127.0.0.1:*')
   })
 
+  it('runs a nameserver that requires no token, even if its settings file has a policy', async () => {
+    const file = join(folder, 'settings.json')
+    writeFileSync(file, JSON.stringify({ policy: 'required' }))
+    const names = await begin('ns', '-a', 'tcp://127.0.0.1:*', '--config', file).address()
+    assert.equal(await readOutput(['nsc', 'list', '-n', names]), '')
+  })
+
+  it('applies the policy to health checks, and does not log calls that the policy or rules refuse', async () => {
+    const people = new TokenAuthenticator({ verify: (name) => ({ name, roles: [] }) })
+    const { token } = await people.authenticate('ada', '')
+    await using authenticator = await Daemon.start({ address: 'tcp://127.0.0.1:*' })
+    authenticator.provide(people)
+    const rules = JSON.stringify([{ deny: 'call', names: ['org.czmq.echo.nan'] }, { allow: 'call' }])
+    const access = ['--policy', 'required', '--authenticator', authenticator.address, '--rules', rules]
+    const echo = begin('echo', '--verbose', ...access)
+    const call = ['call', '--at', await echo.address()]
+    await fails(1, /The call needs a token/, ...call)
+    await fails(1, /AccessDenied/, ...call, '--token', 'invalid')
+    await fails(1, /may not call/, ...call, 'org.czmq.echo', 'nan', '--token', token)
+    await readOutput([...call, '--token', token])
+    assert.deepEqual((await echo.stop()).err.match(/"method":"\w+"/g), ['"method":"about"'])
+  })
+
   it('accepts durations with and without a unit, and shows defaults', async () => {
     const file = join(folder, 'settings.json')
     writeFileSync(file, '{ "lease": "1m", "connectTimeout": 7 }')

@@ -262,6 +262,20 @@ describe('the dashboard API', () => {
       assert.equal((await fetch(gateway.url + path)).status, 401, path)
   })
 
+  it('omits an instance if only its metrics interface is exposed, although /metrics reports it', async () => {
+    await start('/a', { 'com.foo.a': { run: () => 1 } })
+    await start('/hidden', { 'com.hidden.b': { run: () => 1 } })
+    await open({ names: /^(?:com\.foo\.a|org\.czmq\.metrics)$/ })
+    assert.deepEqual(
+      (await rows()).map(({ name }) => name),
+      ['/a'],
+    )
+    assert.match(
+      await (await fetch(`${gateway.url}metrics`)).text(),
+      /^czmq_remote_up\{service="\/hidden"\}/m,
+    )
+  })
+
   it('merges and paginates the tables of instances, with problems first', async () => {
     const many = Array.from({ length: 60 }, (_, id) => ({ id, size: 1n }))
     const one = [{ title: 'Jobs', rows: many, units: { size: 'bytes' } }]

@@ -174,6 +174,14 @@ describe("the limits of Pyro's sessions and connections", () => {
     assert.deepEqual([index.size, released], [10_000, [{ each: 0 }]])
   })
 
+  it('a reference that is sent again counts as the newest', () => {
+    const released: object[] = []
+    const references = new References(new Map(), null, (each) => released.push(each))
+    const values = Array.from({ length: 10_000 }, (_, each) => ({ each }))
+    for (const each of [...values, ...values.slice(0, 1), {}]) references.export(each, caller.location)
+    assert.deepEqual(released, [{ each: 1 }])
+  })
+
   it('a session keeps its references for 30 s after its last connection closes', () => {
     const sessions = newSessions()
     const session = new GatewaySession(sessions, greeting)

@@ -7,8 +7,8 @@ import { type Format, type FormatOptions, selectFormat } from './formats.ts'
 import { Failure } from './problems.ts'
 
 /**
- * How long to wait for a signal after the input has ended. A signal reaches JavaScript late if the operating
- * system has delivered it to another thread.
+ * How long to wait after the input ends, in case a signal such as SIGINT has cut it short. The signal can
+ * reach JavaScript late if the operating system delivers it to another thread.
  */
 const SIGNAL_DELAY_MS = 100
 const LF = 0x0a

@@ -17,8 +17,8 @@ interface Scope {
 }
 
 /**
- * The use of a device by one run or poll. Session state that the run or poll sets is needed only until the
- * use ends.
+ * Tracks one run or poll while it uses a device. Any session state that the run or poll sets can be discarded
+ * after `end`.
  */
 export interface TemporaryUse {
   /** Runs a function that calls the device. */

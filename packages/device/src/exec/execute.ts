@@ -118,8 +118,9 @@ async function runBare(connection: SharedConnection, login: Multiplexer, job: Jo
 }
 
 /**
- * Returns a copy of a `DeviceError` with `outcome` appended to its message, and any other error unchanged.
- * `isUnstarted` is false for the copy, so a command that was already sent is not retried.
+ * Returns a copy of a `DeviceError` with `outcome` appended to its message. Other errors are returned
+ * unchanged. The command was already sent and must not be retried, so the copy is not marked as unstarted
+ * (see `isUnstarted`).
  */
 function addOutcome(error: unknown, outcome: string): unknown {
   if (!(error instanceof DeviceError)) return error

@@ -116,7 +116,7 @@ export class ShellPrompt {
     return rest.replace(`_${this.mark}::> \n`, '')
   }
 
-  /** Returns the text before the prompt, which is output without a trailing newline. */
+  /** Returns the part of `line` before the prompt. Output that lacks a final newline appears there. */
   textBefore(line: string): string {
     const at = line.indexOf(`${this.mark}:`)
     return at < 0 ? line : line.slice(0, at).replace(/_$/, '')

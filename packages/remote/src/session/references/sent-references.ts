@@ -101,7 +101,10 @@ export class SentReferences implements References {
     }
   }
 
-  /** Releases the hold on the streams of a call that has returned. The remote method may still read them. */
+  /**
+   * Undoes `begin` after a successful call. The streams are not aborted, because the peer may keep reading
+   * them after its method has returned.
+   */
   succeed(): void {
     this.#stopListening()
     this.#release('ignored')

@@ -60,8 +60,8 @@ export async function sendAndReceive(
     await awaitPeers(opened, options)
     const sentTally = new ProgressCounter()
     let isInputSent = false
-    // Sending normally needs no timeout of its own, because it stops when receiving times out. With `--count
-    // 0` nothing is received, so apply `--timeout` to sending
+    // Sending normally needs no timeout of its own, because it stops when receiving times out. With
+    // `--count 0` nothing is received, so apply `--timeout` to sending
     const timeout = options.count === 0 ? options.timeout : undefined
     const sent = sendAll(opened, readMessages(options, routed), { rate, timeout }, sentTally).then(() => {
       isInputSent = true

@@ -17,6 +17,7 @@ import { AUTHENTICATOR, type AuthenticatorApi } from '../services/authenticator.
 import { callLog } from '../services/call-log.ts'
 import { Demo, Echo } from '../services/echo.ts'
 import { createClient } from './client.ts'
+import { warnOfIgnoredSettings } from './ignored-settings.ts'
 import { CommandError, UsageError } from './problems.ts'
 import { DEFAULT_NAMESERVER, pick, type Settings } from './settings.ts'
 import { note, printable, printLine, type Streams, waitForInterrupt } from './streams.ts'
@@ -124,6 +125,7 @@ export async function runNameserver(settings: Settings, streams: Streams): Promi
     ...(store && { store }),
     ...(rules && { rules }),
   })
+  warnOfIgnoredSettings('ns', settings, streams)
   await serve(streams, names, `names are at ${names.daemon.addresses.join(', ')}`)
 }
 
@@ -266,6 +268,7 @@ export async function runHttpGateway(settings: Settings, streams: Streams): Prom
         streams,
         'all programs on this machine can call all services of the nameserver; use --http-key to require a key',
       )
+    warnOfIgnoredSettings('http', settings, streams)
     await serve(streams, gateway, `the gateway is at ${gateway.url}`)
   } finally {
     await context.close()
@@ -294,6 +297,7 @@ export async function runPyroGateway(settings: Settings, streams: Streams): Prom
         streams,
         'all programs on this machine can call all services of the nameserver; use --pyro-key to require a key',
       )
+    warnOfIgnoredSettings('pyro', settings, streams)
     await serve(streams, gateway, `the gateway is at ${gateway.uri('Pyro.NameServer')}`)
   } finally {
     await context.close()

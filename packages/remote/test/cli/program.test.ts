@@ -374,6 +374,31 @@ describe('the command czmq-remote', () => {
     assert.equal(await readOutput(['nsc', 'list', '-n', names]), '')
   })
 
+  it('warns once of the settings that a nameserver or gateway ignores', async () => {
+    const file = join(folder, 'settings.json')
+    const address = 'tcp://127.0.0.1:*'
+    const nameserver = await begin('ns', '-a', address).address()
+    const readWarnings = async (name: string, settings: object): Promise<string[]> => {
+      writeFileSync(file, JSON.stringify({ address, nameserver, pyroPort: 0, ...settings }))
+      const command = begin(name, '--config', file)
+      await until(() => command.out !== '')
+      return (await command.stop()).err.match(/(?<=ignores )[^:]+/g) ?? []
+    }
+    const access = {
+      policy: 'required',
+      authenticator: nameserver,
+      rules: [{ allow: 'lookup' }],
+      lease: 1000,
+    }
+    assert.deepEqual(await readWarnings('ns', access), ["'policy', 'authenticator'", "'lease'"])
+    for (const name of ['http', 'pyro'])
+      assert.deepEqual(await readWarnings(name, { ...access, clients: folder }), [
+        "'policy', 'authenticator', 'rules', 'clients'",
+      ])
+    for (const name of ['ns', 'http', 'pyro'])
+      assert.deepEqual(await readWarnings(name, { policy: 'optional', token: 'a', timeout: 1000 }), [])
+  })
+
   it('applies the policy to health checks, and does not log calls that the policy or rules refuse', async () => {
     const people = new TokenAuthenticator({ verify: (name) => ({ name, roles: [] }) })
     const { token } = await people.authenticate('ada', '')

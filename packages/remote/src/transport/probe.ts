@@ -1,4 +1,4 @@
-import { connect, type Socket, type TcpNetConnectOpts } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { createConnectError } from './client-socket.ts'
 
 const TCP_ENDPOINT = /^tcp:\/\/(?:\[([^\]]+)\]|([\d.]+)):(\d+)$/
@@ -21,7 +21,8 @@ export function getIpcPath(endpoint: string): string | undefined {
 export function probe(endpoint: string, done: (reason: NodeJS.ErrnoException | null) => void): Socket | null {
   const [, ipv6Host, host = ipv6Host, port] = TCP_ENDPOINT.exec(endpoint) ?? []
   const path = getIpcPath(endpoint)
-  const place = host === undefined ? path !== undefined && { path } : toTcpOptions(host, Number(port))
+  const tcpOptions = { host, port: Number(port), localAddress: getSourceAddress(endpoint) }
+  const place = host === undefined ? path !== undefined && { path } : tcpOptions
   if (!place || Number(port) > 0xffff) return null
   const socket = connect(place)
   socket.on('error', ({ code = 'EIO' }: NodeJS.ErrnoException) => done(createConnectError(code, endpoint)))
@@ -40,13 +41,13 @@ export function probe(endpoint: string, done: (reason: NodeJS.ErrnoException | n
 }
 
 /**
- * Returns the options of a TCP probe.
+ * Returns the source address that a connection to a loopback endpoint needs, or undefined for other endpoints.
  *
- * If nothing listens on a local port, the kernel may choose that port as the probe's source port, so that the
- * probe connects to itself. If the probe is aborted before it notices that, the daemon cannot bind the port
- * for a minute. Setting `localAddress` prevents this on Linux, because Node then sets SO_REUSEADDR.
+ * While nothing listens on a local port, the kernel can assign that same port to a client, which then
+ * connects to itself. After that socket is closed, the daemon cannot bind the port for a minute. With a source
+ * address, Node and libzmq set SO_REUSEADDR, which keeps the port free on Linux.
  */
-function toTcpOptions(host: string, port: number): TcpNetConnectOpts {
-  const isReusable = process.platform === 'linux' && LOOPBACK_HOSTS.includes(host)
-  return { host, port, ...(isReusable && { localAddress: host }) }
+export function getSourceAddress(endpoint: string): string | undefined {
+  const [, ipv6Host, host = ipv6Host] = TCP_ENDPOINT.exec(endpoint) ?? []
+  return process.platform === 'linux' ? LOOPBACK_HOSTS.find((each) => each === host) : undefined
 }

@@ -64,18 +64,19 @@ for (const { name } of TRANSPORTS)
     })
 
     if (name === 'libzmq')
-      it('leaves an ephemeral port free if it is closed during a probe of that port', async () => {
-        // With one ephemeral port, the probe always connects to itself
-        const body = `const setPorts = (range) => writeFileSync('/proc/sys/net/ipv4/ip_local_port_range', range)
+      for (const host of ['127.0.0.1', '[::1]'])
+        it(`leaves an ephemeral port of ${host} free if it is closed during a probe of that port`, async () => {
+          // With one ephemeral port, the probe always connects to itself
+          const body = `const setPorts = (range) => writeFileSync('/proc/sys/net/ipv4/ip_local_port_range', range)
           setPorts('40010 40015')
           const com = new Context(options)
           require('node:diagnostics_channel').subscribe('net.client.socket', ({ socket }) => {
             setPorts('40004 40004')
             socket.once('connectionAttempt', () => process.nextTick(() => com.close()))
           })
-          await com.connect('tcp://127.0.0.1:40004', 'test.where').where().catch(() => {})
-          await serve('tcp://127.0.0.1:40004')
+          await com.connect('tcp://${host}:40004', 'test.where').where().catch(() => {})
+          await serve('tcp://${host}:40004')
           return 'bound'`
-        assert.equal(await run('', body), 'bound')
-      })
+          assert.equal(await run('', body), 'bound')
+        })
   })

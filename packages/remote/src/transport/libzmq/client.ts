@@ -14,7 +14,7 @@ import {
 } from '../client-socket.ts'
 import { isIpv6, secureClient } from '../curve.ts'
 import { toHeartbeatOptions } from '../heartbeat.ts'
-import { probe } from '../probe.ts'
+import { getSourceAddress, probe } from '../probe.ts'
 
 /**
  * A reconnect interval so long that libzmq never reconnects. `Connector` makes the next attempt instead.
@@ -22,7 +22,6 @@ import { probe } from '../probe.ts'
  * drop unread messages.
  */
 const NO_RECONNECT_MS = 2 ** 29
-const LOOPBACK = /^tcp:\/\/(127\.0\.0\.1|\[::1\]):\d+$/
 
 /**
  * A client's connection on a libzmq DEALER. After a disconnection, the socket is read until it is empty,
@@ -176,14 +175,8 @@ function wasUnreachable(reason: NodeJS.ErrnoException | undefined): boolean {
   return reason?.code !== undefined && reason.code !== 'EPROTO'
 }
 
-/**
- * Adds a source address to a loopback endpoint, so that a failed attempt cannot block the daemon's port.
- *
- * While nothing listens at a local port, the system can assign that same port to a client, which then
- * connects to itself. After that socket is closed, the port stays blocked for a minute, and the daemon cannot
- * start. With a source address, libzmq sets SO_REUSEADDR, which keeps the port free on Linux.
- */
+/** Adds a source address to a loopback endpoint, so that a failed attempt cannot block the daemon's port. */
 function withSourceAddress(target: string): string {
-  const host = process.platform === 'linux' ? LOOPBACK.exec(target)?.[1] : undefined
-  return host === undefined ? target : target.replace('//', `//${host}:0;`)
+  const host = getSourceAddress(target)
+  return host === undefined ? target : target.replace('//', `//${isIpv6(target) ? `[${host}]` : host}:0;`)
 }

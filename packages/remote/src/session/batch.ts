@@ -56,9 +56,12 @@ function executeBatchCall(
   const { within, extensions } = header
   const callHeader = { interface: name, object, on, method, args, within, extensions }
   const served = batch.createPart(callHeader)
-  const toFailure = (error: unknown): CallEnd => {
+  const recordFailure = (error: unknown): void => {
     executor.failCall(served, error)
     outcomes?.addFailure(error, executor.host.stacks)
+  }
+  const toFailure = (error: unknown): CallEnd => {
+    recordFailure(error)
     return 'failed'
   }
   const toSuccess = (value: unknown): CallEnd => {
@@ -68,7 +71,7 @@ function executeBatchCall(
       if (!outcomes || outcomes.sent.streams.length !== streamCount) served.keepResult(value)
     } catch (error) {
       served.keepResult(value)
-      toFailure(error)
+      recordFailure(error)
     }
     // The method has succeeded even if its result cannot be sent, so the batch continues
     return 'returned'

@@ -34,6 +34,23 @@ describe('the results of a batch', () => {
     assert.deepEqual(await collect(items as AsyncIterable<number>), [1, 2])
   })
 
+  it('have one outcome each, even if reading a result throws', async () => {
+    const fail = (): never => assert.fail('unreadable')
+    const withGetter = Object.defineProperty({}, 'field', { enumerable: true, get: fail })
+    let count = 0
+    for (const result of [withGetter, new Proxy({}, { ownKeys: fail })]) {
+      const { proxy } = await serve({ now: () => result, later: async () => result, add: () => ++count })
+      const calls = () => batch(proxy, (each) => [each.now(), each.later(), each.add()])
+      await assert.rejects(calls, /unreadable/)
+      const outcomes = await batchSettled(proxy, (each) => [each.now(), each.later(), each.add()])
+      assert.deepEqual(
+        outcomes.map((each) => each.status),
+        ['rejected', 'rejected', 'fulfilled'],
+      )
+    }
+    assert.equal(count, 4)
+  })
+
   it('do not stop later calls if they cannot be sent', async () => {
     let count = 0
     const { proxy } = await serve({ bad: (): unknown => Symbol('bad'), add: () => ++count })

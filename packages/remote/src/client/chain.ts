@@ -1,7 +1,6 @@
 // Makes the calls of a chain such as `stock.order().owner.name`. Each method call or attribute read is a
 // step. Later steps inherit the call options of the first step.
 
-import { findMemberKind } from '../interface/member-names.ts'
 import type { MemberAccess } from '../session/member.ts'
 import { isSendable, isStub } from '../session/references/by-reference.ts'
 import { findBinding, type ProxyBinding } from '../session/references/forwarding.ts'
@@ -21,7 +20,7 @@ export function accessMember(route: Route, options: CallOptions, name: string): 
     call: (args) => send(name, args),
     read,
     child: (childName) => Reply.accessMember(read, childName),
-    getKind: () => findMemberKind(route.memberNames, name),
+    getKind: () => route.getMemberKind?.(name),
   }
 }
 

@@ -3,6 +3,7 @@ import { outsideCalls } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { MemberNames } from '../interface/member-names.ts'
+import type { Member } from '../interface/members.ts'
 import {
   type BatchOptions,
   type CallOptions,
@@ -37,6 +38,10 @@ export class LazyRoute implements Route {
 
   get memberNames(): MemberNames | undefined {
     return this.#foundRoute?.memberNames
+  }
+
+  getMemberKind(name: string): Member['kind'] | undefined {
+    return this.#foundRoute?.getMemberKind?.(name)
   }
 
   get hasSession(): boolean {

@@ -4,7 +4,6 @@ import { ServiceNotAvailable } from '../common/errors.ts'
 import { type CallContext, currentOrNone } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import type { MemberNames } from '../interface/member-names.ts'
 import { isRefusal, rejectWithCallerStack } from '../protocol/error-codec.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, CallTarget, LinkCall, StartedCall } from '../session/outgoing-call.ts'
@@ -83,12 +82,10 @@ export function asOnewayBatch(
 
 /** A route to a target on one link: an object by reference, or the result of a call. */
 export class LinkRoute implements Route {
-  readonly memberNames: MemberNames | undefined
   protected readonly link: Link
   protected readonly target: CallTarget
 
-  constructor(link: Link, target: CallTarget, memberNames?: MemberNames) {
-    this.memberNames = memberNames
+  constructor(link: Link, target: CallTarget) {
     this.link = link
     this.target = target
   }

@@ -2,7 +2,8 @@ import { ServiceNotAvailable } from '../common/errors.ts'
 import { withTimeout } from '../common/waiting.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
-import type { MemberNames } from '../interface/member-names.ts'
+import { findMemberKind, type MemberNames } from '../interface/member-names.ts'
+import type { Member } from '../interface/members.ts'
 import { rejectWithCallerStack } from '../protocol/error-codec.ts'
 import type { Link } from '../session/link.ts'
 import type { Batch, LinkCall } from '../session/outgoing-call.ts'
@@ -56,7 +57,17 @@ export class ServiceRoute implements Route {
   }
 
   get memberNames(): MemberNames | undefined {
-    return this.#instances.channels.flatMap((each) => each.meta(this.#interface)?.members ?? [])
+    return [...new Set(this.#instances.channels.flatMap((each) => each.meta(this.#interface)?.members ?? []))]
+  }
+
+  /** If the instances disagree, the member counts as an attribute, which can still be called. */
+  getMemberKind(name: string): Member['kind'] | undefined {
+    let kind: Member['kind'] | undefined
+    for (const channel of this.#instances.channels) {
+      kind = findMemberKind(channel.meta(this.#interface)?.members, name) ?? kind
+      if (kind === 'attribute') break
+    }
+    return kind
   }
 
   get hasSession(): boolean {

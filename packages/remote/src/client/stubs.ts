@@ -1,4 +1,6 @@
 import type { Arguments } from '../interface/invoke.ts'
+import { findMemberKind, type MemberNames } from '../interface/member-names.ts'
+import type { Member } from '../interface/members.ts'
 import type { Link, LinkOptions } from '../session/link.ts'
 import type { Batch } from '../session/outgoing-call.ts'
 import { createClosedError } from '../session/pending-calls.ts'
@@ -19,8 +21,8 @@ export function createClientStubFactory(outbox: Outbox, timeout: number | undefi
 }
 
 /** Creates a daemon's stub for a client's function or object. */
-export function createCallbackStub(link: Link, { id, kind, members }: StubTarget): object {
-  return createStub(new CallbackRoute(link, { object: id }, members), kind, {})
+export function createCallbackStub(link: Link, target: StubTarget): object {
+  return createStub(new CallbackRoute(link, target), target.kind, {})
 }
 
 /**
@@ -36,15 +38,33 @@ function createStub(route: Route, kind: 'function' | 'object', options: CallOpti
   return stub
 }
 
+/** A route to a function or object that the peer has passed by reference. */
+class StubRoute extends LinkRoute {
+  readonly #reference: StubTarget
+
+  constructor(link: Link, reference: StubTarget) {
+    super(link, { object: reference.id })
+    this.#reference = reference
+  }
+
+  get memberNames(): MemberNames | undefined {
+    return this.#reference.members
+  }
+
+  getMemberKind(name: string): Member['kind'] | undefined {
+    return findMemberKind(this.memberNames, name)
+  }
+}
+
 /**
  * A route to a function or object that a service has passed to a client. While the connection is lost,
  * one-way calls are queued until it is restored.
  */
-class ObjectRoute extends LinkRoute {
+class ObjectRoute extends StubRoute {
   readonly #outbox: Outbox
 
-  constructor(link: Link, { id, members }: StubTarget, outbox: Outbox) {
-    super(link, { object: id }, members)
+  constructor(link: Link, target: StubTarget, outbox: Outbox) {
+    super(link, target)
     this.#outbox = outbox
   }
 
@@ -68,7 +88,7 @@ class ObjectRoute extends LinkRoute {
  * if the client has disconnected, the failed call must not cause an unhandled rejection. One-way calls are
  * not queued, because the client may never reconnect.
  */
-class CallbackRoute extends LinkRoute {
+class CallbackRoute extends StubRoute {
   override call(method: string, args: Arguments, options: CallOptions): RoutedCall {
     const { result, pipe } = super.call(method, args, options)
     return { result: Reply.optional(result), pipe }

@@ -27,6 +27,15 @@ export function readMemberNames(value: unknown): MemberNames | undefined {
   return Array.isArray(value) ? value.filter((each) => typeof each === 'string') : undefined
 }
 
+/**
+ * Returns the list of an object that was received again. A message with many references lists no methods, so
+ * the previous methods are kept in that case.
+ */
+export function updateMemberNames(previous: MemberNames | undefined, received: MemberNames): MemberNames {
+  const isMethod = (name: string): boolean => !name.startsWith('.')
+  return !previous || received.some(isMethod) ? received : [...received, ...previous.filter(isMethod)]
+}
+
 /** Returns the kind of a member, or undefined if the list does not have the member. */
 export function findMemberKind(names: MemberNames | undefined, name: string): Member['kind'] | undefined {
   if (names?.includes(`.${name}`)) return 'attribute'

@@ -3,6 +3,7 @@ import type { Along } from '../interface/call-extensions.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { MemberNames } from '../interface/member-names.ts'
+import type { Member } from '../interface/members.ts'
 import type { Annotated } from './pending-calls.ts'
 
 /** The timeout of a call, unless the call or its context sets another. */
@@ -106,6 +107,8 @@ export interface Route {
   readonly hasSession?: boolean
   /** The target's members, as far as the peer has reported them. */
   readonly memberNames?: MemberNames | undefined
+  /** Returns the kind of one of `memberNames`, without building that list. */
+  getMemberKind?(name: string): Member['kind'] | undefined
   /**
    * Called if a method makes a call on this route after its own call, `outer`, was cancelled. Returns true to
    * suppress the `CancelWarning`, which is done if the route's peer has disconnected, or is the caller that

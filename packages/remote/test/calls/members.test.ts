@@ -52,6 +52,44 @@ describe('a proxy tells attributes from methods', () => {
     await other.proxy.check(await proxy.open())
   })
 
+  it('of an object that is exposed and received again', async () => {
+    const changing = expose<{ me: unknown; total: unknown }>({ me: () => 1, total: 1 }, { total: {} })
+    const kept: unknown[] = []
+    const { proxy } = await serve({
+      open: (): unknown => changing,
+      keep: (received: unknown) => kept.push(received),
+    })
+    const first = (await proxy.open()) as Bank
+    await proxy.keep(changing)
+    const derived = call(first, { retries: 0 })
+    expose(Object.assign(changing, bank), { me: {} })
+    assert.deepEqual([Reflect.get(first.me, 'restore'), (await first.me).restore], [undefined, false])
+    assert.equal(await proxy.open(), first)
+    await proxy.keep(changing)
+    for (const each of [first, derived, kept[0] as Bank]) await checkMembers(each)
+  })
+
+  it('of an object that is received again without its methods', async () => {
+    const others = Array.from({ length: 40 }, () => expose({ total: () => 1 }))
+    const { proxy } = await serve({ open: () => bank, openAll: () => [...others, bank] })
+    const first = await proxy.open()
+    await proxy.openAll()
+    await checkMembers(first)
+  })
+
+  it('of instances that disagree', async () => {
+    const { address: nameserver } = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' }))
+    const earlier = { me: () => me, total: () => 1 }
+    for (const each of [earlier, bank, earlier]) {
+      const daemon = await start({ nameserver })
+      daemon.provide('com.foo.bank', each)
+      await daemon.registered
+    }
+    const proxy = await context({ nameserver, balance: 'roundRobin' }).locate<typeof bank>('com.foo.bank')
+    await until(async () => (await proxy.total()) === 1 && getBinding(proxy).route.memberNames?.length === 3)
+    assert.deepEqual([typeof Reflect.get(proxy.me, 'name'), typeof proxy.total.name], ['function', 'string'])
+  })
+
   it('of a daemon with hooks, which does not reveal its methods', async () => {
     const { daemon } = await serve(bank)
     daemon.use((_, next) => next())

@@ -4,7 +4,7 @@ import { currentOrNone } from '../../interface/call-context.ts'
 import { describeMembers, type Introspection } from '../../interface/introspection.ts'
 import { type Arguments, findMember } from '../../interface/invoke.ts'
 import { listMemberNames, type MemberNames } from '../../interface/member-names.ts'
-import type { Members } from '../../interface/members.ts'
+import type { Member, Members } from '../../interface/members.ts'
 import { warnOfLostCast } from '../../protocol/delivery-warning.ts'
 import { errorToJson } from '../../protocol/error-codec.ts'
 import { findBinding } from '../../session/references/forwarding.ts'
@@ -74,6 +74,10 @@ export class PyroRoute implements Route {
   get memberNames(): MemberNames | undefined {
     const { members } = this.queue
     return members && listMemberNames(members, members.size)
+  }
+
+  getMemberKind(name: string): Member['kind'] | undefined {
+    return this.queue.members?.get(name)?.kind
   }
 
   get callee(): Callee {

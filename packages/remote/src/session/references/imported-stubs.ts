@@ -1,11 +1,12 @@
-import type { MemberNames } from '../../interface/member-names.ts'
+import { type MemberNames, updateMemberNames } from '../../interface/member-names.ts'
 import { stubOrigins } from './by-reference.ts'
 
 /** A function or object that the peer has sent by reference. */
 export interface StubTarget {
   readonly id: number
   readonly kind: 'function' | 'object'
-  readonly members?: MemberNames | undefined
+  /** Updated whenever the object is received, because the peer may have exposed it again. */
+  members?: MemberNames | undefined
 }
 
 /** The parts of a link that {@link ImportedStubs} uses. */
@@ -18,7 +19,7 @@ export interface StubPort {
 }
 
 interface ImportEntry {
-  readonly id: number
+  readonly target: StubTarget
   stub: WeakRef<object>
   /** How often the reference was received. */
   count: number
@@ -58,20 +59,22 @@ export class ImportedStubs {
   receive(target: StubTarget): object {
     const { id } = target
     const entry = this.#entries.get(id)
-    if (entry) this.#countReceipt(entry)
+    if (entry) this.#recordReceipt(entry, target)
     const existingStub = entry?.stub.deref()
     if (existingStub) return existingStub
-    const stub = this.#port.createStub(target)
+    const stub = this.#port.createStub(entry?.target ?? target)
     stubOrigins.set(stub, { table: this, id })
     if (entry) entry.stub = new WeakRef(stub)
-    else this.#entries.set(id, { id, stub: new WeakRef(stub), count: 1, useCount: 0, handover: undefined })
+    else
+      this.#entries.set(id, { target, stub: new WeakRef(stub), count: 1, useCount: 0, handover: undefined })
     this.#finalizer ??= this.#createFinalizer()
     this.#finalizer.register(stub, id, stub)
     return stub
   }
 
-  #countReceipt(entry: ImportEntry): void {
+  #recordReceipt(entry: ImportEntry, { members }: StubTarget): void {
     entry.count++
+    if (members) entry.target.members = updateMemberNames(entry.target.members, members)
     if (!this.#port.pendingCalls.isReplyConcurrent) return
     entry.handover ??= new Promise((resolve) => setImmediate(resolve)).then(() => {
       entry.handover = undefined
@@ -104,7 +107,7 @@ export class ImportedStubs {
     if (entry?.count === 1) this.release(stub)
     else if (entry) {
       entry.count--
-      this.#port.drop(entry.id, 1)
+      this.#port.drop(entry.target.id, 1)
     }
   }
 

@@ -31,7 +31,7 @@ const engine: Engine =
     ? new ProxyEngine(context, postWarning)
     : new GossipEngine(context, connectPair(data.updates), postWarning)
 
-bindEarly(context, data.control)
+bindEarly(context, data.control, postWarning)
 poll([{ socket: control, fd: 0, events: zmq.POLLIN, revents: 0 }], 0)
 sendMultipart(control, ['0', JSON.stringify({ value: null })])
 serve()

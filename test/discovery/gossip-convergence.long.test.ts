@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { Dealer } from '../../src/index.ts'
 import { type Forwarder, mapChunks } from '../helpers/forwarder.ts'
 import { Random, SEED } from '../helpers/random.ts'
 import { until } from '../helpers/until.ts'
+import { collectWarnings } from '../helpers/warnings.ts'
 import { GossipNetwork, historyOf, type Node, untilAllHave } from './gossip-nodes.ts'
 
 const SCRIPT_COUNT = Number(process.env.GOSSIP_SCRIPTS ?? 4)
@@ -57,6 +59,32 @@ describe('a gossip network', () => {
     service.gossip.publish('k', 'b')
     service.gossip.connect(endpoint)
     await untilAllHave([hub, service], 'k', 'b')
+  })
+
+  it('replaces values whose version is near 2^53, and warns once if a key has no higher version', async () => {
+    const [hub, listener] = [network.add(), network.add()]
+    const endpoint = await hub.gossip.bind(ANY_PORT)
+    using ahead = new Dealer({ linger: 0 })
+    for (const each of [ahead, listener.gossip]) each.connect(endpoint)
+    await ahead.send(Buffer.from('aaa00101637a6d71', 'hex'))
+    const versions = { a: 2n ** 53n - 1000n, b: 2n ** 53n, c: 2n ** 64n - 1n, d: 2n ** 53n - 1n }
+    const warnings = await collectWarnings(async () => {
+      const warned = once(process, 'warning')
+      for (const [key, version] of Object.entries(versions)) {
+        const [name, trailer] = [Buffer.from(key).toString('hex'), version.toString(16).padStart(16, '0')]
+        await ahead.send(Buffer.from(`aaa0020101${name}000000016100000000637a6d71${trailer}`, 'hex'))
+        await untilAllHave([hub], key, 'a')
+        for (const value of ['second', 'third']) hub.gossip.publish(key, value)
+        await untilAllHave(listener.gossip.closed ? [hub] : [hub, listener], key, 'third')
+        // The listener would add a warning of its own for the last key
+        if (key === 'c') listener.gossip.close()
+      }
+      await warned
+    })
+    assert.match(
+      warnings.join('\n'),
+      /^CzmqWarning: The gossip key "d" has reached the highest version[^\n]*$/,
+    )
   })
 
   for (let index = 0; index < SCRIPT_COUNT; index++)

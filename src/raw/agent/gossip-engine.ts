@@ -28,6 +28,8 @@ export class GossipEngine implements Engine {
   readonly #updates: Pointer
   readonly #store = new GossipStore((tuple, previous) => this.#onChange(tuple, previous))
   readonly #unversioned: UnversionedValues
+  readonly #warn: (text: string) => void
+  #hasWarnedOfVersion = false
   #server: GossipServer | null = null
   #port = 0
   readonly #remotes: GossipRemote[] = []
@@ -37,6 +39,7 @@ export class GossipEngine implements Engine {
   constructor(context: Pointer<'zctx_t'>, updates: Pointer, warn: (text: string) => void) {
     this.#context = context
     this.#updates = updates
+    this.#warn = warn
     this.#unversioned = new UnversionedValues(this.#store, warn)
   }
 
@@ -131,11 +134,24 @@ export class GossipEngine implements Engine {
   }
 
   /**
+   * Warns once of a version of 2^53 or more. Peers replace such a version with their own time, so this node can
+   * mistake their later changes for outdated values.
+   */
+  #checkVersion({ key, version }: Tuple): void {
+    if (Number.isSafeInteger(version) || this.#hasWarnedOfVersion) return
+    this.#hasWarnedOfVersion = true
+    this.#warn(
+      `The gossip key ${JSON.stringify(String(key))} has reached the highest version, so nodes may disagree on its value. A node has dated a change in the year 2255 or later. Check the nodes' clocks, and use another key`,
+    )
+  }
+
+  /**
    * Forwards a change to the peers. The program is notified only if the value has changed, not just its
    * version.
    */
   #onChange(tuple: Tuple, previous: Tuple | undefined): void {
     const { key, value, source } = tuple
+    this.#checkVersion(tuple)
     const isNewValue = !previous?.value.equals(value)
     if (isNewValue) {
       this.#log(`${key} = ${value}`)

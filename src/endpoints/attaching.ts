@@ -7,6 +7,7 @@ import { withWireLimit } from '../guards/message-limit.ts'
 import { noteConnected } from '../guards/named-peers.ts'
 import { handOverFd, refuseUnusableFd } from '../guards/socket-options.ts'
 import { refuseBind, refuseConnect } from '../guards/sockets.ts'
+import { takeTcpOnlyWarning } from '../guards/tcp-only-options.ts'
 import type { AnyHandle } from '../handles/handle.ts'
 import { restoreBindErrno } from '../raw/io/bind-errno.ts'
 import { withIpv6 } from '../raw/io/ipv6.ts'
@@ -57,7 +58,7 @@ export function checkedBind<Result>(
   const endpoint = rememberBoundEndpoint(handle, socket, address)
   rememberAddress(handle, endpoint)
   warn(attachable, pathWarning)
-  warnOfOptions(attachable, endpoint)
+  warnOfOptions(attachable, 'bind', endpoint)
   if (isOwnedSocket(handle)) noteEndpoint(socket, 'bind', endpoint)
   checkSecurity(attachable, 'bind', endpoint)
   return { result, endpoint }
@@ -92,7 +93,7 @@ export function checkedConnect(attachable: AttachTarget, address: string, connec
   if (ignoresConnect(handle, socket, address)) return
   takeOwnership(socket, address)
   rememberAddress(handle, address)
-  warnOfOptions(attachable, address)
+  warnOfOptions(attachable, 'connect', address)
   checkSecurity(attachable, 'connect', address)
 }
 
@@ -104,7 +105,8 @@ function checkSecurity({ handle, socket }: AttachTarget, action: 'bind' | 'conne
   )
 }
 
-function warnOfOptions(target: AttachTarget, address: string): void {
+function warnOfOptions(target: AttachTarget, action: 'bind' | 'connect', address: string): void {
+  warn(target, takeTcpOnlyWarning(target.socket, action, address))
   warn(target, takeHeartbeatWarning(target.socket, address))
   // For an asynchronous socket, the warning that `conflate` damages incoming multipart messages is postponed
   // until the first receive, because the program may use the socket only for sending

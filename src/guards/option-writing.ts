@@ -31,6 +31,7 @@ import { checkNewOptions, readSecurity } from './endpoint-security.ts'
 import { failureOf } from './failure.ts'
 import { copyOf } from './option-values.ts'
 import { refuseLateOption, refuseLongSubscription } from './sockets.ts'
+import { filteredSockets } from './tcp-only-options.ts'
 
 /**
  * Every API sets socket options through {@link writeOption}. It handles the values for which libzmq has
@@ -64,6 +65,7 @@ export function writeOption(socket: Pointer, option: number, name: string, value
   if (option === ROUTING_ID) refuseReservedId(name, value)
   if (option === PRIORITY && value?.length === 4) refusePacketPriority(socket, name, value)
   if (isAlreadyDisabled(socket, option, value)) return 0
+  if (option === TCP_ACCEPT_FILTER && !value?.length) filteredSockets.delete(socket)
   if (!value?.length) return C.zmq_setsockopt(socket, option, value, 0)
   const domainName = option === ZAP_DOMAIN ? domainNames.get(socket) : undefined
   if (domainName) {
@@ -74,6 +76,7 @@ export function writeOption(socket: Pointer, option: number, name: string, value
   if (option === LINGER) return writeLinger(socket, value)
   if (option !== TCP_ACCEPT_FILTER) return writeBytes(socket, option, value, value.length)
   addAcceptFilter(socket, name, value)
+  filteredSockets.add(socket)
   return 0
 }
 

@@ -2,6 +2,7 @@ import { address, bytesOrText, sizeOf } from '../common/arguments.ts'
 import { failure } from '../guards/failure.ts'
 import { forgetPeersOf } from '../guards/named-peers.ts'
 import { refuseLongSubscription, socketType } from '../guards/sockets.ts'
+import { filteredSockets } from '../guards/tcp-only-options.ts'
 import { adopt, borrowSocket, destroyHandle, socketOf } from '../handles/handle.ts'
 import { globalContext, type Zsock, zsockKind } from '../handles/socket-kinds.ts'
 import * as zmq from '../raw/generated/constants.ts'
@@ -30,6 +31,7 @@ export function create(type: number): Zsock {
   inheritMessageLimit(globalContext(), socket)
   removeSubscriptionLimit(socket, checked)
   forgetPeersOf(socket)
+  filteredSockets.delete(socket)
   return self
 }
 

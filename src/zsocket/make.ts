@@ -2,6 +2,7 @@ import { releaseWatchIfCrowded } from '../endpoints/handshake-watch.ts'
 import { noteStarted } from '../guards/context-start.ts'
 import { failure } from '../guards/failure.ts'
 import { forgetPeersOf } from '../guards/named-peers.ts'
+import { filteredSockets } from '../guards/tcp-only-options.ts'
 import { refuseScheduling } from '../guards/thread-scheduling.ts'
 import { adopt, pointerOf } from '../handles/handle.ts'
 import { globalContext, isGlobalZctx, type Zsocket, zsocketKind } from '../handles/socket-kinds.ts'
@@ -26,6 +27,7 @@ export function createSocket(context: Zctx, type: number): Zsocket {
   noteStarted(context)
   removeSubscriptionLimit(pointer, type)
   forgetPeersOf(pointer)
+  filteredSockets.delete(pointer)
   return adopt(zsocketKind, pointer, context)
 }
 

@@ -6,13 +6,16 @@
  */
 import { Subscriber, XPublisher } from 'czmq'
 
+/** A new subscriber gets all its values at once, and the socket drops the values beyond this limit. */
+const MAX_QUEUED_VALUES = 100_000
+
 const [input = 'tcp://127.0.0.1:5557', output = 'tcp://127.0.0.1:5558'] = process.argv.slice(2)
 /** The last value of each topic. */
 const values = new Map<string, Buffer>()
 const publishers = new Subscriber()
 publishers.subscribe()
 // `allSubs` reports every subscription, not only the first for each topic
-const subscribers = new XPublisher({ verbosity: 'allSubs' })
+const subscribers = new XPublisher({ verbosity: 'allSubs', sendHighWaterMark: MAX_QUEUED_VALUES })
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, close)
 console.log(`cache: publishers at ${await publishers.bind(input)}`)
 console.log(`cache: subscribers at ${await subscribers.bind(output)}`)

@@ -1,8 +1,26 @@
 import assert from 'node:assert/strict'
+import { Subscriber, XPublisher } from '../../src/index.ts'
+import { upTo } from '../sockets/ends.ts'
 import { createIpcAddresses, endPrograms, start } from './program.ts'
 
 describe('the last-value cache example', () => {
   afterEach(endPrograms)
+
+  it('sends more values to a new subscriber than the default high-water mark allows', async () => {
+    const [input = '', output = ''] = createIpcAddresses(2)
+    const cache = start('last-value-cache/cache', input, output)
+    using publisher = new XPublisher({ noDrop: true, linger: 0 })
+    using subscriber = new Subscriber({ receiveHighWaterMark: 1, receiveTimeout: 30_000 })
+    const topics = upTo(2000).map((each) => String(each).padEnd(1000, '.'))
+    publisher.connect(input)
+    await publisher.receive()
+    await publisher.sendMany(topics.map((each) => [each, 'set']))
+    await cache.printed(2 + topics.length)
+    subscriber.subscribe()
+    subscriber.connect(output)
+    for (const each of topics) assert.equal(String(await subscriber.receive()), `${each},set`)
+    await cache.end()
+  })
 
   it('sends the last values to a late subscriber, and then all updates', async () => {
     const [input = '', output = ''] = createIpcAddresses(2)

@@ -51,6 +51,24 @@ describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win3
       assert.equal(signal, 'SIGKILL')
     })
 
+    it('a signal without a listener restarts the timeout of a blocking receive', async () => {
+      const { stdout } = await runCode(`${IMPORTS}
+      import { Session } from 'node:inspector'
+      const [socket, session] = [zsock.new(zmq.PULL), new Session()]
+      zsock.setRcvtimeo(socket, 300)
+      session.connect()
+      for (const [method, options] of [['enable'], ['setSamplingInterval', { interval: 200_000 }], ['start']])
+        session.post('Profiler.' + method, options)
+      // The delay is the time until the profiler's next signal, so it differs from call to call
+      for (let elapsed = 0; elapsed < 350; ) {
+        const start = performance.now()
+        zstr.recv(socket)
+        elapsed = performance.now() - start
+      }
+      console.log('late')`)
+      assert.equal(stdout, 'late\n')
+    })
+
     it('trySend pauses for a large frame once 4 MiB are queued', async () => {
       const { stdout } = await runCode(`${IMPORTS}
       const [socket, frame] = [new Push({ linger: 0 }), Buffer.alloc(65_536)]

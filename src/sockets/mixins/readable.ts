@@ -29,7 +29,8 @@ export interface Readable<M extends object[] = Message[]> extends ReadableOption
    */
   tryReceive(): M | null
   /**
-   * Waits for a message, and returns the queued messages, up to the limit `most`.
+   * Waits for a message, and returns queued messages, up to the limit `most`. It can return fewer messages
+   * than are queued, so that timers and other I/O can run.
    *
    * @throws {@link CzmqError} (rejects) as {@link Readable.receive}.
    */

@@ -8,7 +8,7 @@ export interface ReadableOptions {
   receiveBufferSize: number
   /**
    * The maximum number of queued incoming messages per peer, 1000 by default; 0 means no limit. Takes effect
-   * immediately.
+   * immediately. With a system's libzmq, setting it after `bind` or `connect` throws `EBUSY`.
    *
    * C: `ZMQ_RCVHWM`
    */
@@ -46,7 +46,8 @@ export interface WritableOptions {
   sendBufferSize: number
   /**
    * The maximum number of queued outgoing messages per peer, 1000 by default (0 for XSubscriber); 0 means no
-   * limit. Takes effect immediately.
+   * limit. Takes effect immediately. With a system's libzmq, setting it after `bind` or `connect` throws
+   * `EBUSY`.
    *
    * C: `ZMQ_SNDHWM`
    */
@@ -85,9 +86,9 @@ export interface RoutingIdOptions {
 /** An option of sockets that can discard all messages except the last. */
 export interface ConflateOption {
   /**
-   * Whether only the last message is kept; `false` by default. Sending a multipart message is refused. If a
-   * peer sends a multipart message, the native package keeps all its frames, but a system's libzmq loses
-   * frames or aborts the process.
+   * Whether only the last message is kept for each peer; `false` by default. Sending a multipart message is
+   * refused. If a peer sends a multipart message, the native package keeps all its frames, but a system's
+   * libzmq loses frames or aborts the process.
    *
    * C: `ZMQ_CONFLATE`
    */

@@ -57,8 +57,8 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    */
   reconnectMaxInterval: number
   /**
-   * When to stop reconnecting, as a bit mask: 1 connection refused, 2 handshake failed, 4 after disconnect (a
-   * system's libzmq 4.3.4 ignores 4); 0 (the default) never stops. Draft.
+   * When to stop reconnecting, as a bit mask: 1 TCP connection refused, 2 handshake failed, 4 after disconnect
+   * (a system's libzmq 4.3.4 ignores 4); 0 (the default) never stops. Draft.
    *
    * C: `ZMQ_RECONNECT_STOP`
    */
@@ -83,7 +83,7 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
   heartbeatInterval: number
   /**
    * How long the peer waits for the next ping before it disconnects, in milliseconds; 0 (the default) means
-   * no limit. Other values range from 100 to 65535 in steps of 100, and must exceed
+   * no limit. Other values range from 100 to 65535, and are rounded down to hundreds. Choose a value above
    * {@link heartbeatInterval}.
    *
    * C: `ZMQ_HEARTBEAT_TTL`
@@ -106,19 +106,22 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
   /** The setter also accepts bytes. */
   set metadata(value: string | Uint8Array | null)
   /**
-   * The message that a new peer receives first; `null` by default. The value is copied. Draft.
+   * The message that a new peer receives first; `null` by default. The value is copied. Use it on a Dealer,
+   * Router, Client, Server or Peer; other types may ignore it. Draft.
    *
    * C: `ZMQ_HELLO_MSG`
    */
   helloMessage: Buffer | null
   /**
-   * The message received when a peer disconnects; `null` by default. The value is copied. Draft.
+   * The message received when a peer disconnects; `null` by default. The value is copied. Use it on a Router,
+   * Server or Peer; other types may ignore it. Draft.
    *
    * C: `ZMQ_DISCONNECT_MSG`
    */
   disconnectMessage: Buffer | null
   /**
-   * The message received when a connection is interrupted; `null` by default. The value is copied. Draft.
+   * The message received when a connection is interrupted; `null` by default. The value is copied. Draft. The
+   * native packages do not support it.
    *
    * C: `ZMQ_HICCUP_MSG`
    */

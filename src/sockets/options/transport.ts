@@ -34,7 +34,8 @@ export interface TransportOptions {
   /**
    * Adds an address that may connect, such as `'192.0.2.1'`, or a range such as `'192.0.2.0/24'` or
    * `'2001:db8::/32'`; `null` (the default) allows any. A range means the same with and without {@link ipv6};
-   * `'::/0'` includes IPv4 addresses. Reading returns the last one set.
+   * `'::/0'` includes IPv4 addresses. Reading returns the last one set. It applies only to `tcp://`; binding
+   * `ws://` warns once.
    *
    * C: `ZMQ_TCP_ACCEPT_FILTER`
    */
@@ -54,7 +55,8 @@ export interface TransportOptions {
    */
   typeOfService: number
   /**
-   * The SOCKS5 proxy for connections, as `'127.0.0.1:1080'`; `null` (the default) means none.
+   * The SOCKS5 proxy for connections, as `'127.0.0.1:1080'`; `null` (the default) means none. It applies only
+   * to `tcp://`; connecting to `ws://` warns once.
    *
    * C: `ZMQ_SOCKS_PROXY`
    */

@@ -12,9 +12,7 @@ export interface ProxySockets {
 
 /** Registers a proxy as a waiter on one of its sockets, so that the socket's events resume the proxy. */
 class SocketWait implements WaitQueue {
-  /**
-   * The events to wait for: those of `POLLIN` and `POLLOUT` that the last `readEvents` call did not report.
-   */
+  /** The events to wait for: `POLLIN` and `POLLOUT`, minus the events that `readEvents` last returned. */
   awaitedEvents = POLLIN | POLLOUT
   readonly core: Core
   readonly #loop: ProxyLoop

@@ -30,6 +30,7 @@ const USERS = [
   'limited',
   'single',
   'forced',
+  'terminal',
   ...LOGIN_SHELLS,
 ]
 export const PASSWORD: string = randomUUID()
@@ -46,6 +47,7 @@ cp passwd shadow sudoers layers/etc; chmod 440 layers/etc/sudoers
 for each in etc usr; do mount -t overlay overlay -o lowerdir=/$each,upperdir=layers/$each,workdir=layers/$each.work /$each; done
 mount -t tmpfs -o mode=755 tmpfs /run; mkdir -m 755 /run/sshd
 printf 'auth required pam_unix.so nodelay\naccount required pam_permit.so\nsession required pam_permit.so\n' >/etc/pam.d/sudo
+for each in sudo-i su su-l; do cp /etc/pam.d/sudo /etc/pam.d/$each; done
 for each in ${USERS.join(' ')}; do mkdir -m 755 home/$each; chown $each home/$each; done; chmod 700 home/root
 for each in host id; do ssh-keygen -q -t ed25519 -N '' -f $each; done
 # As the first process, bash reaps orphans. The end of its input ends all processes
@@ -114,7 +116,8 @@ function writeFiles(path: string, port: number): void {
     'sshd.conf': `ListenAddress 127.0.0.1:${port}\nHostKey ${path}/host\nAuthorizedKeysFile ${path}/id.pub
       AuthenticationMethods publickey\nStrictModes no\nUsePAM no\nPidFile none\nPermitTTY no\nAcceptEnv LC_* MINE
       KexAlgorithms curve25519-sha256\nSubsystem sftp internal-sftp
-      Match User single\nMaxSessions 1\nMatch User forced\nForceCommand echo "got $SSH_ORIGINAL_COMMAND"\n`,
+      Match User terminal,requiretty,limited\nPermitTTY yes
+Match User single\nMaxSessions 1\nMatch User forced\nForceCommand echo "got $SSH_ORIGINAL_COMMAND"\n`,
     'ssh.conf': `Port ${port}\nIdentityFile ${path}/id\nUserKnownHostsFile ${path}/known\nStrictHostKeyChecking accept-new\nLogLevel ERROR\n`,
   }
   chmodSync(path, 0o755)

@@ -1,5 +1,6 @@
 import { ConfigurationError, type DaemonOptions } from '@czmq/remote'
 import { isWindows } from '../target/platform.ts'
+import { canOthersConnect } from './socket-permissions.ts'
 
 /**
  * Matches endpoints that need no authentication: inproc, and IPC socket files. Abstract IPC names
@@ -35,4 +36,30 @@ export function checkAccess({
     throw new ConfigurationError(
       `Anybody who knows the public key could use the devices at ${open}. Set clients to the certificates of the allowed clients, or set rules. ${advice}`,
     )
+}
+
+/** Warns if other users can use the devices without authentication, although `checkAccess` has passed. */
+export async function warnOfOpenAccess(
+  boundAddresses: readonly string[],
+  { clients = '*', rules, authentication, handshake, insecure, legacyAddress }: DaemonOptions,
+): Promise<void> {
+  if (insecure || clients !== '*' || rules || handshake || authentication?.policy === 'required') return
+  for (const address of boundAddresses.concat(legacyAddress ?? [])) {
+    const remedy = await findRemedy(address)
+    if (remedy === null) continue
+    process.emitWarning(
+      `Other users can connect to ${address} and use the devices. ${remedy}. If that access is intended, set insecure: true (--insecure)`,
+      { code: 'CZMQ_DEVICE_OPEN_AGENT' },
+    )
+    return
+  }
+}
+
+/** Returns advice on how to protect an address, or null if other users cannot connect to it. */
+async function findRemedy(address: string): Promise<string | null> {
+  if (!PRIVATE_ENDPOINT.test(address)) return "Set clients, rules, or the authentication policy 'required'"
+  if (address.startsWith('inproc:')) return null
+  // A socket file that cannot be examined must not keep the agent from starting
+  const isOpen = await canOthersConnect(address.slice('ipc://'.length)).catch(() => false)
+  return isOpen ? 'Put the file in a folder with the mode 700, or start the agent with a umask of 022' : null
 }

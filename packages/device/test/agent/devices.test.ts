@@ -142,6 +142,9 @@ describe('devices used through an agent', () => {
     await rejects(sw7('login', { answers: [[/(a+)+$/, 'x']] }), TypeError)
   })
 
+  it("ignore a command's maxOutput", async () =>
+    match(await sw7('version', { maxOutput: 1 }), /^Version 1\n/))
+
   it('stop a command when its signal is aborted', async () => {
     const leaving = new AbortController()
     const asked = sw7('ask Proceed?', { signal: leaving.signal })

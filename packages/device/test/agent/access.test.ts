@@ -1,0 +1,111 @@
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
+import { Context, Nameserver } from '@czmq/remote'
+import { describeOnLinux } from '../../../../test/helpers/linux.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
+import { itIf } from '../../../../test/helpers/skip.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { Agent, type AgentOptions, devices } from '../../src/agent.ts'
+import { Inventory } from '../../src/index.ts'
+import { captureWarnings } from '../bed/warnings.ts'
+
+/** An id that has no account and no group. */
+const UNUSED_ID = 54_321
+
+describeOnLinux('access to an agent', () => {
+  let top: string
+  let names: Nameserver
+
+  before(async () => {
+    // TMPDIR may be a folder that other users cannot enter
+    top = mkdtempSync('/tmp/device-test-')
+    chmodSync(top, 0o755)
+    names = await Nameserver.start({ address: `ipc://${top}/names`, grace: 10 })
+  })
+  after(async () => {
+    await names.close()
+    rmSync(top, { recursive: true })
+  })
+
+  function createFolder(mode: number, group = -1): string {
+    const path = mkdtempSync(`${top}/case`)
+    chownSync(path, -1, group)
+    chmodSync(path, mode)
+    return path
+  }
+
+  const start = (folder: string, options: Partial<AgentOptions>) =>
+    Agent.start({
+      nameserver: names.address,
+      address: `ipc://${folder}/a`,
+      devices: Inventory.of([]),
+      ...options,
+    })
+
+  async function listWarnings(folder: string, umask: number, options: Partial<AgentOptions> = {}) {
+    const previous = process.umask(umask)
+    return captureWarnings(async () => {
+      await using _agent = await start(folder, options).finally(() => process.umask(previous))
+    })
+  }
+
+  it('causes one warning if other users can write to its socket files', async () => {
+    const folder = createFolder(0o711)
+    const warnings = await listWarnings(folder, 0, { address: [`ipc://${folder}/a`, `ipc://${folder}/b`] })
+    equal(warnings.length, 1)
+    match(warnings.join(), /^Other users can connect to ipc:.*mode 700/)
+  })
+
+  it('causes no warning if the umask or any folder above the file protects it', async () => {
+    deepEqual(await listWarnings(createFolder(0o777), 0o022), [])
+    const inner = `${createFolder(0o700)}/inner`
+    mkdirSync(inner, 0o755)
+    symlinkSync(inner, `${top}/link`)
+    deepEqual(await listWarnings(`${top}/link`, 0), [])
+  })
+
+  itIf('root', process.getuid?.() === 0)(
+    "causes a warning for a group, except the user's private group",
+    async () => {
+      equal((await listWarnings(createFolder(0o2750, UNUSED_ID), 0o002)).length, 1)
+      deepEqual(await listWarnings(createFolder(0o2750, 0), 0o002), [])
+    },
+  )
+
+  it('causes a warning unless callers are restricted, or insecure is set', async () => {
+    const validate = () => null
+    for (const [options, count] of [
+      [{ insecure: true }, 0],
+      [{ rules: [] }, 0],
+      [{ authentication: { validate, policy: 'required' } }, 0],
+      [{ authentication: { validate } }, 1],
+    ] as const)
+      equal((await listWarnings(createFolder(0o755), 0, options)).length, count, JSON.stringify(options))
+  })
+
+  it('causes a warning for a legacyAddress on TCP', async () => {
+    const legacyAddress = `tcp://127.0.0.1:${await freePort('tcp')}`
+    match(String(await listWarnings(createFolder(0o700), 0o022, { legacyAddress })), /connect to tcp:/)
+  })
+
+  it('is awaited, even for an unknown device, if no agent is running', async () => {
+    await using context = new Context({ nameserver: names.address })
+    await rejects(devices(context).get('sw8')('id', { signal: AbortSignal.timeout(300) }), {
+      name: 'Cancelled',
+    })
+  })
+
+  it("is not exclusive if the agent's address refuses the nameserver's connections", async () => {
+    const startWithSw1 = (name: string, options: Partial<AgentOptions> = {}) =>
+      start(createFolder(0o700), {
+        service: `/agent/${name}`,
+        lease: 600_000,
+        devices: Inventory.of(['sw1', name].map((each) => ({ name: each, url: 'replay:///none' }))),
+        ...options,
+      })
+    await using first = await startWithSw1('first', { advertise: `tcp://127.0.0.1:${await freePort('tcp')}` })
+    await until(() => first.driving.includes('sw1'))
+    await using second = await startWithSw1('second')
+    await until(() => second.driving.includes('sw1'))
+  })
+})

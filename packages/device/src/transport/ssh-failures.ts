@@ -118,10 +118,12 @@ export function silenceError(log: string, timeout: number, about: Circumstances)
 }
 
 export function isLoggedIn(log: string): boolean {
-  return (
-    /^(debug1: )?Authenticated to /m.test(log) ||
-    /^debug1: mux_client_request_session: master session id/m.test(log)
-  )
+  return /^(debug1: )?Authenticated to /m.test(log) || usesMaster(log)
+}
+
+/** Returns whether ssh has opened its session on the connection of a ControlMaster. */
+export function usesMaster(log: string): boolean {
+  return /^debug1: mux_client_request_session: master session id/m.test(log)
 }
 
 function hostKeyError(_: string, about: Circumstances, { log }: { log: string }): DeviceError {

@@ -37,6 +37,8 @@ export interface SshProcessOptions {
   about: Circumstances
   /** Whether legacy algorithms are already enabled. */
   legacy?: boolean | undefined
+  /** Called with the log when the first output has arrived. */
+  onOpen?(log: string): void
   /**
    * Called before ssh is started.
    *
@@ -133,6 +135,7 @@ export class SshProcess implements Channel {
     if (input?.length) child.stdin.write(input)
     keep(child)
     await this.#watch(child, listener, signal)
+    this.#options.onOpen?.(this.log)
   }
 
   #watch(child: Child, listener: Listener, signal: AbortSignal): Promise<void> {

@@ -8,6 +8,7 @@ import { buildSshConfig, type SshOptions } from '../ssh-config.ts'
 import { hasResponded } from '../ssh-failures.ts'
 import type { SshAnswer } from '../ssh-questions.ts'
 import { answerQuestions } from './askpass.ts'
+import { warnOfControlPath } from './control-path.ts'
 import { SshProcess } from './ssh-process.ts'
 
 export interface OpenSshTarget extends SshOptions {
@@ -51,6 +52,7 @@ export function createOpenSsh(target: OpenSshTarget, socket?: string): SshProces
     connectTimeout,
     about,
     legacy: target.legacy,
+    onOpen: (log) => warnOfControlPath(log, target),
     prepare: async (config, through) => {
       await writeFile(
         config,

@@ -243,7 +243,7 @@ function redirectNotes(streams: Streams, hasLog: boolean | undefined): Streams {
 
 /** Logs each call to stderr as a line of JSON. */
 function logCalls(daemon: Daemon, { stderr }: Streams): void {
-  daemon.use(callLog((entry) => stderr.write(`${printable(JSON.stringify(entry))}\n`)))
+  daemon.useOutermost(callLog((entry) => stderr.write(`${printable(JSON.stringify(entry))}\n`)))
 }
 
 /** `http`: runs the HTTP gateway. */

@@ -305,6 +305,11 @@ export class Daemon {
     this.#provider.use(hook)
   }
 
+  /** Adds a hook that also sees the calls that rules or the token policy refuse. @internal */
+  useOutermost(hook: Hook): void {
+    this.#provider.use(hook, 0)
+  }
+
   /**
    * Shuts down gracefully. The daemon stops listening, unregisters from the nameserver, and asks clients to
    * send new calls to another daemon. Calls that still arrive are refused with {@link Moved}. The daemon

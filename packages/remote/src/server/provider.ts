@@ -65,9 +65,9 @@ export class Provider {
       .map(([, each]) => each)
   }
 
-  /** Adds a hook that wraps every call. The first hook is the outermost. */
-  use(hook: Hook): void {
-    this.#hooks.push(hook)
+  /** Adds a hook that wraps every call. The hook at index 0 is the outermost. */
+  use(hook: Hook, index: number = this.#hooks.length): void {
+    this.#hooks.splice(index, 0, hook)
     this.#mayDenyCalls = true
     this.#meta.clear()
   }

@@ -399,7 +399,7 @@ describe('the command czmq-remote', () => {
       assert.deepEqual(await readWarnings(name, { policy: 'optional', token: 'a', timeout: 1000 }), [])
   })
 
-  it('applies the policy to health checks, and does not log calls that the policy or rules refuse', async () => {
+  it('applies the policy to health checks, and logs the calls that the policy or rules refuse', async () => {
     const people = new TokenAuthenticator({ verify: (name) => ({ name, roles: [] }) })
     const { token } = await people.authenticate('ada', '')
     await using authenticator = await Daemon.start({ address: 'tcp://127.0.0.1:*' })
@@ -412,7 +412,18 @@ describe('the command czmq-remote', () => {
     await fails(1, /AccessDenied/, ...call, '--token', 'invalid')
     await fails(1, /may not call/, ...call, 'org.czmq.echo', 'nan', '--token', token)
     await readOutput([...call, '--token', token])
-    assert.deepEqual((await echo.stop()).err.match(/"method":"\w+"/g), ['"method":"about"'])
+    const { err } = await echo.stop()
+    const entries = err.match(/^\{.*"method".*/gm)?.map((line) => JSON.parse(line))
+    assert.deepEqual(
+      entries?.map(({ method, caller, error }) => [method, caller, error?.split(':')[0]]),
+      [
+        ['about', null, 'AccessDenied'],
+        ['about', null, 'AccessDenied'],
+        ['nan', 'ada', 'AccessDenied'],
+        ['about', 'ada', undefined],
+      ],
+    )
+    assert.ok(!err.includes(token))
   })
 
   it('accepts durations with and without a unit, and shows defaults', async () => {

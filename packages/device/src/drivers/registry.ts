@@ -158,7 +158,7 @@ export function transferOf(driver: Driver): Transfer | null {
   return getDriverChain(driver).find(({ transfer }) => transfer !== undefined)?.transfer ?? null
 }
 
-/** Returns whether a driver is user-defined, and has no `remarks` except those of built-in drivers. */
+/** Returns whether a driver is user-defined, and no user-defined driver in its chain declares `remarks`. */
 export function lacksRemarks(driver: Driver): boolean {
   const own = getDriverChain(driver).filter((each) => !builtIn.has(each))
   return own.length > 0 && own.every(({ remarks }) => remarks === undefined)

@@ -9,7 +9,7 @@ import type { Entry } from './entry.ts'
 
 /** Options for work on all devices of an {@link Inventory}. */
 export interface RunOptions {
-  /** The maximum number of concurrent sessions; 100 by default. At most 20 ssh logins run at once. */
+  /** The maximum number of concurrent sessions; 100 by default. At most 20 OpenSSH logins run at once. */
   limit?: number
   /** Cancels the running commands. Their devices and all remaining ones get the error `Cancelled`. */
   signal?: AbortSignal

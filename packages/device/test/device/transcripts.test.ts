@@ -163,6 +163,19 @@ describe('a transcript of a device', () => {
     deepEqual([await replayed('page'), await replayed('version')], ['one\ntwo\nthree', version])
   })
 
+  it('hides a secret from a command only if the device has asked for it', async () => {
+    const { port } = await box({ login: { user: 'ada', password: 'lovelace' } })
+    const file = join(path, 'unread.txt')
+    const host = createDevice({
+      url: `telnet://ada@127.0.0.1:${port}`,
+      password: secret.command('echo lovelace'),
+      secrets: { enable: secret.command('echo tulip'), su: secret('rose') },
+    })
+    host.record(file)
+    await host('log lovelace tulip rose')
+    match(readFileSync(file, 'utf8'), /< log <password> tulip <su>$/m)
+  })
+
   it('begins with the prompt if record() is called during a session', async () => {
     const { port } = await box()
     const file = join(path, 'open.txt')

@@ -98,6 +98,16 @@ describe('a trial commit on IOS XR, which lasts only as long as its session,', (
         equal(typed.includes('commit'), false)
       }))
 
+  it('is not affected by save(), and its loss with the session is reported by the next call', () =>
+    withScript(XR, { driver: 'iosxr' }, async ({ host, typed, hangUp }) => {
+      await host.configure('line', { confirm: 5 })
+      await host.save()
+      equal(typed.at(-1), 'commit confirmed minutes 5')
+      await hangUp()
+      const warnings = await captureWarnings(() => rejects(host.confirm(), { name: 'ConnectionLost' }))
+      match(warnings.join(), /rolls the trial commit back/)
+    }))
+
   it('cannot be confirmed after it has expired', () =>
     withScript(XR, { driver: 'iosxr' }, async ({ host }) => {
       await host.configure('line', { confirm: 5 })

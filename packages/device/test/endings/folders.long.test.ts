@@ -78,6 +78,13 @@ describeMatrix('the transfer of a folder', (scenario) => {
     deepEqual(readdirSync(`${cell.near}/outside`), [])
   })
 
+  scenario('writes a single file through a local link', ['ssh2'], async (cell) => {
+    sh(cell.far, 'echo new >file')
+    sh(cell.near, 'echo old >target; ln -s target file')
+    await (await cell.createDevice()).download(`${cell.far}/file`, cell.near, { recursive })
+    equal(readFileSync(`${cell.near}/target`, 'utf8'), 'new\n')
+  })
+
   scenario('accepts a file that has grown, but not one that has changed', ['ssh2'], async (cell) => {
     const [host, file] = [await cell.createDevice(), `${cell.far}/log`]
     const download = (change: typeof appendFileSync) =>

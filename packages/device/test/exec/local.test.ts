@@ -46,6 +46,7 @@ describe('exec()', () => {
     for (const options of invalid) await rejects(host.exec('true', options), TypeError, inspect(options))
     await rejects(host.exec('', { shell: false }), TypeError)
     await rejects(host.exec('ü'.repeat(1 << 16)), /RangeError.*stdin/)
+    await rejects(host.exec('true', { env: { A: 'x'.repeat((1 << 17) - 2) } }), /RangeError.*stdin/)
     await rejects(host.exec('true', { timeout: 0 }), RangeError)
     await rejects(host.exec('true', { signal: AbortSignal.abort() }), { name: 'Cancelled', delivered: false })
   })

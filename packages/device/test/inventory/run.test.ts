@@ -74,6 +74,17 @@ describe('Inventory.run', () => {
     deepEqual(errors, [undefined, ...Array(8).fill('Cancelled')])
   })
 
+  it('waits for a function that does not pass on the signal when the loop ends', async () => {
+    let text = ''
+    const outcomes = inventory.run(async (host, { name }, signal) => {
+      if (name !== 'sw1') return
+      await new Promise((resolve) => signal.addEventListener('abort', resolve))
+      text = await host('version')
+    })
+    for await (const _ of outcomes) break
+    match(text, /^Version 1/)
+  })
+
   it('reports an error thrown by the function, and rejects invalid arguments', async () => {
     const cause = new TypeError('a mistake')
     for await (const { error } of inventory.filter({ name: 'sw0' }).run(() => Promise.reject(cause)))

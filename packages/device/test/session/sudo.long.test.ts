@@ -24,7 +24,7 @@ done
 exit 1\n`
 const FILES = {
   sudo: SUDO,
-  su: '#!/bin/bash\nread -rsp "Password: " word </dev/tty; echo >&2; echo "$word" >>~/attempts\n',
+  su: `#!/bin/bash\nread -rsp "\${ASK-Password: }" word </dev/tty; echo >&2; echo "$word" >>~/attempts\n`,
   deploy: '#!/bin/sh\nsudo true\n',
   wrapper: '#!/bin/sh\nsu -c true\n',
   console: `#!/bin/bash\nwhile read -rp "\${1-SQL> }" line; do [ -z "$line" ] || echo "got $line"; done\n`,
@@ -101,6 +101,8 @@ describeNeeding(['bash', 'script'], 'a command times out, and nothing is typed,'
         "ASK='[sudo: authenticate] Verification code: ' sudo true",
         /ms$/,
       ],
+      "at sudo's question in another wording": ["ASK='Secret: ' sudo true", /ms$/],
+      'at a translated question of su': ["ASK='Passwort: ' su -c true", /4000 ms/],
       "at a script's question": ["bash console 'Name [shop] '", /ms$/],
     },
     ([command, message]) =>

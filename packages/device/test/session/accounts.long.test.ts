@@ -1,0 +1,37 @@
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { device, type Place, secret } from '../../src/index.ts'
+import { describeWithHost, PASSWORD } from '../bed/linux-host.ts'
+
+describeWithHost('a session with the real su and sudo', (server) => {
+  const open = (more: Partial<Place> = {}, user = 'terminal') =>
+    device({ ...server.placeOf(user), ...more }, { connectTimeout: 60_000, timeout: 60_000 })
+
+  it('changes the user for one command, or until exit', async () => {
+    await using host = open({ secrets: { su: secret(PASSWORD) } })
+    deepEqual([await host('sudo -k id -un'), await host("LC_ALL=C su -c 'id -un'")], ['root', 'root'])
+    await host('su - postgres')
+    equal(await host('id -un'), 'postgres')
+    await host('exit')
+    await host.enter('privileged')
+    equal(await host('id -un'), 'root')
+  })
+
+  it('satisfies requiretty', async () => {
+    await using host = open({}, 'requiretty')
+    equal(await host('sudo id -un'), 'root')
+  })
+
+  it('does not use secrets.enable, unlike exec()', async () => {
+    await using host = open({ password: secret('wrong'), secrets: { enable: secret(PASSWORD) } })
+    equal(await host('id -un'), 'terminal')
+    await rejects(host('sudo id'), { name: 'AuthenticationFailed' })
+    await rejects(host.enter('privileged'), { name: 'AuthenticationFailed' })
+    equal((await host.exec('id -un', { sudo: true })).text, 'root')
+  })
+
+  it('reports a wrong secrets.su as a failed command, and keeps its user', async () => {
+    await using host = open({ secrets: { su: secret('wrong') } })
+    await rejects(host('su -'), { name: 'CommandFailed' })
+    equal(await host('id -un'), 'terminal')
+  })
+})

@@ -270,6 +270,13 @@ describe('JournalStore', function () {
     assert(existsSync(`${path()}.lock`))
   })
 
+  it('stops writing even if the new lock file has the inode of its own', async () => {
+    const store = await JournalStore.open(path())
+    writeFileSync(`${path()}.lock`, '1 - other')
+    await assert.rejects(store.put(record('a')), { reason: 'ELOCKED' })
+    await store.close()
+  })
+
   itOnLinux('reports a full disk without losing data, and resumes when space is free', async function () {
     const script = `mkdir ${folder()}/disk && mount -t tmpfs -o size=64k tmpfs ${folder()}/disk && exec "$@"`
     const isRoot = spawnSync('unshare', ['-m', 'sh', '-c', script, 'sh', 'true']).status === 0

@@ -7,9 +7,9 @@ const MAX_ACQUIRE_ATTEMPTS = 10
 /**
  * A lock file that contains the pid and start time of its holder. It is created atomically. If the holder has
  * exited, the next process takes the lock over. If two processes do that at once, only one keeps the lock.
- * The other finds out before its next write, when {@link check} sees that the file's inode has changed.
+ * The other finds out before its next write, when {@link check} sees that the file was replaced.
  *
- * The lock works between processes on one machine, but not between containers that share a file.
+ * A holder in another container looks as if it had exited, so its lock is taken over, too.
  */
 export class FileLock {
   readonly #path: string
@@ -46,7 +46,11 @@ export class FileLock {
    */
   check(): void {
     const inode = statSync(this.#path, { throwIfNoEntry: false })?.ino
-    if (inode !== this.#inode) throw createLockedError(this.#path, readLock(this.#path) ?? '? ')
+    // A new lock file can get the inode of the removed one, so also compare the content. Reading can fail
+    // although the lock is still held, for example without free descriptors
+    const holder = readLock(this.#path)
+    if (inode !== this.#inode || (holder !== null && holder !== this.#text))
+      throw createLockedError(this.#path, holder ?? '? ')
   }
 
   release(): void {

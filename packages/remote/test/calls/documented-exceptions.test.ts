@@ -14,7 +14,7 @@ import {
   outsideCalls,
   ping,
 } from '../../src/index.ts'
-import { useFixtures } from '../helpers/fixtures.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 import { useServe } from '../helpers/serve.ts'
 
 const throwWith = (fields: object) => (): void => {
@@ -81,6 +81,75 @@ describe('the exceptions to documented rules:', () => {
       ids.map((each) => each === 'first'),
       [true, false, false],
     )
+  })
+
+  it('a copy loses shared objects, symbol keys, properties of arrays, and subclasses', async () => {
+    const { proxy } = await serve({ echo: (values: unknown[]) => values })
+    const shared = { [Symbol('key')]: 1 }
+    const values = [shared, shared, Object.assign([1], { unit: 'm' }), new (class extends Map {})()]
+    const [error, ...copies] = await proxy.echo([new TypeError('Failed'), ...values])
+    assert.deepEqual(copies, [{}, {}, [1], new Map()])
+    assert.notEqual(copies[0], copies[1])
+    assert.deepEqual([error?.constructor, String(error)], [Error, 'TypeError: Failed'])
+  })
+
+  it('the arguments of a declared one-way method are not copied before the connection is made', async () => {
+    const [daemon, received, bytes] = [await start(), deferred<Buffer>(), Buffer.from('old')]
+    daemon.provide('com.foo.it', { put: received.resolve }, { methods: { put: { oneway: true } } })
+    const sent = invoke(context().connect(daemon.address, 'com.foo.it'), 'put', [bytes])
+    bytes.write('new')
+    await sent
+    assert.equal(String(await received.promise), 'new')
+  })
+
+  it('a call that waits for a hook is overtaken', async () => {
+    let count = 0
+    const { proxy, daemon } = await serve({ first: () => ++count, second: () => ++count })
+    const gate = deferred()
+    daemon.use(({ method }, next) => (method === 'first' ? gate.promise.then(next) : next()))
+    assert.deepEqual(await Promise.all([proxy.first(), proxy.second().finally(gate.resolve)]), [2, 1])
+  })
+
+  it('a ZeroJSON 1.0 call that times out is reported as not delivered, although it was made', async () => {
+    let hasRun = false
+    const gate = deferred()
+    const { com, daemon } = await serve({
+      work() {
+        hasRun = true
+        return gate.promise
+      },
+    })
+    const legacy = com.connect(daemon.address, 'com.foo.it', { version: '1.0' })
+    const expected = { name: 'ServiceNotAvailable', delivered: false }
+    for (let timeout = 50; !hasRun; timeout *= 2)
+      await assert.rejects(invoke(legacy, 'work', {}, { timeout }), expected)
+    gate.resolve()
+  })
+
+  it('a daemon uses libzmq for features that direct connections lack', async () => {
+    const tcp = 'tcp://127.0.0.1:*'
+    for (const options of [{ legacyAddress: tcp }, { address: [tcp, 'inproc://mixed'] }])
+      assert.equal((await start(options)).transport, 'libzmq')
+  })
+
+  it('a daemon traces each call of a batch', async () => {
+    const { proxy } = await serve({ work: () => 0 })
+    const kinds: unknown[] = []
+    const record = (event: unknown): void => void kinds.push(Reflect.get(Object(event), 'kind'))
+    subscribe('tracing:czmq:remote:serve:start', record)
+    also({ close: () => unsubscribe('tracing:czmq:remote:serve:start', record) })
+    await batchSettled(proxy, (each) => [each.work(), each.work()])
+    assert.deepEqual(kinds, [undefined, undefined])
+  })
+
+  it('the HTTP gateway returns null for NaN, and cannot return a nested stream', async () => {
+    const nameserver = await startNameserver()
+    const daemon = await start({ nameserver })
+    daemon.provide('com.foo.it', { nan: () => Number.NaN, nested: () => ({ items: [1].values() }) })
+    await daemon.registered
+    const { url } = also(await HttpGateway.start({ context: context({ nameserver }) }))
+    const post = (method: string) => fetch(`${url}call/com.foo.it/${method}`, { method: 'POST' })
+    assert.deepEqual([await (await post('nan')).json(), (await post('nested')).status], [null, 501])
   })
 
   it('a ping is not traced', async () => {

@@ -22,6 +22,8 @@ const WITHOUT_RESOURCES: Record<string, () => Stream> = {
     yield ITEM
   },
   'a Readable': () => Readable.from([ITEM]),
+  'a Readable with the option destroy': () =>
+    new PassThrough({ objectMode: true, destroy: (error, done) => done(error) }).end(ITEM),
   'a PassThrough': () => new PassThrough({ objectMode: true }).end(ITEM),
 }
 const WITH_RESOURCES: Record<string, (file: Readable) => Stream> = {

@@ -161,6 +161,7 @@ describeWith('chromium', hasBrowser, 'the dashboard in a browser', function () {
     assert.deepEqual(await textsOf(page, '.result pre'), [JSON.stringify(result, null, 2)])
     const [command = ''] = await textsOf(page, '.curl pre')
     assert.doesNotMatch(command, /sufficient|ada/)
+    assert.deepEqual(await page.evaluate('[sessionStorage, localStorage].map(Object.values)'), [[key], []])
     const env = { PATH: process.env.PATH, CZMQ_KEY: key, CZMQ_TOKEN: 'ada' }
     assert.deepEqual(JSON.parse((await promisify(exec)(command, { env })).stdout), result)
   })

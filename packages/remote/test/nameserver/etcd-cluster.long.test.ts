@@ -158,6 +158,13 @@ describeEtcd('names in etcd', function (etcd) {
       for (const each of [store, other]) await each.close()
     })
 
+    it('cannot be registered without a majority of the members', async () => {
+      const store = await open(members, 3000)
+      for (const each of members.slice(1)) await each.kill()
+      await assert.rejects(store.put(record('a')), { name: 'StoreError' })
+      await store.close()
+    })
+
     it('are all registered even if one member is killed during registration', async () => {
       const store = await open(members)
       const names = Array.from({ length: 200 }, (_, index) => `service ${index}`)

@@ -297,6 +297,14 @@ class Odd:
     assert.deepEqual(annotations, { BACK: Buffer.from('1') })
   })
 
+  it('keeps a callback that Python no longer holds', async () => {
+    const lab = client().proxy<Lab>(uri)
+    const callbackUri = await lab.run('str(value._pyroUri)', () => 7)
+    release(lab)
+    collectGarbage()
+    assert.equal(await lab.run('proxy(value).call()', callbackUri), 7)
+  })
+
   it('converts registered types', async () => {
     class Point {
       x = 1

@@ -337,6 +337,14 @@ describeWithPyro('a PyroGateway that Pyro5 calls', () => {
     )
   })
 
+  it('raises RuntimeError if a method itself cannot reach a service', async () => {
+    const gateway = await start()
+    const absent = context({ connectTimeout: 1 }).connect<{ get(): void }>('tcp://127.0.0.1:1', 'com.foo.it')
+    service.provide('com.foo.relay', { get: () => absent.get() })
+    await service.registered
+    await expect(`proxy('${gateway.uri('com.foo.relay')}').get()`, /^RuntimeError/)
+  })
+
   it('combines positional and keyword arguments, even if an optional parameter comes first', async () => {
     await start()
     await expect("proxy(uri.replace('shop', 'secret')).list(7, 8, c=9)", '[7, 8, 9]')

@@ -8,9 +8,11 @@ import {
   batchSettled,
   call,
   current,
+  type Daemon,
   expose,
   invoke,
   Nameserver,
+  oneway,
   outsideCalls,
   ping,
 } from '../../src/index.ts'
@@ -201,6 +203,33 @@ describe('the exceptions to documented rules:', () => {
     await first.registered
     await assert.rejects(basket.size(), { name: 'Moved' })
     assert.equal(await (await com.locate<Basket>('com.foo.basket')).size(), 0)
+  })
+
+  it('a one-way call is dropped if its session is lost and it has waited for a successor', async () => {
+    class Basket {
+      count = 0
+      add(): number {
+        return ++this.count
+      }
+    }
+    const nameserver = await startNameserver()
+    const provide = (daemon: Daemon): Promise<void> => {
+      daemon.provide('com.foo.basket', Basket, { instance: 'session', methods: { add: {} } })
+      return daemon.registered
+    }
+    const [first, com] = [await start({ nameserver }), context({ nameserver })]
+    await provide(first)
+    const basket = await com.locate<Basket>('com.foo.basket')
+    await basket.add()
+    await first.close()
+    await com.lookup('com.foo.basket')
+    const warned = once(process, 'warning')
+    oneway(basket).add()
+    // After two more lookups, the call's own lookup has found no service
+    for (const _ of [1, 2]) await com.lookup('com.foo.basket')
+    await provide(await start({ nameserver }))
+    assert.match(String(await warned), /may not have arrived: "SessionExpired/)
+    assert.equal(await basket.add(), 1)
   })
 
   it('the HTTP gateway lists only exposed interfaces, and cannot return an object by reference', async () => {

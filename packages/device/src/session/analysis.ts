@@ -29,13 +29,13 @@ const LITERAL_PATH = /^((?!-)[\w~/.@+,:=-]*|'[^'\n]*'|"[^"$`\n]*")$/
 
 export interface AnalysedProgram extends Program {
   readonly changes: readonly Change[]
+  /** Where the command's sudo reads its password, or null if the command has no sudo. */
+  readonly sudo: 'terminal' | 'input' | null
 }
 
 export interface AnalysedStatement extends Statement {
   readonly commands: readonly AnalysedProgram[]
   readonly accesses: readonly Access[]
-  /** Whether the statement's first sudo reads the password from a pipe or a file. */
-  readonly sudoReadsInput: boolean
   /** Whether the statement may start an unknown program with a prompt. */
   readonly mayShowPrompt: boolean
   /**
@@ -57,6 +57,11 @@ export interface AnalysedStatement extends Statement {
   readonly isListing: boolean
   /** The statement's `exit` and `logout` commands. */
   readonly exits: readonly Program[]
+  /**
+   * If the statement is only an `exit`, its status: a number, or a variable such as `$rc`. An `exit` without
+   * an argument counts as 0. Null for other statements and other arguments.
+   */
+  readonly exitStatus: number | string | null
 }
 
 /**
@@ -130,13 +135,13 @@ export class Command {
 function analyse(statement: Statement, expanded: ReadonlySet<string>): AnalysedStatement {
   const commands = statement.commands
     .map(findProgram)
-    .map((each) => Object.assign(each, { changes: findChanges(each, expanded) }))
+    .map((each) => Object.assign(each, { changes: findChanges(each, expanded), sudo: findSudo(each) }))
   const at = commands.findIndex((each) => hasPrompt(each) || !QUIET_COMMANDS.has(each.name))
   const last = at === commands.length - 1 ? commands[at] : undefined
+  const exits = commands.filter(({ words }) => words[0] === 'exit' || words[0] === 'logout')
   return Object.assign(statement, {
     commands,
     accesses: listAccesses(commands, statement.expansions),
-    sudoReadsInput: commands.map((each) => findSudo(each)).find(Boolean) === 'input',
     mayShowPrompt: commands.some(mayHavePrompt),
     startsShell: statement.isComplete && !statement.hasJob && last !== undefined && hasPrompt(last),
     mayChangePrompt: commands.some(mayChangePrompt),
@@ -144,8 +149,15 @@ function analyse(statement: Statement, expanded: ReadonlySet<string>): AnalysedS
     isBlank: commands.length === 0 && (statement.text.trim()[0] ?? '#') === '#',
     turnsEchoOff: commands.some(turnsEchoOff),
     mayEnd: commands.some(mayEndShell),
-    exits: commands.filter(({ words }) => words[0] === 'exit' || words[0] === 'logout'),
+    exits,
+    exitStatus: commands.length === 1 && exits[0] ? readExitStatus(exits[0], statement) : null,
   })
+}
+
+function readExitStatus({ args: [status = '0'] }: Program, { text }: Statement): number | string | null {
+  if (/[()`]/.test(text)) return null
+  if (/^\d+$/.test(status)) return Number(status) % 256
+  return /^\$([\w?]+|\{\w+(:?-\d+)?\})$/.test(status) ? status : null
 }
 
 function turnsEchoOff({ name, args }: Program): boolean {

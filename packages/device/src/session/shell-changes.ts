@@ -90,3 +90,21 @@ function changesSettings({ name, args }: Program): boolean {
 export function isLasting({ kind }: Change): boolean {
   return kind !== 'temporary'
 }
+
+/**
+ * Returns the variables that a state probe must print in order to detect the changes of `commands`. Returns
+ * null if the commands change nothing, or if a probe could miss one of their changes.
+ */
+export function listProbedVariables(
+  commands: readonly (Program & { readonly changes: readonly Change[] })[],
+  { assignsWithSet }: { readonly assignsWithSet?: boolean },
+): string[] | null {
+  const changes = commands.flatMap((each) => each.changes).filter(isLasting)
+  if (changes.length === 0 || !changes.every((each) => each.needsProbe)) return null
+  if (!assignsWithSet && commands.some((each) => each.name === 'set' && each.changes.length > 0)) return null
+  // A trap may call a function that changes the state after the last probe
+  if (commands.some(({ name }) => name === 'trap') && commands.some((each) => each.isInFunction)) return null
+  // The parser does not recognise the body of a fish function, so the effect of a later call is unknown
+  if (commands.some(({ name }) => name === 'function')) return null
+  return [...new Set(changes.flatMap(({ variable }) => variable ?? []))]
+}

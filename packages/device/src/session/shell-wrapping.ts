@@ -5,7 +5,7 @@
 import { type AnalysedStatement, Command } from './analysis.ts'
 import { measureLongestLine, SHORT_LINE_BYTES } from './long-lines.ts'
 import { SU_MARK, SUDO_MARKS } from './password-question.ts'
-import { findSudo, hasPrompt, isPlain, type Program } from './shell-programs.ts'
+import { hasPrompt, isPlain, type Program } from './shell-programs.ts'
 import { call, PIPE_FUNCTION } from './shell-setup.ts'
 import { readStatement } from './shell-syntax.ts'
 import type { Traits } from './shell-traits.ts'
@@ -53,12 +53,8 @@ export function chooseWrapping(
 function wrapIfNeeded(statement: AnalysedStatement, options: Wrapping): string | undefined {
   const { text, inputStart, isComplete } = statement
   const { traits, su, isForced } = options
-  if (
-    inputStart !== null &&
-    !isForced &&
-    !(needsWrapping(statement, traits) && isAlteredByTyping(text, traits))
-  )
-    return wrapFirstCommand(statement, inputStart, options)
+  const needsWhole = () => isForced || (needsWrapping(statement, traits) && isAlteredByTyping(text, traits))
+  if (inputStart !== null && !needsWhole()) return wrapFirstCommand(statement, inputStart, options)
   const insertions = [
     ...disownJobs(statement, options),
     ...markSudo(statement),
@@ -133,16 +129,16 @@ function markSu({ commands }: AnalysedStatement, su: readonly Program[]): Insert
  * into a shell function stays there, so it is also printed when a later command calls the function.
  */
 function markSudo({ commands }: AnalysedStatement): Insertion[] {
-  const sources = commands.map((each) => findSudo(each))
+  const sources = commands.map(({ sudo }) => sudo)
   const first = sources.indexOf('input')
   const mayRunSudo = (each: Program) => !isPlain(each) && each.terminator !== '|'
   const isNeeded =
     sources.includes('terminal') || commands[first]?.isInFunction || commands.slice(0, first).some(mayRunSudo)
-  if (first < 0 || !isNeeded) return []
-  const marked = commands.flatMap((each, at) => (sources[at] ? [[each, sources[at]] as const] : []))
   // Insert no marks if a mark might precede a keyword or an assignment, where it would change the syntax
-  if (marked.some(([each]) => isPlain(each))) return []
-  return marked.map(([{ start }, source]) => [start, `$(echo ${SUDO_MARKS[source]} >/dev/tty)`])
+  if (first < 0 || !isNeeded || commands.some((each) => each.sudo && isPlain(each))) return []
+  return commands.flatMap(({ start, sudo }) =>
+    sudo ? [[start, `$(echo ${SUDO_MARKS[sudo]} >/dev/tty)`]] : [],
+  )
 }
 
 /**

@@ -5,7 +5,7 @@ import { buildProbe, type Delivery, measureLongestLine, SHORT_LINE_BYTES } from 
 import { splitEnding } from './output.ts'
 import type { SharedParts } from './parts.ts'
 import { MARK_LINE } from './password-question.ts'
-import { isLasting } from './shell-changes.ts'
+import { listProbedVariables } from './shell-changes.ts'
 import type { Program } from './shell-programs.ts'
 import type { ShellState } from './shell-prompt.ts'
 import type { Traits } from './shell-traits.ts'
@@ -54,11 +54,9 @@ export class Shell {
 
   /** Returns the text to type for a statement, or undefined if its lines are typed as they are. */
   wrap(statement: AnalysedStatement, su: readonly Program[]): string | undefined {
-    const { traits } = this
-    const options = { traits, su, isForced: this.state.prompt === 'foreign' }
-    return traits.evalCommand === null
-      ? undefined
-      : chooseWrapping(statement, options, this.#shared.recording)
+    if (this.traits.evalCommand === null) return undefined
+    const options = { traits: this.traits, su, isForced: this.state.prompt === 'foreign' }
+    return chooseWrapping(statement, options, this.#shared.recording)
   }
 
   async exchange(input: Input, limits: Limits): Promise<LineResult> {
@@ -99,20 +97,11 @@ export class Shell {
     return send({ ...input, isLong }, limits)
   }
 
-  /**
-   * If a statement is only `exit`, resolves to the status with which the shell will exit, because telnet
-   * cannot report that status. `exit` without an argument counts as 0, even after a failed command. Resolves
-   * to null for other statements, or if the status cannot be predicted.
-   */
-  async #predictExitStatus(
-    { commands, exits, text }: AnalysedStatement,
-    limits: Limits,
-  ): Promise<number | null> {
-    if (commands.length !== 1 || exits.length !== 1 || /[()`]/.test(text)) return null
-    const argument = exits[0]?.args[0] ?? '0'
-    if (/^\d+$/.test(argument)) return Number(argument) % 256
-    if (this.traits.evalCommand === null || !/^\$([\w?]+|\{\w+(:?-\d+)?\})$/.test(argument)) return null
-    const { status } = await this.#shared.send(this.#toInput(` (exit ${argument}) && :`), limits)
+  /** Resolves to the status with which a lone `exit` will end the shell, because telnet cannot report it. */
+  async #predictExitStatus({ exitStatus }: AnalysedStatement, limits: Limits): Promise<number | null> {
+    if (typeof exitStatus !== 'string') return exitStatus
+    if (this.traits.evalCommand === null) return null
+    const { status } = await this.#shared.send(this.#toInput(` (exit ${exitStatus}) && :`), limits)
     return typeof status === 'number' ? status : null
   }
 
@@ -126,23 +115,10 @@ export class Shell {
    * changed, or if computing them would have side effects.
    */
   async readChecksum(commands: readonly AnalysedProgram[], limits: Limits): Promise<string | null> {
-    const changes = commands.flatMap((each) => each.changes).filter(isLasting)
-    if (changes.length === 0 || !changes.every((each) => each.needsProbe) || this.state.prompt !== 'intact')
-      return null
-    if (
-      !this.traits.assignsWithSet &&
-      commands.some((each) => each.name === 'set' && each.changes.length > 0)
-    )
-      return null
-    // A trap may call a function that changes the state after both checksums have been taken
-    const mayRunLater =
-      commands.some(({ name }) => name === 'trap') && commands.some((each) => each.isInFunction)
-    // Our parser does not recognise the body of a fish function, so it cannot tell what a later call of that
-    // function changes
-    const hasUnknownBody = commands.some(({ name }) => name === 'function')
-    if (mayRunLater || hasUnknownBody || this.#mayLoseJob(commands)) return null
+    const variables = listProbedVariables(commands, this.traits)
+    if (variables === null || this.state.prompt !== 'intact' || this.#mayLoseJob(commands)) return null
     await this.#setListing(false, limits)
-    const probe = this.traits.buildStateProbe([...new Set(changes.flatMap(({ variable }) => variable ?? []))])
+    const probe = this.traits.buildStateProbe(variables)
     const text = await this.#runInternal(`${probe} | cksum | sed s/^/_czmq_sum:/`, limits)
     return /_czmq_sum:\d+\s+\d+/.exec(text ?? '')?.[0] ?? null
   }
@@ -188,10 +164,8 @@ export class Shell {
   async #setListing(isListing: boolean, limits: Limits): Promise<void> {
     if (isListing === this.#isListing) return
     const { save, quoting, locale, restore } = this.traits.listing
-    await this.#runInternal(
-      isListing ? [save, quoting, ...(this.#shared.isUtf8 ? [locale] : [])].join('; ') : restore,
-      limits,
-    )
+    const commands = this.#shared.isUtf8 ? [save, quoting, locale] : [save, quoting]
+    await this.#runInternal(isListing ? commands.join('; ') : restore, limits)
     this.#isListing = isListing
   }
 

@@ -1,8 +1,8 @@
 import { AuthenticationFailed } from '../target/errors.ts'
+import type { AnalysedProgram } from './analysis.ts'
 import type { Input } from './input.ts'
 import { SUDO_MARKS, SUDO_QUESTION } from './password-question.ts'
 import type { Screen } from './screen.ts'
-import { findSudo } from './shell-programs.ts'
 
 const REFUSAL = /^(Sorry|sudo.*), try again\.?$/
 
@@ -11,13 +11,13 @@ const REFUSAL = /^(Sorry|sudo.*), try again\.?$/
  * password would reach the shell instead. A password that sudo has refused is not sent again.
  */
 export class SudoQuestions {
-  readonly #input: Input
+  readonly #sudos: readonly AnalysedProgram[]
   #readsInput: boolean
   #last: { question: string; answer: string; index: number } | null = null
 
-  constructor(input: Input) {
-    this.#input = input
-    this.#readsInput = input.statement?.sudoReadsInput === true && !input.wrapped?.includes(SUDO_MARKS.input)
+  constructor({ statement, wrapped }: Input) {
+    this.#sudos = statement?.commands.filter(({ sudo }) => sudo !== null) ?? []
+    this.#readsInput = this.#sudos[0]?.sudo === 'input' && !wrapped?.includes(SUDO_MARKS.input)
   }
 
   /** Looks for the marks of `shell-wrapping.ts` in a line of the output. */
@@ -43,8 +43,8 @@ export class SudoQuestions {
     if (last?.question !== question || last.answer !== answer) return
     // `REFUSAL` matches only English. So if the statement runs sudo only once, any single line between two
     // identical questions also counts as a refusal
-    const runs = this.#input.statement?.commands.filter((each) => findSudo(each) !== null) ?? []
-    const isSameSudo = runs.length === 1 && !runs[0]?.isInLoop && screen.count - last.index === 2
+    const isSameSudo =
+      this.#sudos.length === 1 && !this.#sudos[0]?.isInLoop && screen.count - last.index === 2
     if (isSameSudo || REFUSAL.test(screen.last(2)[0] ?? ''))
       throw new AuthenticationFailed(
         "sudo has refused the answer. If that answer is meant for another program, give it a pattern in answers that does not match sudo's question",

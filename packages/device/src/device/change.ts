@@ -3,7 +3,7 @@ import { createMark } from '../session/shell-prompt.ts'
 import { DeviceError, InvalidDriver, NothingToConfirm } from '../target/errors.ts'
 import { ChangeLog } from './change-log.ts'
 import type { Connection } from './connection.ts'
-import { returnAfterFailure, returnTo, runInMode } from './in-mode.ts'
+import { returnOnFailure, returnTo, runInMode } from './in-mode.ts'
 import { type CallLimits, type ConfigureOptions, cleanupLimitsOf, limitsOf } from './options.ts'
 import type { Reply } from './reply.ts'
 
@@ -128,14 +128,8 @@ export class Change {
     const connection = this.#connection
     await connection.open(this.#options.signal)
     const before = mode ?? connection.mode
-    await connection.preserveState(async () => {
-      try {
-        await work(before)
-      } catch (error) {
-        if (!connection.trial.isHeld) await returnAfterFailure(connection, before, this.#limits)
-        throw error
-      }
-    })
+    const findMode = () => (connection.trial.isHeld ? null : before)
+    await returnOnFailure(connection, { findMode, limits: this.#limits }, () => work(before))
   }
 
   /**

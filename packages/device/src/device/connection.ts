@@ -6,18 +6,18 @@ import { enterMode, type StepLimits } from '../session/mode-steps.ts'
 import { Observer } from '../session/observer.ts'
 import type { Session } from '../session/session.ts'
 import { SessionEnded } from '../session/terminal.ts'
-import { Cancelled, DeviceError, InvalidTemplate, ModeUnreachable, Timeout } from '../target/errors.ts'
-import type { Destination, Route } from '../target/place.ts'
+import { Cancelled, DeviceError, InvalidTemplate, ModeUnreachable } from '../target/errors.ts'
+import type { Route } from '../target/place.ts'
 import { SessionStateTracker } from './continuity.ts'
 import { DriverChoice, detectDriver, type Profile } from './driver-choice.ts'
 import { Endpoint } from './endpoint.ts'
-import { loginEndedError, silentProgramError } from './login-failures.ts'
+import { explainSilence, loginEndedError } from './login-failures.ts'
 import type { CallLimits, CommandOptions, DeviceOptions } from './options.ts'
 import { DeviceRules } from './own-rules.ts'
 import { type RawReply, ReplyFactory } from './replies.ts'
 import type { Reply } from './reply.ts'
-import { restoreState, stateLostError } from './restore.ts'
 import { createSession } from './session-of.ts'
+import type { SessionState } from './session-state.ts'
 import { TrialTracker } from './trial.ts'
 import { Warnings } from './warnings.ts'
 
@@ -39,9 +39,8 @@ export class Connection {
   guard: () => void = () => {}
   /** The last host that accepted the login. */
   reached: string | null = null
-  readonly #target: Destination
   readonly #driverChoice: DriverChoice
-  readonly stateTracker: SessionStateTracker = new SessionStateTracker()
+  readonly stateTracker: SessionStateTracker
   readonly endpoint: Endpoint
   readonly observer: Observer
   readonly replyFactory: ReplyFactory
@@ -49,17 +48,14 @@ export class Connection {
 
   constructor(route: Route, options: Required<DeviceOptions>) {
     const to = route.target
-    this.#target = to
-    this.#driverChoice = new DriverChoice(
-      to.driver,
-      typeof to.platform === 'string' ? to.platform : to.driver,
-    )
+    this.#driverChoice = new DriverChoice(to)
     this.endpoint = new Endpoint(route, options)
     const { name, redactor } = this.endpoint
     this.name = name
+    this.stateTracker = new SessionStateTracker(this.endpoint)
     this.warnings = new Warnings(name)
     this.trial = new TrialTracker(name, (message) => this.warnings.emit('CZMQ_DEVICE_ROLLED_BACK', message))
-    this.observer = new Observer(this.#formatTitle(), to.address.user, redactor)
+    this.observer = new Observer(this.#driverChoice.title, to.address.user, redactor)
     this.replyFactory = new ReplyFactory({
       name,
       hide: (text) => redactor.hideAll(text),
@@ -115,29 +111,30 @@ export class Connection {
    */
   async open(signal?: AbortSignal, command: Command = new Command('')): Promise<Session> {
     const current = this.mode === null ? null : this.#session
-    const { temporaries } = this.stateTracker
-    if (current === null) temporaries.loseAll()
-    const variable = temporaries.takeLost(command)
-    if (variable !== null)
-      throw stateLostError(
-        this.endpoint,
-        `the shell's ${variable.endsWith('()') ? 'function' : 'variable'} ${variable}`,
-      )
+    const status = current === null ? 'ended' : 'open'
+    this.stateTracker.checkVariables(command, status)
     if (current !== null && !this.stateTracker.isCallerOutdated) return current
     if (signal?.aborted)
       throw new Cancelled('The signal was aborted', this.endpoint.describeState(current, false))
     if (current === null) this.trial.recordMode(null)
-    const lost = this.stateTracker.takeLostState(command, current === null ? 'ended' : 'open')
-    if (lost !== null && 'what' in lost) throw stateLostError(this.endpoint, lost.what)
+    const lost = this.stateTracker.takeLostState(command, status)
     const session = current ?? (await this.#logIn(signal))
     if (current === null) this.stateTracker.begin(session.position)
-    if (lost !== null)
-      await restoreState(this, lost, signal ? { signal } : {}).catch(async (error: unknown) => {
-        // Close the session, because only part of the state may have been restored
-        await this.#session?.abandon()
-        throw error
-      })
+    if (lost !== null) await this.#restore(lost, signal ? { signal } : {})
     return session
+  }
+
+  async #restore(state: SessionState, limits: CallLimits): Promise<void> {
+    const steps = async () => {
+      if (state.mode !== this.mode) await this.enter(state.mode, limits)
+      for (const each of state.cdCommands) if (!(await this.run(each, limits)).ok) return false
+      return true
+    }
+    await this.stateTracker.restore(state, steps).catch(async (error: unknown) => {
+      // Close the session, because only part of the state may have been restored
+      await this.#session?.abandon()
+      throw error
+    })
   }
 
   async #logIn(signal: AbortSignal | undefined): Promise<Session> {
@@ -146,32 +143,21 @@ export class Connection {
     const context = this.endpoint.createContext((hop) => {
       this.reached = hop
     })
-    const { session, replay } = createSession(this.endpoint.route, context, parts)
+    const { route } = this.endpoint
+    const session = createSession(route, context, parts)
     this.#session = session
     this.reached = null
-    let isUsable = true
     try {
       await session.logIn(signal)
-      if (!this.#driverChoice.isFinal) {
-        await this.#driverChoice.finalize(session, this.#addDefaults({ signal }), replay?.driver)
-        this.observer.title = this.#formatTitle()
-        // If the login has replaced the shell's prompt, but the selected driver needs the original prompt to
-        // recognise its modes, log in again
-        isUsable = !(session.position.isShell && this.profile.needsOwnPrompt)
-      }
+      const isUsable = await this.#driverChoice.finalize(session, this.#addDefaults({ signal }))
+      observer.title = this.#driverChoice.title
       const refused = isUsable ? await session.setUp(signal) : null
-      this.reached = this.#target.hop
+      this.reached = route.target.hop
       if (refused !== null) throw this.replyFactory.refusedStepError(refused)
+      if (isUsable) return session
     } catch (error) {
-      const isSilent =
-        error instanceof Timeout && session.screen === '' && this.#target.address.protocol === 'local'
-      throw await this.#closeAfterFailure(
-        session,
-        isSilent ? silentProgramError(this.#target.address.host) : error,
-        false,
-      )
+      throw await this.#closeAfterFailure(session, explainSilence(error, session.screen, route.target), false)
     }
-    if (isUsable) return session
     await session.abandon()
     return this.#logIn(signal)
   }
@@ -179,10 +165,6 @@ export class Connection {
   /** The default inactivity timeout of a command, in ms. */
   get timeout(): number {
     return this.endpoint.options.timeout
-  }
-
-  #formatTitle(): string {
-    return `${this.#target.address.protocol}://${this.#target.hop}/${this.#driverChoice.name}`
   }
 
   /** Resolves to the name of the matching driver. */
@@ -221,8 +203,7 @@ export class Connection {
     const raw = await this.exchange(command, options)
     const reply = isLine ? this.replyFactory.forConfigCommand(raw) : this.replyFactory.forCommand(raw)
     if (isLine && reply.ok) this.warnings.checkAcceptedLine(raw.output)
-    const { accept, commit } = this.profile.configuration ?? {}
-    if (reply.ok && this.trial.isHeld && [accept, commit].includes(text.trim())) this.trial.set(null)
+    if (reply.ok) this.trial.recordCommand(text, this.profile.configuration)
     return reply
   }
 
@@ -260,29 +241,16 @@ export class Connection {
     try {
       return await step(session)
     } catch (error) {
-      throw await this.#handleFailure(session, error, typedCount)
+      const hasSentNothing = session.terminal.typedCount === typedCount
+      if (hasSentNothing && (error instanceof Cancelled || error instanceof ModeUnreachable))
+        throw Object.assign(error, this.endpoint.describeState(session, false))
+      if (!(error instanceof LineTooLong)) throw await this.#closeAfterFailure(session, error, 'unknown')
+      const isPartlySent = error.linesSent > 0
+      const message = `${error.message}. ${isPartlySent ? 'Only the lines before it were' : 'Nothing was'} sent. Copy long text with upload()`
+      throw new InvalidTemplate(message, this.endpoint.describeState(session, isPartlySent && 'unknown'))
     } finally {
       this.trial.recordMode(this.mode)
     }
-  }
-
-  /**
-   * Resolves to the error to throw for a failed step. Closes the session, unless the device is known to be
-   * still at its prompt.
-   *
-   * @param typedCount the session's `typedCount` before the step that failed
-   */
-  async #handleFailure(session: Session, error: unknown, typedCount: number): Promise<unknown> {
-    // Nothing was sent, so the session is still at its prompt
-    if (
-      (error instanceof Cancelled || error instanceof ModeUnreachable) &&
-      session.terminal.typedCount === typedCount
-    )
-      return Object.assign(error, this.endpoint.describeState(session, false))
-    if (!(error instanceof LineTooLong)) return this.#closeAfterFailure(session, error, 'unknown')
-    const isPartlySent = error.linesSent > 0
-    const message = `${error.message}. ${isPartlySent ? 'Only the lines before it were' : 'Nothing was'} sent. Copy long text with upload()`
-    return new InvalidTemplate(message, this.endpoint.describeState(session, isPartlySent && 'unknown'))
   }
 
   /** Enters a mode by the driver's shortest path. */
@@ -293,14 +261,6 @@ export class Connection {
     )
     this.stateTracker.recordCommand(session.position)
     if (refused !== null) throw this.replyFactory.refusedStepError(refused)
-  }
-
-  /**
-   * Runs `work`. If the session is lost meanwhile, the next session restores the state from before `work`,
-   * and ignores the modes that `work` entered.
-   */
-  preserveState<T>(work: () => Promise<T>): Promise<T> {
-    return this.stateTracker.preserveDuring(work, () => this.mode === null)
   }
 
   /**

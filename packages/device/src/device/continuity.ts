@@ -4,9 +4,12 @@ import { Command } from '../session/analysis.ts'
 import type { Output } from '../session/command-runner.ts'
 import type { Position } from '../session/session.ts'
 import { isLasting } from '../session/shell-changes.ts'
+import { Cancelled, ConnectionLost, DeviceError } from '../target/errors.ts'
+import type { Endpoint } from './endpoint.ts'
 import {
   describeLostState,
   describeUnrestorable,
+  formatLoss,
   hashCommand,
   MAX_CD_STEPS,
   type SessionState,
@@ -28,9 +31,6 @@ export function createCaller(): Caller {
   return { epoch: '', state: null }
 }
 
-/** The state to restore before a command, or a description of what cannot be restored. */
-export type LostState = SessionState | { readonly what: string }
-
 /**
  * Tracks the state that commands have produced: the mode, and a shell's directory, user and variables. When
  * the session ends, the next one restores that state or reports its loss.
@@ -44,10 +44,11 @@ export class SessionStateTracker {
    * valid is called an epoch.
    */
   epoch: string = randomUUID()
-  readonly temporaries: TemporaryVariables = new TemporaryVariables()
+  readonly #endpoint: Endpoint
+  readonly #temporaries = new TemporaryVariables()
   /** The mode and prompt after the login, and after the last command. */
   #loginPosition: Position | null = null
-  #lastPosition: Position | null = null
+  lastPosition: Position | null = null
   #cdCommands: readonly string[] = []
   /** The ID of the shell that has run the last of `#cdCommands`. */
   #cdShellId = 0
@@ -62,9 +63,13 @@ export class SessionStateTracker {
   #expected: SessionState | null = null
   #isCallerOwner = false
 
+  constructor(endpoint: Endpoint) {
+    this.#endpoint = endpoint
+  }
+
   /** The current state, or null if nothing has changed since the login. */
   get state(): SessionState | null {
-    const [home, last] = [this.#loginPosition, this.#lastPosition]
+    const [home, last] = [this.#loginPosition, this.lastPosition]
     const state = this.#pending ?? this.#computeState()
     if (state === null) return null
     const hasShellState = state.hasVariables || state.cdCommands.length + state.unrepeatable.length > 0
@@ -126,18 +131,18 @@ export class SessionStateTracker {
   ): void {
     if (position === null && command.isLeaving) this.startAfresh()
     if (position === null && statements.at(-1)?.exits.some((each) => !each.isConditional))
-      this.temporaries.clear()
+      this.#temporaries.clear()
     if (position === null) return
-    const { prompt, shellId = 0 } = this.#lastPosition ?? {}
+    const { prompt, shellId = 0 } = this.lastPosition ?? {}
     // After `exit` or a change of prompt, the session may be in another shell, which has its own directory.
     // The recorded `cd` commands then no longer lead to the current directory
     const hasLeft = position.shellId < shellId ? position.shellId < this.#cdShellId : command.isLeaving
     if (this.#cdCommands.length > 0 && (hasLeft || position.prompt !== prompt)) this.#recordUnrepeatable('cd')
-    this.#lastPosition = position
+    this.lastPosition = position
     if (!position.isShell) return
     const kinds = new Set(isUnchanged ? [] : changes.map(({ kind }) => kind))
     const temporaries = kinds.has('setting') ? [] : changes.filter((each) => !isLasting(each))
-    this.temporaries.add(temporaries, position.shellId)
+    this.#temporaries.add(temporaries, position.shellId)
     this.#isCallerOwner ||= changes.some(isLasting)
     this.#hasVariables ||= kinds.has('setting')
     const { plainCd, text } = command
@@ -154,14 +159,14 @@ export class SessionStateTracker {
       this.#unrepeatable = [...new Set([...this.#unrepeatable, hashCommand(command)])]
   }
 
-  /** Like {@link forget}, but also forgets the temporary variables, so that no loss is reported later. */
+  /** Discards the state and the temporary variables, so that no loss is reported later. */
   startAfresh(): void {
-    this.forget()
-    this.temporaries.clear()
+    this.#forget()
+    this.#temporaries.clear()
   }
 
   /** Discards the state and begins a new epoch. The current caller is assumed to know of the loss. */
-  forget(): void {
+  #forget(): void {
     this.#reset()
     this.epoch = randomUUID()
     this.#expected = null
@@ -169,7 +174,7 @@ export class SessionStateTracker {
   }
 
   #reset(): void {
-    this.#lastPosition = null
+    this.lastPosition = null
     this.#cdCommands = []
     this.#unrepeatable = []
     this.#hasVariables = false
@@ -187,11 +192,20 @@ export class SessionStateTracker {
     return true
   }
 
+  /** Throws `ConnectionLost` if the command `next` reads a temporary variable of a session that has ended. */
+  checkVariables(next: Command, session: 'open' | 'ended'): void {
+    if (session === 'ended') this.#temporaries.loseAll()
+    const name = this.#temporaries.takeLost(next)
+    if (name !== null)
+      throw this.#lossError(`the shell's ${name.endsWith('()') ? 'function' : 'variable'} ${name}`)
+  }
+
   /**
-   * Returns the state to restore before the command `next`, a description of what cannot be restored, or null
-   * if nothing was lost. Each caller gets such a description only once.
+   * Returns the state to restore before the command `next`, or null if nothing was lost.
+   *
+   * @throws ConnectionLost once for each caller, if the state cannot be restored
    */
-  takeLostState(next: Command, session: 'open' | 'ended'): LostState | null {
+  takeLostState(next: Command, session: 'open' | 'ended'): SessionState | null {
     const expected = this.#expected
     this.#expected = null
     if (expected !== null) {
@@ -202,46 +216,49 @@ export class SessionStateTracker {
       const what =
         describeUnrestorable(expected, next) ?? (hasOtherState ? describeLostState(expected) : null)
       this.#isCallerOwner = what === null
-      if (what !== null) return { what }
+      if (what !== null) throw this.#lossError(what)
       if (state === null) this.#pending = expected
     }
     if (session === 'open') return this.#pending
     const last = this.#pending ?? this.#computeState()
     const what = last && describeUnrestorable(last, next)
     if (what === null) return last
-    this.forget()
-    return { what }
-  }
-
-  /** Runs the steps that restore `state`. If a step fails, `state` remains pending for the next attempt. */
-  async restoreDuring(state: SessionState, steps: () => Promise<void>): Promise<void> {
-    const isOwner = this.#isCallerOwner
-    this.#pending = null
-    try {
-      await steps()
-    } catch (error) {
-      this.#pending = state
-      throw error
-    } finally {
-      this.#isCallerOwner = isOwner
-    }
+    this.#forget()
+    throw this.#lossError(what)
   }
 
   /**
-   * Runs `work`. If the session is lost meanwhile, resets the tracked mode and prompt to their values from
-   * before `work`, so that the next session ignores the modes that `work` entered.
+   * Restores `state` by running `steps`, which resolves to false if a `cd` has failed. After a cancel or a
+   * lost connection, the state is kept, so that the next call can try again.
    */
-  async preserveDuring<T>(work: () => Promise<T>, isLost: () => boolean): Promise<T> {
-    const before = this.#lastPosition
-    try {
-      return await work()
-    } finally {
-      if (isLost()) this.#lastPosition = before
-    }
+  async restore(state: SessionState, steps: () => Promise<boolean>): Promise<void> {
+    const isOwner = this.#isCallerOwner
+    this.#pending = null
+    const isRestored = await steps().catch((error: unknown) => {
+      const isTemporary = error instanceof Cancelled || error instanceof ConnectionLost
+      this.#pending = state
+      this.#isCallerOwner = isOwner
+      if (!isTemporary) this.#forget()
+      if (!(error instanceof DeviceError)) throw error
+      const loss = formatLoss(this.#endpoint.name, describeLostState(state))
+      if (!isTemporary) error.message = `${error.message.replace(/\.$/, '')}. ${loss}`
+      throw Object.assign(error, { delivered: false })
+    })
+    this.#isCallerOwner = isOwner
+    if (isRestored) return
+    this.#forget()
+    throw this.#lossError("the shell's directory")
+  }
+
+  #lossError(what: string): ConnectionLost {
+    return new ConnectionLost(
+      formatLoss(this.#endpoint.name, what),
+      this.#endpoint.describeState(null, false),
+    )
   }
 
   #computeState(): SessionState | null {
-    const [home, last] = [this.#loginPosition, this.#lastPosition]
+    const [home, last] = [this.#loginPosition, this.lastPosition]
     if (home === null || last === null) return null
     const isReachable =
       toPositionKey(home) === toPositionKey(last) ||

@@ -14,6 +14,7 @@ import { Command } from '../session/analysis.ts'
 import type { Behaviour } from '../session/behaviour.ts'
 import type { Session } from '../session/session.ts'
 import type { Limits } from '../session/terminal.ts'
+import type { Destination } from '../target/place.ts'
 import type { Transfer } from '../transfer/types.ts'
 import { detect } from './detect.ts'
 
@@ -32,11 +33,6 @@ export interface Profile {
   readonly backup: Backup | null
   readonly transfer: Transfer | null
   /**
-   * Whether the driver has modes, none of which is a shell. Such a driver needs the device's own prompt, so
-   * the session must not replace a shell's prompt.
-   */
-  readonly needsOwnPrompt: boolean
-  /**
    * Whether this is a user's driver that declares no `remarks` (patterns for harmless messages) of its own.
    */
   readonly lacksRemarks: boolean
@@ -49,7 +45,7 @@ export interface Profile {
 export class DriverChoice {
   profile: Profile
   isFinal: boolean
-  readonly #platform: string
+  readonly #target: Destination
   #driver: Driver
   #isAutomatic: boolean
 
@@ -58,36 +54,40 @@ export class DriverChoice {
    *
    * @throws DriverNotFound if the name is unknown
    */
-  constructor(name: string, platform: string = name) {
-    this.#platform = platform
-    this.#driver = findDriver(name)
-    this.#isAutomatic = normalizeDriverName(name) === AUTODETECT
+  constructor(target: Destination) {
+    this.#target = target
+    this.#driver = findDriver(target.driver)
+    this.#isAutomatic = normalizeDriverName(target.driver) === AUTODETECT
     this.isFinal = !this.#isAutomatic && this.#driver.variants === undefined
-    this.profile = buildProfile(this.#driver, platform)
+    this.profile = buildProfile(this.#driver, target)
     if (this.#isAutomatic) this.profile = addAllLoginRules(this.profile)
   }
 
-  /** The driver name to record in a transcript, so that a session starting now can be replayed. */
-  get name(): string {
-    return this.#isAutomatic ? AUTODETECT : this.#driver.name
+  /** The title for the transcript of a session that starts now. A replay reads the driver from the title. */
+  get title(): string {
+    const { address, hop } = this.#target
+    return `${address.protocol}://${hop}/${this.#isAutomatic ? AUTODETECT : this.#driver.name}`
   }
 
   /**
-   * Selects the final driver after the login, and applies that driver to the session.
-   *
-   * @param recorded the driver named in a replayed transcript. Detection runs only if it is `autodetect`,
-   *   because other transcripts do not contain the detection commands
+   * Selects the final driver after the first login, and applies that driver to the session. Resolves to false
+   * if another login is needed, because the driver relies on the shell prompt that this login has replaced.
    */
-  async finalize(session: Session, limits: Limits, recorded = AUTODETECT): Promise<void> {
+  async finalize(session: Session, limits: Limits): Promise<boolean> {
+    if (this.isFinal) return true
+    // A transcript that names its driver has no replies to the detection commands
+    const recorded = session.options.recording?.driver ?? AUTODETECT
     if (this.#isAutomatic)
       this.#driver = findDriver(recorded === AUTODETECT ? await detectDriver(session, limits) : recorded)
     const { prompt } = session.position
     const variant = Object.entries(this.#driver.variants ?? {}).find(([, each]) => prompt.search(each) >= 0)
     if (variant !== undefined) this.#driver = findDriver(variant[0])
-    this.profile = buildProfile(this.#driver, this.#platform)
+    this.profile = buildProfile(this.#driver, this.#target)
     this.#isAutomatic = false
     this.isFinal = true
     session.use(this.profile.behaviour)
+    const { modes } = this.profile.behaviour
+    return !session.position.isShell || modes.names.length === 0 || modes.hasShell
   }
 }
 
@@ -104,17 +104,15 @@ function listPlatformSpellings(platform: string): string[] {
   return key === AUTODETECT ? [] : [platform, key]
 }
 
-function buildProfile(driver: Driver, platform: string): Profile {
-  const behaviour = behaviourOf(driver)
-  const { modes } = behaviour
+function buildProfile(driver: Driver, target: Destination): Profile {
+  const platform = typeof target.platform === 'string' ? target.platform : target.driver
   return {
     name: driver.name,
     platforms: [...new Set([...listPlatformSpellings(platform), driver.name, ...(driver.aliases ?? [])])],
-    behaviour,
+    behaviour: behaviourOf(driver),
     configuration: configurationOf(driver),
     backup: backupOf(driver),
     transfer: transferOf(driver),
-    needsOwnPrompt: modes.names.length > 0 && !modes.hasShell,
     lacksRemarks: lacksRemarks(driver),
   }
 }

@@ -29,17 +29,13 @@ export async function runInMode<T>(
       `${connection.name} would roll its trial commit back if the session left the mode config. Call confirm() first`,
       { device: connection.name, state: 'config' },
     )
-  return connection.preserveState(async () => {
-    try {
-      if (mode !== null) await enter(mode)
-      const result = await work()
-      await returnTo(connection, before, enter)
-      return result
-    } catch (error) {
-      await returnAfterFailure(connection, before, limits)
-      throw error
-    }
-  })
+  const steps = async () => {
+    if (mode !== null) await enter(mode)
+    const result = await work()
+    await returnTo(connection, before, enter)
+    return result
+  }
+  return returnOnFailure(connection, { findMode: () => before, limits }, steps)
 }
 
 /**
@@ -57,13 +53,23 @@ export async function returnTo(
 }
 
 /**
- * Like {@link returnTo}, but runs even after a cancel. It never rejects, so that the original error is
- * reported.
+ * Runs `work`. If `work` fails or is cancelled, returns to the mode from `findMode`. If the session is lost,
+ * the next session ignores the modes that `work` entered.
  */
-export function returnAfterFailure(
+export async function returnOnFailure<T>(
   connection: Connection,
-  mode: string | null,
-  limits: CallLimits,
-): Promise<void> {
-  return returnTo(connection, mode, (next) => connection.enter(next, cleanupLimitsOf(limits))).catch(() => {})
+  { findMode, limits }: { findMode: () => string | null; limits: CallLimits },
+  work: () => Promise<T>,
+): Promise<T> {
+  const { lastPosition } = connection.stateTracker
+  try {
+    return await work()
+  } catch (error) {
+    // Ignore a failure of the cleanup, so that the original error is reported
+    const enter = (next: string) => connection.enter(next, cleanupLimitsOf(limits))
+    await returnTo(connection, findMode(), enter).catch(() => {})
+    throw error
+  } finally {
+    if (connection.mode === null) connection.stateTracker.lastPosition = lastPosition
+  }
 }

@@ -1,4 +1,5 @@
 import { AuthenticationFailed, ConnectionLost, type DeviceError, Timeout } from '../target/errors.ts'
+import type { Destination } from '../target/place.ts'
 
 const LOGIN_DENIED =
   /(?<![\w@-])(denied|incorrect|invalid|fail(s|ed|ures?)?|bad|wrong|not authori[sz]ed)(?![\w@-]|\.\w)/i
@@ -8,12 +9,11 @@ const BANNER_SENTENCE = /\b(unauthori[sz]ed|will be|are|if you|to (all )?others|
 const BUSY =
   /\b(busy|in use|try (again )?later|(too many|maximum|no (more|free))\b.*\b(sessions|connections|users|lines))\b/i
 
-/**
- * Creates the error for a local shell that prints nothing, typically because its startup files are blocked.
- */
-export function silentProgramError(command: string): Timeout {
+/** Adds advice to the timeout of a local shell that has printed nothing. Returns other errors unchanged. */
+export function explainSilence(error: unknown, screen: string, { address }: Destination): unknown {
+  if (!(error instanceof Timeout) || screen !== '' || address.protocol !== 'local') return error
   return new Timeout(
-    `${command || 'Your shell'} has printed nothing, not even a prompt. If its startup files wait for something, start it without them (local:///bin/bash --norc), or set a longer connectTimeout.`,
+    `${address.host || 'Your shell'} has printed nothing, not even a prompt. If its startup files wait for something, start it without them (local:///bin/bash --norc), or set a longer connectTimeout.`,
   )
 }
 
@@ -27,9 +27,8 @@ export function loginEndedError(screen: string): DeviceError {
   const isReason = (line: string) =>
     BUSY.test(line) || (LOGIN_DENIED.test(line) && !BANNER_SENTENCE.test(line))
   const reason = last.slice(-4).findLast(isReason)
-  if (reason !== undefined && !LOGIN_DENIED.test(reason))
-    return new ConnectionLost(`The device ended the session during the login: ${reason.trim()}`)
-  return reason === undefined
-    ? new ConnectionLost('The device ended the session during the login')
-    : new AuthenticationFailed(`The device ended the session after the login: ${reason.trim()}`)
+  if (reason === undefined) return new ConnectionLost('The device ended the session during the login')
+  return LOGIN_DENIED.test(reason)
+    ? new AuthenticationFailed(`The device ended the session after the login: ${reason.trim()}`)
+    : new ConnectionLost(`The device ended the session during the login: ${reason.trim()}`)
 }

@@ -9,12 +9,12 @@ import { createTransport, type TransportContext } from './transport-of.ts'
 /** Matches the local:// programs that are shells. An empty name means the user's shell. */
 const SHELL_COMMAND = /^(\S*\/)?(ba|da|a|k|z|fi|t?c)?sh( |$)|^$/
 
-/** Creates an unopened session. `replay` is its transport if it replays a transcript, and null otherwise. */
+/** Creates an unopened session. */
 export function createSession(
   route: Route,
   context: TransportContext,
   parts: Supervision & Pick<SessionOptions, 'behaviour' | 'deviceRules'>,
-): { session: Session; replay: Replay | null } {
+): Session {
   const transport = createTransport(route, context)
   const replay = transport instanceof Replay ? transport : null
   const { address, encoding } = route.target
@@ -34,5 +34,5 @@ export function createSession(
     onState: (state) => parts.observer.state(state),
     ...context,
   })
-  return { session, replay }
+  return session
 }

@@ -1,3 +1,5 @@
+import type { Configuration } from '../config/configuration.ts'
+
 /** A commit that the device rolls back unless it is confirmed. */
 export interface TrialCommit {
   /** The name of its candidate, on devices that name them. */
@@ -60,6 +62,11 @@ export class TrialTracker {
     this.set(null)
     this.#isLost = true
     this.#warn(`${ROLLED_BACK_MESSAGE}. Call confirm() in the same session`)
+  }
+
+  /** Records a successful command, because the caller may confirm the commit by typing the command itself. */
+  recordCommand(text: string, configuration: Configuration | null): void {
+    if (this.isHeld && [configuration?.accept, configuration?.commit].includes(text.trim())) this.set(null)
   }
 
   /** Returns why it is too late to confirm the commit, or null. Each loss is returned only once. */

@@ -24,6 +24,8 @@ export interface Transport {
 
 /** What a session needs to know about the transcript that it replays. */
 export interface Recording {
+  /** The driver that the transcript names. */
+  readonly driver: string
   /**
    * The next recorded input, if it sets a shell's prompt. The text depends on the release that recorded the
    * transcript.

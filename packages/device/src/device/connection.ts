@@ -96,10 +96,10 @@ export class Connection {
   }
 
   /** Opens a session without restoring the state of an earlier one. */
-  openFresh(): Promise<Session> {
+  async openFresh(): Promise<void> {
     if (this.mode === null) this.stateTracker.startAfresh()
     else this.stateTracker.dropExpected()
-    return this.open()
+    await this.open()
   }
 
   /**

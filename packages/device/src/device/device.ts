@@ -6,7 +6,7 @@ import { type BackupOptions, backup } from './backup.ts'
 import { CallQueue, registerQueue } from './callers.ts'
 import { configure, confirm, save } from './configure.ts'
 import { Connection } from './connection.ts'
-import { copyLines, diffRunning, markAsDiff } from './difference.ts'
+import { copyLines, diffRunning } from './difference.ts'
 import { createExecMethod, exec } from './exec.ts'
 import type { ExecReply } from './exec-reply.ts'
 import { createCopier, createFileMethods, type Files } from './files.ts'
@@ -19,6 +19,7 @@ import {
   checkOptions,
   type DeviceOptions,
   limitsOf,
+  type MethodName,
   withDefaults,
 } from './options.ts'
 import type { Reply } from './reply.ts'
@@ -165,8 +166,9 @@ export function device(target: Target | readonly Target[], options: DeviceOption
     if (!reply.ok) throw connection.replyFactory.refusalError(reply)
     return reply.text
   }
-  const open = async () => {
-    await queue.run(() => connection.openFresh())
+  const enqueue = async <T>(method: MethodName, callOptions: ChangeOptions, work: () => Promise<T>) => {
+    checkOptions(method, callOptions)
+    return queue.run(work, callOptions.signal)
   }
   const enter = (mode: string) =>
     queue.run(async () => {
@@ -174,8 +176,7 @@ export function device(target: Target | readonly Target[], options: DeviceOption
       connection.stateTracker.claim()
       await connection.enter(mode, {})
     })
-  const on: Device['on'] = (event, listener) => connection.observer.on(event, listener)
-  const parts = {
+  const parts: Omit<Device, 'name' | 'mode' | 'reached'> = {
     ...createFileMethods(connection.name, createCopier(connection), (work, signal) =>
       queue.run(work, signal),
     ),
@@ -184,33 +185,20 @@ export function device(target: Target | readonly Target[], options: DeviceOption
       queue.run(() => exec(connection, each), each.streams.signal),
     ),
     enter,
-    configure: async (text: string | readonly string[], callOptions: ConfigureOptions = {}) => {
-      checkOptions('configure()', callOptions)
+    configure: (text, given = {}) => {
       const lines = copyLines(text)
-      return queue.run(() => configure(connection, lines, callOptions), callOptions.signal)
+      return enqueue('configure()', given, () => configure(connection, lines, given))
     },
-    confirm: async (callOptions: ConfirmOptions = {}) => {
-      checkOptions('confirm()', callOptions)
-      return queue.run(() => confirm(connection, callOptions), callOptions.signal)
-    },
-    save: async (callOptions: ChangeOptions = {}) => {
-      checkOptions('save()', callOptions)
-      return queue.run(() => save(connection, callOptions), callOptions.signal)
-    },
-    backup: async (callOptions: BackupOptions = {}) => {
-      checkOptions('backup()', callOptions)
-      return queue.run(() => backup(connection, callOptions), callOptions.signal)
-    },
+    confirm: (given = {}) => enqueue('confirm()', given, () => confirm(connection, given)),
+    save: (given = {}) => enqueue('save()', given, () => save(connection, given)),
+    backup: (given = {}) => enqueue('backup()', given, () => backup(connection, given)),
     detect: () => queue.run(() => connection.detect()),
-    diff: async (wanted: string | readonly string[], callOptions: CommandOptions = {}) => {
-      checkOptions('diff()', callOptions)
-      const work = () => diffRunning(connection, [wanted].flat().join('\n'), limitsOf(callOptions))
-      return markAsDiff(await queue.run(work, callOptions.signal))
-    },
-    open,
+    diff: (wanted, given = {}) =>
+      enqueue('diff()', given, () => diffRunning(connection, wanted, limitsOf(given))),
+    open: () => queue.run(() => connection.openFresh()),
     close,
-    on,
-    record: (file: string) => connection.record(file),
+    on: (event, listener) => connection.observer.on(event, listener),
+    record: (file) => connection.record(file),
     rules: connection.rules,
     [Symbol.asyncDispose]: close,
   }
@@ -218,7 +206,7 @@ export function device(target: Target | readonly Target[], options: DeviceOption
   Object.defineProperty(call, 'name', { value: connection.name })
   Object.defineProperty(call, 'mode', { get: () => connection.mode, enumerable: true })
   Object.defineProperty(call, 'reached', { get: () => connection.reached, enumerable: true })
-  const created = Object.assign(call, parts) as typeof call & typeof parts & Pick<Device, 'mode' | 'reached'>
+  const created = Object.assign(call, parts) as Device
   registerQueue(created, queue)
   return created
 }

@@ -7,16 +7,17 @@ import type { CallLimits } from './options.ts'
 /** Resolves to the lines that turn the device's running configuration into the wanted one. */
 export async function diffRunning(
   connection: Connection,
-  wanted: string,
+  wanted: string | readonly string[],
   limits: CallLimits,
 ): Promise<string[]> {
+  const text = [wanted].flat().join('\n')
   const configuration = await requireConfiguration(connection, limits.signal)
   const mode = connection.profile.behaviour.start
   const running = await runInMode(connection, { mode, limits }, () =>
     connection.run(configuration.show, limits),
   )
   if (!running.ok) throw connection.replyFactory.refusalError(running)
-  return diff(running.text, wanted, configuration)
+  return markAsDiff(diff(running.text, text, configuration))
 }
 
 /** The arrays that `diff` has returned. */

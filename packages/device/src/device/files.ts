@@ -1,11 +1,10 @@
 import { DeviceError } from '../target/errors.ts'
 import type { FolderEnd } from '../transfer/folder-entries.ts'
-import { withFileSink, withFileSource } from '../transfer/local-files.ts'
 import { checkName } from '../transfer/names.ts'
 import type { CopyOutcome, TransferOptions, Transferred } from '../transfer/types.ts'
 import type { Connection } from './connection.ts'
 import { transferFolder } from './folder-transfer.ts'
-import { describeSkipped, downloadFolderOrFile, downloadIfFolder, uploadIfFolder } from './folders.ts'
+import { describeSkipped, downloadPath, uploadPath } from './local-paths.ts'
 import { checkOptions } from './options.ts'
 import { type LocalEnd, transfer } from './transfer.ts'
 import { emitWarning } from './warnings.ts'
@@ -57,49 +56,32 @@ export function createFileMethods(
   enqueue: <T>(work: () => Promise<T>, signal?: AbortSignal) => Promise<T>,
 ): Files {
   const run = async (
-    local: string,
-    remote: string,
+    copyPath: typeof uploadPath,
+    [local, remote]: [string, string],
     options: TransferOptions,
-    work: () => Promise<Transferred>,
   ) => {
     checkName('local', local)
     checkTransfer(remote, options)
+    const work = async () => {
+      // Folders need SFTP. With SCP, the path is treated as a file, so a folder causes an error
+      const allowsFolder = Boolean(options.recursive) && options.protocol !== 'scp'
+      const result = await copyPath({
+        local,
+        remote,
+        allowsFolder,
+        copy: (end, to) => copier(end, to, options),
+      })
+      if (result.skipped?.length)
+        emitWarning(device, { code: 'CZMQ_DEVICE_SKIPPED', message: describeSkipped(result.skipped) })
+      return result
+    }
     return enqueue(work, options.signal).catch((error: unknown) => {
       throw error instanceof DeviceError ? Object.assign(error, { device }) : error
     })
   }
-  const copyFolder = async (
-    copy: typeof uploadIfFolder,
-    paths: [string, string],
-    options: TransferOptions,
-  ) => {
-    // Folders need SFTP. With SCP, the path is treated as a file, so a folder causes an error
-    if (!options.recursive || options.protocol === 'scp') return null
-    const result = await copy((end, remote) => copier(end, remote, options), ...paths)
-    if (result?.skipped?.length)
-      emitWarning(device, { code: 'CZMQ_DEVICE_SKIPPED', message: describeSkipped(result.skipped) })
-    return result
-  }
   return {
-    upload: (local, remote, options = {}) =>
-      run(
-        local,
-        remote,
-        options,
-        async () =>
-          (await copyFolder(uploadIfFolder, [local, remote], options)) ?? {
-            local,
-            ...(await withFileSource(local, (source) => copier({ source }, remote, options))),
-          },
-      ),
-    download: (remote, local, options = {}) =>
-      run(local, remote, options, () =>
-        downloadFolderOrFile(
-          remote,
-          () => copyFolder(downloadIfFolder, [remote, local], options),
-          () => withFileSink(local, remote, (sink) => copier({ sink }, remote, options)),
-        ),
-      ),
+    upload: (local, remote, options = {}) => run(uploadPath, [local, remote], options),
+    download: (remote, local, options = {}) => run(downloadPath, [local, remote], options),
   }
 }
 

@@ -103,6 +103,7 @@ const OPTION_NAMES = {
   'diff()': ['timeout', 'signal'],
   'a transfer': ['recursive', 'progress', 'protocol', 'checksum', 'timeout', 'signal'],
 }
+export type MethodName = keyof typeof OPTION_NAMES
 
 const DEFAULTS: Required<DeviceOptions> = {
   connectTimeout: 15_000,
@@ -137,7 +138,7 @@ export function checkCommand(command: unknown, options: CommandOptions): void {
 }
 
 /** Validates the options of any method. */
-export function checkOptions(method: keyof typeof OPTION_NAMES, options: ChangeOptions): void {
+export function checkOptions(method: MethodName, options: ChangeOptions): void {
   checkNames(`option of ${method}`, options, OPTION_NAMES[method])
   const { timeout, answers, signal, onUnclear = 'warn', remarks = [] } = options
   if (onUnclear !== 'warn' && onUnclear !== 'stop')

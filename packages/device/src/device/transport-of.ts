@@ -54,22 +54,12 @@ interface RouteHost {
  * the first host that does not forward, each further host is reached by typing an ssh or telnet command into
  * the previous host's shell.
  */
-export function createTransport({ hops, target }: Route, context: TransportContext): Transport {
-  const secrets = [...hops, target].flatMap(secretsOf)
-  const stops = [
-    ...hops.map((to) => ({ to, keyring: new Keyring(to.secrets, to.hop, context.redactor) })),
-    { to: target, keyring: context.keyring },
-  ]
-  let jump: JumpHost | null = null
-  let last: { stop: RouteHost; transport: Transport } | null = null
-  for (const stop of stops) {
-    if (last !== null) last = { stop, transport: createTypedHop(last.stop, last.transport, stop, context) }
-    else if (stop.to !== target && forwardsConnections(stop.to))
-      jump = createJumpHost(stop, { jump, secrets }, context)
-    else last = { stop, transport: createDirectTransport(stop, { jump, secrets }, context) }
-  }
-  if (last === null) throw new InvalidUrl('The list of targets does not end with a device')
-  return last.transport
+export function createTransport(route: Route, context: TransportContext): Transport {
+  const { options, first, others } = beginLogin(route, context)
+  return others.reduce(
+    (transport, next, at) => createTypedHop(others[at - 1] ?? first, transport, next, context),
+    createDirectTransport(first, options, context),
+  )
 }
 
 /**
@@ -78,10 +68,8 @@ export function createTransport({ hops, target }: Route, context: TransportConte
  *
  * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels
  */
-export function createChannelOpener(
-  { hops, target }: Route,
-  context: TransportContext,
-): (request: Request) => Channel {
+export function createChannelOpener(route: Route, context: TransportContext): (request: Request) => Channel {
+  const { hops, target } = route
   const typedAt = hops.find((each) => !forwardsConnections(each))
   if (target.address.protocol !== 'ssh')
     throw new UnsupportedProtocol(
@@ -91,8 +79,10 @@ export function createChannelOpener(
     throw new UnsupportedProtocol(
       `Files cannot be copied through the shell of ${typedAt.hop}. A jump host has to forward connections`,
     )
-  const stop = { to: target, keyring: context.keyring }
-  return (request) => createSshChannel(stop, { ...beginLogin({ hops, target }, context), request }, context)
+  return (request) => {
+    const { options, first } = beginLogin(route, context)
+    return createSshChannel(first, { ...options, request }, context)
+  }
 }
 
 /**
@@ -116,7 +106,7 @@ export function createMultiplexerOpener(route: Route, context: TransportContext)
   if (protocol !== 'ssh')
     throw refusal(protocol === 'replay' ? 'replays a transcript' : `is reached by ${protocol}`)
   return () => {
-    const [stop, options] = [{ to: target, keyring: context.keyring }, beginLogin(route, context)]
+    const { options, first: stop } = beginLogin(route, context)
     const ssh = { ...toSshTarget(stop, context), ...options }
     if (target.transport !== 'ssh2' && !isWindows) return new OpenSshMultiplexer(ssh)
     return new Ssh2Multiplexer({ ...ssh, connect: createConnector(stop, options, context) })
@@ -124,20 +114,22 @@ export function createMultiplexerOpener(route: Route, context: TransportContext)
 }
 
 /**
- * Returns the options for a new login, and allows the secrets to be used again. All jump hosts of the route
- * must forward connections.
+ * Creates the tunnels for a new login, and allows the secrets to be used again. `first` is the host that the
+ * tunnels lead to, and `others` are the hosts that are then reached by typing a command.
  */
-function beginLogin({ hops, target }: Route, context: TransportContext): ConnectOptions {
+function beginLogin({ hops, target }: Route, context: TransportContext) {
   const secrets = [...hops, target].flatMap(secretsOf)
+  const device = { to: target, keyring: context.keyring }
+  const remaining: RouteHost[] = []
   let jump: JumpHost | null = null
-  for (const to of hops)
-    jump = createJumpHost(
-      { to, keyring: new Keyring(to.secrets, to.hop, context.redactor) },
-      { jump, secrets },
-      context,
-    )
+  for (const to of hops) {
+    const stop = { to, keyring: new Keyring(to.secrets, to.hop, context.redactor) }
+    if (remaining.length > 0 || !forwardsConnections(to)) remaining.push(stop)
+    else jump = createJumpHost(stop, { jump, secrets }, context)
+  }
   context.keyring.begin()
-  return { jump, secrets }
+  const [first, ...others] = [...remaining, device]
+  return { options: { jump, secrets }, first, others }
 }
 
 type ConnectOptions = Pick<OpenSshTarget, 'jump' | 'secrets' | 'request'>

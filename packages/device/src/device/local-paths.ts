@@ -1,12 +1,19 @@
-// The caller's side of `upload` and `download` with the option `recursive`.
+// The caller's side of `upload` and `download`: opens the local file or folder, and chooses the target's name.
 
 import { basename, join, resolve } from 'node:path'
 import type { FolderEnd } from '../transfer/folder-entries.ts'
+import { withFileSink, withFileSource } from '../transfer/local-files.ts'
 import { FolderDownload, openFolderSource } from '../transfer/local-folders.ts'
 import { baseNameOf, isFolderName, joinRemotePath } from '../transfer/names.ts'
 import type { CopyOutcome, Transferred } from '../transfer/types.ts'
+import type { LocalEnd } from './transfer.ts'
 
-type FolderCopier = (end: FolderEnd, remote: string) => Promise<CopyOutcome>
+interface PathCopy {
+  readonly local: string
+  readonly remote: string
+  readonly allowsFolder: boolean
+  readonly copy: (end: LocalEnd | FolderEnd, remote: string) => Promise<CopyOutcome>
+}
 
 /**
  * Matches the errors that mean that folder transfers are unsupported, because the device lacks SFTP or the
@@ -16,29 +23,16 @@ const FILES_ONLY = /does not start SFTP, which a folder needs|is too old for the
 /** Matches the errors that SFTP and SCP report if a path is a folder instead of a file. */
 const NOT_A_FILE = /is a (?:folder|directory)|not a regular file/i
 
-/** Uploads a folder. Resolves to null if `local` is not a folder. */
-export async function uploadIfFolder(
-  copy: FolderCopier,
-  local: string,
-  remote: string,
-): Promise<Transferred | null> {
-  const folderSource = await openFolderSource(local)
-  if (folderSource === null) return null
-  return {
-    ...(await copy(
-      { folderSource },
-      isFolderName(remote) ? joinRemotePath(remote, basename(resolve(local))) : remote,
-    )),
-    local,
-  }
+export async function uploadPath({ local, remote, allowsFolder, copy }: PathCopy): Promise<Transferred> {
+  const folderSource = allowsFolder ? await openFolderSource(local) : null
+  if (folderSource === null)
+    return { local, ...(await withFileSource(local, (source) => copy({ source }, remote))) }
+  const target = isFolderName(remote) ? joinRemotePath(remote, basename(resolve(local))) : remote
+  return { ...(await copy({ folderSource }, target)), local }
 }
 
 /** Downloads a folder. Resolves to null if `remote` is not a folder. */
-export async function downloadIfFolder(
-  copy: FolderCopier,
-  remote: string,
-  given: string,
-): Promise<Transferred | null> {
+async function downloadIfFolder({ local: given, remote, copy }: PathCopy): Promise<Transferred | null> {
   const name = remote.replace(/\/+$/, '')
   const keepsName = /[/\\]$/.test(given) && !/(^|[/:])\.{0,2}$/.test(name)
   const local = keepsName ? join(given, baseNameOf(name)) : given
@@ -53,14 +47,13 @@ export async function downloadIfFolder(
 
 /**
  * Downloads `remote` as a folder, or else as a file. If `remote` is a folder and the route copies only files,
- * rejects with the error of `asFolder`, which explains why folders are not supported.
+ * rejects with the error that explains why folders are not supported.
  */
-export async function downloadFolderOrFile(
-  remote: string,
-  asFolder: () => Promise<Transferred | null>,
-  asFile: () => Promise<Transferred>,
-): Promise<Transferred> {
-  const result = await asFolder().catch((folderError: unknown) => {
+export async function downloadPath(job: PathCopy): Promise<Transferred> {
+  const { local, remote, allowsFolder, copy } = job
+  const asFile = () => withFileSink(local, remote, (sink) => copy({ sink }, remote))
+  if (!allowsFolder) return asFile()
+  const result = await downloadIfFolder(job).catch((folderError: unknown) => {
     if (isFolderName(remote) || !FILES_ONLY.test(String(folderError))) throw folderError
     return asFile().catch((fileError: unknown) => {
       throw NOT_A_FILE.test(String(fileError)) ? folderError : fileError

@@ -1,11 +1,11 @@
 import { deepEqual, doesNotMatch, equal, ok } from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import xterm from '@xterm/headless'
 import { detect } from '../../src/device/detect.ts'
 import { backupOf, findDriver, isDriverName } from '../../src/drivers/registry.ts'
 import { createReplayScript, findRecordedCommand, type Recording, readRecordings } from '../bed/recordings.ts'
 import { itConcurrently, withScript } from '../bed/scripted.ts'
+import { xterm } from '../bed/xterm.ts'
 
 /**
  * A folder with sessions recorded at real devices: `spec/model/data` of Oxidized, and replay sessions of

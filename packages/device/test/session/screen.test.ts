@@ -1,7 +1,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
-import xterm from '@xterm/headless'
 import fc from 'fast-check'
 import { renderLines, Screen } from '../../src/session/screen.ts'
+import { xterm } from '../bed/xterm.ts'
 
 const word = fc.stringMatching(/^[a-c ]{1,6}$/)
 const count = fc.constantFrom('', '1', '3', '12')

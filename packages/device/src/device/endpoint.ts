@@ -19,6 +19,7 @@ export class Endpoint {
   readonly options: Required<DeviceOptions>
   readonly encoding: Encoding
   readonly #keyring: Keyring
+  /** Warnings about the route. An agent emits them itself, because its clients cannot change the route. */
   readonly #warnings: Warnings
   #shared: SharedConnection | null = null
 

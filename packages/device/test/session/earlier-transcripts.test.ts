@@ -3,7 +3,9 @@ import { join } from 'node:path'
 import { device } from '../../src/index.ts'
 import { itConcurrently } from '../bed/scripted.ts'
 
-const REPLIES: readonly (readonly [command: string, text: string, status: number])[] = [
+type Replies = readonly (readonly [command: string, text: string, status: number | null])[]
+
+const REPLIES: Replies = [
   ['printf abc', 'abc', 0],
   ['false', '', 1],
   ['. ./activate', '', 0],
@@ -11,17 +13,36 @@ const REPLIES: readonly (readonly [command: string, text: string, status: number
   ['./via', 'via', 0],
   ['cat <<EOF\na\tb\nEOF', 'a\tb', 0],
 ]
-const FILES = ['earlier-bash.txt', 'earlier-zsh.txt']
+/** Commands for which the releases type different text. */
+const WRAPPED_REPLIES: Replies = [
+  ['. ./activate\recho two', 'two', 0],
+  ['nohup true >/dev/null 2>&1 & cat text', 'one', 0],
+  ['echo a | less', 'a', 0],
+  ['test -d missing && cd missing', '', 1],
+  ['ls text', 'text', 0],
+  ['bash --norc', '', null],
+  ['echo inner', 'inner', 0],
+  ['exit', '', 0],
+]
+const TRANSCRIPTS = [
+  { file: 'earlier-bash.txt', replies: REPLIES },
+  { file: 'earlier-zsh.txt', replies: REPLIES },
+  { file: 'bash-e6ae08a.txt', replies: WRAPPED_REPLIES },
+  { file: 'bash-037ab25.txt', replies: WRAPPED_REPLIES },
+]
 
 describe("an earlier release's transcript of a shell replays:", () =>
-  itConcurrently(Object.fromEntries(FILES.map((each) => [each, each])), async (file) => {
-    const host = device({
-      url: `replay://${join(import.meta.dirname, '../transcripts', file)}`,
-      driver: 'linux',
-    })
-    for (const [command, ...expected] of REPLIES) {
-      const { text, status } = await host.run(command)
-      deepEqual([text, status], expected, command)
-    }
-    await host.close()
-  }))
+  itConcurrently(
+    Object.fromEntries(TRANSCRIPTS.map((each) => [each.file, each])),
+    async ({ file, replies }) => {
+      const host = device({
+        url: `replay://${join(import.meta.dirname, '../transcripts', file)}`,
+        driver: 'linux',
+      })
+      for (const [command, ...expected] of replies) {
+        const { text, status } = await host.run(command)
+        deepEqual([text, status], expected, command)
+      }
+      await host.close()
+    },
+  ))

@@ -17,7 +17,7 @@ import {
 import { isMalformed, parseRequest, type ZapRequest } from '../zap/request.ts'
 import { RateLimit } from './limits.ts'
 import { Link } from './link.ts'
-import { ZapSocket } from './socket.ts'
+import { type OnRequests, ZapSocket } from './socket.ts'
 import { Startup } from './startup.ts'
 
 /** A request that is waiting for a handler's decision. */
@@ -79,12 +79,13 @@ export class Agent {
     this.#link = new Link(link, (answer) => this.#completeRequest(answer))
   }
 
-  /** Starts serving requests on a socket. */
-  open(lent: LentSocket): void {
-    this.#socket = new ZapSocket(lent, (requests) => {
+  /** Starts serving requests on a socket. `beforeBatch` is called before requests are read. */
+  open(lent: LentSocket, beforeBatch: () => void): void {
+    const onRequests: OnRequests = (requests) => {
       this.#batchId++
       for (const { envelope, frames } of requests) this.#handleRequest(envelope, frames)
-    })
+    }
+    this.#socket = new ZapSocket(lent, onRequests, beforeBatch)
   }
 
   execute(command: Exclude<AgentCommand, { do: 'open' | 'role' }>): void {

@@ -2,7 +2,7 @@
  * The entry point of the authentication worker. It executes the commands of its parent thread in order. A
  * command that fails returns an errno, and never ends the thread.
  */
-import { parentPort } from 'node:worker_threads'
+import { parentPort, receiveMessageOnPort } from 'node:worker_threads'
 import { bindMessages } from '../raw/io/messages.ts'
 import { bindClosing } from '../raw/threads/thread-end.ts'
 import { postWarning } from '../raw/threads/worker-warnings.ts'
@@ -24,14 +24,26 @@ const roles = new Map<string, ServerRole>()
 bindMessages()
 bindClosing()
 
-parentPort?.on('message', ({ agent, command, reply }: CommandMessage) => {
+parentPort?.on('message', handleCommand)
+
+/**
+ * Executes the commands that are waiting. If this thread has stalled, the parent may have stopped waiting for
+ * a command. Without this function, later requests could overtake that command, and get the old settings.
+ */
+function handleQueuedCommands(): void {
+  if (!parentPort) return
+  for (let next = receiveMessageOnPort(parentPort); next; next = receiveMessageOnPort(parentPort))
+    handleCommand(next.message)
+}
+
+function handleCommand({ agent, command, reply }: CommandMessage): void {
   const errno = tryExecute(agent, command)
   if (!reply) return
   const cells = new Int32Array(reply)
   Atomics.store(cells, ERRNO_INDEX, errno)
   Atomics.store(cells, DONE_INDEX, 1)
   Atomics.notify(cells, DONE_INDEX)
-})
+}
 
 function tryExecute(id: number, command: AgentCommand): number {
   try {
@@ -60,7 +72,7 @@ function setRole({ server, role }: AgentCommand & { do: 'role' }): number {
 function open(id: number, { lent, link, settings }: AgentCommand & { do: 'open' }): number {
   const agent = new Agent(link, postWarning, roles)
   for (const each of settings) agent.execute(each)
-  agent.open(lent)
+  agent.open(lent, handleQueuedCommands)
   agents.set(id, agent)
   return 0
 }

@@ -36,15 +36,23 @@ export class ZapSocket {
   readonly #pointer: Pointer
   readonly #watcher: Watcher
   readonly #onRequests: OnRequests
+  readonly #onReadable: () => void
   #closed = false
   #isReceiveScheduled = false
 
-  /** @param lent - The socket, which the parent thread has already bound to the ZAP endpoint. */
-  constructor(lent: LentSocket, onRequests: OnRequests) {
+  /**
+   * @param lent - The socket, which the parent thread has already bound to the ZAP endpoint.
+   * @param beforeBatch - Called before the event loop reads a batch. It may close the socket.
+   */
+  constructor(lent: LentSocket, onRequests: OnRequests, beforeBatch?: () => void) {
     this.#lent = lent
     this.#pointer = lent.socket
     this.#onRequests = onRequests
-    this.#watcher = ioBackend().watch(descriptorOf(this.#pointer), () => this.#receive())
+    this.#onReadable = () => {
+      beforeBatch?.()
+      this.#receive()
+    }
+    this.#watcher = ioBackend().watch(descriptorOf(this.#pointer), this.#onReadable)
     this.#watcher.start()
     this.#watcher.ref()
     // Requests may have arrived before the watcher started
@@ -86,7 +94,7 @@ export class ZapSocket {
     this.#isReceiveScheduled = true
     setImmediate(() => {
       this.#isReceiveScheduled = false
-      this.#receive()
+      this.#onReadable()
     })
   }
 

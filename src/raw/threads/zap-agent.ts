@@ -52,6 +52,9 @@ const REPLY_TIMEOUT_MS = 20_000
 /** The interval in milliseconds between checks that the thread still exists. */
 const CHECK_INTERVAL_MS = 20
 const TIMED_OUT_MESSAGE = 'ETIMEDOUT: the authentication thread does not respond'
+const STALLED_WARNING =
+  `The authentication thread has not responded for ${REPLY_TIMEOUT_MS / 1000} s, so new clients must wait. ` +
+  'Check whether its key files, its password file or its log are blocked'
 const THREAD_ENDED_MESSAGE =
   'EPIPE: the authentication thread has ended; destroy this authenticator and create a new one'
 
@@ -84,12 +87,8 @@ class AgentWorker {
    * the worker has stored it. Otherwise the socket's first request could arrive before the role.
    */
   #sendRole(server: string, role: ServerRole | null): void {
-    try {
-      if (role === null) this.post(0, { do: 'role', server, role })
-      else if (!this.ended) this.execute(0, { do: 'role', server, role })
-    } catch {
-      // If the thread has ended, it accepts no clients, and #onThreadEnd warns about that
-    }
+    if (role === null) this.post(0, { do: 'role', server, role })
+    else this.tryExecute(0, { do: 'role', server, role })
   }
 
   get ended(): boolean {
@@ -110,6 +109,19 @@ class AgentWorker {
     // A late reply must not be mistaken for the reply to the next command
     this.#reply = newReply()
     throw new CzmqError('ETIMEDOUT', TIMED_OUT_MESSAGE)
+  }
+
+  /**
+   * Like {@link execute}, but warns of a timeout instead of throwing. A stalled thread still executes the
+   * command before it reads further requests.
+   */
+  tryExecute(agent: number, command: AgentCommand): void {
+    try {
+      if (!this.ended) this.execute(agent, command)
+    } catch (cause) {
+      // If the thread has ended, it accepts no clients, and #onThreadEnd warns about that
+      if (!this.ended) warnOfAuthentication(STALLED_WARNING, { cause })
+    }
   }
 
   /** Sends a command and does not wait. */
@@ -206,15 +218,11 @@ export class ZapAgent {
   }
 
   /**
-   * Like {@link execute}, but never throws, and does nothing if the agent is closed or its thread has ended.
+   * Updates a server, and blocks until that is done. Warns of a timeout, and does nothing if the agent is
+   * closed or its thread has ended.
    */
-  tryExecute(command: AgentCommand): void {
-    try {
-      if (!this.#closed && !this.#worker.ended) this.execute(command)
-    } catch {
-      // The failure is safe to ignore. If the thread has ended, it accepts no clients. If it is only stalled,
-      // it runs the command when it resumes
-    }
+  tryExecute(command: AgentCommand & { do: 'update' }): void {
+    if (!this.#closed) this.#worker.tryExecute(this.#id, command)
   }
 
   /** Like {@link execute}, but does not wait, and may be called after the agent was closed. */

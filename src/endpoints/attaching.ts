@@ -60,7 +60,8 @@ export function checkedBind<Result>(
   warn(attachable, pathWarning)
   warnOfOptions(attachable, 'bind', endpoint)
   if (isOwnedSocket(handle)) noteEndpoint(socket, 'bind', endpoint)
-  checkSecurity(attachable, 'bind', endpoint)
+  // libzmq reports a bound UDP endpoint without its transport
+  checkSecurity(attachable, 'bind', endpoint.includes('://') ? endpoint : address)
   return { result, endpoint }
 }
 

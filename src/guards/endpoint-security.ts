@@ -1,6 +1,6 @@
 import { warnNow } from '../common/blocking-warning.ts'
 import { type AnyHandle, onDestroy } from '../handles/handle.ts'
-import { ZAP_ENFORCE_DOMAIN } from '../raw/generated/constants.ts'
+import { STREAM, TYPE, ZAP_ENFORCE_DOMAIN } from '../raw/generated/constants.ts'
 import { readInteger } from '../raw/io/socket-option-access.ts'
 import { restrictionListeners } from '../raw/threads/zap-restrictions.ts'
 import { isServer, readZapOptions } from '../raw/threads/zap-servers.ts'
@@ -42,7 +42,8 @@ export const curveEndpointListeners: Set<() => void> = new Set()
 /** Returns the security options of a libzmq socket. */
 export function readSecurity(socket: Pointer): Security {
   const enforcesDomain = readInteger(socket, ZAP_ENFORCE_DOMAIN) === 1
-  return { ...readZapOptions(socket), isServer: isServer(socket), enforcesDomain }
+  const isStream = readInteger(socket, TYPE) === STREAM
+  return { ...readZapOptions(socket), isServer: isServer(socket), enforcesDomain, isStream }
 }
 
 /** Records and checks an endpoint that a socket has just been bound or connected to. */

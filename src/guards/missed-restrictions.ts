@@ -10,6 +10,8 @@ export interface Security extends ZapServer {
   /** Whether the socket authenticates its peers. With the NULL mechanism, this is true for both sides. */
   readonly isServer: boolean
   readonly enforcesDomain: boolean
+  /** Whether the socket's type is STREAM, which has no handshake. */
+  readonly isStream?: boolean
 }
 
 /** An endpoint, with the options that libzmq copied when the socket was bound or connected to it. */
@@ -35,15 +37,21 @@ export function findMissedRestriction(
   current: Security,
   context: Pointer,
 ): string | null {
-  if (TRANSPORTS_WITHOUT_HANDSHAKE.test(endpoint.address))
-    return current.mechanism === 'NULL'
-      ? null
-      : `is unencrypted and accepts any peer, because its transport ignores ${current.mechanism}. Use tcp:// instead`
+  if (current.isStream || TRANSPORTS_WITHOUT_HANDSHAKE.test(endpoint.address))
+    return findMissingHandshake(current, context)
   return (
     findLateMechanism(endpoint, current) ??
     findLateDomain(endpoint, current, context) ??
     findOtherContext(endpoint, context)
   )
+}
+
+function findMissingHandshake({ mechanism, domain, isStream }: Security, context: Pointer): string | null {
+  const hasChecks = domain !== '' && restrictionsByContext.get(context)?.hasSharedChecks
+  if (mechanism === 'NULL' && !hasChecks) return null
+  const ignored = mechanism === 'NULL' ? 'the authenticator' : mechanism
+  const [cause, remedy] = isStream ? ['a STREAM socket', 'another socket type'] : ['its transport', 'tcp://']
+  return `is unencrypted and accepts any peer, because ${cause} ignores ${ignored}. Use ${remedy} instead`
 }
 
 function findLateMechanism(endpoint: SecuredEndpoint, { mechanism, isServer }: Security): string | null {

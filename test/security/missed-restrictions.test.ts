@@ -1,9 +1,15 @@
 import assert from 'node:assert/strict'
+import { connect } from 'node:net'
 import {
   Authenticator,
   C,
   Context,
+  curveServer,
+  Datagram,
+  Dish,
+  Radio,
   Reply,
+  Stream,
   zauth,
   zcert,
   zctx,
@@ -14,6 +20,7 @@ import {
   zsocket,
 } from '../../src/index.ts'
 import * as v5 from '../../src/v5-compat.ts'
+import { describePatched } from '../helpers/patched.ts'
 import { ada, assertGreeted, greet, guest, Scene, service, statusAt } from './scene.ts'
 
 const ANY = 'tcp://127.0.0.1:*'
@@ -127,6 +134,49 @@ describe('a restriction that does not reach a socket', () => {
       zsock.bind(socket, ANY)
       zsock.setCurveSecretkey(socket, guest.secretKey ?? '')
       assert.deepEqual(warnings(), [])
+    })
+  })
+
+  describe('because there is no handshake', () => {
+    const restrictions: Record<string, (socket: Stream) => unknown> = {
+      CURVE: (socket) => curveServer(socket, { certificate: service, allow: [] }),
+      PLAIN: (socket) => Object.assign(socket, { plainServer: true }),
+      'the authenticator': ({ context }) => new Authenticator({ context, deny: '127.0.0.1' }),
+    }
+    for (const [name, restrict] of Object.entries(restrictions))
+      it(`warns that a Stream ignores ${name}, and leaves it open`, async () => {
+        using server = new Stream({ context: scene.context, zapDomain: 'shop' })
+        restrict(server)
+        const address = server.bindSync(ANY)
+        assertWarnedOnce(address, new RegExp(`a STREAM socket ignores ${name}`))
+        connect(Number(new URL(address).port), '127.0.0.1')
+          .end('clear')
+          .resume()
+        await server.receive()
+        assert.equal(String((await server.receive())[1]), 'clear')
+      })
+
+    it('is quiet for a Stream without security options', () => {
+      new Authenticator({ context: scene.context, deny: '127.0.0.1' })
+      new Stream({ context: scene.context }).bindSync(ANY)
+      assert.deepEqual(warnings(), [])
+    })
+
+    describePatched('over UDP', () => {
+      const ANY_UDP = 'udp://127.0.0.1:*'
+      for (const Type of [Dish, Datagram])
+        it(`warns if a ${Type.name} binds`, async () => {
+          using server = new Type(CURVE)
+          assertWarnedOnce(await server.bind(ANY_UDP), /its transport ignores CURVE/)
+        })
+
+      it('warns if a Radio connects', async () => {
+        using dish = new Dish()
+        using radio = new Radio(CURVE)
+        const address = await dish.bind(ANY_UDP)
+        radio.connect(address)
+        assertWarnedOnce(address, /its transport ignores CURVE/)
+      })
     })
   })
 

@@ -104,7 +104,7 @@ export function isInMacPrefix(machine, path) {
 
 /**
  * Returns the environment variables with which `cc` finds CZMQ. Apple's compiler searches neither Homebrew's
- * folders on arm64, nor those of MacPorts.
+ * folders on arm64, nor MacPorts' folders.
  *
  * @param {Machine} machine
  * @returns {Record<string, string>}

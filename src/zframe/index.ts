@@ -207,9 +207,9 @@ export function dataInto(self: Zframe, target: Uint8Array): number {
 
 /**
  * Returns a connection property of a received frame, such as `'Socket-Type'`, `'Peer-Address'` or
- * `'User-Id'`, or `null` if it is not set. You can trust only the address and the properties that
- * authentication has set, which always include `'User-Id'`. All others are the peer's own claims. The routing
- * id frame of a ROUTER has no metadata if the socket was polled before; use a later frame.
+ * `'User-Id'`, or `null` if it is not set. You can trust only a TCP address and the properties that
+ * authentication has set, which always include `'User-Id'`. Others may be the peer's own claims. The routing
+ * id frame of a ROUTER may lack metadata if the socket was polled before; use a later frame.
  *
  * C: `zframe_meta`
  */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
-import { Certificate, Context, curveServer, Pull, Push, Subscriber } from '../../src/index.ts'
+import { Certificate, Context, curveServer, Pull, Push, Subscriber, XPublisher } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { hasAddon } from '../helpers/tools.ts'
@@ -176,6 +176,16 @@ describe('a czmq command that cannot finish', () => {
     pull.child.stdout.pause()
     pull.child.kill('SIGINT')
     assert.deepEqual(await once(pull.child, 'exit'), [null, 'SIGINT'])
+  })
+
+  it('does not slow down a publisher while nobody reads its output', async () => {
+    using publisher = new XPublisher({ linger: 0 })
+    const { child } = czmq('sub', await publisher.bind('tcp://127.0.0.1:*'))
+    child.stdout.pause()
+    await publisher.receive()
+    const frame = Buffer.alloc(10_000, 'x')
+    for (let count = 0; count < 10_000; count++) assert.ok(publisher.trySend(frame))
+    child.stdout.resume()
   })
 
   it('fails if it is a proxy that its server rejects', async () => {

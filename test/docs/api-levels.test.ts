@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict'
-import { Pull, Push, zctx, zframe, zmq, zmsg, zsocket } from '../../src/index.ts'
+import { Pull, Push, zctx, zframe, zmq, zmsg, zsocket, zstr } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { itOnLinux } from '../helpers/linux.ts'
+import { freePort } from '../helpers/port.ts'
+import { itIf } from '../helpers/skip.ts'
+import { hasAddon } from '../helpers/tools.ts'
 
 describe('a function that takes ownership leaves the handle with its caller if it throws:', () => {
   for (const name of ['append', 'add', 'prepend', 'push', 'wrap'] as const)
@@ -41,6 +45,58 @@ describe('the methods of sockets that the README names', () => {
       await assert.rejects(pull.receiveInto(Buffer.alloc(1), options), error)
       await assert.rejects(pull.receiveJson(options), error)
     })
+})
+
+describe('the namespaces', () => {
+  it('return null when a receive times out', () => {
+    using context = zctx.new()
+    const socket = zsocket.new(context, zmq.PULL)
+    zsocket.setRcvtimeo(socket, 1)
+    assert.deepEqual([zstr.recv(socket), zframe.recv(socket), zmsg.recv(socket)], [null, null, null])
+  })
+
+  it("replace a socket's linger with its context's", async () => {
+    const outcome = await runCode(`import { zctx, zmq, zsocket, zstr } from '$src/index.ts'
+      const context = zctx.new()
+      const socket = zsocket.new(context, zmq.PUSH)
+      zsocket.setLinger(socket, -1)
+      zsocket.connect(socket, 'tcp://127.0.0.1:${await freePort('tcp')}')
+      zstr.send(socket, 'discarded')
+      zctx.destroy(context)`)
+    assert.deepEqual(outcome, { code: 0, signal: null, stdout: '', stderr: '' })
+  })
+
+  it("ignore gossip's unsupported commands, with one warning", async () => {
+    const { code, stderr } = await runCode(`import { zgossip, zstr } from '$src/index.ts'
+      const node = zgossip.new()
+      for (const command of ['UNKNOWN', 'SET', 'LOAD', 'SAVE']) zstr.sendx(node, command, 'a', 'b')`)
+    assert.deepEqual([code, stderr.match(/CZMQ_IGNORED_COMMAND/g)?.length], [0, 1], stderr)
+  })
+
+  itIf('the addon', hasAddon)('load the addon', async () => {
+    const { stdout } = await runCode(`import { zsock } from '$src/index.ts'
+      zsock.newPull()
+      process.report.excludeNetwork = true
+      console.log(process.report.getReport().sharedObjects)`)
+    assert.match(stdout, /czmq\.node/)
+  })
+
+  itOnLinux('keep waiting if another thread gets a signal', async () => {
+    const { stdout, stderr } = await runCode(`import { once } from 'node:events'
+      import { Worker } from 'node:worker_threads'
+      import { zpoller, zsock } from '$src/index.ts'
+      process.on('SIGTERM', () => {})
+      // Linux prefers the thread whose id is passed to kill
+      const source = \`const id = require('node:fs').readlinkSync('/proc/thread-self').split('/').pop()
+        setInterval(() => process.kill(Number(id), 'SIGTERM'), 10)\`
+      const worker = new Worker(source, { eval: true, execArgv: [] })
+      await once(process, 'SIGTERM')
+      const poller = zpoller.new(zsock.newPull())
+      zpoller.wait(poller, 100)
+      console.log(zpoller.expired(poller))
+      await worker.terminate()`)
+    assert.equal(stdout, 'true\n', stderr)
+  })
 })
 
 describe('an open socket of C.zmq_socket', () => {

@@ -46,9 +46,9 @@ export class Frame {
 
   /**
    * Returns a connection property of a received frame, such as `'Peer-Address'`, `'Socket-Type'` or
-   * `'User-Id'`, or `null` if it is not set. You can trust only the address and the properties that an
-   * {@link Authenticator} has set, which always include `'User-Id'`. All others are the peer's own claims.
-   * The routing id frame of a ROUTER may have no metadata; use that of the {@link Message}.
+   * `'User-Id'`, or `null` if it is not set. You can trust only a TCP address and the properties that an
+   * {@link Authenticator} has set, which always include `'User-Id'`. Others may be the peer's own claims.
+   * The routing id frame of a ROUTER may have no metadata; use {@link Message.metadata} instead.
    *
    * C: `zframe_meta`
    */

@@ -79,13 +79,13 @@ export class Agent {
     this.#link = new Link(link, (answer) => this.#completeRequest(answer))
   }
 
-  /** Starts serving requests on a socket. `beforeBatch` is called before requests are read. */
-  open(lent: LentSocket, beforeBatch: () => void): void {
+  /** Starts serving requests on a socket. No request is read while `mustWait` returns true. */
+  open(lent: LentSocket, mustWait: () => boolean): void {
     const onRequests: OnRequests = (requests) => {
       this.#batchId++
       for (const { envelope, frames } of requests) this.#handleRequest(envelope, frames)
     }
-    this.#socket = new ZapSocket(lent, onRequests, beforeBatch)
+    this.#socket = new ZapSocket(lent, onRequests, mustWait)
   }
 
   execute(command: Exclude<AgentCommand, { do: 'open' | 'role' }>): void {

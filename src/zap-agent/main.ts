@@ -2,7 +2,7 @@
  * The entry point of the authentication worker. It executes the commands of its parent thread in order. A
  * command that fails returns an errno, and never ends the thread.
  */
-import { parentPort, receiveMessageOnPort } from 'node:worker_threads'
+import { parentPort, workerData } from 'node:worker_threads'
 import { bindMessages } from '../raw/io/messages.ts'
 import { bindClosing } from '../raw/threads/thread-end.ts'
 import { postWarning } from '../raw/threads/worker-warnings.ts'
@@ -19,30 +19,30 @@ const agents = new Map<number, Agent>()
  * without this project's patches; otherwise the map stays empty.
  */
 const roles = new Map<string, ServerRole>()
+/** The number of the last command that has timed out in the parent thread. */
+const lastOverdue = new BigInt64Array(workerData as SharedArrayBuffer)
+let executedCount = 0
 
 // Bind the C functions now, because binding is unsafe if the thread is terminated while it closes an agent
 bindMessages()
 bindClosing()
 
-parentPort?.on('message', handleCommand)
-
-/**
- * Executes the commands that are waiting. If this thread has stalled, the parent may have stopped waiting for
- * a command. Without this function, later requests could overtake that command, and get the old settings.
- */
-function handleQueuedCommands(): void {
-  if (!parentPort) return
-  for (let next = receiveMessageOnPort(parentPort); next; next = receiveMessageOnPort(parentPort))
-    handleCommand(next.message)
-}
-
-function handleCommand({ agent, command, reply }: CommandMessage): void {
+parentPort?.on('message', ({ agent, command, reply }: CommandMessage) => {
   const errno = tryExecute(agent, command)
+  executedCount++
   if (!reply) return
   const cells = new Int32Array(reply)
   Atomics.store(cells, ERRNO_INDEX, errno)
   Atomics.store(cells, DONE_INDEX, 1)
   Atomics.notify(cells, DONE_INDEX)
+})
+
+/**
+ * Whether the parent has stopped waiting for a command that is still queued, because this thread had stalled.
+ * Requests must not overtake that command, or they would be checked against outdated settings.
+ */
+function hasOverdueCommand(): boolean {
+  return executedCount < Atomics.load(lastOverdue, 0)
 }
 
 function tryExecute(id: number, command: AgentCommand): number {
@@ -72,7 +72,7 @@ function setRole({ server, role }: AgentCommand & { do: 'role' }): number {
 function open(id: number, { lent, link, settings }: AgentCommand & { do: 'open' }): number {
   const agent = new Agent(link, postWarning, roles)
   for (const each of settings) agent.execute(each)
-  agent.open(lent, handleQueuedCommands)
+  agent.open(lent, hasOverdueCommand)
   agents.set(id, agent)
   return 0
 }

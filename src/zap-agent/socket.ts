@@ -42,16 +42,13 @@ export class ZapSocket {
 
   /**
    * @param lent - The socket, which the parent thread has already bound to the ZAP endpoint.
-   * @param beforeBatch - Called before the event loop reads a batch. It may close the socket.
+   * @param mustWait - Returns whether reading must be postponed to the next event loop iteration.
    */
-  constructor(lent: LentSocket, onRequests: OnRequests, beforeBatch?: () => void) {
+  constructor(lent: LentSocket, onRequests: OnRequests, mustWait?: () => boolean) {
     this.#lent = lent
     this.#pointer = lent.socket
     this.#onRequests = onRequests
-    this.#onReadable = () => {
-      beforeBatch?.()
-      this.#receive()
-    }
+    this.#onReadable = () => (mustWait?.() ? this.#scheduleReceive() : this.#receive())
     this.#watcher = ioBackend().watch(descriptorOf(this.#pointer), this.#onReadable)
     this.#watcher.start()
     this.#watcher.ref()

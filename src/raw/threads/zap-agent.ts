@@ -65,7 +65,10 @@ let lastAgentId = 0
 
 /** Sends commands to the worker thread that runs all agents. */
 class AgentWorker {
-  readonly #thread = new ProgramThread('zap-agent')
+  /** The number of the last command that has timed out, counted from 1. The worker reads it. */
+  readonly #lastOverdue = new BigInt64Array(new SharedArrayBuffer(8))
+  readonly #thread = new ProgramThread('zap-agent', { workerData: this.#lastOverdue.buffer })
+  #sentCount = 0
   #reply: Int32Array<SharedArrayBuffer> = newReply()
   /** The endpoints of agents that are closing in the background, indexed by the memory for their reply. */
   readonly #abandoned = new Map<Int32Array, ZapEndpoint>()
@@ -108,6 +111,7 @@ class AgentWorker {
     }
     // A late reply must not be mistaken for the reply to the next command
     this.#reply = newReply()
+    Atomics.store(this.#lastOverdue, 0, BigInt(this.#sentCount))
     throw new CzmqError('ETIMEDOUT', TIMED_OUT_MESSAGE)
   }
 
@@ -139,6 +143,7 @@ class AgentWorker {
 
   #postMessage(order: CommandMessage, transfer: MessagePort[] = []): void {
     this.#thread.worker.postMessage(order, transfer)
+    this.#sentCount++
   }
 
   #closeAbandoned(): void {

@@ -29,7 +29,7 @@ export class AgentLink {
   readonly #queue: Queue
   #caller = createCaller()
   /** The time at which the running call was enqueued. */
-  #madeAt = 0
+  #queuedAt = 0
 
   constructor(context: Context, name: string) {
     this.#name = name
@@ -42,9 +42,9 @@ export class AgentLink {
    * order, because a call may first open a file, read a secret or look for the agent.
    */
   enqueue<T>(call: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    const madeAt = performance.now()
+    const queuedAt = performance.now()
     return this.#queue.run(() => {
-      this.#madeAt = madeAt
+      this.#queuedAt = queuedAt
       return call()
     }, signal)
   }
@@ -63,7 +63,7 @@ export class AgentLink {
   /** Like {@link send}, but without the check, for requests that do not depend on the session state. */
   async sendAfresh<T>(request: Request<T>, signal?: AbortSignal): Promise<T> {
     try {
-      const answer = await this.#route.call((agent) => request(agent, this.#caller), this.#madeAt, signal)
+      const answer = await this.#route.call((agent) => request(agent, this.#caller), this.#queuedAt, signal)
       this.#caller = readCaller(answer.caller) ?? createCaller()
       this.mode = answer.mode
       this.reached = answer.reached

@@ -86,9 +86,8 @@ export function serializeError(error: unknown, caller: Caller | null = null): un
 }
 
 /**
- * Returns `answer`. If `answer` has warnings and the client is too old to read them, throws the first warning
- * as an error instead. The call has no return value, so that client would otherwise see no sign of the
- * problem.
+ * Returns `answer`, or throws its first warning if the client is too old to read warnings. This is for
+ * `save` and `close`, which return nothing, so an old client can learn of a problem only from an error.
  */
 export function throwUnreadWarning(
   device: string,

@@ -102,8 +102,8 @@ export class ManagedDevice {
   }
 
   /**
-   * Closes the session. `device.close()` erases the session state of the `Caller` that calls it, so a
-   * temporary `Caller` is used, and the real callers keep their state.
+   * Closes the session on behalf of a throwaway `Caller`. `device.close()` erases its caller's copy of
+   * the session state, and the real callers must keep their copies.
    */
   #close(): Promise<void> {
     return queueOf(this.device)

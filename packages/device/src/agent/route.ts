@@ -23,18 +23,19 @@ export class Route {
   }
 
   /**
-   * Calls the agent that drives the device. Retries with the next agent only if nothing reached the device.
+   * Calls the agent that drives the device. Retries with the next agent only if nothing reached the
+   * device.
    *
-   * @param madeAt when the call was queued. If an earlier call has failed to find an agent since then, the
-   *   lookup timeout is measured from `madeAt` instead of from now
+   * @param queuedAt when this call was queued. If another call has since given up looking for an agent, the
+   *   lookup timeout starts at `queuedAt`, so that the timeouts of queued calls do not add up
    * @throws DeviceError, or RangeError if no agent has such a device
    */
   async call<T>(
     request: (agent: Remote<AgentApi>) => PromiseLike<T>,
-    madeAt: number,
+    queuedAt: number,
     signal?: AbortSignal,
   ): Promise<T> {
-    let end = (madeAt < this.#gaveUpAt ? madeAt : performance.now()) + LOOKUP_TIMEOUT_MS
+    let end = (queuedAt < this.#gaveUpAt ? queuedAt : performance.now()) + LOOKUP_TIMEOUT_MS
     let isKnown = false
     for (let isFirst = true; ; isFirst = false) {
       try {

@@ -43,8 +43,8 @@ export function isOnlyReaderGone(): boolean {
 }
 
 /**
- * Makes the process fail if the reader of stdout closes the pipe, which is ignored by default. Commands that
- * may change a device call this function, because their results must not be lost unnoticed.
+ * Makes the process fail on EPIPE from stdout. By default, EPIPE is not a failure. Commands that may
+ * change a device call this function, because their results must not be lost unnoticed.
  */
 export function requireOutput(): void {
   isOutputRequired = true

@@ -1,7 +1,9 @@
 /**
- * Matches a multi-line banner, whose text is between two delimiters or ends at the line `EOF`. Banners of the
- * Cisco ASA, which repeats the command on each line, do not match. A closing delimiter other than a double
- * quote must end its line, because the text may contain the delimiter, as in "Press ^C to leave".
+ * Matches a multi-line banner. Its text is enclosed in delimiters, or ends at the line `EOF`. The text
+ * may contain the delimiter, as in "Press ^C to leave", so a delimiter closes the banner only at the
+ * end of a line. The exception is `"`, which can close it anywhere.
+ *
+ * Cisco ASA banners, which repeat the `banner` command on each line, do not match.
  */
 const BANNER =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: IOS shows its delimiter as this character or as ^C

@@ -83,7 +83,10 @@ export class Comparison {
     return { remove, add }
   }
 
-  /** Omits the lines of removed objects, such as `neighbor a description b` and `no neighbor a activate`. */
+  /**
+   * Omits the lines that belong to removed objects, including negated lines. For example, if `neighbor a`
+   * is removed, `neighbor a description b` and `no neighbor a activate` are omitted.
+   */
   #omitDeleted(statements: Statements, deleted: PrefixSet | undefined): Statements {
     if (!deleted) return statements
     return statements.filter(

@@ -33,11 +33,11 @@ export interface Grammar {
   resets?: readonly { readonly line: RegExp; readonly lost: RegExp }[]
   /**
    * Commands that make the device drop or change other lines. After a command that matches `command`, the
-   * wanted lines that match `lost` are sent again. This applies to lines in the command's block and its
-   * nested blocks or, if `isGlobal` is set, in the whole configuration.
+   * wanted lines that match `lost` are sent again. A rule covers the command's block and its nested
+   * blocks. With `isGlobal`, it covers the whole configuration.
    *
-   * Each pattern may capture an object's name. A line is then sent again only if the command names the same
-   * object as the line, or that object's parent (see `owners`).
+   * To limit a rule to one object, capture the object's name in both patterns. The rule then applies only
+   * if the two names are equal, or if `command` captures the name of the object's parent (see `owners`).
    */
   sideEffects?: readonly { readonly command: RegExp; readonly lost: RegExp; readonly isGlobal?: true }[]
   /**
@@ -45,9 +45,9 @@ export interface Grammar {
    */
   single?: readonly RegExp[]
   /**
-   * Settings in `single` for which the device keeps the old options if a new line has none. A line has no
-   * options if the pattern matches the whole line. Directly before such a line is sent, the setting is
-   * negated to remove the old options.
+   * Settings in `single` that must be negated to clear their options. For example, sending
+   * `neighbor a shutdown` does not remove the message from `neighbor a shutdown message b`, so the
+   * setting is negated immediately beforehand. Each pattern must match the setting without its options.
    */
   keepsOptions?: readonly RegExp[]
   /**

@@ -1,5 +1,6 @@
-// Runs, polls, the clients of an agent and the program itself share one `Device` object and its session. This
-// file attributes each call to its caller, and closes a session only when its last user has finished.
+// A `Device` and its session are shared by several callers: inventory runs, polls, an agent's clients
+// and the program itself. This file tracks which caller makes each call, and closes a session only when
+// its last caller has finished.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Connection } from './connection.ts'
@@ -7,8 +8,8 @@ import { type Caller, createCaller } from './continuity.ts'
 import { Queue } from './queue.ts'
 
 /**
- * Attributes the calls that a function makes on one device to a caller. `queue` identifies the device, and is
- * set to null once the function has finished.
+ * While a function runs in a scope, its calls to one device are made on behalf of `caller`. `queue`
+ * identifies that device, and is set to null once the function has finished.
  */
 interface Scope {
   queue: CallQueue | null
@@ -32,12 +33,12 @@ export interface TemporaryUse {
    * Whether this run or poll has opened the session and made a trial commit that is still pending. Closing
    * the session would roll that commit back.
    */
-  readonly hasLeftTrial: boolean
+  readonly hasPendingTrial: boolean
   /** Whether this run or poll has called the device. */
   readonly hasCalled: boolean
   /**
-   * Records that this run or poll has finished. If a run or poll opened the session, the last of them to
-   * finish closes it, unless another caller relies on the session's state.
+   * Ends this use of the device. When the last `TemporaryUse` ends, the session is closed if a run or
+   * poll opened it. The session stays open if another caller relies on its state.
    */
   end(): Promise<void>
 }
@@ -60,9 +61,8 @@ export class CallQueue {
   #useCount = 0
   #isSessionTemporary = false
   /**
-   * Identifies the latest session state that a caller other than a run or poll has set, by its
-   * `SessionStateTracker.epoch`. If the session still has that state when the last run or poll finishes, the
-   * session stays open.
+   * The last `SessionStateTracker.epoch` in which the program or an agent's client relied on the session
+   * state. Runs and polls do not close the session while it still has state from that epoch.
    */
   #keptEpoch = ''
 
@@ -110,7 +110,7 @@ export class CallQueue {
           this.#immediateScope = undefined
         }
       },
-      get hasLeftTrial() {
+      get hasPendingTrial() {
         return hasOpened && caller.state !== null && connection.trial.isHeld
       },
       get hasCalled() {

@@ -27,8 +27,8 @@ const EMPTY_COMMIT_REPLIES = [/^No (configuration to commit|confirm pending)/]
  */
 const UNKNOWN_COMMAND = /\b(invalid|incomplete|unavailable|unknown|unrecognized)\b/i
 /**
- * If the call is cancelled while a line's reply is outstanding, how long in ms to keep waiting for that
- * reply. Waiting keeps the session open, so that the candidate configuration can still be discarded.
+ * How long a cancelled call still waits for the reply to its current line, in ms. If the reply arrives,
+ * the session stays open and the candidate configuration can be discarded.
  */
 const CANDIDATE_GRACE_MS = 1000
 

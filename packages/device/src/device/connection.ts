@@ -103,10 +103,11 @@ export class Connection {
   }
 
   /**
-   * Resolves to a session in the state that the caller's last command left behind, logging in again if
-   * necessary. `command` is the command that is about to run. A lost directory or user is not reported if
-   * only that same command had set it, because running the command sets it again.
+   * Resolves to a session in the state that the caller's last command left behind. Logs in again if
+   * necessary.
    *
+   * @param command the command that is about to run. If it will set the lost directory or user again,
+   *   that loss is not reported (see `describeUnrestorable`)
    * @throws ConnectionLost once, if a session has ended in a state that cannot be restored
    */
   async open(signal?: AbortSignal, command: Command = new Command('')): Promise<Session> {
@@ -237,11 +238,11 @@ export class Connection {
 
   /** Runs a step. A failure closes the session, unless the device is known to be still at its prompt. */
   async #attempt<T>(session: Session, step: (session: Session) => Promise<T>): Promise<T> {
-    const { typedCount } = session.terminal
+    const { writeCount } = session.terminal
     try {
       return await step(session)
     } catch (error) {
-      const hasSentNothing = session.terminal.typedCount === typedCount
+      const hasSentNothing = session.terminal.writeCount === writeCount
       if (hasSentNothing && (error instanceof Cancelled || error instanceof ModeUnreachable))
         throw Object.assign(error, this.endpoint.describeState(session, false))
       if (!(error instanceof LineTooLong)) throw await this.#closeAfterFailure(session, error, 'unknown')

@@ -61,7 +61,7 @@ export class SessionStateTracker {
    * null once the state has been restored or its loss has been reported.
    */
   #expected: SessionState | null = null
-  #isCallerOwner = false
+  #callerNeedsState = false
 
   constructor(endpoint: Endpoint) {
     this.#endpoint = endpoint
@@ -86,7 +86,7 @@ export class SessionStateTracker {
   async trackCall<T>(caller: Caller, call: () => Promise<T>): Promise<T> {
     const before = this.state
     this.#expected = caller.epoch === this.epoch ? null : caller.state
-    this.#isCallerOwner = caller.state !== null
+    this.#callerNeedsState = caller.state !== null
     try {
       return await call()
     } finally {
@@ -94,8 +94,8 @@ export class SessionStateTracker {
       // its loss. The caller then keeps its old copy for the next call
       if (this.#expected === null) {
         const { state, epoch } = this
-        const isOwner = this.#isCallerOwner || (before !== state && !isDeepStrictEqual(before, state))
-        Object.assign(caller, { epoch, state: isOwner ? state : null })
+        const needsState = this.#callerNeedsState || (before !== state && !isDeepStrictEqual(before, state))
+        Object.assign(caller, { epoch, state: needsState ? state : null })
       }
       this.#expected = null
     }
@@ -103,14 +103,14 @@ export class SessionStateTracker {
 
   /** Records that the current caller relies on the state, even if its call has not changed it. */
   claim(): void {
-    this.#isCallerOwner = true
+    this.#callerNeedsState = true
   }
 
   /**
    * Discards the current caller's state from an earlier epoch, without restoring it or reporting its loss.
    */
   dropExpected(): void {
-    if (this.#expected !== null) this.#isCallerOwner = false
+    if (this.#expected !== null) this.#callerNeedsState = false
     this.#expected = null
   }
 
@@ -143,7 +143,7 @@ export class SessionStateTracker {
     const kinds = new Set(isUnchanged ? [] : changes.map(({ kind }) => kind))
     const temporaries = kinds.has('setting') ? [] : changes.filter((each) => !isLasting(each))
     this.#temporaries.add(temporaries, position.shellId)
-    this.#isCallerOwner ||= changes.some(isLasting)
+    this.#callerNeedsState ||= changes.some(isLasting)
     this.#hasVariables ||= kinds.has('setting')
     const { plainCd, text } = command
     if (plainCd === null || this.#cdCommands.length === MAX_CD_STEPS) {
@@ -170,7 +170,7 @@ export class SessionStateTracker {
     this.#reset()
     this.epoch = randomUUID()
     this.#expected = null
-    this.#isCallerOwner = false
+    this.#callerNeedsState = false
   }
 
   #reset(): void {
@@ -182,8 +182,8 @@ export class SessionStateTracker {
   }
 
   /**
-   * Returns whether shell variables were set, and forgets them. Their loss is reported in the error of the
-   * command that failed, so the next command must not report it again.
+   * Returns whether shell variables were set, and forgets them. Called when a failed command closes the
+   * session. That command's error reports the lost variables, so the next command must not do so again.
    */
   takeVariables(): boolean {
     if (!this.#hasVariables) return false
@@ -215,7 +215,7 @@ export class SessionStateTracker {
       const hasOtherState = state !== null && !isDeepStrictEqual(state, expected)
       const what =
         describeUnrestorable(expected, next) ?? (hasOtherState ? describeLostState(expected) : null)
-      this.#isCallerOwner = what === null
+      this.#callerNeedsState = what === null
       if (what !== null) throw this.#lossError(what)
       if (state === null) this.#pending = expected
     }
@@ -232,19 +232,19 @@ export class SessionStateTracker {
    * lost connection, the state is kept, so that the next call can try again.
    */
   async restore(state: SessionState, steps: () => Promise<boolean>): Promise<void> {
-    const isOwner = this.#isCallerOwner
+    const needsState = this.#callerNeedsState
     this.#pending = null
     const isRestored = await steps().catch((error: unknown) => {
       const isTemporary = error instanceof Cancelled || error instanceof ConnectionLost
       this.#pending = state
-      this.#isCallerOwner = isOwner
+      this.#callerNeedsState = needsState
       if (!isTemporary) this.#forget()
       if (!(error instanceof DeviceError)) throw error
       const loss = formatLoss(this.#endpoint.name, describeLostState(state))
       if (!isTemporary) error.message = `${error.message.replace(/\.$/, '')}. ${loss}`
       throw Object.assign(error, { delivered: false })
     })
-    this.#isCallerOwner = isOwner
+    this.#callerNeedsState = needsState
     if (isRestored) return
     this.#forget()
     throw this.#lossError("the shell's directory")

@@ -70,12 +70,14 @@ export class DriverChoice {
   }
 
   /**
-   * Selects the final driver after the first login, and applies that driver to the session. Resolves to false
-   * if another login is needed, because the driver relies on the shell prompt that this login has replaced.
+   * Selects the final driver after the first login, and applies that driver to the session. Resolves to
+   * false if a second login is needed. This happens if the first login replaced the shell's prompt, but
+   * the final driver needs the original prompt to recognise its modes.
    */
   async finalize(session: Session, limits: Limits): Promise<boolean> {
     if (this.isFinal) return true
-    // A transcript that names its driver has no replies to the detection commands
+    // If a replayed transcript names its driver, skip detection, because the detection commands were not
+    // recorded
     const recorded = session.options.recording?.driver ?? AUTODETECT
     if (this.#isAutomatic)
       this.#driver = findDriver(recorded === AUTODETECT ? await detectDriver(session, limits) : recorded)

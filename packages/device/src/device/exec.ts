@@ -40,8 +40,8 @@ export function createExecMethod(
     } catch (error) {
       if (!(error instanceof DeviceError)) throw error
       const { reason } = streams.signal
-      // A failure of one of the caller's streams aborts the signal, which the queue, the login and agents
-      // report as `Cancelled`. In that case, throw the stream's failure instead
+      // If one of the caller's streams fails, the signal is aborted and the call rejects with `Cancelled`.
+      // Report the stream's error instead, because it is the real cause
       if (!(error instanceof Cancelled) || !reason || reason instanceof Cancelled)
         throw Object.assign(error, { device })
       const message = error.message.replace(/^[^.]*/, () => reason.message)
@@ -56,14 +56,14 @@ export function createExecMethod(
 export function exec(connection: Connection, call: ExecCall): Promise<ExecReply> {
   if (connection.observer.isRecording)
     connection.warnings.emitOnce('CZMQ_DEVICE_NOT_RECORDED', NOT_RECORDED_MESSAGE)
-  return execUnrecorded(connection, call)
+  return execInternal(connection, call)
 }
 
 /**
  * Like {@link exec}, but skips the check for an active recording. It is meant for internal commands, such as
  * the checksum commands of a folder transfer.
  */
-export async function execUnrecorded(connection: Connection, call: ExecCall): Promise<ExecReply> {
+export async function execInternal(connection: Connection, call: ExecCall): Promise<ExecReply> {
   const [{ endpoint, name }, { command, options, streams }] = [connection, call]
   const collector = new Collector(endpoint.encoding, options.maxOutput ?? endpoint.options.maxOutput)
   // Secret variables are hidden for this call only. Each call may have new secrets, so adding them to the

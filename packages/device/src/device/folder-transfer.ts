@@ -11,7 +11,7 @@ import {
 import { withSftp } from '../transfer/shared-sftp.ts'
 import type { CopyOutcome, TransferOptions } from '../transfer/types.ts'
 import type { Connection } from './connection.ts'
-import { createExecMethod, execUnrecorded } from './exec.ts'
+import { createExecMethod, execInternal } from './exec.ts'
 import { checksumTimeout, TransferStage } from './transfer.ts'
 
 /** Sets `$sum` to an available SHA-256 program, because BSD and macOS may lack sha256sum. */
@@ -76,7 +76,7 @@ async function verify(
   { root, files, entries }: CopiedFolder,
   limits: { signal: AbortSignal; timeout: number },
 ): Promise<void> {
-  const run = createExecMethod(connection.name, (call) => execUnrecorded(connection, call))
+  const run = createExecMethod(connection.name, (call) => execInternal(connection, call))
   const findDifferent = async (some: readonly CopiedFile[], command: string) => {
     const words = some.map(
       ({ path, bytes }) =>

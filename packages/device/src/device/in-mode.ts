@@ -53,8 +53,8 @@ export async function returnTo(
 }
 
 /**
- * Runs `work`. If `work` fails or is cancelled, returns to the mode from `findMode`. If the session is lost,
- * the next session ignores the modes that `work` entered.
+ * Runs `work`. If `work` fails or is cancelled, switches back to the mode that `findMode` returns. If
+ * the session is lost, the mode that was active before `work` is recorded as the mode to restore.
  */
 export async function returnOnFailure<T>(
   connection: Connection,

@@ -16,8 +16,8 @@ interface PathCopy {
 }
 
 /**
- * Matches the errors that mean that folder transfers are unsupported, because the device lacks SFTP or the
- * agent is too old. The message is matched because agents send no field that identifies these errors.
+ * Matches the two errors for an unsupported folder transfer: the device lacks SFTP, or the agent is too
+ * old. Only the message identifies these errors when an agent sends them.
  */
 const FILES_ONLY = /does not start SFTP, which a folder needs|is too old for the option recursive/
 /** Matches the errors that SFTP and SCP report if a path is a folder instead of a file. */

@@ -62,9 +62,9 @@ export class ReplyFactory {
   }
 
   /**
-   * Like {@link forChange}, for a call that does not specify how to treat unclear replies. If a user's driver
-   * declares no remarks, its device's harmless messages cannot be recognised. An unclear reply then counts as
-   * `ok`, unless it is probably a refusal.
+   * Like {@link forChange}, for a call that does not specify how to treat unclear replies. A custom
+   * driver without `remarks` cannot recognise harmless messages. With such a driver, an unclear reply
+   * counts as `ok` unless it matches `likelyRefusals`.
    */
   forPlainChange(raw: RawReply, remarks: readonly RegExp[] = []): Reply {
     const reply = this.forChange(raw, remarks)

@@ -22,8 +22,8 @@ export class Reply {
   /** The output, without echo, prompt and escape sequences. */
   readonly text: string
   /**
-   * `false` if the device refused the command, its exit status is not 0, or the reply is unclear. With your
-   * own driver, an unclear reply is `ok` until the driver declares `remarks`.
+   * `false` if the device refused the command, the exit status is not 0, or the reply is unclear. As an
+   * exception, an unclear reply is `ok` by default if you use a custom driver that declares no `remarks`.
    */
   readonly ok: boolean
   /**

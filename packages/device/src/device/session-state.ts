@@ -13,9 +13,8 @@ export interface SessionState {
   /** The `cd` commands that lead to the shell's directory. */
   readonly cdCommands: readonly string[]
   /**
-   * The hashes of the commands that changed the directory or user in a way that cannot be restored
-   * automatically. They are used only to test whether any of these commands differs from the next command, so
-   * at most two distinct hashes are kept.
+   * Hashes of the commands whose change of directory or user cannot be restored. At most two distinct
+   * hashes are kept, because `describeUnrestorable` only checks whether all of them match one command.
    */
   readonly unrepeatable: readonly string[]
   readonly hasVariables: boolean
@@ -27,9 +26,10 @@ export function hashCommand(command: string): string {
 }
 
 /**
- * Describes the part of `state` that a new session cannot restore, or returns null if nothing would be lost.
- * `next` is the command that is about to run. If only earlier runs of that same command have changed the
- * directory or user, the change is not reported, because `next` will make it again.
+ * Describes the part of `state` that a new session cannot restore, or returns null if nothing is lost.
+ *
+ * `next` is the command that is about to run. If it repeats the only command that changed the directory
+ * or user, it will make that change again, so the change does not count as lost.
  */
 export function describeUnrestorable(state: SessionState, next: Command = new Command('')): string | null {
   const { cdPaths, text } = next

@@ -2,8 +2,8 @@ import type { Command } from '../session/analysis.ts'
 import type { Change } from '../session/shell-changes.ts'
 
 /**
- * The variables that commands have set for their own use, as most scripts do. Their loss is an error only for
- * a later command that reads one of them.
+ * Tracks the shell variables that a command sets for its own use, such as a loop counter. If the
+ * session ends, their loss is reported only when a later command reads one of these variables.
  */
 export class TemporaryVariables {
   /** Each variable, with the ID of the outermost shell that has it. */

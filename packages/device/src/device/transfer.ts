@@ -53,8 +53,8 @@ export async function transfer(
     let found = await runChecksum(checksum.command)
     // A log file may have grown since it was downloaded, so after a mismatch compare only the copied part
     if (found.sum !== own && 'sink' in end) {
-      // Compare a prefix only if bytes were copied, because an empty prefix always matches. SCP copies no
-      // bytes of a virtual file, whose reported size is 0
+      // Skip the prefix check for an empty copy, because the check would always pass. SCP makes empty copies
+      // of virtual files, such as those in /proc, because their reported size is 0
       if (checksum.prefix !== undefined && copied.bytes > 0) found = await runChecksum(checksum.prefix)
       else if (
         await hasOnlyGrown(

@@ -24,8 +24,9 @@ import { TypedHop } from '../transport/typed-hop.ts'
 import type { Warnings } from './warnings.ts'
 
 /**
- * Matches the local:// programs that are an ordinary shell on this machine. Any other program or argument may
- * lead to another machine, or restrict the shell.
+ * Matches the command of a local:// address if it starts an ordinary shell, such as `bash --norc`.
+ * Other programs and arguments are excluded, because they might connect to another machine or restrict
+ * the shell.
  */
 const PLAIN_SHELL =
   /^(?:((?:\S*\/)?(?:ba|da|a|k|z|fi|t?c)?sh)(?:\s+(?:-[filN]+|--login|--no-?(?:rcs?|profile|config|editing)))*)?$/

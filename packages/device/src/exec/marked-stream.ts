@@ -1,9 +1,8 @@
 import { randomUUID } from 'node:crypto'
 
 /**
- * The size of the field that follows each mark: four characters and a line break. After the opening mark, the
- * characters are `open`. After the closing mark, they are 1000 plus the exit status, such as `1002` for
- * status 2.
+ * The size of the field after each mark (see `createMark`). The opening mark is followed by `open\n`.
+ * The closing mark is followed by 1000 plus the exit status, such as `1002\n` for status 2.
  */
 const FIELD_BYTES = 5
 const MAX_PREAMBLE_BYTES = 256 * 1024

@@ -73,12 +73,14 @@ export function buildScript(
 }
 
 /**
- * Returns a script that ends the processes in a command's POSIX session and their descendants, first with
- * SIGTERM, and after two seconds with SIGKILL. The script exits with 0 once no process is left.
+ * Returns a script that ends the processes in a command's POSIX session and their descendants. It
+ * sends SIGTERM, then SIGKILL after two seconds, and exits with 0 once no process is left.
  *
- * The script first looks for `id` in the wrapper's arguments, because a second login may have reached another
- * machine of the same name. It takes PIDs from the paths in /proc, not from the contents of the files, which
- * include process names with arbitrary characters.
+ * The script may run over a new connection, and the same host name may then lead to another machine.
+ * So it kills nothing unless it finds `id` in the wrapper shell's arguments.
+ *
+ * Each PID is taken from the path `/proc/<pid>/stat`. The file's contents are unreliable for this,
+ * because they include the process name, which may contain any character.
  */
 export function buildKillScript({ id, session, wrapper }: ProcessIds): string {
   return String.raw`

@@ -131,7 +131,7 @@ async function runOnDevice<T>(
     try {
       const call = (): Promise<T> => work(device, entry, signal)
       const value = await (immediateWork.has(work) ? use.runImmediate(call) : use.run(call))
-      if (use.hasLeftTrial)
+      if (use.hasPendingTrial)
         throw new DeviceError(`${ROLLED_BACK_MESSAGE}. Call confirm() before the function returns`, {
           device: name,
           delivered: 'unknown',

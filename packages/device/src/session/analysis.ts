@@ -15,10 +15,10 @@ import { type Access, listAccesses, listExpandedVariables } from './shell-variab
 import type { Statement } from './statement.ts'
 
 /**
- * Commands that finish at once. If only these commands precede the start of a shell, their output cannot be
- * mistaken for the new shell's prompt.
+ * Commands that finish at once. They may precede the start of a shell, as in `cd /tmp; bash`. A slower
+ * command could pause while printing, and its output could be mistaken for the new shell's prompt.
  */
-const QUIET_COMMANDS = new Set(['', 'cd', 'export', 'unset', 'umask', 'ulimit', 'clear', 'true', 'echo'])
+const INSTANT_COMMANDS = new Set(['', 'cd', 'export', 'unset', 'umask', 'ulimit', 'clear', 'true', 'echo'])
 /** The commands that leave a shell, or the command line of a network device. */
 const LEAVING_COMMANDS = new Set(['exit', 'logout', 'quit', 'logoff', 'bye'])
 /**
@@ -39,8 +39,8 @@ export interface AnalysedStatement extends Statement {
   /** Whether the statement may start an unknown program with a prompt. */
   readonly mayShowPrompt: boolean
   /**
-   * Whether the statement starts a shell or another known interactive program, with no slow command before
-   * it.
+   * Whether the statement's last command starts a shell or another known interactive program. Any
+   * earlier commands must be in `INSTANT_COMMANDS`.
    */
   readonly startsShell: boolean
   /** Whether the statement runs `source`, `.` or `eval`, or names a prompt variable such as `PS1`. */
@@ -108,8 +108,8 @@ export class Command {
   }
 
   /**
-   * If the text is a single `cd` that is safe to repeat, whether its path is absolute or relative. Null for
-   * any other text.
+   * The kind of path in a plain `cd`, or null for any other text. A plain `cd` is a single command with
+   * a literal path, such as `cd /tmp`, so it is safe to repeat.
    */
   get plainCd(): 'absolute' | 'relative' | null {
     const [name, ...rest] = this.text.trim().split(' ')
@@ -136,7 +136,7 @@ function analyse(statement: Statement, expanded: ReadonlySet<string>): AnalysedS
   const commands = statement.commands
     .map(findProgram)
     .map((each) => Object.assign(each, { changes: findChanges(each, expanded), sudo: findSudo(each) }))
-  const at = commands.findIndex((each) => hasPrompt(each) || !QUIET_COMMANDS.has(each.name))
+  const at = commands.findIndex((each) => hasPrompt(each) || !INSTANT_COMMANDS.has(each.name))
   const last = at === commands.length - 1 ? commands[at] : undefined
   const exits = commands.filter(({ words }) => words[0] === 'exit' || words[0] === 'logout')
   return Object.assign(statement, {

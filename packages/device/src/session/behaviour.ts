@@ -23,7 +23,10 @@ export interface Behaviour {
   readonly checks: readonly Check[]
   /** Commands that change the prompt, or start a program with its own prompt. */
   readonly relearn: readonly RegExp[]
-  /** Commands whose password question is answered with the secret `su`, if the peer is not a shell. */
+  /**
+   * Commands that switch the user on a peer that is not a shell. If such a command asks for a password,
+   * `secrets.su` is sent.
+   */
   readonly suCommands: readonly RegExp[]
   /** Unsolicited log lines, which the device may print even after a prompt. */
   readonly logs: readonly RegExp[]

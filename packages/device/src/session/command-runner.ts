@@ -77,8 +77,9 @@ export class CommandRunner {
     if (this.prompts.isShell) checkAnswers(request.answers)
     const lastLong = lines.findLastIndex((line) => Buffer.byteLength(line) > SHORT_LINE_BYTES)
     for (let index = 0; index < lines.length; index = script.index) {
-      // Check the line lengths before the first line, and again if an earlier line may have started another
-      // program. The check may send a probe command, so skip it inside an open quote or block
+      // Check all line lengths at the start. A line may start another program with a lower limit, so check
+      // the remaining lines again unless the current shell is known to accept long lines. Never check inside
+      // an open quote or block, because the check may send a probe command
       if (output.isComplete && index <= lastLong && (index === 0 || !this.prompts.shell?.longLines))
         await this.checkLength(lines.slice(index).join('\n'), request).catch((error: unknown) => {
           throw error instanceof LineTooLong ? Object.assign(error, { linesSent: index }) : error
@@ -90,7 +91,7 @@ export class CommandRunner {
       if (output.hasLatePrompt) hasLatePrompt = true
       if (output.text !== '' || output.ending !== '')
         [text, ending] = [text + ending + output.text, output.ending]
-      if (script.checkEnd(input)) break
+      if (script.shouldSkipRest(input)) break
       if (output.isRefused || (output.status ?? 0) !== 0 || (input.mayEnd && !terminal.isOpen)) break
     }
     if (!output.isComplete) await this.prompts.shell?.interrupt(request)
@@ -137,8 +138,8 @@ export class CommandRunner {
     const wasShell = prompts.isShell
     const { answers, timeout } = request
     await prompts.shell?.prepareListing(input, request)
-    // In a replay, always allow the rule that answers `su`. The rule cannot send an extra answer, because a
-    // replay waits for input only where the recorded session sent some
+    // When a transcript is replayed, always allow answering the password question of `su`. This is safe:
+    // a replay stops at a question only if the recorded session answered it
     dialogue.selectRules({
       line,
       answers,

@@ -51,14 +51,14 @@ export class Conversation {
       if (end === 'new') await this.detectPrompt(limits, this.prompts.isShell ? 'shell' : 'other')
       else if (state?.prompt === 'changed') text = await this.#repairPrompt(text, limits)
       const { hasLatePrompt } = exchange
-      // At the timeout, the last line was taken for a new prompt. If our prompt has appeared since, that line
-      // was only output of a slow command, so report the timeout
+      // An unknown last line was accepted as a new prompt to avoid a timeout. If our own prompt has appeared
+      // since then, the guess was wrong and the command was merely slow. Report the timeout after all
       if (hasLatePrompt && this.shells.shared.ourPrompt.isIn(this.prompts.last?.text ?? ''))
         throw new Timeout(`Nothing was received for ${limits.timeout} ms`)
       // A rule may have changed the dialogue's state. Reset that state to the mode that the prompt shows
       dialogue.enter(this.prompts.mode)
       const { lacksCharacters } = exchange.echo
-      // Output that arrives while the prompt is being set is discarded, so a job's output may be incomplete
+      // Output is discarded while the prompt is being set, so some output of a background job may be lost
       const hasSetPrompt = end === 'new' || state?.prompt === 'changed'
       const isMixed = exchange.jobOutput?.isMixed === true || (hasSetPrompt && input.isAfterJob === true)
       const status = state?.status ?? null

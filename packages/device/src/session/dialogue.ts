@@ -11,8 +11,8 @@ const ERROR_CLASSES = { AuthenticationFailed, ConnectionLost, ConnectionRefused 
 /** The silence after which a question on the last line counts as complete. */
 const QUESTION_SILENCE_MS = 5
 /**
- * How long in ms the device must stay silent before a line that only might be a password question is
- * answered. Such a line may instead be a label in ordinary output, whose value is about to follow.
+ * The silence in ms before an ambiguous password question is answered. The line may be only a label in
+ * ordinary output, and the delay gives the rest of the line time to arrive.
  */
 const LABEL_SILENCE_MS = 2000
 const WITHHELD_MESSAGE =
@@ -198,9 +198,8 @@ export class Dialogue {
     if (when !== PASSWORD_QUESTION && when !== SECRET_QUESTION) return this.#firedRules.has(rule) ? 0 : wait
     const { isLoggedIn, timeout = LABEL_SILENCE_MS } = this.#selection
     const delay = Math.min(LABEL_SILENCE_MS, timeout / 2)
-    // A password question is expected before authentication, or after another question such as the user name.
-    // An unexpected question is answered after a delay, because some devices do ask again after a login by
-    // ssh
+    // A password question is expected before login, or after another question such as "Username:". Some
+    // devices also ask after ssh has logged in, so an unexpected question is still answered, but later
     const isExpected = !isLoggedIn || this.isAnswered
     if (matchesLine({ when: CERTAIN_QUESTION }, line))
       return isExpected || when === SECRET_QUESTION ? 0 : delay

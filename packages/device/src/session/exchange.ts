@@ -49,7 +49,7 @@ export class Exchange {
   readonly #sudo: SudoQuestions
   readonly #parts: ExchangeParts
   #last: LastLine = { text: '', index: 0 }
-  /** The index of the line after the mark that a wrapped statement prints first. */
+  /** A wrapped statement first prints a line with a mark. This is the index of the next line. */
   #wrappedStart: number | null = null
   /** Our prompt, if it was printed as a line because the shell's own prompt cannot be replaced. */
   #printedPrompt: LastLine | null = null
@@ -73,13 +73,13 @@ export class Exchange {
   run(limits: Limits): Promise<ReplyEnd> {
     const { terminal, dialogue, isLong = false, wrapped, prompts, echoing } = this.#parts
     const mayPrintMarks = prompts.isShell || this.#parts.newPrompt === 'late' || this.#parts.isLeaving
-    // If background jobs are printing, our prompt is normally also searched for in the middle of the output.
-    // That search would match too early in two cases: fish redraws its prompt within the echo, and lines that
-    // are typed together may each be followed by a prompt
-    const mayFollowPrompt = echoing !== 'first line' && !this.#isTypedAhead
+    // A background job may print after our prompt, so `findPrompt` looks for the prompt within the output.
+    // Turn that search off if a prompt can appear before the reply ends: fish redraws its prompt during
+    // the echo, and a shell may print a prompt after each of several lines typed at once
+    const canSearchForPrompt = echoing !== 'first line' && !this.#isTypedAhead
     terminal.screen.clear(
       mayPrintMarks ? this.#watchMarks : this.echo.watch,
-      mayFollowPrompt ? this.jobOutput?.findPrompt : null,
+      canSearchForPrompt ? this.jobOutput?.findPrompt : null,
     )
     terminal.type(`${wrapped ?? this.#parts.line}\r`, limits, { isLong })
     const condition = {
@@ -94,9 +94,7 @@ export class Exchange {
     return dialogue.until(condition, limits)
   }
 
-  /**
-   * Returns whether a line that matches a rule is the prompt, or a question that the rule must not answer.
-   */
+  /** Returns whether `rule` must not answer `line`, although its pattern matches. */
   #excludes(rule: Rule, line: string): boolean {
     const { terminal, ourPrompt, prompts, wrapped, recording } = this.#parts
     // Never answer our own prompt, or a sudo that reads its password from stdin. In a replay, skip the check
@@ -111,7 +109,7 @@ export class Exchange {
     const { ourPrompt, wrapped } = this.#parts
     this.#sudo.watch(shown)
     if (wrapped === undefined || this.#isTypedAhead) this.echo.watch(shown, written, index)
-    if (wrapped !== undefined && this.#wrappedStart === null && ourPrompt.isBeginning(written ?? shown))
+    if (wrapped !== undefined && this.#wrappedStart === null && ourPrompt.endsWithBeginMark(written ?? shown))
       this.#wrappedStart = index + 1
     if (ourPrompt.read(written ?? shown)?.prompt === 'foreign')
       this.#printedPrompt = { text: written ?? shown, index }
@@ -198,12 +196,12 @@ export class Exchange {
    */
   #silenceAfterShellPrompt(): number {
     const { terminal, dialogue, prompts, mayEnd, statement } = this.#parts
-    const { retypeNotice, promptsAtExit } = prompts.shell?.traits ?? {}
+    const { syntaxErrorPrefix, promptsAtExit } = prompts.shell?.traits ?? {}
     // Our prompt was printed as a line of output, so the shell's own prompt is still to come. Wait for it
     // only briefly, because it may be empty
     if (this.#printedPrompt !== null && terminal.screen.pendingText === '') return AMBIGUOUS_SILENCE_MS
     if (this.#isTypedAhead) return AMBIGUOUS_SILENCE_MS
-    if (retypeNotice && terminal.screen.last(10).some((line) => line.startsWith(retypeNotice)))
+    if (syntaxErrorPrefix && terminal.screen.last(10).some((line) => line.startsWith(syntaxErrorPrefix)))
       return AMBIGUOUS_SILENCE_MS
     // A background job may print continuously, so require no further silence once `AMBIGUOUS_SILENCE_MS` has
     // passed since the prompt arrived

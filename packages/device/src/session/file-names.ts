@@ -10,7 +10,7 @@ const LISTING_PROGRAM = /^(l[sla]?|v?dir|find|tree|file|zipinfo|lsof|findmnt|p?l
 /** Matches the programs that print file names if they are verbose, or in their errors. */
 const FILE_PROGRAM =
   /^(cp|mv|rm|ln|install|(mk|rm)dir|ch(mod|own|grp)|touch|cat|head|tail|du|stat|rsync|tar)$/
-/** Matches the other commands that neither process text nor set variables. */
+/** Matches further commands that can safely run with a listing's `LC_CTYPE` and `QUOTING_STYLE`. */
 const NEUTRAL_PROGRAM =
   /^(cd|pwd|echo|true|false|:|test|\[|for|end|sleep|date|id|whoami|hostname|uname|uptime|free|df|tee|readlink|realpath|(base|dir)name|(md5|sha\d+)sum)$/
 const MAX_DEPTH = 2
@@ -61,7 +61,10 @@ function printsNames(program: Program): boolean {
   return FILE_PROGRAM.test(name) && isNeutral(program) && args.some(showsNames)
 }
 
-/** Returns whether a program neither processes text nor sets variables. */
+/**
+ * Returns whether a program can safely run with a listing's `LC_CTYPE` and `QUOTING_STYLE`. Programs
+ * that process text or set variables cannot.
+ */
 export function isNeutral({ name, args }: Program): boolean {
   // `QUOTING_STYLE` would remove the quotes that the format `%N` asks for
   if (name === 'stat') return !args.some((word) => /%[-\d]*N/.test(word))

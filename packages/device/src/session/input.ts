@@ -23,7 +23,7 @@ export interface Input {
   readonly isLeaving?: boolean
   /** Whether `su` is expected to ask for its password. */
   readonly asksForSu?: boolean
-  /** Whether the command has asked the shell to end, in this line or an earlier one. */
+  /** Whether this line or an earlier line of the command may make the shell exit (`exit`, `set -e`). */
   readonly mayEnd?: boolean | undefined
 }
 

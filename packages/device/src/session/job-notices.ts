@@ -5,7 +5,10 @@ import type { Statement } from './statement.ts'
 const JOB_START = /\[\d+\](?: \d+)+$/
 /** Matches the notice that a job has ended or stopped, and captures its command. */
 const JOB_END = /\[\d+\] {0,2}[+-]? {1,4}(?:\d+ )?[A-Za-z][\w() ]{2,40}? {2,}(\S.*)$/
-/** Matches the further lines of a notice: bash's current directory, or zsh's next command of a pipeline. */
+/**
+ * Matches a continuation line of a notice. bash adds a line such as `(wd now: /tmp)`, and zsh lists
+ * each command of a pipeline on its own line.
+ */
 const FURTHER_LINE = /^\(wd now: .*\)$|^ {7}(?:\d+ )?[a-z][\w() ]{2,40}? {2,}(\S.*)/
 /**
  * `MAX_NOTICE_LINES` limits the lines of one notice. `MAX_WORDS` limits how many words of the jobs' commands

@@ -24,7 +24,7 @@ interface OutputStart {
  * insert the echo or the prompt anywhere in that output.
  */
 export class JobOutput {
-  /** Our prompt, if a job has printed more text after it, and the time of its arrival. */
+  /** Our prompt and its arrival time. Set only if a background job has printed text after the prompt. */
   prompt: (LastLine & { readonly time: number }) | null = null
   /**
    * Whether the echo may be mixed with the output. If the command has started a job, the value is true until

@@ -57,8 +57,8 @@ export type Rules = readonly (readonly Rule[])[]
 const MAX_MATCH_LENGTH = 512
 
 /**
- * A special value for a rule's `wait`. With this value, the rule first fires only when the command is about
- * to time out.
+ * A special value for a rule's `wait`: the rule waits until the command is about to time out. Once the
+ * rule has fired in a session, it no longer waits.
  */
 export const UNTIL_TIMEOUT: number = 2 ** 31 - 1
 

@@ -150,9 +150,9 @@ export class Observer {
   }
 
   /**
-   * Passes text to the listeners. If the text ends with an incomplete escape sequence or shell prompt, that
-   * part is held back until more text arrives. An ending that merely matches the first digits of the prompt's
-   * random mark is not held back, because ordinary output often ends with such a digit.
+   * Passes text to the listeners. An incomplete escape sequence or shell prompt at the end is held back
+   * until more text arrives. Our prompt begins with `_` and a random mark. Without the `_`, digits that
+   * match the start of the mark are not held back, because ordinary output often ends with a digit.
    */
   #show(text: string): void {
     if (text === '') return

@@ -6,8 +6,9 @@ import type { Rule } from './machine.ts'
  */
 const [WORD_START, WORD_END] = [String.raw`(?<![\w@.-])`, String.raw`(?![\w@-]|\.\w)`]
 /**
- * Matches lines that request a different password, ask a question about a password, or merely mention one. It
- * does not match "Password for will:", in which "will" is a user name.
+ * Matches lines that mention a password but must not be answered with it, such as "New password:",
+ * "Change password?" or "Password will expire:". "Password for will:" does not match, because "will"
+ * is a user name there.
  */
 const OTHER_PASSWORD_LINE = String.raw`.*(\?|\by(es)?\/no?\b|(^|\s)(new|old|\(?current\)?|confirm|verify|repeat|re-?(enter|type)|change|set|choose|last|failed)\s.*pass|pass\w+ (?!(for|of) (user )?\S+ ?: ?$).*${WORD_START}(again|chang(e[ds]?|ing)|expir\w+|policy|must|will)${WORD_END})`
 /**

@@ -53,7 +53,8 @@ export class Prompts {
   readonly #nonShellPrompts = new Map<string, Prompt>()
 
   /**
-   * Creates a tracker for a driver's modes. `settle` is the silence in ms after a prompt that ends a reply.
+   * Creates a tracker for a driver's modes. A reply is complete once the device has been silent for
+   * `settle` ms after a prompt.
    */
   constructor({ modes, countdown }: Behaviour, settle: number) {
     this.modes = modes

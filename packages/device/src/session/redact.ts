@@ -98,7 +98,8 @@ function characterPattern(letter: string): string {
 
 /**
  * Returns a pattern for an incomplete encoded form of `letter`: a lone backslash, or the start of its
- * percent-encoding. If `length` is 0, the pattern also matches an incomplete line wrap.
+ * percent-encoding. `length` is the minimum length of a match. With 0, the pattern also matches the
+ * empty string or an incomplete line wrap.
  */
 function partialCharacterPattern(letter: string, length: 0 | 1): string {
   const encoded = percentEncode(letter)

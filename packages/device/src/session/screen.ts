@@ -19,9 +19,9 @@ const RECENT_LINE_COUNT = 256
 export type Watcher = (shown: string, written: string | null, index: number) => void
 
 /**
- * Returns the index in `text` at which a prompt ends, or -1. `line` is the part of the line that precedes
- * `text`. The screen ends the line at that index, so that further text can neither extend nor overwrite the
- * prompt.
+ * Looks for a prompt in newly received `text`. `line` holds what is already on the current line.
+ * Returns the index in `text` at which the prompt ends, or -1. The screen starts a new line there, so
+ * that later output can neither extend nor overwrite the prompt.
  */
 export type PromptFinder = (line: string, text: string) => number
 

@@ -27,10 +27,10 @@ export class Script {
   #position = 0
   #statement: AnalysedStatement | undefined
   /**
-   * The end position of the last parsed statement. Lines before this position are analysed on their own,
-   * because parsing the rest of the statement again for each line would take quadratic time.
+   * The offset at which the last parsed statement ends. If a later line of that statement needs analysis,
+   * only that line is parsed. Parsing to the statement's end each time would take quadratic time.
    */
-  #readUpTo = 0
+  #statementEnd = 0
   /** The statement's commands that may run `su`. */
   #su: readonly Program[] = []
   #mayEnd = false
@@ -57,7 +57,7 @@ export class Script {
     this.#position += input.line.length + 1
     if (!this.#prompts.isShell) return input
     const { statement } = input
-    const isUnfinished = this.#position <= this.#readUpTo || statement?.isComplete === false
+    const isUnfinished = this.#position <= this.#statementEnd || statement?.isComplete === false
     const isAfterJob = this.#hasJob
     if (!isUnfinished) this.#hasJob ||= statement?.hasJob === true
     if (!isUnfinished && this.#hasJob) this.#skipBlankLines()
@@ -73,7 +73,7 @@ export class Script {
    * If the script itself started that shell, the lines run by default. They are skipped only after a
    * conditional `exit` with an argument, such as `test -d data && exit 0`.
    */
-  checkEnd({ statement, line }: Input): boolean {
+  shouldSkipRest({ statement, line }: Input): boolean {
     if (!this.#shell?.hasEnded) return false
     const isBase = this.#baseShell?.hasEnded === true
     if (isBase) this.#baseShell = this.#prompts.shell
@@ -94,9 +94,10 @@ export class Script {
   #read(line: string): AnalysedStatement | undefined {
     const { isShell, mayBeShell, mode } = this.#prompts
     if (!isShell && !mayBeShell && (mode === 'config' || !DEVICE_SHELL_COMMAND.test(line))) return undefined
-    if (!isShell || this.#position < this.#readUpTo) return new Command(line, this.#command).statementAt(0)
+    if (!isShell || this.#position < this.#statementEnd)
+      return new Command(line, this.#command).statementAt(0)
     const statement = this.#command.statementAt(this.#position)
-    this.#readUpTo = this.#position + statement.text.length
+    this.#statementEnd = this.#position + statement.text.length
     return statement
   }
 

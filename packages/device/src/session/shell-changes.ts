@@ -21,8 +21,8 @@ export interface Change {
   readonly kind: 'move' | 'setting' | 'temporary'
   readonly variable?: string
   /**
-   * Whether the command is conditional, and comparing the shell's state before and after it can show whether
-   * the change took place.
+   * Whether a state probe must check that the change took place. True if the command is conditional and
+   * a probe can detect its effect, as with the `cd` in `test -d a && cd a`.
    */
   readonly needsProbe: boolean
 }
@@ -48,14 +48,15 @@ export function findChanges(command: Program, expanded?: ReadonlySet<string>): C
       .filter((word) => /^[A-Za-z_]\w*$/.test(word))
       .map((variable) => ({ kind: kindOf(variable), variable, needsProbe }))
   if (launchers.length > 0 || (name !== '' && !ASSIGNMENT.test(name))) return []
-  // A simple assignment before `;`, as in `X=1; echo $X`, counts as a setting even if the script reads the
-  // variable
-  const isShort = terminator === ';' && !isConditional && /^\w+=[^\s(]*$/.test(words.join(' '))
+  // A variable that the script reads is normally a `temporary`. But a simple assignment followed by `;`,
+  // as in `X=1; echo $X`, always counts as a `setting`
+  const isSimpleAssignment = terminator === ';' && !isConditional && /^\w+=[^\s(]*$/.test(words.join(' '))
   return words.flatMap((word): Change[] => {
     const [, variable, plus] = ASSIGNMENT.exec(word) ?? []
     if (variable === undefined) return []
     // An assignment that builds on the old value, such as `PATH=$PATH:bin`, also counts as a setting
-    const kind = isShort || plus || listExpandedVariables(word).has(variable) ? 'setting' : kindOf(variable)
+    const kind =
+      isSimpleAssignment || plus || listExpandedVariables(word).has(variable) ? 'setting' : kindOf(variable)
     return [{ kind, variable, needsProbe: isConditional && name === '' && terminator !== '(' }]
   })
 }

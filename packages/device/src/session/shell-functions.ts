@@ -33,9 +33,9 @@ export class ShellFunctions {
   }
 
   /**
-   * The changes that `commands` may make, plus one for each newly defined function that changes the
-   * directory, the user or a setting. Such a function is tracked as a temporary variable called `name()`. If
-   * the session is lost, a later call to the function then reports the loss.
+   * The changes that `commands` may make. Defining a function also counts as a change if the function
+   * changes the directory, the user or a setting. The definition is tracked as a temporary variable called
+   * `name()`, so that calling the function after the session was lost throws `ConnectionLost`.
    */
   get changes(): Change[] {
     const definitions = [...this.#newBodies]

@@ -35,7 +35,7 @@ const SU_WORD = /(?<![\w.$-])su(?![\w./=@-])/
 
 /** A command, divided into its launchers (prefixes such as `sudo` or `env`), name and arguments. */
 export interface Program extends SimpleCommand {
-  /** The name without its folder; empty if the launchers have no command. */
+  /** The program's name without its folder. Empty if there is no program, as in `sudo -i`. */
   readonly name: string
   readonly args: readonly string[]
   /** The launchers, each followed by its options. */

@@ -75,7 +75,7 @@ export class ShellPrompt {
   readonly mark: string = createMark()
 
   /** Returns whether a line ends with the mark that precedes the output of a wrapped statement. */
-  isBeginning(line: string): boolean {
+  endsWithBeginMark(line: string): boolean {
     return line.trimEnd().endsWith(`${this.mark}::>`)
   }
 
@@ -99,7 +99,10 @@ export class ShellPrompt {
     return this.findEnd('', line) >= 0
   }
 
-  /** Returns the index in `text` at which the first prompt ends, or -1. The prompt may begin in `line`. */
+  /**
+   * Returns the index in `text` at which the first prompt ends, or -1. `line` is the unfinished line that
+   * was received before `text`, and may contain the start of the prompt.
+   */
   findEnd(line: string, text: string): number {
     const before = line.slice(-MAX_PROMPT_LENGTH)
     const all = before + text

@@ -11,8 +11,8 @@ export type Dialect = 'posix' | 'zsh' | 'fish' | 'csh'
 /** Programs cut their lines at the terminal's width, and assume 80 columns if the width is not set. */
 const RESIZE = 'stty cols 1000 rows 200'
 /**
- * The environment variables for pagers. `LESS` keeps the program less from warning about the terminal, and
- * from waiting at the end of its input. It also gives less a prompt that the pager rules match.
+ * The environment variables for pagers. The options in `LESS` make `less` omit its warning about the
+ * terminal, exit at the end of its input, and show a prompt that the pager rules match.
  */
 const PAGERS = { PAGER: 'cat', GIT_PAGER: 'cat', SYSTEMD_PAGER: 'cat', MANPAGER: 'cat', LESS: '-dEP--More--' }
 const ASSIGNMENTS = Object.entries(PAGERS).map(([name, value]) => `${name}=${value}`)
@@ -75,12 +75,12 @@ export function call(name: string, dialect: Dialect): string {
 }
 
 /**
- * The setup lines for each dialect, each of at most 1,000 bytes. The first line sets our prompt. The second
- * line is sent only if the first has worked. It contains the prompt's mark, so that a replay can recognise it
- * as part of the setup.
+ * The setup lines for each dialect, each of at most 1,000 bytes. The first line sets our prompt. The
+ * second line is sent only if the first has worked. The second line also contains the prompt's mark, so
+ * that a replay can recognise it as part of the setup.
  *
- * The argument `mark` is shell text with an unclosed single quote, which the text after it must close. It
- * also has extra quotes, so that the echo of a setup line is not mistaken for our prompt.
+ * The argument `mark` looks like `'_''1a2b3c4d:`, so the text after it must close the single quote. The
+ * `''` keeps the echo of a setup line from being mistaken for our prompt.
  */
 const SETUPS: Readonly<Record<Dialect, (mark: string, id: number) => string[]>> = {
   posix: (mark, id) => {

@@ -27,7 +27,7 @@ export class ShellStack {
     this.shared = { ...parts, send, ourPrompt, jobNotices, hasEcho: false, lastJobTime: null }
   }
 
-  /** Returns the shell that has printed a prompt. Any shells inside it have ended. */
+  /** Returns the shell that has printed a prompt, and marks any shells nested in that shell as ended. */
   select(state: ShellState): Shell {
     const top = this.#shells.at(-1)
     // The continuation prompt has no shell ID, so assume the innermost shell

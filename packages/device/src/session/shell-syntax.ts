@@ -27,7 +27,8 @@ const FUNCTION_BODY = { isInFunction: true, isConditional: true }
 /**
  * Reads the statement that begins at the position `start` of a script.
  *
- * @param typed the script before each CR was replaced by LF. A CR ends a command, but not the statement
+ * @param typed the original text, if its CRs were replaced by LFs in `script`. A CR ends a command, but
+ * not the statement
  */
 export function readStatement(script: string, start = 0, typed: string = script): Statement {
   const reader = new Reader(script, start, typed)

@@ -14,8 +14,8 @@ export interface Traits {
   readonly buildReadCommand: (prompt: string) => string
   readonly echo: EchoMode
   /**
-   * Matches the characters that the line editor acts on or echoes differently, if the editor cannot be turned
-   * off.
+   * Matches the characters that the line editor treats as keys or does not echo as typed, such as a tab.
+   * Set only for shells whose line editor cannot be turned off.
    */
   readonly editedCharacters?: RegExp
   /**
@@ -26,10 +26,10 @@ export interface Traits {
   /** Whether a line break follows the output of each command. */
   readonly addsLineBreak?: boolean
   /**
-   * The text with which the shell's message for a syntax error begins. After that message, the shell shows
-   * its prompt and then the refused line.
+   * The prefix of the shell's syntax error messages, such as `fish: `. Set only for shells that show the
+   * invalid line again after the next prompt.
    */
-  readonly retypeNotice?: string
+  readonly syntaxErrorPrefix?: string
   /** Whether the shell prints "exit" or "logout" when it exits, with no prompt before that word. */
   readonly hasExitNotice?: boolean
   /** Whether one more prompt may appear before the shell ends. */
@@ -71,7 +71,7 @@ const PRINT_STATE = 'pwd; umask; env _='
  * Creates a shell's `buildInternal` function. `statuses` is that shell's expression for the exit statuses of
  * the last pipeline.
  */
-const callInternal = (statuses: string) => (command: string) =>
+const createInternalBuilder = (statuses: string) => (command: string) =>
   ` _czmq_run "$?" "${statuses}" '${command}' "\${_-}" && : "\${_-}"`
 const sh: Traits = {
   setup: 'posix',
@@ -81,7 +81,7 @@ const sh: Traits = {
   buildReadCommand: (prompt) => ` eval "$(printf ${prompt} >&2; ${READ_LINE})"`,
   echo: 'optional',
   interrupt: { keys: '\x03', quiet: 0 },
-  buildInternal: callInternal(''),
+  buildInternal: createInternalBuilder(''),
   buildStateProbe: (variables) =>
     `{ ${PRINT_STATE}; printf %s "${variables.map((each) => `\${${each}+=$${each}}`).join(' ')}"; }`,
   listing: {
@@ -103,13 +103,13 @@ const TRAITS: Readonly<Record<'sh' | 'busybox' | 'bash' | 'zsh' | 'fish' | 'csh'
     hasExitNotice: true,
     omitsDocumentPrompt: true,
     disownCommand: 'disown -ah',
-    buildInternal: callInternal(`\${PIPESTATUS[*]-}`),
+    buildInternal: createInternalBuilder(`\${PIPESTATUS[*]-}`),
   },
   zsh: {
     ...sh,
     setup: 'zsh',
     evalCommand: 'eval',
-    buildInternal: callInternal(`\${pipestatus[*]-}`),
+    buildInternal: createInternalBuilder(`\${pipestatus[*]-}`),
     deliveries: ['prompt'],
     // Without its editor, zsh notices the interrupt only at the end of a line
     interrupt: { keys: '\x03\r', quiet: 50 },
@@ -124,7 +124,7 @@ const TRAITS: Readonly<Record<'sh' | 'busybox' | 'bash' | 'zsh' | 'fish' | 'csh'
     editedCharacters: /\t/,
     addsLineBreak: true,
     assignsWithSet: true,
-    retypeNotice: 'fish: ',
+    syntaxErrorPrefix: 'fish: ',
     promptsAtExit: true,
     buildInternal: (command) => ` set -g _czmq_command '${command}'`,
     buildStateProbe: (variables) => `begin; sh -c "${PRINT_STATE}"; set -SL PWD ${variables.join(' ')}; end`,

@@ -66,15 +66,16 @@ function wrapIfNeeded(statement: AnalysedStatement, options: Wrapping): string |
 }
 
 /**
- * Wraps the text before the CR at `end`, if necessary. The rest is typed unwrapped, without waiting for a
- * prompt, because it may be either input for the first command or further commands.
+ * Wraps the first command, if necessary. That command ends with the CR at `end`. The remaining lines may
+ * be further commands, or input for the first command. So they are typed unwrapped, without waiting for
+ * a prompt.
  */
 function wrapFirstCommand(statement: AnalysedStatement, end: number, options: Wrapping): string | undefined {
   const { text, commands, mayChangePrompt } = statement
   const rest = text.slice(end).replaceAll('\n', '\r')
   const canLoop =
     !CONTROL_CHARACTER.test(rest) &&
-    // Do not use the loop if the remaining lines read `PIPESTATUS` or `$_`, because the loop overwrites both
+    // The loop from `buildInputLoop` overwrites `PIPESTATUS` and `$_`, so `rest` must not read them
     !/\$\{?(pipestatus|_)\b/i.test(rest) &&
     !commands.some(hasPrompt) &&
     rest.split('\r').every((line) => readStatement(line).isComplete)

@@ -12,18 +12,18 @@ import type { Traits } from './shell-traits.ts'
 import { chooseWrapping, wrapStatement } from './shell-wrapping.ts'
 import type { Limits } from './terminal.ts'
 
-/** Matches the warning that less prints before its first question, if its environment lacks our `LESS`. */
+/** Matches the warning that `less` prints at startup if our `LESS` variable is not set. */
 const LESS_WARNING = /^WARNING: terminal is not fully functional\n\n/gm
 /**
- * Matches up to the last "exit" or "logout", which bash and tcsh print when they exit, and captures the text
- * before that word. The output of a trap may follow.
+ * Matches the "exit" or "logout" that bash and tcsh print when they exit. Group 1 is the output before
+ * the last such word. The pattern is not anchored at the end, because a trap may print more output.
  */
 const EXIT_NOTICE = /^(.*)(?:logout|exit)\n/s
 const FINAL_EXIT_NOTICE = /(?<=^|\n)(exit|logout)\n$/
 const JOB_BUILTINS = new Set(['wait', 'jobs', 'fg', 'bg', 'kill', 'disown'])
 /**
- * If a long-line probe is truncated, the shell may print several prompts. A command that exits with this
- * status is then sent, so that the last prompt can be recognised. No fragment of a probe has this status.
+ * The exit status that identifies the last prompt after a failed long-line probe. A truncated probe may
+ * run as several commands, each followed by a prompt. None of those commands exits with this status.
  */
 const SENTINEL_STATUS = 77
 /**
@@ -97,7 +97,10 @@ export class Shell {
     return send({ ...input, isLong }, limits)
   }
 
-  /** Resolves to the status with which a lone `exit` will end the shell, because telnet cannot report it. */
+  /**
+   * If the statement is only an `exit`, resolves to the status that the shell will exit with. The status
+   * is determined in advance, because telnet does not report it.
+   */
   async #predictExitStatus({ exitStatus }: AnalysedStatement, limits: Limits): Promise<number | null> {
     if (typeof exitStatus !== 'string') return exitStatus
     if (this.traits.evalCommand === null) return null
@@ -110,9 +113,9 @@ export class Shell {
   }
 
   /**
-   * Resolves to a checksum of the shell state that `commands` may change. The caller compares the checksums
-   * from before and after the commands. Resolves to null if equal checksums would not prove that nothing has
-   * changed, or if computing them would have side effects.
+   * Resolves to a checksum of the shell state that `commands` may change. The caller compares the
+   * checksums from before and after the commands. Resolves to null if the checksum could miss a change, or
+   * if computing it would have side effects.
    */
   async readChecksum(commands: readonly AnalysedProgram[], limits: Limits): Promise<string | null> {
     const variables = listProbedVariables(commands, this.traits)

@@ -57,7 +57,7 @@ interface Waiter {
 export class Terminal implements Listener {
   readonly screen: Screen = new Screen()
   /** The number of writes to the transport. A step that leaves this number unchanged has sent nothing. */
-  typedCount = 0
+  writeCount = 0
   /** The exit status with which the session has ended, if the transport has reported one. */
   exitStatus: number | null = null
   readonly #transport: Transport
@@ -65,8 +65,9 @@ export class Terminal implements Listener {
   #chunkCount = 0
   #waiter: Waiter | null = null
   /**
-   * The number of characters received while no command is running; see `MAX_IDLE_LENGTH`. Null while that
-   * limit does not apply: before the first wait has ended, and from `keepOutput` to the end of the next wait.
+   * The number of characters received while no command is running. Null means that `MAX_IDLE_LENGTH` is
+   * not enforced. The count is null initially and after `keepOutput`, and restarts at 0 whenever a call to
+   * `until` settles.
    */
   #idleLength: number | null = null
   /**
@@ -93,7 +94,7 @@ export class Terminal implements Listener {
     if (limits.signal?.aborted && !limits.isCleanup) throw new Cancelled('The signal was aborted')
     if (!this.isOpen) return
     this.#transport.write(text, options)
-    this.typedCount++
+    this.writeCount++
   }
 
   data(bytes: Uint8Array): void {

@@ -33,7 +33,7 @@ function canonicalName(name: string): string | null {
   return null
 }
 
-/** Formats bytes that cannot be decoded as escapes, such as `\xfc`. */
+/** Formats undecodable bytes as escapes, such as `\xfc`. */
 export function escapeBytes(bytes: Buffer): string {
   return bytes.toString('hex').replace(/../g, '\\x$&')
 }

@@ -1,6 +1,6 @@
-// Without a locale, programs on a host print placeholders for the non-ASCII characters of file names. This
-// machine's locale is not forwarded, because the drivers' rules would not match translated prompts. So only
-// `LC_CTYPE`, the character set, is set on the host.
+// Sets a UTF-8 locale on a host. Without a locale, programs print placeholders for non-ASCII characters
+// in file names. Only `LC_CTYPE`, the character set, is set. Forwarding this machine's whole locale
+// could translate the host's prompts, and the drivers' rules would no longer match them.
 
 /**
  * The folders in which systems keep the locale C.UTF-8. The locale is set only if one of these folders

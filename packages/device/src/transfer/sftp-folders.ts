@@ -37,7 +37,7 @@ interface FolderJob {
   readonly report: ProgressCallback
 }
 
-/** Returns the device's path of a folder's entry. */
+/** Returns an entry's path on the device. `path` is relative to the copied folder, `root`. */
 export function resolveEntry(root: string, path: string): string {
   return path === '' ? root : `${root.replace(/\/$/, '')}/${path}`
 }

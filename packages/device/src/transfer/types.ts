@@ -57,7 +57,7 @@ export interface Transferred {
   readonly skipped?: readonly string[]
 }
 
-/** The result of a transfer on the machine that is connected to the device. */
+/** The result of a transfer without the local path, which an agent does not know. */
 export interface CopyOutcome extends Omit<Transferred, 'local'> {
   /** The entries that a recursive download has found. Empty if the remote path is not a folder. */
   readonly entries?: readonly FolderEntry[]

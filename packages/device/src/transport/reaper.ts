@@ -43,9 +43,9 @@ export function getReaper(): Promise<Reaper> {
 }
 
 /**
- * Starts a watcher process that removes a randomly named file or folder when this process exits, even by a
- * signal. Does nothing if `/bin/sh` cannot be started. Returns a function that cancels the removal and waits
- * for the watcher to exit.
+ * Starts a watcher process that removes `path` when this process exits or is killed. The file or folder
+ * must have a random name. Does nothing on Windows, or if `/bin/sh` cannot be started. Returns a
+ * function that cancels the removal and waits for the watcher to exit.
  */
 export function removeAtExit(path: string): () => Promise<void> {
   if (process.platform === 'win32') return async () => {}
@@ -53,8 +53,8 @@ export function removeAtExit(path: string): () => Promise<void> {
   try {
     watcher = startWatcher('read -r line || rm -rf "$0"', resolve(path))
   } catch {
-    // `spawn` throws under Node's permission model without --allow-child-process. The client of an agent
-    // needs no other child process, so continue without the watcher
+    // `spawn` throws under Node's permission model without --allow-child-process. Continue without
+    // the watcher, so that a program that reaches its devices through an agent does not need that flag
     return async () => {}
   }
   const closed = new Promise((done) => watcher.once('close', done))

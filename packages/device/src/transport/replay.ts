@@ -85,9 +85,9 @@ export class Replay implements Transport, Recording {
       order.find((recorded) => recorded.prompt === prompt && this.#matchesWithPlaceholders(recorded, text)) ??
       // After an unsolicited line, the prompt is unknown
       order.find((recorded) => (prompt === '' || recorded.prompt === '') && recorded.typed === text) ??
-      // When the transcript was recorded, a long line or a line with a tab may have been typed as input to
-      // the shell's `read`, at the continuation prompt. A replay does not send `read`, so accept such a line
-      // whatever the current prompt is
+      // A live session may pass a long line, or a line with a tab, to the shell's `read` command. The
+      // transcript then shows that line after the continuation prompt. A replay skips `read` and never
+      // reaches that prompt, so ignore the current prompt for such a line
       order.find(
         (recorded) =>
           recorded.typed === text &&

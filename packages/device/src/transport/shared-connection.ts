@@ -7,7 +7,7 @@ const RETRY_DELAY_MS = 20
 
 export interface UseOptions {
   readonly signal: AbortSignal
-  /** Throws if nothing may be sent now. */
+  /** Called before a channel is started. Throws if sending to the device is currently forbidden. */
   guard(): void
 }
 

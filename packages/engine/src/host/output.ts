@@ -42,7 +42,8 @@ export class LineSplitter {
   /**
    * Creates a splitter that calls `onLine` for each line of output.
    *
-   * @param onFinalRedraw called when a redrawn line is terminated, which makes its last state final
+   * @param onFinalRedraw called instead of `onLine` when a progress line (a line redrawn with `\r`) ends,
+   *   if its final text has already been emitted
    */
   constructor(onLine: (text: string, isProgress: boolean) => void, onFinalRedraw: () => void = () => {}) {
     this.#onLine = onLine

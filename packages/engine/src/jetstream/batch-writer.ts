@@ -11,9 +11,10 @@ import type { Wait } from './waits.ts'
 import { Withdrawal, type WrittenItem } from './withdrawal.ts'
 
 /**
- * A run that resumes a batch first compares its items with the stored results. If that takes longer than this
- * delay, the run extends `keep` and clears the stop marker (see batches.ts) without waiting for the
- * comparison. Otherwise results could expire in the meantime, and readers could stop waiting.
+ * The maximum delay before a resumed batch is marked as active, which extends its retention (`keep`)
+ * and clears its stop marker (see batches.ts). A run normally compares its items with the stored
+ * results first. Without this limit, results could expire and readers could give up during a slow
+ * comparison.
  */
 const RESUME_NOTICE_MS = 1000
 
@@ -40,8 +41,8 @@ export class BatchWriter {
   #registration: Promise<void> | null = null
   #noticeTimer: NodeJS.Timeout | undefined
   /**
-   * Set when `#noticeTimer` clears the batch's stop marker. Resolves to the marker's item count, or to null
-   * if there was no marker. If the item check then fails, the marker is restored with this count.
+   * The item count from the stop marker that `#noticeTimer` has cleared. It is kept to restore the marker
+   * if the item check fails. Resolves to null if the batch had no marker.
    */
   #clearedStopCount: Promise<number | null> | null = null
   /** The batch's item count as this run has last read or written it. */

@@ -55,12 +55,12 @@ export class Batches {
   }
 
   /**
-   * Waits until all items of the batch are submitted, and returns their count. Returns null if the batch does
-   * not exist.
+   * Waits until all items of the batch are submitted, and returns their count. Returns null if the batch
+   * does not exist.
    *
-   * If the submission had already stopped early when this method was called, the submitter gets
-   * `RESUME_POLLS` polls to resume. If it does not resume, the partial count is returned. A submission that
-   * stops later does not end the wait, because the submitting program may be restarting.
+   * If the submission is already marked as stopped, waits briefly (`RESUME_POLLS`) for it to resume, and
+   * returns the partial count if it is still stopped. If the submission stops during this call, keeps
+   * waiting, because the submitting program may be restarting.
    */
   async awaitExtent(batch: string, signal: AbortSignal): Promise<BatchExtent | null> {
     const { names, connection } = this.#store
@@ -96,7 +96,8 @@ export class Batches {
       await store.getLast(store.names.sizeStream, store.names.sizeSubject(batch), signal),
     )
     if (count === null) return null
-    // Check tasks first, because a task is removed only after its result is stored
+    // Check tasks before results. In the reverse order, both checks could miss a task that finishes
+    // between them
     return (await store.hasTasks(batch, signal)) || (await store.hasRecords(batch, signal)) ? count : null
   }
 }

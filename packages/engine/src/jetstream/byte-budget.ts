@@ -7,8 +7,8 @@
 const [MIN_LIMIT_BYTES, MAX_LIMIT_BYTES] = [128_000, 8_000_000]
 const PERIOD_MS = 1000
 /**
- * The number of bytes that a flow may start before the next flow is served. If each flow started only one
- * transfer per turn, a flow of small reads would fall behind a flow of large uploads.
+ * A flow's turn ends once it has started transfers of this total size. With only one transfer per turn,
+ * a flow of small reads would fall behind a flow of large uploads.
  */
 const TURN_BYTES = 32_000
 /**

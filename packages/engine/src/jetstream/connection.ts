@@ -27,8 +27,8 @@ export class Connection {
   readonly monitor: LinkMonitor
   readonly #transport: Transport
   readonly #options: QueueOptions
-  /** Callbacks that restart the requests that wait for a reconnect. */
-  readonly #pendingRequests = new Set<(error: Error) => void>()
+  /** One callback for each request waiting for a reconnect. Calling it makes `retry` try again. */
+  readonly #reconnectWaiters = new Set<(error: Error) => void>()
   readonly #listeners = { reconnect: new Set<() => void>(), disconnect: new Set<() => void>() }
   /** The wait for a reconnect; null while connected. */
   #outage: { wait: Wait; timer: NodeJS.Timeout } | null = null
@@ -117,12 +117,12 @@ export class Connection {
   }
 
   /**
-   * Runs optional work, such as a cleanup, and ignores its errors. Stops waiting if the work makes no
-   * progress within the timeout for a request (see link-monitor.ts), or if the server is silent for several
-   * seconds.
+   * Runs optional work, such as a cleanup, and ignores its errors. Gives up if the work times out, or if
+   * the server is silent for several seconds. The timeout is the same as for a request (see
+   * link-monitor.ts).
    *
-   * @param work receives a signal that is aborted when the wait ends, and a function that restarts the
-   *   timeout
+   * @param work should call `onProgress` to restart the timeout. Its signal is aborted when this method
+   *   stops waiting
    */
   async bestEffort(work: (signal: AbortSignal, onProgress: () => void) => Promise<unknown>): Promise<void> {
     const controller = new AbortController()
@@ -198,7 +198,7 @@ export class Connection {
   #attempt<T>(request: () => Promise<T>, signal: AbortSignal): Promise<T> {
     return new Promise((resolve, reject) => {
       const cleanUp = () => {
-        this.#pendingRequests.delete(fail)
+        this.#reconnectWaiters.delete(fail)
         removeListener()
       }
       const fail = (error: unknown) => {
@@ -206,7 +206,7 @@ export class Connection {
         reject(error)
       }
       const removeListener = onAbort(signal, () => fail(signal.reason))
-      if (this.#outage !== null) this.#pendingRequests.add(fail)
+      if (this.#outage !== null) this.#reconnectWaiters.add(fail)
       else
         request().then((response) => {
           cleanUp()
@@ -245,7 +245,7 @@ export class Connection {
     this.#outage?.wait.end(outcome)
     this.#outage = null
     if (outcome === 'over') this.requester.resume()
-    for (const fail of [...this.#pendingRequests]) fail(CONNECTION_CHANGED)
+    for (const fail of [...this.#reconnectWaiters]) fail(CONNECTION_CHANGED)
   }
 
   async close(): Promise<void> {

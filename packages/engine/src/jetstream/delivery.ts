@@ -93,13 +93,13 @@ export class Delivery {
   }
 
   /**
-   * Decides whether a redelivered task needs special treatment. Returns `withdrawn` if the task was withdrawn
-   * before it started. Returns `suspect` if so many of its attempts have ended in a crash that the task must
-   * now run alone, to show whether it causes the crashes. Returns null in all other cases.
+   * Classifies a redelivered task. Returns:
+   * - `withdrawn` if the task was withdrawn before it started
+   * - `suspect` if the task must now run alone, to show whether it caused its earlier attempts to crash
+   * - null if the task can run normally
    *
-   * @param shared `engine` if an engine runs several tasks at once, and `worker` if each task has an engine
-   *   to itself. In the second case, a task is a suspect only if the whole worker was lost during its last
-   *   attempt
+   * @param shared what concurrent tasks share: an `engine`, or only the `worker`. With `worker`, a task
+   *   is a suspect only if the whole worker was lost during the task's last attempt
    */
   async examine(shared: 'engine' | 'worker', signal: AbortSignal): Promise<'withdrawn' | 'suspect' | null> {
     const { seq } = this.#message

@@ -78,11 +78,11 @@ export class ItemCheck {
   }
 
   /**
-   * If the queue holds an earlier run's task for a different item at this index, waits for that task to stop
-   * running. The task may still store a result, which must make this run fail the check.
+   * Waits for an earlier run's task at `index` to end, if that task's item differs from the item in
+   * `payload`. The task may still store a result, and the check must detect that mismatch.
    *
-   * @returns true if the task is gone or no longer running; false, without waiting, if the task has the same
-   *   item as `payload`
+   * @returns false, without waiting, if the items are the same; true if the task is no longer queued or
+   *   no longer running
    */
   async #awaitOtherItem(index: number, payload: Uint8Array, signal: AbortSignal): Promise<boolean> {
     const { batch } = this.#source

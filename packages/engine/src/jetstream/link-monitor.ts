@@ -1,10 +1,12 @@
 // Distinguishes a slow link from a lost request and from a silent server.
 //
-// The connection keeps messages in order: a ping arrives after everything that the client sent before it, and
-// the pong arrives after everything that the server sent before it. So however slow the link is, a request
-// counts as lost only if several later pings are answered first. The NATS client's own pings are unsuitable.
-// Their interval is fixed before the queue's `ackWait` is known, and when they fail, the client waits to
-// write its unsent data, which a frozen server never reads.
+// The connection keeps messages in order, so a ping cannot overtake a request, and a pong cannot
+// overtake a response. A request counts as lost only after the server has answered several later pings.
+// A slow link delays those pings too, so it never makes a request look lost.
+//
+// The monitor cannot use the NATS client's built-in pings, for two reasons. Their interval is fixed
+// before the queue's `ackWait` is known. And when they fail, the client waits to flush its unsent data,
+// which a frozen server never reads.
 
 import type { Socket } from 'node:net'
 import type { NatsConnection } from '@nats-io/transport-node'
@@ -52,7 +54,7 @@ export class LinkMonitor {
   readonly #expectations = new Set<Expectation>()
   #isPinging = false
   #received = 0
-  /** How long the server has sent nothing, while a ping was unanswered or the connection was down. */
+  /** How long the server has been silent. Grows only during an outage or while a ping is unanswered. */
   #silentMs = 0
   #idleMs = 0
   /** The silence after which the connection is dropped; null while the queue is being opened. */

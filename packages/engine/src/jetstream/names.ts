@@ -73,7 +73,7 @@ export class QueueNames {
     return `${this.batchSubject(batch)}!stopped`
   }
 
-  /** The subject that lists the withdrawn tasks that workers had already received. */
+  /** The subject of the withdrawal record, which lists tasks withdrawn after delivery to a worker. */
   withdrawalSubject(batch: string): string {
     return `${this.batchSubject(batch)}!withdrawn`
   }

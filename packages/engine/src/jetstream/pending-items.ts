@@ -1,8 +1,9 @@
-// The items of a batch that have no result yet. Submits their tasks, and reads their results from the stream.
+// Tracks the items of a batch that have no result yet. Submits their tasks, and reads their results
+// from the stream.
 //
-// result-watcher.ts triggers most reads, but it can miss a result, and does not notice a lost task. So after
-// each second without a result, the oldest item is checked. All items are checked if that check finds a
-// missed result or a lost task, after a reconnect, and every 30 seconds.
+// result-watcher.ts triggers most reads, but it can miss a result, and does not notice a lost task. So
+// the oldest item is checked after each second without a result. If its result was missed or its task
+// was lost, all items are checked. All items are also checked after a reconnect, and every 30 seconds.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { BatchWriter } from './batch-writer.ts'
@@ -243,12 +244,13 @@ export class PendingItems {
    */
   async #check(item: PendingItem, isConfirming = false): Promise<void> {
     if (await this.#checkWithoutDownload(item)) return
-    // Read the task first, because it is removed only after its result is stored
+    // Read the task before the record. In the reverse order, a task that finishes between the two reads
+    // would look lost
     const task = await this.#store.getTask(item.batch, item.index, this.#signal)
     const record = await this.#read(item)
     if (task !== null) this.#hasLargeTasks = task.data.length > LARGE_MESSAGE_BYTES
-    // Choose the task whose failure would settle the item. A program that only reads results has submitted no
-    // task, so it uses the queued task or, if none is queued, the task that wrote the record
+    // A stored failure counts only if it comes from the item's current task. A program that only reads
+    // results treats the queued task as current. If no task is queued, it accepts any stored failure
     const wanted = item.payload === null ? (task?.seq ?? record?.task) : item.task
     const outcome = toOutcome(record, wanted)
     if (outcome !== null) return this.#settle(item, outcome)
@@ -306,10 +308,9 @@ export class PendingItems {
   async #checkOldest(item: PendingItem): Promise<void> {
     const { task } = item
     await this.#check(item)
-    // If the check has settled the item although the subscription is active, the subscription has missed an
-    // outcome and may have missed more, so check all items. While the watcher polls, that is unnecessary,
-    // because the next poll finds the other outcomes. The exception is a batch with missing items, which
-    // polls cannot detect
+    // If this item's outcome was missed, others may have been missed too, so check all items. In polling
+    // mode, do so only if the batch has missing items: the next poll finds outcomes, but cannot detect a
+    // missing item
     const wasMissed = !this.#items.has(item.index) && (this.#watcher.isListening || this.#hasMissingItems)
     if (!this.#signal.aborted && (item.task !== task || wasMissed)) this.#checkAll()
   }

@@ -1,6 +1,6 @@
-// Polls the records of pending items in groups, to save round trips. On a slow link that is busy with
-// uploads, each round trip takes about a second, and a map keeps its items in memory until their results are
-// read.
+// Polls the records of pending items in groups, to save round trips. A round trip takes about a second
+// on a slow link that is busy with uploads. Reading one record at a time would also cost memory,
+// because a map keeps each item until its result is read.
 
 import { BASE_READS } from './byte-budget.ts'
 import type { PendingItem } from './pending-item.ts'

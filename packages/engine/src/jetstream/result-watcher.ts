@@ -1,8 +1,9 @@
-// Tells a reader when to look for results, in one of two ways:
+// Decides when a reader looks for results. The watcher has two modes:
 //
-// - It subscribes to the records that workers send. That gives the shortest delay, but the reader receives a
-//   copy of each record, without flow control.
-// - It polls. It does so at first, while results are large, and while the reader is behind the workers.
+// - Subscribing to the records that workers publish. This gives the shortest delay, but the reader
+//   receives a copy of each record, without flow control.
+// - Polling. This is used at the start, while results are large, and while the reader lags behind the
+//   workers.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Subscription } from '@nats-io/transport-node'
@@ -19,8 +20,8 @@ export const LARGE_MESSAGE_BYTES = 4096
 /** How many small results must follow a large one before the reader subscribes again. */
 const SMALL_RESULTS_AFTER_LARGE = 32
 /**
- * A map with at most this many pending items subscribes without waiting for its first result, provided that
- * the last result read from this queue was small.
+ * A map normally polls until its first result arrives. With at most this many pending items, it may
+ * subscribe before that, if the last result read from this queue was small.
  */
 export const FEW_ITEMS = 8
 /** The subscription ends after this many bytes of records that the reader is not waiting for. */
@@ -57,7 +58,7 @@ export class ResultWatcher {
    * The size of the largest record that workers have published since the last result was read, or since
    * `checkRoom` reset this value.
    */
-  #sentBytes = 0
+  #largestPublishedBytes = 0
   #isNearlyFull = false
   #isCheckingRoom = false
   #fullStreamWait: Wait | null = null
@@ -106,7 +107,7 @@ export class ResultWatcher {
     this.#smallResultsNeeded =
       bytes > LARGE_MESSAGE_BYTES ? SMALL_RESULTS_AFTER_LARGE : this.#smallResultsNeeded - 1
     this.#lastResultTime = performance.now()
-    this.#sentBytes = 0
+    this.#largestPublishedBytes = 0
     this.#fullStreamWait?.end('over')
     this.#fullStreamWait = null
   }
@@ -125,7 +126,7 @@ export class ResultWatcher {
       callback: (error, message) => {
         if (error !== null) return
         const { subject, data } = message
-        this.#sentBytes = Math.max(this.#sentBytes, data.length)
+        this.#largestPublishedBytes = Math.max(this.#largestPublishedBytes, data.length)
         if (!this.#reader.onSent(parseSubject(subject).index, data)) unwantedBytes += data.length
         if (data.length > LARGE_MESSAGE_BYTES || unwantedBytes > MAX_UNWANTED_BYTES)
           subscription.unsubscribe()
@@ -146,9 +147,9 @@ export class ResultWatcher {
     this.#isCheckingRoom = true
     // Ignore errors here: if the server is failing, the reader's other requests report it
     const room = await this.#store.getRecordRoom(this.#batch).catch(() => Number.POSITIVE_INFINITY)
-    const isFull = this.#sentBytes > 0 && this.#sentBytes >= room
+    const isFull = this.#largestPublishedBytes > 0 && this.#largestPublishedBytes >= room
     this.#isCheckingRoom = false
-    this.#sentBytes = 0
+    this.#largestPublishedBytes = 0
     this.#isNearlyFull = room < this.#store.connection.maxPayloadBytes
     if (!isFull || this.#signal.aborted) return
     this.#fullStreamWait ??= this.#store.connection.waits.begin()

@@ -111,12 +111,12 @@ export class Runner {
 
   /** Returns how many periods of `MAX_ENGINE_WAIT_MS` a task may wait before it returns to the queue. */
   #countAllowedWaits(task: Task, turns: number): number {
-    // If the task's engine has died, wait longer, so that the retry runs on this worker. A requeued task
-    // counts as unstarted, so a task that kills every engine would otherwise never use up its retries. The
+    // If the task's engine has died, wait longer, so that this worker retries the task. Requeuing would
+    // not count the failed attempt, so a task that kills every engine could be retried forever. The
     // longer wait does not apply if this worker has lost all its engines
     if (task.hasLostAttempt && !this.pool.expectsEngines) return MAX_RETRY_WAITS
-    // If the task is next in its engine's queue, the engine could start it before the cancellation arrives.
-    // So wait one more period, after which the engine is probably stuck in its current task
+    // Cancelling a task that is next in line is risky: the engine could start it before the cancellation
+    // arrives. So wait one more period. An engine that is still busy then is unlikely to start it soon
     return turns === 1 ? 2 : 1
   }
 

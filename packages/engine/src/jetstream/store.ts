@@ -28,7 +28,7 @@ export interface StoredMessage {
   data: Buffer
 }
 
-/** An item's position in the queue. */
+/** Identifies an item by its batch and its index in that batch. */
 export interface ItemKey {
   readonly batch: string
   readonly index: number
@@ -63,7 +63,7 @@ export class Store {
   readonly connection: Connection
   readonly names: QueueNames
   readonly streams: QueueStreams
-  /** Whether the last result of any batch was small. */
+  /** Whether the most recently read result was small, whichever batch it belonged to. */
   hasSmallResults = false
   readonly #expectNone: RequestOptions['headers']
   readonly #room = new TaskRoom(() => this.streams.getInfo(this.names.taskStream))
@@ -198,7 +198,7 @@ export class Store {
     return stored && unpackRecord(stored.data)
   }
 
-  /** Returns the last message of a subject whose messages are small. */
+  /** Returns a subject's last message. Bypasses the byte budget, so use it only for small messages. */
   getLast(stream: string, subject: string, signal: AbortSignal): Promise<StoredMessage | null> {
     return this.#get(stream, { last_by_subj: subject }, { signal })
   }

@@ -63,8 +63,8 @@ export const TIMEOUT_CANCEL_BODY = '"timeout"'
 export const MANUAL_RESTART_BODY = '"manual"'
 
 /**
- * The body of STUCK if other programs may use the engine. The program must then not start a second process (a
- * successor) for the engine.
+ * The body of a STUCK message for an engine that several programs may share. A program that receives
+ * this body must not start a successor process for the engine.
  */
 export const SHARED_STUCK_BODY = '"shared"'
 

@@ -44,7 +44,7 @@ export class Engine {
   /**
    * Creates an engine that runs up to `concurrency` tasks at once.
    *
-   * @param spin the spin time in microseconds
+   * @param spin how many microseconds the engine polls for a message before it sleeps
    */
   constructor(calls: Calls, concurrency: number, spin: number) {
     const streams = this.#streams

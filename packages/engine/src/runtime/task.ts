@@ -67,7 +67,8 @@ export class RunningTask implements Task {
   }
 
   /**
-   * Records that the code for a request has returned or thrown. That ends the task, unless it is a stream.
+   * Records that a call into the task's code has returned or thrown. This ends an ordinary task, but not
+   * a stream, which spans several calls.
    */
   endCall(): void {
     this.hasEnded ||= !this.isStream
@@ -125,9 +126,9 @@ export class CurrentTask {
     // A callback can run in the async context of `setup` or of a finished task, for example as the listener
     // of a socket that was opened there. Attribute such a callback to the running task
     if (own === undefined || own.hasReturned) return this.#onlyTask
-    // If the earlier task failed, was cancelled or was a stream, its callbacks are attributed to the running
-    // task, too. But code after an `await` still belongs to the earlier task, because that code may be a
-    // remaining branch of a failed `Promise.all`
+    // If `own` has ended without a result (it failed, was cancelled or was a stream), attribute its
+    // callbacks to the running task too. But code after an `await` still belongs to `own`, because that
+    // code may be a remaining branch of a failed `Promise.all`
     return own.hasEnded && !isPromiseContinuation() ? (this.#onlyTask ?? own) : own
   }
 

@@ -341,8 +341,8 @@ export class EngineQueue {
     const isShared = String(frames[0]) === SHARED_STUCK_BODY
     process.hasStuckTask = true
     sent.job.onStuck?.()
-    // If the process can be killed now, the task is settled when the process exits, so that the task's error
-    // has that exit as its cause
+    // If the process can be killed now, do not settle the task yet. It is settled when the process exits,
+    // so that its error can name the exit as the cause
     if (!isShared && this.#processes.killIfFinished(process)) return
     const canRetire = !isShared && this.#processes.canRetire && !this.#processState.isEnding
     if (canRetire && process === this.currentProcess) this.#retire('after a task could not be interrupted')

@@ -37,9 +37,8 @@ export class Pool {
     const expire = () => {
       this.#waiters.set(work, { timer: null, recheck })
       recheck()
-      // The next `waitsForEngine` call normally deletes the entry, but a task or map that has ended never
-      // calls again. So delete the entry here, too. Use `setImmediate`, because a running map calls again in
-      // a microtask, and must still find the entry then
+      // Delete the expired entry, in case the work has ended and never calls `waitsForEngine` again. Defer
+      // this with `setImmediate`, because a running map still needs to read the entry in a microtask
       setImmediate(() => this.#waiters.get(work)?.timer === null && this.#waiters.delete(work))
     }
     this.#waiters.set(work, { timer: setTimeout(expire, this.#joinTimeout).unref(), recheck })

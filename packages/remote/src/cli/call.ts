@@ -160,8 +160,8 @@ async function parseNamedArgument(
 }
 
 /**
- * Fetches a method's parameters from the service. Returns an empty list without a request if the arguments in
- * `texts` can be parsed and checked without knowing the parameters.
+ * Fetches a method's parameters from the service. If they are not needed to parse and check the
+ * arguments in `texts`, skips the request and returns an empty list.
  */
 async function fetchParameters(
   proxy: object,

@@ -65,9 +65,9 @@ function bindStep(target: unknown, options: CallOptions): ProxyBinding | undefin
   const binding = findBinding(target as object)
   if (!binding) return undefined
   const { route, origin = target as object } = binding
-  // Omit `wants`, because that version requirement applies only to the first step's interface. Pass the token
-  // on only if the target is a stub, which the same peer has passed by reference. Any other proxy may lead to
-  // a different service
+  // Omit `wants`, because that version requirement applies only to the first step's interface. Forward
+  // the token only to a stub (an object or function that the same peer has passed by reference). Any
+  // other proxy may lead to a different service, which must not receive the token
   const { wants: _, token, ...others } = options
   return {
     route,

@@ -22,8 +22,8 @@ const AFTER_NAME = [
 ].join('|')
 
 /**
- * Words that are treated as keywords for a secret even where a name is expected. For example, `pool` usually
- * precedes a name, but in `group pool key`, `pool` is itself the name and `key` introduces a secret.
+ * Words that may introduce a secret, and so are never treated as an object's name. For example, in
+ * `group pool key`, `key` looks like the name of a pool, but a secret follows it.
  */
 const NEVER_A_NAME = [
   String.raw`(?:[a-z\d]+-)?(?:passw(?:or)?d|passphrase|passcode|pwd|psk|phash)|secret|token|credentials?|cipher(?:text)?`,
@@ -75,9 +75,9 @@ const EVERYDAY_PHRASE = [
 const LABELLED_SECRET = String.raw`(?:token|key) (?:servers?|service|accounts?|customers?)\b(?!(?: (?:of|the|for|to|in|at|and|(?:${EVERYDAY_PHRASE}) [a-z]+)){0,30}[." ]{0,64}$)`
 
 /**
- * A word or a small number that may stay visible after an everyday phrase. Two kinds of words are excluded:
- * keywords such as "key", whose own patterns would hide only a part of the remaining text, and words such as
- * "is", which may introduce a secret.
+ * A word or a small number that may stay visible after an everyday phrase. It excludes words that may
+ * introduce a secret, such as "is". It also excludes keywords such as "key", because the patterns for
+ * those keywords could leave part of a secret visible.
  */
 const PLAIN_WORD = String.raw`(?!(?!${EVERYDAY_PHRASE})(?:[a-z]{0,20}(?:key|community|hash)|des|aes|sha|enc|is|was|uses?|login|pin|code|pass|pw)\b)[a-z]{1,20}|\d{1,3}`
 

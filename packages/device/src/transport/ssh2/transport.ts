@@ -18,7 +18,8 @@ export interface Ssh2Target extends SettingsTarget {
   /** The subsystem or command to run instead of a terminal. */
   request?: Request
   /**
-   * If set, the login opens no channel, and this function is called whenever the connection receives data.
+   * Called whenever the connection receives data. Setting this callback also makes the connection shared:
+   * no channel is opened after the login, and the caller opens channels with `startChannel`.
    */
   onSharedData?: () => void
   /** Creates the underlying connection. The configuration may have changed the host and port. */

@@ -18,8 +18,9 @@ const TIMER_TOLERANCE_MS = 5
 /** The delay before the user is told that the command is waiting. */
 const WAIT_NOTICE_DELAY_MS = 5000
 /**
- * The longest finite linger, about 25 days. It replaces an infinite linger (-1). With -1 and a system's
- * libzmq, the exiting process would give up on a peer that has stopped reading.
+ * The longest finite linger, about 25 days. Used instead of -1 (infinite), because with a
+ * system-installed libzmq, -1 does not make the exiting process wait for a peer that has stopped
+ * reading.
  */
 const MAX_LINGER_MS = 2 ** 31 - 1
 /** The linger after an error, if the configured linger is infinite. */

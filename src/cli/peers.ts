@@ -45,8 +45,10 @@ export class Peers {
   readonly ended: Promise<void>
 
   /**
-   * Starts tracking. The socket is closed if its only peer rejects it, or if a sender's handshakes have failed
-   * at all its endpoints, because libzmq would not reconnect.
+   * Starts tracking. Closes the socket in two cases in which libzmq would never reconnect:
+   *
+   * - The socket's only peer rejects it.
+   * - The socket is a sender, and the handshake has failed at every endpoint.
    */
   constructor(socket: Socket, { maxPeers, sent, verbose }: PeersOptions) {
     const { events } = socket

@@ -36,7 +36,8 @@ export const EXIT_USAGE = 2
 export function classifyError(error: unknown): { code: number; message: string | null } {
   if (error instanceof CommanderError) return { code: error.exitCode === 0 ? 0 : EXIT_USAGE, message: null }
   if (error instanceof ReaderGone) return { code: 0, message: null }
-  // The process normally dies of the signal. This exit code is for PID 1, which cannot kill itself that way
+  // The process normally ends by raising the signal again. That has no effect if it runs as PID 1, as in
+  // a container, so it then exits with this code
   if (error instanceof Interrupted) return { code: 128 + constants.signals[error.caught], message: null }
   if (error instanceof UsageError) return { code: EXIT_USAGE, message: error.message }
   if (error instanceof Failure) return { code: EXIT_FAILURE, message: error.message }

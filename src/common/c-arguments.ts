@@ -1,9 +1,10 @@
-// Code that is ported from C may pass arguments that the JavaScript function does not take, such as the size
-// in `zframe.new(data, size)`. These checks accept such an extra argument if it would not change the result.
-// They throw a TypeError if ignoring the argument would certainly give a wrong result. In doubtful cases they
-// only warn, because the function may be used as a callback whose caller passes further arguments. Both
-// messages show the correct call. Functions that run for every message test `extra.length` before they call a
-// check, so that V8 need not create the array.
+// Code that is ported from C may pass arguments that the JavaScript function does not take, such as the
+// size in `zframe.new(data, size)`. A check of such an extra argument has three possible outcomes:
+// - If the argument would not change the result, the check passes.
+// - If ignoring the argument would certainly give a wrong result, the check throws a TypeError.
+// - If in doubt, the check only warns, because callbacks often receive unrelated extra arguments.
+// The error and the warning show the correct call. Functions that run for every message test
+// `extra.length` before they call a check, so that V8 need not create the array.
 
 import { types } from 'node:util'
 import { sizeOf } from './arguments.ts'

@@ -1,6 +1,6 @@
 /**
- * The key of an internal static method of `Context`, which calls the addon's `failOnLoss`. The `czmq` command is
- * bundled separately from the library, so both get the symbol from the global registry.
+ * The key of the internal static `Context` method that calls the addon's `failOnLoss`. `Symbol.for`
+ * gives the library and the `czmq` command the same symbol, although they are bundled separately.
  */
 export const FAIL_ON_LOSS: unique symbol = Symbol.for('czmq.failOnLoss')
 

@@ -152,9 +152,8 @@ export class Connection {
     try {
       const lastByte = this.#bytesRead + MAX_BATCH_BYTES
       let room = MAX_BATCH_MESSAGES
-      // Input that was buffered while this thread was busy is delivered in one batch per arrival time. Read
-      // all these batches now: with one batch per event loop iteration, input could arrive faster than it is
-      // read
+      // Input that was buffered while this thread was busy is split into batches by arrival time. Read
+      // all these batches now. If each event loop iteration read only one batch, the backlog could grow
       do room -= this.#receiveBatch(room, lastByte)
       while (this.#waitedMs > 0 && !this.#closed && !this.#isReceiveScheduled)
     } finally {

@@ -8,8 +8,8 @@ import type { Pointer } from '../raw/types.ts'
 import { decodeEventHeader } from './event-header.ts'
 
 /**
- * Detects that a server has rejected a client socket, or keeps refusing it, and emits a warning. This is the
- * JavaScript counterpart of `native/threads/monitor-warnings.c`, which does the same in the addon.
+ * Emits a warning when a server rejects a client socket, or when the client's handshakes keep failing.
+ * The addon does the same in `native/threads/monitor-warnings.c`.
  */
 
 /** A client warns once this many consecutive handshakes have failed, and `MIN_FAILING_TIME_MS` has passed. */

@@ -34,8 +34,9 @@ export function checkBeaconNetwork({ interface: name, ipv6Address, ipv6McastAddr
 }
 
 /**
- * Throws if `ZSYS_IPV4_MCAST_ADDRESS` is set and would make libczmq 4.2.1 abort. That happens with IPv6
- * (`zsys.c:1144`), or, without this project's patches, on a single interface (`zsys.c:1349`).
+ * Throws if `ZSYS_IPV4_MCAST_ADDRESS` is set and would make libczmq 4.2.1 abort. It aborts if IPv6 is
+ * enabled (`zsys.c:1144`). Without this project's patches, it also aborts unless the selected interface
+ * is `'*'` (`zsys.c:1349`).
  *
  * @throws {@link CzmqError} `ENOTSUP`
  */

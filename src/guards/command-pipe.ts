@@ -10,7 +10,7 @@ export interface Command<Actor> {
   readonly max: number
   /** Validates the arguments and runs the command. */
   readonly run: (self: Actor, ...args: string[]) => unknown
-  /** What the C actor sends back: the signal 0, or the command's name and the result of `run`. */
+  /** The kind of reply, as in CZMQ: `'signal'` sends signal 0; `'result'` sends `[command, result]`. */
   readonly reply?: 'signal' | 'result'
 }
 

@@ -1,6 +1,6 @@
 import type { Pointer } from '../raw/types.ts'
 
-/** Reads and writes the `zapDomain` that the program sees on a socket that `curveServer` has set up. */
+/** The accessors for the visible `zapDomain` of a `curveServer` socket. */
 export interface DomainName {
   read(): string
   write(name: string): void

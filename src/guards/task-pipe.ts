@@ -20,8 +20,9 @@ const CHECK_INTERVAL_MS = 200
 const { EAGAIN, EINTR } = constants.errno
 
 /**
- * The pipe to a JavaScript task. After the task has failed, sending throws, and so does receiving once the
- * task's earlier messages have been read. Calls never block in libzmq, which would wait for a new peer forever.
+ * The pipe to a JavaScript task. After the task has failed, sends throw. Receives first return the
+ * task's remaining messages, and then throw. Both wait by polling, because a blocking libzmq call would
+ * wait indefinitely if the task died.
  */
 export class TaskPipe implements ActorPipe {
   readonly #handle: AnyHandle

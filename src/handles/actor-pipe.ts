@@ -8,7 +8,7 @@ export interface ActorFrame {
 
 /** The frames that a namespace function, such as `zstr.send`, is about to send. */
 export interface Outgoing {
-  /** Returns the frames, for an actor that runs commands. */
+  /** Returns the frames without sending them. `CommandPipe` parses them as a command. */
   frames(): readonly (string | Uint8Array)[]
   /** Whether more frames of the message follow. */
   readonly hasMore?: boolean

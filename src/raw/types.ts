@@ -14,8 +14,8 @@ export type Pointer<Name extends string = string> = bigint & {
 }
 
 /**
- * A `void *` that C returns. As in C, it can be compared with any pointer; `Pointer<never>` allows that
- * comparison. Using it as a pointer of another type needs a {@link cast}.
+ * A `void *` that C returns. The union includes `Pointer<never>` so that TypeScript allows comparisons
+ * with any pointer, as C does. To use it as a pointer of another type, call {@link cast}.
  */
 export type VoidPointer = Pointer<'void'> | Pointer<never>
 

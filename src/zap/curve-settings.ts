@@ -5,7 +5,7 @@ const MAX_RETIRED_SERVERS = 10_000
 
 /** The settings of a socket that `curveServer` has configured. */
 export interface CurveServer<Keys, Handler> {
-  /** The socket's private domain. */
+  /** The unique ZAP domain that identifies this socket in libzmq (its "private domain"). */
   readonly domain: string
   /** The socket's `zapDomain`, as the program sees it. Other sockets may have the same name. */
   name: string
@@ -86,8 +86,8 @@ export class CurveSettings<Keys, Handler> {
   }
 
   /**
-   * Removes a server, but remembers its private domain, so that handshakes still in progress are refused
-   * instead of being checked against the keys for its name.
+   * Removes a server, but remembers its private domain in order to refuse handshakes that are still in
+   * progress. Without this record, they would be checked against the keys for the server's `zapDomain`.
    */
   retire(domain: string): void {
     this.remove(domain)
@@ -131,8 +131,8 @@ export class CurveSettings<Keys, Handler> {
     const own = this.#servers.get(domain)
     if (own) return { keys: own.keys, server: own }
     if (this.isRetired(domain)) return { keys: null, server: null }
-    // A private domain can be unknown here, because `curveServer` sockets are not registered with an
-    // authenticator from `zauth.new`. In that case, use the keys for the name that the domain begins with
+    // An authenticator from `zauth.new` has no records of `curveServer` sockets. For such a socket, extract
+    // the `zapDomain` from the private domain, and use the keys that were set for that `zapDomain`
     const name = nameInDomain(domain)
     if (name !== domain) return { keys: this.#keys.getOwn(name), server: null }
     const keys = this.#keys.get(name)

@@ -25,8 +25,8 @@ export function newPrivateDomain(name: string | null): string {
 }
 
 /**
- * Whether a domain came from {@link newPrivateDomain}, even in another thread or for a socket that is now
- * closed. The settings for all domains do not apply to it.
+ * Whether a domain has the format that {@link newPrivateDomain} produces. This also recognises the
+ * domains of closed sockets and of other threads. Settings for `'*'` do not apply to a private domain.
  */
 export function isPrivateDomain(domain: string): boolean {
   return domain.startsWith(PRIVATE_PREFIX) || domain.includes(NAME_END)

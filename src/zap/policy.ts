@@ -55,9 +55,8 @@ export class Policy {
   }
 
   /**
-   * Decides on a CURVE client. If the domain belongs to `curveServer` but has no keys, the client is only
-   * temporarily refused. That happens while the socket is closing, or if its keys were given to an earlier
-   * authenticator.
+   * Decides on a CURVE client. If a `curveServer` domain has no keys, the client is only temporarily
+   * refused. The keys are missing while the socket is closing, and after the authenticator was replaced.
    */
   #decideByKey(domain: string, publicKey: string, batchId: number): Verdict {
     const { keys } = this.curve.resolve(domain)

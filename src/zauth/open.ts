@@ -7,8 +7,8 @@ import { type Zctx, zctxKind } from '../zctx/kind.ts'
 import { type Zauth, zauthKind } from './kind.ts'
 
 /**
- * Keeps each authenticator alive as long as the handle that owns its ZeroMQ context, because a context without
- * an authenticator accepts every client.
+ * Maps the handle that owns a ZeroMQ context to the context's authenticator. This keeps the
+ * authenticator from being garbage-collected, which would make the context accept every client.
  */
 const authenticatorsByContext = new WeakMap<Zctx, Zauth>()
 /**
@@ -37,9 +37,8 @@ function keepAlive(self: Zauth, context: Zctx): void {
 /**
  * Keeps an authenticator alive until it is destroyed.
  *
- * @param cleanups - The functions that run before the ZeroMQ context is terminated. A function that destroys
- *   the authenticator is added to them, because termination would otherwise wait for the authenticator's
- *   socket.
+ * @param cleanups - The hooks that run before the ZeroMQ context is terminated. This function adds a
+ *   hook to destroy the authenticator, because its open socket would block the termination.
  */
 function keepUntilDestroyed(self: Zauth, cleanups: Set<() => void> | undefined): void {
   const destroy = (): void => self.destroy()

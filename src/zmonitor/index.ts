@@ -63,10 +63,12 @@ interface MonitorState {
   ended: boolean
   verbose: boolean
   /**
-   * The progress through an event that the program receives as three frames: name, value and endpoint. This
-   * field is the event's value if the value frame is next, null if the endpoint frame is next, and undefined
-   * between events. The endpoint frame stays in the socket until it is received, so that polling and
-   * `rcvmore` work.
+   * Tracks a partly received event. The program receives three frames: name, value and endpoint.
+   * - `undefined`: no event is in progress.
+   * - A string: the value frame, which is returned next.
+   * - `null`: the endpoint frame is next.
+   *
+   * The endpoint frame stays in the socket until it is received, so that polling and `rcvmore` work.
    */
   unreadValue?: string | null | undefined
 }

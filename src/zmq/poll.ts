@@ -115,8 +115,7 @@ function pollAll(items: Pollable[], timeout: unknown): number {
   const polled = given.map(([, item], index) => toNativeItem(item, `items[${index}]`))
   const wait = (slice: number) => pollItems(polled, slice)
   const ready = waitInterruptibly(limit, wait, (count) => count === 0)
-  // Check errno for 0 as well as -1, because `waitInterruptibly` can report an interrupt as a timeout with
-  // EINTR
+  // After an interrupt, `waitInterruptibly` returns either 0 or -1, and errno is EINTR in both cases
   const isInterrupted = ready <= 0 && lastErrno() === constants.errno.EINTR
   if (ready === -1 && !isInterrupted) throw failure('zmq_poll')
   given.forEach(([item], index) => {

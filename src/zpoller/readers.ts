@@ -8,10 +8,11 @@ import { C } from '../raw/index.ts'
 import type { Pointer } from '../raw/types.ts'
 
 /**
- * The sockets of a poller. A destroy callback on each socket removes it from the poller, and a destroy
- * callback on the poller unregisters the sockets' callbacks. The finalization registry keeps all these
- * callbacks alive. They must therefore not refer to a handle, or the sockets would never be
- * garbage-collected.
+ * The sockets of a poller. Each socket has a destroy callback that removes it from the poller. The
+ * poller's own destroy callback unregisters those callbacks.
+ *
+ * None of these callbacks may refer to a handle. The finalization registry keeps the callbacks alive,
+ * so the sockets would never be garbage-collected.
  */
 export class Readers {
   readonly #poller: Pointer<'zpoller_t'>

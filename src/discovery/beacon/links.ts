@@ -10,7 +10,7 @@ export interface Link {
   readonly address: string
   /** The broadcast or multicast address to send to. */
   readonly target: string
-  /** Whether an address may belong to a network from which this link receives beacons. */
+  /** Whether a sender's address is in one of this link's networks. Always true for IPv6. */
   readonly isInNetwork: (address: string) => boolean
   /** Whether this is the interface's first usable address. */
   readonly isPrimary: boolean
@@ -63,9 +63,11 @@ function resolveIndex(wanted: string, all: readonly Address[]): string {
 }
 
 /**
- * Returns the first address that CZMQ would use, or the first candidate if CZMQ would use none. CZMQ skips
- * interfaces that are point-to-point or cannot broadcast; Node does not report these flags. CZMQ lists only
- * IPv4, so a tunnel without an IPv4 address is recognised by its lack of a MAC address.
+ * Returns the first candidate that CZMQ would use, and falls back to `candidates[0]`.
+ *
+ * CZMQ skips interfaces that are point-to-point or cannot broadcast. Node does not report these flags,
+ * so this function consults CZMQ's interface list, which covers only IPv4. An IPv6-only interface is
+ * skipped if it has no MAC address, which indicates a tunnel.
  */
 function chooseDefault(candidates: readonly Address[], all: readonly Address[]): Address | undefined {
   if (candidates.length < 2) return candidates[0]

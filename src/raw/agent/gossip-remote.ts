@@ -7,8 +7,8 @@ import { currentVersion, type GossipStore, nameOf, ORIGIN, type Pair, type Tuple
 import type { UnversionedValues } from './gossip-unversioned.ts'
 
 /**
- * The delay before libzmq reconnects. The socket is not writable during the delay, so a node can detect every
- * reconnection by checking writability more often than this.
+ * The delay before libzmq reconnects. The socket is not writable during this delay. A node that checks
+ * writability at shorter intervals therefore detects every reconnection.
  */
 export const RECONNECT_INTERVAL_MS = 250
 /** The interval between pings. CZMQ's server forgets a client that has sent nothing for a second. */
@@ -48,9 +48,7 @@ export class GossipRemote {
    * followed by later changes. Null once they have been sent.
    */
   #backlog: Tuple[] | null
-  /**
-   * For each key whose value the server already has, the sequence number of that value in the local store.
-   */
+  /** The local values that the server already has, as a map from key to local sequence number. */
   readonly #listed = new Map<string, number>()
   /** For each unanswered PING, the sequence number of the last change that was sent before the PING. */
   #pings: number[] = []
@@ -173,8 +171,8 @@ export class GossipRemote {
   }
 
   /**
-   * Whether this node's value is newer than one that the server has listed without a version. It is newer if
-   * it changed while the nodes were disconnected, or if this node has itself replaced the listed value.
+   * Whether the local value `current` is newer than the server's unversioned value `listed`. It counts as
+   * newer if it was set while the nodes were disconnected, or if this node itself has replaced `listed`.
    */
   #isNewer(current: Tuple, listed: Pair): boolean {
     const isOwn = current.source === null

@@ -70,7 +70,7 @@ export class GossipStore {
     return [...this.#tuples.values()]
   }
 
-  /** Returns the origin and replacement time of a value that the key had earlier; otherwise undefined. */
+  /** Looks up `value` among the key's earlier values. Returns undefined if it is not found. */
   findEarlier({ key, value }: Pair): EarlierValue | undefined {
     return this.#earlierValues.get(nameOf(key))?.get(hash(value))
   }
@@ -87,12 +87,12 @@ export class GossipStore {
   }
 
   /**
-   * Stores a received value if its version is greater than the stored version. If the versions are equal, the
-   * value with the greater bytes is kept.
+   * Stores a received value if its version is greater than the stored version. If the versions are equal,
+   * the value that sorts last in byte order wins.
    *
-   * There is one exception. An unversioned peer can resend an old value when it connects, which gives that
-   * value a new version. If this node has itself replaced that value, it republishes its current value
-   * instead.
+   * There is one exception. When an unversioned peer connects, it may resend an outdated value, which
+   * then gets a new version. If this node published the value's replacement, it ignores the outdated
+   * value and publishes the replacement again.
    */
   merge(pair: Pair, version: number, source: object): void {
     const current = this.get(pair.key)

@@ -1,8 +1,8 @@
 import { type GossipStore, nameOf, ORIGIN, type Origin, type Pair, type Tuple } from './gossip-store.ts'
 
 /**
- * If a key's old value arrives again within this time after being replaced, it may not be a real change: a
- * peer may have echoed the value, or the value may have travelled around a cycle of nodes.
+ * How long a replaced value counts as recent. If a recent value arrives again, it may not be a real
+ * change: a peer may have echoed it, or it may have been forwarded around a cycle of nodes.
  */
 const ECHO_TIME_MS = 5000
 /** How long a possible echo is held, in case the peer sends a later value. */

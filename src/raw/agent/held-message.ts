@@ -70,12 +70,12 @@ export class HeldMessage {
   }
 
   /**
-   * Sends the message, and a copy to `capture`. If `to` has no room, keeps the message and returns false. After
-   * any other failure, the message is dropped, and {@link errno} is set.
+   * Sends the message to `to`, and a copy to `capture`. If `to` is full, keeps the message and returns
+   * false. After any other failure, drops the message and sets {@link errno}.
    *
-   * If a socket refuses the first frame, the other frames are not offered to it. If it accepts the first
-   * frame, all other frames are sent, even after a failure. That is needed when a peer disconnects in the
-   * middle of a message: libzmq then refuses one frame, and discards frames until the message ends.
+   * If a socket refuses the first frame, the remaining frames are skipped. If it refuses a later frame,
+   * they are still sent: when a peer disconnects in the middle of a message, libzmq refuses one frame and
+   * then discards everything up to the next final frame. Stopping early would lose the next message too.
    */
   send(to: Pointer, capture: Pointer | null): boolean {
     let copyTo = capture

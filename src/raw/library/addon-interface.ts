@@ -157,8 +157,8 @@ export interface Addon {
    */
   noteClosed: (endpoint: string, linger: number, type: number) => void
   /**
-   * Makes the process print `line` and exit with code 1 if the addon stops waiting for a closed socket's
-   * messages to be delivered. Not available on Windows.
+   * Makes message loss an error. If the addon later gives up on delivering a closed socket's messages,
+   * the process prints `line` and its exit code becomes 1. Not available on Windows.
    */
   failOnLoss?: (line: string) => void
   /** Writes a message to stderr when this worker ends. The caller chooses the id. */

@@ -78,9 +78,9 @@ export function tryAbstractName(name: string): number {
 }
 
 /**
- * Whether a running process has bound the Unix socket at this path. The probe is a datagram socket, so
- * connecting to a listener fails with `EPROTOTYPE`, and the listener notices nothing. A stale file gives
- * `ECONNREFUSED`.
+ * Whether a running process has bound the Unix socket at this path. The check connects a datagram
+ * socket, so that a stream listener never sees a connection. `EPROTOTYPE` means that a listener exists;
+ * `ECONNREFUSED` means that the file is stale.
  */
 export function isPathInUse(path: string): boolean {
   const { socket, connect, close, errno } = getFunctions()

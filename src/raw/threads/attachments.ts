@@ -79,12 +79,12 @@ function mustInferLinger(): boolean {
 }
 
 /**
- * Replaces a linger of -1 with the longest finite linger. Call it before closing a socket whose linger the
- * program has set. The addon cannot distinguish an explicit -1 from the default of -1, and with the default,
- * an exiting process waits only a limited time for an inactive peer.
+ * Replaces a linger of -1 with the longest finite linger. Call it before closing a socket if the
+ * program has set the linger explicitly. The addon treats -1 as the default, and would therefore wait
+ * only a limited time for an inactive peer at process exit.
  *
- * With a system's libzmq, this function does nothing, for compatibility: an unlimited wait would deadlock a
- * parent process that reads only after its child has exited.
+ * Does nothing if the system's libzmq is loaded. This preserves compatibility: if a parent process
+ * reads only after its child has exited, an unlimited wait in the child would deadlock.
  */
 export function markLingerAsChosen(socket: Pointer): void {
   if (!attachments.has(socket) || !library().has('zmq_set_linger_handler')) return

@@ -47,14 +47,16 @@ export type AgentSetting =
    */
   | { do: 'ask'; timeout: number | null }
   /**
-   * Registers a socket that `curveServer` has configured. `domain` is the private ZAP domain that identifies
-   * the socket. `source` is null if the socket's client keys were given to an earlier agent. `timeout` is how
-   * long to wait for the socket's handler, in milliseconds; null if the socket has no handler.
+   * Registers a `curveServer` socket.
+   * - `domain` is the private ZAP domain that identifies the socket.
+   * - `source` provides the allowed client keys. It is null when an existing socket is registered with a
+   *   new agent, because keys do not outlive their authenticator.
+   * - `timeout` is how long to wait for the socket's handler, in milliseconds; null if it has no handler.
    */
   | { do: 'server'; domain: string; name: string; isOpen: boolean; source: KeySource; timeout: number | null }
   /** Reports that a `curveServer` socket was closed or has changed its `zapDomain`. */
   | { do: 'update'; domain: string; name: string; isOpen: boolean }
-  /** Removes the settings of a socket of `curveServer`. */
+  /** Removes the settings of a `curveServer` socket. */
   | { do: 'retire'; domain: string }
   | { do: 'limit'; pending: number; rate: number }
 

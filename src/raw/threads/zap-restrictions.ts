@@ -36,7 +36,7 @@ export class Restrictions {
     return this.#hasList.get(`${mechanism} ${domain}`) === true
   }
 
-  /** Whether a server's domain has a list of clients, or falls back to the list for all domains. */
+  /** Whether a client list applies to a server. A domain without a setting uses the setting for `'*'`. */
   hasList({ mechanism, domain }: ZapServer): boolean {
     return this.#hasList.get(`${mechanism} ${domain}`) ?? this.hasOwnList({ mechanism, domain: '*' })
   }

@@ -47,10 +47,10 @@ function warn(member: Member, cause: string): void {
 }
 
 /**
- * Warns if the server `member` accepts clients that other settings for its domain `name` would reject.
+ * Warns if the server `member` accepts clients that `setting` or one of `servers` would reject.
  *
- * @param setting - The authenticator's setting for the domain, or else for all domains.
- * @param servers - The settings of the open `curveServer` sockets in the domain.
+ * @param setting - The authenticator's allowed keys for the domain `name`, with `'*'` as the fallback.
+ * @param servers - The settings of the open `curveServer` sockets in that domain.
  */
 export function checkMember(
   member: Member,
@@ -74,8 +74,8 @@ export function checkMember(
 }
 
 /**
- * Warns if the server `member` accepts more clients than before, because the `curveServer` socket whose
- * settings it shared was closed or has left the domain `name`.
+ * Called after a `curveServer` socket has closed or left the domain `name`. Warns if the server
+ * `member` relied on that socket's settings, and now accepts more clients than before.
  */
 export function checkRemainingMember(member: Member, name: string, before: Admission): void {
   if (member.joined === 'byOptions' && isMorePermissive(member, before))

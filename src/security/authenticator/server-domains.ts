@@ -148,9 +148,9 @@ export class ServerDomains {
   }
 
   /**
-   * Removes the settings of a server, when its socket is closed. If the socket has outgoing connections and
-   * lingers, the settings stay in force for that socket alone, because it still authenticates peers while it
-   * delivers its queued messages. Only the latest `MAX_LINGERING_SERVERS` such servers are kept.
+   * Removes a server's settings when its socket is closed. A lingering socket with outgoing connections
+   * still authenticates peers while it delivers its queued messages. Its settings are therefore kept, but
+   * no longer shared with other sockets. Only the latest `MAX_LINGERING_SERVERS` such servers are kept.
    */
   release(domain: string, linger: number | null): void {
     const server = this.#settings.serverOf(domain)
@@ -229,7 +229,7 @@ function serverCommand({ domain, name, isOpen, handler }: Server, source: KeySou
   return { do: 'server', domain, name, isOpen, source, timeout: handler && DEFAULT_HANDLER_TIMEOUT_MS }
 }
 
-/** Returns the {@link ServerDomains} of a context, which is created on first use. */
+/** Returns a context's {@link ServerDomains}. The first call creates the instance. */
 export function serverDomainsOf(context: Context): ServerDomains {
   const domains = domainsByContext.get(context) ?? new ServerDomains(context)
   domainsByContext.set(context, domains)

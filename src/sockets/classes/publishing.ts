@@ -75,8 +75,8 @@ export class Subscriber extends Socket {
   }
 
   /**
-   * Removes subscriptions; without a prefix, the subscription to all messages. Queued messages are skipped if
-   * they match no subscription at the time when they would be received.
+   * Unsubscribes from the given prefixes. Without arguments, removes the subscription to all messages.
+   * This also affects queued messages: `receive` skips any that match no current subscription.
    *
    * C: `ZMQ_UNSUBSCRIBE`
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, {@link CzmqError} `EBADF` when the socket is closed.

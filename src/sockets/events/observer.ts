@@ -262,7 +262,7 @@ export class Observer implements EventSubscriber {
     return this
   }
 
-  /** An alias of {@link off}, which the functions `once` and `on` of `node:events` call. */
+  /** An alias of {@link off}. Node's `events.once()` and `events.on()` require this method. */
   removeListener<E extends EventType>(type: E, listener: Listener<E>): this {
     return this.off(type, listener)
   }

@@ -17,7 +17,7 @@ import { isThreadSafe, labelledBackend, labelOf } from './draft-types.ts'
 import { EventReader } from './event-reader.ts'
 import { closedError } from './waiting.ts'
 
-/** The polling interval for waiting calls that no libzmq event would resume. */
+/** The delay before a waiting call is retried, if no libzmq event signals that it can continue. */
 const RETRY_DELAY_MS = 100
 
 /** Calls that wait for a socket: the pending sends, the pending receives, or a poll. */
@@ -88,7 +88,7 @@ export class Core {
   #lastUser: WaitQueue | null = null
   #mustServeAgain = false
   #isRetryScheduled = false
-  /** The socket's timeouts in milliseconds; null if they may have changed. */
+  /** The socket's cached timeouts in milliseconds; null if they must be read from libzmq again. */
   #timeouts: Timeouts | null = NO_TIMEOUTS
   #isServeScheduled = false
   #isServing = false

@@ -47,7 +47,8 @@ export class EventReader {
    */
   mayBreakMessages = false
   /**
-   * Whether the socket may have been bound. If so, a restarted peer may connect with its previous routing id.
+   * Whether the socket may have been bound. A bound socket must free the routing ids of disconnected
+   * peers, so that a restarted peer can reuse its id.
    */
   mayListen = false
   /** Whether a new connection takes over the routing id of an old one. */
@@ -89,12 +90,11 @@ export class EventReader {
   }
 
   /**
-   * Processes the commands of a socket on which no call waits. Returns false if the context was terminated.
+   * Processes the commands of a socket without waiting calls. Returns false if the context was terminated.
    *
-   * libzmq releases the connections of disconnected peers only when `ZMQ_EVENTS` is read or a message is
-   * received. For {@link PEEKING_TYPES}, reading the events prefetches a frame, so this method does not read
-   * them. The exception is a listening Router or Reply without `handover`, which must free the routing ids of
-   * those peers.
+   * This method normally reads `ZMQ_EVENTS`, because libzmq releases disconnected peers only during that
+   * read or a receive. {@link PEEKING_TYPES} skip the read, which would prefetch a frame. A listening
+   * Router or Reply without `handover` reads the events anyway, to free those peers' routing ids.
    */
   processWhileIdle(): boolean {
     if (!this.#peeks) return releaseEndedPipes(this.#pointer)

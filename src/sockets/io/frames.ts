@@ -1,4 +1,4 @@
-// Converts the values that a program sends to frames.
+// Converts outgoing values into frames.
 
 import { types } from 'node:util'
 import { sizeOf } from '../../common/arguments.ts'

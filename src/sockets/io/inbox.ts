@@ -367,8 +367,8 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   }
 
   /**
-   * Groups `count` drained frames into messages. If `#endIndex` reaches `maxMessages`, the drain stopped at
-   * its limit, so libzmq may have more messages.
+   * Groups `count` drained frames into messages, and updates `#isDrained`. `maxMessages` is the value that
+   * `#endIndex` reaches if the drain stopped at its limit; libzmq may then have more messages.
    */
   #assembleMessages(count: number, maxMessages: number): void {
     const { slab, memory, sizes, large } = this.#frames

@@ -150,8 +150,8 @@ export class MessageWriter {
   }
 
   /**
-   * Handles the errno of a failed send. Returns false for `EAGAIN`, which means that the message can be sent
-   * later, and throws for any other errno. `result` is the negated errno if the message was partly sent.
+   * Handles a failed send. `result` is the errno, negated if the refused frame was neither the first nor
+   * the last. Returns false for `EAGAIN`, because the message can be sent later. Throws for other errors.
    */
   throwUnlessFull(result: number): false {
     const errno = Math.abs(result)

@@ -2,8 +2,8 @@ import { queueMicrotask } from '../../common/timers.ts'
 import { currentIteration } from './iteration.ts'
 
 /**
- * The warning is emitted once the number of waiting calls has reached a new peak in this many event loop
- * iterations.
+ * The warning is emitted after this many event loop iterations with growth. An iteration counts if the
+ * number of waiting calls reaches a new peak during it.
  */
 const MAX_GROWING_ITERATIONS = 24
 /**

@@ -3,10 +3,10 @@ import { nextTick } from '../../common/timers.ts'
 /** The maximum number of messages that are read from libzmq before the program asks for them. */
 export const MAX_PREFETCH = 256
 /**
- * Batching starts only after this many consecutive messages have been read one at a time. Choosing a batch
- * size needs a `nextTick` callback, which would slow down request-reply round trips.
+ * The number of consecutive messages that are read singly before batching starts. This keeps
+ * request-reply round trips fast, because batching costs a `nextTick` callback.
  */
-const UNCOUNTED_MESSAGES = 2
+const MESSAGES_BEFORE_BATCHING = 2
 /** If the socket's high-water mark is higher or unlimited, the read-ahead limits use this value instead. */
 const MAX_HIGH_WATER_MARK = 100_000
 
@@ -34,7 +34,7 @@ export type Restriction =
  */
 export class ReadAhead {
   /**
-   * The number of messages that were read since libzmq's queue was last empty, up to `UNCOUNTED_MESSAGES`.
+   * The number of messages that were read since libzmq's queue was last empty, up to `MESSAGES_BEFORE_BATCHING`.
    */
   #consecutiveCount = 0
   /**
@@ -101,7 +101,8 @@ export class ReadAhead {
 
   /** Returns the limit for the next read. Call it only when the program has taken all earlier messages. */
   nextLimit(): number {
-    if (this.#consecutiveCount < UNCOUNTED_MESSAGES || this.#readsOneAtATime || this.has('unwanted')) return 1
+    if (this.#consecutiveCount < MESSAGES_BEFORE_BATCHING || this.#readsOneAtATime || this.has('unwanted'))
+      return 1
     if (!this.#isCounting) this.#startCounting()
     return Math.max(1, this.#count)
   }
@@ -129,7 +130,7 @@ export class ReadAhead {
   record(messages: number): void {
     if (messages === 0) this.restrict('unwanted', false)
     this.#consecutiveCount =
-      messages === 0 ? 0 : Math.min(this.#consecutiveCount + messages, UNCOUNTED_MESSAGES)
+      messages === 0 ? 0 : Math.min(this.#consecutiveCount + messages, MESSAGES_BEFORE_BATCHING)
     this.#count = Math.min(this.#count + messages, MAX_PREFETCH)
   }
 }

@@ -80,9 +80,9 @@ export class Receiver extends Inbox implements TimedOperation {
   }
 
   /**
-   * Leaves the reply to the newest request in libzmq for a moment. That gives the code that sent the request
-   * time to call `receive`, so that an older `receive` does not take the reply. The reply is held until after
-   * the budget's next refill, because that code's `await send()` may be waiting for the refill.
+   * Briefly leaves the newest request's reply in libzmq, so that an older `receive` cannot take it before
+   * the sender calls `receive`. The reply is released after the next budget refill, because the sender's
+   * `await send()` may not resolve until then.
    */
   #holdReply(request: number): void {
     const release = (): void => {
@@ -93,9 +93,8 @@ export class Receiver extends Inbox implements TimedOperation {
   }
 
   /**
-   * Rejects the receives that are waiting for the replies to replaced requests. This happens only when
-   * `receive` is called again, so that a program that resends a request and keeps its original `receive`
-   * still gets the reply.
+   * Rejects the waiting receives whose requests were replaced. It runs on the next `receive`, not on
+   * `send`. A program can therefore resend a request and still get the reply from its original `receive`.
    */
   #failReplacedCalls(requests: RequestTracker): void {
     const oldestValid = requests.addCall()
@@ -174,9 +173,8 @@ export class Receiver extends Inbox implements TimedOperation {
   readonly #fill = (): true | undefined => this.fill() || undefined
 
   /**
-   * Waits, without a timeout, until a message can be taken. The file descriptor does not signal messages that
-   * have already arrived, so the caller must also call `scheduleServe`, unless a receive has just found no
-   * message.
+   * Waits, without a timeout, until a message can be taken. If libzmq may already have a message, the
+   * caller must also call `scheduleServe`, because the file descriptor signals only new messages.
    */
   waitForMessage(signal: AbortSignal): Promise<unknown> {
     return this.#wait(this.#fill, -1, signal)

@@ -44,9 +44,10 @@ const frameSizes = new Int32Array(MAX_PREFETCH * 2)
 export const moreFlag: Int32Array = new Int32Array(1)
 
 /**
- * The slab in which all sockets of a thread receive their first bytes, so that thousands of quiet sockets do
- * not need a slab each. A busy socket moves to its own slabs. Otherwise it would fill the shared slab
- * quickly, and each retained frame of a quiet socket would keep a different slab alive.
+ * The slab that a thread's sockets share, so that thousands of quiet sockets do not need a slab each.
+ * After `SHARED_SLAB_ALLOWANCE` bytes, a socket switches to its own slabs. Without that limit, a busy
+ * socket would fill one shared slab after another, and a single retained frame from a quiet socket could
+ * keep each of them in memory.
  */
 export const sharedSlab: SlabFrames = newFrames()
 /** How many bytes of {@link sharedSlab} one socket may use. */

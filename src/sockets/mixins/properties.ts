@@ -160,11 +160,11 @@ const PREFETCH_OPTIONS: readonly OptionProperty[] = [
 ]
 
 /**
- * Passes the socket's type and options to its `ReadAhead`.
+ * Configures the socket's `ReadAhead` from its type and options.
  *
- * Two kinds of socket must not read ahead. REQ and REP must send between two receives. An XPUB in manual mode
- * applies a subscription to the peer whose message libzmq returned last, so that message must be the last one
- * that the program has seen.
+ * REQ and REP must not read ahead, because they have to send between two receives. Nor may an XPUB in
+ * manual mode: libzmq applies a subscription to the sender of the last message read, so reading ahead
+ * could subscribe the wrong peer.
  */
 export function limitPrefetch(socket: Socket): void {
   const { readAhead } = internals(socket).receiver

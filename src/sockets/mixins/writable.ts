@@ -46,15 +46,15 @@ export interface Writable<
    */
   trySend(message: M, ...options: O): boolean
   /**
-   * Sends messages in order. `timeout` applies to each message; with an async iterable it starts when the
-   * message is requested. A timeout, the signal or `close` also ends the call while it waits for the
-   * iterable, and calls the iterator's `return`.
+   * Sends messages in order. `timeout` applies separately to each send, and to each wait for an async
+   * iterable's next message. A timeout, the signal or `close` ends the call even during such a wait, and
+   * the iterator's `return` method is then called.
    *
    * @returns A promise that resolves when all messages were sent.
    * @throws {@link CzmqError} (rejects) as {@link Writable.send}, for the first message that failed. Later
-   * ones are not sent. The error's property `sent` is the number of messages that were sent. A signal's
-   * reason and an error of the iterable get that property, too, unless they already have it. `sent` is
-   * undefined if several calls with different counts reject with the same object.
+   * messages are not sent. `error.sent` is the number of messages that were sent. It is also added to a
+   * signal's reason and to an error from the iterable, unless they already have that property. If several
+   * calls reject with the same error object and their counts differ, `sent` is undefined.
    */
   sendMany(messages: Iterable<M> | AsyncIterable<M>, ...options: SendOptions<O>): Promise<void>
   /** Sends a value as one frame of JSON, after any `options.frames`. Otherwise like {@link Writable.send}. */

@@ -35,8 +35,8 @@ function pairKind(source: Source): Kind<'zsocket'> {
 /** Updates a socket's handshake state. Call it for each event that an observer receives. */
 export function trackHandshake(source: Source, event: Event): void {
   const { type } = event
-  // Count the failure even though the program receives the event, because a single event does not show that
-  // the server keeps refusing the client
+  // Count the failure towards the warning about repeated handshake failures. The program receives this
+  // event too, but cannot tell from one event that the server keeps refusing the client
   if (type === 'handshake:error:other') rejectionsOf(source)?.addFailure(event.address)
   if (type === 'handshake') rejectionsOf(source)?.delete(event.address)
   if (type === 'handshake' || type === 'connect:retry' || type === 'bind') markHandshake(source, 'settled')

@@ -99,7 +99,7 @@ function createReadMethod(socket: Socket, signal: AbortSignal) {
   }
 }
 
-/** Destroys a stream once its reader has taken the buffered messages, which `destroy` would discard. */
+/** Destroys a stream once its buffer is empty. Destroying it earlier would discard unread messages. */
 function failWhenEmpty(stream: Readable, error: Error): void {
   const { read } = stream
   const failIfEmpty = (): void => {

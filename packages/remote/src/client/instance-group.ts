@@ -14,12 +14,13 @@ import type { Outbox } from './outbox.ts'
  */
 const LOOKUP_TIMEOUT_MS = 2500
 /**
- * If all known instances have withdrawn the interface, a call waits up to this much longer for the nameserver
- * to report another instance.
+ * How long a call waits for the nameserver to report a new instance if all known instances have
+ * withdrawn the interface. This wait is in addition to `LOOKUP_TIMEOUT_MS`.
  */
 const WITHDRAWAL_LOOKUP_TIMEOUT_MS = 10_000
 /**
- * How long calls wait for an outdated lookup to be renewed if the connections to all nameservers were lost.
+ * How long calls wait for an outdated instance list to be refreshed while all nameservers are
+ * disconnected.
  */
 const LOST_LOOKUP_TIMEOUT_MS = 250
 /**
@@ -60,15 +61,17 @@ export interface InstanceGroupOptions {
 }
 
 /**
- * The instances of an interface, as a nameserver last reported them. If a lookup finds no instance, the
- * nameserver may have lost its records, so the known instances are kept. An instance is still removed if its
- * service is now listed at another address, or no longer matches the options. An instance that does not
- * respond is avoided as long as others respond. It gets calls again when a nameserver reports a new daemon at
- * its address.
+ * The instances of an interface, as a nameserver last reported them.
  *
- * If all known instances are failing, a call first asks the nameserver for new ones, because the known ones
- * may never recover. The client does not reconnect to a service that has shut down gracefully, and a crashed
- * service stays listed until its lease ends.
+ * An empty lookup result does not clear the list, because the nameserver may have lost its records. In
+ * that case, an instance is removed only if its service has moved or no longer matches the options.
+ *
+ * Calls avoid an unresponsive instance as long as other instances respond. Its address is used again
+ * when a nameserver reports a new daemon there.
+ *
+ * If all known instances are failing, a call first looks up new instances. The failing instances may
+ * never recover: the client does not reconnect after a graceful shutdown, and a crashed service stays
+ * listed until its lease ends.
  */
 export class InstanceGroup implements Instances {
   readonly hooks: readonly ClientHook[]

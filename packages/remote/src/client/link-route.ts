@@ -19,9 +19,12 @@ import {
 } from '../session/route.ts'
 
 /**
- * Creates an outgoing call from its options. If it is made while an incoming call is running, it inherits
- * that call's deadline and signal. Neither is inherited if either call is one-way, or if the outgoing call is
- * `detached` or is made by a stream's cleanup code.
+ * Creates an outgoing call from its options. A call made inside a running method inherits the method's
+ * deadline and signal, unless:
+ *
+ * - the outgoing call is one-way or `detached`,
+ * - the method is serving a one-way call, or
+ * - the outgoing call is made by a stream's cleanup code.
  */
 export function createLinkCall(
   target: CallTarget,

@@ -2,9 +2,11 @@ import { createMemberDecorator } from '../interface/expose.ts'
 import { createOnewayProxy, type Oneway } from './proxy.ts'
 
 /**
- * As a decorator, exposes a method whose callers wait only until their call has arrived, not until it has
- * run. They must still await the call: `@oneway log(line: string)`. Given a proxy, returns a proxy whose
- * calls do not wait for a reply: `oneway(stock).log('opened')`.
+ * Makes calls one-way, on either the service or the client.
+ *
+ * - As a decorator, `@oneway log(line: string)` exposes a one-way method. Callers must still await each
+ *   call, but it resolves on delivery, without waiting for the method to run.
+ * - As a function, returns a proxy whose calls do not wait for a reply: `oneway(stock).log('opened')`.
  */
 export function oneway<This, Args extends unknown[]>(
   value: (this: This, ...args: Args) => unknown,

@@ -105,8 +105,8 @@ export function makeProxy(route: Route, options: CallOptions, isReference: boole
 
 function getSymbolMember(proxy: object, route: Route, name: symbol): unknown {
   if (name !== Symbol.dispose && name !== Symbol.asyncDispose) return getConversionMember(proxy, route, name)
-  // A `using` declaration reads the dispose method as soon as the variable is declared. So assume that such a
-  // declaration has just begun
+  // Treat this read of the dispose method as the start of a `using` declaration. `using` reads the method
+  // when the variable is declared, not when the block ends
   const { origin = proxy } = getBinding(proxy)
   const dispose = stubOrigins.get(origin)?.table?.beginUse(origin) ?? (() => release(proxy))
   return name === Symbol.dispose ? dispose : async () => dispose()

@@ -26,8 +26,9 @@ export function createCallbackStub(link: Link, target: StubTarget): object {
 }
 
 /**
- * Keeps a stub alive as long as its route is reachable. A program may keep only a method, as in
- * `const { buy } = stub`. Garbage collection of the stub would then release the remote object too early.
+ * Keeps a stub alive as long as its route is reachable. A program may keep only one of the stub's
+ * methods, as in `const { buy } = stub`. Without this map, the stub could be garbage-collected, which
+ * would release the remote object while `buy` still needs it.
  */
 const stubsByRoute = new WeakMap<Route, object>()
 

@@ -177,7 +177,8 @@ export class HttpGateway {
   }
 
   /**
-   * Warns of a call whose connection was lost. The service may have crashed, and then cannot log the call.
+   * Warns that the connection to a service was lost during a call. The gateway reports this because a
+   * crashed service cannot log the call itself.
    */
   #warnOfLostCall({ url = '' }: IncomingMessage): void {
     if (performance.now() < this.#nextWarningAt) return

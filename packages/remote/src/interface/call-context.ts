@@ -45,7 +45,7 @@ export interface CallReply {
 
 /** The object that is responsible for closing the streams in a call's arguments and result. */
 export interface CallOwner {
-  /** Takes ownership of the streams in a method's result, if the result is not sent at once. */
+  /** Takes ownership of the streams in a method's result. Used for a result that is not sent at once. */
   keepResult(value: unknown): void
   /** Ends the streams in the call's arguments. */
   abortUploads(reason: Error): void
@@ -401,7 +401,7 @@ export class CallContext {
    * Removes and returns the callbacks that {@link afterwards} has added. The code that takes them must run
    * them. @internal
    */
-  takeAfterwards(): readonly (() => void)[] {
+  takeReleaseCallbacks(): readonly (() => void)[] {
     const callbacks = this.#releaseCallbacks
     if (callbacks.length > 0) this.#releaseCallbacks = []
     return callbacks
@@ -423,7 +423,7 @@ export class CallContext {
     this.#isOver = true
     this.#isStreaming = state === 'streaming'
     if (!this.#isStreaming) this.endStreams('complete')
-    for (const each of this.takeAfterwards()) each()
+    for (const each of this.takeReleaseCallbacks()) each()
   }
 
   /** Handles the end of the last stream that the call has returned. @internal */

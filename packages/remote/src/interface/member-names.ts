@@ -1,5 +1,5 @@
-// The list of members that a peer reports with an interface or object. As in a call, `name` is a method, and
-// `.name` is an attribute. The list may be incomplete.
+// Helpers for the list of member names that a peer sends for an interface or object. Attribute names
+// begin with a dot, and method names do not: `['buy', '.price']`. The list may be incomplete.
 
 import type { Member, Members } from './members.ts'
 

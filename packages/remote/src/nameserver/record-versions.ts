@@ -34,7 +34,8 @@ export function isSameOwner(one: Owner, other: Owner): boolean {
 }
 
 /**
- * Returns a copy of `record` with the tags and data of the second argument, marked as set by `set_metadata`.
+ * Returns a copy of `record` with the tags and data of the second argument. The copy has
+ * `tagged: true`, which means that its tags come from a `set_metadata` call.
  */
 export function withTagsOf<Draft>(record: Draft, { metadata, data, taggedAt }: NameRecord): Draft {
   return { ...record, metadata, ...(data && { data }), tagged: true, ...(taggedAt && { taggedAt }) }

@@ -26,7 +26,8 @@ const STRING_CACHE_SIZE = 512
 const MAX_CACHED_LENGTH = 40
 const stringCache: string[] = new Array<string>(STRING_CACHE_SIZE).fill('')
 /**
- * The bytes of the cached strings. Comparing the input with bytes is faster than with a string's characters.
+ * The bytes of the cached strings. The input is compared with these bytes, which is faster than reading
+ * the strings' characters.
  */
 const cachedBytes = new Uint8Array(STRING_CACHE_SIZE * MAX_CACHED_LENGTH)
 

@@ -6,7 +6,7 @@ import type { ProvidedInterface } from './provided.ts'
 import type { InterfaceMeta, Provider } from './provider.ts'
 import type { Rules } from './rules.ts'
 
-/** The attributes of one interface that a client has been sent. */
+/** Records which attribute names of an interface were sent to a client. */
 interface Report {
   /** The user for whom the rules were last checked. The calls of a session can have different users. */
   readonly user: User | null
@@ -14,8 +14,9 @@ interface Report {
 }
 
 /**
- * Sends the names of attributes to the clients of a daemon that may deny calls. Such a daemon cannot list
- * them in its reply to HELLO, because tokens and hooks apply only to calls.
+ * Sends attribute names to a client after one of its calls has been accepted. Used if the daemon may
+ * deny calls, so that unauthorised clients do not learn the names. The reply to HELLO would be too
+ * early, because tokens are checked and hooks are run only for calls.
  */
 export class AttributeReporter {
   readonly #provider: Provider

@@ -7,10 +7,7 @@ export const SLICE_MS = 10
 const SLICE_PER_PAUSE = 4
 /** The factor by which the number of messages may grow from one slice to the next. */
 const MAX_QUOTA_GROWTH = 4
-/**
- * The slice limits depend on the callers' timeout. This value is assumed until a call with a timeout has been
- * handled.
- */
+/** The call timeout from which slice limits are computed until a caller's actual timeout is known. */
 const DEFAULT_TIMEOUT_MS = 5000
 
 /** What the daemon has done in a slice. Times are from `performance.now()`. */
@@ -28,11 +25,11 @@ export interface SliceReport {
 }
 
 /**
- * Decides how much a daemon that has fallen behind does in one slice, which is a period in which it handles
- * messages and reads no new ones. The longer the process spends on other work, the longer the slices are.
+ * Computes the limits of each slice. A slice is a period in which a daemon handles its backlog without
+ * reading new messages. The more time the process spends on other work, the longer a slice may last.
  *
- * A time limit does not cover the work that methods do after an `await`. So a slice also has a quota, which
- * limits its number of messages.
+ * A slice also has a quota: a maximum number of messages. The time limit alone is not enough, because
+ * it does not cover the work that methods do after an `await`.
  */
 export class SliceLimits {
   /** The maximum duration of the next slice in milliseconds. */
@@ -78,12 +75,12 @@ export class SliceLimits {
   }
 
   /**
-   * Adjusts the quota from the duration of a whole event loop iteration. This is used if calls keep running
-   * after their slice, because their work then cannot be measured separately from unrelated work.
+   * Adjusts the quota based on the duration of a whole event loop iteration. Used if calls keep running
+   * after their slice, so that their work cannot be timed separately from unrelated work.
    *
-   * If the slice has used its whole quota, the quota is scaled so that an iteration takes about the `allowed`
-   * time. If not, the quota stays unchanged, so that unrelated work does not lower it. The exception is an
-   * iteration long enough to risk timeouts, after which the quota restarts at one message.
+   * - If the slice used its whole quota, scales the quota so that an iteration takes about `allowed` ms.
+   * - Otherwise, if the iteration was long enough to risk timeouts, resets the quota to one message.
+   * - In all other cases, keeps the quota, because unrelated work should not lower it.
    */
   #fitQuotaToIteration(handled: number, iteration: number): void {
     if (handled >= this.quota) {

@@ -29,7 +29,8 @@ export class BatchOutcomes {
   /**
    * Adds a result, or throws if it cannot be sent.
    *
-   * @param scope - The async context for the references in the result.
+   * @param scope - The async context in which the result's functions, objects and streams will run when
+   *   the peer uses them.
    */
   addResult(value: unknown, scope?: AsyncScope): void {
     const json = scope

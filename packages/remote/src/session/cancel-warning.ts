@@ -5,9 +5,9 @@ import type { CallOptions, Route } from './route.ts'
 let hasWarned = false
 
 /**
- * Emits a `CancelWarning`, once per process, if a method makes a remote call after it was cancelled or has
- * timed out. Such a call fails at once. Without the warning, a failed cleanup or notification would go
- * unnoticed, because the method's caller no longer waits for errors.
+ * Emits a `CancelWarning`, once per process, if a cancelled or timed-out method makes a remote call.
+ * That call, often a cleanup or notification, fails at once. Without the warning, the failure would go
+ * unnoticed, because the method's caller has stopped waiting.
  */
 export function warnIfCancelled(route: Route, method: string, { detached, signal }: CallOptions): void {
   const outer = hasWarned ? undefined : currentOrNone()

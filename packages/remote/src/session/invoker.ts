@@ -98,9 +98,8 @@ export class Invoker implements CallExecutor {
       return outcome
     } finally {
       isDeferred = true
-      // A hook may delay or replace the method's result, so make the call own the streams in that result.
-      // This is unnecessary if the hooks have returned the result unchanged, because it is then encoded at
-      // once
+      // If a hook has delayed or replaced the method's result, its streams may never be sent. Hand them to
+      // `served` for cleanup. An unchanged result does not need this, because it is encoded at once
       for (const each of results) if (each !== outcome) keepResult(served, each)
     }
   }

@@ -310,7 +310,7 @@ export class Link implements ReferencePort {
       if (outflow.hasLeft) continue
       this.#options.onOnewayUpload?.(
         new Promise((resolve, reject) =>
-          outflow.whenLeft((end) =>
+          outflow.whenEnded((end) =>
             end === 'aborted' ? reject(new ConnectionLost('Its stream was cut off')) : resolve(),
           ),
         ),

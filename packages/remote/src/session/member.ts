@@ -47,13 +47,13 @@ function bindPromiseMethod(access: MemberAccess, name: PromiseMethod): (...handl
 }
 
 /**
- * Creates the object for an expression such as `proxy.member`. The object can be both called and awaited,
- * because the member may be a method or an attribute. Unless the member is known to be a method, reading a
- * property of the object continues the chain, as in `proxy.owner.name`.
+ * Creates the object for an expression such as `proxy.member`. The object can be both called and
+ * awaited, because the member may be a method or an attribute. Its properties are remote members, too,
+ * as in `proxy.owner.name`, unless the member is known to be a method.
  *
- * @param owner - `proxy` for a direct member of a proxy, or `chain` for a member of a result or attribute.
- *   Programs pass direct members to libraries that expect ordinary functions. Such a member therefore keeps a
- *   function's `name` and `length`, unless it is known to be an attribute.
+ * @param owner - `'proxy'` for `proxy.member`; `'chain'` for a member of a result or attribute. With
+ *   `'proxy'`, `name` and `length` stay local unless the member is known to be an attribute. This lets
+ *   programs pass `proxy.method` to libraries that expect an ordinary function.
  */
 export function createMember(access: MemberAccess, owner: 'proxy' | 'chain' = 'chain'): object {
   const handler = new MemberHandler(access, owner === 'proxy')
@@ -99,9 +99,8 @@ class MemberHandler implements ProxyHandler<object> {
     if (isPromiseMethod(name)) return this.#belongsToProxy ? local : bindPromiseMethod(this.#access, name)
     if (typeof name === 'symbol' || !this.#isChainStep(target, name)) return local
     const step = createMember(this.#access.child(name))
-    // `name` and `length` exist on the local function, too. Return the local value when `step` is converted
-    // to a primitive, so that code that treats the member as a function can still print its name and compare
-    // its length
+    // `name` and `length` could mean a remote attribute or a property of the local function. Support both:
+    // awaiting `step` reads the remote value, and converting it to a string or number gives the local value
     return local === undefined ? step : Object.assign(step, { [Symbol.toPrimitive]: () => local })
   }
 
@@ -112,8 +111,8 @@ class MemberHandler implements ProxyHandler<object> {
     const kind = this.#kind
     if (kind === 'method') return false
     const reader = getReaderFrame()
-    // Give Node's own modules the properties of the local function. `AsyncResource.bind` refuses a `name`
-    // that is not a string, and `pipeline` mistakes a function with `pipe` and `on` for a stream
+    // If Node itself is reading the property, behave like an ordinary function. `AsyncResource.bind` needs
+    // `name` to be a string, and `pipeline` would mistake a function with `pipe` and `on` for a stream
     if (/[ (]node:/.test(reader)) return false
     if (kind === 'attribute' || !this.#belongsToProxy || !READ_BY_WRAPPERS.has(name)) return true
     if (!/\(<anonymous>\)|[\\/]node_modules[\\/]/.test(reader)) warnOfUnknownKind(name, reader)

@@ -21,7 +21,7 @@ import { Reply } from './reply.ts'
 /** The maximum number of pending calls that an acknowledgement lists in its field `except`. */
 const MAX_ACK_EXCEPTIONS = 64
 
-/** The maximum number of abandoned calls that are remembered, because their replies may still arrive. */
+/** Abandoned calls are remembered in case their replies still arrive. This is the maximum number. */
 const MAX_ABANDONED_CALLS = 20_000
 
 /** If a call has waited no longer than this for a connection, its `ttl` is not updated. */
@@ -107,8 +107,8 @@ export class PendingCalls {
   /** Returns the reason why there is no connection, if it is known. */
   reason: () => Error | undefined = () => undefined
   /**
-   * Whether unrelated calls were pending at the same time as the call that ended last. Calls of the same
-   * chain count as related. If true, several async tasks of the program may be receiving the same reference.
+   * Whether the most recently ended call overlapped with calls outside its own pipelined chain. If so,
+   * several async tasks of the program may be receiving the same reference.
    */
   isReplyConcurrent = false
   #hadOtherCalls = false
@@ -345,9 +345,9 @@ export class PendingCalls {
   }
 
   /**
-   * Returns true for the first reply to an abandoned call, and forgets that call. The references in such a
-   * reply must be released. Any other reply without a pending call is a duplicate, whose references the
-   * program may still be using.
+   * Checks a reply that has no pending call. Returns true, and forgets the call, if this is the first
+   * reply to an abandoned call. The reply's references must then be released. Returns false for a
+   * duplicate reply. Its references must not be released, because the program may still be using them.
    */
   takeAbandoned({ id, code }: Header): boolean {
     // Keep the id after a `Timeout` reply, because daemons of earlier releases follow that reply with a
@@ -444,8 +444,8 @@ export class PendingCalls {
     if (!this.take(pending.id)) return
     if (pending.isSent) this.#abandon(pending.id)
     pending.reject(error)
-    // Fail the unsent pipelined calls with `Moved`. That error makes them wait for the final outcome of
-    // `pending`, which may still succeed in a retry
+    // `pending` may still succeed in a retry, so fail its unsent pipelined calls with `Moved`. After that
+    // error, a pipelined call waits for the final result of `pending`, and is then retried on that result
     for (const each of this.#chainedOf(pending))
       if (!each.isSent) this.#fail(each, new Moved('The call refers to a result that is not available'))
   }

@@ -51,8 +51,8 @@ function readField(result: unknown, name: string): unknown {
 const NO_RESULT = Symbol('noResult')
 
 /**
- * The promise that a call returns. Before the result has arrived, it can already be iterated as a stream, and
- * the result's methods and attributes can be used on it.
+ * The promise that a call returns. It can be used without awaiting it first: iterate it if the result
+ * is a stream, or access the result's methods and attributes, as in `stock.order().confirm()`.
  */
 export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   /** Makes `then` return an ordinary promise. */

@@ -202,11 +202,11 @@ function packReplyExtensions(
 }
 
 /**
- * Whether pipelined calls on the result `value` are executed here. If not, the caller makes those calls
- * itself after it has received the result.
+ * Whether this side executes pipelined calls on the result `value`. If not, the caller waits for the
+ * result, and then makes those calls itself.
  *
- * If the result is a proxy, pipelined calls are accepted only if it comes from the first call of a chain. The
- * caller must call any later proxy directly, under the caller's own identity.
+ * A proxy qualifies only if the first call of a chain returned it. In `a().b().c()`, if `b` returns a
+ * proxy, the caller must call `c` directly, under its own identity.
  */
 function acceptsPipelinedCalls(value: object, { on }: Header): boolean {
   return isRemoteProxy(value) ? on === undefined : membersOf(value) !== null

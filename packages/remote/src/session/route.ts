@@ -22,8 +22,9 @@ export interface CallOptions extends Along {
   /** Cancels the call, also at the peer. */
   signal?: AbortSignal | undefined
   /**
-   * If true, calls made inside a method do not inherit the method's deadline and cancellation. They keep its
-   * trace and, with `delegate`, its caller's token. Use it for cleanup and for notifications. Default: false.
+   * If true, calls made inside a method do not inherit the method's deadline and cancellation. They still
+   * inherit the trace, and the caller's token if `delegate` is set. Use this option for cleanup and
+   * notifications. Default: false.
    */
   detached?: boolean | undefined
   /** Declares the calls safe to run twice, regardless of the interface's setting. */
@@ -110,9 +111,9 @@ export interface Route {
   /** Returns the kind of one of `memberNames`, without building that list. */
   getMemberKind?(name: string): Member['kind'] | undefined
   /**
-   * Called if a method makes a call on this route after its own call, `outer`, was cancelled. Returns true to
-   * suppress the `CancelWarning`, which is done if the route's peer has disconnected, or is the caller that
-   * abandoned `outer`.
+   * Whether to suppress the `CancelWarning` when a cancelled method makes a call on this route. True if
+   * the route's peer has disconnected, or if that peer itself abandoned `outer`, the method's incoming
+   * call.
    */
   expectsCancellation?(outer: CallContext): boolean
 }

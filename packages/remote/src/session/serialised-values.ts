@@ -3,10 +3,11 @@ import { stringifyJson } from '../protocol/small-json.ts'
 import type { ItemEncoder } from './streams/stream-port.ts'
 
 /**
- * Returns the JSON of a value, and adds copies of its attachments to the encoder, so that the value may be
- * changed at once. After a failure, the values that were serialised before can still be sent.
+ * Returns the JSON of a value, and adds its attachments to the encoder. The attachments are copied, so
+ * the caller may modify the value afterwards. If this function throws, the encoder's earlier values can
+ * still be sent.
  *
- * @param depth - The number of levels that will enclose the value.
+ * @param depth - The value's nesting depth in the message.
  * @throws TypeError for a value that cannot be sent; {@link TooLarge}.
  */
 export function serialiseValue(encoder: ItemEncoder, value: unknown, depth: number = 0): string {

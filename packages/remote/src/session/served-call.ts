@@ -197,7 +197,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
    */
   #releaseWith(sent: SentReferences): void {
     this.#isResultInUse = true
-    this.#table.whenReleased(sent, createRelease(this.#takeResults(), this.context.takeAfterwards()))
+    this.#table.whenReleased(sent, createRelease(this.#takeResults(), this.context.takeReleaseCallbacks()))
   }
 
   #followParts(parts: ReadonlySet<ServedCall>, streams: readonly SentStream[]): void {
@@ -226,7 +226,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
     }
     let [openCount, isCut] = [streams.length, false]
     for (const { outflow } of streams)
-      outflow.whenLeft((end) => {
+      outflow.whenEnded((end) => {
         isCut ||= end !== 'complete'
         if (--openCount > 0) return
         if (isCut) this.#abortUploads(createEndedError())

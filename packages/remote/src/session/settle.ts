@@ -44,8 +44,8 @@ export function settleCall(
     if (refusal) pending.reject(refusal)
     else pending.resolve(applyStreamOptions(value, pending))
   } catch (error) {
-    // Release both decoded and still encoded references. The decoder works in place, so after a decoding
-    // error `result` can contain both kinds
+    // The decoder works in place, so an error can leave `result` partly decoded. Release its references,
+    // whether they were decoded or not
     releaseReceived(value ?? result)
     if (value === undefined) table.releaseUnusedReferences(result)
     pending.reject(error)

@@ -53,8 +53,8 @@ export interface ClientSocketEvents {
 /** One attempt to connect to a daemon, and the connection that results from it. */
 export interface ClientSocket {
   /**
-   * Whether closing while data is still arriving resets the connection, which can discard the messages that
-   * were sent last.
+   * Whether the connection is reset if it is closed while data is still arriving. A reset can discard the
+   * most recently sent messages.
    */
   readonly resetsOnClose?: boolean
   /** Begins to connect; throws if that fails at once. */

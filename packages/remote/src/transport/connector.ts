@@ -91,8 +91,8 @@ export class Connector {
   }
 
   /**
-   * Whether closing while data is still arriving resets the connection, which can discard the messages that
-   * were sent last.
+   * Whether the connection is reset if it is closed while data is still arriving. A reset can discard the
+   * most recently sent messages.
    */
   get resetsOnClose(): boolean {
     return this.#connection?.resetsOnClose === true

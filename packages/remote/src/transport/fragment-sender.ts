@@ -53,9 +53,9 @@ export class FragmentSender {
   /**
    * Creates a sender that passes each fragment to `send`.
    *
-   * @param unsent - Receives the id of each call that was not sent completely when the connection was lost.
-   * @param progressed - Receives the ids of the current and the waiting calls whenever the peer confirms a
-   *   part.
+   * @param unsent - Called when the connection is lost, with the id of each call that was not fully sent.
+   * @param progressed - Called when the peer confirms a fragment, with the id of each call that is being
+   *   sent or is queued.
    */
   constructor(
     send: Send,

@@ -17,17 +17,19 @@ const EVICTED_SHARE = 1 / 4
  */
 const MANY_CONNECTIONS = 16
 /**
- * How long the number of idle connections to a daemon stays limited after the daemon has run out of threads.
- * The limit leaves threads for other clients.
+ * When a daemon runs out of threads, this client limits its idle connections to that daemon, to leave
+ * threads for other clients. The limit expires after this time.
  */
 const LIMIT_DURATION_MS = 10_000
 /** The delays between attempts to connect. They give the daemon time to notice the closed connections. */
 const RETRY_DELAYS_MS = [10, 40, 150, 500]
 
 /**
- * The queues that are connected or connecting. Each connection occupies a thread of its daemon. A Python
- * client disconnects as soon as a proxy is unreachable, but JavaScript may collect a proxy only after the
- * daemon has run out of threads. So this class closes idle connections.
+ * Tracks the queues that are connected or connecting, and closes idle connections.
+ *
+ * Each connection occupies a thread in its daemon. Python frees an unreferenced proxy and its
+ * connection immediately. JavaScript's garbage collector can take so long that the daemon would run out
+ * of threads.
  */
 export class OpenQueues {
   /** The queues in the order in which they were last added. */

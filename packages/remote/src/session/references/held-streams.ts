@@ -40,16 +40,17 @@ export function toUnreadReason(error: unknown): UnreadReason {
 }
 
 /**
- * Holds the streams in the arguments of a call that waits before it is encoded: for a hook, a lookup or an
- * earlier call. Returns a promise that settles like `result`.
+ * Holds the streams in a call's arguments until `result` settles. Used if the call cannot be encoded
+ * yet, because it must wait for a hook, a lookup or an earlier call. Returns a promise that settles
+ * like `result`.
  */
 export function holdArguments(args: unknown, result: Promise<unknown>): Promise<unknown> {
   const sources = holdStreams(args, 'argument')
   if (sources.length === 0) return result
   return result.then(
     (value) => {
-      // Leave a stream open if it is no longer in the arguments, or if the result has streams. A hook may
-      // have wrapped it in another stream that is still in use
+      // A hook may have wrapped an argument stream in another stream that is still in use. So release a
+      // stream only if it is still in `args` and the result has no streams. Leave all other streams open
       const unwrapped = new Set(findStreams(value).length > 0 ? [] : findSources(args))
       for (const each of sources) unwrapped.has(each) ? each.release('ignored') : each.disown()
       return value

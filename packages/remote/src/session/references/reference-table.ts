@@ -63,7 +63,7 @@ interface ReplyReferences {
 
 /** A session warns when finished calls have left this many uploads (streams in their arguments) unread. */
 const MAX_UNREAD_UPLOADS = 100
-/** The number of ended streams that are remembered, because their items may still arrive. */
+/** Ended streams are remembered in case more of their items arrive. This is the maximum number. */
 const MAX_ENDED_STREAMS = 1000
 
 /** The references that one end of a session has sent and received. */

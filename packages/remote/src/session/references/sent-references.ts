@@ -111,9 +111,9 @@ export class SentReferences implements References {
   }
 
   /**
-   * Stops sending the streams of a failed call, and calls `settle`. `settle` may retry the call, so unread
-   * streams stay open until its promise has settled. It runs in the async context of the original call, so
-   * that the references in a retry are bound to the same context.
+   * Stops sending the streams of a failed call, and calls `settle`, which may retry the call. Unread
+   * streams stay open for that retry until `settle` has finished. `settle` runs in the original call's
+   * async context, so that the retry's references are bound to that context, too.
    */
   async fail({ isSent }: { isSent: boolean }, settle: () => Promise<unknown>): Promise<unknown> {
     this.#stopListening()

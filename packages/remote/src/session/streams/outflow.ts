@@ -16,9 +16,11 @@ export interface AnyIterator {
 }
 
 /**
- * How an outflow has ended. `complete` means that the reader stopped after the last item was sent, or dropped
- * the stream without reading it. `cut` means that the reader stopped early or after an error. `aborted` means
- * that the sender ended the stream.
+ * How an outflow has ended:
+ *
+ * - `complete`: all items were sent, or the reader dropped the stream without requesting any.
+ * - `cut`: the reader stopped before the end, or the stream failed.
+ * - `aborted`: the sender aborted the stream.
  */
 export type OutflowEnd = 'complete' | 'cut' | 'aborted'
 
@@ -37,7 +39,7 @@ export interface OutflowEvents {
   takeAnnotations(): object | undefined
   /** Called when items have been sent. */
   onProgress?(): void
-  /** Called with a value of the iterator that is not sent. */
+  /** Called if a value that the iterator has yielded or returned will not be sent. */
   onUnsent?(value: unknown): void
   /** Called when the stream fails. */
   onError(error: unknown): void
@@ -103,12 +105,12 @@ export class Outflow {
    * cancelled or fully read.
    */
   get activity(): Activity {
-    const ended = new Promise<void>((resolve) => this.whenLeft(() => resolve()))
+    const ended = new Promise<void>((resolve) => this.whenEnded(() => resolve()))
     return { correlationId: this.#events.correlationId, ended }
   }
 
   /** Adds a callback for the end of the stream. The stream must not have ended yet. */
-  whenLeft(callback: (end: OutflowEnd) => void): void {
+  whenEnded(callback: (end: OutflowEnd) => void): void {
     this.#leaveCallbacks.push(callback)
   }
 

@@ -13,7 +13,10 @@ import { chooseDisposal, type StreamRole, type UnreadReason } from './unread-str
 /** The latest `StreamSource` of each stream. Both the stream and its iterator are keys. */
 const sources = new WeakMap<object, StreamSource>()
 
-/** The reason that is sent to the producer of a forwarded stream when the stream is closed unread. */
+/**
+ * The CANCEL reason for each `UnreadReason`. Used to close an unread stream that was itself received
+ * from a peer.
+ */
 const REASONS_FOR_PEER: Readonly<Record<UnreadReason, CancelReason>> = {
   closed: 'closed',
   aborted: 'failed',
@@ -125,9 +128,8 @@ export class StreamSource implements AnyIterator {
   /** Undoes {@link hold}, and disposes of the stream if nothing else uses it. */
   release(reason: UnreadReason): void {
     this.#holdCount--
-    // Normally, keep the reason that is already recorded. But if the stream is an argument of a failed call,
-    // `reason` is more accurate than the reason in the peer's CANCEL message, so use it instead. The reason
-    // `closed` is always kept, because the peer has then closed the stream on purpose
+    // For an argument of a failed call, overwrite the reason from the peer's CANCEL message, which is less
+    // accurate. Never overwrite `closed`, which means that the peer closed the stream on purpose
     const isFailedArgument = this.#role === 'argument' && reason !== 'ignored' && this.#reason !== 'closed'
     if (isFailedArgument || !this.#reason) this.#reason = reason
     if (this.#holdCount === 0 && this.#outflowCount === 0) void this.#dispose()
@@ -153,7 +155,7 @@ export class StreamSource implements AnyIterator {
     const stream = this.#stream
     if (role === 'argument') this.#checkUnused()
     this.#isShared ||= this.#outflowCount > 0 && (role === 'argument' || isSingleUse(stream))
-    // Requesting the iterator of a locked web stream throws, so the call fails before it is sent
+    // `#getIterator` throws for a locked web stream. Trigger that error now, before the call is sent
     if (stream instanceof ReadableStream && stream.locked) this.#getIterator()
     if (this.#isDraining && stream instanceof Readable) stream.pause()
     this.#isDraining = false

@@ -1,6 +1,6 @@
-// Decides whether to close a stream that no call needs any more, if the peer never requested an item from it.
-// Such a stream still belongs to the program, which may send it again, read it, or share it with other
-// callers.
+// Decides whether to close an unread stream once no call needs it. A stream is unread if the peer never
+// requested an item. Such a stream still belongs to the program, which may send it again, read it, or
+// share it with other callers.
 
 import { Socket } from 'node:net'
 import { Duplex, Readable, Transform } from 'node:stream'
@@ -69,7 +69,7 @@ function mustCloseResult({ stream, iterator, reason }: UnreadStream): boolean {
 function isInUse({ stream, role, reason }: UnreadStream): boolean {
   if (stream instanceof ReadableStream) return stream.locked
   if (!(stream instanceof Readable)) return false
-  // Data written to a `Transform` goes only to its reader, so it does not count as use by the program
+  // Ignore pending writes to a `Transform`, because that data is only waiting for the stream's own reader
   const isWriting = stream instanceof Duplex && !(stream instanceof Transform) && stream.writableLength > 0
   const hasReader = stream.listenerCount('data') + stream.listenerCount('readable') > 0
   const wasUsed = role === 'result' && reason === 'ignored' && stream.readableFlowing !== null
@@ -86,8 +86,8 @@ function ownsResource(stream: Readable): boolean {
  * `pipeline` or the program has added.
  */
 function hasCleanup(stream: Readable): boolean {
-  // Do not count the `close` listeners of `pipe`, which release nothing. Each `pipe` also adds one `unpipe`
-  // listener
+  // Ignore the `close` listeners that `pipe` adds, because they release nothing. Their number equals the
+  // number of `unpipe` listeners, because `pipe` adds one of each
   return ownsResource(stream) || stream.listenerCount('close') > stream.listenerCount('unpipe')
 }
 

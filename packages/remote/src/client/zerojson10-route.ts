@@ -165,7 +165,9 @@ export class ZeroJson10Route implements Route {
     this.#disconnect()
     if (signal?.aborted) return new Cancelled('The call was cancelled', { cause: signal.reason })
     const text = `There was no reply within ${timeout} ms`
-    return reason ? createUnavailableError(text, reason) : new ServiceNotAvailable(text, { cause })
+    if (reason) return createUnavailableError(text, reason)
+    // The class and its `delivered: false` stay for compatibility, so the message has to state the doubt
+    return new ServiceNotAvailable(`${text}. The service may have run the call`, { cause })
   }
 
   #createHeader(

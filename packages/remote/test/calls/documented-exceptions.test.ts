@@ -112,19 +112,20 @@ describe('the exceptions to documented rules:', () => {
     assert.deepEqual(await Promise.all([proxy.first(), proxy.second().finally(gate.resolve)]), [2, 1])
   })
 
-  it('a ZeroJSON 1.0 call that times out is reported as not delivered, although it was made', async () => {
-    let hasRun = false
-    const gate = deferred()
+  it('a ZeroJSON 1.0 call that times out has delivered: false, but its message says that it may have run', async () => {
+    const [started, gate] = [deferred(), deferred()]
     const { com, daemon } = await serve({
+      ping: () => true,
       work() {
-        hasRun = true
+        started.resolve()
         return gate.promise
       },
     })
     const legacy = com.connect(daemon.address, 'com.foo.it', { version: '1.0' })
-    const expected = { name: 'ServiceNotAvailable', delivered: false }
-    for (let timeout = 50; !hasRun; timeout *= 2)
-      await assert.rejects(invoke(legacy, 'work', {}, { timeout }), expected)
+    await invoke(legacy, 'ping', {})
+    const expected = { name: 'ServiceNotAvailable', delivered: false, message: /may have run the call$/ }
+    await assert.rejects(invoke(legacy, 'work', {}, { timeout: 1000 }), expected)
+    await started.promise
     gate.resolve()
   })
 

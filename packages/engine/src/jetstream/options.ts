@@ -104,7 +104,7 @@ export const FETCH_OPTIONS: OptionNames<FetchOptions> = {
   progress: true,
   window: true,
 }
-export const BATCH_OPTIONS: OptionNames<BatchOptions> = {
+const BATCH_OPTIONS: OptionNames<BatchOptions> = {
   id: true,
   args: true,
   keep: true,
@@ -141,4 +141,17 @@ export function checkOptions(options: object, names: Readonly<Record<string, tru
     throw new TypeError('signal must be an AbortSignal')
   if (progress !== undefined && typeof progress !== 'function')
     throw new TypeError('progress must be a function')
+}
+
+/**
+ * Validates the options of `map`, `starmap` and `submit`. They are required, because they hold the batch's id.
+ *
+ * @throws TypeError or RangeError if the options are missing, or an option is invalid
+ */
+export function checkBatchOptions(options: BatchOptions): void {
+  if (typeof options !== 'object' || options === null)
+    throw new TypeError(
+      "A batch needs an id, so that it can resume after a crash. Pass options such as { id: 'night-17' } as the third argument",
+    )
+  checkOptions(options, BATCH_OPTIONS)
 }

@@ -12,8 +12,8 @@ import { Batches } from './batches.ts'
 import { Connection } from './connection.ts'
 import { encodeBatchId, QueueNames } from './names.ts'
 import {
-  BATCH_OPTIONS,
   type BatchOptions,
+  checkBatchOptions,
   checkOptions,
   DEFAULTS,
   FETCH_OPTIONS,
@@ -200,7 +200,7 @@ export class JetStreamQueue implements AsyncDisposable {
     options: BatchOptions,
     { items, use }: { items: Items; use: 'map' | 'starmap' },
   ): Batch {
-    checkOptions(options, BATCH_OPTIONS)
+    checkBatchOptions(options)
     const { retries = DEFAULTS.retries, timeout, keep = DEFAULTS.keep } = options
     const known = resolveFunction(task)
     const callee = use === 'starmap' || options.args?.length ? bindFunction(known, use, options.args) : known

@@ -1,4 +1,4 @@
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
@@ -139,6 +139,16 @@ describeNats('JetStreamQueue with a NATS server', (nats) => {
     await rejects(async () => map({ id: 'a', window: 0 })(), /^RangeError: window must be/)
     await rejects(async () => map({ id: 'a', signal: 1 })(), /^TypeError: signal must be an AbortSignal/)
     await rejects(queue.serve([] as never), /^TypeError: serve takes engines/)
+  })
+
+  it('asks for an id if a batch has no options object', async () => {
+    await using queue = await nats().open()
+    const advice = /^TypeError: A batch needs an id.* \{ id: 'night-17' \} as the third argument$/
+    for (const options of [undefined, null, 'night-17'] as never[]) {
+      throws(() => queue.map(square, [1], options), advice)
+      throws(() => queue.starmap(square, [[1]], options), advice)
+      await rejects(queue.submit(square, [1], options), advice)
+    }
   })
 
   it('rejects pending reads when the queue is closed', async () => {

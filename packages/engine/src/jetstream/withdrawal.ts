@@ -22,6 +22,7 @@ export class Withdrawal {
   readonly #batch: string
   /** The withdrawn tasks that workers had received. */
   readonly #delivered: Entry[] = []
+  #hasWarned = false
 
   constructor(store: Store, batch: string) {
     this.#store = store
@@ -41,9 +42,16 @@ export class Withdrawal {
     await Promise.all(stored.map(withdraw))
   }
 
-  /** Stores the withdrawal record. */
+  /** Stores the withdrawal record. Warns once if the record has no room for the oldest tasks. */
   async save(signal: AbortSignal): Promise<void> {
-    const maxEntries = Math.floor(this.#store.connection.maxPayloadBytes / ENTRY_BYTES)
+    const { maxPayloadBytes, waits } = this.#store.connection
+    const maxEntries = Math.floor(maxPayloadBytes / ENTRY_BYTES)
+    if (this.#delivered.length > maxEntries && !this.#hasWarned) {
+      this.#hasWarned = true
+      waits.warn(
+        `can withdraw only ${maxEntries} of the ${this.#delivered.length} tasks that workers have fetched from the batch ${this.#batch}, so the others may still run. Set window to at most ${maxEntries}, or raise the server's max_payload`,
+      )
+    }
     if (this.#delivered.length > 0) await this.#write(this.#delivered.slice(-maxEntries), signal)
   }
 

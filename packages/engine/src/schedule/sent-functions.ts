@@ -1,6 +1,11 @@
 import { KIND, type OutgoingMessage } from '../message/message.ts'
 import type { RegisteredFunction } from '../tasks/known.ts'
 
+/**
+ * The maximum number of functions that an engine keeps. An engine has far fewer jobs in flight than this, so a
+ * function in use is never evicted.
+ */
+const MAX_FUNCTIONS = 10_000
 const MAX_NAME_LENGTH = 60
 const NO_MESSAGES: readonly OutgoingMessage[] = []
 
@@ -9,11 +14,6 @@ const NO_MESSAGES: readonly OutgoingMessage[] = []
  * number of them, for example by calling `python()` with a template string.
  */
 export class SentFunctions {
-  /**
-   * The maximum number of functions that an engine keeps. An engine has far fewer jobs in flight than this, so
-   * a function in use is never evicted. Only tests change the limit.
-   */
-  static limit = 10_000
   /** The function ids, least recently used first. */
   readonly #sentIds = new Set<number>()
   /** The ids of the functions that the engine has not finished loading. */
@@ -32,7 +32,7 @@ export class SentFunctions {
     const [oldest = id] = this.#sentIds
     return [
       buildDefineMessage(callee),
-      ...(this.#sentIds.size > SentFunctions.limit ? this.forget(oldest) : NO_MESSAGES),
+      ...(this.#sentIds.size > MAX_FUNCTIONS ? this.forget(oldest) : NO_MESSAGES),
     ]
   }
 

@@ -34,18 +34,10 @@ describe('SentFunctions', () => {
 
 for (const [language, returning] of Object.entries(LANGUAGES) as ['node' | 'python', FunctionFactory][])
   describeEngines(`many functions: ${language}`, { language, count: 1 }, (engines) => {
-    const { limit } = SentFunctions
-    afterEach(() => {
-      SentFunctions.limit = limit
-    })
-
     it('can be used again after they were evicted', async () => {
-      // Lower the limit for Node.js, where the first call of each function is slow because it starts a
-      // thread. Python needs the real limit, to fill its cache of sources
-      if (language === 'node') SentFunctions.limit = 100
-      const functions = Array.from({ length: SentFunctions.limit + 1 }, (_, number) => returning(number))
+      const functions = Array.from({ length: FUNCTION_COUNT }, (_, number) => returning(number))
       // Mark the functions as short, so that their tasks are sent ahead and the test needs fewer round trips
-      if (language === 'python') for (const each of functions) resolveFunction(each).averageMs = 0.01
+      for (const each of functions) resolveFunction(each).averageMs = 0.01
       const results = await Promise.all(functions.map((each) => engines().run(each)))
       deepEqual(results, [...functions.keys()])
       equal(await engines().run(returning(0)), 0)

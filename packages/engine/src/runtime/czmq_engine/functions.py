@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from .namespace import Namespace
 
-MAX_SOURCES = 10_000  # the same as SentFunctions.limit in schedule/sent-functions.ts
+MAX_SOURCES = 10_000  # the same as MAX_FUNCTIONS in schedule/sent-functions.ts
 
 
 class Functions:

@@ -112,6 +112,7 @@ def start(options: dict[str, str]) -> None:
         signal.signal(signal.SIGINT, lambda *_: None)
     else:
         state.engine = Engine(Writer(4), namespace)
+        atexit.register(state.engine.streams.close_at_exit)
         signal.signal(signal.SIGINT, state.engine.interrupts.check)
     state.engine.watches_memory = '--watch-memory' in options
     stdout: Any = sys.stdout

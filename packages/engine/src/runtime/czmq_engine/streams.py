@@ -54,6 +54,16 @@ class Streams:
         finally:
             stream.end()
 
+    def close_at_exit(self) -> None:
+        """Closes the open streams before Python removes built-ins, such as `open`, that `finally` may use."""
+        for stream in self.open_streams.values():
+            try:
+                stream.context.run(stream.close_without_waiting)
+            except Exception:
+                import traceback
+
+                traceback.print_exc()
+
 
 class Stream:
     def __init__(self) -> None:
@@ -111,6 +121,13 @@ class Stream:
             self.wait_for(self.steps.aclose(), is_closing=True)
         elif hasattr(self.steps, 'close'):
             self.steps.close()
+
+    def close_without_waiting(self) -> None:
+        """Runs an async generator only up to its next `await`, because waiting could block the exit."""
+        if hasattr(self.steps, 'aclose'):
+            next(self.steps.aclose().__await__(), None)
+        else:
+            self.close()
 
     def wait_for(self, awaitable: Any, *, is_closing: bool = False) -> Any:
         if self.asyncio_task is None:

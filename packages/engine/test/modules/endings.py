@@ -42,7 +42,8 @@ def block(log: str, mode: str) -> None:
 
 def await_abort(log: str, mode: str) -> bool:
     if reach_midway(log, mode):
-        while not task().signal.aborted:
+        # `close()` interrupts right after it aborts. Wait for that interrupt, so that it cannot hit `finally`
+        while mode == 'close' or not task().signal.aborted:
             time.sleep(0.01)
     return bool(task().signal.aborted)
 

@@ -36,6 +36,23 @@ describeEngines('edge cases of a Node.js engine', { count: 1 }, (engines) => {
     await rejects(engines().run(fail, createFields(101)), { fields: createFields(100) })
   })
 
+  it("keeps three levels of an error's property", async () => {
+    const fail = () => Promise.reject(Object.assign(new Error('no'), { a: [[[{}]]] }))
+    await rejects(engines().run(fail), { fields: { a: [[['[Object]']]] } })
+  })
+
+  it('reports progress at the end of a map, without a total for an iterator', async () => {
+    const reports: unknown[] = []
+    for (const items of [[1], [1].values()])
+      await engines()
+        .map((item: number) => item, items, { progress: ({ done, total }) => reports.push({ done, total }) })
+        .toArray()
+    deepEqual(reports, [
+      { done: 1, total: 1 },
+      { done: 1, total: undefined },
+    ])
+  })
+
   it('does not stream a string', async () => {
     await rejects(collect(engines().stream(() => 'ab')), /needs a generator/)
   })
@@ -45,6 +62,11 @@ describeEngines('edge cases of a Python engine', { language: 'python', count: 1 
   it('leaves out the private attributes of an error', async () => {
     const fail = python('def fail():\n  error = ValueError()\n  error._a = error.b = 1\n  raise error')
     await rejects(engines().run(fail), { fields: { b: 1 } })
+  })
+
+  it("keeps two levels of an error's attribute", async () => {
+    const fail = python('def fail():\n  error = ValueError()\n  error.a = [[[1]]]\n  raise error')
+    await rejects(engines().run(fail), { fields: { a: [['[1]']] } })
   })
 
   it('receives -0 as a float', async () => {

@@ -77,6 +77,15 @@ describeWith('pandas', hasPackage('pandas'), 'Table conversion in Python engines
     deepEqual(await engine.evaluate('[str(table.n.dtype), str(table.t.dt.tz)]', { table }), ['Int64', 'UTC'])
   })
 
+  it('widens float16, and returns periods, intervals, decimals and sparse columns as objects', async () => {
+    const table = await engine.evaluate<Table>(`pd.DataFrame({
+      "half": np.float16([1]), "month": [pd.Period("2024-01")], "bin": pd.interval_range(0, 1),
+      "price": [__import__("decimal").Decimal(1)], "rare": pd.arrays.SparseArray([1])})`)
+    deepEqual(table.columns.half, new Float32Array([1]))
+    deepEqual([...table], [{ half: 1, month: '2024-01', bin: '(0, 1]', price: '1', rare: 1 }])
+    equal(await engine.evaluate('"".join(each.kind for each in table.dtypes)', { table }), 'fOOOO')
+  })
+
   it('converts the index to columns, unless it only numbers the rows', async () => {
     deepEqual(await rows('sales[sales.n > 2]'), [{ city: 'b', n: 4 }])
     deepEqual(await rows('sales.groupby("city").n.sum()'), [

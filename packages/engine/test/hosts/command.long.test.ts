@@ -1,4 +1,4 @@
-import { deepEqual, equal, match } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { Certificate } from 'czmq'
@@ -98,6 +98,18 @@ describe('the czmq-engine command', () => {
     } finally {
       delete process.env.CZMQ_REMOTE_NAMESERVER
     }
+  })
+
+  it('fails the tasks that outlast --grace, and exits with 0', async () => {
+    const names = await nameserver()
+    const flags = ['--nameserver', names.address, '--address', `ipc://${folder()}/host`, '--count', '1']
+    const served = await command(...flags, '--grace', '100').ready()
+    const engines = await find({ nameserver: names.address })
+    const engine = engines.at(0)?.with({ report: () => served.process.kill('SIGTERM') })
+    await rejects(async () => engine?.evaluate('task().report(1), new Promise(() => {})'), {
+      name: 'EngineDied',
+    })
+    equal(await served.ended, 0)
   })
 
   it('lets running tasks finish after SIGTERM', async () => {

@@ -99,6 +99,28 @@ describe('Engines.find', () => {
     deepEqual(await status(), [])
   })
 
+  it("counts the wait for another program's task in a session towards the timeout", async () => {
+    const names = await nameserver()
+    await host({ nameserver: names.address })
+    const options = { nameserver: names.address, session: 'lab' }
+    const [first, second] = [await find(options), await find(options)]
+    const stop = new AbortController()
+    let endless = Promise.resolve()
+    await new Promise((report) => {
+      const engine = first.at(0)?.with({ report, signal: stop.signal })
+      endless = rejects(async () => engine?.evaluate('task().report(1), new Promise(() => {})'))
+    })
+    using timeouts = rescheduleTimers(LONG_TIMEOUT_MS)
+    const waiting = rejects(
+      second.with({ timeout: LONG_TIMEOUT_MS }).run(() => new Promise(() => {})),
+      { name: 'TimeoutError' },
+    )
+    await until(() => timeouts.pending === 1)
+    timeouts.fire()
+    stop.abort()
+    await Promise.all([waiting, endless])
+  })
+
   async function sessionHost(nameserver: string) {
     const service = await host({ nameserver })
     return {

@@ -44,13 +44,14 @@ export class SshServer implements AsyncDisposable {
     return join(this.#folder, name)
   }
 
-  async start(): Promise<this> {
+  /** Starts the server. `settings` are added to its sshd_config. */
+  async start(settings: Readonly<Record<string, number>> = {}): Promise<this> {
     const port = await freePort('tcp')
     for (const key of ['host', 'node', 'python', 'nvm', 'empty', 'stranger'])
       execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', this.file(key)])
     this.#writeHome()
     this.#writeKeys()
-    this.#writeServer(port)
+    this.#writeServer(port, settings)
     this.#writeClient(port)
     const server = spawn(SSHD, ['-D', '-e', '-f', this.file('sshd_config')], {
       stdio: ['ignore', 'ignore', 'pipe'],
@@ -106,7 +107,7 @@ export class SshServer implements AsyncDisposable {
     writeFileSync(this.file('authorized_keys'), keys.join(''))
   }
 
-  #writeServer(port: number): void {
+  #writeServer(port: number, extraSettings: Readonly<Record<string, number>>): void {
     const settings = {
       ...{ ListenAddress: '127.0.0.1', Port: port, HostKey: this.file('host'), PidFile: 'none' },
       ...{
@@ -116,7 +117,7 @@ export class SshServer implements AsyncDisposable {
       },
       ...{ PasswordAuthentication: 'no', KbdInteractiveAuthentication: 'no', UsePAM: 'no' },
     }
-    writeFileSync(this.file('sshd_config'), formatConfig(settings))
+    writeFileSync(this.file('sshd_config'), formatConfig({ ...settings, ...extraSettings }))
   }
 
   #writeClient(port: number): void {

@@ -1,6 +1,7 @@
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { type Engine, EngineDied, Engines, python, Table } from '../../src/index.ts'
 import { waitForExit } from '../exit.ts'
@@ -136,6 +137,21 @@ describeWith(missingPrerequisite ?? 'sshd', missingPrerequisite === null, 'Engin
     ok(process.kill(engine.info.pid, 0), 'the engine runs until sshd ends the connection')
     process.kill(connection, 'SIGKILL')
     await waitForExit(engine.info.pid)
+  })
+
+  it('has its engines stopped by ClientAliveInterval if the client is silent', async () => {
+    await using strict = await new SshServer().start({ ClientAliveInterval: 1 })
+    const pidFile = strict.file('client.pid')
+    const args = ['-c', 'echo $$ > "$0"; exec ssh "$@"', pidFile, ...strict.ssh.args]
+    await using engines = await Engines.ssh(['p1'], {
+      count: 1,
+      language: 'python',
+      ssh: { command: '/bin/sh', args },
+    })
+    const { pid } = (engines.at(0) as Engine).info
+    const client = Number(readFileSync(pidFile, 'utf8'))
+    process.kill(client, 'SIGSTOP')
+    await waitForExit(pid).finally(() => process.kill(client, 'SIGCONT'))
   })
 
   it('does not keep the program alive, and stops the remote engines when the program exits or is killed', async () => {

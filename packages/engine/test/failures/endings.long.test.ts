@@ -88,6 +88,8 @@ class Cell {
         hasEnded = true
       })
     await until(() => hasEnded || this.#isPaused || this.#count('midway') > 0)
+    // Let a paused stream finish reading ahead, because an interrupt during that request skips `finally`
+    if (this.#isPaused) await engine.idle()
     if (ending === 'timeout')
       await until(() => {
         timeouts.fire()

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { Context, Daemon } from '@czmq/remote'
 import { HttpGateway } from '@czmq/remote/http'
 import { useMachines } from '../../../packages/engine/test/hosts/machines.ts'
@@ -41,17 +42,23 @@ describe('a deployed program', () => {
     assert.match(service.out, /returned/)
   })
 
-  it('responds with 503 if it is a gateway whose lookup expires without a nameserver', async () => {
+  it('still calls known interfaces if it is a gateway that has lost its nameserver', async () => {
     const names = await nameserver()
     const daemon = also(await Daemon.start({ address: `ipc://${folder()}/stock`, nameserver: names.address }))
     daemon.provide('com.example.stock', { count: () => 1 })
     await daemon.registered
     const context = also(new Context({ nameserver: names.address }))
     const { url } = also(await HttpGateway.start({ context, grace: 0, timeout: 60_000 }))
-    const hasStatus = async (status: number): Promise<boolean> =>
-      (await fetch(`${url}call/com.example.stock/count`, { method: 'POST' })).status === status
-    await until(() => hasStatus(200), { interval: 100 })
+    const post = async (name: string): Promise<number> =>
+      (await fetch(`${url}call/com.example.${name}/count`, { method: 'POST' })).status
+    await until(async () => (await post('stock')) === 200, { interval: 100 })
     await names.close()
-    await until(() => hasStatus(503), { interval: 500 })
+    const lookups = mock.method(context, 'locate').mock
+    const hasCacheExpired = async (): Promise<boolean> => {
+      assert.equal(await post('stock'), 200)
+      return lookups.callCount() > 0
+    }
+    await until(hasCacheExpired, { interval: 500 })
+    assert.equal(await post('other'), 503)
   })
 })

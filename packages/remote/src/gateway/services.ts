@@ -4,6 +4,7 @@ import {
   AccessDenied,
   Busy,
   ConnectionLost,
+  isUnreachable,
   Moved,
   ServiceNotAvailable,
   ServiceNotFound,
@@ -44,6 +45,8 @@ const [FOUND_CACHE_LIMITS, MISSING_CACHE_LIMITS] = [
 /** The limits of the cache of session proxies. When it is full, the least recently used proxy is evicted. */
 const SESSION_TABLE_LIMITS = { maxSize: 10_000, ttlMs: Number.POSITIVE_INFINITY }
 
+const FALLBACK_LIMITS = { maxSize: 1000, ttlMs: 3_600_000 }
+
 /** Finds and caches the interfaces that a gateway exposes. */
 export class InterfaceLocator {
   readonly exposure: Exposure
@@ -55,6 +58,8 @@ export class InterfaceLocator {
    * another instance, which does not have that state.
    */
   readonly #sessionProxies = new ExpiringCache<object>(SESSION_TABLE_LIMITS)
+  /** The latest proxy of each interface. It is used if no nameserver responds. */
+  readonly #fallbackProxies = new ExpiringCache<object>(FALLBACK_LIMITS)
   /** Lookups in progress. Concurrent requests for the same interface share one. */
   readonly #pendingLookups = new Map<string, Promise<LocatedInterface>>()
 
@@ -115,16 +120,28 @@ export class InterfaceLocator {
   }
 
   async #locate(name: string, target: CallTarget): Promise<LocatedInterface> {
-    const { service } = target
     try {
-      const proxy = await this.#context.locate(name, service === undefined ? {} : { service })
-      const located = await this.#describeInSession(name, target, proxy)
+      const located = await this.#describeInSession(name, target, await this.#findProxy(name, target))
       this.#located.set(cacheKeyOf(name, target), located)
       return located
     } catch (error) {
       if (error instanceof ServiceNotFound) this.#missing.set(cacheKeyOf(name, target), error)
       throw error
     }
+  }
+
+  async #findProxy(name: string, { service }: CallTarget): Promise<object> {
+    const key = cacheKeyOf(name, { service })
+    const proxy = await this.#context
+      .locate(name, service === undefined ? {} : { service })
+      .catch((error: unknown) => {
+        if (!isUnreachable(error)) this.#fallbackProxies.delete(key)
+        const fallback = this.#fallbackProxies.get(key)
+        if (fallback === undefined) throw error
+        return fallback
+      })
+    this.#fallbackProxies.set(key, proxy)
+    return proxy
   }
 
   /**

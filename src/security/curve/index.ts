@@ -53,14 +53,17 @@ type SecureSocket = Socket & SecurityOptions
 
 /**
  * Makes a socket a CURVE server: connections are encrypted, and only allowed clients are accepted. Call it
- * before `bind` and `connect`. Messages carry the client's public key as `'User-Id'`, and the metadata of its
- * certificate. `allow` and `handler` belong to this socket, whatever its `zapDomain` is, and are removed when
- * the socket is closed. If the authenticator is closed, no new client is accepted until you configure another
- * authenticator with `curve(…, { domain: socket.zapDomain })`. `docs/guide/security.md` explains each step,
- * and why a client may be rejected.
+ * before `bind` and `connect`. Each received message carries the client's public key as `'User-Id'`, and the
+ * metadata of the client's certificate.
  *
- * @returns The authenticator of the socket's context, which is created if there is none. All servers of the
- *   context share it.
+ * `allow` and `handler` apply only to this socket, even if another socket has the same `zapDomain`. They are
+ * removed when the socket is closed.
+ *
+ * The context's {@link Authenticator} checks the clients. If you close it, no new client is accepted until
+ * you create another authenticator and call its `curve(…, { domain: socket.zapDomain })`.
+ * `docs/guide/security.md` explains the setup, and why a client may be rejected.
+ *
+ * @returns The context's authenticator, which is created if needed. All servers of the context share it.
  * @example
  * ```ts
  * const certificate = Certificate.generate()
@@ -71,12 +74,15 @@ type SecureSocket = Socket & SecurityOptions
  * curveClient(client, { serverKey: certificate.publicKey })
  * client.connect(address)
  * ```
- * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`: also for a certificate without a secret
- *   key, keys that do not belong together, and a socket that uses a mechanism already.
- * @throws {@link CzmqError} `ENOTSUP` when libzmq was built without CURVE; `EBUSY` when the socket is bound
- *   or connected, `EBADF` when it is closed; `ERR_CZMQ_EXPOSED` when every user of the system can read the
- *   secret key, `ENOENT`, `EACCES`, `EBADMSG`, … for files; `EADDRINUSE` when something else authenticates in
- *   the context.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE` or `ERR_INVALID_ARG_VALUE` if an argument is invalid. For example,
+ *   the certificate has no secret key, its keys do not match, or the socket already has a security mechanism.
+ * @throws {@link CzmqError} with one of these codes:
+ *   - `ENOTSUP` if libzmq was built without CURVE
+ *   - `EBUSY` if the socket is already bound or connected
+ *   - `EBADF` if the socket is closed
+ *   - `ERR_CZMQ_EXPOSED` if every user of the system can read the secret key
+ *   - `ENOENT`, `EACCES`, `EBADMSG`, … if a file cannot be read or parsed
+ *   - `EADDRINUSE` if other code already handles authentication in the context
  */
 export function curveServer(socket: Socket, options: CurveServerOptions): Authenticator {
   const { certificate, allow, handler } = checkOptions(options, ['certificate', 'allow', 'handler'])

@@ -90,8 +90,8 @@ export class SessionStateTracker {
     try {
       return await call()
     } finally {
-      // If `#expected` is still set, the call has neither restored the caller's earlier state nor reported
-      // its loss. The caller then keeps its old copy for the next call
+      // Update the caller's copy, unless the caller still relies on a state from an earlier epoch. Its next
+      // call needs the old copy to restore that state or report its loss
       if (this.#expected === null) {
         const { state, epoch } = this
         const needsState = this.#callerNeedsState || (before !== state && !isDeepStrictEqual(before, state))

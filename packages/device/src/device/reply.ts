@@ -22,8 +22,10 @@ export class Reply {
   /** The output, without echo, prompt and escape sequences. */
   readonly text: string
   /**
-   * `false` if the device refused the command, the exit status is not 0, or the reply is unclear. As an
-   * exception, an unclear reply is `ok` by default if you use a custom driver that declares no `remarks`.
+   * `false` if the device refused the command, the exit status is not 0, or the reply is `unclear`.
+   *
+   * A custom driver without `remarks` cannot recognise harmless messages. With such a driver, an unclear
+   * reply is `ok`, unless it matches `likelyRefusals` or the call sets `onUnclear` or `remarks`.
    */
   readonly ok: boolean
   /**

@@ -12,7 +12,7 @@ import { findTraits } from './shell-traits.ts'
  */
 const JOB_START_MS = 250
 
-/** Sends a line of the setup, and resolves to whether our prompt has followed. */
+/** Sends one line of the shell setup. Resolves to true if the shell then shows this package's prompt. */
 type SetupSender = (line: string, newPrompt: 'late' | null) => Promise<boolean>
 
 /** The shells of a session, from the login's shell to the innermost one. */

@@ -119,7 +119,10 @@ function needsWrapping(statement: AnalysedStatement, traits: Traits): boolean {
   return hasKeys || (traits.omitsDocumentPrompt && hasContinuedDocument) || mayChangePrompt
 }
 
-/** Makes each `su` print a mark when it starts, if other programs of the statement may ask for a password. */
+/**
+ * Returns insertions that print `SU_MARK` just before each `su` starts. The mark distinguishes su's password
+ * question from other programs' questions, so a statement with only one command needs no mark.
+ */
 function markSu({ commands }: AnalysedStatement, su: readonly Program[]): Insertion[] {
   return commands.length > 1 ? su.map(({ start }) => [start, `$(echo ${SU_MARK} >&2)`]) : []
 }

@@ -58,8 +58,8 @@ export class ResultPoller {
 
   /** Removes up to `size` items from the list, starts to read them, and returns them. */
   #readGroup(items: PendingItem[], size: number): PendingItem[] {
-    // If the last N results were all small, expect the same of a group of N items. With an expected size, the
-    // byte budget lets all reads of the group start together
+    // If the last N results were small, assume that the next N are small too. Their reads then get an
+    // estimate in bytes. Without an estimate, the byte budget starts only a few reads at a time
     const expectsSmall = this.#smallCount >= Math.min(size, BASE_READS)
     const group = items.splice(0, Math.min(size, expectsSmall ? BASE_READS : MAX_GROUP_SIZE))
     for (const item of group) this.#items.read(item, expectsSmall ? this.#lastResultBytes : undefined)

@@ -164,7 +164,8 @@ export class RetryPolicy {
   async #pickNextChannel(error: unknown, request: CallRequest, retries: RetryState): Promise<Channel | null> {
     const { tried } = retries
     const mayHaveSuccessor = isInterrupted(error) && !this.#instances.hasFallback
-    // A call that was not executed because its daemon shut down or disconnected does not use up a retry
+    // A call that was not executed because its daemon shut down or disconnected does not use up a retry,
+    // unless the caller can fall back to another service
     if (!mayHaveSuccessor || error instanceof ConnectionLost) retries.left--
     const otherChannel = await this.#instances.pick(tried)
     if (otherChannel && !tried.has(otherChannel)) return otherChannel

@@ -38,8 +38,8 @@ async function importTask(url: URL): Promise<Task> {
 }
 
 /**
- * Provides an export as a global that warns when it is first read. The task's own variables shadow the
- * global, so only an undeclared name causes the warning.
+ * Defines one of czmq's exports as a global variable that emits a warning when it is first read. A task
+ * that declares its own variable with this name shadows the global, and so gets no warning.
  */
 function defineWithWarning(name: string, value: unknown, warn: (message: string) => void): void {
   const set = (next: unknown) => Object.defineProperty(globalThis, name, { value: next, writable: true })

@@ -42,9 +42,10 @@ export async function flushAndClose(opened: OpenedSocket): Promise<void> {
 }
 
 /**
- * Closes a socket after an error, and tries to deliver the earlier messages, unless a signal has stopped the
- * command. Resolves to the error that the caller must throw: either `error`, or a new error that states how
- * many messages may have been lost.
+ * Closes a socket after an error. Tries to deliver the queued messages, unless a signal has stopped
+ * the command.
+ *
+ * @returns The error to throw: `error`, or a new error that states how many messages may be lost.
  */
 export async function closeAfterError(opened: OpenedSocket, error: unknown): Promise<unknown> {
   const { socket, sent, linger } = opened
@@ -63,7 +64,10 @@ export async function closeAfterError(opened: OpenedSocket, error: unknown): Pro
   return new Failure(`${cause}; ${describeRisk(opened)}`)
 }
 
-/** Closes a socket with a linger. Resolves to the reason why messages may have been lost, or null. */
+/**
+ * Closes a socket, and waits up to `linger` ms for unsent messages. Resolves to the reason why messages
+ * may have been lost, or null.
+ */
 async function flush(opened: OpenedSocket, linger: number): Promise<string | null> {
   const { socket, peers, sent } = opened
   await checkSignals()

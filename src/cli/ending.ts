@@ -46,8 +46,8 @@ export function isSignalCheckDue(): boolean {
 }
 
 /**
- * From now on, a signal kills the process without running the `exit` listeners, which would wait for a
- * lingering socket.
+ * Makes any later signal kill the process without running the `exit` listeners. Those listeners would
+ * wait for a lingering socket.
  */
 export function skipCleanup(): void {
   needsCleanup = false

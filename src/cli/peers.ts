@@ -22,7 +22,10 @@ interface PeersOptions {
 /** The ZAP status of a temporary failure (RFC 27). libzmq does not retry after any other failure status. */
 const ZAP_TEMPORARY_FAILURE = 300
 
-/** The error for a sender whose handshakes have failed at all its endpoints. libzmq does not retry them. */
+/**
+ * Thrown if the handshake has failed at every endpoint of a sending socket. libzmq does not reconnect
+ * to those endpoints.
+ */
 export class NoPeerLeft extends Failure {}
 
 /** Tracks the peers of a socket through its events. */
@@ -145,9 +148,9 @@ export class Peers {
 }
 
 /**
- * Calls `listener` when libzmq abandons an endpoint that the socket connects to. libzmq has no event for
- * incompatible socket types. So an endpoint counts as abandoned if its connection ends with neither a
- * successful handshake nor an error that libzmq retries.
+ * Calls `listener` when libzmq stops reconnecting to an endpoint. This has to be inferred, because
+ * libzmq emits no event if the socket types are incompatible. Any disconnect before a successful
+ * handshake counts, unless it follows an error after which libzmq reconnects.
  */
 function onAbandoned({ events }: Socket, listener: (address: string) => void): void {
   const pending = new Set<string>()

@@ -36,8 +36,8 @@ export const EXIT_USAGE = 2
 export function classifyError(error: unknown): { code: number; message: string | null } {
   if (error instanceof CommanderError) return { code: error.exitCode === 0 ? 0 : EXIT_USAGE, message: null }
   if (error instanceof ReaderGone) return { code: 0, message: null }
-  // The process normally ends by raising the signal again. That has no effect if it runs as PID 1, as in
-  // a container, so it then exits with this code
+  // After a signal, the process normally kills itself with the same signal. That does not work for PID 1,
+  // as in a container, so this exit code is the fallback
   if (error instanceof Interrupted) return { code: 128 + constants.signals[error.caught], message: null }
   if (error instanceof UsageError) return { code: EXIT_USAGE, message: error.message }
   if (error instanceof Failure) return { code: EXIT_FAILURE, message: error.message }

@@ -55,8 +55,8 @@ export async function sendAll(
       if (!socket.trySend(message))
         await explainTimeout(opened, socket.send(message, { timeout, signal: interruption }))
     } catch (error) {
-      // `--linger 0` accepts lost messages, so ignore the failed handshake. The exit code would otherwise
-      // depend on whether the handshake fails before or after the input ends
+      // With `--linger 0`, messages may be lost, so ignore the failed handshake. This keeps the exit code
+      // the same whether the handshake fails before or after the input ends
       if (error instanceof NoPeerLeft && opened.linger === 0) return
       throw error
     }

@@ -34,8 +34,9 @@ export function checkSize(form: string, data: unknown, extra: readonly unknown[]
 }
 
 /**
- * Rejects values that follow a `printf` format, because the string is never formatted. If the string has no
- * conversion, the values are accepted, because C would ignore them too.
+ * Checks for `printf`-style arguments, which are not supported. Throws if the first extra value fits
+ * the format's first conversion, such as a string for `%s`. Warns if the string only looks like a
+ * format. Values after a plain string are ignored, as in C.
  */
 export function checkFormat(form: string, format: unknown, extra: readonly unknown[]): void {
   if (extra[0] === undefined || typeof format !== 'string' || !format.includes('%')) return
@@ -52,8 +53,8 @@ function fitsConversion(format: string, value: unknown): boolean {
 }
 
 /**
- * Rejects the output parameters through which C returns results: arrays and buffers. A number is accepted,
- * because `Array.from` passes an index to its callback.
+ * Throws if the caller passes an extra array or buffer as a C-style output parameter. An extra number
+ * is ignored, because `Array.from` passes an index to its callback.
  */
 export function checkOutputs(form: string, last: unknown, extra: readonly unknown[]): void {
   const [next] = extra
@@ -68,8 +69,8 @@ export function checkOutputs(form: string, last: unknown, extra: readonly unknow
 }
 
 /**
- * Warns about an argument of the C function that the JavaScript function does not support, unless it is
- * `null` or `undefined`.
+ * Warns if the caller passes an argument that only the C function supports. `null` and `undefined`
+ * cause no warning.
  */
 export function checkAbsent(name: string, value: unknown, form: string): void {
   if (!isAbsent(value)) warnOfIgnored(name, form)

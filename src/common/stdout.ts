@@ -1,8 +1,8 @@
 import { fstatSync, writeFileSync } from 'node:fs'
 
 /**
- * If stdout is a file, makes each write either complete or emit an error. After a partial write, for example
- * on a full disk, Node.js would silently drop the remaining bytes.
+ * If stdout is a file, ensures that each write either stores all its bytes or emits an error. By
+ * default, Node.js silently drops the rest of a partial write, for example if the disk is full.
  */
 export function completeFileWrites(): void {
   if (!fstatSync(1).isFile()) return

@@ -60,7 +60,7 @@ export function checkedBind<Result>(
   warn(attachable, pathWarning)
   warnOfOptions(attachable, 'bind', endpoint)
   if (isOwnedSocket(handle)) noteEndpoint(socket, 'bind', endpoint)
-  // libzmq reports a bound UDP endpoint without its transport
+  // Use the original address for UDP, because libzmq reports the bound endpoint without `udp://`
   checkSecurity(attachable, 'bind', endpoint.includes('://') ? endpoint : address)
   return { result, endpoint }
 }
@@ -115,8 +115,8 @@ function warnOfOptions(target: AttachTarget, action: 'bind' | 'connect', address
 }
 
 /**
- * For a blocking socket, emits the warning synchronously, because `emitWarning` waits for the next tick, which
- * a program with blocking calls may never reach.
+ * Emits a warning, synchronously if the socket is blocking. `emitWarning` waits for the next tick,
+ * which a program that blocks may never reach.
  */
 function warn({ isAsync }: AttachTarget, warning: Error | null): void {
   if (warning && (isAsync || !process.emit('warning', warning))) process.emitWarning(warning)

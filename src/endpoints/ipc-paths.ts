@@ -16,10 +16,10 @@ import { wasJustReleased } from './released-endpoints.ts'
 const warnedAddresses = new Set<string>()
 
 /**
- * Returns a warning if a bind would take the path from a socket that is listening; otherwise null. Each
- * address causes at most one warning.
+ * Returns a warning if another socket is listening on the IPC path, because binding would replace its
+ * socket file. Returns null if there is no conflict, or the address has already caused a warning.
  *
- * @throws {@link CzmqError} `EADDRINUSE` if the path is a file with content.
+ * @throws {@link CzmqError} `EADDRINUSE` if the path is a non-empty regular file.
  */
 export function checkIpcPath(socket: Pointer | null, address: string): Error | null {
   const path = /^ipc:\/\/([^*@].*)$/s.exec(address)?.[1]
@@ -55,8 +55,8 @@ function nonEmptyFileError(address: string): CzmqError {
 }
 
 /**
- * Like {@link checkIpcPath}, but emits the warning. It is for the sockets of proxies and gossip nodes, which
- * belong to other threads.
+ * Like {@link checkIpcPath}, but emits the warning instead of returning it. Used for the sockets of
+ * proxies and gossip nodes, which belong to other threads.
  */
 export function checkAgentIpcPath(address: string): void {
   const warning = checkIpcPath(null, address)

@@ -83,7 +83,11 @@ export function isOwnedSocket(handle: AnyHandle): boolean {
   return isOwned(handle) && (handle.kind === 'zsocket' || handle.kind === 'zsock')
 }
 
-/** Returns the ZeroMQ context of a socket. Throws as {@link sourceOf} does. */
+/**
+ * Returns the ZeroMQ context of a socket.
+ *
+ * @throws TypeError `ERR_INVALID_ARG_VALUE` if C code created the socket in its own context.
+ */
 export function contextOf({ kind, owner }: AnyHandle): Pointer {
   if (owner === null && kind !== 'zsocket') return globalContext()
   const context = owner?.kind === 'zctx' ? C.zctx_underlying(cast<'zctx_t'>(owner.pointer)) : null

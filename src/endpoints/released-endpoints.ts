@@ -18,8 +18,8 @@ interface ReleasedEndpoint {
 }
 
 /**
- * The most recently released endpoints, oldest first. The key is the port or the abstract IPC name, or the
- * whole endpoint if it has neither.
+ * The most recently released endpoints, oldest first. The key is the endpoint's port or abstract IPC
+ * name. Any other kind of endpoint is its own key.
  */
 const releasedEndpoints = new Map<string, ReleasedEndpoint>()
 
@@ -33,7 +33,7 @@ export function markReleased(endpoint: string): void {
   releasedEndpoints.set(resource, { endpoint, releasedAt: monotonicTime() })
 }
 
-/** Whether this thread has just released an IPC file, on which libzmq may therefore still be listening. */
+/** Whether this thread has released an IPC address so recently that libzmq may still be listening. */
 export function wasJustReleased(address: string): boolean {
   removeExpired()
   return releasedEndpoints.has(address)

@@ -34,8 +34,8 @@ export function checkAgentSecurity(
 }
 
 /**
- * Changes the options of a proxy's or gossip node's socket, and warns if they do not apply to an existing
- * endpoint.
+ * Changes the security options of a socket that belongs to a proxy or gossip node. Existing endpoints
+ * keep their old options, which may cause a warning.
  */
 export function setAgentSecurity(options: AgentSecurityOptions, changes: AgentSecurityOptions): void {
   checkNewOptions(Object.assign(options, changes), toSecurity)

@@ -34,7 +34,7 @@ export interface CommandHooks {
  * in the call that sends it, and that call throws if the command fails.
  */
 export class CommandPipe<Actor> implements ActorPipe {
-  /** Whether the program treats the handle as CZMQ's actor, and so expects that actor's message format. */
+  /** Whether the program uses the handle like a CZMQ actor, and so expects CZMQ's message format. */
   isUsedAsActor = false
   readonly #self: Actor
   readonly #commands: CommandTable<Actor>

@@ -1,6 +1,6 @@
 import type { Pointer } from '../raw/types.ts'
 
-/** The accessors for the visible `zapDomain` of a `curveServer` socket. */
+/** Reads and writes the `zapDomain` of a `curveServer` socket, as the program sees it. */
 export interface DomainName {
   read(): string
   write(name: string): void

@@ -33,7 +33,7 @@ export interface ActorPipe {
    * @param isSignalExpected - Whether the caller is `zsock.wait`.
    */
   receive(flags: number, isSignalExpected?: boolean): ActorFrame | null | undefined
-  /** Drops the frames of a message that was received in part. */
+  /** Discards the remaining frames of a partly received message. */
   flush?(): void
 }
 

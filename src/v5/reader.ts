@@ -15,7 +15,7 @@ export class Reader {
   readonly #parts: Internals
   readonly #emitter: EventEmitter
   readonly #onReceive: () => void
-  /** Aborts the reading; null while paused. */
+  /** The controller that stops reading messages; null while the reader is paused. */
   #reading: AbortController | null = null
 
   constructor(socket: Socket, emitter: EventEmitter, onReceive: () => void) {
@@ -110,8 +110,9 @@ export class Reader {
   }
 
   /**
-   * Emits `error`. If that throws, as it does without a listener, the exception is rethrown in a microtask,
-   * so that it becomes an uncaught exception instead of an unhandled rejection.
+   * Emits `error`. If `emit` throws, for example because there is no listener, rethrows in a microtask to
+   * cause an uncaught exception instead of an unhandled rejection. An unhandled `EHOSTUNREACH` causes
+   * only a warning.
    */
   #emitError(error: unknown): void {
     try {

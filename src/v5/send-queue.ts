@@ -133,8 +133,8 @@ export class SendQueue implements Backlog {
   }
 
   /**
-   * Sends the first queued message, or `message` if the queue is empty. Returns true if the message was sent
-   * or has failed, and false if it must be retried.
+   * Sends the first queued message, or `message` if the queue is empty. Returns false if the send must be
+   * retried later, and true if it succeeded or failed permanently.
    */
   #trySend(message: Frame | Frame[], callback: Callback | undefined): boolean {
     try {

@@ -60,8 +60,8 @@ export class Writability implements WaitQueue {
     this.#backlog?.retry()
     if (!this.waiting) return
     this.awaitedEvents = this.isFull ? POLLOUT : 0
-    // Try again, because while reading the events libzmq may have found that its queue has room, or that the
-    // peer has disconnected
+    // Retry once more. `isFull` reads the socket's events, which may make libzmq notice that its queue has
+    // room, or that the peer has disconnected
     this.#backlog?.retry()
     if (this.waiting) this.#core.wait()
   }

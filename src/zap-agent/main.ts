@@ -19,7 +19,7 @@ const agents = new Map<number, Agent>()
  * without this project's patches; otherwise the map stays empty.
  */
 const roles = new Map<string, ServerRole>()
-/** The number of the last command that has timed out in the parent thread. */
+/** The sequence number of the last command for which the parent thread's wait timed out. */
 const lastOverdue = new BigInt64Array(workerData as SharedArrayBuffer)
 let executedCount = 0
 
@@ -38,8 +38,8 @@ parentPort?.on('message', ({ agent, command, reply }: CommandMessage) => {
 })
 
 /**
- * Whether the parent has stopped waiting for a command that is still queued, because this thread had stalled.
- * Requests must not overtake that command, or they would be checked against outdated settings.
+ * Whether a queued command is overdue: this thread stalled, and the parent gave up waiting for it.
+ * ZAP requests must wait until that command has run, or they would be checked against old settings.
  */
 function hasOverdueCommand(): boolean {
   return executedCount < Atomics.load(lastOverdue, 0)

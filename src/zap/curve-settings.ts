@@ -15,27 +15,27 @@ export interface CurveServer<Keys, Handler> {
    */
   keys: Keys | null
   /** Whether `keys` comes from a later `setKeys` call for `name`, instead of from `curveServer`. */
-  followsName?: boolean
+  usesDomainKeys?: boolean
   readonly handler: Handler | null
-  /** False once the socket is closed. It may still linger, and authenticate peers. */
+  /** False once the socket is closed. A closed socket may still authenticate peers while it lingers. */
   isOpen: boolean
 }
 
 /** The settings that apply to the clients of one CURVE socket. */
 export interface AppliedSettings<Keys, Handler> {
   readonly keys: Keys | null
-  /** The `curveServer` socket whose handler, if it has one, must also accept the client. */
+  /** The `curveServer` socket that applies. If it has a handler, clients must pass that check too. */
   readonly server: CurveServer<Keys, Handler> | null
 }
 
 /**
- * Decides which CURVE settings apply to a socket. The agent uses this class to authenticate clients, and the
- * program's thread has a copy to find conflicts.
+ * Decides which CURVE settings, such as the allowed client keys, apply to a socket. The agent thread
+ * uses one instance to authenticate clients. The program's thread uses another to detect conflicts.
  *
- * - A socket that `curveServer` has configured has its own settings. Keys that are later set for its
- *   `zapDomain` replace its keys. Keys that are set for all domains do not.
- * - Any other socket uses the keys of its domain, or else the keys for all domains. If neither is set, it
- *   uses the settings of the oldest open `curveServer` socket with the same `zapDomain`.
+ * - A socket configured by `curveServer` has its own settings. Setting keys for its `zapDomain` later
+ *   replaces the socket's allowed keys. Setting keys for all domains does not affect the socket.
+ * - Any other socket uses the keys of its domain, or else the keys for all domains. If neither is set,
+ *   it uses the settings of the oldest open `curveServer` socket with the same `zapDomain`.
  */
 export class CurveSettings<Keys, Handler> {
   readonly #keys = new DomainMap<Keys>()
@@ -77,7 +77,7 @@ export class CurveSettings<Keys, Handler> {
   update(domain: string, { name, isOpen }: { name: string; isOpen: boolean }): void {
     const server = this.#servers.get(domain)
     if (server)
-      Object.assign(server, { name, isOpen, followsName: server.followsName && server.name === name })
+      Object.assign(server, { name, isOpen, usesDomainKeys: server.usesDomainKeys && server.name === name })
   }
 
   remove(domain: string): void {
@@ -86,8 +86,8 @@ export class CurveSettings<Keys, Handler> {
   }
 
   /**
-   * Removes a server, but remembers its private domain in order to refuse handshakes that are still in
-   * progress. Without this record, they would be checked against the keys for the server's `zapDomain`.
+   * Removes a server, but remembers its private domain so that handshakes still in progress are refused.
+   * Those handshakes would otherwise be checked against the keys for the server's `zapDomain`.
    */
   retire(domain: string): void {
     this.remove(domain)
@@ -99,18 +99,22 @@ export class CurveSettings<Keys, Handler> {
     return this.#retired.has(domain)
   }
 
-  /** Sets the allowed clients of a domain, and of the `curveServer` sockets with that name. */
+  /**
+   * Sets the allowed clients of the domain `name`, and of each `curveServer` socket with that
+   * `zapDomain`.
+   */
   setKeys(name: string, keys: Keys | null): void {
     this.#keys.set(name, keys)
     if (name === ALL_DOMAINS) return
     for (const each of this.#servers.values())
-      if (each.name === name) Object.assign(each, { keys: keys ?? this.#noKeys, followsName: keys !== null })
+      if (each.name === name)
+        Object.assign(each, { keys: keys ?? this.#noKeys, usesDomainKeys: keys !== null })
   }
 
-  /** Forgets all allowed clients, because they are valid only as long as their authenticator is open. */
+  /** Forgets all allowed clients, so that a new authenticator does not inherit them from a closed one. */
   clearKeys(): void {
     this.#keys.clear()
-    for (const each of this.#servers.values()) Object.assign(each, { keys: null, followsName: false })
+    for (const each of this.#servers.values()) Object.assign(each, { keys: null, usesDomainKeys: false })
   }
 
   /** Whether keys were set for exactly this domain. The keys for all domains are not used as a fallback. */
@@ -126,21 +130,21 @@ export class CurveSettings<Keys, Handler> {
     return this.#keys.get(name)
   }
 
-  /** Returns the settings of a socket, by its domain in libzmq. */
+  /** Returns the settings that apply to a socket. `domain` is the ZAP domain that is set in libzmq. */
   resolve(domain: string): AppliedSettings<Keys, Handler> {
     const own = this.#servers.get(domain)
     if (own) return { keys: own.keys, server: own }
     if (this.isRetired(domain)) return { keys: null, server: null }
-    // An authenticator from `zauth.new` has no records of `curveServer` sockets. For such a socket, extract
-    // the `zapDomain` from the private domain, and use the keys that were set for that `zapDomain`
+    // An authenticator from `zauth.new` does not track `curveServer` sockets, so `domain` may still be such
+    // a socket's private domain. In that case, use the keys of the `zapDomain` embedded in `domain`
     const name = nameInDomain(domain)
     if (name !== domain) return { keys: this.#keys.getOwn(name), server: null }
     const keys = this.#keys.get(name)
     const [server = null] = this.listOpen(name)
     if (keys === null) return { keys: server?.keys ?? null, server }
-    // If these keys have replaced the keys of a `curveServer` socket, that socket's handler still applies to
-    // the other sockets in the domain
-    return { keys, server: server?.followsName ? server : null }
+    // If `setKeys` has overridden the keys of the domain's `curveServer` socket, return that socket too.
+    // Its handler still applies to the other sockets in the domain
+    return { keys, server: server?.usesDomainKeys ? server : null }
   }
 
   /**

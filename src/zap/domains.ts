@@ -1,10 +1,12 @@
 import { randomUUID } from 'node:crypto'
 
 /**
- * A ZAP request identifies its socket only by the domain. So `curveServer` gives each socket a unique,
- * private domain in libzmq. If the program has set the socket's `zapDomain`, the private domain begins with
- * that name and a NUL. C code, which stops at the NUL, then sees only the name, and any agent can extract the
- * name from a request.
+ * The domain is the only field of a ZAP request that identifies the socket. So `curveServer` gives each
+ * socket a unique, private domain in libzmq.
+ *
+ * If the program has set `zapDomain`, the private domain begins with that name, followed by a NUL byte.
+ * C code stops reading at the NUL, so it sees only the name. Any ZAP agent can also recover the name
+ * from a request.
  */
 
 /** The wildcard domain, whose settings apply to all domains. */

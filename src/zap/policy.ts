@@ -55,8 +55,8 @@ export class Policy {
   }
 
   /**
-   * Decides on a CURVE client. If a `curveServer` domain has no keys, the client is only temporarily
-   * refused. The keys are missing while the socket is closing, and after the authenticator was replaced.
+   * Accepts or rejects a CURVE client by its key. A `curveServer` domain has no keys while its socket is
+   * closing, or after the authenticator was replaced. Its clients are then only temporarily refused.
    */
   #decideByKey(domain: string, publicKey: string, batchId: number): Verdict {
     const { keys } = this.curve.resolve(domain)

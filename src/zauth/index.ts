@@ -1,11 +1,12 @@
 /**
- * An authenticator decides which peers may connect to the sockets of a context. It runs in its own thread, so
- * clients are accepted even while this thread is blocked. It applies to sockets that use PLAIN, CURVE or
- * GSSAPI, and to NULL sockets with a ZAP domain, but never to `inproc://`.
+ * An authenticator decides which peers may connect to the sockets of one ZeroMQ context. It does not
+ * protect other contexts. It applies to sockets that use PLAIN, CURVE or GSSAPI, and to NULL sockets
+ * with a ZAP domain, but never to `inproc://`.
  *
- * It protects only the sockets of its own context, and lives as long as that ZeroMQ context, unless it is
- * destroyed. If its thread runs out of memory and exits, no client is accepted, and
- * these functions throw `EPIPE` until you create a new authenticator.
+ * The authenticator lives until you destroy it or its context. It runs in its own thread, so clients
+ * are accepted even while your thread is blocked. If the authenticator's thread runs out of memory and
+ * exits, no client is accepted. The `zauth` functions then throw `EPIPE` until you create a new
+ * authenticator.
  *
  * @example
  * ```ts
@@ -58,25 +59,26 @@ function getAgent(self: Zauth): ZapAgent {
 }
 
 /**
- * Starts an authenticator for a context; each context can have one. Blocks until its thread has started:
- * about 50 ms the first time, and less than 1 ms later. The caller owns the result.
+ * Starts an authenticator for a context; each context can have only one. Blocks until the
+ * authenticator's thread is running. That takes about 50 ms on the first call, and under 1 ms on later
+ * calls. The caller owns the result.
  *
  * | Context | Protected sockets |
  * |---|---|
  * | `zctx.global()` | `zsock`, `zproxy`, `zgossip` and `Gossip` |
- * | `zctx.new()` | only those of `zsocket.new` with that context, or with a shadow of it |
+ * | `zctx.new()` | only sockets that `zsocket.new` creates in that context or in a shadow of it |
  * | `socket.context.handle` | the socket classes of that `Context` |
  *
- * A CURVE server in a context without an authenticator accepts any key. Destroying the `zctx` that you pass
- * destroys the authenticator, even if that `zctx` is a shadow.
+ * A CURVE server in a context without an authenticator accepts any key. Destroying the `zctx` that you
+ * pass destroys the authenticator, even if that `zctx` is a shadow.
  *
  * By default, NULL clients are accepted, and PLAIN and CURVE clients are rejected. Configure the
- * authenticator before you yield to the event loop: PLAIN and CURVE clients wait until then, for at most a
- * second.
+ * authenticator before you yield to the event loop. PLAIN and CURVE clients are kept waiting until you
+ * yield, but for at most a second.
  *
  * C: `zauth_new`
- * @throws {@link CzmqError} `EADDRINUSE` if the context already has an authenticator, in any thread;
- *   `EMFILE`, `ETERM`, `ETIMEDOUT`.
+ * @throws {@link CzmqError} `EADDRINUSE` if the context already has an authenticator, in any thread.
+ *   Other possible codes are `EMFILE`, `ETERM` and `ETIMEDOUT`.
  */
 function create(context: Zctx): Zauth {
   return open(context)

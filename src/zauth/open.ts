@@ -7,8 +7,8 @@ import { type Zctx, zctxKind } from '../zctx/kind.ts'
 import { type Zauth, zauthKind } from './kind.ts'
 
 /**
- * Maps the handle that owns a ZeroMQ context to the context's authenticator. This keeps the
- * authenticator from being garbage-collected, which would make the context accept every client.
+ * Keeps each authenticator alive as long as the handle that owns its ZeroMQ context. If the
+ * authenticator were garbage-collected, the context would accept every client.
  */
 const authenticatorsByContext = new WeakMap<Zctx, Zauth>()
 /**

@@ -104,14 +104,16 @@ export function secretTxt(self: Zcert): string | null {
 }
 
 /**
- * Sets a socket's CURVE keys from a certificate. Call it before `bind` and `connect`: existing endpoints
- * keep their options, and an unencrypted endpoint causes the warning `CZMQ_AUTHENTICATION`. Borrows both
- * arguments.
+ * Sets a socket's CURVE keys from a certificate. Borrows both arguments.
+ *
+ * Call it before `bind` and `connect`, because existing endpoints keep their options. If the socket
+ * already has an unencrypted endpoint, the warning `CZMQ_AUTHENTICATION` is emitted.
  *
  * C: `zcert_apply`
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a certificate without a secret key.
- * @throws {@link CzmqError} `ENOTSUP` if libzmq was built without CURVE (C does nothing in that case);
- *   `ETERM`.
+ * @throws {@link CzmqError} with one of these codes:
+ *   - `ENOTSUP` if libzmq was built without CURVE (the C function does nothing in that case)
+ *   - `ETERM` if the context was terminated
  */
 export function apply(self: Zcert, socket: AnySocket): void {
   const certificate = requireSecret(pointer(self))

@@ -31,15 +31,16 @@ export type { Zcertstore } from './kind.ts'
 export type { Loader } from './source.ts'
 
 /**
- * Creates a store. Its `pointer` changes whenever the store is emptied or its directory is reloaded. The
- * caller owns the result.
+ * Creates a store. Its `pointer` changes whenever the store is emptied or its directory is reloaded.
+ * The caller owns the result.
  *
  * C: `zcertstore_new`
- * @param location - A directory of certificates, including subdirectories. It is checked on each access, so
- *   it may change and need not exist yet. Hidden files and invalid certificates are ignored. If two files
- *   have the same key, the first by name is used. A relative path is resolved when the store is created.
- *   `null` creates an empty store in memory.
- * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
+ * @param location - A directory of certificates, or `null` for an empty store in memory. The directory
+ *   and its subdirectories are checked on each access, so they may change and need not exist yet.
+ *   Hidden files and invalid certificates are ignored. If two files have the same key, the file whose
+ *   name sorts first is used. A relative path is resolved when the store is created.
+ * @throws TypeError `ERR_INVALID_ARG_TYPE` if `location` has the wrong type, or `ERR_INVALID_ARG_VALUE`
+ *   if it is empty.
  */
 function create(location: string | null): Zcertstore
 function create(location: string | null, ...extra: unknown[]): Zcertstore {

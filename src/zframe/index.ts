@@ -207,9 +207,13 @@ export function dataInto(self: Zframe, target: Uint8Array): number {
 
 /**
  * Returns a connection property of a received frame, such as `'Socket-Type'`, `'Peer-Address'` or
- * `'User-Id'`, or `null` if it is not set. You can trust only a TCP address and the properties that
- * authentication has set, which always include `'User-Id'`. Others may be the peer's own claims. The routing
- * id frame of a ROUTER may lack metadata if the socket was polled before; use a later frame.
+ * `'User-Id'`, or `null` if it is not set.
+ *
+ * Trust only the address of a TCP peer and the properties set by authentication. Authentication always
+ * sets `'User-Id'`. The peer may have chosen any other value itself.
+ *
+ * If a ROUTER socket was polled before the receive, the routing id frame may have no properties. Read
+ * them from a later frame of the message.
  *
  * C: `zframe_meta`
  */

@@ -61,16 +61,19 @@ export function getsockopt(socket: AnySocket, option: number, ...extra: unknown[
 }
 
 /**
- * Sets any socket option from bytes. Numbers use native byte order, and strings have no trailing NUL. Prefer
- * the option's own function, such as `zsocket.setLinger`, which validates the value.
+ * Sets any socket option from bytes. Numbers use native byte order, and strings have no trailing NUL.
+ * Prefer the option's own function, such as `zsocket.setLinger`, which validates the value.
  *
  * C: `zmq_setsockopt`
  * @param option - An option constant, such as `zmq.LINGER`. The options `USE_FD`, `SOCKS_PROXY` and
  *   `CONNECT_ROUTING_ID` are refused, because a bad value aborts the process later.
- * @param value - Copied. An option that is not a number also takes a string, as UTF-8.
- * @throws {@link CzmqError} `EINVAL` for an invalid option or value; `ERR_CZMQ_SOCKET_TYPE` if the option
- *   does not apply to this socket type; `EBUSY` for a high-water mark once the socket is bound or connected,
- *   with a system's libzmq; `ETERM`.
+ * @param value - The bytes, which are copied. Non-numeric options also accept a string, which is
+ *   encoded as UTF-8.
+ * @throws {@link CzmqError} with one of these codes:
+ *   - `EINVAL` if the option or the value is invalid
+ *   - `ERR_CZMQ_SOCKET_TYPE` if the option does not apply to this socket type
+ *   - `EBUSY` if a high-water mark is set after binding or connecting (system-installed libzmq only)
+ *   - `ETERM` if the context was terminated
  */
 export function setsockopt(socket: AnySocket, option: number, value: Uint8Array | string): void
 export function setsockopt(

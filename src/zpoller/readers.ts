@@ -11,8 +11,8 @@ import type { Pointer } from '../raw/types.ts'
  * The sockets of a poller. Each socket has a destroy callback that removes it from the poller. The
  * poller's own destroy callback unregisters those callbacks.
  *
- * None of these callbacks may refer to a handle. The finalization registry keeps the callbacks alive,
- * so the sockets would never be garbage-collected.
+ * These callbacks must not refer to a handle. The finalization registry keeps the callbacks alive, so
+ * such a reference would prevent the sockets from being garbage-collected.
  */
 export class Readers {
   readonly #poller: Pointer<'zpoller_t'>

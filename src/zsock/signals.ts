@@ -24,12 +24,16 @@ export function signal(dest: AnySocket, status: number): void {
 }
 
 /**
- * Waits for a signal and returns its status, 0 to 255. Blocks. Messages that arrive first and are not signals
+ * Blocks until a signal message arrives, and returns its status, 0 to 255. Any other messages before it
  * are dropped. Returns 255 for an actor whose task has failed.
  *
  * C: `zsock_wait`
- * @throws {@link CzmqError} `EAGAIN` when `rcvtimeo` has expired, `EINTR` when an operating system signal
- *   arrived, `ENOTSUP`, `EFSM`, `ETERM`.
+ * @throws {@link CzmqError} with one of these codes:
+ *   - `EAGAIN` if `rcvtimeo` has expired
+ *   - `EINTR` if an operating system signal interrupted the wait
+ *   - `ENOTSUP` if the socket type cannot receive
+ *   - `EFSM` if the socket must send before it can receive
+ *   - `ETERM` if the context was terminated
  */
 export function wait(source: AnySocket | Handle<'zproxy'>): number {
   for (;;) {

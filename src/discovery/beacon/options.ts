@@ -9,10 +9,13 @@ export interface BeaconOptions {
   /** The UDP port, 1 to 65535. All beacons of this host share it. */
   port: number
   /**
-   * The name or address of the network interface, or `'*'` for all. Default: the one set by
-   * `zsys.setInterface` or the environment variable `ZSYS_INTERFACE`, otherwise the first that can broadcast,
-   * as in CZMQ. A tunnel is the default only if there is no other interface. The beacon receives from all
-   * networks of the interface. If you give an address, it receives only from that address's network.
+   * The name or address of the network interface, or `'*'` for all interfaces. With a name, the beacon
+   * receives from all of the interface's networks. With an address, it receives only from that address's
+   * network.
+   *
+   * The default is set by `zsys.setInterface` or the environment variable `ZSYS_INTERFACE`. If neither is
+   * used, the first interface that can broadcast is chosen, as in CZMQ. A tunnel is chosen only if there
+   * is no other interface.
    */
   interface?: string | undefined
   /** An IPv4 or IPv6 multicast group, for example `'ff02::1'`; IPv4 broadcast by default. */

@@ -29,7 +29,8 @@ export function bindEarly(context: Pointer<'zctx_t'>, control: string, warn: (te
   C.zmq_connect(back, address)
   C.zsock_last_endpoint(front)
   sendMultipart(back, ['a', 'b'])
-  // `front` is also the capture socket. A copy sent by `back` would arrive at `front`, and be forwarded again
+  // Use `front` as the source, destination and capture socket. If `back` were the capture socket, the
+  // captured copy would arrive at `front` and be forwarded again
   if (eventsOf(front) & zmq.POLLIN) lane.forward(front, front, front)
   receiveMultipart(back)
   lane.destroy()

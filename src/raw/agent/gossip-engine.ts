@@ -134,8 +134,8 @@ export class GossipEngine implements Engine {
   }
 
   /**
-   * Warns once of a version of 2^53 or more. Peers replace such a version with their own time, so this node can
-   * mistake their later changes for outdated values.
+   * Warns once if a version reaches 2^53. Peers discard such a version, and assign a lower one from their
+   * own clocks. This node may then mistake the peers' later changes for outdated values.
    */
   #checkVersion({ key, version }: Tuple): void {
     if (Number.isSafeInteger(version) || this.#hasWarnedOfVersion) return

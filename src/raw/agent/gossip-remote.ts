@@ -7,8 +7,8 @@ import { currentVersion, type GossipStore, nameOf, ORIGIN, type Pair, type Tuple
 import type { UnversionedValues } from './gossip-unversioned.ts'
 
 /**
- * The delay before libzmq reconnects. The socket is not writable during this delay. A node that checks
- * writability at shorter intervals therefore detects every reconnection.
+ * The delay before libzmq reconnects. The socket is not writable during this delay. So if a node checks
+ * the socket more often than this, it cannot miss a reconnection.
  */
 export const RECONNECT_INTERVAL_MS = 250
 /** The interval between pings. CZMQ's server forgets a client that has sent nothing for a second. */
@@ -16,8 +16,8 @@ const PING_INTERVAL_MS = 400
 /** If two PONGs are further apart than this, CZMQ's server may have silently expired this client. */
 const MAX_PONG_GAP_MS = 900
 /**
- * The maximum number of changes that are queued until the first connection is made. Of any further changes,
- * only the latest value of each key is sent.
+ * The maximum number of changes to queue while waiting for the first connection. Beyond this limit,
+ * intermediate values are skipped, and only the latest value of each key is sent.
  */
 const MAX_BACKLOG = 10_000
 const NOTHING_CONFIRMED = -1
@@ -32,11 +32,15 @@ export interface RemoteHost {
 }
 
 /**
- * The connection of a gossip node to a server. The node first sends HELLO and PING. The server replies with a
- * list of its values, and its PONG marks the end of that list. Only then does the node send the values that
- * the server lacks; if both sent at once, each could adopt the other's value for the same key. If the server
- * may have expired this client, the node reconnects with a new socket, so that no old message is mistaken for
- * a reply.
+ * The connection of a gossip node to a server. It synchronises in three steps:
+ *
+ * 1. The node sends HELLO and PING.
+ * 2. The server sends its values, followed by a PONG that marks the end of the list.
+ * 3. The node sends the values that the server lacks. If both sides sent at the same time, they could
+ *    swap their values for a key.
+ *
+ * If the server may have expired the connection, the node reconnects. It uses a new socket, so that no
+ * old message is mistaken for a reply.
  */
 export class GossipRemote {
   readonly #host: RemoteHost
@@ -124,7 +128,7 @@ export class GossipRemote {
     this.#send({ type: 'PING' })
   }
 
-  /** Sends a change to the server. Until the server has listed its values, the change is deferred. */
+  /** Sends a change to the server, or defers it if the server has not yet sent its initial values. */
   forward(tuple: Tuple, isNewValue: boolean): void {
     if (this.#state === 'synchronised') {
       if (isNewValue || this.#hasVersions) this.#sendTuple(tuple)
@@ -186,15 +190,15 @@ export class GossipRemote {
     let isLate = performance.now() - this.#pongedAt > MAX_PONG_GAP_MS
     this.#pongedAt = performance.now()
     if (this.#state === 'listing') {
-      // A late PONG normally causes a reconnection. But if the PONG that ends the server's list is late on
-      // two consecutive connections, the list is long or the link is slow. Ignore the second delay, or the
-      // node would reconnect forever
+      // A late PONG normally causes a reconnection. This PONG follows the server's list, so a long list or a
+      // slow link can delay it every time. If it was also late on the previous connection, ignore the delay
+      // to avoid reconnecting forever
       isLate &&= !this.#wasListLate
       this.#wasListLate = isLate
       this.#synchronise(hasVersions)
     }
-    // An unversioned server may have silently expired this client, so reconnect if in doubt. A versioned
-    // server reports that case with INVALID
+    // After a late PONG or a reconnection, the server may have forgotten this client. A versioned server
+    // reports that with INVALID. An unversioned server does not, so treat the connection as lost
     if (!this.#hasVersions && (isLate || this.#mayHaveReconnected)) this.#state = 'lost'
     else this.#confirmed = this.#pings.shift() ?? this.#confirmed
   }

@@ -5,8 +5,8 @@ import { type GossipStore, nameOf, ORIGIN, type Pair, type Tuple } from './gossi
 import type { UnversionedValues } from './gossip-unversioned.ts'
 
 /**
- * How long after its HELLO an unversioned client is assumed to be listing its stored values. Such a client
- * does not mark the end of its list.
+ * After HELLO, a client sends a list of its stored values. An unversioned client does not mark the end
+ * of that list, so the list is assumed to end after this time.
  */
 const LIST_TIME_MS = 2000
 
@@ -14,8 +14,8 @@ const LIST_TIME_MS = 2000
 interface Client {
   readonly routingId: Buffer
   readonly hasVersions: boolean
-  readonly listEnd: number
-  /** The keys that the client has sent before `listEnd`. */
+  readonly listingDeadline: number
+  /** The keys that the client sent in the first `LIST_TIME_MS` after its HELLO. */
   readonly listedKeys: Set<string>
 }
 
@@ -51,7 +51,7 @@ export class GossipServer {
     const client = {
       routingId,
       hasVersions,
-      listEnd: performance.now() + LIST_TIME_MS,
+      listingDeadline: performance.now() + LIST_TIME_MS,
       listedKeys: new Set<string>(),
     }
     this.#clients.set(nameOf(routingId), client)
@@ -59,8 +59,8 @@ export class GossipServer {
   }
 
   #onUnversioned(client: Client, pair: Pair): void {
-    const { listEnd, listedKeys } = client
-    const isListing = performance.now() < listEnd
+    const { listingDeadline, listedKeys } = client
+    const isListing = performance.now() < listingDeadline
     const origin = isListing && !listedKeys.has(nameOf(pair.key)) ? ORIGIN.listed : ORIGIN.forwarded
     if (isListing) listedKeys.add(nameOf(pair.key))
     else listedKeys.clear()

@@ -13,7 +13,7 @@ export const ORIGIN = {
   published: 0,
   /** An unversioned node has forwarded the value. */
   forwarded: 1,
-  /** An unversioned node has listed the value after connecting, so the value may be outdated. */
+  /** An unversioned node sent the value in its initial list after connecting, so it may be outdated. */
   listed: 2,
 } as const
 export type Origin = (typeof ORIGIN)[keyof typeof ORIGIN]
@@ -37,7 +37,7 @@ export interface Tuple extends Pair {
   readonly sequence: number
 }
 
-/** A value that a key no longer has. */
+/** Describes a previous value of a key. */
 export interface EarlierValue {
   readonly origin: Origin
   readonly replacedAt: number
@@ -87,12 +87,12 @@ export class GossipStore {
   }
 
   /**
-   * Stores a received value if its version is greater than the stored version. If the versions are equal,
-   * the value that sorts last in byte order wins.
+   * Stores a received value if its version is greater than the stored version. If the versions are
+   * equal, the value that sorts last in byte order wins.
    *
-   * There is one exception. When an unversioned peer connects, it may resend an outdated value, which
-   * then gets a new version. If this node published the value's replacement, it ignores the outdated
-   * value and publishes the replacement again.
+   * There is one exception. An unversioned peer may resend an old value when it connects, and that value
+   * then gets a new version. If this node published the key's current value, it ignores the old value
+   * and republishes the current one.
    */
   merge(pair: Pair, version: number, source: object): void {
     const current = this.get(pair.key)

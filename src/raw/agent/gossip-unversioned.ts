@@ -5,7 +5,7 @@ import { type GossipStore, nameOf, ORIGIN, type Origin, type Pair, type Tuple } 
  * change: a peer may have echoed it, or it may have been forwarded around a cycle of nodes.
  */
 const ECHO_TIME_MS = 5000
-/** How long a possible echo is held, in case the peer sends a later value. */
+/** The delay before accepting a value that may be an echo, in case the peer sends a newer value. */
 const HOLD_TIME_MS = 1000
 /**
  * If a key changes back to a recent value this many times within `ECHO_TIME_MS`, the key counts as
@@ -25,9 +25,10 @@ interface HeldValue {
 }
 
 /**
- * Receives values from unversioned peers, such as CZMQ's nodes. These peers echo each new value to its
- * sender. So a recently replaced value may be an echo, or may really have been published again. Such a value
- * is held briefly: if it is an echo, the echo of the current value arrives next and cancels it.
+ * Receives values from unversioned peers, such as CZMQ's nodes, which echo each new value back.
+ *
+ * If a key changes from A to B and then A arrives, A may be an echo or a real change. So A is held
+ * briefly. If A was an echo, the echo of B arrives next, and A is discarded.
  */
 export class UnversionedValues {
   readonly #store: GossipStore
@@ -47,7 +48,7 @@ export class UnversionedValues {
     this.#held.get(peer)?.delete(nameOf(pair.key))
     const current = this.#store.get(pair.key)
     const earlier = this.#store.findEarlier(pair)
-    // Ignore an outdated value that a versioned node published and that this peer is only repeating. The peer
+    // Ignore the value if the peer is only repeating an outdated value from a versioned node. The peer
     // receives the current value in reply to its HELLO
     if (origin === ORIGIN.listed && earlier?.origin === ORIGIN.published) return
     const isRecent = earlier !== undefined && performance.now() - earlier.replacedAt < ECHO_TIME_MS
@@ -78,7 +79,10 @@ export class UnversionedValues {
     }
   }
 
-  /** Records that a key has changed back to a recent value. Returns whether the key is flipping. */
+  /**
+   * Records that a key has changed back to a recent value. Returns true if this has happened at least
+   * `MAX_FLIPS` times in the current period.
+   */
   #recordFlip(key: Buffer): boolean {
     if (performance.now() >= this.#periodEnd) {
       this.#flips.clear()

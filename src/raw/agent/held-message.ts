@@ -73,9 +73,10 @@ export class HeldMessage {
    * Sends the message to `to`, and a copy to `capture`. If `to` is full, keeps the message and returns
    * false. After any other failure, drops the message and sets {@link errno}.
    *
-   * If a socket refuses the first frame, the remaining frames are skipped. If it refuses a later frame,
-   * they are still sent: when a peer disconnects in the middle of a message, libzmq refuses one frame and
-   * then discards everything up to the next final frame. Stopping early would lose the next message too.
+   * If a socket refuses the first frame, the rest of the message is skipped. If it refuses a later frame,
+   * the rest must still be sent. Such a refusal occurs when the peer disconnects in mid-message. libzmq
+   * then discards frames until it sees the end of a message, so stopping early would make it discard the
+   * next message too.
    */
   send(to: Pointer, capture: Pointer | null): boolean {
     let copyTo = capture

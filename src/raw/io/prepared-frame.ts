@@ -23,7 +23,10 @@ export class PreparedFrame {
     return null
   }
 
-  /** Sends the frame, which leaves it empty. Returns undefined on success, and errno on failure. */
+  /**
+   * Sends the frame. Returns undefined on success, and errno on failure. A successful send empties the
+   * frame.
+   */
   send(socket: Pointer, flags: number): number | undefined {
     while (native.zmq_msg_send(this.#message, socket, flags) < 0) {
       const errno = lastErrno()

@@ -28,9 +28,9 @@ function findPackageFolder(): string | null {
 }
 
 /**
- * Searches for a dependency of czmq, first from the running file and then from czmq's folder. With pnpm, a
- * bundle finds dependencies only from czmq's folder. Returns null if `find` throws or returns null both
- * times.
+ * Locates a dependency of czmq. Calls `find` with the running file as the starting point, and then with
+ * czmq's `package.json`. The second attempt is needed if czmq is bundled in a pnpm project. Returns
+ * null if both attempts fail. Errors from `find` are ignored.
  */
 export function findDependency(find: (from: string) => string | null): string | null {
   const found = attempt(() => find(ownPath))

@@ -79,12 +79,13 @@ function mustInferLinger(): boolean {
 }
 
 /**
- * Replaces a linger of -1 with the longest finite linger. Call it before closing a socket if the
- * program has set the linger explicitly. The addon treats -1 as the default, and would therefore wait
- * only a limited time for an inactive peer at process exit.
+ * Replaces a linger of -1 with the longest finite linger. Call it before closing a socket whose linger
+ * the program has set explicitly. The addon cannot distinguish an explicit -1 from the default, and by
+ * default it waits only a limited time for an inactive peer at process exit.
  *
- * Does nothing if the system's libzmq is loaded. This preserves compatibility: if a parent process
- * reads only after its child has exited, an unlimited wait in the child would deadlock.
+ * With a system-installed libzmq, this function does nothing, so that existing programs keep working.
+ * For example, a parent process may read only after its child has exited. If the child waited
+ * indefinitely, the two processes would deadlock.
  */
 export function markLingerAsChosen(socket: Pointer): void {
   if (!attachments.has(socket) || !library().has('zmq_set_linger_handler')) return

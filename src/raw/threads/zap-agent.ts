@@ -123,7 +123,7 @@ class AgentWorker {
     try {
       if (!this.ended) this.execute(agent, command)
     } catch (cause) {
-      // If the thread has ended, it accepts no clients, and #onThreadEnd warns about that
+      // Warn only if the thread is still running. If it has ended, `#onThreadEnd` emits its own warning
       if (!this.ended) warnOfAuthentication(STALLED_WARNING, { cause })
     }
   }
@@ -223,8 +223,8 @@ export class ZapAgent {
   }
 
   /**
-   * Updates a server, and blocks until that is done. Warns of a timeout, and does nothing if the agent is
-   * closed or its thread has ended.
+   * Updates the agent's record of a `curveServer` socket, and blocks until that is done. A timeout only
+   * causes a warning. Does nothing if the agent is closed or its thread has ended.
    */
   tryExecute(command: AgentCommand & { do: 'update' }): void {
     if (!this.#closed) this.#worker.tryExecute(this.#id, command)

@@ -7,7 +7,7 @@ import type { ZapServer } from './zap-servers.ts'
  * used only for warnings. It omits the settings made by `curveServer`, because they apply to a single socket.
  */
 export class Restrictions {
-  /** Maps a mechanism and domain to true if only listed clients are allowed, or to false if any client is. */
+  /** For each mechanism and domain: true if only listed clients are allowed, false if all are allowed. */
   readonly #hasList = new Map<string, boolean>()
   #hasAddresses = false
   #hasHandler = false
@@ -41,7 +41,7 @@ export class Restrictions {
     return this.#hasList.get(`${mechanism} ${domain}`) ?? this.hasOwnList({ mechanism, domain: '*' })
   }
 
-  /** Whether the settings are meant to reject some clients of a server with this mechanism and domain. */
+  /** Whether the settings restrict who may connect to a server with this mechanism and domain. */
   appliesTo(server: ZapServer): boolean {
     // Without any setting, an authenticator rejects all CURVE clients
     return this.#isConfigured ? this.hasSharedChecks || this.hasList(server) : server.mechanism === 'CURVE'

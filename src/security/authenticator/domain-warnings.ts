@@ -47,9 +47,10 @@ function warn(member: Member, cause: string): void {
 }
 
 /**
- * Warns if the server `member` accepts clients that `setting` or one of `servers` would reject.
+ * Warns if the server `member` accepts clients that other settings for its domain `name` would reject.
  *
- * @param setting - The authenticator's allowed keys for the domain `name`, with `'*'` as the fallback.
+ * @param setting - The keys that the authenticator allows in that domain. If the domain has no setting,
+ *   the keys for the domain `'*'`.
  * @param servers - The settings of the open `curveServer` sockets in that domain.
  */
 export function checkMember(

@@ -17,9 +17,9 @@ interface Failures {
 }
 
 /**
- * Calls handlers less often for a client for which they keep failing. A temporarily refused client retries
- * ten times a second, and each call of a handler may query a database. The pause between calls doubles with
- * each failure.
+ * Backs off if a handler keeps failing for the same client: the pause between calls doubles with each
+ * failure. This is needed because a temporarily refused client retries ten times a second, and each
+ * handler call may query a database.
  */
 export class HandlerBackoff {
   readonly #clients = new Map<string, Failures>()
@@ -52,7 +52,10 @@ export class HandlerBackoff {
   }
 }
 
-/** Returns a hash of what a handler knows about a client, so that no password is kept. */
+/**
+ * Returns a key for a client's domain, address and credentials. It is a hash, so that no password is
+ * stored.
+ */
 function identifyClient({ domain, address, credentials }: ZapRequest): string {
   return createHash('sha256')
     .update(JSON.stringify([domain, address, credentials]))

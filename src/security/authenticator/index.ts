@@ -64,13 +64,18 @@ const NO_EFFECT_WARNING =
   'Call authenticator.curve(clients, { domain: socket.zapDomain })'
 
 /**
- * Decides which clients may connect to the sockets of a context. It authenticates PLAIN, CURVE and GSSAPI
- * clients, and NULL clients of sockets that have a `zapDomain`. It runs in its own thread for as long as its
- * context exists, even while this thread is blocked, and does not keep the process alive. After it is closed,
- * PLAIN clients are temporarily refused, as are all clients of sockets with `zapEnforceDomain`. Other clients
- * are then accepted, including any CURVE client that has the server's public key.
+ * Decides which clients may connect to the sockets of a context. It authenticates PLAIN, CURVE and
+ * GSSAPI clients. It also authenticates NULL clients if the socket has a `zapDomain`.
  *
- * It checks the address first, then the configuration of the mechanism, then calls the handler ({@link use}).
+ * For each client, it first checks the address, then applies the settings for the client's mechanism,
+ * and finally calls the handler (see {@link use}).
+ *
+ * The authenticator runs in its own thread, so it works even while your thread is blocked. It lives as
+ * long as its context, and does not keep the process alive.
+ *
+ * After you close the authenticator:
+ * - PLAIN clients, and all clients of sockets with `zapEnforceDomain`, are temporarily refused.
+ * - All other clients are accepted, including any CURVE client that has the server's public key.
  *
  * @example
  * ```ts
@@ -206,18 +211,21 @@ export class Authenticator {
   }
 
   /**
-   * Sets a handler that decides on clients that have passed the address lists and the configuration. It also
-   * decides on PLAIN and CURVE clients whose domain has no configuration. If it throws or returns an invalid
-   * decision, the client is temporarily refused (300), with a warning; if that keeps happening, the handler
-   * is called less often for that client. It runs on this thread: while the thread is blocked, clients wait,
-   * up to the timeout. `null` removes the handler.
+   * Sets a handler that accepts or rejects clients. `null` removes the handler. It is called for clients
+   * that have passed the address lists and the configured checks. It is also called for PLAIN and CURVE
+   * clients whose domain has no configuration.
    *
-   * There is one such handler for **all** sockets of the context, so replacing it causes a warning if several
-   * servers are open. The option `handler` of `curveServer` decides for one server, and is called only after
-   * the shared handler has accepted the client.
+   * If the handler throws or returns an invalid decision, the client is temporarily refused (status 300),
+   * and a warning is emitted. After repeated failures, the handler is called less often for that client.
    *
-   * @throws TypeError `ERR_INVALID_ARG_TYPE`, RangeError `ERR_OUT_OF_RANGE`; {@link CzmqError}
-   *   `ERR_CZMQ_DESTROYED`.
+   * The handler runs on this thread. While the thread is blocked, clients wait, up to `options.timeout`.
+   *
+   * **All** sockets of the context share this handler, so replacing it emits a warning if several servers
+   * are open. For a single server, use the `handler` option of `curveServer`. A server's own handler is
+   * called only after the shared handler has accepted the client.
+   *
+   * @throws TypeError `ERR_INVALID_ARG_TYPE` or RangeError `ERR_OUT_OF_RANGE` if an argument is invalid.
+   * @throws {@link CzmqError} `ERR_CZMQ_DESTROYED` if the authenticator is closed.
    */
   use(handler: Handler | null, options: UseOptions = {}): this {
     if (handler !== null && typeof handler !== 'function') throw invalidType('handler', 'a function', handler)
@@ -268,8 +276,10 @@ export class Authenticator {
   }
 
   /**
-   * Closes the authenticator. Further calls do nothing. Existing connections stay open. New PLAIN clients are
-   * temporarily refused, as are all new clients of sockets with `zapEnforceDomain`; others are accepted.
+   * Closes the authenticator. Further calls do nothing, and existing connections stay open.
+   *
+   * Afterwards, PLAIN servers and sockets with `zapEnforceDomain` temporarily refuse all new clients.
+   * Other sockets accept all clients.
    */
   close(): void {
     this.handle.destroy()

@@ -41,10 +41,11 @@ const MAX_LINGERING_SERVERS = 1000
 const domainsByContext = new WeakMap<Context, ServerDomains>()
 
 /**
- * The settings of the sockets that `curveServer` has configured in a context. The settings outlive the
- * authenticator, so that the next authenticator cannot bypass a server's handler. Open message ports keep
- * this object alive, so it references the context only weakly; otherwise the context could not be
- * garbage-collected.
+ * The settings of a context's `curveServer` sockets. The settings outlive the authenticator, so that a
+ * new authenticator cannot bypass a server's handler.
+ *
+ * Open message ports keep this object alive. It therefore holds only a weak reference to the context,
+ * so that the context can still be garbage-collected.
  */
 export class ServerDomains {
   readonly #context: WeakRef<Context>
@@ -96,8 +97,8 @@ export class ServerDomains {
   }
 
   /**
-   * Whether a setting for the domain `name` would have no effect on any open CURVE server. Always false if
-   * `curveServer` has set up none of the open servers.
+   * Whether all open CURVE servers would ignore a setting for the domain `name`. Can be true only while
+   * at least one `curveServer` socket is open.
    */
   isBypassed(name: string): boolean {
     const own = this.#settings.list().filter(({ isOpen }) => isOpen)
@@ -173,8 +174,8 @@ export class ServerDomains {
     const before = this.#names.has(name) ? this.#admissionOf(name) : null
     this.#settings.update(domain, state)
     const command = { do: 'update', domain, ...state } as const
-    // If other sockets may share this server's settings, wait for the agent, so that the change applies to
-    // their very next client
+    // If other sockets may share this server's settings, block until the agent has applied the change.
+    // Their next client must not be checked against the old settings
     if (this.#names.has(name) || state.isOpen) this.#agent?.tryExecute(command)
     else this.#agent?.post(command)
     if (this.#names.has(name) && this.#settings.listOpen(name).length === 0) this.#names.delete(name)
@@ -194,8 +195,8 @@ export class ServerDomains {
   }
 
   /**
-   * Warns if an open CURVE server in the domain `name` accepts clients that the domain's other settings would
-   * reject, or if the domain's servers have different settings.
+   * Checks the open CURVE servers in the domain `name`. Warns if their settings differ, or if a server
+   * accepts clients that the domain's keys or another server would reject.
    */
   #checkName(name: string): void {
     const members = this.#listMembers(name)
@@ -206,8 +207,8 @@ export class ServerDomains {
   }
 
   /**
-   * Returns the endpoints of the CURVE servers in the domain `name`; none if all sockets are about to be
-   * closed.
+   * Returns the endpoints of the CURVE servers in the domain `name`. Returns an empty array during
+   * shutdown.
    */
   #listMembers(name: string): Member[] {
     if (!this.#agent || this.#agent.closed || this.#isContextClosing || isExiting()) return []

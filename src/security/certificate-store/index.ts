@@ -57,11 +57,12 @@ export class CertificateStore implements AsyncIterable<Certificate> {
   /**
    * Creates a store.
    *
-   * @param directory - The directory of the certificates, including subdirectories. It need not exist yet,
-   *   and may change at any time. Hidden files and names that end with `_secret` are ignored. If two files
-   *   have the same key, the first by name is used. A relative path is resolved when the store is created.
-   *   Without a directory, the store is in memory and starts empty.
-   * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an empty name.
+   * @param directory - A directory of certificates. Omit it for an empty store in memory. The directory
+   *   need not exist yet, and its content may change at any time. Subdirectories are included. Hidden
+   *   files and names that end with `_secret` are ignored. If two files have the same key, the file whose
+   *   name sorts first is used. A relative path is resolved when the store is created.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE` if `directory` is not a string, or `ERR_INVALID_ARG_VALUE`
+   *   if it is empty.
    */
   constructor(directory?: string) {
     if (directory !== undefined && text('directory', directory) === '')

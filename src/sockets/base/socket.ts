@@ -232,13 +232,17 @@ export abstract class Socket {
   }
 
   /**
-   * Listens on an address. The port `*` selects a free port. If this thread has just released the port, the
-   * call waits until it is free. If another socket is listening on an `ipc://` path, the call takes over the
-   * path and emits a warning. It never replaces a non-empty file.
+   * Listens on an address. The port `*` selects a free port. If this thread has just released the
+   * requested port, the call waits until that port is free.
+   *
+   * If another socket is listening on the same `ipc://` path, the call takes over the path and emits a
+   * warning. A non-empty file at that path is never replaced.
    *
    * @returns The actual endpoint, as {@link lastEndpoint} reports it: `'tcp://127.0.0.1:49152'`.
-   * @throws {@link CzmqError} (rejects with) `EADDRINUSE`, `EADDRNOTAVAIL`, `EINVAL`, `EPROTONOSUPPORT`,
-   *   `ENODEV`, `EACCES`, `EBADF` when the socket is closed.
+   * @throws {@link CzmqError} (rejects with) one of these codes:
+   *   - `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV` or `EACCES` if the address cannot be bound
+   *   - `EINVAL` or `EPROTONOSUPPORT` if the address is invalid or its transport is not supported
+   *   - `EBADF` if the socket is closed
    */
   async bind(address: string): Promise<string> {
     const checked = endpoint('address', address)

@@ -75,11 +75,12 @@ export class Subscriber extends Socket {
   }
 
   /**
-   * Unsubscribes from the given prefixes. Without arguments, removes the subscription to all messages.
-   * This also affects queued messages: `receive` skips any that match no current subscription.
+   * Unsubscribes from the given prefixes. Without arguments, undoes a `subscribe()` without arguments.
+   * Unsubscribing also affects queued messages: `receive` skips any that match no current subscription.
    *
    * C: `ZMQ_UNSUBSCRIBE`
-   * @throws TypeError `ERR_INVALID_ARG_TYPE`, {@link CzmqError} `EBADF` when the socket is closed.
+   * @throws TypeError `ERR_INVALID_ARG_TYPE` if a prefix has the wrong type.
+   * @throws {@link CzmqError} `EBADF` if the socket is closed.
    */
   unsubscribe(...prefixes: (Uint8Array | string)[]): void {
     changeSubscriptions(this, zmq.UNSUBSCRIBE, prefixes)

@@ -124,10 +124,10 @@ export class Dish extends Socket {
   }
 
   /**
-   * Leaves groups. Their queued messages are skipped.
+   * Leaves the given groups. Messages that are already queued for those groups are skipped.
    *
    * C: `zmq_leave`
-   * @throws {@link CzmqError} `EINVAL` for a group that was not joined, `EBADF` when the socket is closed.
+   * @throws {@link CzmqError} `EINVAL` if a group was not joined, or `EBADF` if the socket is closed.
    */
   leave(...groups: (Buffer | string)[]): void {
     changeGroups(this, 'leave', groups)
@@ -140,7 +140,7 @@ Object.assign(
 )
 defineOptions(Dish.prototype, ...readableOptionNames)
 
-/** The groups of each Dish, to filter the messages that it has read ahead. */
+/** The groups that each Dish has joined. Used to filter the messages that the Dish has read ahead. */
 const joinedGroups = new WeakMap<Dish, Set<string>>()
 
 /** Joins or leaves groups. Checks all names before passing any to libzmq. */

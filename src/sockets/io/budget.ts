@@ -3,7 +3,7 @@ import { currentIteration } from './iteration.ts'
 
 /** The number of messages that a socket may send and receive before it yields to timers and other I/O. */
 const SOCKET_BUDGET = 512
-/** The total number of messages divided among a thread's throttled sockets to refill their budgets. */
+/** When budgets are refilled, all throttled sockets of a thread share this number of messages. */
 const THREAD_BUDGET = 4096
 /**
  * A large frame is charged to the budget as one extra message per this many bytes. Without that charge, 512

@@ -90,11 +90,13 @@ export class EventReader {
   }
 
   /**
-   * Processes the commands of a socket without waiting calls. Returns false if the context was terminated.
+   * Processes libzmq's internal commands for a socket on which no call is waiting. Returns false if the
+   * context was terminated.
    *
-   * This method normally reads `ZMQ_EVENTS`, because libzmq releases disconnected peers only during that
-   * read or a receive. {@link PEEKING_TYPES} skip the read, which would prefetch a frame. A listening
-   * Router or Reply without `handover` reads the events anyway, to free those peers' routing ids.
+   * libzmq releases disconnected peers only during a receive or a read of `ZMQ_EVENTS`, so this method
+   * normally reads that option. For {@link PEEKING_TYPES}, the read is skipped because it would prefetch
+   * a frame. The exception is a listening Router or Reply without `handover`, which needs the read to
+   * free the routing ids of disconnected peers.
    */
   processWhileIdle(): boolean {
     if (!this.#peeks) return releaseEndedPipes(this.#pointer)
@@ -131,8 +133,8 @@ export class EventReader {
   }
 
   /**
-   * Protects partly read messages from now on. Call it before libzmq may remove a connection that has unread
-   * messages: before `disconnect`, and when an option such as `immediate` is set.
+   * Turns on the protection of partly read messages, which an unpatched libzmq can break when it removes
+   * their connection. Call it before `disconnect`, and when an option such as `immediate` is set.
    */
   expectRemovedConnections(): void {
     if (isPatched()) return

@@ -180,8 +180,8 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   }
 
   /**
-   * Appends the messages that have arrived to `messages`, until it has `limit` entries or the budget is used
-   * up. If receiving fails, the error is left for the next call to throw, so that no message is lost.
+   * Appends received messages to the array `messages`, until its length is `limit` or the budget is used
+   * up. A receive error is deferred to the next call, because throwing now would lose these messages.
    */
   takeMore(messages: ReceivedMessage[], limit: number): ReceivedMessage[] {
     this.#isDrained = false
@@ -297,9 +297,9 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   }
 
   /**
-   * Prepares the C socket for a receive. libzmq processes the socket's commands after every 100 frames, even
-   * in the middle of a message. If a command could corrupt a partly read message, this method processes the
-   * pending commands before reading starts.
+   * Prepares the C socket for a receive. libzmq processes its internal commands every 100 frames, even
+   * in the middle of a message, which can corrupt that message. If the socket is at risk, this method
+   * processes the pending commands before reading starts.
    */
   #prepareToReceive(): void {
     const { eventReader } = this.#core
@@ -338,8 +338,8 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   }
 
   /**
-   * Reads the frames of up to `limit` messages, or until the buffers are full. Returns false if no frame was
-   * available.
+   * Reads the frames of up to `limit` messages. Stops early if the buffers are full. Returns false if no
+   * frame was available.
    */
   #readFrames(limit: number): boolean {
     const frames = this.#frames
@@ -367,8 +367,8 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   }
 
   /**
-   * Groups `count` drained frames into messages, and updates `#isDrained`. `maxMessages` is the value that
-   * `#endIndex` reaches if the drain stopped at its limit; libzmq may then have more messages.
+   * Groups `count` drained frames into messages, and updates `#isDrained`. If `#endIndex` reaches
+   * `maxMessages`, the drain has hit its limit, so libzmq may still have messages.
    */
   #assembleMessages(count: number, maxMessages: number): void {
     const { slab, memory, sizes, large } = this.#frames

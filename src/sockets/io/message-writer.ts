@@ -35,7 +35,10 @@ export class MessageWriter {
     this.#core = core
   }
 
-  /** Sends a single frame, and returns whether it was sent. It does not throw, and charges no budget. */
+  /**
+   * Sends a single frame, and returns whether it was sent. Does not throw, and does not count the frame
+   * against the socket's budget.
+   */
   writeSmall(frame: Frame): boolean {
     return (this.#send ?? this.#createSend())(frame) === undefined
   }
@@ -150,8 +153,10 @@ export class MessageWriter {
   }
 
   /**
-   * Handles a failed send. `result` is the errno, negated if the refused frame was neither the first nor
-   * the last. Returns false for `EAGAIN`, because the message can be sent later. Throws for other errors.
+   * Handles a failed send. Returns false for `EAGAIN`, because the message can be sent later, and throws
+   * for any other error.
+   *
+   * `result` is the errno. It is negative if the send failed on a middle frame of a multipart message.
    */
   throwUnlessFull(result: number): false {
     const errno = Math.abs(result)

@@ -2,13 +2,13 @@ import { queueMicrotask } from '../../common/timers.ts'
 import { currentIteration } from './iteration.ts'
 
 /**
- * The warning is emitted after this many event loop iterations with growth. An iteration counts if the
- * number of waiting calls reaches a new peak during it.
+ * The warning is emitted once the number of waiting calls has reached a new peak in this many
+ * different event loop iterations.
  */
 const MAX_GROWING_ITERATIONS = 24
 /**
- * A burst is a group of receives that are started synchronously. Only this many bursts are measured on each
- * socket, because each measurement costs a microtask.
+ * The number of bursts that are measured on each socket. A burst is a group of `receive` calls made in
+ * one run of synchronous code. The number is limited because each measurement costs a microtask.
  */
 const COUNTED_BURSTS = 16
 

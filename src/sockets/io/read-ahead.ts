@@ -7,7 +7,7 @@ export const MAX_PREFETCH = 256
  * request-reply round trips fast, because batching costs a `nextTick` callback.
  */
 const MESSAGES_BEFORE_BATCHING = 2
-/** If the socket's high-water mark is higher or unlimited, the read-ahead limits use this value instead. */
+/** Caps the high-water mark from which read-ahead limits are computed. Also used for "unlimited". */
 const MAX_HIGH_WATER_MARK = 100_000
 
 /** A reason to read one message at a time. */
@@ -16,7 +16,7 @@ export type Restriction =
   | 'lockstep'
   /** The socket keeps only the latest message, and libzmq cannot replace a message that was read ahead. */
   | 'conflate'
-  /** Other code receives from the C socket too, and would miss a stored message. */
+  /** Other code also receives from the C socket, and would miss any message that was read ahead. */
   | 'otherReader'
   /** A proxy forwards messages without copying them out of libzmq. */
   | 'proxy'
@@ -90,9 +90,9 @@ export class ReadAhead {
   }
 
   /**
-   * Returns how many of the wanted messages one read may take.
+   * Returns the number of messages to read in one batch, at most `wanted`.
    *
-   * @param mayBreakMessages - Whether libzmq can damage a multipart message during a long read.
+   * @param mayBreakMessages - Whether libzmq may corrupt a multipart message while a batch is being read.
    */
   limit(wanted: number, mayBreakMessages = false): number {
     if (this.#readsOneAtATime || (mayBreakMessages && this.#lastFrameCount !== 1)) return 1

@@ -76,13 +76,14 @@ export class Receiver extends Inbox implements TimedOperation {
     if (this.awaitsReply) requests.addReplacement()
     else requests.addRequest()
     this.expectReply()
-    if (requests.expectsOldCall || (requests.hasReplaced && this.waiting)) this.#holdReply(requests.newest)
+    if (requests.expectsStaleReceive || (requests.hasReplaced && this.waiting))
+      this.#holdReply(requests.newest)
   }
 
   /**
-   * Briefly leaves the newest request's reply in libzmq, so that an older `receive` cannot take it before
-   * the sender calls `receive`. The reply is released after the next budget refill, because the sender's
-   * `await send()` may not resolve until then.
+   * Delays reading the reply to the newest request, so that the code that sent the request has time to
+   * call `receive`. Without the delay, an older `receive` could take that reply. The delay lasts until
+   * the socket's budget is refilled, because the promise from `send` may not resolve before then.
    */
   #holdReply(request: number): void {
     const release = (): void => {

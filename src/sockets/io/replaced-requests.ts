@@ -17,7 +17,7 @@ export class RequestTracker {
   #missingReceives = 0
 
   /** Whether a `receive` for a replaced request is still expected. */
-  get expectsOldCall(): boolean {
+  get expectsStaleReceive(): boolean {
     return this.#missingReceives > 0
   }
 
@@ -43,7 +43,7 @@ export class RequestTracker {
    * @returns a sequence number. The caller must reject each waiting receive whose request has a lower number
    */
   addCall(): number {
-    const replacesCall = this.#hasReceive && this.expectsOldCall
+    const replacesCall = this.#hasReceive && this.expectsStaleReceive
     this.#hasReceive = true
     if (!replacesCall) return this.hasReplaced ? this.newest : 0
     this.#missingReceives--

@@ -175,8 +175,8 @@ export class Sender implements WaitQueue, TimedOperation {
     if (this.#core.hasBudget) this.#core.eventReader.releaseEndedPeers()
     this.#core.markUsed(this)
     this.awaitedEvents = ~this.#core.events() & POLLOUT
-    // Try again, because while reading the events libzmq may have found that its queue has room, or that the
-    // peer has disconnected
+    // Try again. During the `events()` call, libzmq may have noticed that its queue has room or that
+    // the peer has disconnected
     this.#sendPending(this.#takeBudget)
     if (this.#pending.size > 0) this.#core.wait()
   }

@@ -1,4 +1,4 @@
-// The memory in which frames are received.
+// Manages the buffers that hold received frames.
 
 import * as threads from 'node:worker_threads'
 import type { Frames } from '../../event-loop/index.ts'
@@ -67,8 +67,8 @@ export function newFrames(): SlabFrames {
 /** Replaces a slab that is nearly full. */
 export function renewSlab(frames: SlabFrames): void {
   frames.slab = Buffer.allocUnsafeSlow(SLAB_SIZE)
-  // Transferring one frame's memory to another thread would detach all frames of the slab. Node protects
-  // its Buffer pool in the same way
+  // Forbid transferring the slab to another thread, because that would detach all frames that share it.
+  // Node protects its Buffer pool in the same way
   markAsUntransferable?.(frames.slab.buffer)
   frames.memory = memoryOf(frames.slab)
   frames.offset = 0

@@ -7,8 +7,8 @@ const { EAGAIN } = constants.errno
 /** The options of the calls that wait to send or receive. */
 export interface WaitOptions {
   /**
-   * Aborts the wait: the call rejects with the signal's reason, and nothing is sent or received. `sendMany` may
-   * already have sent earlier messages.
+   * Aborts the wait. The call rejects with the signal's reason, without sending or receiving the message.
+   * With `sendMany`, earlier messages may already have been sent.
    */
   signal?: AbortSignal | undefined
   /**

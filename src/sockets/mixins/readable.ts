@@ -29,10 +29,10 @@ export interface Readable<M extends object[] = Message[]> extends ReadableOption
    */
   tryReceive(): M | null
   /**
-   * Waits for a message, and returns queued messages, up to the limit `most`. It can return fewer messages
-   * than are queued, so that timers and other I/O can run.
+   * Waits until a message is available, and then returns up to `most` messages. It may leave some
+   * messages queued even below that limit, so that timers and other I/O can run.
    *
-   * @throws {@link CzmqError} (rejects) as {@link Readable.receive}.
+   * @throws {@link CzmqError} (rejects) with the same codes as {@link Readable.receive}.
    */
   receiveMany(most: number, options?: WaitOptions): Promise<M[]>
   /**
@@ -56,14 +56,16 @@ export interface Readable<M extends object[] = Message[]> extends ReadableOption
    */
   batches(most?: number, options?: WaitOptions): AsyncIterableIterator<M[]>
   /**
-   * Calls `deliver` with batches of at most 256 messages, until the socket is closed. This is the fastest way
-   * to receive and reply, because it needs no promise per message. Other receiving calls wait until `consume`
-   * has ended. A promise that `deliver` returns is not awaited, and causes one warning; for asynchronous
-   * work, use {@link Readable.batches}.
+   * Calls `deliver` with batches of at most 256 messages, until the socket is closed. This is the fastest
+   * way to receive and reply, because it needs no promise per message. Other receiving calls wait until
+   * `consume` has ended.
    *
-   * @returns Resolves when the socket is closed.
-   * @throws {@link CzmqError} (rejects) as {@link Readable.receive}; or with an error from `deliver`, or the
-   *   signal's reason. The socket stays open.
+   * If `deliver` returns a promise, `consume` warns once and does not await it. For asynchronous work,
+   * use {@link Readable.batches}.
+   *
+   * @returns Resolves when the socket is closed. Rejects with the error if `deliver` throws, or with the
+   *   signal's reason if the signal is aborted. The socket stays open after any rejection.
+   * @throws {@link CzmqError} (rejects) in the same cases as {@link Readable.receive}.
    * @example
    * ```ts
    * const server = new Router()

@@ -47,14 +47,16 @@ export interface Writable<
   trySend(message: M, ...options: O): boolean
   /**
    * Sends messages in order. `timeout` applies separately to each send, and to each wait for an async
-   * iterable's next message. A timeout, the signal or `close` ends the call even during such a wait, and
-   * the iterator's `return` method is then called.
+   * iterable's next message. A timeout, an abort or `close` also interrupts a wait for the iterable, and
+   * calls the iterator's `return` method.
+   *
+   * If the call rejects, `error.sent` is the number of messages that were sent. `sent` is also set on an
+   * abort reason and on an error from the iterable, unless the error already has that property. If
+   * several calls reject with the same error object but have different counts, `sent` is undefined.
    *
    * @returns A promise that resolves when all messages were sent.
-   * @throws {@link CzmqError} (rejects) as {@link Writable.send}, for the first message that failed. Later
-   * messages are not sent. `error.sent` is the number of messages that were sent. It is also added to a
-   * signal's reason and to an error from the iterable, unless they already have that property. If several
-   * calls reject with the same error object and their counts differ, `sent` is undefined.
+   * @throws {@link CzmqError} (rejects with) the same errors as {@link Writable.send}. The call stops at
+   *   the first message that fails.
    */
   sendMany(messages: Iterable<M> | AsyncIterable<M>, ...options: SendOptions<O>): Promise<void>
   /** Sends a value as one frame of JSON, after any `options.frames`. Otherwise like {@link Writable.send}. */

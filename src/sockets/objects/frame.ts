@@ -46,8 +46,11 @@ export class Frame {
 
   /**
    * Returns a connection property of a received frame, such as `'Peer-Address'`, `'Socket-Type'` or
-   * `'User-Id'`, or `null` if it is not set. You can trust only a TCP address and the properties that an
-   * {@link Authenticator} has set, which always include `'User-Id'`. Others may be the peer's own claims.
+   * `'User-Id'`. Returns `null` if the property is not set.
+   *
+   * Trust only the address of a TCP peer and the properties set by an {@link Authenticator}, which always
+   * sets `'User-Id'`. The peer may have chosen any other property itself.
+   *
    * The routing id frame of a ROUTER may have no metadata; use {@link Message.metadata} instead.
    *
    * C: `zframe_meta`

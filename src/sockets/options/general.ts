@@ -29,7 +29,8 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    */
   backlog: number
   /**
-   * Whether messages are queued only for completed connections, except over `inproc://`; `false` by default.
+   * Whether messages are queued only for connections that are fully established; `false` by default. It
+   * has no effect on `inproc://`.
    *
    * C: `ZMQ_IMMEDIATE`
    */
@@ -57,8 +58,11 @@ export interface GeneralOptions extends SecurityOptions, TransportOptions {
    */
   reconnectMaxInterval: number
   /**
-   * When to stop reconnecting, as a bit mask: 1 TCP connection refused, 2 handshake failed, 4 after disconnect
-   * (a system's libzmq 4.3.4 ignores 4); 0 (the default) never stops. Draft.
+   * A bit mask of the events after which the socket stops reconnecting. With 0, the default, it never
+   * stops. Draft.
+   * - 1: the TCP connection was refused.
+   * - 2: the handshake failed.
+   * - 4: `disconnect` was called. A system's libzmq 4.3.4 ignores this bit.
    *
    * C: `ZMQ_RECONNECT_STOP`
    */

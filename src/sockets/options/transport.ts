@@ -32,10 +32,13 @@ export interface TransportOptions {
    */
   tcpKeepaliveInterval: number
   /**
-   * Adds an address that may connect, such as `'192.0.2.1'`, or a range such as `'192.0.2.0/24'` or
-   * `'2001:db8::/32'`; `null` (the default) allows any. A range means the same with and without {@link ipv6};
-   * `'::/0'` includes IPv4 addresses. Reading returns the last one set. It applies only to `tcp://`; binding
-   * `ws://` warns once.
+   * Restricts which addresses may connect. Each assignment adds an address, such as `'192.0.2.1'`, or a
+   * range, such as `'192.0.2.0/24'` or `'2001:db8::/32'`. `null` (the default) allows all addresses. The
+   * getter returns the last value assigned.
+   *
+   * The {@link ipv6} option does not affect what a range matches. `'::/0'` also matches IPv4 addresses.
+   *
+   * The filter applies only to `tcp://`. Binding to `ws://` with a filter emits a warning, once.
    *
    * C: `ZMQ_TCP_ACCEPT_FILTER`
    */

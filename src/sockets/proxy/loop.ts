@@ -125,8 +125,9 @@ export class ProxyLoop {
       if (ready.length === 0) return
       idle = ready.filter((forwarder) => forwarder.forward()).length > 0 ? 0 : idle + 1
     }
-    // The sockets are ready, but nothing was forwarded: a Router is writable even if the recipient's queue is
-    // full. No event signals when that queue has room, so poll
+    // The sockets are ready, but nothing was forwarded. This can happen because a Router reports that it is
+    // writable even if the recipient's queue is full. No event signals when that queue has room, so retry
+    // after a delay
     this.#front.core.retryLater()
   }
 

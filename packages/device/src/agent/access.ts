@@ -38,7 +38,10 @@ export function checkAccess({
     )
 }
 
-/** Warns if other users can use the devices without authentication, although `checkAccess` has passed. */
+/**
+ * Warns if other users can access the devices without authentication. This covers cases that
+ * `checkAccess` allows, such as a socket file that other users can connect to.
+ */
 export async function warnOfOpenAccess(
   boundAddresses: readonly string[],
   { clients = '*', rules, authentication, handshake, insecure, legacyAddress }: DaemonOptions,

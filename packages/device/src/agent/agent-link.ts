@@ -50,18 +50,18 @@ export class AgentLink {
   }
 
   /**
-   * Sends a request after checking that the agent will not ignore this client's session state. Call this
-   * method only from a function that was passed to `enqueue`.
+   * Sends a request. If this client has session state, first checks that the agent is new enough to
+   * restore it. Call this method only from a function that was passed to `enqueue`.
    */
   send<T>(request: Request<T>, signal?: AbortSignal): Promise<T> {
-    return this.sendAfresh(async (agent, caller) => {
+    return this.sendWithoutStateCheck(async (agent, caller) => {
       await this.#checkState(agent)
       return request(agent, caller)
     }, signal)
   }
 
-  /** Like {@link send}, but without the check, for requests that do not depend on the session state. */
-  async sendAfresh<T>(request: Request<T>, signal?: AbortSignal): Promise<T> {
+  /** Like {@link send}, but skips `#checkState`. Use it for requests that need no session state. */
+  async sendWithoutStateCheck<T>(request: Request<T>, signal?: AbortSignal): Promise<T> {
     try {
       const answer = await this.#route.call((agent) => request(agent, this.#caller), this.#queuedAt, signal)
       this.#caller = readCaller(answer.caller) ?? createCaller()
@@ -95,7 +95,7 @@ async function isOlderThan(agent: Remote<AgentApi>, version: number): Promise<bo
   try {
     return (await fetchVersion(agent)) < version
   } catch (error) {
-    // The agent's access rules deny `version`, so its version is unknown
+    // The agent's access rules forbid calling `version()`, so the version is unknown
     if (error instanceof AccessDenied) return false
     throw error
   }

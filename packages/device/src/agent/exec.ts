@@ -101,7 +101,8 @@ export async function serveExec(
     env: Object.fromEntries(
       env.map((each) => [each.name, 'secret' in each ? secret(String(each.secret)) : each.value]),
     ),
-    // If reading the input fails, just cancel the command. The client already has the error of its stream
+    // If reading stdin fails, cancel the command without reporting the error. The stream belongs to the
+    // client, so the client has already seen that error
     stdin: read ? readAll(() => call(read, limits)(), abort) : undefined,
     stdout: stdout && createWritable(async (bytes) => call(stdout, limits)(bytes)),
     stderr: stderr && createWritable(async (bytes) => call(stderr, limits)(bytes)),

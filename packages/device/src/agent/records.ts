@@ -5,7 +5,7 @@ export class RecordMirror implements Iterable<NameRecord> {
   readonly #records = new Map<string, NameRecord>()
   readonly #onChange: (record: NameRecord, isPresent: boolean) => void
 
-  /** Creates an empty copy. `changed` is called for each record that is added, changed or removed. */
+  /** Creates an empty mirror. `changed` is called for each record that is added, changed or removed. */
   constructor(changed: (record: NameRecord, isPresent: boolean) => void) {
     this.#onChange = changed
   }

@@ -51,7 +51,7 @@ export function createRemoteDevice(context: Context, name: string): Device {
       options.signal,
     )
   const callAfresh = async (request: Request<null>): Promise<void> => {
-    await link.enqueue(() => link.sendAfresh(request))
+    await link.enqueue(() => link.sendWithoutStateCheck(request))
   }
   const call = async (command: string, options: CommandOptions = {}): Promise<string> => {
     checkCommand(command, options)
@@ -89,7 +89,7 @@ export function createRemoteDevice(context: Context, name: string): Device {
   }
   const exec = createExecMethod(name, async (each) => {
     const ask = (sent: SentExec, signal: AbortSignal) =>
-      link.sendAfresh(async (agent, caller) => {
+      link.sendWithoutStateCheck(async (agent, caller) => {
         try {
           return await agent.exec(name, each.command, sent, caller)
         } catch (error) {

@@ -26,8 +26,9 @@ export class Route {
    * Calls the agent that drives the device. Retries with the next agent only if nothing reached the
    * device.
    *
-   * @param queuedAt when this call was queued. If another call has since given up looking for an agent, the
-   *   lookup timeout starts at `queuedAt`, so that the timeouts of queued calls do not add up
+   * @param queuedAt when this call was queued. The timeout for finding an agent normally starts now. If
+   *   an earlier call failed to find an agent while this call was queued, the timeout starts at
+   *   `queuedAt` instead. This keeps the timeouts of queued calls from adding up
    * @throws DeviceError, or RangeError if no agent has such a device
    */
   async call<T>(

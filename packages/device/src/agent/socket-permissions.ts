@@ -7,8 +7,8 @@ const WRITE = { group: constants.S_IWGRP, others: constants.S_IWOTH }
 const SEARCH = { group: constants.S_IXGRP, others: constants.S_IXOTH }
 
 /**
- * Returns whether other users can connect to a socket file. That takes permission to write to the file, and
- * to search each folder above it. Access control lists are not read.
+ * Returns whether other users can connect to a socket file. They need write permission on the file, and
+ * execute permission on every folder in its path. Access control lists are ignored.
  */
 export async function canOthersConnect(socketFile: string): Promise<boolean> {
   let path = await realpath(socketFile)
@@ -26,8 +26,9 @@ async function permitsOthers(path: string, bits: typeof WRITE): Promise<boolean>
 }
 
 /**
- * Returns whether a group is named after the current user, and lists no other member. Many Linux systems give
- * each user such a group, and a umask of 002. A group that cannot be looked up counts as shared.
+ * Returns whether a group is named after the current user and has no other member. Returns false if the
+ * lookup fails. Many Linux systems give each user such a group and a umask of 002, so a group-writable
+ * file may still be private.
  */
 async function isPrivateGroup(gid: number): Promise<boolean> {
   try {

@@ -1,7 +1,7 @@
 import { Command, type ParseOptionsResult } from 'commander'
 import { printDiagnostic, UsageError } from './ending.ts'
 
-/** The short options that select devices. They may stand between the words of a command. */
+/** The short options that select devices. They may appear between the words of a command. */
 const SELECTORS = ['-H', '-i', '-f', '-J']
 /** The options that print something and exit. */
 const EXITING = ['-h', '--help', '-V', '--version']

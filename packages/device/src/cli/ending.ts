@@ -37,7 +37,7 @@ let isOutputRequired = false
 /** Aborted when the process receives a termination signal, or when stdout fails. */
 export const interruption: AbortSignal = controller.signal
 
-/** Returns whether the command was interrupted only because its reader, such as `head`, has closed the pipe. */
+/** Returns whether the only interruption was a closed stdout pipe, as in `czmq-device … | head`. */
 export function isOnlyReaderGone(): boolean {
   return signalExitCode === 0 && outputError?.code === 'EPIPE'
 }

@@ -13,7 +13,9 @@ import { escapeUnprintable } from './printable.ts'
 import { type Result, toFailedResult, toReplyResult } from './result.ts'
 import { type OutputFlags, runOnAll } from './run.ts'
 
-/** The maximum size of piped input that is kept in memory for several hosts. */
+/**
+ * The maximum size of piped input if there are several hosts. Such input must be buffered in memory.
+ */
 const MAX_SHARED_INPUT_BYTES = 64 << 20
 
 export interface ExecFlags extends OutputFlags {
@@ -64,8 +66,8 @@ function readVariable(text: string): [string, string | Secret] {
 }
 
 /**
- * Resolves to a function that is called once for each of `count` hosts, and returns the whole input. A pipe
- * can be read only once, so its data is buffered if there are several hosts.
+ * Resolves to a function that returns the whole input. Call that function once for each of the `count`
+ * hosts. A pipe can be read only once, so its data is buffered if there are several hosts.
  */
 async function prepareInput(file: string, count: number): Promise<() => Readable | Buffer> {
   const status =

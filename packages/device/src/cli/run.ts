@@ -31,9 +31,11 @@ export async function run(words: readonly string[], flags: OutputFlags & AnswerF
 
 interface WorkOptions extends Pick<OutputFlags, 'limit' | 'json'> {
   /**
-   * The work's effect on the devices. It determines whether the process fails if a reader such as `head`
-   * closes stdout early. With `changes`, the default, the process always fails. With `unknown`, it fails only
-   * if a device had not finished. With `reads`, it does not fail.
+   * The work's effect on the devices. If a reader such as `head` closes stdout early, this option decides
+   * whether the process fails:
+   * - `changes` (the default): it always fails.
+   * - `unknown`: it fails only if a device had not finished.
+   * - `reads`: it does not fail.
    */
   effect?: 'changes' | 'unknown' | 'reads'
   /** Whether the work makes all its device calls before its first `await`. */

@@ -21,10 +21,14 @@ export interface Configuration {
    */
   session?: string
   /**
-   * How to lock a candidate configuration that all users share. The lock lasts until the session leaves the
-   * mode `config`. `command` replaces the driver's usual command for entering that mode, and must begin with
-   * the usual command. If the reply matches `taken`, no configuration line is sent. After any other refusal,
-   * the lines are sent without the lock, and a warning is emitted.
+   * How to lock a candidate configuration that all users share. The lock lasts until the session leaves
+   * the mode `config`.
+   * - `command` enters that mode and takes the lock. It is sent instead of the driver's usual command,
+   *   and must begin with that command, as `configure exclusive` begins with `configure`.
+   * - `taken` matches the reply if the lock is unavailable. No configuration lines are then sent.
+   *
+   * If the device refuses `command` with any other reply, the lines are sent without the lock, and a
+   * warning is emitted.
    */
   lock?: { command: string; taken: RegExp }
   /**

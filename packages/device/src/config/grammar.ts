@@ -45,9 +45,10 @@ export interface Grammar {
    */
   single?: readonly RegExp[]
   /**
-   * Settings in `single` that must be negated to clear their options. For example, sending
-   * `neighbor a shutdown` does not remove the message from `neighbor a shutdown message b`, so the
-   * setting is negated immediately beforehand. Each pattern must match the setting without its options.
+   * Settings in `single` that keep their old options when they are sent again without options. For
+   * example, `neighbor a shutdown` keeps the message of an earlier `neighbor a shutdown message b`. To
+   * clear the options, the setting is negated just before it is sent. Each pattern must match the setting
+   * without its options.
    */
   keepsOptions?: readonly RegExp[]
   /**
@@ -56,10 +57,11 @@ export interface Grammar {
    */
   short?: readonly RegExp[]
   /**
-   * Lines that create an object, such as a BGP neighbour. The first capture group is the text that identifies
-   * the object. Removing the object removes all lines that begin with that text, and their negated forms. An
-   * optional second capture group names a parent, such as a peer group, whose removal also removes the
-   * object.
+   * Lines that create an object, such as a BGP neighbour. The capture groups are:
+   *
+   * 1. The prefix that identifies the object, such as `neighbor 10.0.0.1`. Removing the object removes
+   *    all lines with this prefix, including negated lines.
+   * 2. Optionally, a parent, such as a peer group. Removing the parent also removes the object.
    */
   owners?: readonly RegExp[]
   /**
@@ -68,7 +70,7 @@ export interface Grammar {
    * last.
    */
   definitions?: readonly RegExp[]
-  /** Blocks that lines in other blocks may refer to. Such a block is removed only after those lines. */
+  /** Blocks that are removed after the other obsolete lines, because those lines may refer to them. */
   removedLast?: readonly RegExp[]
   /**
    * Blocks in which the order of lines matters, such as access lists. New lines are appended, unless all

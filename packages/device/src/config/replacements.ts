@@ -49,7 +49,10 @@ export function findRemovedOwners(
   )
 }
 
-/** Returns the statements that create an object, with the names of the object and of its parent. */
+/**
+ * Returns the statements that create a configuration object (see `Grammar.owners`). In each result,
+ * `name` is the object's name, and `group` is the name of its parent object.
+ */
 export function listOwners(
   statements: readonly Statement[],
   { owners = [] }: Grammar,

@@ -1,4 +1,4 @@
-/** Resends the wanted lines that the device changes as a side effect of other commands. */
+/** Resends lines of the wanted configuration if another command changes them as a side effect. */
 
 import { type Edit, wrapInBlock } from './edits.ts'
 import type { Grammar } from './grammar.ts'
@@ -6,7 +6,10 @@ import { listOwners } from './replacements.ts'
 import type { Statement } from './statement.ts'
 
 type Statements = readonly Statement[]
-/** Identifies a block by the lines that open it and its enclosing blocks. The top level is `''`. */
+/**
+ * Identifies a block. A path joins the opening lines of the enclosing blocks and of the block itself.
+ * The path of the top level is `''`.
+ */
 type Path = string
 
 /** Returns the edits that must follow `edits` because of `Grammar.sideEffects`. */
@@ -50,7 +53,7 @@ function restore(statements: Statements, outer: Scope): Edit[] {
   })
 }
 
-/** Records where in the sequence of commands each command and each side effect last occurred. */
+/** Records the latest position of each command and each side effect in a sequence of commands. */
 class CommandLog {
   readonly #rules: NonNullable<Grammar['sideEffects']>
   readonly #commands = new Map<string, number>()

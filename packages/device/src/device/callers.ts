@@ -8,8 +8,8 @@ import { type Caller, createCaller } from './continuity.ts'
 import { Queue } from './queue.ts'
 
 /**
- * While a function runs in a scope, its calls to one device are made on behalf of `caller`. `queue`
- * identifies that device, and is set to null once the function has finished.
+ * Attributes a function's calls on one device to `caller`. `queue` is that device's call queue, or null
+ * once the function has finished.
  */
 interface Scope {
   queue: CallQueue | null
@@ -18,8 +18,8 @@ interface Scope {
 }
 
 /**
- * Tracks one run or poll while it uses a device. Any session state that the run or poll sets can be discarded
- * after `end`.
+ * Tracks the use of a device by one inventory run or poll. After `end`, any session state that the run
+ * or poll has set may be discarded.
  */
 export interface TemporaryUse {
   /** Runs a function that calls the device. */
@@ -62,7 +62,7 @@ export class CallQueue {
   #isSessionTemporary = false
   /**
    * The last `SessionStateTracker.epoch` in which the program or an agent's client relied on the session
-   * state. Runs and polls do not close the session while it still has state from that epoch.
+   * state. While that state exists, an inventory's `run` and `poll` leave the session open.
    */
   #keptEpoch = ''
 

@@ -54,8 +54,8 @@ export class Change {
   }
 
   /**
-   * Runs the steps of the change, and resolves to the replies. Once a step may have changed the device, the
-   * error of a later step has `delivered: 'unknown'` instead of `false`.
+   * Runs the steps of the change, and resolves to the replies. If a step fails, and earlier steps may
+   * already have changed the device, the error has `delivered: 'unknown'` instead of `false`.
    */
   async run(steps: (change: Change) => Promise<void>): Promise<Reply[]> {
     try {
@@ -212,8 +212,8 @@ export class Change {
       const reply = connection.replyFactory.forChange(
         await connection.exchange(this.#fillPlaceholders(session), this.#limits),
       )
-      // Fail if the device supports named candidates but has refused to open one. Falling back to the
-      // ordinary mode `config` would be unsafe, because each line would take effect at once
+      // Fail if the device knows the `session` command, but has refused to open a candidate configuration.
+      // Falling back to the ordinary `config` mode would be unsafe: each line would take effect at once
       if (connection.mode !== 'config' && !reply.ok && !UNKNOWN_COMMAND.test(reply.text))
         throw connection.replyFactory.refusalError(reply, this.#log.replies)
     }
@@ -228,9 +228,9 @@ export class Change {
     if (lock === undefined) return
     const path = connection.profile.behaviour.modes.findPath(connection.mode ?? 'other', 'config') ?? []
     const [previous, last] = [path.at(-2), path.at(-1)]
-    // The lock command replaces the command that enters the mode, so it must begin with that command, as
-    // `configure exclusive` begins with `configure`. If a derived driver enters the mode in another way, such
-    // as `configure private`, do not lock
+    // The lock command (`configure exclusive`) is sent instead of the command that enters the mode
+    // (`configure`). Skip locking if the lock command does not begin with that command, for example because
+    // a derived driver uses `configure private`
     if (last === undefined || !lock.command.startsWith(`${last.send} `)) return
     if (!connection.accepts(lock.command)) return
     if (previous !== undefined) await this.#log.enter(previous.to)

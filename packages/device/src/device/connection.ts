@@ -106,9 +106,9 @@ export class Connection {
    * Resolves to a session in the state that the caller's last command left behind. Logs in again if
    * necessary.
    *
-   * @param command the command that is about to run. If it will set the lost directory or user again,
-   *   that loss is not reported (see `describeUnrestorable`)
-   * @throws ConnectionLost once, if a session has ended in a state that cannot be restored
+   * @param command the command that is about to run. A lost working directory or user is not an error if
+   *   this command sets it again (see `describeUnrestorable`)
+   * @throws ConnectionLost if the previous session's state cannot be restored. Each loss is reported once
    */
   async open(signal?: AbortSignal, command: Command = new Command('')): Promise<Session> {
     const current = this.mode === null ? null : this.#session

@@ -21,7 +21,7 @@ import { TemporaryVariables } from './temporary-variables.ts'
  * agent.
  */
 export interface Caller {
-  /** The tracker's epoch at the end of this caller's last call. */
+  /** The value of `SessionStateTracker.epoch` at the end of this caller's last call. */
   epoch: string
   /** The session's state at the end of this caller's last call, or null if the caller does not rely on it. */
   state: SessionState | null
@@ -203,7 +203,7 @@ export class SessionStateTracker {
   /**
    * Returns the state to restore before the command `next`, or null if nothing was lost.
    *
-   * @throws ConnectionLost once for each caller, if the state cannot be restored
+   * @throws ConnectionLost if the state cannot be restored. Each caller gets this error only once
    */
   takeLostState(next: Command, session: 'open' | 'ended'): SessionState | null {
     const expected = this.#expected
@@ -228,8 +228,8 @@ export class SessionStateTracker {
   }
 
   /**
-   * Restores `state` by running `steps`, which resolves to false if a `cd` has failed. After a cancel or a
-   * lost connection, the state is kept, so that the next call can try again.
+   * Restores `state` by calling `steps`. That function must resolve to false if a `cd` fails. If the call
+   * is cancelled or the connection is lost, the state is kept, so that the next call can try again.
    */
   async restore(state: SessionState, steps: () => Promise<boolean>): Promise<void> {
     const needsState = this.#callerNeedsState

@@ -38,12 +38,13 @@ export interface Device extends AsyncDisposable, Files {
   /** Runs a command and resolves to the full reply. A failed command has `ok: false` instead of rejecting. */
   run(command: string, options?: CommandOptions): Promise<Reply>
   /**
-   * Runs a command on a host without a terminal, as `ssh host command` does. Calls share one login, but no
-   * state. After a timeout or a cancel, the command's processes are ended before the call rejects.
+   * Runs a command without allocating a terminal, like `ssh host command`. Calls reuse one login, but do
+   * not share shell state. If a call times out or is cancelled, the command's processes are killed before
+   * the call rejects.
    *
    * @throws CommandFailed if the exit status is not 0, unless `onError` is `'continue'`
-   * @throws UnsupportedProtocol unless the device is a local shell, or is reached by ssh, directly or through
-   *   tunnels
+   * @throws UnsupportedProtocol if the device is neither a local shell nor reached by ssh (directly or
+   *   through tunnels)
    */
   exec(command: string, options?: ExecOptions): Promise<ExecReply>
   /**

@@ -19,7 +19,10 @@ export class Endpoint {
   readonly options: Required<DeviceOptions>
   readonly encoding: Encoding
   readonly #keyring: Keyring
-  /** Warnings about the route. An agent emits them itself, because its clients cannot change the route. */
+  /**
+   * Warnings about the route. An agent emits them in its own process instead of forwarding them to
+   * clients, because clients cannot change the route.
+   */
   readonly #warnings: Warnings
   #shared: SharedConnection | null = null
 

@@ -4,9 +4,9 @@ type Fields = Pick<ExecReply, 'command' | 'stdout' | 'stderr' | 'status' | 'dura
 
 /** The result of `exec()`. Its `text` is `stdout` without the final line break. */
 export class ExecReply extends Reply {
-  /** All that the command has written to stdout. Empty if the option `stdout` was given. */
+  /** The command's complete stdout. Empty if the `stdout` option was given. */
   override readonly stdout: string
-  /** All that the command has written to stderr. Empty if the option `stderr` was given. */
+  /** Everything that the command wrote to stderr. Empty if the `stderr` option was given. */
   override readonly stderr: string
 
   /** @internal */

@@ -12,10 +12,11 @@ import { emitWarning } from './warnings.ts'
 /** The file transfer methods of a device. */
 export interface Files {
   /**
-   * Copies a file to the device by SFTP, falling back to SCP. Verifies its size, and its checksum if the
-   * driver has a checksum command. With the option `recursive`, it also copies a folder.
+   * Copies a file to the device by SFTP, falling back to SCP. Verifies the size of the copy, and also the
+   * checksum if the driver has a checksum command. To copy a folder, set `recursive`.
    *
-   * @param remote a file, or a folder in which the file keeps its name; never a pattern
+   * @param remote the destination path. If it is a folder, the file is copied into it under the same
+   *   name. Wildcards are not expanded
    * @throws TransferFailed if a file cannot be read or written, or the copy differs. A partial file may
    *   remain on the device
    * @throws UnsupportedProtocol unless the device is reached by ssh, directly or through tunnels

@@ -17,7 +17,7 @@ interface PathCopy {
 
 /**
  * Matches the two errors for an unsupported folder transfer: the device lacks SFTP, or the agent is too
- * old. Only the message identifies these errors when an agent sends them.
+ * old. The message is matched because nothing else identifies these errors if they come from an agent.
  */
 const FILES_ONLY = /does not start SFTP, which a folder needs|is too old for the option recursive/
 /** Matches the errors that SFTP and SCP report if a path is a folder instead of a file. */
@@ -46,8 +46,8 @@ async function downloadIfFolder({ local: given, remote, copy }: PathCopy): Promi
 }
 
 /**
- * Downloads `remote` as a folder, or else as a file. If `remote` is a folder and the route copies only files,
- * rejects with the error that explains why folders are not supported.
+ * Downloads `remote`, which may be a folder or a file. If it is a folder but the connection can copy
+ * only files, rejects with an error that explains this limit.
  */
 export async function downloadPath(job: PathCopy): Promise<Transferred> {
   const { local, remote, allowsFolder, copy } = job

@@ -3,7 +3,7 @@ import type { Destination } from '../target/place.ts'
 
 const LOGIN_DENIED =
   /(?<![\w@-])(denied|incorrect|invalid|fail(s|ed|ures?)?|bad|wrong|not authori[sz]ed)(?![\w@-]|\.\w)/i
-/** Matches the general warnings of a login banner. */
+/** Matches a login banner's legal notices, which must not be mistaken for a failed login. */
 const BANNER_SENTENCE = /\b(unauthori[sz]ed|will be|are|if you|to (all )?others|prohibited|prosecut\w+)\b/i
 /** Matches the message of a device that has no free session. */
 const BUSY =

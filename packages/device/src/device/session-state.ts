@@ -5,16 +5,20 @@ import { Command } from '../session/analysis.ts'
 /** The maximum number of `cd` commands that are repeated in a new session. */
 export const MAX_CD_STEPS = 64
 
-/** What commands have changed in a session since its login. It is plain data, because agents send it. */
+/**
+ * The changes that commands have made to a session since login. The state must be plain data, because
+ * agents send it to their clients.
+ */
 export interface SessionState {
   readonly mode: string
   /** The prompt of the current mode, if a new session cannot restore that mode; null if it can. */
   readonly unreachablePrompt: string | null
-  /** The `cd` commands that lead to the shell's directory. */
+  /** The `cd` commands that restore the shell's working directory in a new session. */
   readonly cdCommands: readonly string[]
   /**
-   * Hashes of the commands whose change of directory or user cannot be restored. At most two distinct
-   * hashes are kept, because `describeUnrestorable` only checks whether all of them match one command.
+   * Hashes of the commands that changed the directory or user in a way that cannot be restored. At most
+   * two distinct hashes are kept. That is enough for `describeUnrestorable`, which only needs to know
+   * whether any hash differs from the next command's hash.
    */
   readonly unrepeatable: readonly string[]
   readonly hasVariables: boolean
@@ -33,8 +37,8 @@ export function hashCommand(command: string): string {
  */
 export function describeUnrestorable(state: SessionState, next: Command = new Command('')): string | null {
   const { cdPaths, text } = next
-  // If `next` has a command such as `cd ..`, do not rely on `next` to restore the directory, because each run
-  // leads to a different directory
+  // Repeating a command such as `cd ..` leads to a different directory each time. So if `next` contains
+  // such a command, `next` does not count as restoring the directory
   const leadsUp = cdPaths.some((path) => posix.basename(posix.normalize(path)) === '..')
   const repeated = leadsUp ? null : hashCommand(text)
   if (state.unrepeatable.some((each) => each !== repeated)) return "the shell's directory or user"
@@ -46,7 +50,7 @@ export function describeUnrestorable(state: SessionState, next: Command = new Co
   return prompt === null ? null : `the mode with the prompt ${JSON.stringify(prompt)}`
 }
 
-/** Returns the words that name a lost state in an error message. */
+/** Describes the lost state for an error message, for example "the shell's directory". */
 export function describeLostState(state: SessionState): string {
   const restorable = state.cdCommands.length > 0 ? "the shell's directory" : `the mode ${state.mode}`
   return describeUnrestorable(state) ?? restorable

@@ -6,7 +6,7 @@ import type { Change } from '../session/shell-changes.ts'
  * session ends, their loss is reported only when a later command reads one of these variables.
  */
 export class TemporaryVariables {
-  /** Each variable, with the ID of the outermost shell that has it. */
+  /** Maps each variable's name to the ID of the outermost shell in which it is set. */
   readonly #present = new Map<string, number>()
   readonly #lost = new Set<string>()
 
@@ -25,8 +25,8 @@ export class TemporaryVariables {
   }
 
   /**
-   * Returns a lost variable that a command reads before setting it, or null. Each variable is returned only
-   * once.
+   * Returns the name of a lost variable that `command` would read without setting it first, or null if
+   * there is none. Each name is returned only once.
    */
   takeLost(command: Command): string | null {
     if (this.#lost.size === 0) return null
@@ -38,8 +38,8 @@ export class TemporaryVariables {
       if (kind === 'set' && !isInSubshell) set.add(name)
       if (!isInFunction && !(isInSubshell ? setAnywhere : set).has(name)) missing.push(name)
     }
-    // The loop above does not check reads inside functions, because a function may be called long after its
-    // definition. Count such a variable as missing only if the command does not set it anywhere
+    // The loop above skips variables that are read inside a function, because the function may be called
+    // much later. These variables are missing only if the command never sets them
     for (const { name } of accesses) if (!setAnywhere.has(name)) missing.push(name)
     const [first = null] = missing.filter((name) => this.#lost.delete(name))
     if (first === null) for (const name of set) this.#lost.delete(name)

@@ -31,8 +31,8 @@ export async function transfer(
     const checksum = options.checksum === false ? undefined : data?.checksum
     // Throws if the checksum command cannot take this name, so that the file is not copied in vain
     if (checksum) quoteFileName(remote, data)
-    // The checksum command needs the session. Open it now, so that a loss of state is reported before the
-    // file is replaced
+    // The checksum command needs the session. Open it now: if an earlier session's state was lost, that
+    // error must be thrown before the upload replaces the file
     if (checksum && 'source' in end) await connection.open(signal)
     const hash = checksum && createHash(checksum.algorithm)
     const { report, onOpen } = stage

@@ -87,10 +87,11 @@ export function createChannelOpener(route: Route, context: TransportContext): (r
 }
 
 /**
- * Returns a function that creates an unopened connection for any number of commands without a terminal.
+ * Returns a factory for connections that run commands without a terminal. Each connection must be
+ * opened first, and can then run any number of commands.
  *
- * @throws UnsupportedProtocol unless the device is a local shell, or is reached by ssh directly or through
- *   tunnels
+ * @throws UnsupportedProtocol unless the device is a local shell, or is reached by ssh directly or
+ *   through tunnels
  */
 export function createMultiplexerOpener(route: Route, context: TransportContext): () => Multiplexer {
   const { hops, target } = route
@@ -115,8 +116,10 @@ export function createMultiplexerOpener(route: Route, context: TransportContext)
 }
 
 /**
- * Creates the tunnels for a new login, and allows the secrets to be used again. `first` is the host that the
- * tunnels lead to, and `others` are the hosts that are then reached by typing a command.
+ * Prepares a new login: creates its tunnels, and marks the device's secrets as unused.
+ *
+ * In the result, `first` is the host to connect to, through the tunnels if there are any. Each host in
+ * `others` is reached by typing a command on the previous host.
  */
 function beginLogin({ hops, target }: Route, context: TransportContext) {
   const secrets = [...hops, target].flatMap(secretsOf)

@@ -54,8 +54,8 @@ export class TrialTracker {
   }
 
   /**
-   * Warns if a change to `mode` makes the device roll the pending commit back. `mode` is null if the session
-   * has ended.
+   * Records that the session has entered `mode`, or has ended if `mode` is null. Warns if this makes the
+   * device roll back the pending commit.
    */
   recordMode(mode: string | null): void {
     if (!this.isHeld || mode === 'config') return
@@ -64,7 +64,10 @@ export class TrialTracker {
     this.#warn(`${ROLLED_BACK_MESSAGE}. Call confirm() in the same session`)
   }
 
-  /** Records a successful command, because the caller may confirm the commit by typing the command itself. */
+  /**
+   * Clears the pending commit if the successful command `text` has confirmed it. The caller may send
+   * such a command directly instead of calling `confirm()`.
+   */
   recordCommand(text: string, configuration: Configuration | null): void {
     if (this.isHeld && [configuration?.accept, configuration?.commit].includes(text.trim())) this.set(null)
   }

@@ -49,7 +49,7 @@ export class Warnings {
     if (output.hasLatePrompt) this.emitOnce('CZMQ_DEVICE_NEW_PROMPT', NEW_PROMPT_MESSAGE)
   }
 
-  /** Warns if the device may have dropped characters of a configuration line whose reply is `ok`. */
+  /** Warns if the device accepted a configuration line, but may have dropped some of its characters. */
   checkAcceptedLine({ lacksCharacters, status }: Output): void {
     if (lacksCharacters && status === null) this.emitOnce('CZMQ_DEVICE_UNCLEAR', DROPPED_CHARACTERS_MESSAGE)
   }

@@ -12,7 +12,7 @@ import { WrappedCommand } from './wrapped-command.ts'
  * the command may have timed out on a stalled connection.
  */
 const RESPONSE_TIMEOUT_MS = 3000
-/** The time that the kill script gets in addition to `connectTimeout`. */
+/** The kill script's timeout is `connectTimeout` plus this time. */
 const KILL_SCRIPT_MS = 10_000
 const MAY_RUN = 'The command may still be running'
 
@@ -71,8 +71,8 @@ async function kill(
   processes: ProcessIds,
   stopped: Job,
 ): Promise<string | null> {
-  // The kill script signals a process group by its negated ID. For session 1 that would be -1, which makes
-  // `kill` signal all processes
+  // Never run the kill script for session 1. The script passes the negated ID to `kill` to signal a
+  // process group, and -1 would signal all processes
   if (processes.session <= 1) return 'it is the first process of a container'
   let messages = ''
   const job: Job = {

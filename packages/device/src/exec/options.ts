@@ -20,7 +20,7 @@ export interface ExecOptions {
    * directory in which a login starts.
    */
   cwd?: string | undefined
-  /** Additional environment variables. The values are not expanded, and appear in no process's arguments. */
+  /** Additional environment variables. The values are not expanded or put on any command line. */
   env?: Readonly<Record<string, string | Secret>> | undefined
   /**
    * Runs the whole command through sudo, as root or as the named user. If sudo asks for a password,

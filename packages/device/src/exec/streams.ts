@@ -4,7 +4,7 @@ import { Cancelled, DeviceError } from '../target/errors.ts'
 import { OUTPUT_NAMES, type OutputName } from '../transport/multiplexer.ts'
 import { type ExecOptions, isData } from './options.ts'
 
-/** Input is sent in pieces of at most this length, each of which restarts the timeout. */
+/** The maximum length of one piece of input. The timeout restarts whenever a piece has been sent. */
 const MAX_PIECE_LENGTH = 256 * 1024
 /**
  * The streams that have been passed as `stdin`. Reusing a stream is refused, because the second call would
@@ -104,7 +104,7 @@ export class CallStreams {
     this.#controller.abort(new DeviceError(`The stream ${name} has failed: ${reason}`, { cause }))
   }
 
-  /** Resolves when the streams have taken all output of a command that has exited. */
+  /** Resolves when all output has been written to the caller's streams. Call after the command exits. */
   async flush(): Promise<void> {
     if (this.#lastWrites.size === 0) return
     const failure = () => Object.assign(this.signal.reason, { delivered: true })

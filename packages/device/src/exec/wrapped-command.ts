@@ -19,8 +19,8 @@ import { buildRequest, buildScript, buildSudoLine, type ProcessIds } from './scr
  */
 const [BACKGROUND_SILENCE_MS, BACKGROUND_TOTAL_MS] = [1000, 10_000]
 /**
- * How long in ms to hold back bytes that look like the start of a mark. The wait is limited because the bytes
- * may be ordinary output, which the caller must see before it sends the command more input.
+ * How long in ms to hold back bytes that look like the start of a mark. They cannot be held
+ * indefinitely: they may be ordinary output, and the caller may wait for it before sending more input.
  */
 const HOLD_MS = 500
 const NO_SHELL_ADVICE = 'For a router, Windows or a forced command, set shell to false, or use run()'
@@ -42,8 +42,8 @@ export class WrappedCommand {
   processes: ProcessIds | null = null
   readonly #job: Job
   /**
-   * Identifies the wrapper shell. The ID cannot also serve as the mark, because it is visible in argument
-   * lists, so a command such as `ps` may print it.
+   * Identifies the wrapper shell. A separate value, `#mark`, delimits the command's output. This ID would
+   * be unsafe as a delimiter, because it is in the shell's arguments, which `ps` can print.
    */
   readonly #id = randomUUID()
   readonly #mark = createMark()

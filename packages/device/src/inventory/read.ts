@@ -45,7 +45,7 @@ export async function readEntries(
 }
 
 /**
- * Checks that an inventory with problems still has a usable device.
+ * Throws if an inventory has problems and no usable device.
  *
  * @throws InvalidInventory listing the problems together, so that they can be fixed in one pass
  */

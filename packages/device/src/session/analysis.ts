@@ -15,8 +15,9 @@ import { type Access, listAccesses, listExpandedVariables } from './shell-variab
 import type { Statement } from './statement.ts'
 
 /**
- * Commands that finish at once. They may precede the start of a shell, as in `cd /tmp; bash`. A slower
- * command could pause while printing, and its output could be mistaken for the new shell's prompt.
+ * Commands that finish at once. A statement such as `cd /tmp; bash` counts as starting a shell only if
+ * all commands before the shell are in this set. A slower command could pause while printing, and its
+ * output could be mistaken for the new shell's prompt.
  */
 const INSTANT_COMMANDS = new Set(['', 'cd', 'export', 'unset', 'umask', 'ulimit', 'clear', 'true', 'echo'])
 /** The commands that leave a shell, or the command line of a network device. */
@@ -39,8 +40,8 @@ export interface AnalysedStatement extends Statement {
   /** Whether the statement may start an unknown program with a prompt. */
   readonly mayShowPrompt: boolean
   /**
-   * Whether the statement's last command starts a shell or another known interactive program. Any
-   * earlier commands must be in `INSTANT_COMMANDS`.
+   * Whether the statement ends by starting a shell or another known interactive program, and runs only
+   * `INSTANT_COMMANDS` before that. An example is `cd /tmp; bash`.
    */
   readonly startsShell: boolean
   /** Whether the statement runs `source`, `.` or `eval`, or names a prompt variable such as `PS1`. */
@@ -58,8 +59,8 @@ export interface AnalysedStatement extends Statement {
   /** The statement's `exit` and `logout` commands. */
   readonly exits: readonly Program[]
   /**
-   * If the statement is only an `exit`, its status: a number, or a variable such as `$rc`. An `exit` without
-   * an argument counts as 0. Null for other statements and other arguments.
+   * The argument of a statement that consists only of `exit`: a number (0 if omitted), or a variable such
+   * as `$rc`. Null if the argument has another form, or the statement is not a lone `exit`.
    */
   readonly exitStatus: number | string | null
 }

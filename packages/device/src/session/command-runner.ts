@@ -35,7 +35,7 @@ export interface Output extends Omit<LineResult, 'ending'> {
    * `changes` took place.
    */
   readonly isUnchanged?: boolean
-  /** Whether the command has ended a nested shell in a way that the caller may not have intended. */
+  /** Whether the command has ended a nested shell, such as a `su` shell, possibly by accident. */
   readonly hasEndedShell?: boolean
 }
 

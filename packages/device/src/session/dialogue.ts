@@ -192,14 +192,14 @@ export class Dialogue {
     return this.#condition?.excludes?.(rule, line) === true
   }
 
-  /** Returns the silence in ms that must follow a line before a rule fires. */
+  /** Returns how long in ms the device must stay silent after `line` before `rule` fires. */
   #silenceFor(rule: Rule, line: string): number {
     const { when, send, wait = 0 } = rule
     if (when !== PASSWORD_QUESTION && when !== SECRET_QUESTION) return this.#firedRules.has(rule) ? 0 : wait
     const { isLoggedIn, timeout = LABEL_SILENCE_MS } = this.#selection
     const delay = Math.min(LABEL_SILENCE_MS, timeout / 2)
-    // A password question is expected before login, or after another question such as "Username:". Some
-    // devices also ask after ssh has logged in, so an unexpected question is still answered, but later
+    // A password question is expected before login, or after another question such as "Username:". Answer
+    // an unexpected question too, but after a delay, because some devices ask again after the ssh login
     const isExpected = !isLoggedIn || this.isAnswered
     if (matchesLine({ when: CERTAIN_QUESTION }, line))
       return isExpected || when === SECRET_QUESTION ? 0 : delay

@@ -43,13 +43,14 @@ export class Exchange {
   /** Whether an unknown prompt was accepted because the wait would otherwise have timed out. */
   hasLatePrompt = false
   /**
-   * Whether several lines are typed at once. Each line is either followed by a prompt, or read by a program.
+   * Whether several lines are typed at once, without waiting for a prompt between them. The shell may run
+   * each line and print a prompt, or a running program may read the line as input.
    */
   readonly #isTypedAhead: boolean
   readonly #sudo: SudoQuestions
   readonly #parts: ExchangeParts
   #last: LastLine = { text: '', index: 0 }
-  /** A wrapped statement first prints a line with a mark. This is the index of the next line. */
+  /** For a wrapped statement, the index of the line after its start mark, where its output begins. */
   #wrappedStart: number | null = null
   /** Our prompt, if it was printed as a line because the shell's own prompt cannot be replaced. */
   #printedPrompt: LastLine | null = null
@@ -97,8 +98,8 @@ export class Exchange {
   /** Returns whether `rule` must not answer `line`, although its pattern matches. */
   #excludes(rule: Rule, line: string): boolean {
     const { terminal, ourPrompt, prompts, wrapped, recording } = this.#parts
-    // Never answer our own prompt, or a sudo that reads its password from stdin. In a replay, skip the check
-    // for sudo: if the replay waits at a question, the recorded session answered that question
+    // Never answer our own prompt, or a sudo that reads its password from stdin. A replay skips the sudo
+    // check, because a replay waits only at questions that were answered in the recorded session
     if (ourPrompt.read(line) !== null || (!recording && this.#sudo.isAnsweredByInput(line))) return true
     if (rule === SU_RULE && wrapped?.includes(SU_MARK))
       return !terminal.screen.above.at(-1)?.endsWith(SU_MARK)

@@ -1,13 +1,13 @@
-// Programs such as ls quote file names on a terminal, and replace non-ASCII characters if no locale is set.
-// `QUOTING_STYLE` and `LC_CTYPE` prevent that. They are set only for statements that print file names
-// ("listings"), because they change other results: in a UTF-8 locale, grep omits lines that have invalid
-// bytes.
+// Programs such as ls quote file names on a terminal, and replace non-ASCII characters if no locale is
+// set. The variables `QUOTING_STYLE` and `LC_CTYPE` prevent that, but they also affect other programs.
+// For example, in a UTF-8 locale, grep omits lines that contain invalid bytes. So the variables are set
+// only for statements that print file names ("listings").
 
 import { findProgram, type Program, readPrograms, SHELL } from './shell-programs.ts'
 
 /** Matches the programs that always print file names, and the usual aliases of ls. */
 const LISTING_PROGRAM = /^(l[sla]?|v?dir|find|tree|file|zipinfo|lsof|findmnt|p?locate)$/
-/** Matches the programs that print file names if they are verbose, or in their errors. */
+/** Matches the programs that print file names in verbose mode or in error messages. */
 const FILE_PROGRAM =
   /^(cp|mv|rm|ln|install|(mk|rm)dir|ch(mod|own|grp)|touch|cat|head|tail|du|stat|rsync|tar)$/
 /** Matches further commands that can safely run with a listing's `LC_CTYPE` and `QUOTING_STYLE`. */
@@ -33,7 +33,10 @@ export function isListing(commands: readonly Program[]): boolean {
   return all.some(printsNames) && all.every((each) => printsNames(each) || isNeutral(each))
 }
 
-/** Returns the programs that a command runs, also through `sh -c`, `xargs` and `find -exec`. */
+/**
+ * Returns the programs that a command runs, including those started by `sh -c`, `xargs` or
+ * `find -exec`.
+ */
 function listStarted(program: Program, depth = 0): Program[] {
   const { name, args } = program
   const from = (at: number) => findProgram({ ...program, words: args.slice(at, at + 16) })
@@ -62,8 +65,8 @@ function printsNames(program: Program): boolean {
 }
 
 /**
- * Returns whether a program can safely run with a listing's `LC_CTYPE` and `QUOTING_STYLE`. Programs
- * that process text or set variables cannot.
+ * Returns whether a program can safely run while `LC_CTYPE` and `QUOTING_STYLE` are set for printing
+ * file names. False for programs that process text or set variables.
  */
 export function isNeutral({ name, args }: Program): boolean {
   // `QUOTING_STYLE` would remove the quotes that the format `%N` asks for

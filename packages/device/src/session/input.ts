@@ -27,13 +27,13 @@ export interface Input {
   readonly mayEnd?: boolean | undefined
 }
 
-/** What the rules have done during a reply. */
+/** The effects of the dialogue rules that matched while a reply was being read. */
 export interface Outcome {
   /** Whether a rule marked the command as failed, or the device redisplayed it for correction. */
   hasFailed: boolean
   /** Whether a pager was answered with a key. */
   hasPaged: boolean
-  /** The questions that were answered with a line. They are part of the reply's text. */
+  /** The questions that were answered with a line of text. These questions stay in the reply's text. */
   readonly questions: string[]
 }
 
@@ -50,6 +50,6 @@ export interface LineResult extends Partial<Outcome> {
   readonly isMixed?: boolean
   /** Whether an unknown prompt was accepted because the wait would otherwise have timed out. */
   readonly hasLatePrompt?: boolean
-  /** Whether the command stopped at a question without an answer, so that nothing else can be sent. */
+  /** Whether the command is waiting at an unanswered question, which blocks any further commands. */
   readonly isStuck?: boolean
 }

@@ -38,7 +38,10 @@ export async function enterMode(
   return null
 }
 
-/** Repeats a line while it changes the prompt but not the mode, as `exit` does in a submode. */
+/**
+ * Sends a line, and repeats it as long as the prompt changes but the mode stays the same. For example,
+ * `exit` must be sent once for each nested submode.
+ */
 async function sendAtEachLevel(runner: CommandRunner, line: string, limits: StepLimits): Promise<Output> {
   const { prompts } = runner
   for (let level = 1; ; level++) {

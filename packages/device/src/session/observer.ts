@@ -151,8 +151,10 @@ export class Observer {
 
   /**
    * Passes text to the listeners. An incomplete escape sequence or shell prompt at the end is held back
-   * until more text arrives. Our prompt begins with `_` and a random mark. Without the `_`, digits that
-   * match the start of the mark are not held back, because ordinary output often ends with a digit.
+   * until more text arrives.
+   *
+   * Our prompt begins with `_` and a random hex mark. A partial mark is held back only if it follows `_`,
+   * because ordinary output often ends with a digit.
    */
   #show(text: string): void {
     if (text === '') return

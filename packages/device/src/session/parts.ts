@@ -12,7 +12,7 @@ export interface SessionParts {
   settle: number
   /** Returns whether the peer is known to be a shell, regardless of its prompt. */
   isShell?: (() => boolean) | undefined
-  /** Whether the encoding is UTF-8, so that a shell without a locale should get a UTF-8 locale. */
+  /** Whether the session's encoding is UTF-8. If so, a shell without a locale gets a UTF-8 locale. */
   isUtf8?: boolean | undefined
   /** The transcript that is being replayed, if any. */
   recording?: Recording | null | undefined

@@ -66,7 +66,7 @@ export class Prompts {
     return this.shell !== null
   }
 
-  /** Whether the shell is root's, although the session began as another user. */
+  /** Whether the shell now runs as root, although the session began as another user. */
   get hasBecomeRoot(): boolean {
     return this.shell?.state.sign === '#' && this.#firstSign === '$'
   }

@@ -16,7 +16,7 @@ export class Script {
   index = 0
   /** The statements that `take` has consumed. */
   readonly statements: AnalysedStatement[] = []
-  /** Whether the command has ended a nested shell in a way that the caller may not have intended. */
+  /** Whether the command has ended a nested shell, such as a `su` shell, possibly by accident. */
   hasEndedShell = false
   /** The shell that has received the last input. */
   #shell: Shell | null = null

@@ -33,11 +33,14 @@ export interface Position {
   readonly mode: string
   readonly prompt: string
   readonly isShell: boolean
-  /** The ID of the shell, which is greater for an inner shell; 0 if there is none. */
+  /** The shell's ID, or 0 if there is no shell. A nested shell has a higher ID than its parent. */
   readonly shellId: number
 }
 
-/** One login to a device. It learns the prompt, prepares the device for commands, and closes. */
+/**
+ * One login session on a device. This class detects the prompt, prepares the device for commands, and
+ * closes the connection.
+ */
 export class Session {
   readonly runner: CommandRunner
   readonly prompts: Prompts

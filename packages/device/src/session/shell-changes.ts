@@ -9,7 +9,7 @@ const DIRECTORY_BUILTIN = /^(cd|chdir|pushd|popd)$/
 /** Builtins that change variables or options if they have arguments. */
 const SETTING_BUILTIN =
   /^(export|(un)?setenv|source|\.|(un)?set|(un)?setopt|shopt|umask|alias|declare|typeset|readonly|let)$/
-/** Builtins whose effect the state probe of `shell-traits.ts` detects. */
+/** Builtins whose effects can be detected with `buildStateProbe`; see `shell-traits.ts`. */
 const PROBED_BUILTIN = /^(cd|chdir|export|(un)?setenv|umask)$/
 
 /** Something that a command may have changed for the commands after it. */
@@ -103,7 +103,7 @@ export function listProbedVariables(
   const changes = commands.flatMap((each) => each.changes).filter(isLasting)
   if (changes.length === 0 || !changes.every((each) => each.needsProbe)) return null
   if (!assignsWithSet && commands.some((each) => each.name === 'set' && each.changes.length > 0)) return null
-  // A trap may call a function that changes the state after the last probe
+  // Probing is unreliable here: a trap may call a function that changes the state after the last probe
   if (commands.some(({ name }) => name === 'trap') && commands.some((each) => each.isInFunction)) return null
   // The parser does not recognise the body of a fish function, so the effect of a later call is unknown
   if (commands.some(({ name }) => name === 'function')) return null

@@ -2,8 +2,8 @@ import type { AnalysedProgram, AnalysedStatement } from './analysis.ts'
 import { type Change, isLasting } from './shell-changes.ts'
 
 /**
- * The shell functions that a session's commands have defined. The changes in a function's body count only
- * when the function is called.
+ * The shell functions that were defined in a session. A state change in a function's body, such as a
+ * `cd`, is recorded only when the function is called.
  */
 export class ShellFunctions {
   readonly #bodies: Map<string, AnalysedProgram[]>
@@ -13,7 +13,7 @@ export class ShellFunctions {
    */
   readonly commands: readonly AnalysedProgram[]
 
-  /** Adds the definitions in `statements` to the earlier ones. */
+  /** Combines the functions that `statements` define with the functions in `earlier`. */
   constructor(statements: readonly AnalysedStatement[], earlier?: ShellFunctions) {
     const all = statements.flatMap(({ commands }) => commands).filter((each) => !each.isInSubshell)
     for (const each of all) {
@@ -23,7 +23,8 @@ export class ShellFunctions {
       this.#newBodies.get(name)?.push(each)
     }
     this.#bodies = new Map(earlier ? earlier.#bodies : [])
-    // An earlier body still counts, because the new definition may be in a skipped branch or an inner shell
+    // Keep the old body as well as the new one. The redefinition may not take effect, because it may be
+    // in a skipped branch or an inner shell
     for (const [name, body] of this.#newBodies) {
       const both = [...(this.#bodies.get(name) ?? []), ...body]
       const distinct = new Map(both.map((each) => [each.words.join(' ') + each.terminator, each]))
@@ -33,9 +34,11 @@ export class ShellFunctions {
   }
 
   /**
-   * The changes that `commands` may make. Defining a function also counts as a change if the function
-   * changes the directory, the user or a setting. The definition is tracked as a temporary variable called
-   * `name()`, so that calling the function after the session was lost throws `ConnectionLost`.
+   * The changes that `commands` may make to the shell's state.
+   *
+   * The list also includes each newly defined function that sets the directory, the user or a setting.
+   * Such a function is tracked as a temporary variable called `name()`. If the session is lost, a later
+   * call to the function then throws `ConnectionLost`.
    */
   get changes(): Change[] {
     const definitions = [...this.#newBodies]
@@ -45,12 +48,12 @@ export class ShellFunctions {
   }
 
   /**
-   * Returns `commands` and the bodies of all functions that they mention, directly or indirectly. A command
-   * such as `$action` may call any function.
+   * Returns `commands`, plus the commands of every shell function that they may call, directly or
+   * indirectly. A command with a variable name, such as `$action`, is assumed to call all functions.
    */
   #addCalled(commands: readonly AnalysedProgram[]): AnalysedProgram[] {
     const [all, uncalled] = [[...commands], new Map(this.#bodies)]
-    // Iterating over an array also visits the items added during the loop
+    // The loop also visits the commands that it appends to `all`, and so finds indirect calls
     for (const { name, words } of all)
       for (const each of /[$`]/.test(name) ? uncalled.keys() : words.join(' ').split(/[\s;&|]/)) {
         for (const command of uncalled.get(each) ?? []) all.push(command)

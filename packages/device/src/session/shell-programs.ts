@@ -5,7 +5,10 @@ import type { SimpleCommand } from './statement.ts'
 
 export const SHELL: RegExp = /^(r?bash|(da|a|m?k|z|fi|t?c)?sh|\$SHELL|\$\{SHELL\})$/
 const ASSIGNMENT = /^\w+=/
-/** Programs that run their arguments as a command, each with the pattern of its options that take a value. */
+/**
+ * The programs that run their arguments as a command. Each pattern matches the program's options that
+ * take a value, such as `-u` in `sudo -u ada`.
+ */
 const LAUNCHERS: ReadonlyMap<string, RegExp> = new Map([
   ['sudo', /^(-[ABbEHiknPSs]*[CDghpRrTtUu]|--(user|group|prompt|chdir|chroot|host|role|type))$/],
   ['doas', /^-[ns]*[auC]$/],
@@ -73,7 +76,8 @@ export function hasPrompt(program: Program): boolean {
 }
 
 /**
- * Returns whether a command is like `sudo -i sqlplus` or `bash console`, which may or may not show a prompt.
+ * Returns whether a command uses a shell or `su`, and so might start a program with its own prompt.
+ * Examples are `sudo -i sqlplus` and `bash console`.
  */
 export function mayHavePrompt({ name, launchers, isRedirected }: Program): boolean {
   return !isRedirected && (hasSudoShell(launchers) || SHELL.test(name) || name === 'su')
@@ -91,8 +95,9 @@ function hasSudoShell(launchers: readonly string[]): boolean {
 }
 
 /**
- * Returns whether a command is like `sudo -i -u postgres psql`. For compatibility with earlier releases, the
- * prompt of such a client is accepted without the option `newPrompt`.
+ * Returns whether a command starts an interactive client in a sudo shell, as `sudo -i -u postgres psql`
+ * does. For compatibility with earlier releases, the client's prompt is accepted without the option
+ * `newPrompt`.
  */
 function isClientInSudoShell({ name, args, launchers }: Program): boolean {
   const [, maxOperands = -1] = CLIENTS.find(([pattern]) => pattern.test(name)) ?? []
@@ -142,7 +147,10 @@ export function findSu(program: Program, { isRoot }: { isRoot: boolean }): 'dire
     : null
 }
 
-/** Returns where the first sudo among a command's words reads its password, or null if there is no sudo. */
+/**
+ * Finds the first `sudo` in a command, and returns the source of its password: the terminal or stdin.
+ * Returns null if the command has no `sudo`.
+ */
 export function findSudo(program: Program, depth = 0): 'terminal' | 'input' | null {
   const { words, hasInput } = program
   const at = words.findIndex(

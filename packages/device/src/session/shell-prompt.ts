@@ -30,9 +30,11 @@ export interface ShellState {
   /** The ID that the setup has given the shell, or null if the prompt lacks this field. */
   readonly id: number | null
   /**
-   * The condition of our prompt. It is `changed` if text has been added to it, or if a new shell has
-   * inherited it without being set up. It is `foreign` if the shell's own prompt or prompt hook is read-only,
-   * so that `_czmq_end` has printed our prompt as a line of output.
+   * The condition of this package's prompt:
+   * - `intact`: the prompt is unchanged.
+   * - `changed`: text was added to the prompt, or a new shell inherited it and has not been set up.
+   * - `foreign`: the prompt cannot be set, because the shell's prompt variable or hook is read-only.
+   *   `_czmq_end` has printed it as a line of output instead.
    */
   readonly prompt: 'intact' | 'changed' | 'foreign'
 }
@@ -55,11 +57,12 @@ export function isMarked(line: string): boolean {
 }
 
 /**
- * Matches our prompt. It accepts any mark, so that all sessions share one pattern, and
- * callers compare the mark themselves.
+ * Matches our prompt with any mark, so that all sessions can share this pattern. Callers must check the
+ * mark.
  *
- * The "_" may be missing: if the output ends with ESC, the two can be consumed as an escape sequence. A mark
- * after a quote does not match, because that is the echo of the command that sets the prompt.
+ * The leading "_" is optional: if the output ends with ESC, "ESC _" may be consumed as an escape
+ * sequence. A mark after a quote does not match, because it is part of the echoed command that sets the
+ * prompt.
  */
 const PROMPT = /(?:_|(?<!'))([\da-f]{8}):(\d+|\+):(\d*)(?::(\d?)(?::(\d+))?:(\d+))?> /g
 const PROMPT_AT_END = new RegExp(`${PROMPT.source}$`)
@@ -113,7 +116,7 @@ export class ShellPrompt {
     return -1
   }
 
-  /** Removes all prompts, and the mark of a wrapped statement with its line break. */
+  /** Removes our prompts from `text`, and also the marker line that a wrapped statement prints. */
   removeMarks(text: string): string {
     const rest = text.replace(PROMPT, (prompt, mark) => (mark === this.mark ? '' : prompt))
     return rest.replace(`_${this.mark}::> \n`, '')

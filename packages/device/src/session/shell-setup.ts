@@ -1,14 +1,16 @@
 // The commands that prepare a shell for use by a program instead of a person.
 //
-// The setup makes the shell print our prompt (see `shell-prompt.ts`), and turns off what is meant for people:
-// line editing, history, hooks, mail notices and pagers. Job control stays on. Without job control, a daemon
-// that a script has started would be in the terminal's foreground group, and be killed when the session ends.
-// For the same reason, the shell must not forward SIGHUP to its jobs.
+// The setup makes the shell print our prompt (see `shell-prompt.ts`). It also turns off interactive
+// features: line editing, history, hooks, mail notices and pagers.
+//
+// A daemon that a script has started must survive the end of the session. So job control stays on,
+// which keeps the daemon out of the terminal's foreground process group. Also, the shell must not
+// forward SIGHUP to its jobs.
 
-/** Shells that need different commands to set a prompt. */
+/** A family of shells. Each family needs its own commands to set the prompt. */
 export type Dialect = 'posix' | 'zsh' | 'fish' | 'csh'
 
-/** Programs cut their lines at the terminal's width, and assume 80 columns if the width is not set. */
+/** Widens the terminal, because programs truncate lines to its width (80 columns if it is not set). */
 const RESIZE = 'stty cols 1000 rows 200'
 /**
  * The environment variables for pagers. The options in `LESS` make `less` omit its warning about the
@@ -37,8 +39,9 @@ const DEFINITIONS = [
 ].join('; ')
 
 /**
- * The part of `PS1` that follows the random mark in POSIX shells. `$_czmq` holds the user ID and the shell's
- * kind and ID. It is not exported, so these fields are empty in a new shell that inherits the prompt.
+ * The part of `PS1` that follows the random mark in POSIX shells. `$_czmq` has the form
+ * `userId:shellKind:shellId`. That variable is not exported, so its fields are empty in a child shell
+ * that inherits the prompt.
  */
 // biome-ignore lint/suspicious/noTemplateCurlyInString: the shell expands these
 const POSIX_PROMPT = '$?:${_czmq-:}:${#PS1}> '
@@ -49,10 +52,11 @@ const POSIX_PROMPT = '$?:${_czmq-:}:${#PS1}> '
 export const PROMPT_LENGTH: number = '_12345678:'.length + POSIX_PROMPT.length
 
 /**
- * Returns the definitions of the shell functions that surround a wrapped statement; see `shell-wrapping.ts`.
+ * Returns the definitions of the shell functions that run before and after a wrapped statement; see
+ * `shell-wrapping.ts`.
  *
- * @param restore the commands that set our prompt
- * @param state an expression for the user ID, and the shell's kind and ID
+ * @param restore the commands that set this package's prompt
+ * @param state a shell expression that expands to the user ID, the shell's kind and the shell's ID
  */
 function defineFunctions(mark: string, restore: string, state: string): string {
   return [
@@ -62,9 +66,10 @@ function defineFunctions(mark: string, restore: string, state: string): string {
 }
 
 /**
- * The redirections that hide errors and `set -x` traces. In POSIX shells, stderr is closed, because a
- * restricted shell cannot redirect to /dev/null. zsh treats tracing to a closed stderr as a failure, so it
- * redirects to `$_czmq`, which holds `/dev/null`, or `-` (close) if the shell is restricted.
+ * The redirections that hide errors and `set -x` traces:
+ * - POSIX shells close stderr, because a restricted shell cannot redirect it to /dev/null.
+ * - zsh redirects stderr to `$_czmq`, because it treats tracing to a closed stderr as a failure. That
+ *   variable is normally `/dev/null`. In a restricted zsh it is `-`, which closes stderr.
  */
 const QUIET = { posix: '2>&-', zsh: '2>&$_czmq' }
 
@@ -163,8 +168,8 @@ export function buildSetup(dialect: Dialect, mark: string, id: number): string[]
 }
 
 /**
- * Recognises zsh and fish by the line of spaces that they print before each prompt, to mark output without a
- * trailing newline.
+ * Recognises zsh and fish by the line of spaces that they print before each prompt. These shells use
+ * that line to mark output that lacks a trailing newline.
  */
 export function detectDialectFromPrompt(received: string): Dialect | null {
   if (/ {20}\r ?\r/.test(received)) return 'zsh'

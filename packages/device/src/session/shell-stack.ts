@@ -15,7 +15,7 @@ const JOB_START_MS = 250
 /** Sends one line of the shell setup. Resolves to true if the shell then shows this package's prompt. */
 type SetupSender = (line: string, newPrompt: 'late' | null) => Promise<boolean>
 
-/** The shells of a session, from the login's shell to the innermost one. */
+/** The nested shells of a session, from the login shell to the innermost shell. */
 export class ShellStack {
   readonly shared: SharedParts
   readonly #shells: Shell[] = []
@@ -49,7 +49,10 @@ export class ShellStack {
     if (shell !== undefined) shell.hasEnded = true
   }
 
-  /** Sends the setup of a dialect. If that fails, tries the dialect that the reply suggests. */
+  /**
+   * Sends the shell setup commands in the dialect `first`. If our prompt does not appear, detects the
+   * shell's dialect from the reply, and tries again.
+   */
   async setUp(first: Dialect, knownId: number | null, send: SetupSender): Promise<void> {
     const { terminal, ourPrompt, recording } = this.shared
     const recorded = () => recording?.nextSetup?.replaceAll('<mark>', ourPrompt.mark)

@@ -27,8 +27,8 @@ const FUNCTION_BODY = { isInFunction: true, isConditional: true }
 /**
  * Reads the statement that begins at the position `start` of a script.
  *
- * @param typed the original text, if its CRs were replaced by LFs in `script`. A CR ends a command, but
- * not the statement
+ * @param typed the script before its CRs were replaced by LFs. It is needed to distinguish the two,
+ *   because a CR ends only the current command, and not the statement
  */
 export function readStatement(script: string, start = 0, typed: string = script): Statement {
   const reader = new Reader(script, start, typed)
@@ -275,7 +275,7 @@ class Reader {
       }
   }
 
-  /** Ends the statement as incomplete. */
+  /** Marks the statement as incomplete, and skips the rest of the text. */
   #endIncomplete(): string {
     this.#isIncomplete = true
     this.at = this.#text.length

@@ -47,9 +47,11 @@ export interface Traits {
   /** Returns a command that prints the directory, the umask, the environment and the given variables. */
   readonly buildStateProbe: (variables: readonly string[]) => string
   /**
-   * The commands for statements that print file names; see `file-names.ts`. `quoting` sets `QUOTING_STYLE`
-   * and `locale` sets `LC_CTYPE`, unless the host has its own setting. `save` runs before them, so that
-   * `restore` can undo their changes.
+   * The commands that run before and after a statement that prints file names; see `file-names.ts`.
+   *
+   * - `save` runs first, and records what `restore` needs.
+   * - `quoting` sets `QUOTING_STYLE`, and `locale` sets `LC_CTYPE`. Both keep a host's own setting.
+   * - `restore` undoes these changes.
    */
   readonly listing: Readonly<Record<'save' | 'quoting' | 'locale' | 'restore', string>>
   /** Whether the shell cannot read non-ASCII characters without a locale. */

@@ -4,7 +4,7 @@ import type { Program } from './shell-programs.ts'
 import type { Expansion } from './statement.ts'
 
 export const ASSIGNMENT: RegExp = /^(\w+)(?:\[.*?\])?(\+?)=/
-/** Builtins that store their input in the variables that they name. */
+/** Matches the builtins that read input into variables, as in `read name`. */
 export const READING_BUILTIN: RegExp = /^(read|mapfile|readarray)$/
 const DECLARING_BUILTIN = /^(export|local|declare|typeset|readonly|let)$/
 const EXPANSION = /\$\{?[#!]?(\w+)/g
@@ -32,7 +32,7 @@ export function listAccesses(commands: readonly Program[], expansions: readonly 
 }
 
 function listInExpansion({ text, ...place }: Expansion): Access[] {
-  // Arithmetic reads a variable without `$`
+  // In an arithmetic expression such as `((n + 1))`, variables need no `$`
   const pattern = text.startsWith('((') ? /\b(\w+) *=(?!=)|(\w+)/g : /(?<=^`|; )(\w+)=|\$\{?[#!]?(\w+)/g
   return Array.from(text.matchAll(pattern), ([, set, read = '']) => ({
     ...place,
@@ -41,7 +41,7 @@ function listInExpansion({ text, ...place }: Expansion): Access[] {
   }))
 }
 
-/** Treats a function as the variable `name()`, which a definition sets and a call reads. */
+/** Tracks a function `f` as a variable named `f()`. Defining `f` sets it, and calling `f` reads it. */
 function listFunctions({ name, functionName, start: at, isInSubshell, isInFunction }: Program): Access[] {
   const call: Access = { kind: 'read', name: `${name}()`, at, isInSubshell, isInFunction }
   return functionName === undefined ? [call] : [{ ...call, kind: 'set', name: `${functionName}()` }, call]
@@ -62,7 +62,7 @@ function listInCommand(program: Program): Access[] {
     const [, name, plus] = ASSIGNMENT.exec(word) ?? []
     if (name === undefined && builtin === 'local') return access('set', word)
     if (name === undefined) return builtin === 'export' && index > 0 ? access('read', word) : []
-    // In `A=1 program`, only the program gets the value
+    // In `A=1 program`, the shell's own `A` does not change, so treat it as an assignment in a subshell
     if (!isAssigning) return { ...access('set', name), isInSubshell: true }
     return { ...access(plus ? 'read' : 'set', name), at: ends[index] ?? 0 }
   })

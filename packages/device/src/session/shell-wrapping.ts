@@ -13,8 +13,8 @@ import type { Recording } from './transport.ts'
 
 /** The number of bytes after which a wrapped line is split, to stay below any line limit. */
 const MAX_PIECE_BYTES = 700
-/** Matches the control characters that a terminal acts on, other than the tab and the ends of lines. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is looked for
+/** Matches the control characters that a terminal acts on, except tab, CR and LF. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern must match control characters
 const CONTROL_CHARACTER = /[\x01-\x08\x0b\x0c\x0e-\x1f\x7f]/
 /** Matches the command `less`, but not the name of a function or a pattern of `case`. */
 const PAGER_COMMAND = /^less(?![^\s;<&])(?![ \t]*([()]|\|(?!\|)))/
@@ -26,7 +26,10 @@ interface Wrapping {
   readonly traits: Traits
   /** The commands that are expected to ask for the password of another account. */
   readonly su: readonly Program[]
-  /** Whether to wrap the statement in any case, because our prompt might not appear without the wrapping. */
+  /**
+   * Whether to wrap the statement regardless of its content. Set if our prompt might not appear after an
+   * unwrapped statement.
+   */
   readonly isForced: boolean
 }
 
@@ -128,9 +131,10 @@ function markSu({ commands }: AnalysedStatement, su: readonly Program[]): Insert
 }
 
 /**
- * Returns insertions that make each sudo print one of `SUDO_MARKS`, which shows where that sudo reads its
- * password. Marks are needed only if one sudo reads stdin and another may read the terminal. A mark inserted
- * into a shell function stays there, so it is also printed when a later command calls the function.
+ * Returns insertions that print one of `SUDO_MARKS` before each sudo. The mark shows whether that sudo
+ * reads its password from stdin or from the terminal. Marks are needed only if both cases may occur.
+ *
+ * A mark inside a shell function becomes part of the function, so later calls print it too.
  */
 function markSudo({ commands }: AnalysedStatement): Insertion[] {
   const sources = commands.map(({ sudo }) => sudo)

@@ -22,8 +22,9 @@ const EXIT_NOTICE = /^(.*)(?:logout|exit)\n/s
 const FINAL_EXIT_NOTICE = /(?<=^|\n)(exit|logout)\n$/
 const JOB_BUILTINS = new Set(['wait', 'jobs', 'fg', 'bg', 'kill', 'disown'])
 /**
- * The exit status that identifies the last prompt after a failed long-line probe. A truncated probe may
- * run as several commands, each followed by a prompt. None of those commands exits with this status.
+ * A long-line probe that was truncated may run as several commands, each followed by a prompt. To skip
+ * those prompts, we run a command that exits with this status, and wait for the prompt that shows it.
+ * No fragment of a probe exits with this status.
  */
 const SENTINEL_STATUS = 77
 /**
@@ -32,7 +33,8 @@ const SENTINEL_STATUS = 77
 const INTERNAL_TIMEOUT_MS = 10_000
 
 /**
- * A shell that shows our prompt. Delivers statements intact, and removes the shell's notices from the output.
+ * A shell that shows our prompt. This class sends statements so that the terminal does not alter them.
+ * It also removes the shell's own messages, such as job notices, from the output.
  */
 export class Shell {
   readonly traits: Traits
@@ -74,7 +76,8 @@ export class Shell {
     const hasNotice = (this.hasEnded || !shared.terminal.isOpen) && this.traits.hasExitNotice
     if (exitStatus !== null || (hasNotice && statement.exits.length > 0))
       text = text.replace(EXIT_NOTICE, '$1')
-    // The statement has no `exit`, but a function or trap may have ended the shell, so remove a final notice
+    // A function or trap can end the shell even if the statement has no `exit`. Remove the shell's exit
+    // message from the end of the output
     else if (hasNotice && !statement.mayEnd) text = text.replace(FINAL_EXIT_NOTICE, '')
     // Report 0 for a line without a command, because `$?` still holds the previous command's status
     const isBlank = !isContinued && statement.isBlank && typeof result.status === 'number'
@@ -88,7 +91,7 @@ export class Shell {
     const isLong = input.wrapped === undefined && measureLongestLine(input.line) > SHORT_LINE_BYTES
     const isEdited = evalCommand === null && !recording && editedCharacters?.test(input.line.trimStart())
     if ((isLong && this.longLines?.delivery === 'read') || isEdited) {
-      // The quotes keep the echo from matching the prompt
+      // Split the prompt with `''`, so that the echo of this command is not mistaken for the prompt itself
       const result = await send({ line: buildReadCommand(`'_''${ourPrompt.mark}:+:> '`) }, limits)
       // If no continuation prompt has appeared, `read` is not running. Fail without sending the line, because
       // the line would go to the line editor
@@ -131,8 +134,10 @@ export class Shell {
    * any other statement; see `file-names.ts`.
    */
   async prepareListing({ statement, isContinued, isAfterJob }: Input, limits: Limits): Promise<void> {
-    // Changing the variables takes an extra command. Skip that command if it would land inside an unfinished
-    // statement, swallow the output of a background job, or make the shell forget a finished job
+    // Changing the variables takes an extra command. Skip that command if it would:
+    // - become part of an unfinished statement
+    // - swallow the output of a background job
+    // - remove a finished job from the shell's job table
     if (isContinued || isAfterJob) return
     const commands = statement?.commands ?? []
     const ignoresLocale = (each: Program) =>
@@ -154,8 +159,9 @@ export class Shell {
   }
 
   /**
-   * Returns whether `commands` start or manage jobs in a session that has already started a job. An internal
-   * command could then make the shell forget a finished job that `wait` still needs.
+   * Returns whether an internal command sent before `commands` could make the shell forget a finished job
+   * that `wait` still needs. True if the session has already started a background job, and `commands` use
+   * `&` or a builtin such as `wait`.
    */
   #mayLoseJob(commands: readonly Program[]): boolean {
     return (
@@ -231,8 +237,8 @@ export class Shell {
   }
 
   /**
-   * Joins the lines of an output. If the output lacks a final line break, its last part is on the prompt's
-   * line.
+   * Joins the output lines, and appends the text that precedes the prompt in `promptLine`. Output without
+   * a final line break ends on that line.
    */
   joinOutput(lines: readonly string[], promptLine: string): string {
     const rest = this.traits.addsLineBreak ? [] : [this.#shared.ourPrompt.textBefore(promptLine)]

@@ -7,7 +7,7 @@ export interface Context {
   /** Whether the command is inside parentheses or a command substitution. */
   isInSubshell: boolean
   isInFunction: boolean
-  /** The name of the innermost function whose body has the command. */
+  /** The name of the innermost function that contains the command. */
   functionName?: string | undefined
   isInLoop?: boolean
   /** Whether the command is in a branch, loop or function, or follows `&&` or `||`. */
@@ -34,7 +34,7 @@ export interface Expansion extends Readonly<Context> {
   readonly at: number
 }
 
-/** The lines that a shell reads before it runs any of them. */
+/** One or more lines that a shell parses as a unit before it runs them, such as a whole `if` block. */
 export interface Statement {
   readonly text: string
   readonly lineCount: number
@@ -43,7 +43,8 @@ export interface Statement {
   readonly commands: readonly SimpleCommand[]
   readonly expansions: readonly Expansion[]
   /**
-   * The position of the first CR after a complete command, or null. The rest may be input for that command.
+   * The position of the first carriage return after a complete command, or null. The text after that
+   * position may be input for the command.
    */
   readonly inputStart: number | null
   /** Whether the statement starts a background job. */

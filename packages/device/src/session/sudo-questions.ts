@@ -20,7 +20,7 @@ export class SudoQuestions {
     this.#readsInput = this.#sudos[0]?.sudo === 'input' && !wrapped?.includes(SUDO_MARKS.input)
   }
 
-  /** Looks for the marks of `shell-wrapping.ts` in a line of the output. */
+  /** Checks an output line for `SUDO_MARKS`, which show where the next sudo reads its password. */
   watch(line: string): void {
     if (line.endsWith(SUDO_MARKS.input)) this.#readsInput = true
     if (line.endsWith(SUDO_MARKS.terminal)) this.#readsInput = false

@@ -65,9 +65,8 @@ export class Terminal implements Listener {
   #chunkCount = 0
   #waiter: Waiter | null = null
   /**
-   * The number of characters received while no command is running. Null means that `MAX_IDLE_LENGTH` is
-   * not enforced. The count is null initially and after `keepOutput`, and restarts at 0 whenever a call to
-   * `until` settles.
+   * The number of characters received while no command is running. It restarts at 0 when `until`
+   * settles. It is null initially and after `keepOutput`, which suspends the `MAX_IDLE_LENGTH` limit.
    */
   #idleLength: number | null = null
   /**
@@ -110,9 +109,7 @@ export class Terminal implements Listener {
     this.#idleLength = length > MAX_IDLE_LENGTH ? 0 : length
   }
 
-  /**
-   * Suspends the limit on idle output until the next wait has ended, so that no part of a reply is discarded.
-   */
+  /** Suspends `MAX_IDLE_LENGTH` until the next `until` call settles, so that a reply is kept whole. */
   keepOutput(): void {
     this.#idleLength = null
   }
@@ -192,8 +189,8 @@ export class Terminal implements Listener {
 const pendingQuietChecks: (() => void)[] = []
 
 /**
- * Runs a callback after two event loop iterations. The callbacks of all terminals are batched, to save calls
- * of `setImmediate`.
+ * Runs a callback after two event loop iterations, so that pending input is read first. The callbacks
+ * of all terminals are batched, to reduce the number of `setImmediate` calls.
  */
 function runAfterInput(callback: () => void): void {
   if (pendingQuietChecks.push(callback) === 1)

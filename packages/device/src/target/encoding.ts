@@ -46,8 +46,8 @@ export class Encoding {
 
   constructor(name: string) {
     this.name = name
-    // Do not set `ignoreBOM`, with which Node.js 20 drops a leading "ÿ" in Latin-1. Only UTF-8 would need
-    // that option, and complete UTF-8 text is decoded without this decoder
+    // Do not set `ignoreBOM`: it makes Node.js 20 drop a leading "ÿ" in Latin-1. The option matters only
+    // for UTF-8, and complete UTF-8 text bypasses this decoder
     this.#decoder = new TextDecoder(name)
   }
 

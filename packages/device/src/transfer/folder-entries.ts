@@ -2,7 +2,7 @@ import { TransferFailed } from '../target/errors.ts'
 
 const MAX_ENTRIES = 250_000
 const MAX_PATH_BYTES = 4096
-/** The number of files that are copied at a time, which hides the latency of their requests. */
+/** The number of files that are copied concurrently, so that their network round trips overlap. */
 const CONCURRENCY = 32
 /**
  * Matches a name that is unsafe on Windows: a path, an alternate data stream, a device such as `NUL`, or a

@@ -76,8 +76,8 @@ export async function openFolderSource(root: string): Promise<FolderSource | nul
 }
 
 /**
- * The local end of a folder's download. Files are first written to a temporary folder, with numbers as names.
- * They get their real names only after all names that the device has sent have been validated.
+ * Writes a downloaded folder to the local disk. Files are first stored under numeric names in a
+ * temporary folder. They are renamed only after every file name from the device has been validated.
  */
 export class FolderDownload {
   readonly #root: string
@@ -145,7 +145,8 @@ export class FolderDownload {
 
   /**
    * Resolves to the `Stats` of the existing local file at an entry's path, or to null. Throws if a folder
-   * would replace a file, or the reverse. A link to a folder counts as a file, because it may lead anywhere.
+   * would replace a file, or a file would replace a folder. A link to a folder is treated as a file,
+   * because it could point outside the download's destination.
    */
   async #findOld({ path, kind }: FolderEntry): Promise<Stats | null> {
     const local = join(this.#root, path)

@@ -23,7 +23,10 @@ export interface CopiedFile {
 }
 
 export interface CopiedFolder {
-  /** The folder's absolute path on the device, if the device reports it. */
+  /**
+   * The folder's absolute path on the device. Falls back to the requested path if that cannot be
+   * resolved.
+   */
   readonly root: string
   readonly files: readonly CopiedFile[]
   /** The entries that a download has found. Empty if the remote path is not a folder. */
@@ -122,7 +125,7 @@ export async function downloadFolder(
 
 interface FileCopy {
   readonly index: number
-  /** Adds the next bytes of the file to its checksum, and returns them. */
+  /** Updates the file's checksum with `bytes`, and returns `bytes`. */
   addBytes(bytes: Uint8Array): Uint8Array
   readonly progress: ProgressCallback
 }

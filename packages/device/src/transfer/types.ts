@@ -19,8 +19,8 @@ export interface TransferOptions {
    */
   progress?: (progress: TransferProgress) => void
   /**
-   * Whether the source may be a folder. The destination is then the path of the new folder or, if it ends
-   * with a slash, the parent of the new folder. Copying a folder requires SFTP.
+   * Allows copying a folder, which requires SFTP. If you copy the folder `logs`, the destination `backup`
+   * makes `backup` the copy. With a trailing slash, as in `backup/`, the copy is `backup/logs`.
    */
   recursive?: boolean
   /** The only protocol to use. By default, SFTP is tried first, then SCP. */
@@ -57,7 +57,7 @@ export interface Transferred {
   readonly skipped?: readonly string[]
 }
 
-/** The result of a transfer without the local path, which an agent does not know. */
+/** The result of a transfer. It omits the local path, because an agent does not know that path. */
 export interface CopyOutcome extends Omit<Transferred, 'local'> {
   /** The entries that a recursive download has found. Empty if the remote path is not a folder. */
   readonly entries?: readonly FolderEntry[]

@@ -3,7 +3,8 @@
  * not declare these methods.
  */
 export function setKeepAlive(handle: object, isNeeded: boolean): void {
-  // Skip closed sockets, such as a master connection's stdout. Each `ref` or `unref` would leak a listener
+  // Skip closed sockets, such as a master connection's stdout. On a closed socket, each call to `ref` or
+  // `unref` leaks a listener
   if (Reflect.get(handle, 'destroyed')) return
   const method: unknown = Reflect.get(handle, isNeeded ? 'ref' : 'unref')
   if (typeof method === 'function') method.call(handle)

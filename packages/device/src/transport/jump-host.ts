@@ -156,7 +156,7 @@ class Connection {
       return Object.assign(errorFromLog(reason, about), { hop })
     }
     if (!(failure instanceof ConnectionLost)) return failure
-    // Wait briefly to see whether the jump host's connection ends too, which would make it the cause
+    // Wait briefly. If the connection to the jump host also ends, report that loss as the cause
     if (!(await settlesWithin(this.#ended, END_DETECTION_MS))) return failure
     return new ConnectionLost(`The connection to the jump host ${this.#hop} was lost`, {
       ...failure,

@@ -32,7 +32,7 @@ export interface ProgramChannel {
   endInput(): void
   /** Pauses or resumes both output streams. */
   pause(isPaused: boolean): void
-  /** Closes the streams, which does not end the program. */
+  /** Closes the streams. This does not terminate the program. */
   close(): void
 }
 
@@ -60,7 +60,7 @@ export function isUnstarted(error: unknown): boolean {
   return error instanceof Error && unstarted.has(error)
 }
 
-/** Returns the `Exit` for a channel that the host has not opened. */
+/** Returns the `Exit` for a channel that the host has refused to open. */
 export function refusedExit(reason: string): Exit {
   return {
     status: null,

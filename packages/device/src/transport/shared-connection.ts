@@ -2,7 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Cancelled, Timeout } from '../target/errors.ts'
 import { isUnstarted, type Multiplexer } from './multiplexer.ts'
 
-/** The delay before a retry. sshd counts a channel against MaxSessions for a moment after it has closed. */
+/**
+ * The delay before retrying a refused channel. sshd briefly continues to count a closed channel against
+ * MaxSessions.
+ */
 const RETRY_DELAY_MS = 20
 
 export interface UseOptions {

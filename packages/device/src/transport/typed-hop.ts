@@ -110,9 +110,10 @@ export class TypedHop implements Transport {
   }
 
   /**
-   * Resolves to the answer to `line`, a question from the ssh client on the jump host.
+   * Answers a question from the ssh client on the jump host. Resolves to the text to type.
    *
-   * @param text the output since the last answer, which includes the host key printed before the question
+   * @param line the question
+   * @param text all output since the last answer. For a question about a host key, it includes that key
    */
   async #answerTo(line: string, text: string): Promise<string> {
     const { address, answer } = this.#options

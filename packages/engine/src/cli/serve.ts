@@ -20,8 +20,8 @@ export interface HostFlags
 const NO_NAMESERVER_WARNING = `no nameserver is configured, so Engines.find cannot find this host. Set --nameserver or ${NAMESERVER_VARIABLE}`
 const TERMINATION_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /**
- * If the nameserver is set only by the environment variable, the host waits at most this long for its
- * registration before it prints its address.
+ * How long a host waits to be registered before it prints its address. This limit applies only if the
+ * nameserver comes from the environment variable instead of `--nameserver`.
  */
 const REGISTRATION_WAIT_MS = 5000
 

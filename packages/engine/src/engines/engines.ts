@@ -122,12 +122,15 @@ export class Engines implements Iterable<Engine>, AsyncDisposable {
   }
 
   /**
-   * Finds engines on other machines, whose hosts (`czmq-engine`) are registered with a nameserver. Engines
-   * join and leave with their hosts, even during a `map`. While there are no engines, tasks wait for up to
-   * `connectTimeout`. The engines stop on `close`, unless they belong to a `session`. Until `close`, they
-   * keep the program alive.
+   * Finds engines on other machines. Each machine runs a host (`czmq-engine`) that is registered with a
+   * nameserver. Engines are added and removed as their hosts join and leave, even during a `map`. While
+   * there are no engines, tasks wait for up to `connectTimeout`.
    *
-   * @throws Error if no host has accepted this program within `connectTimeout`; the message lists the reasons
+   * The engines keep the program alive until you call `close`. That call also stops them, unless they
+   * belong to a `session`.
+   *
+   * @throws Error if no host has accepted this program within `connectTimeout`; the message lists the
+   *   reasons
    * @example
    * ```ts
    * await using engines = await Engines.find({ nameserver: 'tcp://n0:2012#<key>', certificate: 'ada', tags: ['gpu'] })

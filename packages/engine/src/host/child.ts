@@ -73,7 +73,7 @@ export class Child {
   /**
    * Creates the object that controls one child process of an engine.
    *
-   * @param name the name of the process's folder for installed source files
+   * @param name the name of the folder in which source files are installed for this process
    */
   constructor(name: string, options: LaunchOptions, listener: ChildListener) {
     this.#name = name

@@ -42,8 +42,8 @@ export class LineSplitter {
   /**
    * Creates a splitter that calls `onLine` for each line of output.
    *
-   * @param onFinalRedraw called instead of `onLine` when a progress line (a line redrawn with `\r`) ends,
-   *   if its final text has already been emitted
+   * @param onFinalRedraw called when a progress line (a line redrawn with `\r`) ends, and `onLine` has
+   *   already received its final text. `onLine` is not called again for that line
    */
   constructor(onLine: (text: string, isProgress: boolean) => void, onFinalRedraw: () => void = () => {}) {
     this.#onLine = onLine

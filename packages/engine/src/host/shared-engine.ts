@@ -85,9 +85,10 @@ export class SharedEngine {
   }
 
   /**
-   * Adds a program to the engine's users, and sends it READY if the engine has already started.
+   * Registers a program as a user of this engine. Sends READY to the program if the engine has already
+   * started.
    *
-   * @param programNumber the program's number for the engine
+   * @param programNumber the number by which the program refers to this engine
    */
   join(program: EngineUser, programNumber: number): void {
     this.#programs.set(program, programNumber)

@@ -32,7 +32,9 @@ export class TaskStopper {
 
   /** The time at which each task was interrupted. */
   readonly #interruptTimes = new Map<number, number>()
-  /** For each cancelled task, the milliseconds by which the kill is postponed if the task gets stuck. */
+  /**
+   * Maps each cancelled task to the extra time in ms before the process is killed if the task is stuck.
+   */
   readonly #postponements = new Map<number, number>()
   #postponedKill: DeadlineTimer | null = null
 

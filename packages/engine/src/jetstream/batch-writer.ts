@@ -11,12 +11,13 @@ import type { Wait } from './waits.ts'
 import { Withdrawal, type WrittenItem } from './withdrawal.ts'
 
 /**
- * The maximum delay before a resumed batch is marked as active, which extends its retention (`keep`)
- * and clears its stop marker (see batches.ts). A run normally compares its items with the stored
- * results first. Without this limit, results could expire and readers could give up during a slow
- * comparison.
+ * The maximum delay before a resumed batch is marked as active. Marking extends the batch's retention
+ * (`keep`) and clears its stop marker (see batches.ts).
+ *
+ * A run normally marks the batch after comparing its items with the stored results. If that comparison
+ * is slow, waiting for it could let results expire and make readers give up.
  */
-const RESUME_NOTICE_MS = 1000
+const MAX_ACTIVATION_DELAY_MS = 1000
 
 export type ValueRecord = TaskRecord & { state: 'value' }
 
@@ -41,11 +42,12 @@ export class BatchWriter {
   #registration: Promise<void> | null = null
   #noticeTimer: NodeJS.Timeout | undefined
   /**
-   * The item count from the stop marker that `#noticeTimer` has cleared. It is kept to restore the marker
-   * if the item check fails. Resolves to null if the batch had no marker.
+   * When `#noticeTimer` fires, it clears the batch's stop marker. This field saves the marker's item
+   * count, so that the marker can be restored if the item check fails. Resolves to null if there was no
+   * marker.
    */
   #clearedStopCount: Promise<number | null> | null = null
-  /** The batch's item count as this run has last read or written it. */
+  /** The batch's item count on the server, as last read or written by this run. */
   #storedCount = 0
   #lastCleanup: Promise<void> = Promise.resolve()
 
@@ -63,7 +65,7 @@ export class BatchWriter {
     if (!this.isResumed) return this.#register(signal)
     this.#noticeTimer = setTimeout(() => {
       this.#clearedStopCount = this.#markActive(signal).catch(() => null)
-    }, RESUME_NOTICE_MS).unref()
+    }, MAX_ACTIVATION_DELAY_MS).unref()
   }
 
   /** Encodes the task of an item that the run has taken from its source. */

@@ -1,5 +1,6 @@
-// Limits a connection's bytes in flight to what its link carries in about a second. Without a limit, heartbeats
-// would wait behind the backlog, and the server would drop a reader as a slow consumer.
+// Limits a connection's bytes in flight to the amount that the network can transfer in about a second.
+// Without a limit, heartbeats would wait behind other data, and the server would disconnect a reading
+// client as a "slow consumer".
 //
 // Each transfer waits in a named queue, called a flow. For example, the tasks of one batch form a flow.
 // Transfers within a flow start in order, and the flows are served round-robin.
@@ -7,8 +8,8 @@
 const [MIN_LIMIT_BYTES, MAX_LIMIT_BYTES] = [128_000, 8_000_000]
 const PERIOD_MS = 1000
 /**
- * A flow's turn ends once it has started transfers of this total size. With only one transfer per turn,
- * a flow of small reads would fall behind a flow of large uploads.
+ * The number of bytes that a flow may start to transfer before the next flow is served. If each flow
+ * started only one transfer per round, a flow of small reads would fall behind a flow of large uploads.
  */
 const TURN_BYTES = 32_000
 /**

@@ -157,8 +157,9 @@ export class Connection {
    * Makes a request, and retries it after temporary errors. The request must be idempotent.
    *
    * @param signal must not be a user's signal, because this method removes the signal's listener limit
-   * @throws the request's error if it is not temporary, the signal's reason, or an Error if the connection
-   *   was closed
+   * @throws the request's error if it is not temporary
+   * @throws the signal's reason if the signal is aborted
+   * @throws Error if the connection was closed
    */
   async retry<T>(request: () => Promise<T>, signal: AbortSignal): Promise<T> {
     const start = performance.now()

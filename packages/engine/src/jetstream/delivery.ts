@@ -95,11 +95,12 @@ export class Delivery {
   /**
    * Classifies a redelivered task. Returns:
    * - `withdrawn` if the task was withdrawn before it started
-   * - `suspect` if the task must now run alone, to show whether it caused its earlier attempts to crash
+   * - `suspect` if the task may have caused earlier crashes, and must now run alone
    * - null if the task can run normally
    *
-   * @param shared what concurrent tasks share: an `engine`, or only the `worker`. With `worker`, a task
-   *   is a suspect only if the whole worker was lost during the task's last attempt
+   * @param shared `engine` if concurrent tasks may share an engine, or `worker` if each task has its own
+   *   engine. With `worker`, a task is a suspect only if the whole worker was lost during the task's last
+   *   attempt
    */
   async examine(shared: 'engine' | 'worker', signal: AbortSignal): Promise<'withdrawn' | 'suspect' | null> {
     const { seq } = this.#message

@@ -15,7 +15,7 @@ const SOURCE_WAIT_MS = 1000
 const SOURCE_POLL_MS = 10
 /** The number of items of a collection that are compared at a time. */
 const CONCURRENT_COMPARISONS = 64
-/** The interval for polling while a worker holds an earlier task for an item. */
+/** The polling interval while waiting for a worker to finish an item's task from an earlier run. */
 export const EARLIER_TASK_POLL_MS = 250
 
 export function describeEarlierTask(batch: string): string {
@@ -78,11 +78,11 @@ export class ItemCheck {
   }
 
   /**
-   * Waits for an earlier run's task at `index` to end, if that task's item differs from the item in
-   * `payload`. The task may still store a result, and the check must detect that mismatch.
+   * An earlier run may have submitted a different item at `index`. If so, waits for that item's task to
+   * end, because the task may still store a result that does not belong to `payload`.
    *
-   * @returns false, without waiting, if the items are the same; true if the task is no longer queued or
-   *   no longer running
+   * @returns whether the record must be read again: true if the earlier task has ended or was removed,
+   *   and false if it has the same item as `payload`
    */
   async #awaitOtherItem(index: number, payload: Uint8Array, signal: AbortSignal): Promise<boolean> {
     const { batch } = this.#source
@@ -107,7 +107,8 @@ export class ItemCheck {
 
   /**
    * Compares the items with their stored results, and rejects if any item differs. Arrays and other
-   * collections are checked completely. A lazy source is checked only as far as the run takes its items.
+   * collections are checked completely. For a lazy source such as a generator, only the items that the
+   * run consumes are checked.
    */
   async complete(signal: AbortSignal): Promise<void> {
     const { batch, items } = this.#source

@@ -15,7 +15,10 @@ import type { Wait, Waits } from './waits.ts'
 
 /** Time is counted in ticks, so that timeouts do not advance while this process is paused or blocked. */
 const TICK_MS = 1000
-/** A request counts as lost after this many pongs. At most one ping is sent per tick. */
+/**
+ * An unanswered request counts as lost once the server has answered this many later pings. At most one
+ * ping is sent per tick.
+ */
 const MAX_PONGS = 6
 /** An operation that sets `endsOnStall` is given up once the server has been silent for this long. */
 const STALL_MS = 5000
@@ -75,8 +78,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Makes the monitor drop the connection whenever the server is silent for about `milliseconds`. Until this
-   * method is called, the monitor reacts to a silent server by failing all requests.
+   * Sets how long the server may be silent. The monitor drops the connection after 75% of that time,
+   * but not before `MIN_SILENCE_MS`. Until a limit is set, a silent server makes all requests fail.
    */
   limitSilence(milliseconds: number): void {
     this.#maxSilenceMs = Math.max(MIN_SILENCE_MS, 0.75 * milliseconds)

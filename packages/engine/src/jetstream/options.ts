@@ -144,7 +144,8 @@ export function checkOptions(options: object, names: Readonly<Record<string, tru
 }
 
 /**
- * Validates the options of `map`, `starmap` and `submit`. They are required, because they hold the batch's id.
+ * Validates the options of `map`, `starmap` and `submit`. The options object is required, because it
+ * holds the batch's id.
  *
  * @throws TypeError or RangeError if the options are missing, or an option is invalid
  */

@@ -27,7 +27,7 @@ export class OutcomeBuffer {
   /**
    * Creates an empty buffer.
    *
-   * @param take returns the next result without waiting, and decides when the results have ended
+   * @param take returns the next result, undefined if it is not ready yet, or null after the last result
    */
   constructor(isOrdered: boolean, take: () => ItemOutcome | undefined | null) {
     this.#isOrdered = isOrdered

@@ -195,7 +195,9 @@ export function isSameItem(task: Uint8Array, fingerprint: number): boolean {
   )
 }
 
-/** Throws if the task's item does not match `stored`, the item fingerprint in a stored result. */
+/**
+ * Throws if the task's item does not have the fingerprint `stored`, which is from an earlier result.
+ */
 export function checkSameItem(index: number, task: Uint8Array, stored: number): void {
   if (!isSameItem(task, stored))
     throw new Error(

@@ -11,7 +11,8 @@ export interface PendingItem extends WrittenItem {
   /** The sequence number of the task's message; 0 until it is known. */
   task: number
   /**
-   * Whether the subscription has seen a worker publish an outcome, which must now be read from the stream.
+   * Whether the subscription has reported that a worker published this item's outcome. The outcome still
+   * has to be read from the stream.
    */
   isAnnounced: boolean
   /**

@@ -16,7 +16,7 @@ import {
   toOutcome,
 } from './pending-item.ts'
 import { ResultPoller } from './result-poller.ts'
-import { FEW_ITEMS, LARGE_MESSAGE_BYTES, ResultWatcher } from './result-watcher.ts'
+import { LARGE_MESSAGE_BYTES, MAX_SMALL_MAP_ITEMS, ResultWatcher } from './result-watcher.ts'
 import { NOT_SENT } from './server-errors.ts'
 import type { Store } from './store.ts'
 
@@ -37,12 +37,13 @@ export interface ItemListener {
   /**
    * Called when an item is no longer pending.
    *
-   * @param record the item's result or failure; null if the item has no result, failure or task
+   * @param record the item's result or failure; null if the server has neither an outcome nor a task for
+   *   the item
    */
   onOutcome(index: number, record: FinalRecord | null, payload: Uint8Array | null): void
   /** Called with the size of each record. */
   onRecord(bytes: number): void
-  /** Called when `unconfirmedBytes` has fallen. */
+  /** Called when `unconfirmedBytes` decreases. */
   onConfirmed(): void
   /** Called when a check of all items begins, so that the listener can restore data that the server lost. */
   onFullCheck(): void
@@ -85,7 +86,7 @@ export class PendingItems {
     listener: ItemListener,
     signal: AbortSignal,
   ) {
-    const isSmallMap = () => writer !== undefined && this.size <= FEW_ITEMS
+    const isSmallMap = () => writer !== undefined && this.size <= MAX_SMALL_MAP_ITEMS
     const reader = { isSmallMap, onSent: this.#handleSent.bind(this), poll: this.#poll.bind(this) }
     this.#watcher = new ResultWatcher({ store, batch }, reader, signal)
     this.#writer = writer
@@ -249,8 +250,9 @@ export class PendingItems {
     const task = await this.#store.getTask(item.batch, item.index, this.#signal)
     const record = await this.#read(item)
     if (task !== null) this.#hasLargeTasks = task.data.length > LARGE_MESSAGE_BYTES
-    // A stored failure counts only if it comes from the item's current task. A program that only reads
-    // results treats the queued task as current. If no task is queued, it accepts any stored failure
+    // Ignore a stored failure unless it comes from the item's current task. A program that only reads
+    // results (`payload` is null) assumes that the queued task is current. If no task is queued, such a
+    // program accepts any stored failure
     const wanted = item.payload === null ? (task?.seq ?? record?.task) : item.task
     const outcome = toOutcome(record, wanted)
     if (outcome !== null) return this.#settle(item, outcome)
@@ -271,8 +273,8 @@ export class PendingItems {
    * still has to download the task.
    */
   async #checkWithoutDownload(item: PendingItem): Promise<boolean> {
-    // A program that only reads results does not know how large the tasks are. Its first check downloads a
-    // task to find out. Until a task has arrived, the other checks assume that tasks are large
+    // A program that only reads results does not know the size of the tasks, so its first check downloads
+    // a task. While that download is pending, other checks assume that the tasks are large
     const hasLargeTasks = this.#hasLargeTasks
     this.#hasLargeTasks ??= true
     const isLarge = item.payload === null ? hasLargeTasks : item.payload.length > LARGE_MESSAGE_BYTES
@@ -300,17 +302,17 @@ export class PendingItems {
       if (item.isAnnounced && item.stepCount === 0) this.#schedule(item, this.#check)
     if (hasProgressed || oldest === undefined) return
     void this.#watcher.checkRoom()
-    // The item may already have a step scheduled. Add the check anyway, because that step may be a poll, and
-    // polls cannot detect a lost task
+    // Schedule the check even if the item already has one operation pending. That operation may be a poll,
+    // which cannot detect a lost task
     if (oldest.stepCount < 2) this.#schedule(oldest, this.#checkOldest)
   }
 
   async #checkOldest(item: PendingItem): Promise<void> {
     const { task } = item
     await this.#check(item)
-    // If this item's outcome was missed, others may have been missed too, so check all items. In polling
-    // mode, do so only if the batch has missing items: the next poll finds outcomes, but cannot detect a
-    // missing item
+    // If the subscription missed this item's outcome, it may have missed others, so check all items. In
+    // polling mode, the next poll finds those outcomes anyway. A full check is then needed only if tasks
+    // were lost, which a poll cannot detect
     const wasMissed = !this.#items.has(item.index) && (this.#watcher.isListening || this.#hasMissingItems)
     if (!this.#signal.aborted && (item.task !== task || wasMissed)) this.#checkAll()
   }

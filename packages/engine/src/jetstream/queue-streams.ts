@@ -14,8 +14,9 @@ import { dropsOldMessages, FIXED_VERSION } from './task-room.ts'
  */
 const CREATION_TOLERANCE_MS = 2000
 /**
- * The delay before a lost stream is created again. A server reports a stream as missing while it is still
- * deleting it. In nats-server 2.9, a stream that is created meanwhile accepts messages, but cannot read them.
+ * The delay before a lost stream is recreated. The server reports a stream as missing before it has
+ * finished deleting the stream. If nats-server 2.9 recreates the stream that early, the new stream
+ * accepts messages, but they cannot be read back.
  */
 const RECREATION_DELAY_MS = 500
 
@@ -138,9 +139,9 @@ export class QueueStreams {
   }
 
   /**
-   * Returns the info of the stream `name`, and creates the stream first if it does not exist.
+   * Returns the info of the stream `name`. Creates the stream first if it does not exist.
    *
-   * @param model the stream whose limits are copied if this program has never seen the stream `name`
+   * @param model the stream to copy the limits from, if this program does not know the limits of `name`
    */
   async #prepareStream(name: string, config: Partial<StreamConfig>, model = name): Promise<StreamInfo> {
     const { streams } = this.#connection.manager

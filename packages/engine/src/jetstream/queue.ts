@@ -86,15 +86,15 @@ export class JetStreamQueue implements AsyncDisposable {
   }
 
   /**
-   * Runs a function for each item on the engines that serve the queue. Items are consumed as results are
-   * read.
+   * Runs a function for each item on the engines that serve the queue. Items are taken from `items`
+   * gradually, as you read the results.
    *
-   * If a batch with this id exists, the map resumes it: it yields the stored results, and runs the missing
-   * and failed items. The function may have changed, but the map fails if an item differs from the one whose
-   * result is stored.
+   * If a batch with the given id already exists, the map resumes that batch. It yields the stored
+   * results, and runs the items that failed or have no result. You may resume with a changed function,
+   * but the map fails if an item has changed since its result was stored.
    *
-   * If you leave the loop, or an item fails, the tasks that this map has submitted are withdrawn, unless a
-   * worker has started them. A task that a worker has fetched in advance may still start within two seconds.
+   * If you leave the loop or an item fails, the map withdraws its tasks that have not started yet. A task
+   * that a worker has fetched in advance may still start within two seconds.
    *
    * @throws TypeError if the function cannot be sent, or an option is invalid
    */
@@ -141,8 +141,8 @@ export class JetStreamQueue implements AsyncDisposable {
   }
 
   /**
-   * Reads the results of a batch that this or another program has submitted completely. Waits for results
-   * that are not ready yet. An item whose task was withdrawn fails.
+   * Reads the results of a batch submitted by this or another program. Waits for the submission to
+   * finish, and for results that are not ready yet. If an item's task was withdrawn, the item fails.
    *
    * @param id the id of the batch
    */

@@ -19,7 +19,7 @@ const OVERHEAD_BYTES = 200
 
 export interface RequestOptions {
   headers?: MsgHdrs | undefined
-  /** The queue in which the request waits (see byte-budget.ts). Without a flow, it is sent at once. */
+  /** The name of the queue in which the request waits (see byte-budget.ts). Omit it to send at once. */
   flow?: string | undefined
   /** The size of the message that is written or read, if it is known. */
   bytes?: number | undefined
@@ -67,7 +67,8 @@ export class Requester {
   /**
    * Makes a JetStream request, and resolves to its parsed response.
    *
-   * @throws ServerError, or Unavailable if there is no response
+   * @throws ServerError if the server responds with an error
+   * @throws Unavailable if there is no response
    */
   request<T>(subject: string, data: Uint8Array | string, options: RequestOptions = {}): Promise<T> {
     const { headers, flow, bytes, isWanted } = options
@@ -126,7 +127,7 @@ export class Requester {
     }
   }
 
-  /** Fails the requests to a subject that this user may not publish to. */
+  /** Rejects all pending requests to `subject`. Called if the user lacks permission to publish to it. */
   refuse(subject: string, error: Error): void {
     for (const [id, request] of [...this.#pending])
       if (request.subject === subject) this.#take(id)?.reject(error)

@@ -1,6 +1,6 @@
-// Polls the records of pending items in groups, to save round trips. A round trip takes about a second
-// on a slow link that is busy with uploads. Reading one record at a time would also cost memory,
-// because a map keeps each item until its result is read.
+// Polls the records of pending items in groups, because a round trip can take a second on a slow link
+// that is busy with uploads. Reading results sooner also saves memory, because `map()` keeps each item
+// until its result has been read.
 
 import { BASE_READS } from './byte-budget.ts'
 import type { PendingItem } from './pending-item.ts'

@@ -20,17 +20,21 @@ export const LARGE_MESSAGE_BYTES = 4096
 /** How many small results must follow a large one before the reader subscribes again. */
 const SMALL_RESULTS_AFTER_LARGE = 32
 /**
- * A map normally polls until its first result arrives. With at most this many pending items, it may
- * subscribe before that, if the last result read from this queue was small.
+ * The maximum number of pending items in a small `map()`. A `map()` normally subscribes to results only
+ * after polling has found the first result. A small `map()` may subscribe at once, provided that the
+ * last result read from this queue was small.
  */
-export const FEW_ITEMS = 8
-/** The subscription ends after this many bytes of records that the reader is not waiting for. */
+export const MAX_SMALL_MAP_ITEMS = 8
+/**
+ * The reader unsubscribes once it has received more than this many bytes of records it does not need.
+ */
 const MAX_UNWANTED_BYTES = 64_000
 /** The delay between polls is a fraction of the time since the last result, within these limits. */
 const [POLL_FRACTION, MIN_POLL_MS, MAX_POLL_MS] = [1 / 8, 2, 250]
 /**
- * Workers take tasks in order, so a poll ends after `NEAR_LOOKAHEAD` consecutive items that have not started.
- * A dead worker may hold those items while later ones finish, so every `FAR_POLL_INTERVAL_MS`, one poll uses
+ * A poll stops after `NEAR_LOOKAHEAD` consecutive items that have not started. Workers take tasks in
+ * order, so later items are unlikely to have results. But if a dead worker holds the unstarted items,
+ * later items can finish first. To find those, one poll in every `FAR_POLL_INTERVAL_MS` uses
  * `FAR_LOOKAHEAD` instead.
  */
 const [NEAR_LOOKAHEAD, FAR_LOOKAHEAD, FAR_POLL_INTERVAL_MS] = [2, 128, 5000]
@@ -42,7 +46,7 @@ export interface ResultReader {
    * whether the reader is waiting for that item.
    */
   onSent(index: number, data: Uint8Array): boolean
-  /** Reads the oldest pending items. Resolves to the number of those whose tasks are running. */
+  /** Reads the records of the oldest pending items. Resolves to the number of running tasks found. */
   poll(lookahead: number): Promise<number>
 }
 
@@ -101,7 +105,7 @@ export class ResultWatcher {
     }
   }
 
-  /** Records that the reader has got an item's outcome. */
+  /** Records that the reader has received an item's result. `bytes` is the result's size. */
   recordResult(bytes: number): void {
     this.#store.hasSmallResults = bytes <= LARGE_MESSAGE_BYTES
     this.#smallResultsNeeded =
@@ -140,7 +144,8 @@ export class ResultWatcher {
   }
 
   /**
-   * Reports a full result stream. The server sends its error only to the workers, so the reader must check.
+   * Checks whether the result stream is full, and reports it if so. The reader has to check this itself,
+   * because only the workers get an error from the server.
    */
   async checkRoom(): Promise<void> {
     if (this.#isCheckingRoom) return

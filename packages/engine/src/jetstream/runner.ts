@@ -69,9 +69,11 @@ export class Runner {
   }
 
   /**
-   * Runs a task on an engine. Resolves to the encoded result and the average run time of the task's function.
+   * Runs a task on an engine. Resolves to the encoded result and the average run time of the task's
+   * function. Rejects with the task's error if the task fails.
    *
-   * @throws NoEngineFree, the task's error, or TypeError if no engine runs the task's language
+   * @throws NoEngineFree if no engine becomes free in time
+   * @throws TypeError if no engine supports the task's language
    */
   async run(body: TaskBody, signal: AbortSignal): Promise<RunResult> {
     signal.throwIfAborted()
@@ -115,8 +117,8 @@ export class Runner {
     // not count the failed attempt, so a task that kills every engine could be retried forever. The
     // longer wait does not apply if this worker has lost all its engines
     if (task.hasLostAttempt && !this.pool.expectsEngines) return MAX_RETRY_WAITS
-    // Cancelling a task that is next in line is risky: the engine could start it before the cancellation
-    // arrives. So wait one more period. An engine that is still busy then is unlikely to start it soon
+    // If the task is next in line, wait one more period, because the engine could start the task before a
+    // cancellation arrives. That race is unlikely if the engine is still busy after the second period
     return turns === 1 ? 2 : 1
   }
 

@@ -11,8 +11,10 @@ export const ERROR_CODES = {
 } as const
 
 /**
- * 429: the stream's input queue is full. 503: the cluster has no leader, JetStream is starting or stopping,
- * or the stream or the server's storage is full.
+ * The statuses of temporary errors:
+ * - 429: the stream's input queue is full.
+ * - 503: the cluster has no leader, JetStream is starting or stopping, the stream is full, or the
+ *   server is out of storage.
  */
 const TEMPORARY_STATUSES = new Set([429, 503])
 
@@ -29,7 +31,7 @@ const TEMPORARY_CODES = new Set([
   10164,
 ])
 
-/** The only error with the status 503 that no retry can overcome. */
+/** Matches the only 503 error that is permanent, so that retrying cannot help. */
 const TOO_LARGE = /^message too? large/
 
 /** A JetStream error response. It has the same fields as the error of the NATS client. */

@@ -34,7 +34,7 @@ export interface ItemKey {
   readonly index: number
 }
 
-/** What a run has written for one item, so that the run can withdraw the task. */
+/** Tracks the writes of one item's task to the server, so that the run can withdraw the task later. */
 export interface TaskWrites {
   /**
    * Whether the run still wants the task to be stored. If false, writes that have not been sent are
@@ -73,7 +73,7 @@ export class Store {
     this.names = names
     this.#expectNone = connection.expectSequence(0)
     this.streams = new QueueStreams(connection, names, options)
-    // Errors are ignored here, because a request that needs a missing stream tries again
+    // Ignore errors. If a stream is still missing, the next request that needs it tries to create it again
     connection.on('reconnect', () => void this.streams.restore().catch(() => {}))
   }
 
@@ -92,7 +92,7 @@ export class Store {
       if (seq !== null) return seq
       const waiting = await this.getTask(batch, index, signal)
       if (waiting === null) continue
-      // A failed task is still queued if its acknowledgement is delayed or was lost, so remove the task
+      // Remove the earlier, failed task. It can still be queued if its acknowledgement was delayed or lost
       if (waiting.seq === failedTask && isFirst) await this.removeTask(waiting.seq, signal)
       else if (waiting.data.equals(payload)) {
         if (writes?.isUncertain) writes.ownTask = waiting.seq
@@ -213,7 +213,7 @@ export class Store {
     return (await this.#get(this.names.resultStream, query, { flow: `records ${batch}`, signal })) !== null
   }
 
-  /** Returns the size of the largest record for which the result stream's `maxBytes` leaves room. */
+  /** Returns how large a new record may be without exceeding the result stream's `maxBytes`. */
   async getRecordRoom(batch: string): Promise<number> {
     const { config, state } = await this.streams.getInfo(this.names.resultStream)
     const overhead = this.names.resultSubject(batch, '*').length + RECORD_OVERHEAD_BYTES

@@ -5,8 +5,8 @@ import type { NewTask, Store } from './store.ts'
 /** The maximum number of unconfirmed tasks. */
 const MAX_UNCONFIRMED = 256
 /**
- * The maximum number and total size of the tasks that a resumed submission holds back until its items have
- * been compared with the stored results.
+ * A resumed submission holds back its tasks until it has compared its items with the stored results.
+ * These constants limit the number and total size of the held tasks.
  */
 const [MAX_UNCHECKED, MAX_UNCHECKED_BYTES] = [10_000, 64_000_000]
 

@@ -1,7 +1,7 @@
 import type { Msg } from '@nats-io/transport-node'
 import type { Requester } from './requester.ts'
 
-/** The number of tokens in an acknowledgement subject without a domain and an account hash. */
+/** The number of tokens in the short form of an ack subject, which omits domain and account hash. */
 const SHORT_SUBJECT_TOKENS = 9
 
 /** A task as the consumer has delivered it. */
@@ -11,7 +11,7 @@ export class TaskMessage {
   /** The sequence number in the task stream. */
   readonly seq: number
   readonly deliveryCount: number
-  /** Identifies the task, even if the stream was created again and has reused its sequence number. */
+  /** A unique ID for the task. `seq` is not enough, because a recreated stream reuses its numbers. */
   readonly id: string
   readonly #ackSubject: string
   readonly #requester: Requester

@@ -17,9 +17,7 @@ export function dropsOldMessages(version: string = FIXED_VERSION): boolean {
 
 export class TaskRoom {
   readonly #getInfo: () => Promise<StreamInfo>
-  /**
-   * The total size of all writes that have begun. `#endedBytes` counts only the writes that have also ended.
-   */
+  /** The total size of all writes so far, including those still in progress. */
   #begunBytes = 0
   #endedBytes = 0
   /** The value of `#begunBytes` at which the stream is full, according to the last measurement. */

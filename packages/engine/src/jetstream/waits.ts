@@ -1,5 +1,5 @@
-// Warns when a queue has waited for several seconds, and again when the wait is over. Waits with the same
-// reason share one pair of warnings.
+// Warns when a queue has been blocked for several seconds, and again when it resumes. If several
+// operations wait for the same reason, each of the two warnings is emitted only once.
 
 /** How long a wait lasts before it is reported. */
 export const QUIET_WAIT_MS = 5000
@@ -11,8 +11,8 @@ export interface Wait {
   /**
    * Ends the wait.
    *
-   * @param outcome `over` if the problem is solved, or `abandoned` if the caller has merely stopped waiting.
-   *   Only `over` can emit the warning that the queue has resumed
+   * @param outcome `over` if the problem is solved; a warning may then report that the queue has resumed.
+   *   `abandoned` if the caller has merely stopped waiting; no warning is emitted then
    */
   end(outcome: 'over' | 'abandoned'): void
 }

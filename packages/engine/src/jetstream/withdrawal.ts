@@ -60,9 +60,10 @@ export class Withdrawal {
   }
 
   /**
-   * Clears an earlier run's withdrawal record before the batch is resumed. Also deletes the listed tasks that
-   * have not started, because a worker that has already read the record could still drop them. The new run
-   * then submits those tasks again.
+   * Clears an earlier run's withdrawal record before the batch is resumed.
+   *
+   * A worker that has already read the record could still skip the tasks listed in it. So any listed task
+   * that has not started is deleted, and the new run submits it again.
    */
   async clear(signal: AbortSignal): Promise<void> {
     const entries = await this.#read(signal)

@@ -68,7 +68,7 @@ export class Worker {
     const timer = setInterval(() => this.#sendHeartbeats(), streams.ackWaitMs / 3)
     const removeListeners = [
       connection.on('reconnect', () => this.#sendHeartbeats()),
-      // The server forgets the pull requests of a lost connection
+      // Close the pull requests, because the server forgets them when the connection is lost
       connection.on('disconnect', () => this.#requests.close()),
     ]
     await new Promise<void>((resolve) => {

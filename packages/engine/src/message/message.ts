@@ -81,8 +81,8 @@ export interface OutgoingMessage {
    */
   frames?: readonly Uint8Array[]
   /**
-   * The task's run time in milliseconds. In a CANCEL message, it is instead how long the host postpones
-   * killing the process if the task cannot be interrupted.
+   * The task's run time in milliseconds. In a CANCEL message, this field is a grace period instead: if
+   * the task cannot be interrupted, the host waits this long before it kills the process.
    */
   time?: number
   /** The host's number for the engine. */

@@ -118,9 +118,9 @@ function encodeBigints(column: readonly unknown[]): EncodedColumn | null {
 }
 
 /**
- * Encodes a column as integers with `bits` bits. Returns null if a value does not fit that type.
+ * Encodes a column as integers that are `bits` wide. Returns null if a value does not fit.
  *
- * @param type the dtype; a capital letter means that values may be missing
+ * @param type the dtype, such as `int32`. A capitalised dtype, such as `Int32`, allows missing values
  */
 function encodeIntegers(column: Column, type: string, bits: number): EncodedColumn | null {
   const isNullable = type !== type.toLowerCase()

@@ -47,7 +47,7 @@ export class Table<Row extends object = Record<string, unknown>> implements Iter
   /**
    * Creates a table from an object of columns.
    *
-   * @param columns arrays or typed arrays by name, which are not copied
+   * @param columns maps each column name to an array or typed array. The arrays are not copied
    * @throws TypeError if a column is not an array; RangeError if the columns differ in length
    */
   constructor(columns: Columns<Row>)

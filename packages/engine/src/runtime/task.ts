@@ -123,12 +123,12 @@ export class CurrentTask {
   get(): RunningTask | undefined {
     const own = this.#storage.getStore()
     if (!this.#isSerial) return own
-    // A callback can run in the async context of `setup` or of a finished task, for example as the listener
-    // of a socket that was opened there. Attribute such a callback to the running task
+    // A callback can run in the async context of `setup` or of a finished task, for example if it listens
+    // to a socket that `setup` opened. Attribute such a callback to the running task
     if (own === undefined || own.hasReturned) return this.#onlyTask
-    // If `own` has ended without a result (it failed, was cancelled or was a stream), attribute its
-    // callbacks to the running task too. But code after an `await` still belongs to `own`, because that
-    // code may be a remaining branch of a failed `Promise.all`
+    // If `own` failed, was cancelled or was a stream that has ended, attribute its callbacks to the running
+    // task too. The exception is code that resumes after an `await`. Such code still belongs to `own`: it
+    // may be a branch of a `Promise.all` that keeps running after another branch has failed
     return own.hasEnded && !isPromiseContinuation() ? (this.#onlyTask ?? own) : own
   }
 

@@ -12,7 +12,7 @@ export interface JobSink<Engine> {
    */
   hasRoom(ahead: number): boolean
   send(job: Job<Engine>): void
-  /** Null if the engine runs one job at a time anyway. */
+  /** Lets a job run alone on the engine. Null if the engine never runs jobs concurrently. */
   readonly isolation: Isolation<Job<Engine>> | null
 }
 
@@ -44,7 +44,10 @@ export class JobSources<Engine> {
     }
   }
 
-  /** Starts a job that must run alone, if the job may start now. Returns whether all other jobs must wait. */
+  /**
+   * If a job must run alone, tries to start it. Returns true while such a job is waiting or running. No
+   * other job may start during that time.
+   */
   #isolate(): boolean {
     const { isolation } = this.#sink
     if (isolation === null) return false

@@ -25,9 +25,10 @@ export class Pool {
   }
 
   /**
-   * Returns whether work that no engine can run should wait for one to join, instead of failing.
+   * Called if no engine can run `work`. Returns true if the work should wait for a new engine, or false
+   * if it should fail.
    *
-   * @param recheck called when an engine has joined, or the time is up
+   * @param recheck called when an engine joins or the wait times out
    */
   waitsForEngine(work: object, recheck: () => void): boolean {
     if (!this.expectsEngines) return false
@@ -37,8 +38,9 @@ export class Pool {
     const expire = () => {
       this.#waiters.set(work, { timer: null, recheck })
       recheck()
-      // Delete the expired entry, in case the work has ended and never calls `waitsForEngine` again. Defer
-      // this with `setImmediate`, because a running map still needs to read the entry in a microtask
+      // `waitsForEngine` normally deletes the expired entry, but is not called again if the work has ended.
+      // So delete the entry here too. Use `setImmediate`, because a running `map()` still reads the entry in
+      // a microtask
       setImmediate(() => this.#waiters.get(work)?.timer === null && this.#waiters.delete(work))
     }
     this.#waiters.set(work, { timer: setTimeout(expire, this.#joinTimeout).unref(), recheck })

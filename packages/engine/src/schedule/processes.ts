@@ -1,7 +1,9 @@
-// The processes of one engine. Only the current process takes tasks. A process that reaches `maxTasks` or
-// `maxMemory` with open streams is retired: a successor takes the tasks, and the retired process exits after
-// its last stream. Making new tasks wait instead would deadlock a program that reads two streams in lockstep.
-// A process with a stuck task, which is a cancelled task that cannot be interrupted, is retired as well.
+// The processes of one engine. Only the current process takes new tasks. It is retired if:
+// - it reaches `maxTasks` or `maxMemory` while it has open streams
+// - it has a stuck task: a cancelled task that cannot be interrupted
+//
+// A successor then takes the new tasks, and the retired process exits after its last stream. If new
+// tasks had to wait for that exit, a program that reads two streams in lockstep would deadlock.
 
 import { MAX_RETIRED_PROCESSES } from '../host/options.ts'
 import type { Link } from '../links/link.ts'
@@ -11,13 +13,16 @@ import { type SentJob, SentJobs } from './sent-jobs.ts'
 
 export interface Process<Engine> extends StreamOwner {
   readonly jobs: SentJobs<Engine>
-  /** Whether a task got stuck. The process then takes no more tasks, and is killed after its other work. */
+  /**
+   * Whether a task is stuck. If so, the process gets no new tasks, and is killed once its other work has
+   * finished.
+   */
   hasStuckTask: boolean
 }
 
 export interface ProcessSettings<Engine> {
   readonly concurrency: number
-  /** Whether each task has a thread, so that a stuck task does not block the others. */
+  /** Whether each task runs in its own thread, so that a stuck task does not block the others. */
   readonly isThreaded: boolean
   /** Returns whether the engine must load the job's function first, and will send LOADED. */
   mustLoad(job: Job<Engine>): boolean
@@ -135,8 +140,8 @@ export class Processes<Engine> {
     this.retired.set(number, this.current)
     this.current = this.#createProcess(successor)
     this.isStarting = true
-    // A job whose function is still loading normally starts its timeout at the LOADED message. That message
-    // is tracked only for the current process, so start the timeouts of the retired process's jobs now
+    // Start the timeouts of the retired process's jobs now. If a job's function is still loading, its
+    // timeout normally starts when LOADED arrives, but LOADED is tracked only for the current process
     jobs.startTimers()
   }
 

@@ -14,7 +14,10 @@ export interface SentJob<Engine> {
   isLoading: boolean
   /** Whether `interrupt()` was called after the job was sent, so that an interrupt is expected. */
   mayBeInterrupted: boolean
-  /** Whether the job was settled although it could not be interrupted. Such a job still occupies a thread. */
+  /**
+   * Whether the job could not be interrupted, and was settled while it was still running. Such a job
+   * still occupies a thread.
+   */
   isAbandoned: boolean
 }
 

@@ -232,8 +232,8 @@ export class Stream implements AsyncIterableIterator<unknown> {
     if (this.#owner === null) return true
     const { engineQueue, process } = this.#owner
     request.owner = process
-    // If the request cannot be interrupted, the generator cannot be closed. Stop counting the stream as open,
-    // so that it does not keep the process alive
+    // A request that cannot be interrupted prevents the generator from closing. In that case, stop counting
+    // the stream as open, so that it does not keep the engine's process alive
     request.onStuck = () => this.#release()
     try {
       return await this.#run(request, this.#parts.getTaskQueue(engineQueue))

@@ -1,5 +1,5 @@
-// Commands can share a settings file or an environment, so a setting for another command is not an error.
-// A command warns only of the settings that a user could wrongly rely on.
+// Commands can share a settings file or an environment, so a setting for another command is not an
+// error. A command warns only if the user might expect an ignored setting to take effect.
 
 import type { SettingName, Settings } from './settings.ts'
 import { note, type Streams } from './streams.ts'

@@ -36,8 +36,8 @@ function createPipe(route: Route, options: CallOptions, isLaterStep: boolean = f
 }
 
 /**
- * Creates the `Chain` that is used if a later step cannot be pipelined. Such a step is made with `options`,
- * after the result of the previous step has arrived.
+ * Creates the fallback for chained calls that cannot be pipelined. In `stock.order().confirm()`, it
+ * calls `confirm` with `options` once the result of `order` has arrived.
  */
 export function createChain(options: CallOptions): Chain {
   return {

@@ -79,7 +79,7 @@ export class ClientSession {
   #timers: NodeJS.Timeout[] = []
   /** Whether the connection has been lost for longer than `patience`. */
   #isOverdue = false
-  /** Resolves the promise with which {@link close} waits for the daemon's confirmation. */
+  /** Ends the wait in {@link close}. Called when the daemon confirms the BYE, or disconnects. */
   #onClosed: (() => void) | undefined
 
   constructor(options: ChannelOptions, owner: SessionOwner) {

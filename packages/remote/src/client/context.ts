@@ -365,8 +365,8 @@ export class Context {
   }
 
   /**
-   * Returns a proxy of the nameserver that is asked first. If that nameserver cannot be reached, calls go to
-   * the next one. A nameserver that is found by discovery is available only after the first lookup.
+   * Returns a proxy for the preferred nameserver. If that nameserver is unreachable, calls fail over to
+   * the next one. If you use discovery, look up a name first, so that the nameserver's address is known.
    */
   nameserver(): Remote<NameserverApi> {
     const addresses = this.#locators.ownLocator.nameservers.knownAddresses

@@ -24,8 +24,9 @@ const WITHDRAWAL_LOOKUP_TIMEOUT_MS = 10_000
  */
 const LOST_LOOKUP_TIMEOUT_MS = 250
 /**
- * Calls wait for a new lookup if the last result is older than both this age and twice the `cache` option.
- * Without this minimum, a very short `cache` would make even a frequently used proxy wait.
+ * A lookup result is outdated after twice the `cache` option, but never sooner than this. Calls then
+ * wait for a new lookup. Without this minimum, a very short `cache` would delay the calls of even a
+ * frequently used proxy.
  */
 const MIN_OUTDATED_AGE_MS = 250
 /** How long an instance may take to reply to a ping if there are other instances. */
@@ -40,7 +41,7 @@ interface LookupResult {
   channels: Channel[]
   /** Maps the address of each instance to its service name. Includes the instances without a channel. */
   endpoints: ReadonlyMap<string, string>
-  /** The time from which this result's age is measured. Later lookups update the time, even if they fail. */
+  /** When this result was fetched, or when a refresh was last attempted, even if that refresh failed. */
   fetchedAt: number
 }
 

@@ -21,10 +21,10 @@ export type ClientHook = (call: OutgoingCall, next: () => Promise<unknown>) => P
 /** The daemons that a route can send its calls to. */
 export interface Instances {
   /**
-   * Chooses the channel for the next call, avoiding those in `tried` if there are others. Returns null if
-   * there is none.
+   * Chooses the channel for the next call, preferring channels that are not in `tried`. Returns null if
+   * no channel is available.
    *
-   * @param timeout - The call's timeout. It limits the wait for an outdated lookup to be renewed.
+   * @param timeout - The call's timeout. It limits the wait if the list of instances must be refreshed.
    */
   pick(tried: ReadonlySet<Channel>, timeout?: number): Channel | null | Promise<Channel | null>
   /** Like `pick`, but waits for a current list of instances, even if the nameserver is slow. */

@@ -56,11 +56,12 @@ export class Locator {
   }
 
   /**
-   * Finds the instances of an interface, and opens channels to all of them, or to a subset if there are many.
-   * Rejects with {@link ServiceNotFound}.
+   * Finds the instances of an interface, and opens channels to all of them, or to a subset if there are
+   * many. Rejects with {@link ServiceNotFound} if no instance matches.
    *
-   * @param exclude - Called after each lookup without a match. It receives a predicate that is true for
-   *   instances whose service no longer matches the options, or has moved to another address.
+   * @param exclude - Called whenever a lookup finds no match, so that the caller can drop outdated
+   *   instances. `isExcluded` returns true if an instance's service has moved to another address, or no
+   *   longer matches the options.
    */
   async find(
     name: string,
@@ -151,9 +152,9 @@ function getOnlyInterface(records: readonly NameRecord[], uri: string): string {
 }
 
 /**
- * Returns a predicate that is true for an instance that must no longer be called. That is the case if its
- * address belongs to a record in `mismatches`, or if a record in either list shows that its service has moved
- * to another address.
+ * Returns a predicate that tests whether an instance must no longer be called. It is true if either:
+ * - The instance's address appears in `mismatches`, the records that do not match the lookup options.
+ * - A record in `mismatches` or `others` shows that the instance's service now has another address.
  */
 function createExclusion(mismatches: readonly NameRecord[], others: readonly NameRecord[]): Exclusion {
   const excluded = new Set(mismatches.flatMap((each) => each.address))

@@ -30,7 +30,7 @@ export class LookupWait {
     )
   }
 
-  /** Resolves when the wait is over, which is within `time` milliseconds. */
+  /** Resolves when the shared wait ends, after at most `time` milliseconds. */
   join(time: number): Promise<void> {
     const deadline = performance.now() + time
     if (deadline < this.#deadline) {

@@ -2,11 +2,13 @@ import { createMemberDecorator } from '../interface/expose.ts'
 import { createOnewayProxy, type Oneway } from './proxy.ts'
 
 /**
- * Makes calls one-way, on either the service or the client.
+ * Makes calls one-way.
  *
- * - As a decorator, `@oneway log(line: string)` exposes a one-way method. Callers must still await each
- *   call, but it resolves on delivery, without waiting for the method to run.
- * - As a function, returns a proxy whose calls do not wait for a reply: `oneway(stock).log('opened')`.
+ * - In a service, use it as a decorator: `@oneway log(line: string)` exposes a one-way method. Callers
+ *   must still await each call. The promise resolves on delivery, without waiting for the method to
+ *   run.
+ * - In a client, use it as a function: `oneway(stock).log('opened')`. It returns a proxy whose calls do
+ *   not wait for a reply.
  */
 export function oneway<This, Args extends unknown[]>(
   value: (this: This, ...args: Args) => unknown,

@@ -17,7 +17,7 @@ export class Outbox {
   /** The errors of calls that failed since the context began to close; null before that. */
   #failures: unknown[] | null = null
   #isDrained = false
-  /** For each stream, a function that ends the wait for its delivery. */
+  /** The `reject` functions of the promises that wait for streams to be delivered. */
   readonly #uploads = new Set<(error: Error) => void>()
 
   get isEmpty(): boolean {

@@ -72,7 +72,8 @@ function getConversionMember(
 const NON_REMOTE_NAMES = new Set(['then', 'toJSON', 'constructor'])
 
 function isHiddenName(name: string): boolean {
-  // Hide NestJS's lifecycle hooks only if the program may use NestJS, which requires `Reflect.getMetadata`
+  // Hide the names of NestJS's lifecycle hooks only if `Reflect.getMetadata` exists. A program without
+  // that function cannot be using NestJS
   return NON_REMOTE_NAMES.has(name) || (LIFECYCLE_HOOKS.has(name) && 'getMetadata' in Reflect)
 }
 
@@ -263,8 +264,8 @@ export function ping(proxy: object, options: CallOptions = {}): Promise<number> 
 }
 
 /**
- * Releases a proxy, so that the peer can free its object. Other code in this context that has received the
- * same object can then no longer call it either.
+ * Releases a proxy, so that the peer can free the remote object. If other code in this context has
+ * received the same object, that code can no longer call it either.
  */
 export function release(proxy: object): void {
   const { route, origin = proxy } = getBinding(proxy)

@@ -104,8 +104,8 @@ function limitToCall(
 }
 
 /**
- * Settles a call that will not be retried, normally by rejecting with `error`. If the call is a batch whose
- * calls were all refused, returns the outcome of each call instead.
+ * Settles a call that will not be retried, normally by rejecting with `error`. For a batch in which
+ * every call was refused, returns the individual outcomes instead.
  */
 function giveUp(error: unknown): unknown {
   return refusedBatches.get(error as object) ?? rejectWithCallerStack(error)
@@ -164,8 +164,8 @@ export class RetryPolicy {
   async #pickNextChannel(error: unknown, request: CallRequest, retries: RetryState): Promise<Channel | null> {
     const { tried } = retries
     const mayHaveSuccessor = isInterrupted(error) && !this.#instances.hasFallback
-    // A call that was not executed because its daemon shut down or disconnected does not use up a retry,
-    // unless the caller can fall back to another service
+    // Count this retry. It is free only if the call never ran because its daemon shut down or disconnected,
+    // and the caller has no other service to fall back to
     if (!mayHaveSuccessor || error instanceof ConnectionLost) retries.left--
     const otherChannel = await this.#instances.pick(tried)
     if (otherChannel && !tried.has(otherChannel)) return otherChannel

@@ -60,7 +60,10 @@ export class ServiceRoute implements Route {
     return [...new Set(this.#instances.channels.flatMap((each) => each.meta(this.#interface)?.members ?? []))]
   }
 
-  /** If the instances disagree, the member counts as an attribute, which can still be called. */
+  /**
+   * Returns the kind of a member. If the instances report different kinds, returns `attribute`, because a
+   * proxy allows an attribute to be called as well as read.
+   */
   getMemberKind(name: string): Member['kind'] | undefined {
     let kind: Member['kind'] | undefined
     for (const channel of this.#instances.channels) {
@@ -205,8 +208,8 @@ export class ServiceRoute implements Route {
     } catch (error) {
       return outbox.addCast(Promise.reject(error as Error))
     }
-    // If the interface was withdrawn, send the call as a one-way batch. Unlike a CAST, a batch gets a reply,
-    // so the daemon's refusal causes a retry at another instance
+    // Send a CAST if possible. If the interface was withdrawn, fall back to a one-way batch. A batch
+    // gets a reply, so the call can be retried at another instance if the daemon refuses it
     const canCast = channel.isUsable && channel.meta(this.#interface)?.withdrawn !== true
     if (canCast && link.cast(createLinkCall(this.#target, method, args, options)))
       return void this.#session.checkOnewayCall(channel)

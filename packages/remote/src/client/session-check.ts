@@ -25,8 +25,8 @@ export class SessionCheck {
   readonly #instances: Instances
   readonly #lastSession = new LastSession()
   /**
-   * The session of the last two-way call. It is tracked separately from `#lastSession`, so that a two-way
-   * call still throws for a lost session after a one-way call has warned of the loss.
+   * The session of the last two-way call. If a session is lost, a one-way call only warns, and updates
+   * `#lastSession`. This separate record ensures that the next two-way call still throws.
    */
   readonly #lastTwoWaySession = new LastSession()
 
@@ -52,8 +52,8 @@ export class SessionCheck {
   /** Warns if a one-way call has been made in a new session. */
   checkOnewayCall(channel: Channel): void {
     if (this.#lastSession.differsFrom(channel)) {
-      // A new daemon may not provide the interface yet. Keep the old session recorded, so that a later call
-      // detects the loss
+      // `#hasSession` can be false merely because a new daemon does not provide the interface yet. Do not
+      // record the new session then, so that a later call can still detect the loss of the old session
       if (!this.#hasSession(channel)) return
       this.#warn()
     }

@@ -12,8 +12,8 @@ import type { Outbox } from './outbox.ts'
 import { makeFunction, makeProxy } from './proxy.ts'
 
 /**
- * Returns the factory for a client's stubs. A stub is the local proxy of a function or object that a daemon
- * has passed by reference. Its calls have the context's `timeout`, if that is set.
+ * Returns the factory for a client's stubs. A stub is the local proxy of a function or object that a
+ * daemon has passed by reference. Calls to a stub use `timeout`, if it is defined.
  */
 export function createClientStubFactory(outbox: Outbox, timeout: number | undefined): LinkOptions['stub'] {
   const options = timeout === undefined ? {} : { timeout }

@@ -166,7 +166,8 @@ export class ZeroJson10Route implements Route {
     if (signal?.aborted) return new Cancelled('The call was cancelled', { cause: signal.reason })
     const text = `There was no reply within ${timeout} ms`
     if (reason) return createUnavailableError(text, reason)
-    // The class and its `delivered: false` stay for compatibility, so the message has to state the doubt
+    // For compatibility, this error is a `ServiceNotAvailable` with `delivered: false`. The call may have
+    // run nevertheless, so say that in the message
     return new ServiceNotAvailable(`${text}. The service may have run the call`, { cause })
   }
 

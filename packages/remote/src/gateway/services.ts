@@ -155,8 +155,8 @@ export class InterfaceLocator {
     const keep = (): void => {
       if (getBinding(proxy).route.hasSession) this.#sessionProxies.set(key, proxy)
     }
-    // Cache the proxy before the call, so that concurrent lookups with other tokens find it. Call `keep`
-    // again afterwards, because a proxy that connects on first use does not yet know whether it has a session
+    // Cache the proxy before introspecting, so that concurrent lookups with other tokens find it. `keep`
+    // runs again afterwards, because `hasSession` may become true only once the proxy has connected
     keep()
     try {
       const about = await introspect(token === undefined ? proxy : call(proxy, { token }))

@@ -25,10 +25,11 @@ export class Guard {
   readonly #cors: readonly string[]
 
   /**
-   * Validates and stores the gateway's access options.
+   * Validates and stores the gateway's access options. `key` is required if `host` is reachable from
+   * other machines, or if `cors` contains `*`.
    *
-   * @throws {@link ConfigurationError} if the key is too short or an origin is invalid. Also if the key is
-   *   missing while `host` is reachable from other machines or `cors` contains `*`.
+   * @throws {@link ConfigurationError} if a required key is missing, the key is too short, or an origin
+   *   is invalid.
    */
   constructor({ host = '127.0.0.1', key, cors = [] }: GuardOptions) {
     this.#key = key === undefined ? null : new GatewayKey(key)

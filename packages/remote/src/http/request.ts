@@ -46,11 +46,11 @@ export function parseBody(body: Buffer, header: string = 'application/json'): Bo
 }
 
 /**
- * Converts a request into the arguments of a call. If there is a body, a query field is used only if the
- * method has a parameter of that name, and the body has no value for it. Other fields, such as cache
- * busters, are returned in `ignored`.
+ * Converts a request into the arguments of a call. If there is a body, the query supplies only the
+ * parameters that the body omits. All other query fields, such as cache busters, are listed in
+ * `ignored`.
  *
- * @throws {@link HttpFailure} 400.
+ * @throws {@link HttpFailure} 400 if the arguments are invalid.
  */
 export function toArguments(
   { body, query }: RawArguments,

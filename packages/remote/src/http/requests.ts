@@ -70,9 +70,7 @@ export class RequestTracker {
     })
   }
 
-  /**
-   * Sends an error as the last item of each open stream, so that no client mistakes its stream for complete.
-   */
+  /** Ends each open stream with an error item, so that the client knows that the stream is incomplete. */
   async cutOff(): Promise<void> {
     if (this.#open.size === 0) return
     for (const each of this.#open) cutStream(each, new ConnectionLost('The gateway has shut down'))

@@ -164,8 +164,9 @@ export class CallContext {
   }
 
   /**
-   * Whether remote calls made from this call inherit its deadline and signal. False once this call has ended,
-   * although timers and promises that its method created still run in this context. @internal
+   * Whether remote calls made by this call's method inherit this call's deadline and signal. False for
+   * one-way calls and during cleanup. Also false once this call has ended, because the method's timers
+   * and promises can continue to run in this context. @internal
    */
   get limitsNestedCalls(): boolean {
     return !this.#isOver && !this.isOneway && !this.#isCleanup
@@ -233,9 +234,10 @@ export class CallContext {
   }
 
   /**
-   * Aborted when the caller cancels the call, closes its context or stops reading the returned stream early,
-   * or when the call times out. If the caller is killed or loses its connection, the signal is aborted after
-   * the daemon's `linger`.
+   * A signal that is aborted when:
+   * - the call times out
+   * - the caller cancels the call, closes its context or stops reading the returned stream early
+   * - the caller was killed or has lost its connection, and the daemon's `linger` has expired
    */
   get signal(): AbortSignal {
     this.#controller ??= this.#createController()

@@ -22,14 +22,14 @@ export function listMemberNames(members: Members, maxMethods: number = MAX_METHO
   return names
 }
 
-/** Returns a received list, or undefined if the value is not a list. */
+/** Parses the member names that a peer has sent. Returns undefined if `value` is not an array. */
 export function readMemberNames(value: unknown): MemberNames | undefined {
   return Array.isArray(value) ? value.filter((each) => typeof each === 'string') : undefined
 }
 
 /**
- * Returns the list of an object that was received again. A message with many references lists no methods, so
- * the previous methods are kept in that case.
+ * Returns the updated member names of an object that was received again. If `received` has no method
+ * names, the previous method names are kept, because a message with many references may omit them.
  */
 export function updateMemberNames(previous: MemberNames | undefined, received: MemberNames): MemberNames {
   const isMethod = (name: string): boolean => !name.startsWith('.')

@@ -37,7 +37,7 @@ export function readTraceContext({ traceparent, tracestate, baggage }: Header): 
   return { traceparent: parent, ...(state && { tracestate: state }), ...(entries && { baggage: entries }) }
 }
 
-/** Returns `fields` if it has a `traceparent`, and undefined if it is missing or has only `baggage`. */
+/** Returns `fields` if it has a `traceparent`, or else undefined. `baggage` alone is not a trace. */
 export function toTrace(fields: TraceFields | undefined): TraceContext | undefined {
   return fields && 'traceparent' in fields ? fields : undefined
 }

@@ -242,9 +242,10 @@ export class NamesService implements AsyncNameserverApi {
   }
 
   /**
-   * Returns the record that conflicts with the draft. That record may be replaced only if its service has
-   * exited without unregistering. With CURVE, always returns undefined: a restarted service reclaims its name
-   * with its key instead.
+   * Returns the existing record that blocks the registration of `draft`, if any. The caller may replace
+   * that record only if its service has exited without unregistering.
+   *
+   * With CURVE, always returns undefined, because a restarted service uses its key to reclaim its name.
    */
   #findConflict(draft: RecordDraft): NameRecord | undefined {
     const old = this.#registry.get(draft.service)

@@ -8,8 +8,9 @@ import type { Store } from './stores/memory.ts'
 import { type Tombstone, Tombstones } from './tombstones.ts'
 
 /**
- * A record or a tombstone, in the form that is sent to other nameservers. `left` is the entry's remaining
- * lifetime in milliseconds. If a record's entry has the `tombstone` field, all records of that name up to
+ * A record or a tombstone, as it is sent to other nameservers. `left` is its remaining lifetime in ms.
+ *
+ * A record may be sent together with a `tombstone`. This means that the name's records up to
  * `tombstone.version` were removed or replaced.
  */
 export type ReplicationEntry =

@@ -17,8 +17,9 @@ export function quoteReason(reason: unknown): string {
 }
 
 /**
- * Emits a `DeliveryWarning` for a failure that no caller waits for, at most once a minute for each `source`
- * and `text`. `text` must not come from a peer, which could vary it to bypass the limit.
+ * Emits a `DeliveryWarning` for a failure that cannot be reported to a caller. Warns at most once a
+ * minute for each pair of `source` and `text`. Never take `text` from a peer, which could vary it to
+ * bypass the limit.
  */
 export function warnOfFailedDelivery(source: object, text: string, reason: unknown): void {
   const now = performance.now()
@@ -48,7 +49,7 @@ export function warnOfUnreadUploads(source: object, count: number): void {
 
 const streamWarnings = new Set<string>()
 
-/** Emits a `StreamWarning` about a stream argument that may arrive incomplete, once for each reason. */
+/** Warns that a stream argument may arrive incomplete. Emits one `StreamWarning` per reason. */
 export function warnOfPartialUpload(reason: string): void {
   if (streamWarnings.has(reason)) return
   streamWarnings.add(reason)

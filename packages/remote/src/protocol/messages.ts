@@ -41,9 +41,7 @@ export interface QueueDelay {
   readonly backlog: number
   /** Set if the message is a call that was refused or cancelled instead of being executed. */
   isSkipped: boolean
-  /**
-   * The caller's timeout. The message's handler fills in this field if the message is a call with a timeout.
-   */
+  /** The call's timeout, if the message is a call that has a timeout. Set by the message handler. */
   timeout: number
 }
 

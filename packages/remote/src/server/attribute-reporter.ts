@@ -6,7 +6,11 @@ import type { ProvidedInterface } from './provided.ts'
 import type { InterfaceMeta, Provider } from './provider.ts'
 import type { Rules } from './rules.ts'
 
-/** Records which attribute names of an interface were sent to a client. */
+/**
+ * Sends attribute names to a client, but only after one of the client's calls has been accepted. A
+ * daemon that may deny calls uses this class to hide the names from unauthorised clients. The names
+ * cannot be sent in the reply to HELLO, because token checks and hooks run only for calls.
+ */
 interface Report {
   /** The user for whom the rules were last checked. The calls of a session can have different users. */
   readonly user: User | null
@@ -40,7 +44,7 @@ export class AttributeReporter {
     const { user, caller } = context
     if (previous?.user === user) return
     const names = new Set(previous?.names)
-    // The listed name of an attribute already begins with a dot
+    // Attribute names are listed as `.name`, so no separator is needed after the interface name
     for (const each of listMemberNames(provided.members, 0))
       if (this.#rules.allows('call', provided.name + each, { key: caller.key, user })) names.add(each)
     this.#reports.set(link, reports.set(provided, { user, names }))

@@ -161,8 +161,8 @@ export class Backlog {
   }
 
   /**
-   * Handles messages up to the slice limits. Returns a function that creates the slice's report, and that
-   * must be called after the microtasks of the invoked methods have run.
+   * Handles messages until a slice limit is reached. Returns a function that creates the slice's report.
+   * The invoked methods may queue microtasks, so call that function only after those microtasks have run.
    */
   #runSlice(start: number): () => SliceReport {
     const { duration, quota } = this.#limits
@@ -182,7 +182,9 @@ export class Backlog {
     }
   }
 
-  /** Handles the next message, and returns its delay. Returns undefined if the queues are empty. */
+  /**
+   * Handles the next message, and returns its queueing delay. Returns undefined if the queues are empty.
+   */
   #handleNext(now: number): QueueDelay | undefined {
     const next = this.#queues.shift()
     if (!next) return undefined

@@ -1,13 +1,14 @@
 /**
- * The duration of a slice in a process that has nothing else to do. Arrival times are recorded when messages
- * are read, so short slices keep them accurate.
+ * The daemon handles queued messages in time slices. This is the length of a slice if the process has
+ * no other work. A message's arrival time is recorded only when the message is read, so long slices
+ * would make arrival times inaccurate.
  */
 export const SLICE_MS = 10
 /** The maximum ratio of a slice's duration to the time spent on other work since the previous slice. */
 const SLICE_PER_PAUSE = 4
 /** The factor by which the number of messages may grow from one slice to the next. */
 const MAX_QUOTA_GROWTH = 4
-/** The call timeout from which slice limits are computed until a caller's actual timeout is known. */
+/** Slice limits assume this call timeout until a caller's actual timeout is known. */
 const DEFAULT_TIMEOUT_MS = 5000
 
 /** What the daemon has done in a slice. Times are from `performance.now()`. */
@@ -61,7 +62,7 @@ export class SliceLimits {
     return count * Math.min(...this.#recentCosts)
   }
 
-  /** Sets the limits for a slice that begins `now`, from the report of the previous one. */
+  /** Uses the previous slice's report to set the limits for the slice that begins at `now`. */
   update(previous: SliceReport, now: number): void {
     const { start, end, handled, timeout, hasEmptiedQueue, hasLeftCallsRunning } = previous
     if (timeout > 0) this.#timeout = timeout

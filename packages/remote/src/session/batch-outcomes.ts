@@ -39,7 +39,7 @@ export class BatchOutcomes {
     this.#entries += `,{"value":${json}}`
   }
 
-  /** Adds an error. Data that cannot be sent is converted to a string. */
+  /** Adds an error. If the error's data cannot be sent, that data is converted to a string. */
   addFailure(error: unknown, stacks: Stacks): void {
     const add = (convert: (data: unknown) => unknown): void => {
       const json = serialiseValue(this.encoder, errorToJson(error, stacks, convert), RESULT_DEPTH)

@@ -98,8 +98,9 @@ export class Invoker implements CallExecutor {
       return outcome
     } finally {
       isDeferred = true
-      // If a hook has delayed or replaced the method's result, its streams may never be sent. Hand them to
-      // `served` for cleanup. An unchanged result does not need this, because it is encoded at once
+      // If a hook has delayed or replaced the method's result, the streams in that result may never be sent.
+      // Pass the result to `served`, which cleans them up. A result that the hooks return unchanged needs no
+      // cleanup here, because it is encoded at once
       for (const each of results) if (each !== outcome) keepResult(served, each)
     }
   }
@@ -124,7 +125,10 @@ export class Invoker implements CallExecutor {
   }
 }
 
-/** Makes the call `served` own the streams in a method's result, as soon as the result is available. */
+/**
+ * Transfers ownership of the streams in `result` to `served`. If `result` is a promise, waits for its
+ * value.
+ */
 function keepResult(served: ServedCall, result: unknown): void {
   const keep = (value: unknown): void => served.keepResult(value)
   // Wait only for native promises. Other thenables, such as query builders, may run again for each `then`

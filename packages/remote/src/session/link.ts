@@ -110,7 +110,7 @@ export class Link implements ReferencePort {
   readonly fragments: FragmentReceiver
   /** Whether the third and later calls of a chain can be pipelined to the peer. */
   acceptsLongChains = false
-  /** Whether the peer has asked for the names of the members of interfaces and objects. */
+  /** Whether the peer has asked for the method and attribute names of interfaces and objects. */
   wantsMembers = false
   readonly #options: LinkOptions
   readonly #send: Send
@@ -223,7 +223,10 @@ export class Link implements ReferencePort {
     return { id, result: this.#sendOrHold(id, this.#encodeCall(id, call, batch), call) }
   }
 
-  /** Encodes a call, or a one-way CAST if there is no id, and records its references in `call`. */
+  /**
+   * Encodes a call. Without an `id`, encodes it as a one-way call (CAST). Stores any references that the
+   * message contains in `call.references`.
+   */
   #encodeCall(id: number | undefined, call: LinkCall, batch: Batch | undefined): Frame[] {
     const sent = new SentReferences(this.table, 'arguments')
     try {

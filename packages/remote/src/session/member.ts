@@ -14,8 +14,8 @@ export interface MemberAccess {
 }
 
 /**
- * Properties that other code reads to find out what kind of value it has. They are not treated as remote
- * members.
+ * Properties that code such as `JSON.stringify` and test frameworks reads from arbitrary objects. They
+ * are not treated as remote members.
  */
 export const PROBED_NAMES: ReadonlySet<string> = new Set(['toJSON', 'inspect', 'nodeType', 'asymmetricMatch'])
 
@@ -47,13 +47,13 @@ function bindPromiseMethod(access: MemberAccess, name: PromiseMethod): (...handl
 }
 
 /**
- * Creates the object for an expression such as `proxy.member`. The object can be both called and
- * awaited, because the member may be a method or an attribute. Its properties are remote members, too,
- * as in `proxy.owner.name`, unless the member is known to be a method.
+ * Creates the object for an expression such as `proxy.member`. The member may be a method or an
+ * attribute, so the object can be called or awaited. Unless the member is known to be a method, the
+ * object's properties are remote too, as in `proxy.account.balance`.
  *
  * @param owner - `'proxy'` for `proxy.member`; `'chain'` for a member of a result or attribute. With
- *   `'proxy'`, `name` and `length` stay local unless the member is known to be an attribute. This lets
- *   programs pass `proxy.method` to libraries that expect an ordinary function.
+ *   `'proxy'`, `name` and `length` are read locally, so that libraries can treat `proxy.method` as an
+ *   ordinary function. This does not apply if the member is known to be an attribute.
  */
 export function createMember(access: MemberAccess, owner: 'proxy' | 'chain' = 'chain'): object {
   const handler = new MemberHandler(access, owner === 'proxy')
@@ -104,7 +104,7 @@ class MemberHandler implements ProxyHandler<object> {
     return local === undefined ? step : Object.assign(step, { [Symbol.toPrimitive]: () => local })
   }
 
-  /** Whether a property belongs to the attribute's value, rather than to the local function. */
+  /** Whether `name` refers to a member of the remote attribute's value, and not of the local function. */
   #isChainStep(target: object, name: string): boolean {
     const isLocal = name === 'name' || name === 'length' ? Object.isFrozen(target) : name in target
     if (isLocal || isProbed(name)) return false

@@ -21,7 +21,7 @@ import { Reply } from './reply.ts'
 /** The maximum number of pending calls that an acknowledgement lists in its field `except`. */
 const MAX_ACK_EXCEPTIONS = 64
 
-/** Abandoned calls are remembered in case their replies still arrive. This is the maximum number. */
+/** The maximum number of abandoned calls that are remembered, in case their replies still arrive. */
 const MAX_ABANDONED_CALLS = 20_000
 
 /** If a call has waited no longer than this for a connection, its `ttl` is not updated. */
@@ -30,7 +30,10 @@ const TTL_TOLERANCE_MS = 10
 /** Receives the named values that were sent with a reply. */
 export type Annotated = (annotations: Readonly<Record<string, unknown>>) => void
 
-/** An outgoing call that waits for its reply. It owns its references, and ends with `resolve` or `reject`. */
+/**
+ * An outgoing call that waits for its reply. It owns the references that were sent in its arguments.
+ * Calling `resolve` or `reject` ends the call.
+ */
 export interface PendingCall {
   readonly id: number
   /** The call's message, kept for resending. */
@@ -107,8 +110,8 @@ export class PendingCalls {
   /** Returns the reason why there is no connection, if it is known. */
   reason: () => Error | undefined = () => undefined
   /**
-   * Whether the most recently ended call overlapped with calls outside its own pipelined chain. If so,
-   * several async tasks of the program may be receiving the same reference.
+   * Whether the last call to end overlapped with other calls, not counting calls pipelined on its result.
+   * If so, several async tasks of the program may be receiving the same reference.
    */
   isReplyConcurrent = false
   #hadOtherCalls = false
@@ -242,8 +245,8 @@ export class PendingCalls {
   }
 
   /**
-   * Restarts the timeout of a call and of the calls pipelined on it. Called on progress, such as the transfer
-   * of a message fragment, or of an item of a stream in the arguments.
+   * Restarts the timeout of a call and of the calls pipelined on it. Called whenever the call makes
+   * progress, for example when a message fragment or an item of an argument stream is transferred.
    */
   restartTimeout(id: number): void {
     const pending = this.#calls.get(id)
@@ -439,13 +442,14 @@ export class PendingCalls {
     this.#schedule(Number.POSITIVE_INFINITY)
   }
 
-  /** Rejects a call whose reply has not arrived. */
+  // Fail the unsent calls that are pipelined on `pending` with `Moved`, because a retry of `pending` may
+  // still succeed. `Moved` makes each of them wait for the final result, and then retry on that result
   #fail(pending: PendingCall, error: RemoteError): void {
     if (!this.take(pending.id)) return
     if (pending.isSent) this.#abandon(pending.id)
     pending.reject(error)
-    // `pending` may still succeed in a retry, so fail its unsent pipelined calls with `Moved`. After that
-    // error, a pipelined call waits for the final result of `pending`, and is then retried on that result
+    // Fail the unsent calls that are pipelined on `pending`. Use `Moved`, because a retry of `pending` may
+    // still succeed. `Moved` makes those calls wait for its final result, and then try again
     for (const each of this.#chainedOf(pending))
       if (!each.isSent) this.#fail(each, new Moved('The call refers to a result that is not available'))
   }

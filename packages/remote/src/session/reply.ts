@@ -26,7 +26,7 @@ export interface Chain {
   hasMethod(result: unknown, name: string): boolean | Promise<boolean>
 }
 
-/** The chain for results that were sent by value. */
+/** Runs chained calls locally. Used if the result was sent by value. */
 export const LOCAL_CHAIN: Chain = {
   call(result, method, args) {
     if (method[0] === '.') return readField(result, method.slice(1))
@@ -136,7 +136,10 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
     return Reply.chain(this, piped.result, piped.pipe)
   }
 
-  /** Makes a call as soon as the result has arrived, after the calls that already wait for it. */
+  /**
+   * Calls `method` on the result once the result has arrived. Waiting calls start in their original
+   * order.
+   */
   #callOnResult(method: string, args: readonly unknown[]): Promise<unknown> {
     const call = async (result: unknown): Promise<unknown> => {
       this.#waitingCount--
@@ -170,8 +173,8 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
 }
 
 /**
- * The prototype that turns an unknown property of a reply into a member of its result. It is reached only for
- * properties that a reply does not have itself, so an ordinary `await` costs nothing extra.
+ * Implements pipelining: `reply.foo` refers to the member `foo` of the future result. Properties that
+ * `Reply` defines never reach this proxy, so an ordinary `await` costs nothing extra.
  */
 const pipeliningPrototype = new Proxy(Promise.prototype, {
   get(target, name, receiver) {

@@ -12,11 +12,11 @@ export const DEFAULT_TIMEOUT_MS = 5000
 /** Options of calls. Times are in milliseconds. */
 export interface CallOptions extends Along {
   /**
-   * How long to wait for a reply; `Infinity` means no limit. Each part of a large attachment, and each item
-   * of a stream in the arguments, restarts the timer.
+   * How long to wait for a reply; `Infinity` means no limit. Each part of a large attachment, and each
+   * item of a stream in the arguments, restarts the timer.
    *
-   * Default: 5000. If a method calls a function or object that it has received by reference from its caller,
-   * the default is the time left until the method's own deadline.
+   * Default: 5000. The default differs when a method calls back to its caller, through a function or
+   * object passed by reference. It is then the time left until the method's own deadline.
    */
   timeout?: number | undefined
   /** Cancels the call, also at the peer. */
@@ -108,12 +108,12 @@ export interface Route {
   readonly hasSession?: boolean
   /** The target's members, as far as the peer has reported them. */
   readonly memberNames?: MemberNames | undefined
-  /** Returns the kind of one of `memberNames`, without building that list. */
+  /** Returns the kind of the member `name`, without the cost of building `memberNames`. */
   getMemberKind?(name: string): Member['kind'] | undefined
   /**
-   * Whether to suppress the `CancelWarning` when a cancelled method makes a call on this route. True if
-   * the route's peer has disconnected, or if that peer itself abandoned `outer`, the method's incoming
-   * call.
+   * Returns whether to suppress the `CancelWarning` when a cancelled method makes a call on this route.
+   * `outer` is the call that invoked the method. True if this route's peer has disconnected, or is the
+   * caller that abandoned `outer`.
    */
   expectsCancellation?(outer: CallContext): boolean
 }

@@ -261,7 +261,7 @@ export class RunningCalls {
     runInCall(served.context, () => this.#executeInContext(id, served, traits))
   }
 
-  /** Executes a call. A synchronous result ends it immediately, because a promise would only cost time. */
+  /** Executes a call. If the result is synchronous, ends the call without the overhead of a promise. */
   #executeInContext(id: number, served: ServedCall, traits: MethodTraits): void {
     const isBatch = traits === BATCH || traits === ONEWAY_BATCH
     try {
@@ -332,9 +332,11 @@ export class RunningCalls {
   }
 
   /**
-   * Resolves to the object that the call `id` returns, for use as the target of a pipelined call. Rejects
-   * with `Moved` if there is no such object. The caller then waits for the outcome of the call `id`, and
-   * repeats the pipelined call on that result.
+   * Waits for the earlier call with this id, and resolves to the object that it returned. That object is
+   * the target of a pipelined call.
+   *
+   * Rejects with `Moved` if there is no such object. The peer then waits for the earlier call's result
+   * itself, and repeats the pipelined call on that result.
    */
   async #waitForResultObject(id: unknown): Promise<ResultObject> {
     await this.#running.get(id as number)?.result

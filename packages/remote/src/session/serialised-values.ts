@@ -4,11 +4,12 @@ import type { ItemEncoder } from './streams/stream-port.ts'
 
 /**
  * Returns the JSON of a value, and adds its attachments to the encoder. The attachments are copied, so
- * the caller may modify the value afterwards. If this function throws, the encoder's earlier values can
- * still be sent.
+ * the caller may modify the value afterwards. If this function throws, the values that were encoded
+ * earlier can still be sent.
  *
  * @param depth - The value's nesting depth in the message.
- * @throws TypeError for a value that cannot be sent; {@link TooLarge}.
+ * @throws TypeError if the value cannot be sent.
+ * @throws {@link TooLarge} if the message would have too many attachments.
  */
 export function serialiseValue(encoder: ItemEncoder, value: unknown, depth: number = 0): string {
   const { frames } = encoder

@@ -20,9 +20,10 @@ const REPORTS_PER_TIMEOUT = 10
 const NO_STREAMS: readonly SentStream[] = []
 
 /**
- * Owns an incoming call's context, the references in its arguments, and the streams in its result until they
- * are sent. Every call ends with {@link succeed} or {@link fail}. Each call of a batch has its own
- * `ServedCall`, which ends with the batch, or earlier if the call fails.
+ * Owns the resources of an incoming call: its context, the references in its arguments, and any result
+ * streams that have not been sent yet. Every call ends with {@link succeed} or {@link fail}.
+ *
+ * Each call in a batch has its own `ServedCall`. It ends when that call fails or the whole batch ends.
  */
 export class ServedCall implements CallOwner, InflowOwner, References {
   readonly header: Header
@@ -37,7 +38,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
   #args: unknown
   #uploads: Inflow[] | undefined
   #results: StreamSource[] | undefined
-  /** The calls of this batch that have streams. */
+  /** If this call is a batch, its individual calls that have streams. */
   #parts: Set<ServedCall> | undefined
   #hasEnded = false
   /**
@@ -115,7 +116,7 @@ export class ServedCall implements CallOwner, InflowOwner, References {
     this.#batch.#parts.add(this)
   }
 
-  /** Restarts the timeout at both ends, because an item of an upload has arrived or was read. */
+  /** Restarts the timeout here and in the caller. Called when an uploaded item arrives or is read. */
   noteProgress(upload: Inflow): void {
     const { ttl } = (this.#batch ?? this).header
     if (typeof ttl !== 'number' || !this.context.isAwaited) return
@@ -172,8 +173,8 @@ export class ServedCall implements CallOwner, InflowOwner, References {
   }
 
   /**
-   * Ends a call that has returned. If the reply has streams, the call's uploads and signal can still be
-   * aborted until those streams have ended.
+   * Ends a call whose method has returned. If the reply contains streams, they are tracked until they
+   * end. If any of them ends early, the call's signal and argument streams are aborted.
    *
    * @param sent - The references in the reply; undefined for a one-way call.
    */
@@ -207,8 +208,8 @@ export class ServedCall implements CallOwner, InflowOwner, References {
   }
 
   /**
-   * Decodes the arguments after a hook has returned a result without running the method. The hook may still
-   * run the method later, so the references in the arguments must not be released.
+   * Decodes unused arguments instead of releasing the references in them. Called if a hook has returned a
+   * result without running the method, because the hook may still run it later.
    */
   #decodeForLater(): void {
     try {

@@ -1,5 +1,5 @@
-// Every outgoing call enters its route here, so that all kinds of calls are traced alike, and so that the
-// streams in their arguments have an owner from the start.
+// All outgoing calls pass through this module before they reach a `Route`. It traces every kind of
+// call in the same way. It also holds the streams in the arguments, so that they always have an owner.
 
 import { currentOrNone } from '../interface/call-context.ts'
 import type { Introspection } from '../interface/introspection.ts'
@@ -13,8 +13,8 @@ import { Reply } from './reply.ts'
 import type { BatchOptions, CallOptions, Route, RoutedCall } from './route.ts'
 
 /**
- * Holds the streams in a call's arguments until the call has ended. If `result` is a `Reply`, the call is
- * already encoded, and its link owns the streams.
+ * Holds the streams in a call's arguments until the call has ended. Does nothing if `result` is a
+ * `Reply`, because the link has then already encoded the call and taken ownership of the streams.
  */
 function holdStreams(args: unknown, result: Promise<unknown>): Promise<unknown> {
   return result instanceof Reply ? result : holdArguments(args, result)

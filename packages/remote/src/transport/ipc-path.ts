@@ -18,11 +18,11 @@ const RETRY_DELAY_MS = 20
 const MAX_PATH_CHECKS = 10
 
 /**
- * Removes stale socket files at the addresses, and calls `bind`. A lock keeps other daemons from doing so
- * at the same time.
+ * Removes stale socket files at the addresses, and calls `bind`. A lock keeps other daemons from doing
+ * so at the same time.
  *
- * @throws {@link CzmqError} (rejects with) `EADDRINUSE` if a process listens at a path, or the path is
- *   another kind of file; `EACCES`.
+ * @throws {@link CzmqError} (rejects with) `EADDRINUSE` if a process is listening at a path, or the
+ *   file there is not a socket. The code is `EACCES` if access to a path is denied.
  */
 export async function withFreePaths<Bound>(
   addresses: readonly string[],

@@ -18,10 +18,10 @@ export interface IncomingMessage {
 }
 
 /**
- * Receives messages in their order.
+ * Called with received messages, in order of arrival.
  *
- * @param hasMore - Whether the read has stopped at a limit, so that more messages may be unread.
- * @param waited - A lower bound for the milliseconds that the messages waited before they were read.
+ * @param hasMore - Whether reading stopped at a limit. If so, more messages may be waiting.
+ * @param waited - The messages waited at least this many milliseconds before they were read.
  */
 export type MessageListener = (messages: readonly IncomingMessage[], hasMore: boolean, waited: number) => void
 

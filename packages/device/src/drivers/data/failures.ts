@@ -1,7 +1,8 @@
 import type { Check } from '../../session/refusal.ts'
 
 /**
- * Returns a pattern that matches `words`, except inside a name, as with "denied" in `flash:acl-denied.txt`.
+ * Returns a pattern that matches `words` only as whole words. For example, "denied" does not match
+ * inside the file name `flash:acl-denied.txt`.
  */
 export function wholeWords(words: string): string {
   return String.raw`(?<![\w/@-]|\w\.|(flash|disk\d|nvram):)(${words})(?![\w/@-]|\.\w)`

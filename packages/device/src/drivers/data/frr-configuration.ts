@@ -93,7 +93,8 @@ const grammar: Grammar = {
     /^bgp as-path access-list (\S+)/,
     /^bgp (?:large-|ext)?community-list (?:standard |expanded )?(\S+)/,
     /^route-map (\S+)/,
-    // These instances are added first, because an interface accepts a wide metric only if its instance exists
+    // Add IS-IS and OpenFabric instances before their interfaces. An interface rejects a wide metric if
+    // its routing instance does not exist yet
     /^router (?:isis|openfabric) /,
   ],
   numbered: [

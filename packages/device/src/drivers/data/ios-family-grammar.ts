@@ -95,8 +95,8 @@ export const switchport: NonNullable<Grammar['resets']>[number] = {
 }
 
 /**
- * Matches the start of an OSPF `area` line, without its options. The line is removed by negating only this
- * part, because negating the whole line would remove only the options.
+ * Matches the part of an OSPF `area` line before its options. To remove the line, `no` must be followed
+ * by this part only. For example, `no area 1 stub no-summary` would remove only `no-summary`.
  */
 export const areaShort: RegExp = /^area \S+ (stub|nssa|range \S+( [\d.]+)?(?= ))/
 

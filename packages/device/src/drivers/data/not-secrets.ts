@@ -1,7 +1,7 @@
 /*
- * The known cases in which a keyword from secrets.ts is not followed by a secret. If a pattern here matches,
- * the words after the keyword stay visible, so each pattern also checks that those words are harmless. A
- * missing case is safe: it only causes a harmless word to be hidden.
+ * The known cases in which a keyword from secrets.ts is not followed by a secret. A match leaves the
+ * words after the keyword visible, so each pattern must also check that those words are harmless. If
+ * this file lacks a case, nothing leaks: a harmless word is merely hidden.
  */
 
 /** The keywords that are followed by the name of an object, such as an access list. */
@@ -12,7 +12,7 @@ const BEFORE_NAME = [
   'route-policy|prefix-set|key chain|username',
 ].join('|')
 
-/** The syntax that follows a name in a rule or a definition. */
+/** Matches the text that may follow an object's name, such as `permit` in `route-map NAME permit`. */
 const AFTER_NAME = [
   String.raw`(?:\d{1,10} )?(?:permit|deny|remark|ipsec-isakmp)|(?:seq|index|line|rule|privilege|metric|remote-as) \d+`,
   String.raw`(?:\d{1,3}\.){3}\d{1,3}(?:[/-][\d.]+)?|[\da-f]{0,4}:[\da-f:]{1,38}/\d+|any[46]?`,
@@ -75,9 +75,9 @@ const EVERYDAY_PHRASE = [
 const LABELLED_SECRET = String.raw`(?:token|key) (?:servers?|service|accounts?|customers?)\b(?!(?: (?:of|the|for|to|in|at|and|(?:${EVERYDAY_PHRASE}) [a-z]+)){0,30}[." ]{0,64}$)`
 
 /**
- * A word or a small number that may stay visible after an everyday phrase. It excludes words that may
- * introduce a secret, such as "is". It also excludes keywords such as "key", because the patterns for
- * those keywords could leave part of a secret visible.
+ * Matches a word or small number that need not be redacted after an `EVERYDAY_PHRASE`. It excludes:
+ * - words that may introduce a secret, such as "is"
+ * - keywords such as "key", because their own redaction patterns might hide only part of a secret
  */
 const PLAIN_WORD = String.raw`(?!(?!${EVERYDAY_PHRASE})(?:[a-z]{0,20}(?:key|community|hash)|des|aes|sha|enc|is|was|uses?|login|pin|code|pass|pw)\b)[a-z]{1,20}|\d{1,3}`
 

@@ -1,8 +1,9 @@
 import type { DriverData } from '../types.ts'
 
 /**
- * Palo Alto Networks firewalls. All users share the candidate, but the driver does not lock it: the lock
- * belongs to the account, so a lost session would leave all other administrators locked out.
+ * Palo Alto Networks firewalls. All users share the candidate configuration, but the driver does not
+ * lock it. The lock belongs to the account, so it would outlast a lost session and block all other
+ * administrators.
  */
 export const paloaltoPanos: DriverData = {
   name: 'paloalto-panos',

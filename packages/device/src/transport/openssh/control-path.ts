@@ -1,5 +1,6 @@
-// If the user's ssh configuration has a ControlPath with a running master, ssh uses that connection instead
-// of logging in. This stays allowed, because the master may be the only way to log in.
+// If the user's ssh configuration has a ControlPath with a running master, ssh reuses the master's
+// connection instead of logging in. This package warns of the side effects, but does not prevent the
+// reuse, because the master may be the only way to log in.
 
 import type { Circumstances } from '../../target/errors.ts'
 import type { Request } from '../channel.ts'
@@ -8,7 +9,10 @@ import { usesMaster } from '../ssh-failures.ts'
 
 const emittedMessages = new Set<string>()
 
-/** Warns once for each host if ssh's log shows a connection of the user's, and the target is affected. */
+/**
+ * Warns if ssh has reused the user's master connection, and as a result `hostKey` is not checked or
+ * shell commands may time out. Each warning is emitted once per host.
+ */
 export function warnOfControlPath(
   log: string,
   { hostKey = 'new', request, about }: SshOptions & { request?: Request; about: Circumstances },
@@ -20,7 +24,7 @@ export function warnOfControlPath(
     emittedMessages.add(message)
   }
   if (hostKey !== 'new') warn('CZMQ_DEVICE_HOST_KEY', 'hostKey was not checked')
-  // The master copies the terminal's modes from ssh's stdin, which is a pipe. With all modes off, a typed CR
-  // does not end a line
+  // The master copies the terminal modes from ssh's stdin. Here stdin is a pipe, so all modes are turned
+  // off, and the remote terminal does not treat CR as the end of a line
   if (request === undefined) warn('CZMQ_DEVICE_CONTROL_PATH', 'commands for a shell may time out')
 }

@@ -241,7 +241,7 @@ export class SshProcess implements Channel {
   }
 }
 
-/** Returns the environment for ssh: without secrets, and without the locale, which ssh would forward. */
+/** Returns ssh's environment. Omits secrets, and the locale variables that ssh would forward. */
 export function sshEnvironment(secrets: readonly Secret[]): NodeJS.ProcessEnv {
   const others = Object.entries(environmentWithout(secrets)).filter(([name]) => !/^(LC_|LANG)/.test(name))
   return { ...Object.fromEntries(others), TERM: 'dumb' }

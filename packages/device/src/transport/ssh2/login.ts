@@ -20,9 +20,9 @@ export class Login {
   #hasStarted = false
 
   /**
-   * Lists the credentials to try.
+   * Builds the list of credentials to try.
    *
-   * @param fail called if a question has no answer
+   * @param fail called with the error if `answer` rejects during keyboard-interactive authentication
    */
   constructor(ssh2: Ssh2Package, settings: Settings, answer: SshAnswer, fail: (error: unknown) => void) {
     const { user: username, identities, agent } = settings

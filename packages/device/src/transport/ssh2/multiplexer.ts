@@ -16,7 +16,7 @@ import { Ssh2, type Ssh2Target } from './transport.ts'
  */
 const MAX_UNREAD_BYTES = 8 << 20
 
-/** A connection of the npm package ssh2 that has a channel for each program. */
+/** An SSH connection that uses the npm package ssh2. Each program runs in its own channel. */
 export class Ssh2Multiplexer implements Multiplexer {
   readonly #connection: Ssh2
   readonly #channels = new Set<SessionChannel>()

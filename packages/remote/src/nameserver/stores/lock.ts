@@ -46,8 +46,8 @@ export class FileLock {
    */
   check(): void {
     const inode = statSync(this.#path, { throwIfNoEntry: false })?.ino
-    // A new lock file can get the inode of the removed one, so also compare the content. Reading can fail
-    // although the lock is still held, for example without free descriptors
+    // Also compare the content, because a new lock file may reuse the old file's inode. Ignore a failed
+    // read (`EMFILE`, for example), which does not mean that the lock is lost
     const holder = readLock(this.#path)
     if (inode !== this.#inode || (holder !== null && holder !== this.#text))
       throw createLockedError(this.#path, holder ?? '? ')

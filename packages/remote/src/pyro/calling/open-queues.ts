@@ -3,8 +3,11 @@ import { pause } from '../../common/waiting.ts'
 import type { CallQueue } from './call-queue.ts'
 
 /**
- * Whether a queue's proxy is for a nameserver, was received from Python, or was created by the program. A
- * nameserver keeps no session state, so closing an idle connection to it loses nothing.
+ * The origin of a queue's proxy:
+ * - `nameserver`: the proxy is for a nameserver. A nameserver keeps no session state, so an idle
+ *   connection to it can safely be closed.
+ * - `received`: the proxy was received from Python.
+ * - `created`: the program created the proxy.
  */
 export type ProxyKind = 'nameserver' | 'received' | 'created'
 
@@ -32,9 +35,9 @@ const RETRY_DELAYS_MS = [10, 40, 150, 500]
  * of threads.
  */
 export class OpenQueues {
-  /** The queues in the order in which they were last added. */
+  /** The open queues, in insertion order. Adding a queue again moves it to the end. */
   readonly #queues = new Map<CallQueue, ProxyKind>()
-  /** The maximum number of idle connections to each daemon that recently ran out of threads, by address. */
+  /** The limits on idle connections, by daemon address. Set when a daemon runs out of threads. */
   readonly #limits = new Map<string, { maxIdle: number; until: number }>()
   readonly #maxIdle: number
 
@@ -65,9 +68,11 @@ export class OpenQueues {
   }
 
   /**
-   * Connects to a daemon. If it has no free thread, closes idle connections to it, and tries again.
+   * Connects to a daemon. If the daemon has no free thread, closes idle connections to it and tries
+   * again.
    *
-   * @param connect - Makes one attempt, and reports the address of each daemon that it has dialled.
+   * @param connect - Makes one attempt. It must call `onDial` with each daemon address that it connects
+   *   to.
    */
   async connect<Result>(
     connect: (onDial: (address: string) => void) => Promise<Result>,
@@ -113,9 +118,9 @@ export class OpenQueues {
   }
 
   /**
-   * Lists the idle queues whose connections to `address` may be closed, beginning with those least likely to
-   * be used again. Queues of the kind `created` are included only if at least `MANY_CONNECTIONS` of them are
-   * idle.
+   * Lists the idle queues whose connections to `address` may be closed. The queues least likely to be
+   * reused are first. Queues of proxies that the program created itself are listed only if at least
+   * `MANY_CONNECTIONS` such queues are idle.
    */
   #listEvictable(address: string): CallQueue[] {
     const idle = [...this.#queues.keys()].filter((each) => each.idleAddress === address)

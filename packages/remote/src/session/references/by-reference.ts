@@ -42,7 +42,7 @@ export function hasReferences(json: unknown): boolean {
   return json !== undefined && findReferences(json).next().done !== true
 }
 
-/** Returns the parts of a value that are sent by reference. Also accepts values that cannot be sent. */
+/** Returns the parts of a value that are sent by reference. The value need not be serialisable. */
 export function findByReference(value: unknown): object[] {
   const found: object[] = []
   let seen: Set<object> | undefined

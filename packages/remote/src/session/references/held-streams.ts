@@ -1,4 +1,4 @@
-// Takes ownership of the streams in a value that is encoded later, or not at all.
+// Manages the streams in a value that has not been encoded yet, and may never be sent.
 
 import { Cancelled, ServiceNotAvailable } from '../../common/errors.ts'
 import { isRefusal } from '../../protocol/error-codec.ts'
@@ -32,7 +32,7 @@ export function discardStreams(
   for (const each of holdStreams(value, role)) each.release(reason)
 }
 
-/** Returns the reason with which to release the stream arguments of a call that has failed with `error`. */
+/** Maps a failed call's error to the `UnreadReason` that is used to release its stream arguments. */
 export function toUnreadReason(error: unknown): UnreadReason {
   return error instanceof Cancelled || error instanceof ServiceNotAvailable || isRefusal(error)
     ? 'aborted'
@@ -40,9 +40,9 @@ export function toUnreadReason(error: unknown): UnreadReason {
 }
 
 /**
- * Holds the streams in a call's arguments until `result` settles. Used if the call cannot be encoded
- * yet, because it must wait for a hook, a lookup or an earlier call. Returns a promise that settles
- * like `result`.
+ * Keeps the streams in a call's arguments open until `result` settles. Use it if the call cannot be
+ * encoded yet, because the call is waiting for a hook, a lookup or an earlier call. Returns a promise
+ * with the same outcome as `result`.
  */
 export function holdArguments(args: unknown, result: Promise<unknown>): Promise<unknown> {
   const sources = holdStreams(args, 'argument')

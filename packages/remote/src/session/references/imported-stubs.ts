@@ -5,7 +5,10 @@ import { stubOrigins } from './by-reference.ts'
 export interface StubTarget {
   readonly id: number
   readonly kind: 'function' | 'object'
-  /** Updated whenever the object is received, because the peer may have exposed it again. */
+  /**
+   * The names of the object's members. Updated whenever the object is received, because the peer may have
+   * changed which members it exposes.
+   */
   members?: MemberNames | undefined
 }
 
@@ -93,7 +96,7 @@ export class ImportedStubs {
     this.#port.drop(id, entry.count)
   }
 
-  /** Informs the peer that a stub is no longer used, however often it was received. */
+  /** Releases a stub regardless of its reference count, and informs the peer. */
   release(stub: object): void {
     const origin = stubOrigins.get(stub)
     if (origin?.table !== this) return
@@ -121,8 +124,8 @@ export class ImportedStubs {
   beginUse(stub: object): () => void {
     const entry = this.#findEntry(stub)
     if (!entry) return () => undefined
-    // Count at most one declaration for each time that the reference was received. Further reads of
-    // `Symbol.dispose` are assumed to be feature tests
+    // Cap `useCount` at the number of times that the reference was received. Any further reads of
+    // `Symbol.dispose` are assumed to be feature detection, not `using` declarations
     entry.useCount = Math.min(entry.useCount + 1, entry.count)
     const releaseIfUnused = (): void => {
       if (entry.useCount === 0 && this.#findEntry(stub)) this.release(stub)

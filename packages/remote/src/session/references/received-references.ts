@@ -3,7 +3,7 @@ import { Inflow, type InflowOwner } from '../streams/inflow.ts'
 import { findByReference, stubOrigins } from './by-reference.ts'
 import { discardStreams } from './held-streams.ts'
 
-/** Wraps `table` for decoding a message, so that `owner` adopts every stream in the message. */
+/** Returns a wrapper of `table` that passes each stream in a decoded message to `owner.adopt`. */
 export function receiveFor(owner: InflowOwner, table: Required<References>): References {
   return {
     pythonTypes: table.pythonTypes,

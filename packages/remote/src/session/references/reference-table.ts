@@ -61,9 +61,11 @@ interface ReplyReferences {
   readonly onReleased: () => void
 }
 
-/** A session warns when finished calls have left this many uploads (streams in their arguments) unread. */
+/**
+ * A session warns once this many argument streams (uploads) are unread after their calls have ended.
+ */
 const MAX_UNREAD_UPLOADS = 100
-/** Ended streams are remembered in case more of their items arrive. This is the maximum number. */
+/** The maximum number of ended streams that are remembered in case late items arrive. */
 const MAX_ENDED_STREAMS = 1000
 
 /** The references that one end of a session has sent and received. */
@@ -88,8 +90,8 @@ export class ReferenceTable implements References {
   readonly #waiting: (() => void)[] = []
   readonly #unreadUploads = new Set<number>()
   /**
-   * The number of items that each ended stream has received, by stream id. The count identifies resent items,
-   * whose references must not be released twice.
+   * The number of items received for each ended stream, by stream id. If items arrive late, the count
+   * shows which of them are duplicates, so that their references are not released twice.
    */
   readonly #endedStreams = new Map<number, number>()
   #lastId: number | undefined

@@ -80,7 +80,7 @@ export class SentReferences implements References {
     this.#streams.push(stream)
   }
 
-  /** Withdraws the references, except for the first `keptCount`, because the peer will never see them. */
+  /** Withdraws references that the peer will never receive. The first `keptCount` references are kept. */
   revoke(keptCount: number = 0): void {
     const ids = this.#ids?.splice(keptCount) ?? []
     const revoked = new Set(ids)
@@ -89,8 +89,8 @@ export class SentReferences implements References {
   }
 
   /**
-   * Holds the call's streams until the call ends. A daemon that refuses a call also cancels its streams, and
-   * the hold keeps them open for a retry.
+   * Keeps the call's streams open until the call ends, so that a retry can use them. This is needed
+   * because a daemon that refuses a call also cancels the call's streams.
    *
    * @param onProgress - Called when items of a stream are sent or read.
    */
@@ -140,7 +140,10 @@ export class SentReferences implements References {
   }
 }
 
-/** An encoder whose references can be withdrawn. It encodes stream items and the outcomes of batches. */
+/**
+ * Encodes stream items and batch results. If an encoded value is not sent after all, `revoke` releases
+ * the references that were created for it.
+ */
 export class RevocableEncoder extends Encoder {
   readonly #sent: SentReferences
 

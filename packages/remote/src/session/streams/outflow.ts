@@ -87,7 +87,7 @@ export class Outflow {
   #isResultWanted = false
   #areAnnotationsWanted = false
   #isCancelled = false
-  readonly #leaveCallbacks: ((end: OutflowEnd) => void)[] = []
+  readonly #endCallbacks: ((end: OutflowEnd) => void)[] = []
 
   constructor(id: number, iterator: AnyIterator, port: StreamPort, events: OutflowEvents) {
     this.id = id
@@ -111,7 +111,7 @@ export class Outflow {
 
   /** Adds a callback for the end of the stream. The stream must not have ended yet. */
   whenEnded(callback: (end: OutflowEnd) => void): void {
-    this.#leaveCallbacks.push(callback)
+    this.#endCallbacks.push(callback)
   }
 
   get hasLeft(): boolean {
@@ -273,7 +273,7 @@ export class Outflow {
     this.#items?.revoke()
     this.#items = null
     this.#events.onReaderLeft()
-    for (const each of this.#leaveCallbacks) each(end)
+    for (const each of this.#endCallbacks) each(end)
     void this.#close(reason)
   }
 

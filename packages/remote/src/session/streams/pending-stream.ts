@@ -32,8 +32,8 @@ export class PendingStreamIterator implements AsyncIterator<unknown> {
 }
 
 /**
- * Returns an async iterator for a result. A method typed as returning an `Iterable` may also return an array,
- * set or map.
+ * Returns an async iterator over a call's result. Accepts arrays, sets and maps as well as streams,
+ * because a method with the return type `Iterable` may return any of them.
  */
 function getResultIterator(value: unknown): AsyncIterator<unknown> {
   if (typeof value === 'object' && value !== null) {

@@ -16,7 +16,10 @@ export const WINDOW_BYTES: number = 1024 * 1024
  */
 export type CancelReason = 'closed' | 'failed' | 'dropped'
 
-/** An encoder that can withdraw references that will not be sent. `revoke` keeps the first `keptCount`. */
+/**
+ * An encoder that can revoke references if their items will not be sent. `revoke(n)` revokes all but
+ * the first `n` references.
+ */
 export type ItemEncoder = Encoder & { countReferences?(): number; revoke?(keptCount?: number): void }
 
 /** The parts of a link that a stream uses. Nothing is sent while there is no connection. */

@@ -50,10 +50,13 @@ function isExhausted(stream: object): boolean {
 }
 
 /**
- * Tracks the users of a local stream that is to be sent. A call *holds* the stream while it may still send
- * it, and an outflow is *attached* while it sends the items. A stream that was read from is closed when its
- * last outflow detaches. An unread stream stays open for a retry until the last hold is released.
- * `chooseDisposal` then decides whether to close it.
+ * Tracks who uses an outgoing local stream, and closes the stream when it is no longer needed.
+ *
+ * - A call *holds* the stream as long as the call may still need to send it.
+ * - An outflow is *attached* while it sends the stream's items.
+ *
+ * Once reading has begun, the stream is closed when its last outflow detaches. An unread stream stays
+ * open for retries until the last hold is released. `chooseDisposal` then decides whether to close it.
  */
 export class StreamSource implements AnyIterator {
   /** Whether an item was requested. From then on, a retry cannot send the stream. */
@@ -92,8 +95,8 @@ export class StreamSource implements AnyIterator {
   }
 
   /**
-   * Returns the `StreamSource` that tracks a stream, and creates one if necessary. An iterable that returns a
-   * new iterator each time gets a new `StreamSource` each time it is sent.
+   * Returns the `StreamSource` that tracks a stream, and creates it if necessary. A reusable iterable,
+   * which always returns a new iterator, gets a new `StreamSource` whenever it is sent.
    */
   static of(stream: object): StreamSource {
     const last = sources.get(stream)
@@ -128,8 +131,9 @@ export class StreamSource implements AnyIterator {
   /** Undoes {@link hold}, and disposes of the stream if nothing else uses it. */
   release(reason: UnreadReason): void {
     this.#holdCount--
-    // For an argument of a failed call, overwrite the reason from the peer's CANCEL message, which is less
-    // accurate. Never overwrite `closed`, which means that the peer closed the stream on purpose
+    // If the stream is an argument of a failed call, `reason` is more accurate than the reason in the
+    // peer's CANCEL message, and replaces it. The exception is `closed`, which means that the peer closed
+    // the stream on purpose
     const isFailedArgument = this.#role === 'argument' && reason !== 'ignored' && this.#reason !== 'closed'
     if (isFailedArgument || !this.#reason) this.#reason = reason
     if (this.#holdCount === 0 && this.#outflowCount === 0) void this.#dispose()
@@ -257,13 +261,13 @@ export class StreamSource implements AnyIterator {
   async #close(reason: CancelReason): Promise<void> {
     try {
       const iterator = this.#getIterator()
-      // Do not mark an unread iterator without `return`, such as an array's, as ended. It still has all its
-      // items, and can be sent again
+      // Leave the iterator alone if it is unread and has no `return` method, like an array iterator. It still
+      // has all its items, and can be sent again
       if (!this.isRead && !iterator.return) return
       const lastRead = this.#lastRead
       this.markEnded('cut')
-      // Wait for a generator's pending read. A running generator would queue `return`, and then run its
-      // `finally` block in the async context of that read instead of the cleanup context
+      // Let a generator finish its pending read before calling `return`. If `return` were called during the
+      // read, the generator's `finally` block would run in the read's async context, not the cleanup context
       if (lastRead && types.isGeneratorObject(iterator)) await lastRead.catch(ignore)
       // Abort a forwarded stream, so that a method that still tries to read it gets an error. After `return`,
       // the stream would look complete

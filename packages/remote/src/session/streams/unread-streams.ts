@@ -11,8 +11,10 @@ import { REMOTE_STREAM } from './stream-iterators.ts'
 import type { CancelReason } from './stream-port.ts'
 
 /**
- * Why a stream is no longer to be sent. In addition to the values of `CancelReason`, `ignored` means that the
- * call succeeded without sending the items, and `aborted` that the call was cancelled or never executed.
+ * Why a stream will not be sent. This is a `CancelReason`, or one of:
+ *
+ * - `ignored`: the call succeeded without sending the stream's items.
+ * - `aborted`: the call was cancelled or never executed.
  */
 export type UnreadReason = CancelReason | 'ignored' | 'aborted'
 
@@ -43,9 +45,10 @@ export function chooseDisposal(unread: UnreadStream): 'keep' | 'drain' | 'close'
 }
 
 /**
- * Whether to close an unread stream in a call's arguments. Generators are never closed. Other local iterators
- * are closed only if the peer has dropped them. The reason is that a closed iterator looks complete, so a
- * program that read it later would lose the items without an error.
+ * Whether to close an unread stream in a call's arguments.
+ *
+ * A closed iterator looks complete, so a later reader would silently miss its items. Generators are
+ * therefore never closed, and other local iterators are closed only if the peer has dropped them.
  */
 function mustCloseArgument({ stream, iterator, reason }: UnreadStream): boolean {
   if (types.isGeneratorObject(iterator)) return false
@@ -76,7 +79,7 @@ function isInUse({ stream, role, reason }: UnreadStream): boolean {
   return isWriting || hasReader || wasUsed
 }
 
-/** Whether the class of a stream has something to release, such as a file, a connection or a cursor. */
+/** Whether a stream's class overrides `_destroy`, and so probably holds a resource such as a file. */
 function ownsResource(stream: Readable): boolean {
   return (Object.getPrototypeOf(stream) as Readable)._destroy !== Readable.prototype._destroy
 }

@@ -175,7 +175,10 @@ function wasUnreachable(reason: NodeJS.ErrnoException | undefined): boolean {
   return reason?.code !== undefined && reason.code !== 'EPROTO'
 }
 
-/** Adds a source address to a loopback endpoint, so that a failed attempt cannot block the daemon's port. */
+/**
+ * Adds a source address to a loopback endpoint. Without it, a client that accidentally connects to
+ * itself would block the daemon's port (see `getSourceAddress`).
+ */
 function withSourceAddress(target: string): string {
   const host = getSourceAddress(target)
   return host === undefined ? target : target.replace('//', `//${isIpv6(target) ? `[${host}]` : host}:0;`)

@@ -1,13 +1,16 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '../../../../test/helpers/folder.ts'
 import { type Engine, EngineDied, Engines, python } from '../../src/index.ts'
 import { range } from '../items.ts'
-import { postponeKills } from '../timers.ts'
+import { postponeKills, rescheduleTimers } from '../timers.ts'
 import { describeWithPython } from './tasks.ts'
 
 declare const task: typeof import('../../src/index.ts').task
+
+/** The time after which a closed engine is killed. */
+const EXIT_TIMEOUT_MS = 5000
 
 async function blockAfterTimer(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, 1))
@@ -64,16 +67,23 @@ describeWithPython('the finally block of an open Python generator at close()', (
       concurrency,
       output: ({ text }) => lines.push(text),
     })
-    const source = `import asyncio, os\n${kind} rows():\n  try:\n    while True: yield 1\n  finally: ${cleanup}`
+    const source = `import asyncio, os, sys, time
+from czmq_engine import task
+${kind} rows():
+  signal = task().signal
+  try:
+    while True: yield 1
+  finally: ${cleanup}`
     await engines.stream(python<() => Iterable<number>>(source)).next()
     await engines.at(0)?.idle()
+    using _ = rescheduleTimers(EXIT_TIMEOUT_MS)
     await engines.close()
     return lines
   }
 
   for (const kind of ['def', 'async def'])
-    it(`can open files (${kind})`, async () => {
-      deepEqual(await closeWithOpenStream(kind, 'open(os.devnull).close(); print("closed")'), ['closed'])
+    it(`can open files, and has an aborted signal (${kind})`, async () => {
+      deepEqual(await closeWithOpenStream(kind, 'open(os.devnull).close(); print(signal.aborted)'), ['True'])
     })
 
   it('cannot await, and its error is printed', async () => {
@@ -81,6 +91,17 @@ describeWithPython('the finally block of an open Python generator at close()', (
       String(await closeWithOpenStream('async def', 'await asyncio.sleep(600)')),
       /no running event loop$/,
     )
+  })
+
+  it('cannot call task()', async () => {
+    match(String(await closeWithOpenStream('def', 'task()')), /only be called while a task runs$/)
+  })
+
+  it('is interrupted if it blocks, so that the engine still flushes its files', async () => {
+    const file = join(temporaryFolder(), 'log')
+    const cleanup = `sys.log = open(${JSON.stringify(file)}, "w"); sys.log.write("kept"); time.sleep(600)`
+    match(String(await closeWithOpenStream('def', cleanup)), /did not close within 3 s$/)
+    equal(readFileSync(file, 'utf8'), 'kept')
   })
 
   it('does not run with concurrency', async () => {

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 from time import perf_counter
 
 from . import state
@@ -16,6 +17,8 @@ if TYPE_CHECKING:
 
 # The limits for one `pull` request
 MAX_PULL_ITEMS, MAX_PULL_BYTES, MAX_PULL_SECONDS = 32, 1_000_000, 0.005
+# The time for closing all streams at exit. After 5 s the engine is killed, and its files are not flushed
+EXIT_CLOSE_SECONDS = 3
 END = object()
 STREAM_TASK_NAME = 'czmq-stream'  # the name of the asyncio task that runs an async generator
 
@@ -56,13 +59,33 @@ class Streams:
 
     def close_at_exit(self) -> None:
         """Closes the open streams before Python removes built-ins, such as `open`, that `finally` may use."""
+        if not self.open_streams:
+            return
+        signal.signal(signal.SIGALRM, interrupt_closing)
+        signal.alarm(EXIT_CLOSE_SECONDS)
+        try:
+            self.close_all()
+        except KeyboardInterrupt:
+            print_error()
+        finally:
+            signal.alarm(0)
+
+    def close_all(self) -> None:
         for stream in self.open_streams.values():
             try:
                 stream.context.run(stream.close_without_waiting)
-            except Exception:
-                import traceback
+            except (Exception, SystemExit):
+                print_error()
 
-                traceback.print_exc()
+
+def interrupt_closing(*_: Any) -> None:
+    raise KeyboardInterrupt(f'The open generators did not close within {EXIT_CLOSE_SECONDS} s')
+
+
+def print_error() -> None:
+    import traceback
+
+    traceback.print_exc()
 
 
 class Stream:
@@ -125,6 +148,7 @@ class Stream:
     def close_without_waiting(self) -> None:
         """Runs an async generator only up to its next `await`, because waiting could block the exit."""
         if hasattr(self.steps, 'aclose'):
+            self.task.signal.event.set()
             next(self.steps.aclose().__await__(), None)
         else:
             self.close()

@@ -18,6 +18,7 @@ import { callLog } from '../services/call-log.ts'
 import { Demo, Echo } from '../services/echo.ts'
 import { createClient } from './client.ts'
 import { warnOfIgnoredSettings } from './ignored-settings.ts'
+import { formatLogEntry } from './log-entry.ts'
 import { CommandError, UsageError } from './problems.ts'
 import { DEFAULT_NAMESERVER, pick, type Settings } from './settings.ts'
 import { note, printable, printLine, type Streams, waitForInterrupt } from './streams.ts'
@@ -243,7 +244,7 @@ function redirectNotes(streams: Streams, hasLog: boolean | undefined): Streams {
 
 /** Logs each call to stderr as a line of JSON. */
 function logCalls(daemon: Daemon, { stderr }: Streams): void {
-  daemon.useOutermost(callLog((entry) => stderr.write(`${printable(JSON.stringify(entry))}\n`)))
+  daemon.useOutermost(callLog((entry) => stderr.write(`${formatLogEntry(entry)}\n`)))
 }
 
 /** `http`: runs the HTTP gateway. */

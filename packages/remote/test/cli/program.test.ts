@@ -411,6 +411,7 @@ describe('the command czmq-remote', () => {
     await fails(1, /The call needs a token/, ...call)
     await fails(1, /AccessDenied/, ...call, '--token', 'invalid')
     await fails(1, /may not call/, ...call, 'org.czmq.echo', 'nan', '--token', token)
+    await fails(1, /AccessDenied/, ...call, 'org.czmq.echo', 'x'.repeat(5000))
     await readOutput([...call, '--token', token])
     const { err } = await echo.stop()
     const entries = err.match(/^\{.*"method".*/gm)?.map((line) => JSON.parse(line))
@@ -420,6 +421,7 @@ describe('the command czmq-remote', () => {
         ['about', null, 'AccessDenied'],
         ['about', null, 'AccessDenied'],
         ['nan', 'ada', 'AccessDenied'],
+        [`${'x'.repeat(4096)}…`, null, 'AccessDenied'],
         ['about', 'ada', undefined],
       ],
     )

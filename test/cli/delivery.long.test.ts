@@ -6,6 +6,7 @@ import { Certificate, Context, curveServer, Pull, Push, Subscriber, XPublisher }
 import { freshFolder } from '../helpers/folder.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { hasAddon } from '../helpers/tools.ts'
+import { until } from '../helpers/until.ts'
 import { WITH_AND_WITHOUT_ADDON } from '../sockets/ends.ts'
 import { Command, czmq, killRunningCommands, runCommand } from './command.ts'
 
@@ -178,14 +179,18 @@ describe('a czmq command that cannot finish', () => {
     assert.deepEqual(await once(pull.child, 'exit'), [null, 'SIGINT'])
   })
 
-  it('does not slow down a publisher while nobody reads its output', async () => {
+  it('misses published messages while its output is not read, and then continues', async () => {
     using publisher = new XPublisher({ linger: 0 })
-    const { child } = czmq('sub', await publisher.bind('tcp://127.0.0.1:*'))
-    child.stdout.pause()
+    const sub = czmq('sub', await publisher.bind('tcp://127.0.0.1:*'))
+    sub.child.stdout.pause()
     await publisher.receive()
     const frame = Buffer.alloc(10_000, 'x')
     for (let count = 0; count < 10_000; count++) assert.ok(publisher.trySend(frame))
-    child.stdout.resume()
+    sub.child.stdout.resume()
+    // The publisher also drops this marker until its queue has room
+    await until(() => publisher.trySend('end') && sub.stdout.endsWith('end\n'), { interval: 100 })
+    const printedCount = sub.stdout.split('x\n').length - 1
+    assert.ok(printedCount > 0 && printedCount < 10_000, `${printedCount} messages were printed`)
   })
 
   it('fails if it is a proxy that its server rejects', async () => {

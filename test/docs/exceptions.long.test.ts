@@ -7,7 +7,7 @@ import { capability } from '../../src/index.ts'
 import { program, runCode } from '../helpers/child.ts'
 import { describeWith } from '../helpers/describe-with.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
-import { describeOnLinux, isLinux } from '../helpers/linux.ts'
+import { describeOnLinux, isLinux, itOnLinux } from '../helpers/linux.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { itConcurrently } from '../helpers/together.ts'
 import { hasAddon } from '../helpers/tools.ts'
@@ -51,22 +51,25 @@ describeIf('the addon on Linux or macOS', hasAddon && process.platform !== 'win3
       assert.equal(signal, 'SIGKILL')
     })
 
-    it('a signal without a listener restarts the timeout of a blocking receive', async () => {
-      const { stdout } = await runCode(`${IMPORTS}
-      import { Session } from 'node:inspector'
-      const [socket, session] = [zsock.new(zmq.PULL), new Session()]
-      zsock.setRcvtimeo(socket, 300)
-      session.connect()
-      for (const [method, options] of [['enable'], ['setSamplingInterval', { interval: 200_000 }], ['start']])
-        session.post('Profiler.' + method, options)
-      // The delay is the time until the profiler's next signal, so it differs from call to call
-      for (let elapsed = 0; elapsed < 350; ) {
-        const start = performance.now()
-        zstr.recv(socket)
-        elapsed = performance.now() - start
-      }
-      console.log('late')`)
-      assert.equal(stdout, 'late\n')
+    itOnLinux('a signal without a listener restarts the timeout of a blocking receive', async () => {
+      const { stdout, stderr } = await runCode(`${IMPORTS}
+      import { spawn } from 'node:child_process'
+      const socket = zsock.new(zmq.PULL)
+      zsock.setRcvtimeo(socket, 1000)
+      // The child prints the times before and after its signal
+      const child = spawn(process.execPath, ['--eval', \`setTimeout(() => {
+        const before = Date.now()
+        process.kill(process.ppid, 'SIGCHLD')
+        process.stdout.write(before + ' ' + Date.now())
+      }, 200)\`])
+      const start = Date.now()
+      zstr.recv(socket)
+      console.log([start, Date.now(), await once(child.stdout, 'data')].join(' '))`)
+      assert.match(stdout, /^\d+( \d+){3}\n$/, stderr)
+      const [start = 0, end = 0, beforeSignal = 0, afterSignal = 0] = stdout.split(' ').map(Number)
+      // On a stalled machine, the signal can miss the call. The margin of 10 ms allows for rounded clocks
+      const timeoutStart = afterSignal - start < 990 ? beforeSignal : start
+      assert.ok(end - timeoutStart >= 990, stdout)
     })
 
     it('trySend pauses for a large frame once 4 MiB are queued', async () => {

@@ -93,7 +93,7 @@ describe('a limit of security:', () => {
     assert.equal(await statusAt(greet(scene.push(keys), address)), 400)
   })
 
-  it("a polled ROUTER's first frame has metadata only with the native package", async () => {
+  it("a polled ROUTER's first frame has metadata only with the native package or libzmq 4.3.5", async () => {
     const server = zsocket.new(scene.context.handle, zmq.ROUTER)
     using client = new Dealer({ context: scene.context })
     client.connect(`tcp://127.0.0.1:${zsocket.bind(server, ANY)}`)
@@ -101,12 +101,11 @@ describe('a limit of security:', () => {
     assert.ok(zsocket.poll(server, 30_000))
     using id = zframe.recv(server)
     assert.ok(id)
-    if (isPatched) assert.equal(zframe.meta(id, 'Peer-Address'), '127.0.0.1')
-    else if (zmq.version().patch <= 4) assert.equal(zframe.meta(id, 'Peer-Address'), null)
+    assert.equal(zframe.meta(id, 'Peer-Address'), isPatched || zmq.version().patch >= 5 ? '127.0.0.1' : null)
   })
 
   it('with a linger of 0, changing the connection discards its queue', async () => {
-    const [server, client] = [scene.pull(), scene.push({ linger: 0 })]
+    const [server, client] = [scene.pull(), scene.push({ linger: 0, reconnectInterval: 1 })]
     const address = `tcp://127.0.0.1:${await freePort('tcp')}`
     client.connect(address)
     await client.send('discarded')

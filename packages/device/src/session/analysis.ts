@@ -155,8 +155,11 @@ function analyse(statement: Statement, expanded: ReadonlySet<string>): AnalysedS
   })
 }
 
-function readExitStatus({ args: [status = '0'] }: Program, { text }: Statement): number | string | null {
-  if (/[()`]/.test(text)) return null
+function readExitStatus(
+  { args: [status = '0'], isConditional }: Program,
+  { text }: Statement,
+): number | string | null {
+  if (isConditional || /[()`]/.test(text)) return null
   if (/^\d+$/.test(status)) return Number(status) % 256
   return /^\$([\w?]+|\{\w+(:?-\d+)?\})$/.test(status) ? status : null
 }

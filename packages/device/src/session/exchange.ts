@@ -59,7 +59,7 @@ export class Exchange {
     const { line, wrapped, dialogue, echoing, isLong = false } = parts
     this.#parts = parts
     this.#isTypedAhead = wrapped === undefined ? line.includes('\r') : hasTypedInput(wrapped)
-    this.#sudo = new SudoQuestions(parts)
+    this.#sudo = new SudoQuestions(parts, parts.prompts.shell?.sudoAliases)
     this.echo = new Echo(this.#isTypedAhead ? (wrapped ?? line) : line, {
       logs: dialogue.behaviour.logs,
       echoing,

@@ -1,10 +1,8 @@
 // Determines from a command's words which shell state the command may change.
 
-import { changesUser, findProgram, type Program, readPrograms } from './shell-programs.ts'
+import { changesUser, type Program, readPrograms } from './shell-programs.ts'
 import { ASSIGNMENT, listExpandedVariables, READING_BUILTIN } from './shell-variables.ts'
 
-/** The keywords of fish that precede a command, as in `test -d a; and cd a`. */
-const FISH_PREFIX = /^(and|or|not|begin)$/
 const DIRECTORY_BUILTIN = /^(cd|chdir|pushd|popd)$/
 /** Builtins that change variables or options if they have arguments. */
 const SETTING_BUILTIN =
@@ -32,8 +30,7 @@ export interface Change {
  *
  * @param expanded the variables that are read anywhere in the enclosing script
  */
-export function findChanges(command: Program, expanded?: ReadonlySet<string>): Change[] {
-  const program = removeFishPrefixes(command)
+export function findChanges(program: Program, expanded?: ReadonlySet<string>): Change[] {
   const { name, args, launchers, words, terminator, isConditional } = program
   if (program.isInSubshell) return []
   const needsProbe = isConditional && PROBED_BUILTIN.test(name)
@@ -70,13 +67,6 @@ function listSetVariables(args: readonly string[]): string[] {
     .filter((word) => !/^-[gxeap]+$/.test(word))
     .map((word) => /^[a-z]\w*(?=$|[=[])/i.exec(word)?.[0])
   return names[0] === undefined ? [] : names.filter((each) => each !== undefined)
-}
-
-function removeFishPrefixes(program: Program): Program {
-  const start = program.words.findIndex((word) => !FISH_PREFIX.test(word))
-  return start > 0
-    ? findProgram({ ...program, words: program.words.slice(start), isConditional: true })
-    : program
 }
 
 function changesSettings({ name, args }: Program): boolean {

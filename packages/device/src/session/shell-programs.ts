@@ -5,6 +5,8 @@ import type { SimpleCommand } from './statement.ts'
 
 export const SHELL: RegExp = /^(r?bash|(da|a|m?k|z|fi|t?c)?sh|\$SHELL|\$\{SHELL\})$/
 const ASSIGNMENT = /^\w+=/
+/** The keywords of fish that precede a command, as in `test -d a; and cd a`. */
+const FISH_PREFIX = /^(and|or|not|begin)$/
 /**
  * The programs that run their arguments as a command. Each pattern matches the program's options that
  * take a value, such as `-u` in `sudo -u ada`.
@@ -47,6 +49,8 @@ export interface Program extends SimpleCommand {
 
 export function findProgram(command: SimpleCommand): Program {
   const { words } = command
+  const start = words.findIndex((word) => !FISH_PREFIX.test(word))
+  if (start > 0) return findProgram({ ...command, words: words.slice(start), isConditional: true })
   const launchers: string[] = []
   let withValue: RegExp | undefined
   for (let at = 0; at < words.length; at++) {

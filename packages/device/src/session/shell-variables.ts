@@ -49,7 +49,9 @@ function listFunctions({ name, functionName, start: at, isInSubshell, isInFuncti
 
 function listInCommand(program: Program): Access[] {
   const { name: builtin, args, words, ends, isInSubshell, isInFunction } = program
-  const place = { at: ends.at(-1) ?? 0, isInSubshell, isInFunction }
+  // Like a subshell's variable, a function's local variable is invisible to the rest of the script
+  const isLocal = isInSubshell || (isInFunction && builtin === 'local')
+  const place = { at: ends.at(-1) ?? 0, isInSubshell: isLocal, isInFunction }
   const access = (kind: Access['kind'], name = ''): Access => ({ ...place, kind, name })
   if (builtin === 'for' || builtin === 'select') return [access('set', args[0])]
   if (builtin === 'printf' && args[0] === '-v') return [access('set', args[1])]

@@ -155,7 +155,8 @@ function markSudo({ commands }: AnalysedStatement): Insertion[] {
  * or if wrapping is forced.
  */
 function disownJobs({ commands }: AnalysedStatement, { traits, isForced }: Wrapping): Insertion[] {
-  if (traits.disownCommand === undefined || !commands.some(({ words }) => words.includes('nohup'))) return []
+  const hasNohup = ({ words }: Program) => words.some((word) => /(^|\/)nohup$/.test(word))
+  if (traits.disownCommand === undefined || !commands.some(hasNohup)) return []
   const lastSlow = isForced
     ? commands.length
     : commands.findLastIndex((each) => !isPlain(each) || each.name === 'cat')

@@ -10,6 +10,7 @@ import type { Program } from './shell-programs.ts'
 import type { ShellState } from './shell-prompt.ts'
 import type { Traits } from './shell-traits.ts'
 import { chooseWrapping, wrapStatement } from './shell-wrapping.ts'
+import { SudoAliases } from './sudo-questions.ts'
 import type { Limits } from './terminal.ts'
 
 /** Matches the warning that `less` prints at startup if our `LESS` variable is not set. */
@@ -44,6 +45,7 @@ export class Shell {
   hasEnded = false
   /** The delivery method for long lines, and the length up to which it has been tested. */
   longLines: { readonly delivery: Delivery; readonly bytes: number } | null = null
+  readonly sudoAliases: SudoAliases = new SudoAliases()
   readonly #shared: SharedParts
   #isListing = false
   #hasLocale = false

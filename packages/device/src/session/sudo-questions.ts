@@ -3,8 +3,48 @@ import type { AnalysedProgram } from './analysis.ts'
 import type { Input } from './input.ts'
 import { SUDO_MARKS, SUDO_QUESTION } from './password-question.ts'
 import type { Screen } from './screen.ts'
+import { findProgram, findSudo } from './shell-programs.ts'
 
 const REFUSAL = /^(Sorry|sudo.*), try again\.?$/
+
+/** The variables, aliases and functions of one shell that stand for sudo, as after `SUDO='sudo -S'`. */
+export class SudoAliases {
+  readonly #definitions = new Map<string, string>()
+
+  /**
+   * Records the definitions among `commands`. Returns whether the commands run sudo, and each sudo reads its
+   * password from stdin.
+   */
+  readsInput(commands: readonly AnalysedProgram[]): boolean {
+    const sources = commands.map((command) => {
+      const [first = '', ...rest] = command.words
+      const definition = this.#definitions.get(first.replace(/[{}]/g, ''))
+      if (this.#record(command) || command.isInFunction) return null
+      if (definition === undefined) return command.sudo
+      return findSudo(findProgram({ ...command, words: ['eval', [definition, ...rest].join(' ')] }))
+    })
+    return sources.includes('input') && !sources.includes('terminal')
+  }
+
+  /** Records the names that a command defines, and returns whether there are any. */
+  #record(command: AnalysedProgram): boolean {
+    const { name, words, functionName, sudo, isConditional, isInSubshell, isRedirected } = command
+    if (name === 'unalias' || name === 'unset') for (const word of words) this.#definitions.delete(word)
+    const assignments = /^(alias|export|readonly|local|)$/.test(name) ? words : []
+    const found = assignments.flatMap((word): [string, string][] => {
+      const [, key, text] = /^(\w+)=(.*\bsudo\b.*)/.exec(word) ?? []
+      return key && text ? [[name === 'alias' ? key : `$${key}`, text]] : []
+    })
+    // `words` lacks redirections such as `</dev/tty`
+    if (functionName && sudo) found.push([functionName, isRedirected ? 'sudo' : words.join(' ')])
+    for (const [key, text] of found) {
+      // If branches define a name differently, sudo's options are unknown
+      const isAmbiguous = (isConditional || isInSubshell) && (this.#definitions.get(key) ?? text) !== text
+      this.#definitions.set(key, isAmbiguous ? 'sudo' : text)
+    }
+    return found.length > 0
+  }
+}
 
 /**
  * Decides when sudo's password question must not be answered. If sudo reads its password from a pipe, a typed
@@ -15,9 +55,10 @@ export class SudoQuestions {
   #readsInput: boolean
   #last: { question: string; answer: string; index: number } | null = null
 
-  constructor({ statement, wrapped }: Input) {
+  constructor({ statement, wrapped }: Input, aliases?: SudoAliases) {
     this.#sudos = statement?.commands.filter(({ sudo }) => sudo !== null) ?? []
-    this.#readsInput = this.#sudos[0]?.sudo === 'input' && !wrapped?.includes(SUDO_MARKS.input)
+    const readsInput = aliases?.readsInput(statement?.commands ?? []) || this.#sudos[0]?.sudo === 'input'
+    this.#readsInput = readsInput && !wrapped?.includes(SUDO_MARKS.input)
   }
 
   /** Checks an output line for `SUDO_MARKS`, which show where the next sudo reads its password. */

@@ -70,6 +70,7 @@ describe("after a shell's session has been cut", () => {
       'A=$((A + 1))',
       'A=2 echo $A',
       '(A=2); echo $A',
+      'f() { local A=2; }; f; echo $A',
       'echo A=$A',
       'cat <<END\nA=$A\nEND',
     ].map((next): [string[], string, RegExp] => [['A=1\necho $A'], next, /variable A/]),

@@ -16,6 +16,13 @@ describeWithHost('a session with the real su and sudo', (server) => {
     equal(await host('id -un'), 'root')
   })
 
+  it('types no password if a variable stands for sudo -S', async () => {
+    await using host = open()
+    await host('SUDO="sudo -kS"')
+    equal((await host.run(`echo ${PASSWORD} | $SUDO sh -c 'sleep 0.2; exit 3'`)).status, 3)
+    equal(await host('$SUDO id -un'), 'root')
+  })
+
   it('satisfies requiretty', async () => {
     await using host = open({}, 'requiretty')
     equal(await host('sudo id -un'), 'root')

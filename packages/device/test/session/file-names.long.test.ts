@@ -53,6 +53,10 @@ describeWith('locale C.UTF-8', existsSync('/usr/lib/locale/C.utf8'), 'a shell se
     })
   }
 
+  itNeeding(['fish', 'script'], "prints file names unchanged after fish's `and`", async () => {
+    deepEqual(await runIn('fish', ['cd .; and ls g*']), ['grüße.txt'])
+  })
+
   for (const shell of ['bash', 'dash', 'zsh'])
     itNeeding([shell, 'script'], `changes no other result after a listing in ${shell}`, async () => {
       const commands = ['ls "a b.txt"', 'stat -c %N "$_"', 'ls a*', String.raw`printf 'caf\351\n' | grep caf`]

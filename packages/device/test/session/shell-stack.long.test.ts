@@ -36,6 +36,12 @@ describeNeeding(PROGRAMS, 'a script ends with its inner shell:', () => {
       }),
     )
 
+  it("after fish's `and exit 0`", () =>
+    withShell('fish', {}, async ({ host }) => {
+      const script = 'cd /; and fish\necho first\ntest -d /; and exit 0\necho second'
+      await captureWarnings(async () => match(await host(script), /first$/))
+    }))
+
   for (const [script, text, warningCount] of [
     ['exit\necho $level', 'outer', 0],
     ['exit 0', '', 0],
@@ -69,14 +75,18 @@ describeNeeding(PROGRAMS, 'after an inner shell has ended, commands work as befo
 
 describeNeeding(PROGRAMS, 'a daemon that resets SIGHUP outlives the session:', () => {
   const cases = Object.entries(SHELLS).map(([name, shell]) => [name, [shell, '']] as const)
-  itConcurrently<readonly [string, string]>(
-    { ...Object.fromEntries(cases), 'bash, cancelled in the same line': ['bash', 'sleep 60'] },
-    ([shell, rest]) =>
+  itConcurrently<readonly [string, string, string?]>(
+    {
+      ...Object.fromEntries(cases),
+      'bash, cancelled in the same line': ['bash', 'sleep 60'],
+      'bash, cancelled, with the path of nohup': ['bash', 'sleep 60', '/usr/bin/nohup'],
+    },
+    ([shell, rest, nohup = 'nohup']) =>
       withShell(shell, { daemon: DAEMON }, async ({ host, home, read }) => {
         const pid = await host(`/bin/sh -c 'echo $PPID'`)
         const controller = new AbortController()
         const toLog = shell === 'tcsh' ? '>&log' : '>log 2>&1'
-        const call = host(`nohup daemon ${toLog} </dev/null & ${rest}`, { signal: controller.signal })
+        const call = host(`${nohup} daemon ${toLog} </dev/null & ${rest}`, { signal: controller.signal })
         await until(() => existsSync(`${home}/started`))
         if (rest !== '') controller.abort()
         await (rest === '' ? call : rejects(call, { name: 'Cancelled' }))

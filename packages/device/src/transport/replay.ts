@@ -23,6 +23,8 @@ interface PromptedStep extends Step {
  * output.
  */
 const PLACEHOLDER = /<[\w.-]+>/
+/** Matches the setup lines and probes that this package types in a shell. */
+const INTERNAL_COMMAND = /'_''<mark>:|^ (_czmq_run|set (-g )?_czmq_)/
 
 /**
  * Replays a transcript as a device. Typed text gets the reply that was recorded at the same prompt. The
@@ -156,7 +158,7 @@ export class Replay implements Transport, Recording {
     const prompt = promptAfter(this.#steps[this.#stepIndex])
     const { file, about, keyring } = this.#target
     const known = this.#steps.flatMap((recorded) =>
-      recorded.prompt === prompt && recorded.typed !== null
+      recorded.prompt === prompt && recorded.typed !== null && !INTERNAL_COMMAND.test(recorded.typed)
         ? [JSON.stringify(recorded.typed.replace(/\r$/, ''))]
         : [],
     )

@@ -1,4 +1,4 @@
-import { deepEqual } from 'node:assert/strict'
+import { deepEqual, rejects } from 'node:assert/strict'
 import { join } from 'node:path'
 import { device } from '../../src/index.ts'
 import { itConcurrently } from '../bed/scripted.ts'
@@ -46,3 +46,10 @@ describe("an earlier release's transcript of a shell replays:", () =>
       await host.close()
     },
   ))
+
+describe("a command that a shell's transcript lacks", () => {
+  it('fails with the list of recorded commands, without the setup and probes', async () => {
+    await using host = device(`replay://${join(import.meta.dirname, '../transcripts/bash-037ab25.txt')}`)
+    await rejects(host('id'), { name: 'TranscriptFailed', message: /^(?!.*(PAGER|_czmq_run)).*"ls text"/ })
+  })
+})

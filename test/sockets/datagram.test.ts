@@ -104,6 +104,11 @@ describe('Datagram', () => {
     }
   })
 
+  it('cannot be unbound', async () => {
+    const datagram = open(new Datagram())
+    assert.equal(await codeOf(datagram.unbind(await datagram.bind('udp://127.0.0.1:*'))), 'EINVAL')
+  })
+
   it('exchanges messages with a plain UDP socket', async () => {
     const datagram = open(new Datagram())
     const endpoint = await datagram.bind('udp://127.0.0.1:*')

@@ -1,4 +1,3 @@
-import type { TooLarge } from '../common/errors.ts'
 import { stringifyJson } from '../protocol/small-json.ts'
 import type { ItemEncoder } from './streams/stream-port.ts'
 
@@ -9,7 +8,7 @@ import type { ItemEncoder } from './streams/stream-port.ts'
  *
  * @param depth - The value's nesting depth in the message.
  * @throws TypeError if the value cannot be sent.
- * @throws {@link TooLarge} if the message would have too many attachments.
+ * @throws TooLarge if the message would have too many attachments.
  */
 export function serialiseValue(encoder: ItemEncoder, value: unknown, depth: number = 0): string {
   const { frames } = encoder

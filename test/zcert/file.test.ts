@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
-import { C, type Zcert, zcert } from '../../src/index.ts'
+import { C, type Zcert, zcert, zmq, zsock } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
 import { itOnLinux, skipUnlessLinux } from '../helpers/linux.ts'
@@ -87,6 +87,13 @@ describe('the files of a zcert', () => {
       assert.equal(zcert.secretKey(loaded), null)
       assert.equal(zcert.publicTxt(loaded), zcert.publicTxt(cert))
     }
+  })
+
+  it('are loaded if the secret file is missing, but cannot be applied', () => {
+    zcert.savePublic(cert, path)
+    using loaded = zcert.load(path)
+    using socket = zsock.new(zmq.PULL)
+    assert.throws(() => zcert.apply(loaded, socket), { code: 'ERR_INVALID_ARG_VALUE' })
   })
 
   it('replace existing files, and leave no temporary files', () => {

@@ -34,6 +34,13 @@ describe('zsock.bind', () => {
     })
   }
 
+  it('picks the lowest dynamic ports for *, and ports from the whole range for !', () => {
+    const highestOf = (port: string) =>
+      Math.max(...Array.from({ length: 20 }, () => zsock.bind(self, `tcp://127.0.0.1:${port}`)))
+    assert.ok(highestOf('*') < 50_000)
+    assert.ok(highestOf('!') >= 50_000)
+  })
+
   it('returns the port that the system chose for port 0', () => {
     const port = zsock.bind(self, 'tcp://127.0.0.1:0')
     assert.ok(port > 0 && port <= LAST_DYNAMIC_PORT)

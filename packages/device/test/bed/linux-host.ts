@@ -30,6 +30,7 @@ const USERS = [
   'limited',
   'single',
   'forced',
+  'sftp',
   'terminal',
   ...LOGIN_SHELLS,
 ]
@@ -116,7 +117,8 @@ function writeFiles(path: string, port: number): void {
     'sshd.conf': `ListenAddress 127.0.0.1:${port}\nHostKey ${path}/host\nAuthorizedKeysFile ${path}/id.pub
       AuthenticationMethods publickey\nStrictModes no\nUsePAM no\nPidFile none\nPermitTTY no\nAcceptEnv LC_* MINE
       KexAlgorithms curve25519-sha256\nSubsystem sftp internal-sftp
-      Match User terminal,requiretty,limited\nPermitTTY yes
+      Match User terminal,requiretty,limited,sftp\nPermitTTY yes
+Match User sftp\nForceCommand internal-sftp
 Match User single\nMaxSessions 1\nMatch User forced\nForceCommand echo "got $SSH_ORIGINAL_COMMAND"\n`,
     'ssh.conf': `Port ${port}\nIdentityFile ${path}/id\nUserKnownHostsFile ${path}/known\nStrictHostKeyChecking accept-new\nLogLevel ERROR\n`,
   }

@@ -49,6 +49,21 @@ describe('options in an unquoted command of czmq-device', () => {
       doesNotMatch(err, /lovelace/)
     })
 
+  it('are refused if the last is -r, which exec does not have', async () => {
+    const { out, err, code } = await start('exec -H local:// uname -r')
+    deepEqual([out, code], ['', 2])
+    match(err, /-r/)
+  })
+
+  for (const [words, expected] of [
+    [['--', 'show', 'a b', 'log'], 'show a b log'],
+    [["show 'a b' log"], "show 'a b' log"],
+  ] as const)
+    it(`are joined with spaces: ${expected}`, async () => {
+      await czmqDevice(['run', '-H', `telnet://127.0.0.1:${box.port}`, ...words])
+      deepEqual(box.typed.splice(0).filter(Boolean), [expected])
+    })
+
   it('are refused if the last is -r, and no templates are installed', async () => {
     const { sent, code } = await start('run show version -r -H URL', '')
     deepEqual([sent, code], [[], 2])

@@ -26,6 +26,13 @@ describe('after a session has ended', () => {
         await host('show clock')
       }))
 
+  itNeeding(['script'], 'the command after a Timeout runs without the variables', async () => {
+    await using host = device('local:///bin/sh')
+    await host('export KEPT=1')
+    await rejects(host('cat', { timeout: 50 }), { name: 'Timeout', message: /variables are lost/ })
+    equal(await host('echo "[$KEPT]"'), '[]')
+  })
+
   itNeeding(
     ['script'],
     "the shell's working directory is restored, or the next command reports it as lost",
@@ -102,6 +109,16 @@ describe("after a shell's session has been cut", () => {
       },
     )
 
+  for (const [shell, next, text] of [
+    ['bash --norc', 'let n++; declare -p n', 'declare -- n="1"'],
+    ['zsh -f', `echo next\${(U)n}`, 'next'],
+  ] as const)
+    itNeeding(['script', 'bash', 'zsh'], `${next} does not count as reading a lost variable`, async () => {
+      await using host = device({ url: `local:///usr/bin/env ${shell}`, driver: 'linux' })
+      await runAndCut(host, ['n=5\necho $n'])
+      equal(await host(next), text)
+    })
+
   for (const [command, next] of [
     ['A=1 true', 'echo "next$A"'],
     ['(cd /usr; A=1; export B=2)', 'echo next'],
@@ -117,6 +134,8 @@ describe("after a shell's session has been cut", () => {
     ['A=1\necho $A', 'A=next B=$A\necho $B'],
     ['A=1\necho $A', 'show() { echo $A; }\nA=next\nshow'],
     ['A=1\necho $A', "sh -c 'A=next; echo $A'"],
+    ['A=1\necho $A', 'false && A=2; echo next$A'],
+    ['for A in 1; do echo $A; done', 'echo next$A'],
     ['A=1\necho $A', '(A=next; echo $A)'],
     ['A=$(date +%F)\necho $A', 'echo next'],
     ['A=$(echo next)\necho $A', 'A=$(echo next)\necho $A'],

@@ -149,6 +149,13 @@ describeNeeding(['setsid', 'awk'], 'exec() in a local shell', () => {
     equal((await host.exec('cat', { stdin: long })).stdout, long)
   })
 
+  it('continues a script after a failed line, unless it begins with set -e', async () => {
+    await using local = device('local://')
+    const continued = await local.exec('false\necho next')
+    const stopped = await local.exec('set -e\nfalse\necho next', { onError: 'continue' })
+    deepEqual([continued.text, continued.status, stopped.text, stopped.status], ['next', 0, '', 1])
+  })
+
   it('ends a command that is silent, or prints too much', async () => {
     await rejects(host.exec('sleep 600', { timeout: 10 }), { name: 'Timeout', message: /have been ended/ })
     await rejects(host.exec('yes >&2', { maxOutput: 1000 }), {

@@ -23,6 +23,13 @@ describeWithHost('a session with the real su and sudo', (server) => {
     equal(await host('$SUDO id -un'), 'root')
   })
 
+  it("types no password for sudo -S -p '' in a here-document", async () => {
+    await using host = open()
+    const line = `echo ${PASSWORD} | sudo -kS -p '' sh -c 'sleep 0.2; exit 3'`
+    const { text, status } = await host.run(`sh <<END\n${line}\nEND`)
+    deepEqual([text, status, await host('echo next')], ['', 3, 'next'])
+  })
+
   it('satisfies requiretty', async () => {
     await using host = open({}, 'requiretty')
     equal(await host('sudo id -un'), 'root')

@@ -44,6 +44,8 @@ describeNeeding(PROGRAMS, 'a script ends with its inner shell:', () => {
 
   for (const [script, text, warningCount] of [
     ['exit\necho $level', 'outer', 0],
+    ['dash\nexit\necho $level', 'inner', 0],
+    ['test -d / && exit\necho $level', '', 1],
     ['exit 0', '', 0],
     ['dash\necho in\nexit 0\necho $level', 'in\ninner', 0],
     ['dash\necho in && exit\necho $level', 'in\ninner', 1],
@@ -97,6 +99,45 @@ describeNeeding(PROGRAMS, 'a daemon that resets SIGHUP outlives the session:', (
         equal(read('log'), '')
       }),
   )
+})
+
+describeNeeding(PROGRAMS, 'when a call closes its session,', () => {
+  it('the next command runs in the login shell, and a replay times out again', () =>
+    withShell('dash', {}, async ({ host, home, read }) => {
+      equal((await host.run('bash')).status, null)
+      await rejects(host('cat', { timeout: 50 }), { name: 'Timeout' })
+      equal(await host('echo $0'), 'dash')
+      match(read('transcript'), /> .*PS1=/)
+      match(read('transcript'), /< _<mark>/)
+      await using replayed = device(`replay://${home}/transcript`)
+      await replayed('bash')
+      await rejects(replayed('cat', { timeout: 50 }), { name: 'Timeout' })
+    }))
+
+  it('a foreground program that ignores SIGHUP keeps running', () =>
+    withShell('bash', { daemon: DAEMON.replace('DEFAULT', 'IGNORE') }, async ({ host, home }) => {
+      const pid = await host('echo $$')
+      const controller = new AbortController()
+      const call = host('daemon', { signal: controller.signal })
+      await until(() => existsSync(`${home}/started`))
+      controller.abort()
+      await rejects(call, { name: 'Cancelled' })
+      if (isLinux) await until(() => !existsSync(`/proc/${pid}/cwd`))
+      writeFileSync(`${home}/asked`, '')
+      await until(() => existsSync(`${home}/alive`))
+    }))
+})
+
+describeNeeding(PROGRAMS, 'a command that keeps printing', () => {
+  it('outlasts its timeout, but not its signal', () =>
+    withShell('dash', {}, ({ host }) =>
+      rejects(
+        host('while echo a; do sleep 0.05; done', { timeout: 2000, signal: AbortSignal.timeout(2500) }),
+        {
+          name: 'Cancelled',
+        },
+      ),
+    ))
 })
 
 describeNeeding(PROGRAMS, 'commands are not saved in the history of', () => {

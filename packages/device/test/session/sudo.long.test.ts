@@ -79,6 +79,36 @@ describeNeeding(['bash', 'flock', 'script'], 'su and sudo get their password, an
   ),
 )
 
+describeNeeding(
+  ['bash', 'fish', 'tcsh', 'script'],
+  'the password is typed although sudo -S reads a pipe,',
+  () => {
+    const line = 'echo given | sudo -S true'
+    const files = {
+      ...FILES,
+      // Asks, and then waits for the input that the shell would get after the real sudo
+      sudo: `#!/bin/sh\n[ "$1" = -S ] || exit 0\nprintf '[sudo] password for ada: '; head -n 1 </dev/tty >~/typed\n`,
+      job: `#!/bin/sh\n${line}\n`,
+      '.bashrc': `root() { ${line}; }\n`,
+    }
+    itConcurrently<readonly [string, string]>(
+      {
+        'in a script file': ['bash', 'job'],
+        'in a startup file': ['bash', 'root'],
+        'in a here-document': ['bash', `sh <<END\n${line}\nEND`],
+        'beside another sudo in fish': ['fish', `sudo true; ${line}`],
+        'beside another sudo in tcsh': ['tcsh', `sudo true; ${line}`],
+        'under a name, beside another sudo': ['bash', 'S="sudo -S"\nsudo true; echo given | $S true'],
+      },
+      ([shell, command]) =>
+        withShell(shell, files, async ({ host, read }) => {
+          await host(command)
+          equal(read('typed'), 'of-ada\n')
+        }),
+    )
+  },
+)
+
 describeNeeding(['bash', 'script'], 'an answer for sudo', () => {
   for (const command of ['sudo true; sudo true', "SORRY='Das hat nicht funktioniert.' sudo true"])
     it(`is not repeated after a refusal: ${command}`, () =>

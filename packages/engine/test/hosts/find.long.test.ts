@@ -1,7 +1,8 @@
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
+import { existsSync, writeFileSync } from 'node:fs'
 import { Context } from '@czmq/remote'
 import { until } from '../../../../test/helpers/until.ts'
-import { EngineDied, type Engines } from '../../src/index.ts'
+import { EngineDied, type Engines, module } from '../../src/index.ts'
 import { LONG_TIMEOUT_MS, rescheduleTimers } from '../timers.ts'
 import { useMachines } from './machines.ts'
 
@@ -119,6 +120,52 @@ describe('Engines.find', () => {
     timeouts.fire()
     stop.abort()
     await Promise.all([waiting, endless])
+  })
+
+  /** Blocks a session's engine with a task of one program, and returns the engines of another program. */
+  async function blockSession() {
+    const names = await nameserver()
+    const { status } = await sessionHost(names.address)
+    const options = { nameserver: names.address, session: 'lab' }
+    const [first, second] = [await find(options), await find(options)]
+    await second.run(doubleSlowly, 1)
+    const file = `${folder()}/released`
+    const blocking = first.run((path: string) => {
+      const fs = process.getBuiltinModule('node:fs')
+      fs.writeFileSync(`${path}.waiting`, '')
+      while (!fs.existsSync(path)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)
+    }, file)
+    await until(() => existsSync(`${file}.waiting`))
+    const release = () => {
+      writeFileSync(file, '')
+      return blocking
+    }
+    return { second, status, release }
+  }
+
+  it("reports a timeout in a session only after another program's task has ended", async () => {
+    const { second, status, release } = await blockSession()
+    using timeouts = rescheduleTimers(LONG_TIMEOUT_MS)
+    const waiting = second.with({ timeout: LONG_TIMEOUT_MS }).run(doubleSlowly, 2)
+    await until(() => timeouts.pending === 1)
+    timeouts.fire()
+    equal(await Promise.race([waiting, status().then(() => 'pending')]), 'pending')
+    await Promise.all([rejects(waiting, { name: 'TimeoutError' }), release()])
+  })
+
+  it('counts the wait in a session as loading time if a module must be loaded', async () => {
+    const { second, status, release } = await blockSession()
+    // Below the 30 s that loading may take
+    const timeout = 20_002
+    using timeouts = rescheduleTimers(timeout)
+    const waiting = second
+      .with({ timeout })
+      .run(module<typeof import('node:path')>('node:path').basename, 'is/done')
+    await status()
+    timeouts.fire()
+    await status()
+    await release()
+    equal(await waiting, 'done')
   })
 
   async function sessionHost(nameserver: string) {

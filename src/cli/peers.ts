@@ -13,7 +13,8 @@ interface PeersOptions {
   /** The number of endpoints that the socket connects to; infinite if it binds. */
   maxPeers: number
   /**
-   * The counter of sent messages; null if the socket does not send the command's input, or is a publisher.
+   * The totals sent so far, used to detect whether a failed handshake may have dropped messages. Null for
+   * publishers, and for sockets that do not send the user's input.
    */
   sent: Totals | null
   verbose: boolean

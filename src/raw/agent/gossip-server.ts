@@ -67,7 +67,10 @@ export class GossipServer {
     this.#unversioned.receive(pair, origin, client)
   }
 
-  /** Sends a change to all clients, except the client from which the change was received. */
+  /**
+   * Sends a change to all clients except its sender. If the value is unchanged, also skips the clients that
+   * do not support versions.
+   */
   forward(tuple: Tuple, isNewValue: boolean): void {
     for (const each of this.#clients.values())
       if (each !== tuple.source && (isNewValue || each.hasVersions)) this.#sendTuple(each, tuple)

@@ -67,9 +67,10 @@ export class JobNotices {
       0,
       [...lines, ''].findIndex((_, at) => isWhole(at)),
     )
-    // dash truncates the command in a notice, so a one-line command may look unfinished. To avoid removing
-    // real output, treat the next lines as part of the notice only if the command is a block, or if all their
-    // words have occurred in the commands of background jobs
+    // dash truncates the command in a notice, so a one-line command may look unfinished, and the next lines
+    // may be real output. Count those lines as part of the notice only in two cases:
+    // - the command starts with a loop, `if` or `case`
+    // - every word in those lines has occurred in the command of a background job
     const hasBlock = /^[({ ]*(for|while|until|if|case)\b/.test(command)
     let count = hasBlock || lines.slice(0, end).every(isFromJob) ? end : 0
     // bash ends a here-document with an empty line

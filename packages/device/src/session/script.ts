@@ -6,7 +6,10 @@ import { findSu, type Program } from './shell-programs.ts'
 
 const END_OF_INPUT = '\x04'
 const RENAMING_COMMAND = /^\s*hostname\s+[^-\s]/
-/** Matches the commands that may start a shell on a network device. With an operand, `sh` means `show`. */
+/**
+ * Matches the commands that may start a shell on a network device, and assignments to `PS1`. `sh` with an
+ * operand does not match, because it is then short for `show`.
+ */
 const DEVICE_SHELL_COMMAND =
   /^\s*((exec\s+)?(((ba|da|k|z|fi|t?c)sh|su|sudo|login|newgrp|vtysh)\b|sh(\s+-\S*)?\s*$)|(export\s+)?PS1=)/
 

@@ -250,9 +250,9 @@ export class PendingItems {
     const task = await this.#store.getTask(item.batch, item.index, this.#signal)
     const record = await this.#read(item)
     if (task !== null) this.#hasLargeTasks = task.data.length > LARGE_MESSAGE_BYTES
-    // Ignore a stored failure unless it comes from the item's current task. A program that only reads
-    // results (`payload` is null) assumes that the queued task is current. If no task is queued, such a
-    // program accepts any stored failure
+    // A stored failure may belong to an earlier task for this item, so accept it only from the task `wanted`.
+    // If this program submitted the item, that is its own task. If it only reads results (`payload` is
+    // null), that is the task in the queue, or the record's task if none is queued
     const wanted = item.payload === null ? (task?.seq ?? record?.task) : item.task
     const outcome = toOutcome(record, wanted)
     if (outcome !== null) return this.#settle(item, outcome)

@@ -10,8 +10,10 @@ const MAX_GROUP_SIZE = 128
 
 export interface PolledItems {
   /**
-   * Schedules a read as the item's next step. Without `expectedBytes`, the byte budget allows only a few
-   * concurrent reads at first.
+   * Reads the item's record after the item's earlier operations have finished.
+   *
+   * @param expectedBytes the estimated size of the record. If the size is unknown, `ByteBudget` starts with
+   *   two concurrent reads, and allows more as they finish
    */
   read(item: PendingItem, expectedBytes: number | undefined): void
   isPending(item: PendingItem): boolean

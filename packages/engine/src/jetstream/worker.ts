@@ -45,7 +45,7 @@ export class Worker {
   /** The number of tasks that are held or requested. */
   #reservedCount = 0
   #failure: { error: unknown } | null = null
-  /** Tracks the period in which pull requests keep failing, for warnings. Null while they succeed. */
+  /** Used to warn while pull requests keep failing with `Unavailable`. Null while they succeed. */
   #refusal: Wait | null = null
   #resolveStopped: () => void = () => {}
 

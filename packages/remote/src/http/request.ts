@@ -22,8 +22,9 @@ export interface RawArguments {
 type NamedArguments = Readonly<Record<string, unknown>>
 
 /**
- * If a method's first parameter has one of these names, it receives the binary body of a request, even if a
- * query field has the same name.
+ * Typical names of a parameter that takes a request's binary body. If only the first parameter of a method
+ * has such a name, it receives the body even if a query field has the same name. A parameter named by
+ * `attachments.incoming` takes precedence.
  */
 const UPLOAD_NAME = /^(bytes|data|body|buffer|contents?|blob|payload)$/
 

@@ -29,8 +29,8 @@ interface ImportEntry {
   /** The number of `using` declarations that have not ended. */
   useCount: number
   /**
-   * While this promise is pending, the end of the last `using` declaration does not release the stub. Another
-   * async task may have received the same stub, and needs time to reach its own `using` declaration.
+   * Delays the release of the stub until the next `setImmediate` callback. Another async task may have just
+   * received the same stub, and needs that time to reach its own `using` declaration.
    */
   handover: Promise<void> | undefined
 }

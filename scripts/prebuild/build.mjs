@@ -9,6 +9,7 @@ import { inspect } from './inspect.mjs'
 import { provideLibraries } from './libraries.mjs'
 import { linkBinary } from './link.mjs'
 import { fillPackage } from './package.mjs'
+import { withPlainPath } from './plain-path.mjs'
 import { BUILD_PROGRAMS, requirePrograms } from './programs.mjs'
 import { readSources, unpackSources } from './sources.mjs'
 
@@ -26,11 +27,14 @@ export function buildPackage(machine, target, { twice = false } = {}) {
   if (!twice && restoreFromCache(machine, target)) return null
   requirePrograms(machine, BUILD_PROGRAMS)
   machine.say(`Building @czmq/native-${target.name}. The first build takes a few minutes`)
-  const file = buildInFolder(machine, target, 'first', provideLibraries)
-  if (twice)
-    assertIdentical(file, buildInFolder(machine, target, 'second-in-a-longer-path', compileLibraries))
-  const facts = inspect(machine, target, file)
-  fillPackage(machine, target, file, facts)
+  const facts = withPlainPath(machine, (plain) => {
+    const file = buildInFolder(plain, target, 'first', provideLibraries)
+    if (twice)
+      assertIdentical(file, buildInFolder(plain, target, 'second-in-a-longer-path', compileLibraries))
+    const facts = inspect(machine, target, file)
+    fillPackage(machine, target, file, facts)
+    return facts
+  })
   saveToCache(machine, target)
   return facts
 }

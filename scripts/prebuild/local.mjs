@@ -10,6 +10,7 @@ import { writeFolderAtomically } from './folders.mjs'
 import { areLibrariesCached, provideLibraries } from './libraries.mjs'
 import { linkBinary } from './link.mjs'
 import { localTarget } from './local-target.mjs'
+import { withPlainPath } from './plain-path.mjs'
 import { BUILD_PROGRAMS } from './programs.mjs'
 import { readSources, unpackSources } from './sources.mjs'
 
@@ -23,15 +24,18 @@ function main() {
   requireTools({ [target.compiler.tool(machine, target, 'c++')]: 'g++' })
   const cached = cacheEntry(machine, target)
   if (!existsSync(cached))
-    writeFolderAtomically(cached, (fresh) => cpSync(build(target), join(fresh, 'czmq.node')))
+    writeFolderAtomically(cached, (fresh) =>
+      withPlainPath(machine, (plain) => cpSync(build(plain, target), join(fresh, 'czmq.node'))),
+    )
   cpSync(join(cached, 'czmq.node'), ownLibraryFile(machine))
 }
 
 /**
+ * @param {import('../setup/machine.mjs').Machine} machine
  * @param {Target} target
  * @returns {string} the path of the binary
  */
-function build(target) {
+function build(machine, target) {
   const folder = join(machine.project, 'build/prebuild/local')
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })

@@ -247,7 +247,8 @@ function pack(machine, folder, destination) {
   const options = ['--json', '--ignore-scripts', '--pack-destination', destination]
   const outcome = run(machine, 'npm', ['pack', folder, ...options])
   if (!outcome.ok) throw new SetupError(`npm pack failed:\n${shortenOutput(outcome.problem)}`)
-  const [{ name, filename, size, files }] = JSON.parse(outcome.output)
+  // npm 12 prints an object by package name, and earlier versions an array
+  const [{ name, filename, size, files }] = Object.values(JSON.parse(outcome.output))
   const entries = files.map((/** @type {{ path: string }} */ { path }) => path)
   return { name, file: join(destination, filename), bytes: size, entries }
 }

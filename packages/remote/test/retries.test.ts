@@ -4,9 +4,10 @@ import { getEventListeners } from 'node:events'
 import { Readable } from 'node:stream'
 import { Forwarder } from '../../../test/helpers/forwarder.ts'
 import { until } from '../../../test/helpers/until.ts'
-import { batch, type Context, call, current, expose, Nameserver, oneway, ping } from '../src/index.ts'
+import { Busy, batch, type Context, call, current, expose, Nameserver, oneway, ping } from '../src/index.ts'
 import { deferred, useFixtures } from './helpers/fixtures.ts'
 import { useShortReusePeriod } from './helpers/reuse-period.ts'
+import { useServe } from './helpers/serve.ts'
 
 const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01'
 
@@ -40,7 +41,9 @@ const STREAMS: Record<string, () => AsyncIterable<number> | Iterable<number>> = 
 
 describe('call retries', () => {
   useShortReusePeriod()
-  const { also, context, daemon } = useFixtures()
+  const fixtures = useFixtures()
+  const serve = useServe(fixtures)
+  const { also, context, daemon } = fixtures
 
   /** Creates a proxy that is connected to the old daemon, and that will reconnect to the new one. */
   async function start(com: Context = context({ patience: 60_000 })) {
@@ -164,6 +167,17 @@ describe('call retries', () => {
       ['old', 'first'],
       ['new', 'second'],
     ])
+  })
+
+  it('a method that throws Busy runs again', async () => {
+    let count = 0
+    const { proxy } = await serve({
+      work() {
+        if (++count === 1) throw new Busy('Not yet', { retry: 1 })
+        return count
+      },
+    })
+    assert.equal(await proxy.work(), 2)
   })
 })
 

@@ -275,3 +275,13 @@ describe('a client', () => {
     assert.ok(first <= 120 && fourth > 2 * first && last >= 800 && last <= 1200)
   })
 })
+
+describe('the choice of a transport', () => {
+  const { daemon: start } = useFixtures()
+
+  it('a daemon uses libzmq for features that direct connections lack', async () => {
+    const tcp = 'tcp://127.0.0.1:*'
+    for (const options of [{ legacyAddress: tcp }, { address: [tcp, 'inproc://mixed'] }])
+      assert.equal((await start(options)).transport, 'libzmq')
+  })
+})

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
 import { until } from '../../../../test/helpers/until.ts'
-import { batch, batchSettled } from '../../src/index.ts'
+import { batch, batchSettled, call, current, ping } from '../../src/index.ts'
 import { collect, useServe } from '../helpers/serve.ts'
 
 describe('the results of a batch', () => {
@@ -59,5 +60,21 @@ describe('the results of a batch', () => {
       /A symbol cannot be sent/,
     )
     assert.equal(count, 1)
+  })
+
+  it('batchSettled skips the calls after a cancellation', async () => {
+    const stop = new AbortController()
+    let count = 0
+    const { proxy } = await serve({
+      async wait() {
+        stop.abort()
+        await once(current().signal, 'abort')
+      },
+      add: () => ++count,
+    })
+    const outcomes = batchSettled(call(proxy, { signal: stop.signal }), (each) => [each.wait(), each.add()])
+    await assert.rejects(outcomes, { name: 'Cancelled' })
+    await ping(proxy)
+    assert.equal(await proxy.add(), 1)
   })
 })

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict'
-import { batch, call, current, method, ping, RemoteError } from '../../src/index.ts'
+import { batch, call, current, method, outsideCalls, ping, RemoteError } from '../../src/index.ts'
 import { deferred, forceTimeout, useFixtures } from '../helpers/fixtures.ts'
+import { useServe } from '../helpers/serve.ts'
 import { Stock, stockEvents } from '../helpers/stock.ts'
 
 describe('the context of a call', () => {
-  const { daemon: start, context } = useFixtures()
+  const fixtures = useFixtures()
+  const serve = useServe(fixtures)
+  const { daemon: start, context } = fixtures
 
   it('provides the session and the annotations, and shares its correlation id with nested calls', async () => {
     const daemon = await start()
@@ -114,10 +117,26 @@ describe('the context of a call', () => {
       assert.deepEqual(ended.splice(0), Array(3).fill(['tracked', 'after 2 calls']).flat())
     }
   })
+
+  it('outsideCalls and ZeroJSON 1.0 do not forward the correlation id', async () => {
+    const service = { id: () => current().correlationId }
+    const { proxy: backend, com, daemon } = await serve(service)
+    const legacy = com.connect<typeof service>(daemon.address, 'com.foo.it', { version: '1.0' })
+    const { proxy } = await serve({
+      ids: () => Promise.all([backend.id(), outsideCalls(() => backend.id()), legacy.id()]),
+    })
+    const ids = await call(proxy, { correlationId: 'first' }).ids()
+    assert.deepEqual(
+      ids.map((each) => each === 'first'),
+      [true, false, false],
+    )
+  })
 })
 
 describe('hooks', () => {
-  const { daemon: start, context } = useFixtures()
+  const fixtures = useFixtures()
+  const serve = useServe(fixtures)
+  const { daemon: start, context } = fixtures
 
   it('wrap calls on the client and the daemon, with the first hook outermost', async () => {
     const daemon = await start()
@@ -136,5 +155,13 @@ describe('hooks', () => {
     const hooked = com.connect<{ run(): string }>(daemon.address, 'com.foo.hooked')
     assert.equal(await hooked.run(), 'outer(inner([run]))')
     assert.deepEqual(order, ['outer run', 'inner run', 'daemon com.foo.hooked.run'])
+  })
+
+  it('a call that waits for a hook is overtaken', async () => {
+    let count = 0
+    const { proxy, daemon } = await serve({ first: () => ++count, second: () => ++count })
+    const gate = deferred()
+    daemon.use(({ method }, next) => (method === 'first' ? gate.promise.then(next) : next()))
+    assert.deepEqual(await Promise.all([proxy.first(), proxy.second().finally(gate.resolve)]), [2, 1])
   })
 })

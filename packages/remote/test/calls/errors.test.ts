@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { batch, RemoteError, registerType, unregisterType } from '../../src/index.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
+import { useServe } from '../helpers/serve.ts'
 
 describe('errors of registered classes', () => {
   const { daemon: start, context } = useFixtures()
@@ -53,5 +54,18 @@ describe('errors of registered classes', () => {
     } finally {
       unregisterType('OutOfStock')
     }
+  })
+})
+
+const throwWith = (fields: object) => (): void => {
+  throw Object.assign(new Error('Failed'), fields)
+}
+
+describe('the fields of an error', () => {
+  const serve = useServe()
+
+  it("an error's data becomes a string if it cannot be sent, and its code must be an integer", async () => {
+    const { proxy } = await serve({ fail: throwWith({ data: new WeakMap(), code: 1000.5 }) })
+    await assert.rejects(proxy.fail(), { data: '[object WeakMap]', code: 1 })
   })
 })

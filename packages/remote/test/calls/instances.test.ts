@@ -296,4 +296,9 @@ describe('plain objects as services', () => {
     const one = await counters.counter()
     assert.deepEqual([await one.next(), await one.next()], [1, 2])
   })
+
+  it('a plain object cannot expose a reserved name', () => {
+    for (const name of ['then', 'toJSON', 'introspect', 'constructor'])
+      assert.throws(() => expose({ [name]: () => 1 }), /cannot be exposed/)
+  })
 })

@@ -10,12 +10,14 @@ import {
   Busy,
   Cancelled,
   call,
+  invoke,
   oneway,
   ping,
   type Remote,
   ServiceNotAvailable,
 } from '../../src/index.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useServe } from '../helpers/serve.ts'
 import { Stock } from '../helpers/stock.ts'
 
 interface Untyped {
@@ -23,7 +25,9 @@ interface Untyped {
 }
 
 describe('limits', () => {
-  const { daemon: start, context } = useFixtures()
+  const fixtures = useFixtures()
+  const serve = useServe(fixtures)
+  const { daemon: start, context } = fixtures
 
   it('a call beyond maxInFlight rejects with Busy', async () => {
     const daemon = await start({ maxInFlight: 2 })
@@ -299,5 +303,10 @@ describe('limits', () => {
       await assert.rejects(async () => loose.echo?.(value), TypeError)
     await assert.rejects(async () => loose.echo?.(JSON.parse('{"__proto__": 1}')), TypeError)
     assert.equal(BadRequest.name, 'BadRequest')
+  })
+
+  it('the stack limits the number of arguments', async () => {
+    const { proxy } = await serve({ count: (...args: number[]) => args.length })
+    await assert.rejects(invoke(proxy, 'count', new Array(300_000).fill(0)), /call stack/)
   })
 })

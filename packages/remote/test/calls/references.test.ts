@@ -6,6 +6,8 @@ import {
   AccessDenied,
   Busy,
   batch,
+  call,
+  current,
   expose,
   type Rule,
   registerType,
@@ -13,9 +15,12 @@ import {
   unregisterType,
 } from '../../src/index.ts'
 import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useServe } from '../helpers/serve.ts'
 
 describe('values passed by reference', () => {
-  const { daemon: start, context } = useFixtures()
+  const fixtures = useFixtures()
+  const serve = useServe(fixtures)
+  const { daemon: start, context } = fixtures
 
   it('are not decoded by a daemon that refuses the call, and can then be garbage-collected', async () => {
     const gate = deferred()
@@ -90,6 +95,15 @@ describe('values passed by reference', () => {
     await batch(proxy, (each) => Array.from({ length: 2 }, () => each.unread([] as never)))
     for (let each = 0; each < 200; each++) await proxy.unread([] as never)
     await collectUntil(() => list.every((each) => each.deref() === undefined) && ended === 1)
+  })
+
+  it("a received proxy does not send the context's token to another service", async () => {
+    const backend = await serve({ token: () => current().caller.token })
+    const { proxy, com } = await serve({ backend: (): { token(): unknown } => backend.proxy })
+    com.token = 'secret'
+    const received = await proxy.backend()
+    assert.equal(await received.token(), null)
+    assert.equal(await call(received, { token: 'given' }).token(), 'given')
   })
 })
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { Forwarder } from '../../../../test/helpers/forwarder.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import {
@@ -219,5 +220,59 @@ describe("a context's nameservers", () => {
       warnings.map((each) => /Not yet/.test(each)),
       [true],
     )
+  })
+})
+
+describe('a located proxy with a session', () => {
+  const { daemon: start, context, also } = useFixtures()
+  const startNameserver = async () => also(await Nameserver.start({ address: 'tcp://127.0.0.1:*' })).address
+
+  it('a proxy with a session stays with a service that has withdrawn the interface', async () => {
+    class Basket {
+      size(): number {
+        return 0
+      }
+    }
+    const nameserver = await startNameserver()
+    const startService = async () => {
+      const daemon = await start({ nameserver })
+      daemon.provide('com.foo.basket', Basket, { instance: 'session', methods: { size: {} } })
+      await daemon.registered
+      return daemon
+    }
+    const [first, com] = [await startService(), context({ nameserver })]
+    const basket = await com.locate<Basket>('com.foo.basket')
+    await startService()
+    first.unprovide('com.foo.basket')
+    await first.registered
+    await assert.rejects(basket.size(), { name: 'Moved' })
+    assert.equal(await (await com.locate<Basket>('com.foo.basket')).size(), 0)
+  })
+
+  it('a one-way call is dropped if its session is lost and it has waited for a successor', async () => {
+    class Basket {
+      count = 0
+      add(): number {
+        return ++this.count
+      }
+    }
+    const nameserver = await startNameserver()
+    const provide = (daemon: Daemon): Promise<void> => {
+      daemon.provide('com.foo.basket', Basket, { instance: 'session', methods: { add: {} } })
+      return daemon.registered
+    }
+    const [first, com] = [await start({ nameserver }), context({ nameserver })]
+    await provide(first)
+    const basket = await com.locate<Basket>('com.foo.basket')
+    await basket.add()
+    await first.close()
+    await com.lookup('com.foo.basket')
+    const warned = once(process, 'warning')
+    oneway(basket).add()
+    // After two more lookups, the call's own lookup has found no service
+    for (const _ of [1, 2]) await com.lookup('com.foo.basket')
+    await provide(await start({ nameserver }))
+    assert.match(String(await warned), /may not have arrived: "SessionExpired/)
+    assert.equal(await basket.add(), 1)
   })
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { Dealer, Request, Router } from 'czmq'
+import { Certificate, Dealer, Request, Router } from 'czmq'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { until } from '../../../../test/helpers/until.ts'
@@ -11,6 +11,7 @@ import {
   type Daemon,
   type DaemonOptions,
   introspect,
+  invoke,
   call as limited,
   method,
   NAMESERVER,
@@ -24,8 +25,9 @@ import {
 } from '../../src/index.ts'
 import { SessionTable10 } from '../../src/server/client-sessions.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { useFixtures } from '../helpers/fixtures.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
 import { findPython, Program } from '../helpers/programs.ts'
+import { useServe } from '../helpers/serve.ts'
 
 const LONG_TIMEOUT = { timeout: 60_000 }
 
@@ -253,7 +255,9 @@ describe('the address for ZeroJSON 1.0 peers', () => {
 })
 
 describe('calls to a ZeroJSON 1.0 service', () => {
-  const { context, also } = useFixtures()
+  const fixtures = useFixtures()
+  const serve = useServe(fixtures)
+  const { context, also, daemon: start } = fixtures
 
   it('time out and can be cancelled, even while queued behind other calls', async () => {
     const silent = also(new Router({ linger: 0 }))
@@ -277,6 +281,33 @@ describe('calls to a ZeroJSON 1.0 service', () => {
     first.abort()
     await waiting
     assert.equal(silent.tryReceive(), null, 'what was given up was not sent')
+  })
+
+  it('a ZeroJSON 1.0 call that times out has delivered: false, but its message says that it may have run', async () => {
+    const [started, gate] = [deferred(), deferred()]
+    const { com, daemon } = await serve({
+      ping: () => true,
+      work() {
+        started.resolve()
+        return gate.promise
+      },
+    })
+    const legacy = com.connect(daemon.address, 'com.foo.it', { version: '1.0' })
+    await invoke(legacy, 'ping', {})
+    const expected = { name: 'ServiceNotAvailable', delivered: false, message: /may have run the call$/ }
+    await assert.rejects(invoke(legacy, 'work', {}, { timeout: 1000 }), expected)
+    await started.promise
+    gate.resolve()
+  })
+
+  it('a daemon with a certificate needs CURVE from ZeroJSON 1.0 clients, too', async () => {
+    const certificate = Certificate.generate()
+    const daemon = await start({ certificate })
+    daemon.provide('com.foo.it', { work: () => 1 })
+    const work = (address: string, timeout: number) =>
+      invoke(context({ timeout }).connect(address, 'com.foo.it', { version: '1.0' }), 'work')
+    assert.equal(await work(`${daemon.address}#${certificate.publicKey}`, 30_000), 1)
+    await assert.rejects(work(daemon.address, 100), { name: 'ServiceNotAvailable' })
   })
 })
 

@@ -310,7 +310,7 @@ class SessionInstance implements Instances {
     this.#hasWarned = true
     process.emitWarning(
       `The service at ${this.#channel.endpoint} no longer matches ${this.uri}, but still gets the calls of this proxy, because it holds the session. Locate the interface again to use another service`,
-      { type: 'LookupWarning' },
+      { type: 'LookupWarning', code: 'CZMQ_REMOTE_TAGS_CHANGED' },
     )
   }
 

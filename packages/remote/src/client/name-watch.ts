@@ -1,6 +1,7 @@
 import { onAbort } from '../common/abort-signals.ts'
 import { BadRequest, Busy, isUnreachable } from '../common/errors.ts'
 import { setLongTimeout } from '../common/timer.ts'
+import { warnOnce } from '../common/warn-once.ts'
 import { outsideCalls } from '../interface/call-context.ts'
 import type {
   NameChange,
@@ -46,7 +47,6 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
   #stream: AsyncIterator<NameNews> | null = null
   #hasEnded = false
   #hasStarted = false
-  #hasWarned = false
   /** The error that has ended the watch. It is cleared once a reader has received it. */
   #refusal: BadRequest | null = null
   readonly #removeAbortListener: (() => void) | undefined
@@ -124,10 +124,10 @@ export class NameWatch implements AsyncIterableIterator<NameChange> {
   }
 
   #warn(reason: string): void {
-    if (this.#hasWarned) return
-    this.#hasWarned = true
-    process.emitWarning(`Names cannot be watched, and the watch keeps trying: ${reason}`, {
+    warnOnce(`Names cannot be watched, and the watch keeps trying: ${reason}`, {
       type: 'LookupWarning',
+      code: 'CZMQ_REMOTE_WATCH_FAILED',
+      source: this,
     })
   }
 

@@ -86,6 +86,7 @@ export class Outbox {
       failures.length > 0 ? quoteReason(failures[0]) : `they were not confirmed within ${timeout} ms`
     process.emitWarning(`A context was closed, and one-way calls may not have arrived: ${reason}`, {
       type: 'DeliveryWarning',
+      code: 'CZMQ_REMOTE_UNCONFIRMED_AT_CLOSE',
     })
   }
 

@@ -73,6 +73,10 @@ export class SessionCheck {
 
   #warn(): void {
     const reason = `The state of ${this.#interface} in the earlier session is lost`
-    warnOfFailedDelivery(this.#instances.outbox, 'A call is made in a new session', reason)
+    warnOfFailedDelivery(
+      this.#instances.outbox,
+      { code: 'CZMQ_REMOTE_NEW_SESSION', text: 'A call is made in a new session' },
+      reason,
+    )
   }
 }

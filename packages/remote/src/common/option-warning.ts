@@ -1,9 +1,9 @@
-const warnedTexts = new Set<string>()
-const MAX_WARNINGS = 100
+import { warnOnce } from './warn-once.ts'
 
 /** Emits an `OptionWarning` about an option that has no effect, once for each text. */
-export function warnOfOption(text: string): void {
-  if (warnedTexts.has(text) || warnedTexts.size >= MAX_WARNINGS) return
-  warnedTexts.add(text)
-  process.emitWarning(text, { type: 'OptionWarning' })
+export function warnOfOption(
+  text: string,
+  code: `CZMQ_REMOTE_${string}` = 'CZMQ_REMOTE_IGNORED_OPTION',
+): void {
+  warnOnce(text, { type: 'OptionWarning', code, key: text })
 }

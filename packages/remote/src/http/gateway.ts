@@ -187,7 +187,7 @@ export class HttpGateway {
     const path = JSON.stringify(url.replace(/\?.*/s, '').slice(0, 200))
     process.emitWarning(
       `The request for ${path} got a 502, because the connection to a service was lost. The call may have been made. This is reported at most once a minute`,
-      { type: 'GatewayWarning' },
+      { type: 'GatewayWarning', code: 'CZMQ_REMOTE_BAD_GATEWAY' },
     )
   }
 

@@ -66,6 +66,7 @@ function checkMemberName(name: string | symbol): string {
   if (LIFECYCLE_HOOKS.has(name))
     warnOfOption(
       `The exposed method '${name}' has the name of a lifecycle hook of NestJS, so proxies do not have it in programs that load reflect-metadata. There, call it with invoke(proxy, '${name}')`,
+      'CZMQ_REMOTE_LIFECYCLE_NAME',
     )
   return name
 }

@@ -119,6 +119,7 @@ export async function checkArguments(
 function warnOfInvalidRestItem({ name, args }: Signature): void {
   warnOfOption(
     `Method '${name}' was called with a value that the schema of its rest parameter rejects. To refuse such calls, list the parameter as '...${args?.at(-1)?.name}' in the option args`,
+    'CZMQ_REMOTE_INVALID_REST_ARGUMENT',
   )
 }
 

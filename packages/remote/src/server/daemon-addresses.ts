@@ -49,7 +49,7 @@ function warnIfHostIsMissing(advertised: string): void {
   if (!advertised.startsWith('tcp://:') && !isWildcard(advertised)) return
   process.emitWarning(
     `The advertised address ${advertised} names no host. Set advertise to an address that clients can reach`,
-    { type: 'RegistrationWarning' },
+    { type: 'RegistrationWarning', code: 'CZMQ_REMOTE_NO_ADVERTISED_HOST' },
   )
 }
 

@@ -198,6 +198,7 @@ export class Registration {
     this.#reportedFailures.add(reason)
     process.emitWarning(`${this.#daemon.service} could not be registered, and will try again: ${reason}`, {
       type: 'RegistrationWarning',
+      code: 'CZMQ_REMOTE_NOT_REGISTERED',
     })
   }
 

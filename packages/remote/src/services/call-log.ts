@@ -32,7 +32,9 @@ function writeOrWarn(write: (entry: CallLogEntry) => void, entry: CallLogEntry):
   try {
     write(entry)
   } catch (error) {
-    process.emitWarning(`callLog could not write an entry: ${safeToString(error)}`)
+    process.emitWarning(`callLog could not write an entry: ${safeToString(error)}`, {
+      code: 'CZMQ_REMOTE_LOG_FAILED',
+    })
   }
 }
 

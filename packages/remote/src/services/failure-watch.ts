@@ -63,7 +63,8 @@ export class FailureWatch {
       // The listener must not inherit the deadline, token or trace of the failed call
       runDetached(async () => waiting.listener()).catch((error: unknown) => {
         // No warning is needed if the reader has disconnected, or has read the metrics again
-        if (reader.latest === waiting) warnOfFailedDelivery(this, NOT_NOTIFIED_WARNING, error)
+        if (reader.latest === waiting)
+          warnOfFailedDelivery(this, { code: 'CZMQ_REMOTE_NOT_NOTIFIED', text: NOT_NOTIFIED_WARNING }, error)
       })
     }
   }

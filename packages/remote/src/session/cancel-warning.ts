@@ -1,8 +1,7 @@
+import { warnOnce } from '../common/warn-once.ts'
 import { currentOrNone } from '../interface/call-context.ts'
 import { quoteReason } from '../protocol/delivery-warning.ts'
 import type { CallOptions, Route } from './route.ts'
-
-let hasWarned = false
 
 /**
  * Emits a `CancelWarning`, once per process, if a cancelled or timed-out method makes a remote call.
@@ -10,15 +9,15 @@ let hasWarned = false
  * unnoticed, because the method's caller has stopped waiting.
  */
 export function warnIfCancelled(route: Route, method: string, { detached, signal }: CallOptions): void {
-  const outer = hasWarned ? undefined : currentOrNone()
+  const outer = currentOrNone()
   if (!outer?.limitsNestedCalls || (!outer.abortReason && outer.remaining > 0)) return
   if (detached || signal?.aborted || route.expectsCancellation?.(outer)) return
-  hasWarned = true
   const subject = method === '' ? 'A remote call' : `The remote call ${quoteReason(method)}`
-  process.emitWarning(
+  warnOnce(
     `${subject} was not made, because the method or generator that began it was cancelled or has timed out. For cleanup and notifications, use call(proxy, { detached: true })`,
     {
       type: 'CancelWarning',
+      code: 'CZMQ_REMOTE_CANCELLED_CALL',
       detail:
         'If the call should be cancelled, give it { signal: current().signal }. Further cases are not reported.',
     },

@@ -117,7 +117,11 @@ export class Invoker implements CallExecutor {
   warnOfDroppedCast(reason: unknown): void {
     // Warnings are rate-limited per object in the first argument. Pass `draining`, which all sessions of a
     // daemon share, so that the limit applies to the whole daemon. `host` differs for each session
-    warnOfFailedDelivery(this.host.draining, 'A one-way call was not executed', reason)
+    warnOfFailedDelivery(
+      this.host.draining,
+      { code: 'CZMQ_REMOTE_ONEWAY_DROPPED', text: 'A one-way call was not executed' },
+      reason,
+    )
   }
 
   releaseUnusedReferences(calls: unknown): void {

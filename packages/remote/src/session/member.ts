@@ -1,3 +1,4 @@
+import { warnOnce } from '../common/warn-once.ts'
 import type { Member } from '../interface/members.ts'
 import { WRAPPED_FUNCTION } from '../interface/signature.ts'
 
@@ -143,13 +144,13 @@ function getReaderFrame(): string {
   }
 }
 
-let hasWarned = false
-
 function warnOfUnknownKind(name: string, frame: string): void {
-  if (hasWarned) return
-  hasWarned = true
-  process.emitWarning(
+  warnOnce(
     `'${name}' was read from a local function, because the peer has not reported whether the proxy's member is a method or an attribute. For an attribute, write (await proxy.member).${name}`,
-    { type: 'AttributeWarning', detail: `${frame}\nFurther cases are not reported.` },
+    {
+      type: 'AttributeWarning',
+      code: 'CZMQ_REMOTE_LOCAL_PROPERTY',
+      detail: `${frame}\nFurther cases are not reported.`,
+    },
   )
 }

@@ -92,7 +92,12 @@ export class LibzmqServerSocket extends ServerSocket {
       })
     } catch (cause) {
       const text = `The daemon at ${this.boundAddresses.join(', ')} has stopped receiving, and has closed its socket: ${String(cause)}`
-      process.emitWarning(Object.assign(new Error(text, { cause }), { name: 'DaemonWarning' }))
+      process.emitWarning(
+        Object.assign(new Error(text, { cause }), {
+          name: 'DaemonWarning',
+          code: 'CZMQ_REMOTE_DAEMON_STOPPED',
+        }),
+      )
       if (!this.#router.closed) this.close()
     }
   }

@@ -1,11 +1,17 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { Authenticator, Context, Pull, types } from '../../src/index.ts'
+import { Authenticator, Context, Dealer, Pull, types, zframe, zmq, zsocket } from '../../src/index.ts'
 import { isMusl } from '../../src/raw/library/musl.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 import { itOnLinux } from '../helpers/linux.ts'
-import { command, frame, greeting, property } from '../system/attacks/zmtp.ts'
+import { isPatched } from '../helpers/patched.ts'
+import { Random } from '../helpers/random.ts'
+import { keysFrom } from '../system/attacks/box.ts'
+import { CurvePeer } from '../system/attacks/curve-peer.ts'
+import { Peer } from '../system/attacks/peer.ts'
+import { command, frame, greeting, metadata, property } from '../system/attacks/zmtp.ts'
+import { Scene, service } from './scene.ts'
 
 /** The metadata that a handcrafted client claims. */
 const CLAIMS = Buffer.concat([
@@ -58,5 +64,43 @@ describe('metadata that a client sends in its handshake', () => {
     using authenticator = new Authenticator({ context })
     authenticator.use(() => ({ status: 200, userId: 'guest', metadata: { Group: '' } }))
     assert.deepEqual(await told(), ['guest', '', '127.0.0.1'])
+  })
+})
+
+const ANY = 'tcp://127.0.0.1:*'
+
+describe('the metadata of a message:', () => {
+  let scene: Scene
+  beforeEach(() => {
+    scene = new Scene()
+  })
+  afterEach(() => scene.close())
+
+  it('without an authenticator, a CURVE client can set User-Id', async () => {
+    const server = scene.pull({ curveServer: true, curveSecretKey: service.secretKey })
+    const peer = new Peer(await server.bind(ANY))
+    peer.patience = 30_000
+    const client = new CurvePeer(
+      peer,
+      Buffer.from(service.publicKeyBytes),
+      keysFrom(Buffer.from('x')),
+      new Random(1),
+    )
+    assert.ok(await client.shake(Buffer.concat([metadata('PUSH'), property('User-Id', 'admin')])))
+    client.message('hello')
+    using message = await types.Message.recv(server)
+    peer.destroy()
+    assert.equal(message.metadata('User-Id'), 'admin')
+  })
+
+  it("a polled ROUTER's first frame has metadata only with the native package or libzmq 4.3.5", async () => {
+    const server = zsocket.new(scene.context.handle, zmq.ROUTER)
+    using client = new Dealer({ context: scene.context })
+    client.connect(`tcp://127.0.0.1:${zsocket.bind(server, ANY)}`)
+    await client.send('hello')
+    assert.ok(zsocket.poll(server, 30_000))
+    using id = zframe.recv(server)
+    assert.ok(id)
+    assert.equal(zframe.meta(id, 'Peer-Address'), isPatched || zmq.version().patch >= 5 ? '127.0.0.1' : null)
   })
 })

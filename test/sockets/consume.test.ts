@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Dealer, Pull, Push, Reply, Request, Router } from '../../src/sockets/classes/index.ts'
+import { runCode } from '../helpers/child.ts'
 import { closeAll, codeOf, join, nextIteration, open, transports, upTo } from './ends.ts'
 
 async function pipeline(): Promise<[Pull, Push]> {
@@ -143,5 +144,21 @@ describe('consume', () => {
     assert.equal(await codeOf(pull.consume(() => {}, { timeout: 1 } as never)), 'ERR_INVALID_ARG_VALUE')
     pull.close()
     assert.equal(await codeOf(pull.consume(() => {})), 'EBADF')
+  })
+
+  it('warns once if the function of consume returns a promise, and does not await it', async () => {
+    const { code, stdout, stderr } = await runCode(`
+      import { Pull, Push } from '$src/index.ts'
+      const [push, pull] = [new Push(), new Pull()]
+      push.connect(await pull.bind('inproc://jobs'))
+      await push.send(1)
+      await pull.consume(([[number]]) => {
+        console.log(String(number))
+        if (number < 3) push.trySend(Number(number) + 1)
+        else pull.close()
+        return new Promise(() => {})
+      })`)
+    assert.deepEqual({ code, stdout }, { code: 0, stdout: '1\n2\n3\n' })
+    assert.equal(stderr.match(/CZMQ_ASYNC_CONSUME.*batches/g)?.length, 1)
   })
 })

@@ -416,3 +416,38 @@ describe('receive', () => {
     })
   }
 })
+
+describe('with a backlog,', () => {
+  afterEach(closeAll)
+
+  async function withBacklog(count: number): Promise<Pull> {
+    const [pull, push] = [open(new Pull()), open(new Push())]
+    await join(pull, push, 'inproc')
+    await push.sendMany(upTo(count))
+    return pull
+  }
+
+  it('receiveMany and batches can leave messages that have arrived', async () => {
+    const pull = await withBacklog(2000)
+    await pull.receiveMany(2000)
+    await pull.batches(2000).next()
+    assert.ok(pull.readable)
+  })
+
+  it('tryReceive has no limit for one event loop iteration', async () => {
+    const pull = await withBacklog(2000)
+    assert.ok(upTo(2000).every(() => pull.tryReceive()))
+  })
+
+  it('receiveInto takes a message that does not fit, and puts it into the error', async () => {
+    const pull = await withBacklog(1)
+    await assert.rejects(pull.receiveInto(Buffer.alloc(0)), { code: 'EMSGSIZE', frames: [Buffer.from('0')] })
+    assert.equal(pull.readable, false)
+  })
+
+  it('iterating a closed socket ends without an error', async () => {
+    const pull = await withBacklog(1)
+    pull.close()
+    for (const each of [pull.batches(), pull[Symbol.asyncIterator]()]) assert.ok((await each.next()).done)
+  })
+})

@@ -147,3 +147,46 @@ describe('sendMany of an async iterable', () => {
     })
   }
 })
+
+describe('the error of sendMany', () => {
+  afterEach(closeAll)
+
+  async function withRoomFor(count: number): Promise<[Push, Pull]> {
+    const push = open(new Push({ sendHighWaterMark: count - 1 }))
+    const pull = open(new Pull({ receiveHighWaterMark: 1 }))
+    await join(push, pull, 'inproc')
+    return [push, pull]
+  }
+
+  it('has the number of messages that were sent before a timeout', async () => {
+    const [push] = await withRoomFor(4)
+    await assert.rejects(push.sendMany(upTo(20), { timeout: 1 }), {
+      code: 'EAGAIN',
+      sent: 4,
+      message: /had sent 4 of/,
+    })
+  })
+
+  it('counts a message that libzmq accepted just before an abort', async () => {
+    const [push, pull] = await withRoomFor(100_000)
+    async function* endless(): AsyncGenerator<string> {
+      for (;;) yield 'x'
+    }
+    const controller = new AbortController()
+    setImmediate(() => controller.abort())
+    const error = await push.sendMany(endless(), { signal: controller.signal }).catch((each) => each)
+    let received = 0
+    while (pull.readable && pull.tryReceive()) received++
+    assert.equal(error, controller.signal.reason)
+    assert.equal(error.sent, received)
+  })
+
+  it('has no count if one signal ends calls with different counts', async () => {
+    const controller = new AbortController()
+    const pairs = [await withRoomFor(2), await withRoomFor(3)]
+    const calls = pairs.map(([push]) => codeOf(push.sendMany(upTo(9), { signal: controller.signal })))
+    controller.abort()
+    await Promise.all(calls)
+    assert.equal(controller.signal.reason.sent, undefined)
+  })
+})

@@ -438,4 +438,17 @@ describe('send', () => {
       assert.equal(String(await pull.receive()), 'z')
     })
   })
+
+  it('accepts a message without a subscriber, even with noDrop', () => {
+    assert.ok(open(new Publisher({ noDrop: true })).trySend('lost'))
+  })
+
+  it('accepts a message for a missing peer after connect, but not after bind', async () => {
+    const [bound, connected] = [open(new Push()), open(new Push())]
+    const address = freeAddress('inproc')
+    await bound.bind(freeAddress('inproc'))
+    connected.connect(address)
+    assert.deepEqual([bound.trySend('x'), connected.trySend('x')], [false, true])
+    await open(new Pull()).bind(address)
+  })
 })

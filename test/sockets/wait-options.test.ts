@@ -4,15 +4,18 @@ import {
   capability,
   Dealer,
   Gossip,
+  Pull,
+  Push,
   poll,
   pollOnce,
   Request,
+  Proxy as SocketProxy,
   Subscriber,
   types,
 } from '../../src/index.ts'
 import * as draft from '../../src/sockets/draft/index.ts'
 import { freePort } from '../helpers/port.ts'
-import { closeAll, join, open } from './ends.ts'
+import { closeAll, freeAddress, join, open } from './ends.ts'
 
 /** Misspelt options, as untyped JavaScript can pass them. */
 const misspelt = { timout: 100 } as object
@@ -90,4 +93,26 @@ describe('per-call options', () => {
       await assert.rejects(radio.send('x', { group: 'g', ...misspelt }), refusal)
     })
   }
+
+  it('consume refuses a timeout, and bind, unbind and Proxy.run ignore a signal', async () => {
+    const [front, back, source, sink] = [
+      open(new Pull()),
+      open(new Push()),
+      open(new Push()),
+      open(new Pull()),
+    ]
+    const options = { timeout: 0, signal: AbortSignal.abort() }
+    // @ts-expect-error: consume has no timeout
+    await assert.rejects(front.consume(String, { timeout: 1 }), { code: 'ERR_INVALID_ARG_VALUE' })
+    // @ts-expect-error: these methods have no options
+    await front.unbind(await front.bind(freeAddress('tcp'), options), options)
+    await Promise.all([join(front, source), join(back, sink)])
+    const proxy = new SocketProxy(front, back)
+    // @ts-expect-error: run has no options
+    const running = proxy.run(options)
+    await source.send('forwarded')
+    assert.equal(String(await sink.receive()), 'forwarded')
+    proxy.terminate()
+    await running
+  })
 })

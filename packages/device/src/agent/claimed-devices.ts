@@ -196,6 +196,7 @@ export class ClaimedDevices {
     this.#reportedWarnings.add(why)
     process.emitWarning(`${this.#options.service} cannot drive all of its devices: ${why}`, {
       type: 'AgentWarning',
+      code: 'CZMQ_DEVICE_NOT_DRIVEN',
     })
   }
 

@@ -170,8 +170,15 @@ export class Observer {
     // Call each listener inside a promise, to catch both exceptions and the rejections of async listeners
     for (const each of [...this.#listeners[topic]])
       new Promise((resolve) => resolve(each.listener(text))).catch((error: unknown) => {
-        if (!each.hasFailed) process.emitWarning(error instanceof Error ? error : String(error))
+        if (!each.hasFailed) warnOfFailedListener(error)
         each.hasFailed = true
       })
   }
+}
+
+/** Emits a listener's error as a warning. An error that already has a code keeps it. */
+function warnOfFailedListener(error: unknown): void {
+  const code = 'CZMQ_DEVICE_LISTENER'
+  if (error instanceof Error && !('code' in error)) Reflect.set(error, 'code', code)
+  process.emitWarning(error instanceof Error ? error : String(error), { code })
 }

@@ -1,7 +1,4 @@
-/** The unknown names for which a warning has been emitted. */
-const reportedNames = new Set<string>()
-/** Limits the memory used if a program generates names dynamically. */
-const MAX_REPORTED = 1000
+import { warnOnce } from '../common/warn-once.ts'
 
 /**
  * Checks the keys of an object of fields or options. An unknown key causes a warning, once per process.
@@ -14,7 +11,10 @@ export function checkNames(what: string, given: object, known: readonly string[]
   for (const name of Object.keys(given).filter((each) => !known.includes(each))) {
     const meant = known.find((each) => foldName(each) === foldName(name))
     const advice = meant === undefined ? `Valid names: ${known.join(', ')}` : `Write ${meant}`
-    warnOnce(`${JSON.stringify(name)} is not a known ${what}, and is ignored. ${advice}`)
+    warnOnce(
+      'CZMQ_DEVICE_UNKNOWN_NAME',
+      `${JSON.stringify(name)} is not a known ${what}, and is ignored. ${advice}`,
+    )
   }
 }
 
@@ -25,7 +25,10 @@ export function checkNames(what: string, given: object, known: readonly string[]
 export function correctName<T extends object>(what: string, given: T, meant: keyof T & string): T {
   const name = findMisspelling(given, meant)
   if (name === undefined) return given
-  warnOnce(`${JSON.stringify(name)} is not a known ${what}, and is taken for ${meant}. Write ${meant}`)
+  warnOnce(
+    'CZMQ_DEVICE_UNKNOWN_NAME',
+    `${JSON.stringify(name)} is not a known ${what}, and is taken for ${meant}. Write ${meant}`,
+  )
   const corrected = { ...given, [meant]: Reflect.get(given, name) }
   Reflect.deleteProperty(corrected, name)
   return corrected
@@ -39,12 +42,6 @@ export function findMisspelling(given: object, meant: string): string | undefine
   return Object.keys(given).find(
     (name) => name !== meant && foldName(name) === foldName(meant) && Reflect.get(given, name),
   )
-}
-
-function warnOnce(message: string): void {
-  if (reportedNames.has(message) || reportedNames.size >= MAX_REPORTED) return
-  reportedNames.add(message)
-  process.emitWarning(message, { code: 'CZMQ_DEVICE_UNKNOWN_NAME' })
 }
 
 function foldName(name: string): string {

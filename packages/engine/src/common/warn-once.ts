@@ -1,8 +1,8 @@
-const emitted = new Set<string>()
+const emittedKeys = new Set<string>()
 
-/** Emits a process warning, unless this program has already emitted the same text. */
-export function warnOnce(text: string): void {
-  if (emitted.has(text)) return
-  emitted.add(text)
-  process.emitWarning(text)
+/** Emits a process warning, unless this program has already emitted one with the same `key`. */
+export function warnOnce(code: `CZMQ_ENGINE_${string}`, text: string, key: string = code): void {
+  if (emittedKeys.has(key)) return
+  emittedKeys.add(key)
+  process.emitWarning(text, { code })
 }

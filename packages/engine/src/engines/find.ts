@@ -181,7 +181,9 @@ export class HostSearch {
     ) {
       if (this.#firstJoin !== null) this.#firstJoin.reject(error)
       else if (problem !== known.problem)
-        process.emitWarning(`${known.service} is not used, because setup failed there: ${problem}`)
+        process.emitWarning(`${known.service} is not used, because setup failed there: ${problem}`, {
+          code: 'CZMQ_ENGINE_SETUP',
+        })
     }
     known.problem = problem
   }

@@ -137,6 +137,7 @@ export class BatchWriter {
     await this.#register(signal)
     if (count < this.#storedCount)
       store.connection.waits.warn(
+        'CZMQ_ENGINE_QUEUE_SHORTENED',
         `shortens the batch ${batch} from ${this.#storedCount} to ${count} items, because its id was used again with fewer items. To read the other results, run it again with all items`,
       )
     this.#storedCount = count

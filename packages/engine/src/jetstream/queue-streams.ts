@@ -161,6 +161,7 @@ export class QueueStreams {
     this.#known.set(name, info)
     if (isReplaced || (isCreated && known !== undefined))
       this.#connection.waits.warn(
+        'CZMQ_ENGINE_QUEUE_LOST_STREAM',
         `has lost the stream ${name} with its content. The stream was created again`,
       )
     if (this.#mayDrop(info)) this.#warnOfDrops()
@@ -171,6 +172,7 @@ export class QueueStreams {
     if (this.#hasWarnedOfDrops) return
     this.#hasWarnedOfDrops = true
     this.#connection.waits.warn(
+      'CZMQ_ENGINE_QUEUE_OLD_SERVER',
       `has a size limit, at which nats-server ${this.#connection.nats.info?.version} can drop the oldest results, and the oldest tasks if several programs submit at once. Use nats-server ${FIXED_VERSION} or later`,
     )
   }

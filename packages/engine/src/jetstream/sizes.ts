@@ -64,6 +64,7 @@ export class BatchSizes {
             throw error
           process.emitWarning(
             `The stream ${name} could not be created (${error.message}), so results(id) cannot find a batch that was submitted longer ago than the keep option`,
+            { code: 'CZMQ_ENGINE_QUEUE_SIZES' },
           )
           return false
         },

@@ -49,7 +49,7 @@ export class Waits {
   #add(reason: string, start: number): void {
     const entry = this.#reported.get(reason) ?? { count: 0, start }
     this.#reported.set(reason, entry)
-    if (entry.count++ === 0) this.warn(`is waiting: ${reason}`)
+    if (entry.count++ === 0) this.warn('CZMQ_ENGINE_QUEUE_WAITING', `is waiting: ${reason}`)
   }
 
   #remove(reason: string, outcome: 'over' | 'abandoned'): void {
@@ -57,11 +57,15 @@ export class Waits {
     if (entry === undefined || --entry.count > 0) return
     this.#reported.delete(reason)
     const seconds = Math.round((performance.now() - entry.start) / 1000)
-    if (outcome === 'over') this.warn(`has resumed after ${seconds} s. It was waiting because ${reason}`)
+    if (outcome === 'over')
+      this.warn(
+        'CZMQ_ENGINE_QUEUE_RESUMED',
+        `has resumed after ${seconds} s. It was waiting because ${reason}`,
+      )
   }
 
   /** Emits a `QueueWarning` whose message is "The queue NAME", followed by `text`. */
-  warn(text: string): void {
-    process.emitWarning(`The queue ${this.#queue} ${text}`, 'QueueWarning')
+  warn(code: `CZMQ_ENGINE_QUEUE_${string}`, text: string): void {
+    process.emitWarning(`The queue ${this.#queue} ${text}`, { type: 'QueueWarning', code })
   }
 }

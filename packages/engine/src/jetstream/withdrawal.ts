@@ -49,6 +49,7 @@ export class Withdrawal {
     if (this.#delivered.length > maxEntries && !this.#hasWarned) {
       this.#hasWarned = true
       waits.warn(
+        'CZMQ_ENGINE_QUEUE_NOT_WITHDRAWN',
         `can withdraw only ${maxEntries} of the ${this.#delivered.length} tasks that workers have fetched from the batch ${this.#batch}, so the others may still run. Set window to at most ${maxEntries}, or raise the server's max_payload`,
       )
     }

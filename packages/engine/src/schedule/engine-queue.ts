@@ -326,7 +326,7 @@ export class EngineQueue {
     if (REPLY_KINDS.has(kind)) this.#handleReply(process, message)
     else if (kind === KIND.REPORT || kind === KIND.ITEM) process.jobs.all.get(task)?.job.onReport(message)
     else if (kind === KIND.STUCK) this.#handleStuck(process, message)
-    else if (kind === KIND.WARNING) warnOnce(JSON.parse(String(frames[0])))
+    else if (kind === KIND.WARNING) warnOnce('CZMQ_ENGINE_SUSPENDED_TASKS', JSON.parse(String(frames[0])))
     else if (process !== this.currentProcess) {
       if (kind === KIND.DIED) this.#handleRetiredExit(process, JSON.parse(String(frames[0])))
     } else if (kind === KIND.LOADED) this.#handleLoaded(this.#sentJobs.get(task)?.job.callee)

@@ -5,7 +5,7 @@ import { createOutdatedHostError } from './task-error.ts'
 const LANGUAGE_NAMES = { node: 'JavaScript', python: 'Python' } as const
 
 /** Returns whether an engine runs the function's language. */
-export function supportsLanguage(callee: RegisteredFunction | null, { language }: EngineQueue): boolean {
+function supportsLanguage(callee: RegisteredFunction | null, { language }: EngineQueue): boolean {
   return callee?.language === undefined || callee.language === language
 }
 

@@ -1,22 +1,18 @@
+import { warnOnce } from '../common/warn-once.ts'
+
 /** The limits at which an engine's process is replaced. */
 export interface Limits {
   maxTasks?: number | undefined
   maxMemory?: number | undefined
 }
 
-/** The values of `maxMemory` that have already caused a warning. */
-const warnedLimits = new Set<number>()
-
-let hasWarnedOfHost = false
-
 /**
  * Warns, once per program, that an engine has reached a limit but cannot be replaced until its open streams
  * end. Its host is too old to start a new process while the old one is still running.
  */
 export function warnOfOutdatedHost(engine: string, limit: keyof Limits): void {
-  if (hasWarnedOfHost) return
-  hasWarnedOfHost = true
-  process.emitWarning(
+  warnOnce(
+    'CZMQ_ENGINE_OLD_HOST',
     `${engine} has reached ${limit}, but is not replaced while it has open streams, because its host has an older version of @czmq/engine. Update it there`,
   )
 }
@@ -72,10 +68,11 @@ export class Lifetime {
     const limit = this.#maxMemory
     const isNew = this.#isNew || isPreparing
     this.#isNew = false
-    if (!isNew || limit === undefined || bytes <= limit || warnedLimits.has(limit)) return
-    warnedLimits.add(limit)
-    process.emitWarning(
+    if (!isNew || limit === undefined || bytes <= limit) return
+    warnOnce(
+      'CZMQ_ENGINE_MAX_MEMORY',
       `maxMemory is ${limit} bytes, but a new engine already takes ${bytes}, so it will be replaced after every task. Raise maxMemory; its unit is bytes`,
+      `maxMemory ${limit}`,
     )
   }
 

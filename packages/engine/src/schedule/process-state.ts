@@ -75,7 +75,8 @@ export class ProcessState {
     this.lossError = new Error(`The setup of ${this.#name} failed: ${error.message}`, { cause: error })
     // Emit a warning, because the other engines may take all tasks, and then no task would fail with this
     // error
-    if (this.replacement !== null) process.emitWarning(`${this.lossError.message}. The engine is given up`)
+    if (this.replacement !== null)
+      process.emitWarning(`${this.lossError.message}. The engine is given up`, { code: 'CZMQ_ENGINE_SETUP' })
     this.#reject(error)
     return false
   }

@@ -5,7 +5,7 @@ import type { EngineQueue } from './engine-queue.ts'
 /** The outcome of one item. */
 export interface Outcome {
   readonly index: number
-  /** The engine that ran the item, or that it was meant for if it could not be sent. */
+  /** The engine to which the item was assigned, even if sending the item failed. */
   readonly engineQueue: EngineQueue
   /** The result, or the error. */
   readonly value: unknown

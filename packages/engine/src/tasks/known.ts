@@ -109,7 +109,7 @@ export type EncodedArgs = Pick<Binding, 'args' | 'frames'>
  *
  * @throws SerializationError if an argument cannot be sent
  */
-export function encodeArgs(args: readonly unknown[]): EncodedArgs {
+function encodeArgs(args: readonly unknown[]): EncodedArgs {
   checkNamedLast(args)
   const frames: Uint8Array[] = []
   const encoded = args.map((arg, index) => encode(arg, frames, `args[${index}]`))

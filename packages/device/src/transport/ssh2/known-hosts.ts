@@ -28,7 +28,7 @@ export function parseKnownHosts(text: string): KnownHost[] {
 }
 
 /** Returns the type of a key, which is its first string field. */
-export function keyTypeOf(key: Buffer): string {
+function keyTypeOf(key: Buffer): string {
   return key.length < 4 ? '' : key.toString('latin1', 4, 4 + key.readUInt32BE(0))
 }
 

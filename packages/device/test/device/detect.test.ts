@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { device } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
+import { fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
 import { itNeeding } from '../bed/programs.ts'
 import { fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
 
@@ -75,3 +76,13 @@ describe("driver: 'autodetect'", () => {
     }
   })
 })
+
+describe("detect() begins with the platform's own command at the prompt of", () =>
+  itConcurrently(
+    { 'an APC card': ['apc>', 'about'], RouterOS: ['[ops@r1] > ', '/system resource print'] },
+    ([prompt = '', command]) =>
+      withScript(fixedScript(prompt), {}, async ({ host, typed }) => {
+        await host.detect()
+        equal(typed.find(Boolean), command)
+      }),
+  ))

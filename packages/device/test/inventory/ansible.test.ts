@@ -1,4 +1,5 @@
 import { deepEqual, doesNotMatch, equal, match, ok, rejects, throws } from 'node:assert/strict'
+import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { config, Inventory, secret, Unevaluated } from '../../src/index.ts'
@@ -154,5 +155,17 @@ describe('an Ansible inventory', () => {
 
   it('is refused if its ranges would expand to too many hosts', async () => {
     await rejects(read({ hosts: 'a[1:99999]\nb[1:99999]\nc[1:99999]' }), /hosts:2: at most 100000 devices/)
+  })
+
+  it("may have Ansible's groups in a .txt file, but not in a .csv file", async () => {
+    deepEqual(Object.keys(await read({ 'hosts.txt': '[web]\nweb1' })), ['web1'])
+    await rejects(read({ 'hosts.csv': '[web]\nweb1' }), /no header line/)
+  })
+
+  it("uses the local shell for each of this machine's names, if a group's connection is local", async () => {
+    for (const name of ['127.0.0.1', '::1', hostname()]) {
+      const entries = await read({ 'hosts.ini': `[web]\n${name}\n[web:vars]\nansible_connection=local` })
+      equal(entries[name]?.target.url, 'local://')
+    }
   })
 })

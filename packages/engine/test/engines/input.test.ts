@@ -165,6 +165,18 @@ describeEngines('an Engines instance', { count: 2 }, (engines) => {
     equal(engines().length, 2)
     equal(await first().evaluate('1'), 1)
   })
+
+  it('reports progress at the end of a map, without a total for an iterator', async () => {
+    const reports: unknown[] = []
+    for (const items of [[1], [1].values()])
+      await engines()
+        .map((item: number) => item, items, { progress: ({ done, total }) => reports.push({ done, total }) })
+        .toArray()
+    deepEqual(reports, [
+      { done: 1, total: 1 },
+      { done: 1, total: undefined },
+    ])
+  })
 })
 
 describe('closed engines', () => {

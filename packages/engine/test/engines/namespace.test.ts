@@ -2,6 +2,8 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import type { Engine } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
+declare let outer: number
+
 describeEngines('the variables of Node.js engines', { count: 1 }, (engines) => {
   const engine = () => engines().at(0) as Engine
   afterEach(() => engine().clear())
@@ -49,5 +51,24 @@ describeEngines('the variables of Node.js engines', { count: 1 }, (engines) => {
       [await engine().ns.add(1, 2), await engine().ns.counter.next(), await engine().ns.counter.count],
       [3, 6, 6],
     )
+  })
+
+  it('has no error for typeof or an assignment of an outer variable', async () => {
+    equal(await engines().run(() => typeof outer), 'undefined')
+    await engines().run(() => {
+      outer = 1
+    })
+    equal(await engine().get('outer'), 1)
+  })
+
+  it('undoes the assignments of volatile, but not its changes inside an object', async () => {
+    await engine().set({ list: [1] })
+    await engine().volatile('list.push(2); list = null', [])
+    deepEqual(await engine().get('list'), [1, 2])
+  })
+
+  it('keeps no declarations of code with a top-level await', async () => {
+    await engine().execute('await 0; var a = 1; function b() {}; c = 1')
+    deepEqual(await engine().names(), ['c'])
   })
 })

@@ -33,4 +33,8 @@ describeEngines('a stream of a Node.js engine', { count: 1 }, (engines) => {
     await rejects(collect(engines().stream(open)), { name: 'TaskError', message: 'It cannot be opened' })
     equal(engines().at(0)?.statistics.died, 0)
   })
+
+  it('does not stream a string', async () => {
+    await rejects(collect(engines().stream(() => 'ab')), /needs a generator/)
+  })
 })

@@ -89,3 +89,10 @@ async def late():
       })
     },
   )
+
+describeEngines('a Python engine', { language: 'python', count: 1 }, (engines) => {
+  it('does not stream a string, bytes or a dict', async () => {
+    for (const value of ['"ab"', 'b"ab"', '{"a": 1}'])
+      await rejects(collect(engines().stream(python(`lambda: ${value}`))), /needs a generator/)
+  })
+})

@@ -166,3 +166,17 @@ for (const [title, args] of [
       it('rejects a matrix without numpy, and explains how to install it', () =>
         rejects(engines().run(same, MATRICES), /needs numpy.*pip install numpy/))
   })
+
+describeEngines('a Python engine', { language: 'python', count: 1 }, (engines) => {
+  it('receives -0 as a float', async () => {
+    assert.equal(await engines().run(python<(value: number) => string>('repr'), -0), '-0.0')
+  })
+
+  it('returns variants of sets, bytes and tuples', async () => {
+    const named = '__import__("collections").namedtuple("Point", "x")(1)'
+    const values = await engines().run(
+      python(`lambda: [frozenset([1]), bytearray(b"a"), memoryview(b"b"), ${named}]`),
+    )
+    deepStrictEqual(values, [new Set([1]), Buffer.from('a'), Buffer.from('b'), [1]])
+  })
+})

@@ -1,5 +1,4 @@
-import { deepEqual, equal, rejects } from 'node:assert/strict'
-import { hostname } from 'node:os'
+import { deepEqual, equal } from 'node:assert/strict'
 import { join } from 'node:path'
 import { Inventory } from '../../src/index.ts'
 import { describeLogin, useInventoryFolder } from '../bed/inventories.ts'
@@ -40,20 +39,8 @@ describe('an inventory', () => {
     deepEqual((await read({ 'hosts.csv': 'name,rack,site\nr1,,rome' })).r1?.data, { site: 'rome' })
   })
 
-  it("may have Ansible's groups in a .txt file, but not in a .csv file", async () => {
-    deepEqual(Object.keys(await read({ 'hosts.txt': '[web]\nweb1' })), ['web1'])
-    await rejects(readTable('[web]\nweb1'), /no header line/)
-  })
-
   it('lists 20 warnings, and counts the rest', async () => {
     const { warnings } = await readTable(`name,site\nr1,rome\n${',oslo\n'.repeat(30)}`)
     deepEqual(warnings.slice(20), ['and 10 more'])
-  })
-
-  it("uses the local shell for each of this machine's names, if a group's connection is local", async () => {
-    for (const name of ['127.0.0.1', '::1', hostname()]) {
-      const entries = await read({ 'hosts.ini': `[web]\n${name}\n[web:vars]\nansible_connection=local` })
-      equal(entries[name]?.target.url, 'local://')
-    }
   })
 })

@@ -1,15 +1,5 @@
-import { deepEqual, equal } from 'node:assert/strict'
-import { fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
-
-describe("detect() begins with the platform's own command at the prompt of", () =>
-  itConcurrently(
-    { 'an APC card': ['apc>', 'about'], RouterOS: ['[ops@r1] > ', '/system resource print'] },
-    ([prompt = '', command]) =>
-      withScript(fixedScript(prompt), {}, async ({ host, typed }) => {
-        await host.detect()
-        equal(typed.find(Boolean), command)
-      }),
-  ))
+import { deepEqual } from 'node:assert/strict'
+import { fixedScript, withScript } from '../bed/scripted.ts'
 
 describe("a router's reply", () => {
   const runEach = (outputs: Record<string, string>) =>

@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { device } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
-import { fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
 import { itNeeding } from '../bed/programs.ts'
 import { fixedScript, itConcurrently, withScript } from '../bed/scripted.ts'
 

@@ -6,11 +6,12 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { tmpdir, userInfo } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Readable, Writable } from 'node:stream'
 import { promisify } from 'node:util'
 import { device } from '@czmq/device'
+import { SSHD_USER } from '../../test/helpers/sshd-account.ts'
 import { compareJobs, mapValues, measureTime, type Sample } from '../method/compare.ts'
 import { settings } from '../method/settings.ts'
 import { listContestants } from '../method/tables.ts'
@@ -49,7 +50,7 @@ async function connectSsh2(pathTo: PathTo): Promise<Client> {
   client.connect({
     host: '127.0.0.1',
     port,
-    username: userInfo().username,
+    username: SSHD_USER,
     privateKey: readFileSync(pathTo('id')),
   })
   await once(client, 'ready')

@@ -1,12 +1,13 @@
 // Uploads and downloads a large file with @czmq/device and with OpenSSH's sftp, using the same local sshd.
 
-import { execFileSync, spawn } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { SSHD_USER, spawnSshd } from '../../test/helpers/sshd-account.ts'
 import { compareJobs, mapValues, type Sample } from '../method/compare.ts'
 import { settings } from '../method/settings.ts'
 import { listContestants } from '../method/tables.ts'
@@ -19,7 +20,7 @@ const CLIENTS = {
 }
 
 /**
- * Starts an sshd for the current user, writes the clients' `config`, and resolves to a function that stops
+ * Starts an sshd with its own account, writes the clients' `config`, and resolves to a function that stops
  * the server.
  */
 export async function startSshd(pathTo: (name: string) => string): Promise<() => void> {
@@ -48,16 +49,14 @@ export async function startSshd(pathTo: (name: string) => string): Promise<() =>
     ].join('\n'),
   )
   const own = [
+    `User ${SSHD_USER}`,
     `Port ${port}`,
     `IdentityFile ${pathTo('id')}`,
     `UserKnownHostsFile ${pathTo('known')}`,
     'StrictHostKeyChecking accept-new',
   ]
   writeFileSync(pathTo('config'), own.join('\n'))
-  if (process.getuid?.() === 0) mkdirSync('/run/sshd', { recursive: true })
-  const server = spawn('/usr/sbin/sshd', ['-D', '-e', '-f', pathTo('sshd.conf')], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  })
+  const server = spawnSshd(pathTo('sshd.conf'))
   await once(server.stderr, 'data')
   return () => server.kill()
 }

@@ -1,22 +1,22 @@
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { type ChildProcess, execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort } from '../../../../test/helpers/port.ts'
+import { canSpawnSshd, SSHD_USER, spawnSshd } from '../../../../test/helpers/sshd-account.ts'
 import type { Place } from '../../src/index.ts'
 import { testFolder } from './folder.ts'
 import { hasProgram } from './programs.ts'
 
-const PROGRAM = '/usr/sbin/sshd'
 /**
- * Whether sshd, the OpenSSH client and its tools exist, and `script` for the password server that the same
+ * Whether sshd can run, the OpenSSH client and its tools exist, and `script` for the password server that the same
  * tests use.
  */
 export const HAS_SSHD: boolean =
-  existsSync(PROGRAM) && ['ssh', 'ssh-keygen', 'ssh-agent', 'ssh-add', 'script'].every(hasProgram)
+  canSpawnSshd() && ['ssh', 'ssh-keygen', 'ssh-agent', 'ssh-add', 'script'].every(hasProgram)
 
-/** An sshd on 127.0.0.1 that runs as the current user and accepts one key. */
+/** An sshd on 127.0.0.1 that accepts one key for the account `SSHD_USER`. */
 export interface Sshd {
   readonly port: number
   /** The host key's fingerprint, without the prefix SHA256. */
@@ -49,7 +49,6 @@ export async function startSshd(
       `AuthorizedKeysFile ${at('authorized_keys')}`,
     ],
     ...[
-      // Bypass the startup files of the user who runs the tests
       `ForceCommand ${program(folder.path)}`,
       'SetEnv SHLVL=5',
       'StrictModes no',
@@ -62,14 +61,12 @@ export async function startSshd(
     ],
   ]
   writeFileSync(at('sshd.conf'), `${config.join('\n')}\n`)
-  // As root, sshd needs its privilege separation folder
-  if (process.getuid?.() === 0) mkdirSync('/run/sshd', { recursive: true })
   let server = await run(at('sshd.conf'), port)
   return {
     port,
     fingerprint: fingerprintOf(at('host.pub')),
     hostKey: readFileSync(at('host.pub'), 'utf8').split(' ').slice(0, 2).join(' '),
-    place: { url: `ssh://127.0.0.1:${port}`, identity: at('id'), knownHosts: at('known_hosts') },
+    place: { url: `ssh://${SSHD_USER}@127.0.0.1:${port}`, identity: at('id'), knownHosts: at('known_hosts') },
     renew: async () => {
       await stopServer(server)
       makeKey(at('host'))
@@ -94,7 +91,7 @@ function fingerprintOf(file: string): string {
 }
 
 async function run(config: string, port: number): Promise<ChildProcess> {
-  const server = spawn(PROGRAM, ['-D', '-e', '-f', config], { stdio: ['ignore', 'ignore', 'pipe'] })
+  const server = spawnSshd(config)
   let log = ''
   server.stderr.setEncoding('utf8')
   await new Promise<void>((resolve, reject) => {

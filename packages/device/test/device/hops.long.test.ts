@@ -6,6 +6,7 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { skipWithout } from '../../../../test/helpers/skip.ts'
+import { SSHD_USER } from '../../../../test/helpers/sshd-account.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import {
   type Device,
@@ -96,9 +97,9 @@ describeWith('sshd', HAS_SSHD, 'connecting through jump hosts', function () {
     await rejects(host('id'), {
       name: 'ConnectionRefused',
       hop: `127.0.0.1:${port}`,
-      message: `Nothing listens at 127.0.0.1:${port} behind 127.0.0.1:${second.port}. Check the port and whether the server runs.`,
+      message: `Nothing listens at 127.0.0.1:${port} behind ${SSHD_USER}@127.0.0.1:${second.port}. Check the port and whether the server runs.`,
     })
-    equal(host.reached, `127.0.0.1:${second.port}`)
+    equal(host.reached, `${SSHD_USER}@127.0.0.1:${second.port}`)
   })
 
   it('fails with advice if the jump host does not forward connections', async () => {
@@ -106,7 +107,7 @@ describeWith('sshd', HAS_SSHD, 'connecting through jump hosts', function () {
     const host = through([gate.place, `ada:lovelace@127.0.0.1:${target.port}`])
     await rejects(host('id'), {
       name: 'ConnectionRefused',
-      hop: `127.0.0.1:${gate.port}`,
+      hop: `${SSHD_USER}@127.0.0.1:${gate.port}`,
       message: /does not forward connections/,
     })
   })
@@ -204,7 +205,7 @@ describeWith('sshd', HAS_SSHD, 'connecting through jump hosts', function () {
     }))
     const host = through([hop ?? '', last ?? ''])
     equal(await host('echo a'), 'a')
-    equal(host.reached, `[::1]:${target.port}`)
+    equal(host.reached, `${SSHD_USER}@[::1]:${target.port}`)
   })
 
   it('reaches a telnet router behind two jump hosts', async function () {
@@ -221,7 +222,7 @@ describeWith('sshd', HAS_SSHD, 'connecting through jump hosts', function () {
     const port = await freePort('tcp')
     await rejects(through([second.place, `telnet://127.0.0.1:${port}`])('id'), {
       name: 'ConnectionRefused',
-      message: /behind 127\.0\.0\.1/,
+      message: /behind tester@127\.0\.0\.1/,
     })
   })
 })

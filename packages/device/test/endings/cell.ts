@@ -6,6 +6,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Context, Nameserver } from '@czmq/remote'
 import { isLinux } from '../../../../test/helpers/linux.ts'
+import { SSHD_USER } from '../../../../test/helpers/sshd-account.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Agent, type AgentOptions, devices } from '../../src/agent.ts'
 import { type Device, device, Inventory, type Place } from '../../src/index.ts'
@@ -71,7 +72,7 @@ export class Cell {
       return { url: `telnet://127.0.0.1:${port}`, name, driver }
     }
     const login = { ...sshd.place, knownHosts: join(folder, `known-${name}`) }
-    const linked = { ...login, url: `ssh://127.0.0.1:${await link.open(sshd.port)}` }
+    const linked = { ...login, url: `ssh://${SSHD_USER}@127.0.0.1:${await link.open(sshd.port)}` }
     // Tests break the connection at the relay. With `jump`, the relay is between the client and the jump
     // host. With `jump-ssh2`, it is between the jump host and the device
     if (way === 'jump') return { ...login, name, driver, jump: [linked] }

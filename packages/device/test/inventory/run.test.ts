@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
+import { SSHD_USER } from '../../../../test/helpers/sshd-account.ts'
 import { ConnectionRefused, Inventory } from '../../src/index.ts'
 import { type Box, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
@@ -127,7 +128,7 @@ describeWith('sshd', HAS_SSHD, 'an ssh_config as inventory', () => {
     try {
       const file = join(folder.path, 'ssh_config')
       const { identity, knownHosts } = sshd.place
-      const options = `HostName 127.0.0.1\n Port ${sshd.port}\n IdentityFile ${identity}\n UserKnownHostsFile ${knownHosts}`
+      const options = `HostName 127.0.0.1\n User ${SSHD_USER}\n Port ${sshd.port}\n IdentityFile ${identity}\n UserKnownHostsFile ${knownHosts}`
       writeFileSync(file, `Host web1 web2\n ${options}\nHost *\n Compression no\n`)
       const outcomes: string[] = []
       for await (const { device, value, error } of (await Inventory.read(file)).run('echo works'))

@@ -7,6 +7,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { describeOnLinux } from '../../../../test/helpers/linux.ts'
+import { SSHD_USER } from '../../../../test/helpers/sshd-account.ts'
 import { device, secret } from '../../src/index.ts'
 import { hasProgram } from '../bed/programs.ts'
 import {
@@ -106,6 +107,7 @@ class Host {
   #ssh(...args: string[]): Promise<[text: string, status: number]> {
     const options = [
       ...[
+        `User=${SSHD_USER}`,
         `Port=${this.#server.port}`,
         `IdentityFile=${this.#home}/id`,
         'IdentitiesOnly=yes',

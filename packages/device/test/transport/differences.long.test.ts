@@ -3,8 +3,8 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
-import { userInfo } from 'node:os'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { SSHD_USER } from '../../../../test/helpers/sshd-account.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { device, type Place } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
@@ -20,7 +20,7 @@ describeWith('sshd', HAS_SSHD, 'OpenSSH and ssh2', () => {
   before(async () => {
     const keygen = (...args: string[]) => execFileSync('ssh-keygen', ['-q', ...args], { cwd: path })
     for (const name of ['authority', 'certified']) keygen('-t', 'ed25519', '-N', '', '-f', name)
-    keygen('-s', 'authority', '-I', 'test', '-n', userInfo().username, 'certified.pub')
+    keygen('-s', 'authority', '-I', 'test', '-n', SSHD_USER, 'certified.pub')
     sshd = await startSshd(
       [
         `TrustedUserCAKeys ${path}/authority.pub`,

@@ -6,6 +6,7 @@ import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, writeFile
 import { type AddressInfo, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { SSHD_USER } from '../../../../test/helpers/sshd-account.ts'
 import { device, type Place } from '../../src/index.ts'
 import { parseUrl } from '../../src/target/url.ts'
 import { resolveConfig } from '../../src/transport/ssh-resolve.ts'
@@ -94,7 +95,7 @@ for (const transport of ['openssh', 'ssh2'] as const)
     })
 
     it('accepts the files that ssh -F accepts', async () => {
-      const text = `IgnoreUnknown UseKeychain\nHost gate\n UseKeychain yes\n HostName 127.0.0.1\n Port ${sshd.port}\n`
+      const text = `IgnoreUnknown UseKeychain\nHost gate\n UseKeychain yes\n HostName 127.0.0.1\n User ${SSHD_USER}\n Port ${sshd.port}\n`
       const shared = file('shared', text)
       chmodSync(shared, 0o666)
       for (const sshConfig of [file('config', text), shared, file('[a] 100%', text)]) {

@@ -1,27 +1,18 @@
-import { execFileSync, spawn } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir, userInfo } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { freePort } from '../../../../test/helpers/port.ts'
+import { canSpawnSshd, SSHD_USER, spawnSshd } from '../../../../test/helpers/sshd-account.ts'
 
-const SSHD = '/usr/sbin/sshd'
-/** The privilege separation directory, which sshd needs when it runs as root. */
-const PRIVILEGE_SEPARATION = '/run/sshd'
 const COMMAND = join(import.meta.dirname, '../../dist/cli/main.js')
 
 /** Returns the missing prerequisite for these tests, if any. */
 export function findMissingPrerequisite(): string | null {
-  const absent = [SSHD, '/usr/bin/ssh', '/usr/bin/python3'].find((file) => !existsSync(file))
-  if (absent !== undefined) return absent
-  if (process.getuid?.() !== 0 || existsSync(PRIVILEGE_SEPARATION)) return null
-  try {
-    mkdirSync(PRIVILEGE_SEPARATION, { mode: 0o755 })
-    return null
-  } catch {
-    return PRIVILEGE_SEPARATION
-  }
+  if (!canSpawnSshd()) return 'sshd with user namespaces'
+  return ['/usr/bin/ssh', '/usr/bin/python3'].find((file) => !existsSync(file)) ?? null
 }
 
 /**
@@ -53,9 +44,7 @@ export class SshServer implements AsyncDisposable {
     this.#writeKeys()
     this.#writeServer(port, settings)
     this.#writeClient(port)
-    const server = spawn(SSHD, ['-D', '-e', '-f', this.file('sshd_config')], {
-      stdio: ['ignore', 'ignore', 'pipe'],
-    })
+    const server = spawnSshd(this.file('sshd_config'))
     const ended = once(server, 'exit')
     this.#end = async () => {
       server.kill()
@@ -129,7 +118,7 @@ export class SshServer implements AsyncDisposable {
       ([hosts, name]) => `Host ${hosts}\nIdentityFile ${this.file(name)}\n`,
     )
     const common = {
-      ...{ Host: '*', HostName: '127.0.0.1', Port: port, User: userInfo().username },
+      ...{ Host: '*', HostName: '127.0.0.1', Port: port, User: SSHD_USER },
       ...{ HostKeyAlias: 'tests', UserKnownHostsFile: this.file('known_hosts') },
       ...{ GlobalKnownHostsFile: '/dev/null', IdentitiesOnly: 'yes', IdentityAgent: 'none' },
     }

@@ -5,6 +5,7 @@ import { once } from 'node:events'
 import { copyFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describeWith } from '../../../../../test/helpers/describe-with.ts'
+import { SSHD_USER } from '../../../../../test/helpers/sshd-account.ts'
 import { type Device, device, type Place, secret } from '../../../src/index.ts'
 import { testFolder } from '../../bed/folder.ts'
 import { startPasswordServer } from '../../bed/passwords.ts'
@@ -63,7 +64,13 @@ describeWith('sshd', HAS_SSHD, 'the ssh2 transport', () => {
         stdio: 'ignore',
       })
       const lines = [
-        ...['Host gate', 'HostName 127.0.0.1', `Port ${server.port}`, `IdentityAgent ${socket}`],
+        ...[
+          'Host gate',
+          'HostName 127.0.0.1',
+          `User ${SSHD_USER}`,
+          `Port ${server.port}`,
+          `IdentityAgent ${socket}`,
+        ],
         ...['IdentityFile none', `UserKnownHostsFile ${file('known')}`, 'HashKnownHosts yes'],
       ]
       const sshConfig = file('config', `${lines.join('\n')}\n`)

@@ -2,10 +2,24 @@
 
 import { type Cell, readCell, readPage } from './results.ts'
 
-/** The ratios, by the name that follows "times the rate of" in a page. */
-const RATIOS: Record<string, Cell> = {
-  'zeromq.js': ['benchmark/README.md', 'both-ends', '32 B', '÷ zeromq.js'],
-  'grpc-js': ['benchmark/remote/README.md', 'encrypted', '64 calls in flight', '÷ gRPC'],
+const zeromq = (table: string, row: string): Cell => ['benchmark/README.md', table, row, '÷ zeromq.js']
+const grpc = (row: string): Cell => ['benchmark/remote/README.md', 'encrypted', row, '÷ gRPC']
+
+/** The programs that a headline covers, by the name that follows "times the rate of" in a page. */
+const RATIOS: Record<string, Cell[]> = {
+  'zeromq.js': [
+    zeromq('both-ends', '32 B'),
+    zeromq('both-ends', '1 KiB'),
+    zeromq('ordinary', 'strings of 80 B'),
+    zeromq('ordinary', 'JSON of 100 B'),
+    zeromq('ordinary', 'strings through a `Proxy`'),
+    zeromq('ordinary', 'ROUTER/DEALER, 3 frames, 100 in flight'),
+    zeromq('ordinary', 'PUB to 100 subscribers, one by one'),
+    zeromq('ordinary', 'CURVE, 1 KiB'),
+  ],
+  'grpc-js': ['sequential calls, cores kept awake', 'sequential calls, idle cores', '64 calls in flight'].map(
+    grpc,
+  ),
 }
 
 /** The pages that quote a ratio in a headline, a phrase such as "5 times the rate of zeromq.js". */
@@ -13,23 +27,19 @@ export const HEADLINE_PAGES = ['README.md', 'packages/remote/README.md']
 
 /** Matches the amount in a headline, and captures the peer's name. */
 export const HEADLINE =
-  /(?:several|(?:about\s+|[\d.]+\s+to\s+)?[\d.]+)(?=\s+times\s+the\s+rate\s+of\s+\[?(zeromq\.js|grpc-js))/g
+  /(?:about\s+|[\d.]+\s+to\s+)?[\d.]+(?=\s+times\s+the\s+rate\s+of\s+\[?(zeromq\.js|grpc-js))/g
 
-/**
- * Describes a ratio by the range of its runs, in whole numbers. Returns "several" if the table gives no
- * range.
- */
-export function describeRatio([median, ...spread]: [number, ...number[]]): string {
-  if (median < 2.5) throw new Error(`A ratio of ${median} is too low for whole numbers. Reword its headline`)
-  const [low, high] = spread.map(Math.round)
-  if (low === undefined) return 'several'
+/** Describes the range of several programs' ratios. Ratios from 3 on are rounded down to whole numbers. */
+export function describeRatios(ratios: number[]): string {
+  const rounded = ratios.map((ratio) => (ratio < 3 ? ratio : Math.floor(ratio)))
+  const [low, high] = [Math.min(...rounded), Math.max(...rounded)]
   return low === high ? `about ${low}` : `${low} to ${high}`
 }
 
 /** Returns a page's text, with headlines that match the published tables. */
 export function renewHeadlines(page: string): string {
   return readPage(page).replace(HEADLINE, (amount, peer: string) => {
-    const cell = RATIOS[peer]
-    return cell ? describeRatio(readCell(cell)) : amount
+    const cells = RATIOS[peer]
+    return cells ? describeRatios(cells.map((cell) => readCell(cell)[0])) : amount
   })
 }

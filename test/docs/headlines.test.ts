@@ -7,6 +7,7 @@ const ENGINE = 'packages/engine/README.md'
 
 const zeromq = (table: string, row: string): Cell => ['benchmark/README.md', table, row, '÷ zeromq.js']
 const engines = (table: string, row: string): Cell => ['benchmark/engine/README.md', table, row, '÷ other']
+const capnWeb = (row: string): Cell => ['benchmark/remote/README.md', 'encrypted', row, "÷ Cap'n Web"]
 const MANY_TASKS = engines('node', '`run`, many at once, beside piscina')
 const SEQUENTIAL_TASKS = engines('node', '`run`, sequential, beside piscina')
 const QUEUE = engines('queue', 'a durable queue, beside BullMQ')
@@ -19,11 +20,14 @@ const isSlower = (ratio: number) => ratio < 1
 const CLAIMS: [page: string, words: string, ratio: Cell, holds: (ratio: number) => boolean][] = [
   ['README.md', 'For 1 MiB, the two are close', zeromq('both-ends', '1 MiB'), isClose],
   ['README.md', 'creates sockets faster', zeromq('ordinary', 'new socket, connect and close'), isSlower],
-  ['README.md', 'ahead if one large buffer', zeromq('large', '1 MiB, the same buffer'), isSlower],
+  ['README.md', 'ahead when sending 1 MiB', zeromq('large', '1 MiB, a new buffer each time'), isSlower],
+  ['README.md', 'to a fast receiver', zeromq('large', '1 MiB, the same buffer'), isSlower],
   [ENGINE, 'run faster than with piscina', MANY_TASKS, isFaster],
   [ENGINE, 'one after the other more slowly', SEQUENTIAL_TASKS, isSlower],
   ['packages/engine/docs/queues.md', 'about as fast as BullMQ', QUEUE, isClose],
   [COMPARISON, 'several times as fast', zeromq('both-ends', '32 B'), isSeveral],
+  [COMPARISON, 'Encrypted calls are about as fast', capnWeb('sequential calls, idle cores'), isClose],
+  [COMPARISON, 'streams and binary data are several times', capnWeb('stream items'), isSeveral],
   [COMPARISON, 'has piscina ahead', SEQUENTIAL_TASKS, isSlower],
   [COMPARISON, 'about equally fast', QUEUE, isClose],
 ]

@@ -5,7 +5,7 @@ import type { Program } from './blocks.ts'
 import type { Example } from './examples-of-reference.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
-const TSC = join(ROOT, 'node_modules/typescript-7/bin/tsc')
+export const TSC: string = join(ROOT, 'node_modules/typescript-7/bin/tsc')
 
 /** Options as in a user's tsconfig. Unused declarations are allowed, because the next page may use them. */
 const compilerOptions = {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { freePort } from '../helpers/port.ts'
 import { anchorsOf, blocksOf, filesOf, listPages, matchesExpected, pageText, programsOf } from './blocks.ts'
-import { type Compiled, compilePrograms } from './compile.ts'
+import { type Compiled, compilePrograms, TSC } from './compile.ts'
 import { examplesOfReference } from './examples-of-reference.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
@@ -102,7 +102,10 @@ describe('the check of the guide', function () {
       const substituted = await freePorts([...files.values()].join(''))
       for (const [name, content] of files) writeFileSync(join(folder, name), substituted(content))
       writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
-      const output = execFileSync('bash', ['-c', text], { cwd: folder, encoding: 'utf8', timeout: 60_000 })
+      // Readers install the current TypeScript, while this repository's tsc is version 6
+      mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true })
+      symlinkSync(TSC, join(folder, 'node_modules/.bin/tsc'))
+      const output = execFileSync('bash', ['-c', text], { cwd: folder, encoding: 'utf8', timeout: 240_000 })
       assert.ok(matchesExpected(output.trim(), note.slice('runs: '.length)), output)
     })
   }

@@ -227,6 +227,12 @@ describe('CertificateStore', () => {
         [path('loop'), 'EISDIR'],
         [path('notes'), 'EBADMSG'],
       ])
+      const files = [...(await store.files())].map(([file, each]) => [file, each instanceof Certificate])
+      assert.deepEqual(files, [
+        [path('joe'), true],
+        [path('loop'), false],
+        [path('notes'), false],
+      ])
       assert.deepEqual(namesIn(await store.list()), ['Joe'])
     })
 

@@ -4,7 +4,7 @@ import { certificateFileError, SECRET_SUFFIX } from '../../certificates/file.ts'
 import { fileFingerprint } from '../../certificates/fingerprint.ts'
 import { readCertificate, writeNewFiles } from '../certificate/files.ts'
 import { type Certificate, publicCertificate, toPublicFile } from '../certificate/index.ts'
-import type { CertificateProblem, CertificateStorage } from './storage.ts'
+import type { CertificateStorage } from './storage.ts'
 
 /** The result of reading a file, and the file's fingerprint at that time. */
 interface CachedFile {
@@ -14,6 +14,8 @@ interface CachedFile {
 
 /** The number of files that are read concurrently, enough to keep Node's thread pool busy. */
 const MAX_CONCURRENT_READS = 16
+/** The errors that are not cached, because they can end without a change to the file. */
+const TRANSIENT_CODES = new Set<unknown>(['ENOENT', 'EMFILE', 'ENFILE'])
 
 /** Stores certificates in a directory and its subdirectories. A file is read again only if it has changed. */
 export class DirectoryStorage implements CertificateStorage {
@@ -39,10 +41,8 @@ export class DirectoryStorage implements CertificateStorage {
     return certificates
   }
 
-  problems(): readonly CertificateProblem[] {
-    return [...this.#files].flatMap(([path, { result }]) =>
-      result instanceof Error ? [{ path, error: result }] : [],
-    )
+  files(): [string, Certificate | Error][] {
+    return [...this.#files].map(([path, { result }]) => [path, result])
   }
 
   async add(certificate: Certificate, name = defaultName(certificate)): Promise<void> {
@@ -111,7 +111,7 @@ async function readCertificateOrError(path: string): Promise<Certificate | Error
   try {
     return publicCertificate(await readCertificate(path))
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') throw error
+    if (TRANSIENT_CODES.has((error as NodeJS.ErrnoException).code)) throw error
     return error as Error
   }
 }

@@ -112,12 +112,22 @@ export class CertificateStore implements AsyncIterable<Certificate> {
    * @throws {@link CzmqError} (rejects with) As {@link lookup}.
    */
   async problems(): Promise<CertificateProblem[]> {
+    return [...(await this.files())].flatMap(([path, error]) =>
+      isCertificate(error) ? [] : [{ path, error }],
+    )
+  }
+
+  /**
+   * Resolves to the certificate in each file, or to the reason why the file was ignored, sorted by path. An
+   * unreadable subdirectory is listed with its error. A store in memory has no files.
+   *
+   * @throws {@link CzmqError} (rejects with) As {@link lookup}.
+   */
+  async files(): Promise<Map<string, Certificate | Error>> {
     await this.#storage.read()
     const [root, shown] = [this.#directory?.path ?? '', this.directory ?? '']
-    return [...this.#storage.problems()].map((each) => ({
-      ...each,
-      path: join(shown, relative(root, each.path)),
-    }))
+    const show = (path: string): string => (shown === root ? path : join(shown, relative(root, path)))
+    return new Map(this.#storage.files().map(([path, result]) => [show(path), result]))
   }
 
   /**

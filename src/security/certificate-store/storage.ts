@@ -12,8 +12,8 @@ export interface CertificateProblem {
 export interface CertificateStorage {
   /** Resolves to the current certificates, by public key. */
   read(): Promise<ReadonlyMap<string, Certificate>>
-  /** Returns the files that could not be used in the last `read`. */
-  problems(): readonly CertificateProblem[]
+  /** Returns the certificate or error of each file in the last `read`, sorted by path. */
+  files(): [path: string, result: Certificate | Error][]
   /** Adds a certificate with a new key, under a name if the storage has names. */
   add(certificate: Certificate, name: string | undefined): Promise<void>
   /** Removes the certificate with this key. Resolves to false if there is none. */
@@ -28,7 +28,7 @@ export class MemoryStorage implements CertificateStorage {
     return this.#certificates
   }
 
-  problems(): readonly CertificateProblem[] {
+  files(): [] {
     return []
   }
 

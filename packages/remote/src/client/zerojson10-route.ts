@@ -1,6 +1,7 @@
+import { setImmediate } from 'node:timers/promises'
 import { types } from 'node:util'
 import { Dealer, type Identity, type Observer, type Context as SocketContext } from 'czmq'
-import { Cancelled, ServiceNotAvailable } from '../common/errors.ts'
+import { Cancelled, CODES, ServiceNotAvailable } from '../common/errors.ts'
 import { withTimeout } from '../common/waiting.ts'
 import { nameArguments } from '../interface/binding.ts'
 import { currentOrNone } from '../interface/call-context.ts'
@@ -51,6 +52,27 @@ function withDeadline(options: CallOptions): TimedOptions {
 
 const timeLeft = ({ deadline }: TimedOptions): number => Math.max(0, Math.ceil(deadline - performance.now()))
 
+/** Marks the error of a call that may have run. Programs expect its class, and not `ConnectionLost`. */
+function markPossiblyDelivered(error: ServiceNotAvailable): ServiceNotAvailable {
+  return Object.assign(error, { delivered: 'unknown' })
+}
+
+/** Rethrows the error of the request for argument names as the error of a call that was never sent. */
+function throwAsUndelivered(error: unknown): never {
+  if (!(error instanceof ServiceNotAvailable) || error.delivered === false) throw error
+  throw new ServiceNotAvailable('The service did not report the names of the arguments', { cause: error })
+}
+
+/** Whether the header of a FAIL is a daemon's refusal to begin a call. */
+function isRefusalHeader(json: Buffer | undefined): boolean {
+  try {
+    const { code } = parseHeader(json)
+    return code === CODES.BUSY || code === CODES.MOVED
+  } catch {
+    return false
+  }
+}
+
 /**
  * A route to a ZeroJSON 1.0 service. Its replies have no call id, so only one call is in flight at a time. A
  * socket whose reply timed out is not reused.
@@ -64,6 +86,8 @@ export class ZeroJson10Route implements Route {
   #queueTail: Promise<unknown> = Promise.resolve()
   #sessionId: string | undefined
   #argumentNamesByMethod: Promise<Record<string, Argument[]>> | null = null
+  /** Whether the current socket has ever had a connection. */
+  #hasConnected = false
   #isClosed = false
 
   constructor(options: ZeroJson10Options) {
@@ -92,7 +116,7 @@ export class ZeroJson10Route implements Route {
     const values = args.filter((each) => each !== attachment)
     if (values.length === 0) return this.#enqueue(method, {}, attachment, options)
     // Other calls may share the request for the names, so this call's signal must not cancel it
-    const namesRequest = this.#fetchArgumentNames({ ...options, signal: undefined })
+    const namesRequest = this.#fetchArgumentNames({ ...options, signal: undefined }).catch(throwAsUndelivered)
     const names = (await withTimeout(namesRequest, timeLeft(options), options.signal))[method] ?? []
     if (values.length > names.length && !names.at(-1)?.rest)
       throw new TypeError(`Method '${method}' takes at most ${names.length} arguments`)
@@ -153,6 +177,8 @@ export class ZeroJson10Route implements Route {
     } catch (error) {
       // EAGAIN (the timeout) and an abort both mean that no reply has arrived. Rethrow other errors unchanged
       if ((error as { code?: unknown }).code !== 'EAGAIN' && !signal?.aborted) throw error
+      // If this thread was blocked, libzmq may have connected meanwhile. Let that event arrive
+      if (this.#search && !signal?.aborted) await setImmediate()
       throw this.#abandonCall(error, options)
     } finally {
       this.#stopSearching()
@@ -162,13 +188,18 @@ export class ZeroJson10Route implements Route {
   /** Disconnects, and returns the error for a call that has timed out or was cancelled. */
   #abandonCall(cause: unknown, { timeout, signal }: TimedOptions): Error {
     const reason = this.#search?.reason
+    const isUnsent =
+      !this.#hasConnected && ((this.#dealer === null && !this.#isClosed) || reason !== undefined)
     this.#disconnect()
     if (signal?.aborted) return new Cancelled('The call was cancelled', { cause: signal.reason })
     const text = `There was no reply within ${timeout} ms`
-    if (reason) return createUnavailableError(text, reason)
-    // For compatibility, this error is a `ServiceNotAvailable` with `delivered: false`. The call may have
-    // run nevertheless, so say that in the message
-    return new ServiceNotAvailable(`${text}. The service may have run the call`, { cause })
+    if (isUnsent) return createUnavailableError(text, reason)
+    const details = reason ? `: ${reason.message}` : ''
+    return markPossiblyDelivered(
+      new ServiceNotAvailable(`${text}${details}. The service may have run the call`, {
+        cause: reason ?? cause,
+      }),
+    )
   }
 
   #createHeader(
@@ -184,8 +215,10 @@ export class ZeroJson10Route implements Route {
 
   #parseReply(frames: Buffer[]): unknown {
     const [command, json, attachment] = splitAddress(frames)?.body ?? []
-    if (String(command) !== 'OK')
-      throw new ServiceNotAvailable('The service replied with a failure, and gave no reason')
+    if (String(command) !== 'OK') {
+      const error = new ServiceNotAvailable('The service replied with a failure, and gave no reason')
+      throw isRefusalHeader(json) ? error : markPossiblyDelivered(error)
+    }
     const header = parseHeader(json)
     if (typeof header.session_id === 'string') this.#sessionId = header.session_id
     if (header.code !== 0) throw errorFromJson(header, (data) => data)
@@ -196,6 +229,7 @@ export class ZeroJson10Route implements Route {
 
   async #connect(options: TimedOptions): Promise<Dealer> {
     const { endpoint } = this.#options
+    this.#hasConnected = false
     if (isResolved(endpoint, 'process') || this.#isClosed) return this.#open(endpoint)
     const target = await withTimeout(this.#findListener(), timeLeft(options), options.signal).catch(
       (error: unknown) => {
@@ -232,6 +266,9 @@ export class ZeroJson10Route implements Route {
   /** Probes the endpoint when connecting fails, because libzmq does not report the reason. */
   #explainFailures(observer: Observer): void {
     this.#observer = observer
+    observer.on('connect', () => {
+      if (this.#observer === observer) this.#hasConnected = true
+    })
     observer.on('connect:retry', () => {
       if (!this.#search && this.#observer === observer) void this.#findListener()
     })

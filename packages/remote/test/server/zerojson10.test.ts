@@ -283,7 +283,21 @@ describe('calls to a ZeroJSON 1.0 service', () => {
     assert.equal(silent.tryReceive(), null, 'what was given up was not sent')
   })
 
-  it('a ZeroJSON 1.0 call that times out has delivered: false, but its message says that it may have run', async () => {
+  it('a ZeroJSON 1.0 call has delivered: false if only the request for its argument names may have run', async () => {
+    using router = new Router({ linger: 0 })
+    const legacy = context().connect(await router.bind('tcp://127.0.0.1:*'), 'com.foo.it', { version: '1.0' })
+    for (const [args, delivered] of [
+      [[1], false],
+      [{ a: 1 }, 'unknown'],
+    ] as const) {
+      const failure = assert.rejects(invoke(legacy, 'work', args), { name: 'ServiceNotAvailable', delivered })
+      const [id = ''] = await router.receive()
+      await router.send([id, '', 'FAIL'])
+      await failure
+    }
+  })
+
+  it("a ZeroJSON 1.0 call that times out has delivered: 'unknown'", async () => {
     const [started, gate] = [deferred(), deferred()]
     const { com, daemon } = await serve({
       ping: () => true,
@@ -294,7 +308,7 @@ describe('calls to a ZeroJSON 1.0 service', () => {
     })
     const legacy = com.connect(daemon.address, 'com.foo.it', { version: '1.0' })
     await invoke(legacy, 'ping', {})
-    const expected = { name: 'ServiceNotAvailable', delivered: false, message: /may have run the call$/ }
+    const expected = { name: 'ServiceNotAvailable', delivered: 'unknown', message: /may have run the call$/ }
     await assert.rejects(invoke(legacy, 'work', {}, { timeout: 1000 }), expected)
     await started.promise
     gate.resolve()

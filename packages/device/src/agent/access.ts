@@ -1,4 +1,4 @@
-import { ConfigurationError, type DaemonOptions } from '@czmq/remote'
+import { AccessDenied, ConfigurationError, type Daemon, type DaemonOptions } from '@czmq/remote'
 import { isWindows } from '../target/platform.ts'
 import { canOthersConnect } from './socket-permissions.ts'
 
@@ -39,23 +39,33 @@ export function checkAccess({
 }
 
 /**
- * Warns if other users can access the devices without authentication. This covers cases that
- * `checkAccess` allows, such as a socket file that other users can connect to.
+ * Handles the open access that `checkAccess` allows, such as a socket file that other users can connect to.
+ * It requires tokens if the agent can validate them and has no `policy`. Otherwise, it warns.
  */
-export async function warnOfOpenAccess(
-  boundAddresses: readonly string[],
+export async function restrictOpenAccess(
+  daemon: Daemon,
   { clients = '*', rules, authentication, handshake, insecure, legacyAddress }: DaemonOptions,
 ): Promise<void> {
   if (insecure || clients !== '*' || rules || handshake || authentication?.policy === 'required') return
-  for (const address of boundAddresses.concat(legacyAddress ?? [])) {
+  for (const address of daemon.addresses.concat(legacyAddress ?? [])) {
     const remedy = await findRemedy(address)
     if (remedy === null) continue
-    process.emitWarning(
-      `Other users can connect to ${address} and use the devices. ${remedy}. If that access is intended, set insecure: true (--insecure)`,
-      { code: 'CZMQ_DEVICE_OPEN_AGENT' },
-    )
+    if (authentication && !authentication.policy) requireTokens(daemon)
+    else
+      process.emitWarning(
+        `Other users can connect to ${address} and use the devices. ${remedy}. If that access is intended, set insecure: true (--insecure)`,
+        { code: 'CZMQ_DEVICE_OPEN_AGENT' },
+      )
     return
   }
+}
+
+/** Has the effect of the policy `'required'`. A socket file's mode is known only once the daemon has started. */
+function requireTokens(daemon: Daemon): void {
+  daemon.use(({ context }, next) => {
+    if (context.caller.token === null) throw new AccessDenied('The call needs a token: authenticate first')
+    return next()
+  })
 }
 
 /** Returns advice on how to protect an address, or null if other users cannot connect to it. */

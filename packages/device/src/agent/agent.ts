@@ -15,7 +15,7 @@ import { limitsOf } from '../device/options.ts'
 import { Reply } from '../device/reply.ts'
 import { emitWarning, type Warning } from '../device/warnings.ts'
 import type { Inventory } from '../inventory/inventory.ts'
-import { checkAccess, warnOfOpenAccess } from './access.ts'
+import { checkAccess, restrictOpenAccess } from './access.ts'
 import { ClaimedDevices } from './claimed-devices.ts'
 import { listImpliedMethods, serveExec } from './exec.ts'
 import { serializeError, throwUnreadWarning } from './failures.ts'
@@ -100,7 +100,7 @@ export class Agent implements AsyncDisposable {
       ...options,
       data: { ...given.data, ...ClaimedDevices.registrationData(devices), [TABLES]: DEVICE_INTERFACE },
     })
-    await warnOfOpenAccess(daemon.addresses, given)
+    await restrictOpenAccess(daemon, given)
     const context = new Context({
       nameserver,
       connectTimeout: lease / 3,

@@ -1,10 +1,12 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
-import { Context, Nameserver } from '@czmq/remote'
+import { Context, invoke, Nameserver } from '@czmq/remote'
+import { Certificate } from 'czmq'
 import { describeOnLinux } from '../../../../test/helpers/linux.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { itIf } from '../../../../test/helpers/skip.ts'
 import { until } from '../../../../test/helpers/until.ts'
+import { DEVICE_INTERFACE } from '../../src/agent/messages.ts'
 import { Agent, type AgentOptions, devices } from '../../src/agent.ts'
 import { Inventory } from '../../src/index.ts'
 import { captureWarnings } from '../bed/warnings.ts'
@@ -78,9 +80,38 @@ describeOnLinux('access to an agent', () => {
       [{ insecure: true }, 0],
       [{ rules: [] }, 0],
       [{ authentication: { validate, policy: 'required' } }, 0],
-      [{ authentication: { validate } }, 1],
+      [{ authentication: { validate } }, 0],
+      [{ authentication: { validate, policy: 'optional' } }, 1],
     ] as const)
       equal((await listWarnings(createFolder(0o755), 0, options)).length, count, JSON.stringify(options))
+  })
+
+  it('needs a token if nothing else protects it, unless a policy is set', async () => {
+    const certificate = Certificate.generate()
+    const authentication = { validate: (name: string) => (name === 'ada' ? { name, roles: [] } : null) }
+    const address = 'tcp://127.0.0.1:*'
+    for (const [mode, options, isOpen] of [
+      [0o700, { address }, false],
+      [0o755, {}, false],
+      [0o700, {}, true],
+      [0o700, { address, insecure: true }, true],
+      [0o700, { address, rules: [{ allow: 'call' }] }, true],
+      [0o700, { address, authentication: { ...authentication, policy: 'optional' } }, true],
+    ] as const)
+      await captureWarnings(async () => {
+        const previous = process.umask(0)
+        await using agent = await start(createFolder(mode), {
+          certificate,
+          authentication,
+          ...options,
+        }).finally(() => process.umask(previous))
+        await using context = new Context({ timeout: 60_000, connectTimeout: 60_000 })
+        const proxy = context.connect(`${agent.addresses[0]}#${certificate.publicKey}`, DEVICE_INTERFACE)
+        await invoke(proxy, 'tables', [], { token: 'ada' })
+        await rejects(invoke(proxy, 'tables', [], { token: 'eve' }), { name: 'AccessDenied' })
+        const anonymous = invoke(proxy, 'tables', [])
+        await (isOpen ? anonymous : rejects(anonymous, /needs a token/))
+      })
   })
 
   it('causes a warning for a legacyAddress on TCP', async () => {

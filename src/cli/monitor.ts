@@ -36,6 +36,7 @@ export async function monitor(endpoints: readonly string[], options: MonitorOpti
   const { events } = socket
   try {
     socket.linger = 0
+    if (options.maxMessageSize !== undefined) socket.maxMessageSize = options.maxMessageSize
     await applySecurity(socket, options)
     await attach(socket, targets)
     for (let seen = 0; seen < count; seen++) {

@@ -16,6 +16,7 @@ export interface EndpointOptions extends SecurityOptions {
   identity?: string | undefined
   subscribe?: string[] | undefined
   ipv6?: boolean | undefined
+  maxMessageSize?: number | undefined
   verbose?: boolean | undefined
   /** Whether the command sends its input through the socket. */
   sends?: boolean | undefined
@@ -100,6 +101,7 @@ async function applyOptions(socket: Socket, options: EndpointOptions): Promise<v
   // accept its subscriptions
   socket.linger = 'send' in socket ? (options.linger ?? options.timeout ?? -1) : 0
   if (options.ipv6) socket.ipv6 = true
+  if (options.maxMessageSize !== undefined) socket.maxMessageSize = options.maxMessageSize
   if (options.identity !== undefined) setIdentity(socket, options.identity)
   if (options.subscribe && !(socket instanceof Subscriber))
     throw new UsageError('--subscribe needs the socket type sub')

@@ -26,6 +26,7 @@ import {
   addTimeoutOptions,
   addWaitOption,
   createCommand,
+  createSizeOption,
   type Example,
   getDefaultAction,
 } from './socket-command.ts'
@@ -231,6 +232,7 @@ function createProxyCommand(): Command {
         .default('router-dealer'),
     )
     .option('--capture <endpoint>', 'publish a copy of every message here', parsePrefixedEndpoint)
+    .addOption(createSizeOption())
     .option('-v, --verbose', 'print on stderr when peers connect and disconnect')
     .option('-q, --quiet', 'show no progress on a terminal')
     .option('--certificate <file>', 'CURVE: the certificate of this socket, made by "czmq keygen"')

@@ -30,6 +30,7 @@ export interface ProxyOptions
   capture?: string | undefined
   certificate?: string | undefined
   allowExposed?: boolean | undefined
+  maxMessageSize?: number | undefined
   verbose?: boolean | undefined
   quiet?: boolean | undefined
 }
@@ -90,6 +91,7 @@ async function openProxySocket(
     const endpoints = resolveEndpoints([endpoint], {}, true)
     return await setUpSocket(SOCKET_TYPES[type].make(), endpoints, {
       verbose: options.verbose,
+      maxMessageSize: options.maxMessageSize,
       ...security,
     })
   } catch (error) {

@@ -49,6 +49,15 @@ export function addEndpointOptions(command: Command, action: DefaultAction): Com
     .option('-c, --connect <endpoint>', 'connect to this endpoint (can be repeated)', collectEndpoints)
     .option('--ipv6', 'use IPv6 addresses of host names; not needed for an address like [::1]')
     .option('-v, --verbose', 'print on stderr when peers connect and disconnect')
+    .addOption(createSizeOption())
+}
+
+/** Creates `--max-message-size`. */
+export function createSizeOption(): Option {
+  return new Option(
+    '--max-message-size <bytes>',
+    'disconnect a peer that sends a larger frame; default: no limit',
+  ).argParser(parsePositive)
 }
 
 /** Adds `--timeout` and `--linger`. */

@@ -39,6 +39,21 @@ describe('the czmq command', () => {
     assert.deepEqual({ code, signal, stdout }, { code: 0, signal: null, stdout: lines })
   })
 
+  for (const args of [
+    ['pull', ANY_ENDPOINT],
+    ['proxy', '--type', 'pull-push', ANY_ENDPOINT, ANY_ENDPOINT],
+    ['monitor', '--type', 'pull', '--take', ANY_ENDPOINT],
+  ])
+    it(`${args[0]} disconnects a peer that exceeds --max-message-size`, async () => {
+      using push = new Push({ linger: 0 })
+      const disconnected = new Promise((resolve) => push.events.on('disconnect', resolve))
+      const command = czmq(...args, '--max-message-size', '1000')
+      push.connect(await command.endpoint())
+      await push.send(Buffer.alloc(1001))
+      await disconnected
+      assert.equal(command.child.exitCode, null)
+    })
+
   it('binds and connects to IPv6 addresses', async () => {
     const pull = czmq('pull', '@tcp://[::1]:*', '--count', '1')
     await czmq('push', await pull.endpoint())

@@ -15,6 +15,7 @@ export interface AgentFlags extends DeviceFlags {
   allowExposed?: true
   clients?: string
   insecure?: true
+  maxMessageSize?: number
   service?: string
   lease?: number
   grace?: number
@@ -33,6 +34,7 @@ export async function agent(flags: AgentFlags): Promise<void> {
     certificate,
     clients,
     insecure,
+    maxMessageSize: flags.maxMessageSize,
     service,
     lease,
     grace,

@@ -14,7 +14,14 @@ import type { ConfigureFlags } from './configure.ts'
 import type { DeviceFlags } from './devices.ts'
 import { createExecCommand } from './exec-command.ts'
 import { explainMissing } from './missing.ts'
-import { collectPairs, collectValues, parseDuration, parseExistingFile, parseMinutes } from './parsing.ts'
+import {
+  collectPairs,
+  collectValues,
+  parseDuration,
+  parseExistingFile,
+  parseMinutes,
+  parsePositiveInteger,
+} from './parsing.ts'
 import type { AnswerFlags } from './record.ts'
 import type { OutputFlags } from './run.ts'
 import { createTransferCommands } from './transfer-commands.ts'
@@ -204,6 +211,11 @@ function createAgentCommand(): Command {
     )
     .option('--clients <folder>', 'a folder with the public certificates of programs that may use devices')
     .option('--insecure', 'allow everyone who can connect to use devices')
+    .option(
+      '--max-message-size <bytes>',
+      "the maximum size of a call's JSON and of each attachment; by default 64 MiB for JSON, and no limit for attachments",
+      parsePositiveInteger,
+    )
     .option('--service <name>', 'the name of the agent; by default /agent/MACHINE/PROCESS')
     .option(
       '--lease <time>',

@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError } from 'commander'
 import { parseDuration } from 'czmq/text'
 import { getPackageVersion } from '../host/version.ts'
+import { MAX_JOINED_BYTES } from '../message/byte-stream.ts'
 import { DEFAULT_NAMESERVER, NAMESERVER_VARIABLE } from './connection.ts'
 import type { HostFlags } from './serve.ts'
 import type { ClientFlags } from './status.ts'
@@ -47,6 +48,11 @@ function addHostFlags(root: Command): void {
     )
     .option('--clients <folder>', 'a folder with the public certificates of the allowed programs')
     .option('--insecure', 'let any program that can connect run code, without authentication')
+    .option(
+      '--max-message-size <bytes>',
+      'disconnect a program that sends a larger task or array; at least 1048576 (default: no limit)',
+      parseSize,
+    )
     .option('--service <name>', 'the name of the host (default: /engines/MACHINE/PROCESS)')
     .option('--tag <tag>', 'a tag that programs can select this host by (can be repeated)', collectValues)
     .option(
@@ -129,6 +135,13 @@ function parseTime(text: string): number {
   const value = parseDuration(text) ?? Number(text)
   if (text.trim() === '' || !(value >= 0))
     throw new InvalidArgumentError('Use a number of milliseconds, or a time such as 500ms, 2s or 1m.')
+  return value
+}
+
+function parseSize(text: string): number {
+  const value = Number(text)
+  if (!Number.isSafeInteger(value) || value < MAX_JOINED_BYTES)
+    throw new InvalidArgumentError(`Use a number of bytes, ${MAX_JOINED_BYTES} or more.`)
   return value
 }
 

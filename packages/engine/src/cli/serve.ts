@@ -74,7 +74,7 @@ async function startHost(
 ): Promise<EngineService> {
   const log = verbose ? (line: string) => void process.stderr.write(`${line}\n`) : undefined
   const certificate = await resolveCertificate(options)
-  const { advertise, clients, insecure, service, count, linger, grace } = options
+  const { advertise, clients, insecure, service, count, linger, grace, maxMessageSize } = options
   return EngineService.start({
     address,
     ...(nameserver && { nameserver }),
@@ -82,6 +82,7 @@ async function startHost(
     ...(service && { service }),
     ...(linger !== undefined && { linger }),
     ...(grace !== undefined && { grace }),
+    ...(maxMessageSize !== undefined && { maxMessageSize }),
     ...{ certificate, clients, insecure, count, tags: tag, log },
   })
 }

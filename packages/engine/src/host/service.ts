@@ -1,7 +1,8 @@
 // Offers this machine's engines to remote programs, as a @czmq/remote daemon that provides org.czmq.engines.
 
 import { availableParallelism, hostname, totalmem } from 'node:os'
-import { current, Daemon, type DaemonOptions, TABLES } from '@czmq/remote'
+import { current, Daemon, type DaemonOptions, TABLES, TooLarge } from '@czmq/remote'
+import { escapeControls } from 'czmq/text'
 import { ByteStream } from '../message/byte-stream.ts'
 import { KIND } from '../message/message.ts'
 import { type AccessOptions, checkAccess, withPrivateUmask } from './access.ts'
@@ -18,7 +19,10 @@ type HostInfo = Omit<HostStatus, 'engines' | 'tasks'>
 
 export interface ServiceOptions
   extends AccessOptions,
-    Pick<DaemonOptions, 'address' | 'advertise' | 'nameserver' | 'linger' | 'grace' | 'service'> {
+    Pick<
+      DaemonOptions,
+      'address' | 'advertise' | 'nameserver' | 'linger' | 'grace' | 'service' | 'maxMessageSize'
+    > {
   count?: number | undefined
   tags?: readonly string[] | undefined
   /** Called when a program connects or disconnects. */
@@ -180,7 +184,12 @@ async function readMessages(messages: AsyncIterable<Uint8Array>, program: Progra
   try {
     for await (const { buffer, byteOffset, length } of messages)
       program.read(Buffer.from(buffer, byteOffset, length))
-  } catch {
-    // The program has disconnected, or has sent malformed data
+  } catch (error) {
+    // After any other error, the program has disconnected, or has sent malformed data
+    if (error instanceof TooLarge)
+      process.emitWarning(
+        `A program was disconnected, because it exceeded --max-message-size: ${escapeControls(error.message)}`,
+        { code: 'CZMQ_ENGINE_MESSAGE_TOO_LARGE' },
+      )
   }
 }

@@ -3,6 +3,8 @@
 
 /** Chunks of at least this size are passed on as they are. Smaller chunks are joined. */
 const LARGE_CHUNK_BYTES = 65_536
+/** The maximum size of joined chunks, so that many small tasks do not exceed a host's `maxMessageSize`. */
+export const MAX_JOINED_BYTES: number = 2 ** 20
 
 const DONE_RESULT: IteratorResult<Uint8Array> = { value: undefined, done: true }
 
@@ -37,7 +39,7 @@ export class ByteStream implements AsyncIterableIterator<Uint8Array> {
     return this
   }
 
-  /** Returns all buffered data up to the next large chunk. */
+  /** Returns the next large chunk, or small chunks joined into one. */
   next(): Promise<IteratorResult<Uint8Array>> {
     const value = this.#take()
     if (value !== undefined) return Promise.resolve({ value, done: false })
@@ -63,8 +65,12 @@ export class ByteStream implements AsyncIterableIterator<Uint8Array> {
   }
 
   #take(): Uint8Array | undefined {
-    const large = this.#pieces.findIndex((piece) => piece.length >= LARGE_CHUNK_BYTES)
-    const count = large === -1 ? this.#pieces.length : Math.max(large, 1)
+    let bytes = 0
+    const end = this.#pieces.findIndex(({ length }) => {
+      bytes += length
+      return length >= LARGE_CHUNK_BYTES || bytes > MAX_JOINED_BYTES
+    })
+    const count = end === -1 ? this.#pieces.length : Math.max(end, 1)
     const taken = this.#pieces.splice(0, count)
     return taken.length > 1 ? Buffer.concat(taken) : taken[0]
   }

@@ -22,7 +22,8 @@ const COMMAND_DEFAULTS: Readonly<Record<string, { [Name in SettingName]?: string
   ns: { address: DEFAULT_NAMESERVER, service: '/org/pycom/nameserver' },
   run: { nameserver: 'none' },
   echo: { nameserver: 'none' },
-  pyro: { timeout: 'no limit' },
+  http: { maxMessageSize: '1 MiB' },
+  pyro: { timeout: 'no limit', maxMessageSize: '16 MiB' },
 }
 
 /** Adds the options for these settings, and `--config`. */

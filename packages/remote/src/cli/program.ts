@@ -35,6 +35,7 @@ const SECURITY_SETTINGS: SettingName[] = [
   'clients',
   'insecure',
   'rules',
+  'maxMessageSize',
   'metrics',
 ]
 const TOKEN_SETTINGS: SettingName[] = ['policy', 'authenticator']
@@ -50,7 +51,15 @@ const SERVER_SETTINGS: SettingName[] = [
   'grace',
   'stacks',
 ]
-const HTTP_SETTINGS: SettingName[] = ['httpHost', 'httpPort', 'httpKey', 'httpNames', 'httpCors', 'grace']
+const HTTP_SETTINGS: SettingName[] = [
+  'httpHost',
+  'httpPort',
+  'httpKey',
+  'httpNames',
+  'httpCors',
+  'maxMessageSize',
+  'grace',
+]
 const PYRO_SETTINGS: SettingName[] = [
   'pyroHost',
   'pyroPort',
@@ -58,6 +67,7 @@ const PYRO_SETTINGS: SettingName[] = [
   'pyroNames',
   'pyroAdvertise',
   'pyroAhead',
+  'maxMessageSize',
   'grace',
 ]
 

@@ -31,7 +31,7 @@ const NOT_REGISTERED_NOTE =
 function toDaemonOptions(settings: Settings, address: string): Omit<DaemonOptions, 'rules' | 'otherwise'> {
   const places = pick(settings, 'nameserver', 'advertise', 'legacyAddress', 'legacyAdvertise')
   const serviceOptions = { ...places, ...pick(settings, 'service', 'metadata', 'lease', 'grace') }
-  const securityOptions = pick(settings, 'certificate', 'clients', 'insecure', 'metrics')
+  const securityOptions = pick(settings, 'certificate', 'clients', 'insecure', 'metrics', 'maxMessageSize')
   return {
     address: settings.address ?? address,
     ...serviceOptions,
@@ -260,6 +260,7 @@ export async function runHttpGateway(settings: Settings, streams: Streams): Prom
       ...(port !== undefined && { port }),
       ...(key !== undefined && { key }),
       ...(cors !== undefined && { cors }),
+      ...(settings.maxMessageSize !== undefined && { maxBody: settings.maxMessageSize }),
       ...(timeout !== undefined && { timeout }),
       ...(grace !== undefined && { grace }),
       ...(names && { names }),
@@ -287,7 +288,7 @@ export async function runPyroGateway(settings: Settings, streams: Streams): Prom
       context,
       ahead: settings.pyroAhead ?? 0,
       port,
-      ...pick(settings, 'timeout', 'grace'),
+      ...pick(settings, 'timeout', 'grace', 'maxMessageSize'),
       ...(host !== undefined && { host }),
       ...(key !== undefined && { key }),
       ...(advertise !== undefined && { advertise }),

@@ -72,6 +72,12 @@ export const SETTINGS = {
     byDefault: 'all clients',
   },
   insecure: { kind: 'switch', description: 'allow other machines to connect without CURVE' },
+  maxMessageSize: {
+    kind: 'number',
+    description:
+      "the maximum size in bytes of a call's JSON and of each attachment; for a gateway, of a request",
+    byDefault: '64 MiB for JSON, no limit for attachments',
+  },
   timeout: {
     kind: 'time',
     description: 'how long to wait for a response: 2000, 500ms, 2s, 1m',

@@ -312,6 +312,24 @@ describe('the command czmq-remote', () => {
     await fails(2, /--http-names: Invalid regular/, 'http', '-n', names, '--http-names', '(')
   })
 
+  it('limits the size of messages with --max-message-size', async () => {
+    const limit = ['--max-message-size', '1000']
+    const names = await begin('ns', '-a', 'tcp://127.0.0.1:*', ...limit).address()
+    await begin('echo', '-n', names, ...limit).address()
+    const file = join(folder, 'bytes')
+    writeFileSync(file, Buffer.alloc(1001))
+    await fails(1, /at most 1000/, 'call', '-n', names, 'org.czmq.echo', 'echo', `@${file}`)
+    await fails(1, /at most 1000/, 'call', '--at', names, 'org.pycom.nameserver', 'lookup', `@${file}`)
+    const url = await begin('http', '-n', names, ...limit).address()
+    const request = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '[1]'.padEnd(1001),
+    }
+    assert.equal((await fetch(`${url}call/org.czmq.echo/echo`, request)).status, 413)
+    for (const name of ['run', 'pyro']) assert.match(await readOutput([name, '--help']), /--max-message-size/)
+  })
+
   it('finishes pending gateway requests on shutdown', async () => {
     const names = await begin('ns', '-a', 'tcp://127.0.0.1:*').address()
     await using daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*', nameserver: names })

@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { chmodSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
-import { Certificate } from 'czmq'
+import { Certificate, CertificateStore } from 'czmq'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { COMMAND, useMachines } from './machines.ts'
@@ -129,5 +129,32 @@ describe('the czmq-engine command', () => {
     equal(await served.kill('SIGTERM'), 0)
     equal(await slow, 'finished')
     match(served.err, /^a program uses engines\na program has disconnected\n$/)
+  })
+
+  it('disconnects a program whose task exceeds --max-message-size, but accepts many small tasks', async () => {
+    const names = await nameserver()
+    const places = ['-n', names.address, '-a', `ipc://${folder()}/host`]
+    const served = await command(...places, '--count', '1', '--max-message-size', '1048576').ready()
+    const engines = await find({ nameserver: names.address })
+    const measure = (bytes: Uint8Array) => bytes.length
+    const items = Array.from({ length: 3000 }, () => Buffer.alloc(10_000))
+    equal((await engines.map(measure, items).toArray()).length, 3000)
+    await rejects(engines.map(measure, [Buffer.alloc(2 ** 21)]).toArray(), { name: 'EngineDied' })
+    await until(() => served.err.includes('CZMQ_ENGINE_MESSAGE_TOO_LARGE'))
+  })
+
+  it('stops the engines of a program whose certificate is removed', async () => {
+    const [root, certificate, ada] = [Certificate.generate(), Certificate.generate(), Certificate.generate()]
+    const clients = new CertificateStore(`${folder()}/clients`)
+    await clients.add(ada)
+    const names = `${(await nameserver({ certificate: root })).address}#${root.publicKey}`
+    const served = await host({ nameserver: names, certificate, clients })
+    const engines = await find({ nameserver: names, certificate: ada })
+    const task = rejects(async () => engines.run(() => new Promise(() => setInterval(() => {}, 1000))), {
+      name: 'EngineDied',
+    })
+    await clients.remove(ada.publicKey)
+    await task
+    await until(async () => (await served.status()).engines.length === 0)
   })
 })

@@ -161,7 +161,13 @@ const createForbiddenKeyError = (key: string): BadRequest =>
 export function checkPlainJson(json: unknown, depth: number = 0): unknown {
   if (typeof json !== 'object' || json === null) return json
   if (depth > MAX_VALUE_DEPTH) throw createDepthError()
-  for (const [key, each] of Object.entries(json)) {
+  // `Object.entries` would need several times the memory of the values
+  if (Array.isArray(json)) {
+    for (const each of json) checkPlainJson(each, depth + 1)
+    return json
+  }
+  for (const key of Object.keys(json)) {
+    const each: unknown = Reflect.get(json, key)
     if (isForbidden(key, each)) throw createForbiddenKeyError(key)
     checkPlainJson(each, depth + 1)
   }

@@ -1,4 +1,5 @@
 import { BadRequest, TooLarge } from '../common/errors.ts'
+import { checkFitsHeap } from './heap-limit.ts'
 import { MAX_SMALL_JSON_BYTES, readSmallJson } from './small-json.ts'
 
 /** A frame, in the forms that sockets accept. */
@@ -133,7 +134,7 @@ export function findCommand(frames: readonly Buffer[]): Command | undefined {
  */
 export function unpack(body: Buffer[]): Packet {
   const command = parseCommand(body[0])
-  if (!command) throw new BadRequest(`Unknown command: ${String(body[0]).slice(0, 40)}`)
+  if (!command) throw createUnknownCommandError(body[0])
   const attachments = body.length > 2 ? body.slice(2) : []
   if (attachments.length > MAX_ATTACHMENTS)
     throw new TooLarge(`More than ${MAX_ATTACHMENTS} attachments in one message`)
@@ -147,6 +148,10 @@ export function unpack(body: Buffer[]): Packet {
   }
 }
 
+function createUnknownCommandError(frame: Buffer | undefined): BadRequest {
+  return new BadRequest(`Unknown command: ${frame?.toString('utf8', 0, 40)}`)
+}
+
 /**
  * Parses the header frame of a message.
  *
@@ -157,15 +162,6 @@ export function parseHeader(json: Buffer | undefined, small: number = MAX_SMALL_
   if (typeof header !== 'object' || header === null || Array.isArray(header))
     throw new BadRequest('The header is not a JSON object')
   return header as Header
-}
-
-/** Like {@link parseHeader}, but returns an empty object for an invalid header. */
-export function headerOrEmpty(json: Buffer | undefined): Header {
-  try {
-    return parseHeader(json)
-  } catch {
-    return {}
-  }
 }
 
 /**
@@ -185,6 +181,7 @@ export function parseJson(
     throw new TooLarge(`The ${what} has more than ${MAX_HEADER_BYTES} bytes`)
   const value = json.length <= small ? readSmallJson(json) : undefined
   if (value !== undefined) return value
+  checkFitsHeap(json)
   try {
     return JSON.parse(decodeUtf8(json))
   } catch (cause) {
@@ -221,7 +218,7 @@ export interface Request10 {
 export function parseRequest10(body: readonly Buffer[]): Request10 {
   if (body.length < 2 || body.length > 3) throw new BadRequest(`Expected 2-3 parts, got ${body.length}`)
   const [command, json, attachment] = body
-  if (String(command) !== 'CALL') throw new BadRequest(`Unknown command: ${command}`)
+  if (parseCommand(command) !== 'CALL') throw createUnknownCommandError(command)
   const header = parseHeader(json)
   return {
     interface: requireField(header, 'interface'),

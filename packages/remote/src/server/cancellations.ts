@@ -1,4 +1,5 @@
-import { findCommand, headerOrEmpty, type Packet, splitAddress } from '../protocol/messages.ts'
+import { findId } from '../protocol/json-scan.ts'
+import { findCommand, type Packet, splitAddress } from '../protocol/messages.ts'
 import type { IncomingMessage } from '../transport/server-socket.ts'
 import { toAddressKey } from './client-sessions.ts'
 
@@ -7,7 +8,7 @@ const callKey = (address: readonly Buffer[], id: unknown): string => `${id} ${to
 /** Returns the key of the call that a message cancels, or null if it is not a CANCEL. */
 function getCancelledCall({ frames }: IncomingMessage): string | null {
   const parts = findCommand(frames) === 'CANCEL' ? splitAddress(frames) : null
-  const id = parts && headerOrEmpty(parts.body[1]).id
+  const id = parts && findId(parts.body[1])
   return parts && typeof id === 'number' ? callKey(parts.address, id) : null
 }
 

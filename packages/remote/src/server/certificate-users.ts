@@ -1,16 +1,12 @@
-import { resolve } from 'node:path'
-import { CertificateStore, type CurveClients } from 'czmq'
-import { AccessDenied } from '../common/errors.ts'
+import { type Certificate, CertificateStore, type CurveClients } from 'czmq'
 import { type CallContext, current, type User } from '../interface/call-context.ts'
 import type { Hook } from '../interface/invocation.ts'
 import type { ServerHandshake } from '../protocol/handshake.ts'
 import type { ServerSecurity } from '../transport/curve.ts'
+import { CertificateDirectory, type DirectoryOptions } from './certificate-directory.ts'
 
 /** Users by their public keys; null if the certificate names none. */
 type Users = Map<string, User | null>
-
-/** How long the contents of a directory are cached. */
-const CACHE_MS = 5000
 
 /**
  * Copies the option `clients` into an array if it is an iterable. The daemon reads the option twice, for the
@@ -32,28 +28,37 @@ export function hasClientCertificates({ certificate, clients = '*' }: ServerSecu
  * and the metadata that it sends when it connects, are ignored.
  */
 export class CertificateUsers {
-  readonly #find: (key: string) => User | null | Promise<User | null>
+  readonly #source: Users | CertificateDirectory
+  readonly #usersByCertificate = new WeakMap<Certificate, User | null>()
 
-  private constructor(find: (key: string) => User | null | Promise<User | null>) {
-    this.#find = find
+  private constructor(source: Users | CertificateDirectory) {
+    this.#source = source
   }
 
   /** Returns null if the daemon has no certificates of its clients. */
-  static of(security: ServerSecurity): CertificateUsers | null {
+  static of(security: ServerSecurity, options: DirectoryOptions): CertificateUsers | null {
     const { clients = '*' } = security
     if (!hasClientCertificates(security) || clients === '*') return null
-    if (typeof clients === 'string' || clients instanceof CertificateStore) {
-      const directory = new CertificateDirectory(clients)
-      return new CertificateUsers((key) => directory.find(key))
-    }
-    const users = indexUsers(clients)
-    return new CertificateUsers((key) => users.get(key) ?? null)
+    const isDirectory = typeof clients === 'string' || clients instanceof CertificateStore
+    return new CertificateUsers(
+      isDirectory ? new CertificateDirectory(clients, options) : indexUsers(clients),
+    )
   }
 
-  /** The hook that identifies the caller of every call. */
+  /** The hook that identifies the caller of every call, and refuses revoked clients. */
   readonly hook: Hook = ({ context }, next) => {
     const identification = this.#identify(context)
     return identification ? identification.then(next) : next()
+  }
+
+  /** Reads the certificate of a client that has connected. By its first call, the file may be unreadable. */
+  preload(key: string | null): void {
+    if (key !== null && this.#source instanceof CertificateDirectory)
+      this.#source.find(key).catch(() => undefined)
+  }
+
+  close(): void {
+    if (this.#source instanceof CertificateDirectory) this.#source.close()
   }
 
   /** Wraps a handshake, so that it runs after the client's user has been identified. */
@@ -66,47 +71,16 @@ export class CertificateUsers {
 
   #identify(context: CallContext): Promise<void> | undefined {
     const { key } = context.caller
-    const user = key === null ? null : this.#find(key)
-    if (user instanceof Promise) return user.then((resolvedUser) => context.identify(resolvedUser))
-    context.identify(user)
+    if (key === null) context.identify(null)
+    else if (this.#source instanceof Map) context.identify(this.#source.get(key) ?? null)
+    else return this.#source.find(key).then((found) => context.identify(found && this.#userOf(found)))
     return undefined
   }
-}
 
-/** The certificates in a directory, which may change at any time. */
-class CertificateDirectory {
-  readonly #store: CertificateStore
-  #users: Promise<Users> = Promise.resolve(new Map())
-  #expiresAt = 0
-
-  constructor(place: string | CertificateStore) {
-    this.#store = typeof place === 'string' ? new CertificateStore(resolve(place)) : place
-  }
-
-  async find(key: string): Promise<User | null> {
-    try {
-      const users = await this.#getCachedUsers()
-      // Every accepted client has a certificate. So a key that is missing from the cache was added since the
-      // last read
-      if (!users.has(key)) users.set(key, (await this.#read()).get(key) ?? null)
-      return users.get(key) ?? null
-    } catch (cause) {
-      throw new AccessDenied("The certificate of the caller's key could not be read", { cause })
-    }
-  }
-
-  #getCachedUsers(): Promise<Users> {
-    if (performance.now() < this.#expiresAt) return this.#users
-    this.#expiresAt = performance.now() + CACHE_MS
-    this.#users = this.#read()
-    this.#users.catch(() => {
-      this.#expiresAt = 0
-    })
-    return this.#users
-  }
-
-  async #read(): Promise<Users> {
-    return indexUsers(await this.#store.list())
+  #userOf(certificate: Certificate): User | null {
+    const users = this.#usersByCertificate
+    if (!users.has(certificate)) users.set(certificate, readUser(certificate.metadata))
+    return users.get(certificate) ?? null
   }
 }
 

@@ -66,6 +66,7 @@ export class Daemon {
   readonly #serving: Promise<void>
   readonly #metrics: Metrics | null
   readonly #rules: Rules<'call'>
+  readonly #users: CertificateUsers | null
   readonly #key: string | null
   readonly #stopWatchingVariables: () => void
   #closing: Promise<void> | null = null
@@ -93,7 +94,11 @@ export class Daemon {
     )
     this.#introductions = introductions
     const { maxMessageSize = -1, maxUnread = 64 * 2 ** 20 } = options
-    const users = CertificateUsers.of(options)
+    const users = CertificateUsers.of(options, {
+      mayHaveHandler: options.context !== undefined,
+      endSessions: (keys) => this.#router.endRevoked(keys),
+    })
+    this.#users = users
     const handshake = options.handshake && (users?.wrapHandshake(options.handshake) ?? options.handshake)
     const maxJsonBytes = options.maxMessageSize ?? DEFAULT_MAX_JSON_BYTES
     const limits = {
@@ -111,6 +116,7 @@ export class Daemon {
     this.#router = new MessageRouter({
       socket,
       provider,
+      users,
       rules,
       refused: countRefused,
       boot,
@@ -120,7 +126,7 @@ export class Daemon {
     })
     if (users) provider.observe(users.hook)
     if (options.authentication) provider.use(createAuthenticationHook(options.authentication, provider))
-    if (rules.hasRules) provider.use(createRulesHook(rules))
+    if (rules.hasRules) provider.use(createRulesHook(rules, provider))
     const interval = resolveHeartbeat(options.heartbeat).interval || DEFAULT_HEARTBEAT.interval
     this.#sweepTimer = setInterval(() => this.#router.sweep(), interval).unref()
     this.#serving = socket.serve(this.#router.receiveMessages)
@@ -344,6 +350,7 @@ export class Daemon {
     await this.#registration?.end()
     await this.#router.shutdown.finish(this.#options.grace ?? 5000)
     clearInterval(this.#sweepTimer)
+    this.#users?.close()
     await this.#introductions.close()
     this.#router.end()
     this.#socket.close()

@@ -9,6 +9,7 @@ import { type NetworkScope, scopeOf } from '../transport/network-scope.ts'
 import type { ServerSocket } from '../transport/server-socket.ts'
 import type { Admission } from './admission.ts'
 import { AttributeReporter } from './attribute-reporter.ts'
+import type { CertificateUsers } from './certificate-users.ts'
 import { Session, type SessionTable } from './client-sessions.ts'
 import type { Provider } from './provider.ts'
 import type { Rules } from './rules.ts'
@@ -20,6 +21,7 @@ export interface SessionOptions {
   socket: ServerSocket
   provider: Provider
   rules: Rules<'call'>
+  users: CertificateUsers | null
   refused: CallHost['onRefused']
   boot: string
   service: string
@@ -81,6 +83,7 @@ export class Greeter {
       return
     }
     const session = resumedSession ?? this.#createSession(header.session_id, address, key)
+    this.#options.users?.preload(key)
     const { draining } = this.#shutdown
     session.link.readPeerFeatures(header)
     const meta = provider.meta(session.link)

@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto'
 import type { Activity } from '../common/closing-calls.ts'
-import { AccessDenied, Busy, Moved, SessionExpired } from '../common/errors.ts'
+import { AccessDenied, Busy, Moved, SessionExpired, TooLarge } from '../common/errors.ts'
 import type { ServerHandshake } from '../protocol/handshake.ts'
+import { findId } from '../protocol/json-scan.ts'
 import {
   estimateSize,
-  headerOrEmpty,
   type Packet,
   pack,
   packReply10,
@@ -14,9 +14,11 @@ import {
   splitAddress,
   unpack,
 } from '../protocol/messages.ts'
+import { checkJsonSize } from '../transport/fragmentation.ts'
 import type { IncomingMessage, MessageListener, ServerSocket } from '../transport/server-socket.ts'
 import { Admission, type HeldMessage } from './admission.ts'
 import { Backlog } from './backlog.ts'
+import { createRevokedError } from './certificate-directory.ts'
 import { type Session, SessionTable, SessionTable10 } from './client-sessions.ts'
 import { Greeter, type SessionOptions } from './greeter.ts'
 import type { InstanceMap, Provider } from './provider.ts'
@@ -158,16 +160,34 @@ export class MessageRouter {
       const isHello = parseCommand(body[0]) === 'HELLO'
       if (isHello ? this.#traffic.isIgnored(address) : this.#traffic.countAndCheckFlood(address))
         this.#malformedCount++
-      else if (isHello) this.#greeter.handleHello(address, unpack(body), key)
+      else if (isHello) this.#greeter.handleHello(address, this.#unpack(body), key)
       else this.#handleSessionless(address, body, key)
       return
     }
-    const packet = unpack(body)
+    const packet = this.#unpackInSession(session, body)
+    if (!packet) return
     if (packet.command === 'HELLO' && this.#traffic.isIgnored(address)) this.#malformedCount++
     else if (packet.command === 'HELLO') this.#greeter.handleHello(address, packet, key)
     else if (packet.command === 'BYE') this.#sessions.end(session)
     else if (this.#backlog.cancellations.has(address, packet)) this.#skipCancelledCall(session, packet, delay)
     else session.link.receivePacket(packet, delay)
+  }
+
+  #unpack(body: Buffer[]): Packet {
+    if (body[1]) checkJsonSize(body[1], this.#options.maxJsonBytes)
+    return unpack(body)
+  }
+
+  /** Returns null for a reply or stream item that is too large, and fails the callback or stream instead. */
+  #unpackInSession({ link }: Session, body: Buffer[]): Packet | null {
+    try {
+      return this.#unpack(body)
+    } catch (error) {
+      const command = parseCommand(body[0])
+      if (!command || !(error instanceof TooLarge)) throw error
+      if (link.failWaiting({ command, header: { id: findId(body[1]) }, attachments: [] }, error)) return null
+      throw error
+    }
   }
 
   #skipCancelledCall({ link }: Session, packet: Packet, delay: QueueDelay | undefined): void {
@@ -185,7 +205,7 @@ export class MessageRouter {
       this.#refuseExpired(address, body)
       return
     }
-    if (command === 'CALL' && 'id' in headerOrEmpty(body[1])) {
+    if (command === 'CALL' && findId(body[1]) !== undefined) {
       this.#refuseExpired(address, body)
       return
     }
@@ -251,6 +271,16 @@ export class MessageRouter {
   sweep(): void {
     this.#sessions.sweep()
     this.#sessions10.sweep()
+  }
+
+  /** Ends the sessions of revoked clients, with their calls, streams and references. */
+  endRevoked(keys: ReadonlySet<string>): void {
+    for (const session of [...this.#sessions]) {
+      if (session.key === null || !keys.has(session.key)) continue
+      const { code, message } = createRevokedError()
+      this.#send(session, pack('FAIL', { code, error: message, refused: true }))
+      this.#sessions.end(session)
+    }
   }
 
   /** Sends BYE to all clients, and ends their sessions. */

@@ -47,6 +47,7 @@ export class Provider {
   /** The names of withdrawn interfaces. */
   readonly #withdrawn = new Set<string>()
   readonly #hooks: Hook[] = []
+  readonly #namesByInstance = new WeakMap<object, Set<string>>()
   #mayDenyCalls = false
   /**
    * The cached results of {@link meta}, by `wantsMembers`. They are reset when interfaces or hooks change.
@@ -72,7 +73,7 @@ export class Provider {
     this.#meta.clear()
   }
 
-  /** Like `use`, for a hook that never denies a call. */
+  /** Like `use`, for a hook that denies no call of an accepted client. */
   observe(hook: Hook): void {
     this.#hooks.push(hook)
   }
@@ -99,6 +100,7 @@ export class Provider {
     this.#interfaces.set(provided.name, provided)
     this.#meta.clear()
     this.#withdrawn.delete(provided.name)
+    if (!provided.ownsInstances) this.#recordInstance(provided.target, provided)
     return provided
   }
 
@@ -167,6 +169,17 @@ export class Provider {
     return this.#hooks.reduceRight<() => unknown>((inner, hook) => () => hook(invocation, inner), next)()
   }
 
+  /** Returns the names of the interfaces of which an object is an instance, including withdrawn ones. */
+  interfacesOf(instance: object): string[] {
+    return [...(this.#namesByInstance.get(instance) ?? [])]
+  }
+
+  #recordInstance(instance: object, { name }: ProvidedInterface): void {
+    const names = this.#namesByInstance.get(instance)
+    if (names) names.add(name)
+    else this.#namesByInstance.set(instance, new Set([name]))
+  }
+
   /** Executes a call on the instance that serves it. */
   invokeInterface(invocation: Invocation, sessionInstances: InstanceMap): unknown {
     const provided = this.find(invocation.interface ?? '')
@@ -180,11 +193,13 @@ export class Provider {
     if (method === 'introspect') return describeInterface(provided)
     const member = findMember(provided.members, method, `interface ${provided.name}`)
     if (provided.mode === 'percall')
-      return invokeOnNewInstance(provided, invocation, (instance) =>
-        invokeMember(instance, member, method, invocation.args),
-      )
+      return invokeOnNewInstance(provided, invocation, (instance) => {
+        if (this.#mayDenyCalls) this.#recordInstance(instance, provided)
+        return invokeMember(instance, member, method, invocation.args)
+      })
     const instances = provided.mode === 'single' ? this.#sharedInstances : sessionInstances
     const call = (instance: object): unknown => {
+      if (this.#mayDenyCalls) this.#recordInstance(instance, provided)
       if (provided.ownsInstances) retainInstance(instance, invocation.context)
       return invokeMember(instance, member, method, invocation.args)
     }

@@ -1,7 +1,9 @@
 import { AccessDenied, ConfigurationError } from '../common/errors.ts'
 import type { User } from '../interface/call-context.ts'
-import type { Hook } from '../interface/invocation.ts'
+import type { Hook, Invocation } from '../interface/invocation.ts'
+import { IncomingCall } from '../session/incoming-call.ts'
 import { matchesGlob } from './glob.ts'
+import type { Provider } from './provider.ts'
 
 /**
  * The actions in a nameserver's rules: registering a name, looking it up, and changing the records of others.
@@ -74,6 +76,17 @@ export class Rules<Action extends string> {
     )
     return rule ? rule.allow !== undefined : this.#allowsByDefault
   }
+
+  /** Whether a rule denies an action by name. Rules that deny it for all names are skipped. */
+  deniesByName(action: Action, name: string, subject: RuleSubject): boolean {
+    const rule = this.#rules?.find(
+      (each) =>
+        (each.allow !== undefined || each.names?.some((one) => one !== '*' && matchesGlob(one, name))) &&
+        matchesAction(each, action, name) &&
+        matchesCaller(each, subject),
+    )
+    return rule?.deny !== undefined
+  }
 }
 
 function checkRule(rule: Rule, index: number, actions: readonly string[]): void {
@@ -134,14 +147,36 @@ function matchesCaller({ keys, users, roles }: Rule, { key, user }: RuleSubject)
  * `interface.method`, such as `com.foo.stock.price`. The hook runs after the authentication hook. Like all
  * hooks, it also runs for ZeroJSON 1.0, batches and one-way calls.
  *
- * The arguments of a denied call may already have been decoded, but their size is limited. Calls of objects
- * by reference are not checked, because a caller can get such an object only from an allowed call.
+ * The arguments of a denied call may already have been decoded, but their size is limited.
  */
-export function createRulesHook(rules: Rules<'call'>): Hook {
-  return ({ interface: name, method, context }, next) => {
-    const subject = { key: context.caller.key, user: context.user }
-    if (name !== null && !rules.allows('call', `${name}.${method.replace(/^[.=]/, '')}`, subject))
-      throw new AccessDenied(`The caller may not call ${name}.${method}`)
+export function createRulesHook(rules: Rules<'call'>, provider: Provider): Hook {
+  return (call, next) => {
+    const name = findDeniedInterface(call, rules, provider)
+    if (name !== undefined) throw new AccessDenied(`The caller may not call ${name}.${call.method}`)
     return next()
   }
+}
+
+/**
+ * Returns the name of the interface for which the rules deny a call.
+ *
+ * An object by reference needs no rule that allows its methods, because the caller got it from an allowed
+ * call, such as `login`. But if it is an interface's own instance, a rule can deny its methods by name.
+ */
+function findDeniedInterface(call: Invocation, rules: Rules<'call'>, provider: Provider): string | undefined {
+  const { caller, user } = call.context
+  const subject = { key: caller.key, user }
+  const member = call.method.replace(/^[.=]/, '')
+  const allows = (name: string): boolean => rules.allows('call', `${name}.${member}`, subject)
+  if (call.interface !== null) return allows(call.interface) ? undefined : call.interface
+  const target = IncomingCall.targetOf(call)
+  const names = target ? provider.interfacesOf(target) : []
+  // An object can have several interfaces, and the caller may be allowed to use another of them
+  const isCallable = (name: string): boolean => {
+    const provided = provider.get(name)
+    if (provided?.authentication === 'required' && caller.token === null) return false
+    return provided?.members.has(member) === true && allows(name)
+  }
+  if (names.some(isCallable)) return undefined
+  return names.find((each) => rules.deniesByName('call', `${each}.${member}`, subject))
 }

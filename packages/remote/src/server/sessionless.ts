@@ -1,5 +1,6 @@
 import { BadRequest, RemoteError } from '../common/errors.ts'
-import { type Frame, type Header, headerOrEmpty, pack, prependAddress } from '../protocol/messages.ts'
+import { findId } from '../protocol/json-scan.ts'
+import { type Frame, type Header, pack, prependAddress } from '../protocol/messages.ts'
 import type { ConnectionLoads } from '../session/connection-load.ts'
 import { type IncomingMessage, MESSAGES_PER_READ, type ServerSocket } from '../transport/server-socket.ts'
 
@@ -51,7 +52,7 @@ export class SessionlessTraffic {
 
   /** Replies that a message is refused. */
   refuse(address: Buffer[], body: Buffer[], error: unknown): void {
-    const { id } = headerOrEmpty(body[1])
+    const id = findId(body[1])
     const remoteError = error instanceof RemoteError ? error : new BadRequest('The message is malformed')
     const header: Header = {
       ...(typeof id === 'number' && { id }),

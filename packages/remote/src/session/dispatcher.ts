@@ -50,7 +50,7 @@ export class Dispatcher {
     try {
       this.#dispatchByCommand(this.#link.incoming.complete(message), delay)
     } catch (error) {
-      if (!this.#failWaiting(message, error)) throw error
+      if (!this.failWaiting(message, error)) throw error
     }
   }
 
@@ -58,7 +58,7 @@ export class Dispatcher {
    * Fails the call or stream that a message belongs to, after handling the message has thrown. Returns false
    * if the message is not a reply or part of a stream.
    */
-  #failWaiting({ command, header }: Packet, error: unknown): boolean {
+  failWaiting({ command, header }: Packet, error: unknown): boolean {
     if (command === 'OK' || command === 'FAIL') this.#link.calls.take(header.id)?.reject(error)
     else if (command === 'ITEM' || command === 'END')
       this.#link.table.inflows.get(header.id as number)?.cancel(error as Error)

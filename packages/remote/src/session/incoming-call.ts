@@ -40,6 +40,7 @@ export class IncomingCall implements Invocation {
   readonly wants: string | undefined
   readonly ahead: number | undefined
   readonly #served: ServedCall
+  readonly #target: object | null
 
   constructor(served: ServedCall, target: object | null) {
     const { header, context } = served
@@ -49,6 +50,12 @@ export class IncomingCall implements Invocation {
     this.wants = readWants(header)
     this.ahead = readAhead(header)
     this.#served = served
+    this.#target = target
+  }
+
+  /** Returns the object or function by reference that is called, or null for a call of an interface. */
+  static targetOf(invocation: Invocation): object | null {
+    return #target in invocation ? invocation.#target : null
   }
 
   get args(): Arguments {

@@ -329,6 +329,11 @@ export class Link implements ReferencePort {
     this.#dispatcher.dispatch(message, delay)
   }
 
+  /** Fails the call or stream that waits for a refused message. Returns false for other kinds of message. */
+  failWaiting(message: Packet, error: unknown): boolean {
+    return this.#dispatcher.failWaiting(message, error)
+  }
+
   /** Discards a call that was cancelled before it could start. */
   skipCall({ header }: Packet): void {
     if (header.parts !== undefined) this.fragments.clear()

@@ -7,14 +7,19 @@ import {
   ConfigurationError,
   Context,
   call,
+  callLog,
   Daemon,
+  expose,
   Nameserver,
+  ping,
   TokenAuthenticator,
 } from '../../src/index.ts'
 import { compileAnchored } from '../../src/nameserver/name-filter.ts'
 import { matchesGlob } from '../../src/server/glob.ts'
 import { Rules } from '../../src/server/rules.ts'
 import { useFixtures } from '../helpers/fixtures.ts'
+import { useVault } from '../helpers/vault.ts'
+import { recordDeliveryWarnings } from '../helpers/warnings.ts'
 
 const KEY = `${'*'.repeat(39)}a`
 const createSubject = (key: string | null, name?: string, roles: string[] = []) => ({
@@ -319,6 +324,64 @@ describe('access control', () => {
         Nameserver.start({ address: 'tcp://127.0.0.1:*', rules: each }),
         ConfigurationError,
       )
+  })
+})
+
+describe('at a daemon with rules,', () => {
+  const serve = useVault()
+  const warnings = recordDeliveryWarnings()
+
+  it('a returned object needs no rule, and the names in rules are not checked', async () => {
+    const { vault } = await serve({ rules: [{ allow: 'call', names: ['*.open', 'misspelt'] }] })
+    await assert.rejects(vault.who(), AccessDenied)
+    assert.equal(await vault.open().who(), undefined)
+  })
+
+  it('a refused one-way method resolves, and hooks see neither the refusal nor a ping', async () => {
+    const { daemon, com, vault } = await serve({ rules: [] })
+    const seen: string[] = []
+    daemon.use(callLog((entry) => seen.push(`daemon ${entry.method}`)))
+    com.use((outgoing, next) => next().finally(() => seen.push(`context ${outgoing.method}`)))
+    await vault.note()
+    await ping(vault)
+    assert.deepEqual(seen, ['context note'])
+    assert.match(warnings.join(), /was not executed: "AccessDenied/)
+  })
+
+  for (const instance of ['single', 'session', 'percall'] as const)
+    it(`a method that is denied by name stays denied on a returned '${instance}' instance`, async () => {
+      const { vault } = await serve(
+        { rules: [{ deny: 'call', names: ['com.foo.vault.who'] }, { allow: 'call' }] },
+        { instance },
+      )
+      await assert.rejects(vault.open().who(), /may not call com.foo.vault.who/)
+      await assert.rejects((await vault.open()).who(), AccessDenied)
+    })
+
+  it('a rule that denies all names does not apply to a returned instance, and hides no later rule', async () => {
+    const rules = [
+      { allow: 'call', names: ['*.open'] },
+      { deny: 'call' },
+      { deny: '*', names: ['*'] },
+    ] as const
+    assert.equal(await (await serve({ rules })).vault.open().who(), undefined)
+    const { vault } = await serve({ rules: [...rules, { deny: 'call', names: ['*.who'] }] })
+    await assert.rejects(vault.open().who(), AccessDenied)
+  })
+
+  it('an instance that another interface returns is denied, unless one of its interfaces is allowed', async () => {
+    const { daemon, com } = await serve({
+      rules: [{ deny: 'call', names: ['com.foo.admin.*'] }, { allow: 'call' }],
+    })
+    const admin = { erase: () => 'erased' }
+    const desk = { admin: () => admin, other: () => expose({ ...admin }) }
+    daemon.provide('com.foo.admin', admin)
+    daemon.provide('com.foo.desk', desk)
+    const proxy = com.connect<typeof desk>(daemon.address, 'com.foo.desk')
+    await assert.rejects(proxy.admin().erase(), AccessDenied)
+    assert.equal(await proxy.other().erase(), 'erased')
+    daemon.provide('com.foo.open', admin)
+    assert.equal(await proxy.admin().erase(), 'erased')
   })
 })
 

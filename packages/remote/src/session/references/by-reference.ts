@@ -33,7 +33,7 @@ export function* findReferences(json: unknown, depth: number = 0): Generator<Rec
   if (tag === 'ref') yield (v ?? {}) as Record<string, unknown>
   // The tag "object" wraps an object that has its own key "$"
   else
-    for (const each of Object.values(tag === 'object' ? (v ?? {}) : json))
+    for (const each of Array.isArray(json) ? json : Object.values(tag === 'object' ? (v ?? {}) : json))
       yield* findReferences(each, depth + 1)
 }
 

@@ -1,12 +1,6 @@
 import { AccessDenied } from '../../common/errors.ts'
-import {
-  type Frame,
-  pack,
-  packReply10,
-  parseHeader,
-  prependAddress,
-  splitAddress,
-} from '../../protocol/messages.ts'
+import { findId } from '../../protocol/json-scan.ts'
+import { type Frame, pack, packReply10, prependAddress, splitAddress } from '../../protocol/messages.ts'
 
 const NO_KEY_MESSAGE =
   'The daemon has a certificate, but callers over inproc have no key. Connect over TCP or IPC'
@@ -19,18 +13,10 @@ export function packNoKeyRefusal(frames: readonly Buffer[]): (Buffer | Frame)[] 
   const parts = splitAddress(frames)
   if (!parts) return null
   const [command, json] = parts.body
-  const id = readId(json)
+  const id = findId(json)
   const { code, message } = new AccessDenied(NO_KEY_MESSAGE)
   const header = { ...(typeof id === 'number' && { id }), code, error: message }
   // ZeroJSON 1.0 calls have no ids
   const isVersion10 = String(command) === 'CALL' && id === undefined
   return prependAddress(parts.address, isVersion10 ? ['', ...packReply10(header)] : pack('FAIL', header))
-}
-
-function readId(json: Buffer | undefined): unknown {
-  try {
-    return parseHeader(json).id
-  } catch {
-    return undefined
-  }
 }

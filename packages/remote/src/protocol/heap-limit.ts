@@ -1,0 +1,36 @@
+import { isAscii } from 'node:buffer'
+import { getHeapStatistics } from 'node:v8'
+import { resourceLimits } from 'node:worker_threads'
+import { TooLarge } from '../common/errors.ts'
+import { countValueBytes, MAX_EXPANSION } from './json-scan.ts'
+
+const MIB = 2 ** 20
+/** V8's young generation has at most this size by default, in all supported versions of Node.js. */
+const MAX_YOUNG_GENERATION_BYTES = 192 * MIB
+
+/** Throws {@link TooLarge} for large JSON whose values cannot fit into the heap. Parsing it would abort. */
+export function checkFitsHeap(json: Buffer): void {
+  if (json.length <= MIB) return
+  const limit = getHeapLimit()
+  if (json.length * (MAX_EXPANSION + 1) <= limit) return
+  // The text is in the heap while it is parsed. Two bytes of UTF-8 can become one
+  const bytes = countValueBytes(json) + (isAscii(json) ? json.length : json.length / 2)
+  if (bytes > limit)
+    throw new TooLarge(
+      `The values need at least ${Math.ceil(bytes / MIB)} MiB, but the receiver's heap has ${Math.floor(limit / MIB)} MiB. Send large data as a Buffer, a typed array or a stream, or raise the receiver's --max-old-space-size`,
+    )
+}
+
+/**
+ * Returns the size of the heap for values that last. V8 reports only its sum with the young generation, which
+ * is much of a small heap. So the configured size is used, if it is consistent with that sum.
+ */
+function getHeapLimit(): number {
+  const total = getHeapStatistics().heap_size_limit
+  const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ')
+  const flag = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]
+  const configured = Number(flag ?? resourceLimits.maxOldGenerationSizeMb) * MIB
+  return configured > 0 && total - configured <= MAX_YOUNG_GENERATION_BYTES
+    ? Math.min(configured, total)
+    : total
+}

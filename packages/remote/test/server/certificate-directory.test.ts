@@ -1,0 +1,196 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Authenticator, Certificate, curveClient, Dealer, Context as SocketContext } from 'czmq'
+import { fc } from '../../../../test/helpers/fast-check.ts'
+import { freshFolder } from '../../../../test/helpers/folder.ts'
+import { itIf } from '../../../../test/helpers/skip.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { AccessDenied, current, type DaemonOptions, expose, Nameserver } from '../../src/index.ts'
+import { withStoppedClock } from '../helpers/clock.ts'
+import { useFixtures } from '../helpers/fixtures.ts'
+import { recordWarnings } from '../helpers/warnings.ts'
+
+/** After this time, a call causes a new scan, and a certificate that is still missing is revoked. */
+const PERIOD_MS = 5001
+const REVOKED = { name: 'AccessDenied', message: /certificate has been removed/ }
+
+describe('the directory of clients', () => {
+  const { daemon: start, context, also } = useFixtures()
+  const folder = freshFolder()
+  const warnings = recordWarnings('DaemonWarning')
+  const certificate = Certificate.generate()
+  const ada = Certificate.generate({ metadata: { name: 'Ada', roles: 'guest' } })
+  const bob = Certificate.generate({ metadata: { name: 'Bob' } })
+  const path = (...names: string[]): string => join(folder(), 'clients', ...names)
+  const allow = (client: Certificate, ...names: string[]) => client.toPublic().save(path(...names))
+
+  beforeEach(async () => {
+    mkdirSync(path())
+    await allow(ada, 'ada')
+    await allow(bob, 'bob')
+  })
+
+  async function serve(options: Partial<DaemonOptions> = {}) {
+    const rules = [{ deny: 'call', roles: ['guest'], names: ['*.erase'] }, { allow: 'call' }] as const
+    const daemon = await start({ certificate, clients: path(), rules, ...options })
+    const who = () => current().user?.name ?? current().caller.key
+    const state = { isStreaming: false }
+    const api = {
+      who,
+      erase: () => true,
+      open: () => expose({ who }),
+      *count() {
+        state.isStreaming = true
+        try {
+          for (let index = 0; ; index++) yield index
+        } finally {
+          state.isStreaming = false
+        }
+      },
+    }
+    daemon.provide('com.foo.it', api)
+    const connect = (client: Certificate, version: '1.0' | '2.0' = '2.0') =>
+      context({ certificate: client }).connect<typeof api>(
+        `${daemon.address}#${certificate.publicKey}`,
+        'com.foo.it',
+        { version },
+      )
+    return { daemon, connect, state }
+  }
+
+  /** Runs `check` after each of two periods, which is enough for a revocation. */
+  const passTime = (check: () => PromiseLike<unknown>): Promise<void> =>
+    withStoppedClock(async (advance) => {
+      for (let count = 0; count < 2; count++) {
+        advance(PERIOD_MS)
+        await check()
+      }
+    })
+
+  it('revokes a removed client with its streams, and accepts it again when its file returns', async () => {
+    const { connect, daemon, state } = await serve()
+    const [removed, other] = [connect(ada), await connect(bob).open()]
+    const stream = await removed.count()
+    await stream.next()
+    rmSync(path('ada'))
+    writeFileSync(path('ada.gz'), 'not a certificate')
+    await passTime(async () => assert.equal(await other.who(), 'Bob'))
+    assert.equal(daemon.statistics.sessions, 1)
+    await until(() => !state.isStreaming)
+    await assert.rejects(async () => {
+      for await (const _ of stream);
+    })
+    await assert.rejects(async () => removed.who(), AccessDenied)
+    await allow(ada, 'ada')
+    assert.equal(await removed.who(), 'Ada')
+    assert.deepEqual(warnings, [])
+  })
+
+  it('revokes the last client of a nameserver', async () => {
+    const names = also(await Nameserver.start({ address: 'tcp://127.0.0.1:*', certificate, clients: path() }))
+    const api = context({
+      certificate: ada,
+      nameserver: `${names.address}#${certificate.publicKey}`,
+    }).nameserver()
+    await api.count()
+    for (const name of ['ada', 'bob']) rmSync(path(name))
+    await assert.rejects(
+      passTime(() => api.count()),
+      REVOKED,
+    )
+  })
+
+  it('refuses a client whose certificate existed only while it connected', async () => {
+    const { daemon, connect } = await serve()
+    await connect(bob).who()
+    const [eve, dealer] = [
+      Certificate.generate({ metadata: { roles: 'guest' } }),
+      also(new Dealer({ linger: 0 })),
+    ]
+    await allow(eve, 'eve')
+    curveClient(dealer, { serverKey: certificate.publicKey, certificate: eve })
+    const connected = new Promise((resolve) => dealer.events.on('handshake', resolve))
+    dealer.connect(daemon.address)
+    await connected
+    rmSync(path('eve'))
+    await dealer.send(['', 'CALL', '{"interface":"com.foo.it","method":"erase"}'])
+    await withStoppedClock(async (advance) => {
+      const timer = setInterval(advance, 100, PERIOD_MS)
+      const [, , header] = await dealer.receive().finally(() => clearInterval(timer))
+      assert.match(String(header), /^\{"code":5,/)
+    })
+  })
+
+  for (const [title, damage] of Object.entries({
+    'the directory is missing': () => renameSync(path(), `${path()}.old`),
+    'the directory is unreadable': () => {
+      rmSync(path(), { recursive: true })
+      writeFileSync(path(), '')
+    },
+    'its file is incomplete': () => writeFileSync(path('ada'), ''),
+  }))
+    it(`keeps a client's session and roles, and warns once, while ${title}`, async () => {
+      const proxy = (await serve()).connect(ada)
+      const object = await proxy.open()
+      damage()
+      await passTime(async () => {
+        assert.equal(await object.who(), 'Ada')
+        await assert.rejects(async () => proxy.erase(), /may not call/)
+      })
+      assert.equal(warnings.length, 1)
+    })
+
+  itIf('symbolic links', process.platform !== 'win32')(
+    'loses no call while a link is swapped, as in Kubernetes',
+    async () => {
+      const text = readFileSync(path('ada'))
+      const publish = (version: number): void => {
+        mkdirSync(path(`..${version}`))
+        writeFileSync(path(`..${version}`, 'ada'), text)
+        symlinkSync(`..${version}`, path('..new'))
+        renameSync(path('..new'), path('..data'))
+        rmSync(path(`..${version - 1}`), { recursive: true, force: true })
+      }
+      publish(0)
+      rmSync(path('ada'))
+      symlinkSync('..data/ada', path('ada'))
+      const object = await (await serve()).connect(ada).open()
+      let version = 0
+      await passTime(async () => {
+        publish(++version)
+        assert.equal(await object.who(), 'Ada')
+      })
+      assert.deepEqual(warnings, [])
+    },
+  )
+
+  it("does not revoke a client whose user id the program's handler has chosen", async () => {
+    const sockets = also(new SocketContext())
+    also(new Authenticator({ context: sockets })).use(() => ({ status: 200, userId: 'employee 7' }))
+    const object = await (await serve({ context: sockets })).connect(ada).open()
+    rmSync(path('ada'))
+    await passTime(async () => assert.equal(await object.who(), 'employee 7'))
+  })
+
+  it('revokes exactly the clients whose files stay removed, in random sequences of changes', async () => {
+    // A ZeroJSON 1.0 client keeps its connection when it is refused
+    const proxy = (await serve()).connect(ada, '1.0')
+    const text = readFileSync(path('ada'))
+    await proxy.who()
+    const states = fc.constantFrom('present', 'removed', 'removed', 'incomplete', 'no directory')
+    await withStoppedClock(async (advance) => {
+      let [previous, isRevoked] = ['present', false]
+      for (const state of fc.sample(states, 100)) {
+        rmSync(path(), { recursive: true, force: true })
+        if (state !== 'no directory') mkdirSync(path())
+        if (state === 'present' || state === 'incomplete')
+          writeFileSync(path('ada'), state === 'present' ? text : '')
+        advance(PERIOD_MS)
+        isRevoked = state !== 'present' && (isRevoked || (state === 'removed' && previous === 'removed'))
+        await assert.rejects(async () => proxy.erase(), isRevoked ? REVOKED : /may not call/)
+        previous = state
+      }
+    })
+  })
+})

@@ -3,7 +3,7 @@ import { runDetached } from '../../common/async-scope.ts'
 const MAX_WAITING_STREAMS = 500
 
 /** Delays closing the unread stream arguments of failed calls, so that the program can still use them. */
-export class ReusePeriod {
+class ReusePeriod {
   durationMs = 1500
   /** The streams that are scheduled to be closed, oldest first. */
   readonly #waiting = new Map<object, { timer: NodeJS.Timeout; close: () => void }>()

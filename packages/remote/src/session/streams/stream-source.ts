@@ -5,6 +5,7 @@ import { Gone } from '../../common/errors.ts'
 import { warnOfPartialUpload } from '../../protocol/delivery-warning.ts'
 import { Inflow } from './inflow.ts'
 import type { AnyIterator } from './outflow.ts'
+import { type Reservation, reserveStream } from './reservation.ts'
 import { reusePeriod } from './reuse-period.ts'
 import { getStreamIterator, isStream } from './stream-iterators.ts'
 import type { CancelReason } from './stream-port.ts'
@@ -76,6 +77,8 @@ export class StreamSource implements AnyIterator {
    */
   #isShared = false
   #isDraining = false
+  /** Lasts from the first hold or outflow until the stream is read or disposed of. */
+  #reservation: Reservation | undefined
   #role: StreamRole = 'result'
   /** Why the latest call or outflow has stopped using the stream. */
   #reason: UnreadReason | undefined
@@ -126,6 +129,18 @@ export class StreamSource implements AnyIterator {
   #take(role: StreamRole): void {
     this.#role = role
     reusePeriod.cancel(this)
+    if (!this.#iterator) this.#reservation ??= reserveStream(this.#stream)
+  }
+
+  /** Lets the reservation buffer items once the stream is on offer, and its call can no longer fail. */
+  #allowBufferingIfSent(): void {
+    const isSent = this.#outflowCount > 0 && (this.#role === 'result' || this.#holdCount === 0)
+    if (isSent) this.#reservation?.allowBuffering?.()
+  }
+
+  #endReservation(outcome: 'read' | 'unused'): void {
+    this.#reservation?.end(outcome)
+    this.#reservation = undefined
   }
 
   /** Undoes {@link hold}, and disposes of the stream if nothing else uses it. */
@@ -136,12 +151,16 @@ export class StreamSource implements AnyIterator {
     // the stream on purpose
     const isFailedArgument = this.#role === 'argument' && reason !== 'ignored' && this.#reason !== 'closed'
     if (isFailedArgument || !this.#reason) this.#reason = reason
+    this.#allowBufferingIfSent()
     if (this.#holdCount === 0 && this.#outflowCount === 0) void this.#dispose()
   }
 
   /** Undoes {@link hold}, but leaves the stream open for the program. */
   disown(): void {
     this.#holdCount--
+    this.#allowBufferingIfSent()
+    // A stream that was never sent stays reserved, because the stream that wraps it may read it later
+    if (this.#reason && this.#holdCount + this.#outflowCount === 0) this.#endReservation('unused')
   }
 
   /**
@@ -159,12 +178,14 @@ export class StreamSource implements AnyIterator {
     const stream = this.#stream
     if (role === 'argument') this.#checkUnused()
     this.#isShared ||= this.#outflowCount > 0 && (role === 'argument' || isSingleUse(stream))
-    // `#getIterator` throws for a locked web stream. Trigger that error now, before the call is sent
-    if (stream instanceof ReadableStream && stream.locked) this.#getIterator()
     if (this.#isDraining && stream instanceof Readable) stream.pause()
     this.#isDraining = false
     this.#take(role)
+    // This throws for a web stream that the program has locked, before the call is sent
+    this.#reservation?.lock?.()
     this.#outflowCount++
+    // A two-way call holds its arguments only after it has encoded them
+    if (this.#reservation) queueMicrotask(() => this.#allowBufferingIfSent())
   }
 
   /**
@@ -182,12 +203,15 @@ export class StreamSource implements AnyIterator {
   }
 
   #getIterator(): AnyIterator {
+    this.#endReservation('read')
     this.#iterator ??= getStreamIterator(this.#stream) as AnyIterator
     return this.#iterator
   }
 
   next(): ReturnType<AnyIterator['next']> {
     this.isRead = true
+    const chunk = this.#reservation?.takeChunk?.()
+    if (chunk !== undefined) return { value: chunk, done: false }
     const next = this.#getIterator().next()
     if (next instanceof Promise) this.#lastRead = next
     return this.#earlierEnd ? this.#checkNotEmpty(next) : next
@@ -217,6 +241,7 @@ export class StreamSource implements AnyIterator {
   /** Removes an outflow. Resolves when the stream has closed, or at once if it stays open. */
   async detach(reason: CancelReason): Promise<void> {
     this.#outflowCount--
+    if (this.#outflowCount === 0) this.#reservation?.unlock?.()
     this.#reason = reason
     if (this.#outflowCount === 0 && (this.isRead || this.#holdCount === 0)) await this.#dispose()
   }
@@ -236,6 +261,7 @@ export class StreamSource implements AnyIterator {
     // The stream may be the `Reply` of another call, which is an iterable promise. In that case, dispose of
     // the stream to which it resolves
     if (types.isPromise(stream)) return this.#disposeResultOf(stream, reason)
+    this.#endReservation('unused')
     const disposal = chooseDisposal({ stream, iterator: this.#iterator, role: this.#role, reason })
     if (disposal === 'close') await this.#close(REASONS_FOR_PEER[reason])
     if (disposal === 'drain') this.#drain(stream as Readable)

@@ -62,7 +62,21 @@ function mustCloseResult({ stream, iterator, reason }: UnreadStream): boolean {
   if (reason === 'dropped' || REMOTE_STREAM in stream || stream instanceof ReadableStream) return true
   if (reason === 'ignored')
     return stream instanceof Readable && ownsResource(stream) && !(stream instanceof Socket)
-  return stream instanceof Readable ? hasCleanup(stream) : !types.isGeneratorObject(iterator)
+  return stream instanceof Readable
+    ? hasCleanup(stream) || isWebAdapter(stream)
+    : !types.isGeneratorObject(iterator)
+}
+
+let webAdapterSource: string | undefined
+
+/**
+ * Whether a stream comes from `Readable.fromWeb`. Such a stream differs from a program's own
+ * `new Readable({ destroy })` only in the code of that function, so compare that code with a sample's.
+ */
+function isWebAdapter(stream: Readable): boolean {
+  if (!Object.hasOwn(stream, '_destroy')) return false
+  webAdapterSource ??= Readable.fromWeb(new ReadableStream())._destroy.toString()
+  return String(Reflect.get(stream, '_destroy')) === webAdapterSource
 }
 
 /**
@@ -98,7 +112,7 @@ function hasCleanup(stream: Readable): boolean {
  * Whether a stream appears to be the stdout or stderr of a child process. Node has no class for these
  * streams. They are sockets without an address, server or `fd`, to which Node has added a `close` listener.
  */
-function isChildOutput(stream: object): boolean {
+export function isChildOutput(stream: object): stream is Socket {
   if (!(stream instanceof Socket) || stream.connecting || stream.remoteAddress !== undefined) return false
   return !Reflect.get(stream, 'server') && !('fd' in stream) && stream.listenerCount('close') > 0
 }

@@ -1,0 +1,133 @@
+// Node discards the data of two kinds of unread stream: it cancels the body of a garbage-collected
+// `Response`, and resumes the output of a child process that has exited. A reservation postpones those two
+// calls. It does not act as a reader, because hooks, schemas and the caller of a failed call may still read the
+// stream.
+
+import type { Readable } from 'node:stream'
+import { ReadableStream, type ReadableStreamDefaultReader } from 'node:stream/web'
+import { isChildOutput } from './unread-streams.ts'
+
+/** Protects an unread stream's data until the peer requests it. */
+export interface Reservation {
+  /** Begins to buffer the output of a child that has exited, so that the child can emit `close`. */
+  allowBuffering?(): void
+  /** Removes and returns the oldest buffered chunk. */
+  takeChunk?(): unknown
+  /** Locks a web stream. Throws if it has another reader. */
+  lock?(): void
+  unlock?(): void
+  /** Ends the reservation. If the stream is `unused`, the postponed call is made now. */
+  end(outcome: 'read' | 'unused'): void
+}
+
+/** Reserves a stream. Returns undefined if the stream needs no protection. */
+export function reserveStream(stream: object): Reservation | undefined {
+  if (stream instanceof ReadableStream) return new WebReservation(stream)
+  if (!isChildOutput(stream) || stream.readableFlowing) return undefined
+  const hasReader = stream.listenerCount('data') + stream.listenerCount('readable') > 0
+  return hasReader ? undefined : new OutputReservation(stream)
+}
+
+/** Overrides a method of one object. Returns a function that restores the method. */
+function overrideMethod(object: object, name: string, value: unknown): () => void {
+  const original = Reflect.getOwnPropertyDescriptor(object, name)
+  Reflect.defineProperty(object, name, { value, configurable: true, writable: true })
+  return () => {
+    if (original) Reflect.defineProperty(object, name, original)
+    else Reflect.deleteProperty(object, name)
+  }
+}
+
+/** The reason with which `fetch` cancels the body of a collected `Response`. */
+const COLLECTED_REASON = 'Response object has been garbage collected'
+
+class WebReservation implements Reservation {
+  readonly #stream: ReadableStream
+  readonly #restore: () => void
+  #reader: ReadableStreamDefaultReader | undefined
+  #isCollected = false
+
+  constructor(stream: ReadableStream) {
+    this.#stream = stream
+    const cancel = stream.cancel.bind(stream)
+    this.#restore = overrideMethod(stream, 'cancel', async (reason: unknown) => {
+      if (reason === COLLECTED_REASON) this.#isCollected = true
+      else await cancel(reason)
+    })
+  }
+
+  lock(): void {
+    this.#reader ??= this.#stream.getReader()
+  }
+
+  unlock(): void {
+    this.#reader?.releaseLock()
+    this.#reader = undefined
+  }
+
+  end(outcome: 'read' | 'unused'): void {
+    this.unlock()
+    this.#restore()
+    if (outcome === 'unused' && this.#isCollected)
+      this.#stream.cancel(COLLECTED_REASON).catch(() => undefined)
+  }
+}
+
+/** More than a child can leave in its pipe. The limit matters if another process keeps writing to that pipe. */
+const MAX_BUFFERED_BYTES = 1024 * 1024
+
+class OutputReservation implements Reservation {
+  readonly #stream: Readable
+  readonly #resume: () => void
+  readonly #chunks: unknown[] = []
+  /** Undefined once the reservation has ended. */
+  #restore: (() => void) | undefined
+  #byteCount = 0
+  #wasResumed = false
+  #mayBuffer = false
+  #isBuffering = false
+
+  constructor(stream: Readable) {
+    this.#stream = stream.on('newListener', this.#endIfRead)
+    this.#resume = stream.resume.bind(stream)
+    this.#restore = overrideMethod(stream, 'resume', () => {
+      this.#wasResumed = true
+      this.#beginBuffering()
+      return stream
+    })
+  }
+
+  readonly #endIfRead = (event: unknown, listener: unknown): void => {
+    if ((event === 'data' || event === 'readable') && listener !== this.#buffer) this.end('unused')
+  }
+
+  allowBuffering(): void {
+    this.#mayBuffer = true
+    this.#beginBuffering()
+  }
+
+  #beginBuffering(): void {
+    if (!this.#restore || !this.#mayBuffer || !this.#wasResumed || this.#isBuffering) return
+    this.#isBuffering = true
+    this.#stream.on('data', this.#buffer)
+    this.#resume()
+  }
+
+  readonly #buffer = (chunk: Buffer | string): void => {
+    this.#chunks.push(chunk)
+    this.#byteCount += chunk.length
+    if (this.#byteCount > MAX_BUFFERED_BYTES) this.#stream.pause()
+  }
+
+  takeChunk(): unknown {
+    return this.#chunks.shift()
+  }
+
+  end(outcome: 'read' | 'unused'): void {
+    if (!this.#restore) return
+    this.#restore()
+    this.#restore = undefined
+    this.#stream.off('newListener', this.#endIfRead).off('data', this.#buffer)
+    if (outcome === 'unused' && this.#wasResumed) this.#resume()
+  }
+}

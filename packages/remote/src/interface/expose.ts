@@ -17,6 +17,7 @@ import {
   mergeMethodOptions,
   parseDecoratorArguments,
 } from './declarations.ts'
+import { createGetterMember, peekProperty } from './getters.ts'
 import {
   collectMembers,
   createAttributeMember,
@@ -164,7 +165,7 @@ export function checkInterfaceName(name: unknown): string {
 }
 
 /** Returns the members that the decorators of a class and its base classes expose. */
-export function membersOfClass(prototype: object): Members {
+function membersOfClass(prototype: object): Members {
   const members = membersByPrototype.get(prototype) ?? collectMembers(prototype, {})
   membersByPrototype.set(prototype, members)
   return members
@@ -260,9 +261,9 @@ function collectObjectMembers(object: object, options: NamedOptions): Members {
   checkMethodNames(isPlain ? '' : getClassName(object) || 'The object', object, names)
   const isNamed = !isPlain && names.some((each) => !Object.hasOwn(object, each))
   const members = new Map(collectMembers(Object.getPrototypeOf(object) as object | null, options))
-  for (const [name, value] of Object.entries(object)) {
+  for (const name of Object.keys(object)) {
     const memberOptions = Object.hasOwn(options, name) ? options[name] : undefined
-    const member = memberOptions || !isNamed ? createOwnMember(name, value, memberOptions) : null
+    const member = memberOptions || !isNamed ? createOwnMember(object, name, memberOptions) : null
     const hasSetter = Object.getOwnPropertyDescriptor(object, name)?.set !== undefined
     if (member)
       members.set(
@@ -278,9 +279,12 @@ function collectObjectMembers(object: object, options: NamedOptions): Members {
  * Creates the member for an own property. Functions can be called; other values can be read if the options
  * name them.
  */
-function createOwnMember(name: string, value: unknown, given: MethodOptions | undefined): Member | null {
+function createOwnMember(object: object, name: string, given: MethodOptions | undefined): Member | null {
   if (name.startsWith('_') && !(given ? PYTHON_SPECIAL_METHOD.test(name) : CONTAINER_METHODS.has(name)))
     return null
+  if (given && Object.getOwnPropertyDescriptor(object, name)?.get)
+    return createGetterMember(object, name, given)
+  const value = peekProperty(object, name)
   if (typeof value === 'function')
     return createMethodMember(checkMemberName(name), value as AnyFunction, given ?? {})
   return given ? createAttributeMember(name, given) : null

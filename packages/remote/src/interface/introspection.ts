@@ -1,3 +1,4 @@
+import { resolveGetter } from './getters.ts'
 import type { JsonSchema, ValueDescription } from './json-schema.ts'
 import type { Member, Members } from './members.ts'
 import type { Argument } from './signature.ts'
@@ -55,10 +56,10 @@ export interface MethodDescription {
  * because finding the optional arguments may run asynchronous schemas.
  */
 export async function describeMembers(name: string, members: Members): Promise<Introspection> {
-  for (const each of [...members.values()].flatMap(findOptionalArguments))
-    if (typeof each !== 'boolean') await each
-  const methods = [...members.values()].filter((each) => each.kind === 'method')
-  const attributes = [...members.values()].filter((each) => each.kind === 'attribute')
+  const resolved = [...members.values()].map(resolveGetter)
+  for (const each of resolved.flatMap(findOptionalArguments)) if (typeof each !== 'boolean') await each
+  const methods = resolved.filter((each) => each.kind === 'method')
+  const attributes = resolved.filter((each) => each.kind === 'attribute')
   return {
     name,
     version: null,

@@ -2,6 +2,7 @@ import { BadRequest, MethodNotFound } from '../common/errors.ts'
 import { findNearestName } from '../common/suggestions.ts'
 import { bindArguments } from './binding.ts'
 import { currentOrNone } from './call-context.ts'
+import { ignoreRejection } from './getters.ts'
 import type { Member, Members } from './members.ts'
 import { checkArguments, checkResult } from './schema.ts'
 
@@ -17,7 +18,7 @@ export function findMember(members: Members, name: string, where: string): Membe
   const member = members.get(memberName)
   const wants = memberName === name ? 'method' : 'attribute'
   if (!member) throw createNotFoundError(members, memberName, wants, where)
-  if (member.kind !== wants) throw createMisuseError(member, where)
+  if (member.kind !== wants && !member.getter) throw createMisuseError(member, where)
   if (name[0] === '=' && !member.settable) throw new BadRequest(`Attribute '${memberName}' cannot be set`)
   return member
 }
@@ -42,10 +43,18 @@ function createMisuseError({ name, kind }: Member, where: string): MethodNotFoun
 }
 
 /** Calls a method, or reads or sets an attribute. */
-export function invokeMember(target: object, member: Member, name: string, args: Arguments): unknown {
-  if (name[0] === '.') return Reflect.get(target, member.name)
-  if (name[0] === '=') return void Reflect.set(target, member.name, Array.isArray(args) ? args[0] : args)
-  const body = Reflect.get(target, member.name) as (...values: unknown[]) => unknown
+export function invokeMember(target: object, declared: Member, name: string, args: Arguments): unknown {
+  if (name[0] === '=') return void Reflect.set(target, declared.name, Array.isArray(args) ? args[0] : args)
+  const value: unknown = Reflect.get(target, declared.name)
+  const member = declared.getter?.forValue(value) ?? declared
+  const isRead = name[0] === '.'
+  // A method must not be read, because a call of the function by reference would bypass its schema and rules
+  if (declared.getter && isRead !== (member.kind === 'attribute')) {
+    ignoreRejection(value)
+    throw createMisuseError(member, 'the object')
+  }
+  if (isRead) return value
+  const body = value as (...values: unknown[]) => unknown
   const values = member.raw ? [args] : bindArguments(member, args)
   if (!member.schema && !member.onError) return Reflect.apply(body, target, values)
   return invokeWithChecks(member, values, (list) => Reflect.apply(body, target, list))

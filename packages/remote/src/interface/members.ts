@@ -27,6 +27,8 @@ export interface Member {
   readonly schema: MethodSchema | null
   readonly raw: boolean
   readonly onError: ((error: unknown) => void) | null
+  /** Present for an object's own getter, whose `kind` and `args` depend on the value that it returns. */
+  readonly getter?: { forValue(value: unknown): Member; describe(): Member }
 }
 
 /** All members of a class or object by name. */

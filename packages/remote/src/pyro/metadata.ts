@@ -1,5 +1,6 @@
 // Converts between three descriptions of an object's methods and attributes: Pyro's metadata, this package's
 // `Introspection`, and the `Members` map.
+import { resolveGetter } from '../interface/getters.ts'
 import { type Introspection, parametersOf } from '../interface/introspection.ts'
 import { createAttributeMember, createMethodMember, type Member, type Members } from '../interface/members.ts'
 import { createMalformedError, toStringList } from './values/builder.ts'
@@ -45,7 +46,10 @@ export function toMetadata(members: Members | undefined): {
   attrs: string[]
 } {
   const names = (test: (member: Member) => boolean): string[] =>
-    [...(members?.values() ?? [])].filter(test).map((each) => each.name)
+    [...(members?.values() ?? [])]
+      .map(resolveGetter)
+      .filter(test)
+      .map((each) => each.name)
   return {
     oneway: names((each) => each.oneway),
     methods: names((each) => each.kind === 'method'),

@@ -1,6 +1,8 @@
 // Converts the payloads of Pyro calls into calls on a target.
+
 import { BadRequest } from '../../common/errors.ts'
 import { nameArguments } from '../../interface/binding.ts'
+import { resolveGetter } from '../../interface/getters.ts'
 import { type Arguments, findMember } from '../../interface/invoke.ts'
 import type { Member } from '../../interface/members.ts'
 import type { BatchOptions } from '../../session/route.ts'
@@ -31,7 +33,7 @@ export function parseRequest(data: unknown): Request {
 export function toTargetCall({ name, members }: Target, { method, args, kwargs }: Request): TargetCall {
   if (method !== '__getattr__' && method !== '__setattr__') {
     const member = findMember(members, method, name)
-    return { member, method, args: mergeArguments(member, args, kwargs ?? {}) }
+    return { member, method, args: mergeArguments(resolveGetter(member), args, kwargs ?? {}) }
   }
   if (typeof args[0] !== 'string') throw createMalformedError('an attribute has no name')
   const memberName = `${method === '__getattr__' ? '.' : '='}${args[0]}`

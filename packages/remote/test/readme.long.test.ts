@@ -171,6 +171,15 @@ describe('the manual of @czmq/remote', function () {
     assert.equal(await program.waitForExit(), 0)
   })
 
+  it('has working examples of calls, streams and uploads', async () => {
+    const program = also(
+      startTypeScript(join(import.meta.dirname, 'helpers/in-turn.ts'), ['calls', 'streams', 'uploads']),
+    )
+    for (const line of ['42', '56', '[ 14, 28 ]', 'line 1', 'line 2', 'line 1', 'greeting has 5 bytes'])
+      assert.equal(await program.readLine(), line)
+    assert.equal(await program.waitForExit(), 0)
+  })
+
   it('has a working example of a dashboard table', async () => {
     const program = run('tables')
     assert.equal(await program.readLine(), 'the table is offered')

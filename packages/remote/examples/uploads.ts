@@ -1,0 +1,17 @@
+import { Readable } from 'node:stream'
+import { Context, Daemon } from '@czmq/remote'
+
+const service = {
+  async store(name: string, chunks: AsyncIterable<Buffer>) {
+    let size = 0
+    for await (const chunk of chunks) size += chunk.length
+    return `${name} has ${size} bytes`
+  },
+}
+await using daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*' })
+daemon.provide('com.foo.files', service)
+
+await using com = new Context()
+const files = com.connect<typeof service>(daemon.address, 'com.foo.files')
+const source = Readable.from(Buffer.from('hello')) // or createReadStream(path)
+console.log(await files.store('greeting', source)) // greeting has 5 bytes

@@ -17,13 +17,18 @@ export function createNamespace(
         if (key === Symbol.toPrimitive) return () => refuseToConvert(path)
         // JSON.stringify would call toJSON in the engine, and never await the result
         if (typeof key === 'symbol' || key === 'toJSON') return undefined
+        // RxJS would take a member with `@@observable` for an observable
+        if (key.startsWith('@@')) return undefined
         // Members are thenable, so that they can be awaited. The namespace itself is not
         if (key === 'then') return path.length === 0 ? undefined : createThen(() => fetchValue(path))
         return createMember([...path, key])
       },
       apply: (_, _self, args) => {
         if (path.length === 0) throw new TypeError('ns is not a function. Call one of its members: ns.f(…)')
-        return apply(path, args)
+        const result = apply(path, args)
+        // Libraries such as p-timeout call `cancel()` on any thenable that has it, and ignore the result
+        if (path.length > 1 && path.at(-1) === 'cancel' && args.length === 0) result.catch(() => undefined)
+        return result
       },
       set: (_, key) => {
         throw new TypeError(

@@ -1,4 +1,6 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
+import pTimeout from 'p-timeout'
+import { firstValueFrom, from } from 'rxjs'
 import type { Engine } from '../../src/index.ts'
 import { describeEngines } from '../started.ts'
 
@@ -51,6 +53,17 @@ describeEngines('the variables of Node.js engines', { count: 1 }, (engines) => {
       [await engine().ns.add(1, 2), await engine().ns.counter.next(), await engine().ns.counter.count],
       [3, 6, 6],
     )
+  })
+
+  it('can be given to RxJS and p-timeout through ns', async () => {
+    await engine().execute('count = 5; add = (a, b) => a + b')
+    const { ns } = engine()
+    deepEqual([await firstValueFrom(from(ns.count)), await firstValueFrom(from(ns.add(1, 2)))], [5, 3])
+    const expireAtOnce = { setTimeout: queueMicrotask, clearTimeout } as never
+    await rejects(pTimeout(ns.count, { milliseconds: 1, customTimers: expireAtOnce }), {
+      name: 'TimeoutError',
+    })
+    equal(await ns.count, 5)
   })
 
   it('has no error for typeof or an assignment of an outer variable', async () => {

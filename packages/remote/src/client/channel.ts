@@ -1,6 +1,7 @@
 import { runDetached } from '../common/async-scope.ts'
 import { ConnectionLost, ServiceNotAvailable } from '../common/errors.ts'
 import { type MemberNames, readMemberNames } from '../interface/member-names.ts'
+import { checkLocalReads } from '../session/attribute-warning.ts'
 import type { Link } from '../session/link.ts'
 import { createClosedError } from '../session/pending-calls.ts'
 import { SOCKET_LIMIT_CODES } from '../transport/client-socket.ts'
@@ -25,6 +26,8 @@ export interface InterfaceMeta {
   session: boolean
   /** Whether the daemon no longer provides the interface. */
   withdrawn: boolean
+  /** Whether the daemon forwards the interface, and so does not know its members. */
+  forwarded: boolean
 }
 
 /** How long to avoid new connections after the process has run out of sockets. */
@@ -149,6 +152,7 @@ export class Channel {
       onMeta: (meta) => {
         if (session === this.#currentSession)
           for (const [name, each] of readMeta(meta)) this.#meta.set(name, each)
+        checkLocalReads()
       },
       onRestart: () => this.session++,
       onLost: () => this.#options.onLost?.(),
@@ -226,7 +230,13 @@ function* readMeta(meta: unknown): Generator<[name: string, meta: InterfaceMeta]
     const members = readMemberNames(value?.members)
     yield [
       name,
-      { idempotent, members, session: value?.session === true, withdrawn: value?.withdrawn === true },
+      {
+        idempotent,
+        members,
+        session: value?.session === true,
+        withdrawn: value?.withdrawn === true,
+        forwarded: value?.forwarded === true,
+      },
     ]
   }
 }

@@ -4,6 +4,7 @@ import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import type { MemberNames } from '../interface/member-names.ts'
 import type { Member } from '../interface/members.ts'
+import { checkLocalReads } from '../session/attribute-warning.ts'
 import {
   type BatchOptions,
   type CallOptions,
@@ -40,6 +41,10 @@ export class LazyRoute implements Route {
     return this.#foundRoute?.memberNames
   }
 
+  describeUnreported(options: CallOptions): Promise<Introspection> | undefined {
+    return this.#foundRoute?.describeUnreported?.(options)
+  }
+
   getMemberKind(name: string): Member['kind'] | undefined {
     return this.#foundRoute?.getMemberKind?.(name)
   }
@@ -53,6 +58,7 @@ export class LazyRoute implements Route {
     this.#pendingLookup ??= outsideCalls(this.#find).then(
       (route) => {
         this.#foundRoute = route
+        checkLocalReads()
         return route
       },
       (error) => {

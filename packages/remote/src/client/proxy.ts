@@ -15,6 +15,7 @@ import { LIFECYCLE_HOOKS } from '../interface/expose.ts'
 import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { createMember } from '../session/member.ts'
+import { isProbe, isTestedByLibrary, isTestedName } from '../session/probes.ts'
 import { markInterfaceProxy, stubOrigins } from '../session/references/by-reference.ts'
 import { type ProxyBinding, proxyBindings } from '../session/references/forwarding.ts'
 import { Reply } from '../session/reply.ts'
@@ -85,11 +86,13 @@ function isHiddenName(name: string): boolean {
 export function makeProxy(route: Route, options: CallOptions, isReference: boolean = false): object {
   const members = new Map<string, unknown>()
   const proxy: object = new Proxy(createProxyTarget(route), {
-    get(_, name) {
+    get: function get(_, name): unknown {
       if (typeof name === 'symbol') return getSymbolMember(proxy, route, name)
       if (isHiddenName(name) || name.startsWith('_')) return undefined
       const cachedMember = members.get(name)
       if (cachedMember !== undefined) return cachedMember
+      // A method that the peer has reported is visible to libraries, as on a local object
+      if (isTestedName(name) && !route.getMemberKind?.(name) && isProbe(name, get)) return undefined
       const member =
         getConversionMember(proxy, route, name) ?? createMember(accessMember(route, options, name), 'proxy')
       members.set(name, member)
@@ -277,7 +280,10 @@ export function createRecorder(route: Route, visit: (method: string, args: unkno
   const member = (name: string | symbol): unknown =>
     typeof name === 'symbol' || isHiddenName(name) ? undefined : (...args: unknown[]) => visit(name, args)
   const proxy: object = new Proxy(createProxyTarget(route), {
-    get: (_, name) => getConversionMember(proxy, route, name) ?? member(name),
+    get: function get(_, name): unknown {
+      if (typeof name === 'string' && isTestedByLibrary(name, get)) return undefined
+      return getConversionMember(proxy, route, name) ?? member(name)
+    },
   })
   return proxy
 }

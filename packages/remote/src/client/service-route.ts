@@ -73,6 +73,17 @@ export class ServiceRoute implements Route {
     return kind
   }
 
+  describeUnreported(options: CallOptions): Promise<Introspection> | undefined {
+    const channel = this.#instances.channels.find(
+      (each) =>
+        each.isConnected &&
+        each.isUsable &&
+        (!each.link.wantsMembers || each.meta(this.#interface)?.forwarded),
+    )
+    // Use the link directly, because hooks and the report of a lost session are meant for the program's calls
+    return channel && new LinkRoute(channel.link, this.#target).introspect(options)
+  }
+
   get hasSession(): boolean {
     return this.#instances.inSession === true
   }

@@ -1,3 +1,4 @@
+import type { Introspection } from '../interface/introspection.ts'
 import type { Arguments } from '../interface/invoke.ts'
 import { findMemberKind, type MemberNames } from '../interface/member-names.ts'
 import type { Member } from '../interface/members.ts'
@@ -50,6 +51,10 @@ class StubRoute extends LinkRoute {
 
   get memberNames(): MemberNames | undefined {
     return this.#reference.members
+  }
+
+  describeUnreported(options: CallOptions): Promise<Introspection> | undefined {
+    return this.memberNames ? undefined : this.introspect(options)
   }
 
   getMemberKind(name: string): Member['kind'] | undefined {

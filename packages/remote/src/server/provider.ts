@@ -24,6 +24,7 @@ export interface InterfaceMeta {
   readonly idempotent: readonly string[]
   readonly session: boolean
   readonly withdrawn?: true
+  readonly forwarded?: true
   readonly members?: MemberNames
 }
 
@@ -220,7 +221,10 @@ export class Provider {
     if (cachedMeta) return cachedMeta
     const entries = [...this.names, ...this.#withdrawn]
       .map((name) => [name, this.metaFor(name, receiver)] as const)
-      .filter(([, each]) => each.idempotent.length > 0 || each.session || each.withdrawn || each.members)
+      .filter(
+        ([, each]) =>
+          each.idempotent.length > 0 || each.session || each.withdrawn || each.members || each.forwarded,
+      )
     const meta = Object.fromEntries(entries)
     this.#meta.set(receiver.wantsMembers, meta)
     return meta
@@ -235,7 +239,9 @@ export class Provider {
     const meta = { idempotent: idempotentMethods.map(([each]) => each), session: mode === 'session' }
     // If the daemon may deny calls, omit the member names, because a client without access must not learn
     // them. `AttributeReporter` sends the attribute names later, once a call has been accepted
-    const names = wantsMembers && !this.#mayDenyCalls ? listMemberNames(members, members.size) : []
+    if (!wantsMembers || this.#mayDenyCalls) return meta
+    if (members === FORWARDED_MEMBERS) return { ...meta, forwarded: true }
+    const names = listMemberNames(members, members.size)
     return names.length > 0 ? { ...meta, members: names } : meta
   }
 }
@@ -292,7 +298,7 @@ async function invokeOnNewInstance(
 }
 
 /** Returns the result of `introspect` for an interface. */
-export async function describeInterface({
+async function describeInterface({
   name,
   members,
   doc,

@@ -19,7 +19,7 @@ export function warnIfCancelled(route: Route, method: string, { detached, signal
       type: 'CancelWarning',
       code: 'CZMQ_REMOTE_CANCELLED_CALL',
       detail:
-        'If the call should be cancelled, give it { signal: current().signal }. Further cases are not reported.',
+        'This is harmless if the call should be cancelled, as in a generator whose reader has left. In that case, give it { signal: current().signal }. Further cases are not reported.',
     },
   )
 }

@@ -55,7 +55,7 @@ const MARKER_POLL_MS = 10
  * The count restarts at zero when a marker is passed, although data sent after the marker may still be
  * queued. So about twice the limit can be queued.
  */
-export class SessionlessOutput {
+class SessionlessOutput {
   #bytes = 0
   #marker: FlushMarker | null = null
   #sweeps = 0

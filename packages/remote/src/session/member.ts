@@ -1,6 +1,6 @@
-import { warnOnce } from '../common/warn-once.ts'
 import type { Member } from '../interface/members.ts'
 import { WRAPPED_FUNCTION } from '../interface/signature.ts'
+import { isAccessorName, isReadByNode, isTestedByLibrary, PROBED_NAMES } from './probes.ts'
 
 /** The accessor for a member of a proxy, or for a member of a result that may still be pending. */
 export interface MemberAccess {
@@ -12,13 +12,9 @@ export interface MemberAccess {
   child(name: string): MemberAccess
   /** Returns the kind of the member, if the peer has reported it. */
   getKind?(): Member['kind'] | undefined
+  /** Called if a property is read from the local function although the member may be an attribute. */
+  noteLocalRead?(property: string): void
 }
-
-/**
- * Properties that code such as `JSON.stringify` and test frameworks reads from arbitrary objects. They
- * are not treated as remote members.
- */
-export const PROBED_NAMES: ReadonlySet<string> = new Set(['toJSON', 'inspect', 'nodeType', 'asymmetricMatch'])
 
 /** Properties that other code reads from functions. `EventEmitter` reads `listener`. */
 const PROBED_ON_FUNCTIONS: ReadonlySet<string> = new Set(['listener', 'prototype'])
@@ -68,6 +64,7 @@ export function createMember(access: MemberAccess, owner: 'proxy' | 'chain' = 'c
 
 class MemberHandler implements ProxyHandler<object> {
   wasCalled = false
+  #lastName: string | undefined
   readonly #access: MemberAccess
   readonly #belongsToProxy: boolean
 
@@ -107,50 +104,23 @@ class MemberHandler implements ProxyHandler<object> {
 
   /** Whether `name` refers to a member of the remote attribute's value, and not of the local function. */
   #isChainStep(target: object, name: string): boolean {
+    // RxJS tests for an observable, and then for an array. It does not want the attribute's `length`
+    const isArrayTest = name === 'length' && this.#lastName === '@@observable'
+    this.#lastName = name
     const isLocal = name === 'name' || name === 'length' ? Object.isFrozen(target) : name in target
     if (isLocal || isProbed(name)) return false
     const kind = this.#kind
     if (kind === 'method') return false
-    const reader = getReaderFrame()
-    // If Node itself is reading the property, behave like an ordinary function. `AsyncResource.bind` needs
-    // `name` to be a string, and `pipeline` would mistake a function with `pipe` and `on` for a stream
-    if (/[ (]node:/.test(reader)) return false
-    if (kind === 'attribute' || !this.#belongsToProxy || !READ_BY_WRAPPERS.has(name)) return true
-    if (!/\(<anonymous>\)|[\\/]node_modules[\\/]/.test(reader)) warnOfUnknownKind(name, reader)
-    return false
+    const mayBeMethod = kind === undefined && this.#belongsToProxy
+    if (mayBeMethod && (READ_BY_WRAPPERS.has(name) || isAccessorName(name))) {
+      if (!isArrayTest) this.#access.noteLocalRead?.(name)
+      return false
+    }
+    const trap = Reflect.get(MemberHandler.prototype, 'get')
+    return !isReadByNode(name, trap) && !isTestedByLibrary(name, trap)
   }
 }
 
 function isProbed(name: string): boolean {
   return MARKER_NAME.test(name) || PROBED_NAMES.has(name) || PROBED_ON_FUNCTIONS.has(name)
-}
-
-/** Returns the stack frame of the code that is reading a property of a member. */
-function getReaderFrame(): string {
-  const trace: { stack?: unknown } = {}
-  const limit = Error.stackTraceLimit
-  const prepare: unknown = Reflect.get(Error, 'prepareStackTrace')
-  // The program may have disabled or reformatted stack traces, so use the default settings for this trace.
-  // Unlike an assignment, `Reflect.set` does not throw if `Error` is frozen
-  Reflect.set(Error, 'stackTraceLimit', 10)
-  Reflect.set(Error, 'prepareStackTrace', undefined)
-  try {
-    Error.captureStackTrace(trace, Reflect.get(MemberHandler.prototype, 'get'))
-    const frames = String(trace.stack).split('\n').slice(1)
-    return frames.find((each) => !each.includes('Reflect.get ')) ?? ''
-  } finally {
-    Reflect.set(Error, 'stackTraceLimit', limit)
-    Reflect.set(Error, 'prepareStackTrace', prepare)
-  }
-}
-
-function warnOfUnknownKind(name: string, frame: string): void {
-  warnOnce(
-    `'${name}' was read from a local function, because the peer has not reported whether the proxy's member is a method or an attribute. For an attribute, write (await proxy.member).${name}`,
-    {
-      type: 'AttributeWarning',
-      code: 'CZMQ_REMOTE_LOCAL_PROPERTY',
-      detail: `${frame}\nFurther cases are not reported.`,
-    },
-  )
 }

@@ -1,6 +1,7 @@
 import { bindToScope } from '../common/async-scope.ts'
 import { MethodNotFound } from '../common/errors.ts'
-import { createMember, type MemberAccess, PROBED_NAMES } from './member.ts'
+import { createMember, type MemberAccess } from './member.ts'
+import { isSymbolName, isTestedByLibrary, PROBED_NAMES } from './probes.ts'
 import { holdArguments } from './references/held-streams.ts'
 import { PendingStreamIterator } from './streams/pending-stream.ts'
 
@@ -79,7 +80,7 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
       return value
     }
     reply = new Reply<unknown>((resolve) =>
-      start((value) => resolve(isPending(value) ? value.then(record) : record(value))),
+      start((value) => resolve(value instanceof Promise ? value.then(record) : record(value))),
     )
     return reply
   }
@@ -118,7 +119,12 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   /** Returns the accessor for a member of a result. `getReply` is called for each use of the member. */
   static accessMember(getReply: () => Reply<unknown>, name: string): MemberAccess {
     return {
-      call: (args) => getReply().#callMember(name, args),
+      call(args) {
+        const reply = getReply().#callMember(name, args)
+        // Libraries such as p-timeout call `cancel()` on any promise that has it, and ignore the result
+        if (name === 'cancel' && args.length === 0) reply.catch(() => undefined)
+        return reply
+      },
       read: () => getReply().#readMember(name),
       child: (childName) => Reply.accessMember(() => getReply().#callMember(`.${name}`, []), childName),
     }
@@ -174,13 +180,15 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
 
 /**
  * Implements pipelining: `reply.foo` refers to the member `foo` of the future result. Properties that
- * `Reply` defines never reach this proxy, so an ordinary `await` costs nothing extra.
+ * `Reply` defines never reach this proxy, so an ordinary `await` costs nothing extra. The proxy's
+ * target inherits from `Promise.prototype`, so that a reply is an instance of `Promise`.
  */
-const pipeliningPrototype = new Proxy(Promise.prototype, {
-  get(target, name, receiver) {
+const pipeliningPrototype = new Proxy(Object.create(Promise.prototype) as object, {
+  get: function get(target, name, receiver): unknown {
     const pipe = Reply.pipeOf(receiver as object)
     if (typeof name === 'symbol' || name in target || PROBED_NAMES.has(name) || !pipe)
       return Reflect.get(target, name, receiver)
+    if (isSymbolName(name) || isTestedByLibrary(name, get)) return undefined
     return createMember(Reply.accessMember(() => receiver as Reply<unknown>, name))
   },
 })
@@ -188,13 +196,6 @@ Object.setPrototypeOf(Reply.prototype, pipeliningPrototype)
 // Make a reply's `constructor` be Promise. `await` then uses the reply directly, instead of wrapping it in a
 // new promise, which is slower
 Reflect.defineProperty(Reply.prototype, 'constructor', { value: Promise })
-
-/**
- * Whether a value is a promise or a reply. `instanceof Promise` is false for a reply, because
- * `pipeliningPrototype` replaces `Promise.prototype` in its prototype chain.
- */
-const isPending = (value: unknown): value is Promise<unknown> =>
-  value instanceof Promise || value instanceof Reply
 
 const noPipelining: PipelinedCall = () => null
 

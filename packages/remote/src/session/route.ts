@@ -110,6 +110,8 @@ export interface Route {
   readonly memberNames?: MemberNames | undefined
   /** Returns the kind of the member `name`, without the cost of building `memberNames`. */
   getMemberKind?(name: string): Member['kind'] | undefined
+  /** Requests the target's description, but only if it is known that the peer will not report the members. */
+  describeUnreported?(options: CallOptions): Promise<Introspection> | undefined
   /**
    * Returns whether to suppress the `CancelWarning` when a cancelled method makes a call on this route.
    * `outer` is the call that invoked the method. True if this route's peer has disconnected, or is the

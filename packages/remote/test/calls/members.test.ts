@@ -146,11 +146,14 @@ describe('a proxy tells attributes from methods', () => {
     assert.equal(Object.keys(proxy.total).length, 3)
   })
 
-  it('or warns once, unless Node wraps the member', async () => {
-    const program = also(startTypeScript(join(import.meta.dirname, '../helpers/unknown-members.ts'), []))
-    assert.equal(await program.readLine(), '[]')
-    assert.equal(await program.readLine(), '["AttributeWarning"]')
-  })
+  for (const kind of ['plain', 'guarded', 'forwarding'])
+    it(`or warns once, when a ${kind} daemon reports that the member is an attribute`, async () => {
+      const program = also(
+        startTypeScript(join(import.meta.dirname, '../helpers/unknown-members.ts'), [kind]),
+      )
+      assert.equal(await program.readLine(), '[]')
+      assert.equal(await program.readLine(), '["AttributeWarning"]')
+    })
 })
 
 describe('a stored member of an object by reference', () => {

@@ -3,6 +3,7 @@ import { ServiceNotAvailable, SessionExpired, Timeout } from '../../common/error
 import { setLongTimeout } from '../../common/timer.ts'
 import type { Members } from '../../interface/members.ts'
 import { copyError, rejectWithCallerStack } from '../../protocol/error-codec.ts'
+import { checkLocalReads } from '../../session/attribute-warning.ts'
 import { Reply } from '../../session/reply.ts'
 import type { Connection } from './connection.ts'
 
@@ -155,6 +156,7 @@ export class CallQueue {
     )
     try {
       this.#connection = await connect(attempt.signal)
+      checkLocalReads()
       return this.#connection
     } catch (cause) {
       const error: unknown = attempt.signal.aborted ? attempt.signal.reason : cause

@@ -13,7 +13,10 @@ import { isStream } from '../streams/stream-iterators.ts'
  * object.
  */
 interface StubOrigin {
-  /** Null for a proxy of an interface. */
+  /**
+   * The table of the connection on which the stub was received. Null if the proxy is not a stub, but stands for
+   * an interface, which belongs to no connection.
+   */
   table: { releaseOnce(stub: object): void; beginUse(stub: object): () => void } | null
   id: number
 }

@@ -1,0 +1,78 @@
+// While the kind of `proxy.member` is unknown, `proxy.member.length` is the local function's. That is right for a
+// method and wrong for an attribute, so this module remembers such reads until the peer has reported the kind.
+
+import { runDetached } from '../common/async-scope.ts'
+import { warnOnce } from '../common/warn-once.ts'
+import type { CallOptions, Route } from './route.ts'
+
+/** The maximum number of routes that wait for a report. Beyond it, the oldest is forgotten. */
+const MAX_WAITING_ROUTES = 1000
+
+interface LocalReads {
+  /** The first property that was read from each member. */
+  readonly properties: Map<string, string>
+  readonly options: CallOptions
+  /** The names of the attributes, if the peer had to be asked for them. */
+  attributes?: Promise<readonly string[]> | undefined
+}
+
+const readsByRoute = new WeakMap<Route, LocalReads>()
+const waitingRoutes = new Set<WeakRef<Route>>()
+
+/** Records that a property of a member of unknown kind was read from the local function. */
+export function noteLocalRead(
+  route: Route,
+  { member, property }: { member: string; property: string },
+  { token }: CallOptions,
+): void {
+  let reads = readsByRoute.get(route)
+  if (!reads) {
+    reads = { properties: new Map(), options: token === undefined ? {} : { token } }
+    readsByRoute.set(route, reads)
+    const [oldest] = waitingRoutes.add(new WeakRef(route))
+    if (oldest && waitingRoutes.size > MAX_WAITING_ROUTES) waitingRoutes.delete(oldest)
+  }
+  if (reads.properties.has(member)) return
+  reads.properties.set(member, property)
+  checkSoon(route)
+}
+
+/** Warns if a recorded read has turned out to be wrong. Call it when a route may have learnt its members. */
+export function checkLocalReads(): void {
+  for (const each of waitingRoutes) {
+    const route = each.deref()
+    if (route) checkSoon(route)
+    else waitingRoutes.delete(each)
+  }
+}
+
+function checkSoon(route: Route): void {
+  const reads = readsByRoute.get(route)
+  if (!reads?.properties.size) return
+  // If the peer refuses to describe its members, their kinds stay unknown
+  runDetached(() => queueMicrotask(() => void check(route, reads).catch(() => undefined)))
+}
+
+async function check(route: Route, reads: LocalReads): Promise<void> {
+  reads.attributes ??= route.describeUnreported?.(reads.options)?.then(
+    ({ attributes }) => attributes,
+    () => [],
+  )
+  const attributes = await reads.attributes
+  for (const [member, property] of reads.properties) {
+    const kind = attributes?.includes(member) ? 'attribute' : route.getMemberKind?.(member)
+    if (kind) reads.properties.delete(member)
+    if (kind === 'attribute') warnOfLocalRead(member, property)
+  }
+}
+
+function warnOfLocalRead(member: string, property: string): void {
+  warnOnce(
+    `'${property}' was read from a local function, because the peer has not reported whether the proxy's member is a method or an attribute. For an attribute, write (await proxy.member).${property}`,
+    {
+      type: 'AttributeWarning',
+      code: 'CZMQ_REMOTE_LOCAL_PROPERTY',
+      detail: `The peer has now reported that ${JSON.stringify(member)} is an attribute.\nFurther cases are not reported.`,
+    },
+  )
+}

@@ -1,0 +1,144 @@
+import assert from 'node:assert/strict'
+import { createRequire } from 'node:module'
+import { setImmediate } from 'node:timers/promises'
+import pTimeout from 'p-timeout'
+import { z } from 'zod'
+import { expose, oneway, ping } from '../../src/index.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { useServe } from '../helpers/serve.ts'
+
+const load = createRequire(import.meta.url)
+const fastify = load('fastify') as typeof import('fastify').fastify
+const rx = load('rxjs') as typeof import('rxjs')
+
+function createStock() {
+  const gate = deferred()
+  return {
+    exists: async (code: string) => code === 'ZMQ',
+    price: async (code: string) => code.length,
+    fail: async (): Promise<number> => assert.fail('Sold out'),
+    slow: () => gate.promise.then(() => 1),
+    slowFailure: () => gate.promise.then((): number => assert.fail('Sold out')),
+    finish: async () => gate.resolve(),
+  }
+}
+type Stock = ReturnType<typeof createStock>
+
+const listEmitted = (source: import('rxjs').Observable<unknown>) =>
+  rx.lastValueFrom(source.pipe(rx.toArray()))
+
+/** Each use gives the object to its library before it awaits a call, so that a new proxy has no connection. */
+const USES: Record<string, (stock: Stock) => Promise<void>> = {
+  async zod(stock) {
+    const schemas = [z.string().refine((code) => stock.exists(code)), z.string().refine(stock.exists)]
+    const outcomes = schemas.flatMap((each) => [each.safeParseAsync('ZMQ'), each.safeParseAsync('guess')])
+    const parsed = z
+      .object({ price: z.string().transform((code) => stock.price(code)), stock: z.custom() })
+      .parseAsync({ price: 'ZMQ', stock })
+    assert.deepEqual(
+      (await Promise.all(outcomes)).map(({ success }) => success),
+      [true, false, true, false],
+    )
+    assert.deepEqual(await parsed, { price: 3, stock })
+  },
+  async RxJS(stock) {
+    for (const each of [stock, stock.price, stock.price('A')]) assert.equal(rx.isObservable(each), false)
+    assert.throws(() => rx.from(stock as never), TypeError)
+    const sources = [
+      rx.of(stock),
+      rx.of(stock.exists),
+      rx.from(stock.price('A')),
+      rx.of('A', 'AB').pipe(rx.concatMap(stock.price)),
+      rx.concat(stock.price('A'), stock.price('AB')),
+      rx.forkJoin([stock.price('A'), stock.price('AB')]),
+      rx.defer(stock.fail).pipe(rx.catchError(({ message }: Error) => [message])),
+    ]
+    assert.deepEqual(await Promise.all(sources.map(listEmitted)), [
+      [stock],
+      [stock.exists],
+      [1],
+      [1, 2],
+      [1, 2],
+      [[1, 2]],
+      ['Sold out'],
+    ])
+  },
+  async 'p-timeout'(stock) {
+    const replies = [stock.slow(), stock.slowFailure()]
+    await Promise.all(
+      replies.map((each) => assert.rejects(pTimeout(each, { milliseconds: 1 }), { name: 'TimeoutError' })),
+    )
+    await Promise.allSettled([...replies, stock.finish()])
+    assert.equal(await pTimeout(stock.price('ZMQ'), { milliseconds: 60_000 }), 3)
+  },
+  async Fastify(stock) {
+    await using app = fastify()
+    for (const [name, value] of Object.entries<unknown>({
+      stock,
+      exists: stock.exists,
+      reply: stock.price('A'),
+    })) {
+      app.decorate(name, value)
+      assert.equal(Reflect.get(app, name), value)
+    }
+    app.decorateRequest('exists', stock.exists)
+    app.get('/price', () => stock.price('ZMQ')).get('/fail', () => stock.fail())
+    assert.equal((await app.inject('/price')).body, '3')
+    assert.match((await app.inject('/fail')).body, /Sold out/)
+  },
+}
+
+describe('libraries', () => {
+  const fixtures = useFixtures()
+  const serve = useServe(fixtures)
+
+  for (const [library, use] of Object.entries(USES)) {
+    it(`${library} works with a local object`, () => use(createStock()))
+
+    for (const state of ['before its connection', 'after its connection', 'of a daemon with a hook'])
+      it(`${library} works in the same way with a proxy ${state}`, async () => {
+        const unhandled: unknown[] = []
+        const note = (reason: unknown): void => void unhandled.push(reason)
+        process.on('unhandledRejection', note)
+        fixtures.also({ close: () => process.off('unhandledRejection', note) })
+        const daemon = await fixtures.daemon()
+        if (state === 'of a daemon with a hook') daemon.use((_, next) => next())
+        daemon.provide('com.foo.stock', createStock())
+        const stock = fixtures.context().connect<Stock>(daemon.address, 'com.foo.stock')
+        if (state !== 'before its connection') await ping(stock)
+        await use(stock)
+        await ping(stock)
+        await setImmediate()
+        assert.deepEqual(unhandled, [])
+      })
+  }
+
+  it('do not keep a program from calling the methods that they test for', async () => {
+    const order = expose({
+      cancel: () => 1,
+      schedule: () => 1,
+      lift: () => 1,
+      getter: () => 1,
+      setter: () => 1,
+    })
+    const { proxy } = await serve({ ...order, order: () => order })
+    for (const name of Object.keys(order) as (keyof typeof order)[])
+      assert.deepEqual([await proxy[name](), await proxy.order()[name]()], [1, 1])
+  })
+
+  it('do not hide the error of an awaited cancel()', async () => {
+    const { proxy } = await serve({ order: () => expose({ cancel: (): number => assert.fail('Too late') }) })
+    await assert.rejects(proxy.order().cancel(), /Too late/)
+  })
+
+  it('Fastify stores a one-way proxy', async () => {
+    const stock = oneway((await serve(createStock())).proxy)
+    await using app = fastify()
+    assert.equal(Reflect.get(app.decorate('stock', stock), 'stock'), stock)
+  })
+
+  it('RxJS emits the items of an awaited stream', async () => {
+    const { proxy } = await serve({ quotes: () => [1, 2].values() })
+    assert.deepEqual(await listEmitted(rx.from(await proxy.quotes())), [1, 2])
+  })
+})

@@ -11,6 +11,7 @@ export class Keyring {
   readonly #owner: string
   readonly #redactor: Redactor
   #usedNames = new Set<string>()
+  readonly #peekedTexts = new Map<string, string | undefined>()
   /**
    * The names of secrets that a replayed transcript contains as placeholders, such as `<password>`. If such a
    * secret was not given, its placeholder is sent instead.
@@ -22,8 +23,16 @@ export class Keyring {
     this.#secrets = secrets
     this.#owner = owner
     this.#redactor = redactor
-    // Redact the secrets from the start, because a device may print a secret before asking for it
-    for (const [name, each] of Object.entries(secrets)) this.#remember(getKnownText(each), name)
+    this.hideUnread()
+  }
+
+  /** Registers the current texts for redaction, because a device may print a secret without asking for it. */
+  hideUnread(): void {
+    for (const [name, each] of Object.entries(this.#secrets)) {
+      const text = getKnownText(each)
+      if (text !== this.#peekedTexts.get(name)) this.#remember(text, name)
+      this.#peekedTexts.set(name, text)
+    }
   }
 
   #remember(text: string | undefined, name: string): void {

@@ -1,4 +1,5 @@
 import { exec } from 'node:child_process'
+import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { SecretMissing } from './errors.ts'
@@ -11,12 +12,16 @@ export interface Secret {
 
 interface Source {
   read(): string | Promise<string>
+  /** Returns the text if reading it has no side effects. */
+  peek?(): string | undefined
   /** Identifies the source. Two secrets with the same origin are equal. */
   origin: readonly [kind: string, value: string]
   /** The text, if it was given directly. */
   text?: string
 }
 
+/** The size of the largest file that is read before the device asks for its secret. */
+const MAX_PEEK_BYTES = 1 << 16
 /** Keeps the sources separate from the opaque objects that programs pass around. */
 const sources = new WeakMap<Secret, Source>()
 /** The names of the environment variables that hold secrets. */
@@ -41,18 +46,26 @@ interface SecretFactory {
 }
 
 /**
- * Wraps a string as a secret. Secrets from `secret.env`, `secret.file` and `secret.command` are read on
- * demand, once per login.
+ * Wraps a string as a secret. Secrets from `secret.env`, `secret.file` and `secret.command` are read each
+ * time that the device asks. A variable or regular file is also read at each login, to hide its text.
  */
 export const secret: SecretFactory = Object.assign(
   (text: string) => createSecret({ read: () => text, origin: ['text', text], text }),
   {
     env: (name: string) => {
       secretVariables.add(name)
-      return createSecret({ read: () => readVariable(name), origin: ['env', name] })
+      return createSecret({
+        read: () => readVariable(name),
+        peek: () => process.env[name],
+        origin: ['env', name],
+      })
     },
     file: (path: string) =>
-      createSecret({ read: async () => stripNewline(await readFile(path, 'utf8')), origin: ['file', path] }),
+      createSecret({
+        read: async () => stripNewline(await readFile(path, 'utf8')),
+        peek: () => peekFile(path),
+        origin: ['file', path],
+      }),
     command: (line: string) =>
       createSecret({ read: () => runSecretCommand(line), origin: ['command', line] }),
   },
@@ -90,9 +103,27 @@ export async function readSecretLines(wanted: Secret, what: string): Promise<str
   }
 }
 
-/** Returns the text of a secret that was given directly, and undefined for any other. */
+/** Returns the text of a secret, or undefined if it is missing, or comes from a command or a pipe. */
 export function getKnownText(wanted: Secret): string | undefined {
-  return sources.get(wanted)?.text
+  const source = sources.get(wanted)
+  try {
+    return source?.text ?? source?.peek?.()
+  } catch {
+    // The failure is reported if the device asks for the secret
+    return undefined
+  }
+}
+
+function peekFile(path: string): string | undefined {
+  const status = statSync(path)
+  if (!status.isFile() || status.size > MAX_PEEK_BYTES) return undefined
+  const [fd, bytes] = [openSync(path, 'r'), Buffer.alloc(status.size)]
+  try {
+    // Read at a position, because on macOS, /dev/stdin shares its offset with later readers
+    return stripNewline(bytes.toString('utf8', 0, readSync(fd, bytes, { position: 0 })))
+  } finally {
+    closeSync(fd)
+  }
 }
 
 /**

@@ -1,4 +1,4 @@
-import { deepEqual, equal } from 'node:assert/strict'
+import { deepEqual, equal, match } from 'node:assert/strict'
 import { join } from 'node:path'
 import { Inventory } from '../../src/index.ts'
 import { describeLogin, useInventoryFolder } from '../bed/inventories.ts'
@@ -12,6 +12,22 @@ describe('an inventory', () => {
       'hosts.csv': 'url,port,user,protocol,driver\nssh://ada@r1:22/junos,23,bob,telnet,ios',
     })
     equal(describeLogin(r1), 'ssh://ada@r1:22 cisco-ios')
+  })
+
+  it('warns once that its field hostKey is only data, and shows how to apply it', async () => {
+    const key = `SHA256:${'A'.repeat(43)}`
+    for (const name of ['hostKey', 'host_key', 'Host Key']) {
+      const inventory = await readTable(`name,${name}\nr1,\nr2,${key}\nr3,known`)
+      const [warning = '', ...others] = inventory.warnings
+      match(warning, /hosts\.csv:3: the field .* is only data/)
+      deepEqual(others, [])
+      const advice = new Function('Inventory', 'inventory', `return ${/Inventory\.of.*\)/.exec(warning)}`)
+      const applied: Inventory = advice(Inventory, inventory)
+      deepEqual(
+        [...applied].map(({ target }) => target.hostKey),
+        [undefined, key, 'known'],
+      )
+    }
   })
 
   it('is filtered by any field except the URL, the identity and secrets', async () => {

@@ -141,7 +141,7 @@ export interface Device extends AsyncDisposable, Files {
    * the first login.
    */
   readonly reached: string | null
-  /** Rules for this device only. They take precedence over the driver's rules. */
+  /** Rules for this device only. They take precedence over the driver's rules, except in its `tearDown`. */
   readonly rules: Map<string, Rule>
 }
 

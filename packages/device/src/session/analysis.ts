@@ -20,8 +20,8 @@ import type { Statement } from './statement.ts'
  * output could be mistaken for the new shell's prompt.
  */
 const INSTANT_COMMANDS = new Set(['', 'cd', 'export', 'unset', 'umask', 'ulimit', 'clear', 'true', 'echo'])
-/** The commands that leave a shell, or the command line of a network device. */
-const LEAVING_COMMANDS = new Set(['exit', 'logout', 'quit', 'logoff', 'bye'])
+/** Matches a command that leaves a shell, a device's command line, or a console, as `exit()` does. */
+const LEAVING_COMMAND = /^\s*["'\\]?(exit|logout|quit|logoff|bye)(?![\w=/-]|\.\w)/
 /**
  * Matches a path in which a shell expands nothing except `~`. Do not widen the pattern: agents of earlier
  * releases reject a session state if one of its `cd` paths does not match this pattern.
@@ -98,8 +98,7 @@ export class Command {
 
   /** Whether the text begins with a command such as `exit`. */
   get isLeaving(): boolean {
-    const [first] = readStatement(this.#script.trimStart().slice(0, 16)).commands
-    return first?.start === 0 && LEAVING_COMMANDS.has(first.words[0] ?? '')
+    return LEAVING_COMMAND.test(this.text)
   }
 
   /** The operand of each `cd`. */

@@ -68,6 +68,8 @@ export class Dialogue {
   /** The screen line numbers of the questions that are excluded from the output. */
   hidden: number[] = []
   behaviour: Behaviour
+  /** Whether the driver's `tearDown` is running. The driver's rules then take precedence. */
+  isTearingDown = false
   #rules: Rules = []
   #selection: Selection = {}
   #condition: WaitCondition<unknown> | null = null
@@ -91,11 +93,13 @@ export class Dialogue {
     const secret = line === '' ? null : this.behaviour.modes.findSecretName(line)
     keyring.begin()
     this.#selection = selection
+    const own = [...(deviceRules?.values() ?? [])]
     this.#rules = [
       answers.map(([when, answer]) => ({ when, send: () => answer })),
-      [...(deviceRules?.values() ?? [])],
+      this.isTearingDown ? [] : own,
       secret === null ? [] : [{ when: SECRET_QUESTION, send: { secret } }],
       ...this.behaviour.rules,
+      this.isTearingDown ? own : [],
     ]
   }
 

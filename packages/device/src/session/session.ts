@@ -157,6 +157,7 @@ export class Session {
   }
 
   async #tearDown(commands: readonly string[]): Promise<void> {
+    this.#dialogue.isTearingDown = true
     const limits = { timeout: TEARDOWN_TIMEOUT_MS }
     const { start } = this.#dialogue.behaviour
     if (start !== null && this.mode !== start) await enterMode(this.runner, start, limits)

@@ -27,6 +27,21 @@ describe("a user's own driver", () => {
     driver({ name: 'olt-with-remarks', extends: OLT.name, remarks: [/^Done/] })
   })
 
+  it("answers the questions of its tearDown before the program's rules do", () => {
+    driver({ name: 'logs-out', tearDown: ['logout'], rules: { keep: { when: /^Save/, send: 'n' } } })
+    const answers: string[] = []
+    const reply: Script['reply'] = async (line, { ask }) => {
+      if (line !== '') answers.push(await ask('Sure [y/n]? '), await ask('Save [y/n]? '))
+      return ''
+    }
+    return withScript({ prompt: 'sw1#', reply }, { driver: 'logs-out' }, async ({ host }) => {
+      host.rules.set('confirm', { when: /\[y\/n\]\? $/, send: 'y' })
+      await host('clear')
+      await host.close()
+      deepEqual(answers, ['y', 'y', 'y', 'n'])
+    })
+  })
+
   it('without remarks keeps ok for all but refused lines, and warns once', () =>
     withScript(SCRIPT, { driver: OLT.name }, async ({ host }) => {
       const warnings = await captureWarnings(async () => {

@@ -6,6 +6,7 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { type Device, device, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
+import { describeNeeding } from '../bed/programs.ts'
 
 const HAS_SCRIPT = spawnSync('script', ['--version'], { encoding: 'utf8' }).stdout?.includes('util-linux')
 
@@ -89,5 +90,15 @@ describeWith('script of util-linux', HAS_SCRIPT, 'a local:// device', () => {
     const password = await at('local://')('echo "<$DEVICE_TEST_PASSWORD>"')
     delete process.env.DEVICE_TEST_PASSWORD
     equal(password, '<>')
+  })
+})
+
+describeNeeding(['script', 'python3'], 'a local console', () => {
+  it('is ended by exit() or quit() without an error', async () => {
+    await using python = device('local:///usr/bin/env HOME=/dev/null python3 -q')
+    for (const command of ['exit()', 'quit()']) {
+      await python(command)
+      equal(python.mode, null)
+    }
   })
 })

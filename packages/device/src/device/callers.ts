@@ -7,11 +7,9 @@ import type { Connection } from './connection.ts'
 import { type Caller, createCaller } from './continuity.ts'
 import { Queue } from './queue.ts'
 
-/**
- * Attributes a function's calls on one device to `caller`. `queue` is that device's call queue, or null
- * once the function has finished.
- */
+/** Identifies the caller for all calls that one function makes to one device. */
 interface Scope {
+  /** The device's call queue, or null once the function has finished. */
   queue: CallQueue | null
   readonly caller: Caller
   readonly isTemporary: boolean

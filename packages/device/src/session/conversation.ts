@@ -1,9 +1,9 @@
-import { ConnectionLost, Timeout } from '../target/errors.ts'
+import { ConnectionLost, DeviceError, Timeout } from '../target/errors.ts'
 import { UnansweredQuestion } from './dialogue.ts'
 import type { EchoMode } from './echo.ts'
 import { Exchange, type ExchangeParts, type ReplyEnd } from './exchange.ts'
 import type { Input, LineResult } from './input.ts'
-import { learnPrompt } from './learn.ts'
+import { type LearningLimits, learnPrompt } from './learn.ts'
 import { endLine, extractOutput, splitEnding } from './output.ts'
 import type { SessionParts } from './parts.ts'
 import { Prompts } from './prompts.ts'
@@ -13,6 +13,8 @@ import { ShellStack } from './shell-stack.ts'
 import { type Limits, SessionEnded } from './terminal.ts'
 
 const ERASE_LINE = '\x15'
+const TYPED_RETURN_MESSAGE =
+  'The last line looked like a prompt, so a return was typed. The command may have taken it as an answer'
 
 /**
  * Sends lines, collects their output, and tracks the device's mode from its prompts. In a shell, it replaces
@@ -48,13 +50,10 @@ export class Conversation {
       let text = this.#extractOutput(line, exchange, end)
       const outcome = { ...dialogue.outcome }
       outcome.hasFailed ||= end === 'retyped'
-      if (end === 'new') await this.detectPrompt(limits, this.prompts.isShell ? 'shell' : 'other')
-      else if (state?.prompt === 'changed') text = await this.#repairPrompt(text, limits)
       const { hasLatePrompt } = exchange
-      // An unknown last line was accepted as a new prompt to avoid a timeout. If our own prompt has appeared
-      // since then, the guess was wrong and the command was merely slow. Report the timeout after all
-      if (hasLatePrompt && this.shells.shared.ourPrompt.isIn(this.prompts.last?.text ?? ''))
-        throw new Timeout(`Nothing was received for ${limits.timeout} ms`)
+      if (hasLatePrompt) await this.#detectLatePrompt(limits)
+      else if (end === 'new') await this.detectPrompt(limits, this.prompts.isShell ? 'shell' : 'other')
+      else if (state?.prompt === 'changed') text = await this.#repairPrompt(text, limits)
       // A rule may have changed the dialogue's state. Reset that state to the mode that the prompt shows
       dialogue.enter(this.prompts.mode)
       const { lacksCharacters } = exchange.echo
@@ -65,6 +64,24 @@ export class Conversation {
       return { ...splitEnding(text), ...outcome, status, lacksCharacters, isMixed, hasLatePrompt }
     } catch (error) {
       return this.#resultWithoutPrompt(input, exchange, error)
+    }
+  }
+
+  /** Tests with a return whether the line at which a command has timed out is a new prompt. */
+  async #detectLatePrompt(limits: Limits): Promise<void> {
+    const { prompts, shells } = this
+    const { terminal } = this.#options
+    const { writeCount } = terminal
+    const timeout = new Timeout(`Nothing was received for ${limits.timeout} ms`)
+    try {
+      await this.detectPrompt({ ...limits, errorIfDifferent: timeout }, prompts.isShell ? 'shell' : 'other')
+      // Our own prompt shows that the command was merely slow
+      if (shells.shared.ourPrompt.isIn(prompts.last?.text ?? '')) throw timeout
+    } catch (cause) {
+      const error = cause instanceof SessionEnded ? (cause.failure ?? timeout) : cause
+      if (error instanceof DeviceError && terminal.writeCount > writeCount)
+        error.message += `. ${TYPED_RETURN_MESSAGE}`
+      throw error
     }
   }
 
@@ -81,7 +98,7 @@ export class Conversation {
   }
 
   /** Learns the prompt. If it belongs to a shell, replaces it with our own. */
-  async detectPrompt(limits: Limits, before: 'login' | 'shell' | 'other' = 'login'): Promise<void> {
+  async detectPrompt(limits: LearningLimits, before: 'login' | 'shell' | 'other' = 'login'): Promise<void> {
     const { terminal, dialogue, isShell } = this.#options
     const { prompts } = this
     const prompt = await learnPrompt(this.#options, limits)
@@ -102,7 +119,7 @@ export class Conversation {
   async #setPrompt(dialect: Dialect, limits: Limits): Promise<void> {
     let isUnknown = false
     await this.shells.setUp(dialect, this.prompts.shell?.state.id ?? null, async (line, newPrompt) => {
-      const end = await this.#run(this.#createExchange({ line }, newPrompt), {
+      const end = await this.#run(this.#createExchange({ line, isInternal: true }, newPrompt), {
         ...limits,
         maxOutput: undefined,
       })
@@ -117,7 +134,7 @@ export class Conversation {
    * added to the prompt, such as `(venv)`.
    */
   async #repairPrompt(text: string, limits: Limits): Promise<string> {
-    const exchange = this.#createExchange({ line: '' }, null)
+    const exchange = this.#createExchange({ line: '', isInternal: true }, null)
     const added = this.#extractOutput('', exchange, await this.#run(exchange, limits))
     await this.#setPrompt(this.prompts.shell?.traits.setup ?? 'posix', limits)
     return text.endsWith(added) ? text.slice(0, text.length - added.length) : text

@@ -12,6 +12,7 @@ import type { ShellState } from './shell-prompt.ts'
 import { hasTypedInput } from './shell-wrapping.ts'
 import { SudoQuestions } from './sudo-questions.ts'
 import type { Limits, ScreenMatch } from './terminal.ts'
+import type { InternalText } from './transport.ts'
 
 /**
  * How a reply ends:
@@ -82,7 +83,7 @@ export class Exchange {
       mayPrintMarks ? this.#watchMarks : this.echo.watch,
       canSearchForPrompt ? this.jobOutput?.findPrompt : null,
     )
-    terminal.type(`${wrapped ?? this.#parts.line}\r`, limits, { isLong })
+    terminal.type(`${wrapped ?? this.#parts.line}\r`, limits, { isLong, internal: this.#describeInternal() })
     const condition = {
       line: () => this.#lastLine(),
       find: (line: string) => this.#findEnd(line),
@@ -95,11 +96,17 @@ export class Exchange {
     return dialogue.until(condition, limits)
   }
 
+  #describeInternal(): InternalText | undefined {
+    const { line, wrapped, isInternal, lastJobTime } = this.#parts
+    if (!isInternal && wrapped === undefined) return undefined
+    return { statement: isInternal ? undefined : line, hasJobs: lastJobTime !== null }
+  }
+
   /** Returns whether `rule` must not answer `line`, although its pattern matches. */
   #excludes(rule: Rule, line: string): boolean {
     const { terminal, ourPrompt, prompts, wrapped, recording } = this.#parts
-    // Never answer our own prompt, or a sudo that reads its password from stdin. A replay skips the sudo
-    // check, because a replay waits only at questions that were answered in the recorded session
+    // Never answer our own prompt. Do not answer a sudo that reads its password from stdin either, except in
+    // a replay: if a replay waits at that question, the recorded session has answered it
     if (ourPrompt.read(line) !== null || (!recording && this.#sudo.isAnsweredByInput(line))) return true
     if (rule === SU_RULE && wrapped?.includes(SU_MARK))
       return !terminal.screen.above.at(-1)?.endsWith(SU_MARK)
@@ -168,7 +175,8 @@ export class Exchange {
   }
 
   #findLatePrompt(line: string): 'new' | null {
-    this.hasLatePrompt = this.#parts.statement?.mayShowPrompt === true && isLikelyPrompt(line)
+    this.hasLatePrompt =
+      this.#parts.statement?.mayShowPrompt === true && isLikelyPrompt({ line, before: this.above })
     return this.hasLatePrompt ? 'new' : null
   }
 

@@ -18,6 +18,8 @@ export interface Input {
   readonly isAfterJob?: boolean | undefined
   /** Whether the line is typed in pieces; see `long-lines.ts`. */
   readonly isLong?: boolean
+  /** Whether this package has generated the line for its own purposes. */
+  readonly isInternal?: boolean
   readonly changesPrompt?: boolean
   /** Whether the line begins with a command such as `exit`. */
   readonly isLeaving?: boolean

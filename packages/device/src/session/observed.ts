@@ -54,7 +54,7 @@ export function observeTransport(
     },
     write(text, options) {
       guard()
-      observer.typed(String(text))
+      observer.typed(String(text), options?.internal)
       transport.write(text, options)
     },
     close() {
@@ -63,6 +63,7 @@ export function observeTransport(
     },
     keepProcessAlive(isNeeded) {
       isOutputExpected = isNeeded
+      if (!isNeeded) observer.endInternal()
       transport.keepProcessAlive(isNeeded)
     },
   }

@@ -1,8 +1,11 @@
 import { StringDecoder } from 'node:string_decoder'
 import { findUnfinishedEscape, stripEscapes } from './escapes.ts'
+import { InternalOutput } from './internal-output.ts'
+import { MARK_LINE } from './password-question.ts'
 import { Recorder } from './recorder.ts'
 import { Redactor, StreamRedactor } from './redact.ts'
 import { findMark } from './shell-prompt.ts'
+import type { InternalText } from './transport.ts'
 
 /** The events of a device: session state changes, and received text. */
 export type Topic = 'state' | 'output'
@@ -46,6 +49,7 @@ export class Observer {
   /** An incomplete escape sequence or prompt, held back until the rest arrives. */
   #rest = ''
   #isOutputExpected = true
+  #internal: InternalOutput | null = null
 
   /**
    * Creates an observer. Transcripts store a placeholder instead of the user name `user`, so that another
@@ -112,12 +116,24 @@ export class Observer {
     this.#publish(this.#redaction.push(text))
   }
 
-  typed(text: string): void {
+  typed(text: string, internal?: InternalText): void {
     this.#flush()
+    this.endInternal()
     const mark = findMark(text)
     if (mark !== null) this.#marks.add(mark, 'mark')
     const isUser = text === `${this.#user}\r`
     this.#recorder?.typed(isUser ? '<user>\r' : this.#marks.hide(this.#redactor.hide(text)))
+    if (internal === undefined) return
+    const hide = (each: string) => this.#marks.hide(this.#redactor.hide(each))
+    const statement = internal.statement && hide(internal.statement)
+    this.#internal = new InternalOutput(hide(text), { ...internal, statement })
+  }
+
+  /** Reports that a reply is complete, so that further text does not belong to an internal command. */
+  endInternal(): void {
+    const text = this.#internal?.end()
+    this.#internal = null
+    if (text) this.#emit('output', text)
   }
 
   /**
@@ -162,7 +178,8 @@ export class Observer {
     const prompt = all.slice(0, this.#marks.findPartialSecret(all)).search(PARTIAL_SHELL_PROMPT)
     const end = Math.min(findUnfinishedEscape(all), prompt < 0 ? all.length : prompt)
     this.#rest = all.slice(end)
-    const shown = stripEscapes(all.slice(0, end)).replace(SHELL_PROMPT, '$ ')
+    const plain = stripEscapes(all.slice(0, end))
+    const shown = (this.#internal?.push(plain) ?? plain).replace(SHELL_PROMPT, '$ ').replace(MARK_LINE, '')
     if (shown !== '') this.#emit('output', shown)
   }
 

@@ -52,7 +52,7 @@ export const SU_MARK = '_czmq_su'
  * from stdin or from the terminal.
  */
 export const SUDO_MARKS = { input: '_czmq_input', terminal: '_czmq_terminal' } as const
-export const MARK_LINE: RegExp = /_czmq_(su|input|terminal)\n/g
+export const MARK_LINE: RegExp = /_czmq_(su|input|terminal)\r?\n/g
 
 /**
  * Matches the password questions of sudo and sudo-rs. sudo-rs prints `[sudo: authenticate]` and then PAM's

@@ -40,14 +40,27 @@ export function isQuestion(line: string): boolean {
   return /[:?] *$|[([](y|yes|n|no)\/(y|yes|n|no)\b[^)\]]*[)\]] *$/i.test(line)
 }
 
-/** Returns whether a line ends like a prompt, and is neither a question, a default value nor a percentage. */
-export function isLikelyPrompt(line: string): boolean {
-  return (
-    line.length <= 200 &&
-    endsLikePrompt(line) &&
-    !isQuestion(line) &&
-    !/\?|\d ?% ?$|\S [([].*[)\]] ?$/.test(line)
-  )
+/** Patterns for the questions of scripts that end like prompts. */
+const SCRIPT_QUESTIONS = [
+  // A question mark, a percentage, a default value
+  /\?|\d ?% ?$|\S [([].*[)\]] ?$|^\[[^\]]*\] *(>+ ?)?$/,
+  // No name or address, except for the prompts of shells and Python
+  /^(?!([/~] )?[$#%] ?$|>>> ?$)[^\p{L}~/:]*$/u,
+  // Several words. A shell's prompt may have two, for the host and the directory
+  /(^|\s)\p{L}+ \p{L}+(( .*)?>+| \p{L}+( .*|.)) ?$/u,
+  // Alternatives, or a label
+  /\by(es)?\/no?\b|[([](\d+-\d+|\w([/|,]\w)+|default\b.*)[)\]]|: +>+ ?$/i,
+  /^\W*(choice|choose|select(ion)?|option|enter|answer|continue|proceed|confirm|name|password)[ >]/i,
+]
+/** Matches a line that asks for the input on the next line, or is an item of a menu. */
+const REQUEST_LINE =
+  /[\p{L})\]][?:] *$|^\s*[([]?(\d+|[a-z])[.)\]] |\bpress <?(enter|return)\b|\by(es)?\/no?\b/iu
+
+/** Returns whether a line ends like a prompt, and neither it nor the line above reads like a question. */
+export function isLikelyPrompt({ line, before }: Sample): boolean {
+  if (line.length > 200 || !endsLikePrompt(line) || isQuestion(line)) return false
+  const above = before.findLast((each) => each.trim() !== '') ?? ''
+  return !SCRIPT_QUESTIONS.some((each) => each.test(line)) && !REQUEST_LINE.test(above)
 }
 
 export function endsLikePrompt(line: string): boolean {

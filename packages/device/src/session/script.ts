@@ -30,8 +30,8 @@ export class Script {
   #position = 0
   #statement: AnalysedStatement | undefined
   /**
-   * The offset at which the last parsed statement ends. If a later line of that statement needs analysis,
-   * only that line is parsed. Parsing to the statement's end each time would take quadratic time.
+   * The offset of the end of the last parsed statement. Lines before this offset are parsed one by one,
+   * because parsing the rest of the statement for each of them would take quadratic time.
    */
   #statementEnd = 0
   /** The statement's commands that may run `su`. */

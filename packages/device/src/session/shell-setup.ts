@@ -13,6 +13,12 @@ export type Dialect = 'posix' | 'zsh' | 'fish' | 'csh'
 /** Widens the terminal, because programs truncate lines to its width (80 columns if it is not set). */
 const RESIZE = 'stty cols 1000 rows 200'
 /**
+ * Restores the terminal's modes. A master connection of ssh copies them from our ssh's stdin, which is a pipe,
+ * so it sets the speed and all modes to 0. Without line editing, CR would then not end a line.
+ */
+const RESET_MODES = 'stty sane 38400'
+const REPAIR_TERMINAL = `[ "$(stty speed 2>&-)" = 0 ] && ${RESET_MODES}`
+/**
  * The environment variables for pagers. The options in `LESS` make `less` omit its warning about the
  * terminal, exit at the end of its input, and show a prompt that the pager rules match.
  */
@@ -27,8 +33,8 @@ export const PIPE_FUNCTION = '_czmq_pipe'
 const DEFINITIONS = [
   `${PIPE_FUNCTION}() { { set -- $({ { "$@"; echo $? >&4; } | cat >&5; } 4>&1); } 5>&1; return $1; }`,
   // Runs an internal command of this package, and preserves `$?`. The arguments are `$?`, `PIPESTATUS`, the
-  // command and `$_`
-  '_czmq_run() { echo "pipe:$2:"; eval "$3"; return $1; }',
+  // command and `$_`. It writes to the terminal through stdin, because the user may have redirected the outputs
+  '_czmq_run() { { echo "pipe:$2:"; eval "$3"; } >&0 2>&0; return $1; }',
   // Reads a line that was typed ahead, if there is one. bash is called because it can test for pending input
   // without consuming it
   `_czmq_read() { bash -pc 'read -t 0' && IFS= read -r _czmq_line; }`,
@@ -101,6 +107,7 @@ const SETUPS: Readonly<Record<Dialect, (mark: string, id: number) => string[]>> 
     const options = [
       `_czmq=$(id -u):$([ "\${BASH-}" ] && echo 2 || { (set +o emacs) && echo 0; } || echo 1):${id}`,
       `_czmq_ps1=${mark}${POSIX_PROMPT}'`,
+      REPAIR_TERMINAL,
       'command eval MAILPATH=/dev/null/0',
       'command set +o emacs +o vi',
       `[ "\${BASH-}" ] && set +H && trap - DEBUG`,
@@ -133,6 +140,7 @@ const SETUPS: Readonly<Record<Dialect, (mark: string, id: number) => string[]>> 
       ' [[ -o restricted ]] && _czmq=- || _czmq=/dev/null',
       `_czmq_ps() { { setopt localoptions noallexport; psvar=($EUID 3:${id}) PS1=${mark}%?:%1v:%2v:${PROMPT_LENGTH}> ' PS2=${mark}+:> ' RPS1= } ${QUIET.zsh} }`,
       defineFunctions(mark, restore, `$EUID:3:${id}`),
+      REPAIR_TERMINAL,
       'unsetopt zle banghist printexitvalue; setopt interactivecomments; unset MAILCHECK REPORTTIME',
     ]
     const environment = [` : ${mark}'`, `export ${ASSIGNMENTS.join(' ')}`, DEFINITIONS, `${RESIZE} 2>&- || :`]
@@ -158,6 +166,7 @@ const SETUPS: Readonly<Record<Dialect, (mark: string, id: number) => string[]>> 
       ...Object.entries(PAGERS).map(([name, value]) => `set -gx ${name} ${value}`),
       // Internal commands run in an event handler, which preserves `$status` and `$pipestatus`
       'function _czmq_run --on-variable _czmq_command; eval $_czmq_command; end',
+      `stty speed 2>/dev/null | string match -q 0; and ${RESET_MODES}`,
       `${RESIZE} 2>/dev/null`,
     ].join('; '),
   ],

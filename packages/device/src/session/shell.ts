@@ -94,7 +94,10 @@ export class Shell {
     const isEdited = evalCommand === null && !recording && editedCharacters?.test(input.line.trimStart())
     if ((isLong && this.longLines?.delivery === 'read') || isEdited) {
       // Split the prompt with `''`, so that the echo of this command is not mistaken for the prompt itself
-      const result = await send({ line: buildReadCommand(`'_''${ourPrompt.mark}:+:> '`) }, limits)
+      const result = await send(
+        { line: buildReadCommand(`'_''${ourPrompt.mark}:+:> '`), isInternal: true },
+        limits,
+      )
       // If no continuation prompt has appeared, `read` is not running. Fail without sending the line, because
       // the line would go to the line editor
       if (result.status !== '+') return { ...result, status: result.status || 1, hasFailed: true }
@@ -114,7 +117,8 @@ export class Shell {
   }
 
   #toInput(line: string): Input {
-    return { line, wrapped: this.state.prompt === 'foreign' ? wrapStatement(line, this.traits) : undefined }
+    const wrapped = this.state.prompt === 'foreign' ? wrapStatement(line, this.traits) : undefined
+    return { line, wrapped, isInternal: true }
   }
 
   /**
@@ -187,11 +191,15 @@ export class Shell {
   async #runInternal(command: string, { timeout, signal }: Limits): Promise<string | null> {
     const { terminal, dialogue, recording, send } = this.#shared
     const run = async (line: string) => {
-      const { wrapped } = this.#toInput(line)
-      if (!terminal.isOpen || line.length > SHORT_LINE_BYTES || recording?.has(wrapped ?? line) === false)
+      const input = this.#toInput(line)
+      if (
+        !terminal.isOpen ||
+        line.length > SHORT_LINE_BYTES ||
+        recording?.has(input.wrapped ?? line) === false
+      )
         return null
       dialogue.selectRules()
-      return send({ line, wrapped }, { timeout: Math.max(timeout, INTERNAL_TIMEOUT_MS), signal })
+      return send(input, { timeout: Math.max(timeout, INTERNAL_TIMEOUT_MS), signal })
     }
     const result = await run(this.traits.buildInternal(command))
     if (result === null) return null
@@ -216,11 +224,11 @@ export class Shell {
     const deliveries = this.longLines?.delivery === 'read' ? (['read'] as const) : this.traits.deliveries
     for (const delivery of deliveries) {
       this.longLines = { delivery, bytes }
-      if ((await this.#deliver({ line: buildProbe(bytes) }, limits)).status === 0) return
+      if ((await this.#deliver({ line: buildProbe(bytes), isInternal: true }, limits)).status === 0) return
       if (delivery === 'read') continue
       // The shell runs the fragments of a truncated probe as separate commands, each followed by a prompt.
       // Skip them all by waiting for the prompt with the sentinel status
-      await send({ line: ` (exit ${SENTINEL_STATUS})` }, limits)
+      await send({ line: ` (exit ${SENTINEL_STATUS})`, isInternal: true }, limits)
       const isLast = () => ourPrompt.read(terminal.screen.pendingText)?.status === SENTINEL_STATUS
       await terminal.until(() => (isLast() ? { value: null, quiet: 0 } : null), limits)
     }

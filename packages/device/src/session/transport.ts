@@ -41,4 +41,13 @@ export interface WriteOptions {
    * record it whole.
    */
   readonly isLong?: boolean
+  /** Set if this package has generated the text, which listeners must then not see. */
+  readonly internal?: InternalText | undefined
+}
+
+export interface InternalText {
+  /** The user's statement, if the text wraps one. Listeners see it in place of the echo. */
+  readonly statement: string | undefined
+  /** Whether a background job may print at the same time. */
+  readonly hasJobs: boolean
 }

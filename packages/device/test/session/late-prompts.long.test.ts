@@ -1,0 +1,76 @@
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { isLikelyPrompt } from '../../src/session/prompt.ts'
+import { withShell } from '../bed/local-shell.ts'
+import { describeNeeding } from '../bed/programs.ts'
+import { itConcurrently } from '../bed/scripted.ts'
+
+const FILES = {
+  ask: 'for each; do printf "$each"; read answer || exit; echo answered >>answers; done',
+  answers: '',
+}
+
+describe('the last line at a timeout', () => {
+  const isPrompt = (text: string) => {
+    const before = text.split('\n')
+    return isLikelyPrompt({ line: before.pop() ?? '', before })
+  }
+
+  it("may be a console's prompt", () => {
+    const prompts = [
+      ...[
+        'shop=> ',
+        'shop=# ',
+        'SQL> ',
+        'MariaDB [(none)]> ',
+        'irb(main):001:0> ',
+        '[1] pry(main)> ',
+        '(gdb) ',
+      ],
+      ...['>>> ', '$ ', '/ # ', '[ada@web1 shop]$ ', 'web1 shop % ', 'PS /home/ada> ', '127.0.0.1:6379> '],
+      ...['rs0 [direct: primary] test> ', 'Type "help" for help.\n\nshop=> ', 'php > '],
+    ]
+    deepEqual(prompts.filter(isPrompt), prompts)
+  })
+
+  it("is not a prompt if it reads like a script's question", () => {
+    const questions = [
+      ...[
+        '>',
+        '> ',
+        '>> ',
+        '==> ',
+        '1-3> ',
+        'Choice> ',
+        'Your choice > ',
+        'Größe der Platte> ',
+        'Disk [1-3]> ',
+      ],
+      ...[
+        'Overwrite [Y/n] > ',
+        '[no] >>> ',
+        '[/opt/shop] ',
+        'Port (default 80)> ',
+        'Enter item # ',
+        'Port: > ',
+      ],
+      ...['Please, press ENTER to continue\n>>> ', '1) Replace\n2) Cancel\nsetup> ', 'Replace it?\nsetup> '],
+    ]
+    deepEqual(questions.filter(isPrompt), [])
+  })
+})
+
+describeNeeding(['bash', 'script'], 'a script that waits for input ends in Timeout,', () =>
+  itConcurrently<readonly [questions: string, message: RegExp, answers: string]>(
+    {
+      'without a return at a menu': ["'1) Replace\\n2) Cancel\\nsetup> '", /ms$/, ''],
+      'without a return at a sentence': ["'Name of the new site> '", /ms$/, ''],
+      'which reports the return at a line like a prompt': ["'site> '", /a return was typed/, 'answered\n'],
+      'without a second return': ["'site> ' 'Erase all? '", /a return was typed/, 'answered\n'],
+    },
+    ([questions, message, answers]) =>
+      withShell('bash', FILES, async ({ host, read }) => {
+        await rejects(host(`sh ask ${questions}`, { timeout: 4000 }), { name: 'Timeout', message })
+        equal(read('answers'), answers)
+      }),
+  ),
+)

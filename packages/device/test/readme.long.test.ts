@@ -23,6 +23,7 @@ const [, hosts = ''] = /```csv\n(.*?)```/s.exec(readme) ?? []
 /** The expected output of the examples. */
 const expectedOutputs: Readonly<Record<string, RegExp>> = {
   uname: /^Linux .*\n$/,
+  session: /^\/etc\nfalse 1\n$/,
   failures: /^false 1\n2 ls: .*\n$/,
   streams: /^name\nweb1\nsw1\n$/,
   router: /^ip route 10\.9\.0\.0\/16 Null0$/m,

@@ -1,4 +1,5 @@
 import { AccessDenied, type Context, MethodNotFound, type Remote } from '@czmq/remote'
+import { warnOnce } from '../common/warn-once.ts'
 import { type Caller, createCaller } from '../device/continuity.ts'
 import { Queue } from '../device/queue.ts'
 import { describeLostState, formatLoss } from '../device/session-state.ts'
@@ -68,6 +69,8 @@ export class AgentLink {
       this.mode = answer.mode
       this.reached = answer.reached
       for (const each of answer.warnings ?? []) emitWarning(this.#name, each)
+      for (const each of answer.hostKeyWarnings ?? [])
+        warnOnce('CZMQ_DEVICE_HOST_KEY', `At the agent: ${each}`)
       return answer.value
     } catch (error) {
       this.#caller = findCaller(error) ?? this.#caller

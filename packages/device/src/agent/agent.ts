@@ -158,7 +158,8 @@ export class Agent implements AsyncDisposable {
           current().signal,
         )
         const { mode, reached } = devices.get(name)
-        return { value, mode, reached, warnings, ...(caller && { caller }) }
+        const hostKeyWarnings = [...queueOf(managed.device).connection.endpoint.hostKeyWarnings]
+        return { value, mode, reached, warnings, hostKeyWarnings, ...(caller && { caller }) }
       } catch (error) {
         for (const each of warnings) emitWarning(name, each)
         // If this agent no longer drives the device, send no session state with the error. The client then

@@ -27,6 +27,8 @@ export interface AgentResult<T> {
   readonly reached: string | null
   /** Warnings for the client to emit. Older agents send none. */
   readonly warnings?: readonly Warning[]
+  /** Messages about unchecked host keys, since 0.3.0. Each result repeats them, and a client emits them once. */
+  readonly hostKeyWarnings?: readonly string[]
   /** The value that the client sends as `caller` with its next call. Errors also carry this value. */
   readonly caller?: Caller
 }

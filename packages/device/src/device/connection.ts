@@ -11,7 +11,7 @@ import type { Route } from '../target/place.ts'
 import { SessionStateTracker } from './continuity.ts'
 import { DriverChoice, detectDriver, type Profile } from './driver-choice.ts'
 import { Endpoint } from './endpoint.ts'
-import { explainSilence, loginEndedError } from './login-failures.ts'
+import { addMasterAdvice, explainSilence, loginEndedError } from './login-failures.ts'
 import type { CallLimits, CommandOptions, DeviceOptions } from './options.ts'
 import { DeviceRules } from './own-rules.ts'
 import { type RawReply, ReplyFactory } from './replies.ts'
@@ -157,6 +157,7 @@ export class Connection {
       if (refused !== null) throw this.replyFactory.refusedStepError(refused)
       if (isUsable) return session
     } catch (error) {
+      if (context.usesMaster) addMasterAdvice(error)
       throw await this.#closeAfterFailure(session, explainSilence(error, session.screen, route.target), false)
     }
     await session.abandon()

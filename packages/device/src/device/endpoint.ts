@@ -1,3 +1,4 @@
+import { warnOnce } from '../common/warn-once.ts'
 import { Keyring } from '../session/keyring.ts'
 import { Redactor } from '../session/redact.ts'
 import type { Session } from '../session/session.ts'
@@ -9,7 +10,6 @@ import type { Channel, Request } from '../transport/channel.ts'
 import { SharedConnection } from '../transport/shared-connection.ts'
 import type { DeviceOptions } from './options.ts'
 import { createChannelOpener, createMultiplexerOpener, type TransportContext } from './transport-of.ts'
-import { Warnings } from './warnings.ts'
 
 /** The state that all sessions and transfers of a device share: its route, secrets and encoding. */
 export class Endpoint {
@@ -19,18 +19,14 @@ export class Endpoint {
   readonly options: Required<DeviceOptions>
   readonly encoding: Encoding
   readonly #keyring: Keyring
-  /**
-   * Warnings about the route. An agent emits them in its own process instead of forwarding them to
-   * clients, because clients cannot change the route.
-   */
-  readonly #warnings: Warnings
+  /** The warnings about unchecked host keys so far. An agent sends them to each of its clients. */
+  readonly hostKeyWarnings: Set<string> = new Set()
   #shared: SharedConnection | null = null
 
   constructor(route: Route, options: Required<DeviceOptions>) {
     const { name, address, encoding, secrets } = route.target
     const { user, host } = address
     this.name = name ?? defaultDeviceName(address)
-    this.#warnings = new Warnings(this.name)
     this.route = route
     this.options = options
     this.encoding = encodingOf(encoding)
@@ -52,7 +48,10 @@ export class Endpoint {
       settle,
       device,
       reached,
-      warnings: this.#warnings,
+      warnOfHostKey: (message) => {
+        this.hostKeyWarnings.add(message)
+        warnOnce('CZMQ_DEVICE_HOST_KEY', message)
+      },
     }
   }
 

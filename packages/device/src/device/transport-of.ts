@@ -21,7 +21,7 @@ import type { Stream } from '../transport/stream.ts'
 import { Tcp } from '../transport/tcp.ts'
 import { Telnet } from '../transport/telnet.ts'
 import { TypedHop } from '../transport/typed-hop.ts'
-import type { Warnings } from './warnings.ts'
+import { MASTER_ADVICE } from './login-failures.ts'
 
 /**
  * Matches the command of a local:// address if it starts an ordinary shell, such as `bash --norc`.
@@ -39,7 +39,10 @@ export interface TransportContext {
   redactor: Redactor
   connectTimeout: number
   settle: number
-  warnings: Warnings
+  /** Reports that `hostKey` was not checked. */
+  warnOfHostKey(message: string): void
+  /** Set once ssh has reused the user's master connection. */
+  usesMaster?: boolean
   /** Called with each host on the route that accepts the login. */
   reached(hop: string): void
 }
@@ -132,6 +135,7 @@ function beginLogin({ hops, target }: Route, context: TransportContext) {
     else jump = createJumpHost(stop, { jump, secrets }, context)
   }
   context.keyring.begin()
+  context.keyring.hideUnread()
   const [first, ...others] = [...remaining, device]
   return { options: { jump, secrets }, first, others }
 }
@@ -202,15 +206,13 @@ function createTypedHop(
     session: { transport, behaviour, keyring: from.keyring, redactor, connectTimeout, settle },
     hop: from.to.hop,
     address,
-    isStrict: hostKey === 'known',
+    hostKey,
     answer: createSshAnswerer(next.keyring, hostKey, hop),
     about: { device, hop },
     reached: () => context.reached(from.to.hop),
-    onKeyNotAsked: () => {
-      if (address.protocol !== 'ssh' || !hostKey.startsWith('SHA256:')) return
-      context.warnings.emitOnce(
-        'CZMQ_DEVICE_HOST_KEY',
-        `The fingerprint in hostKey was not checked, because ssh on ${from.to.hop} accepted the key of ${hop} without asking. Check known_hosts and the ssh configuration on that jump host`,
+    onKeyNotChecked: () => {
+      context.warnOfHostKey(
+        `${device}: The fingerprint in hostKey was not checked, because ssh on ${from.to.hop} accepted the key of ${hop} without asking. Check known_hosts and the ssh configuration on that jump host`,
       )
     },
   })
@@ -226,6 +228,13 @@ function toSshTarget(
     ...{ address, hostKey, legacy, identity, knownHosts, sshConfig, connectTimeout },
     answer: createSshAnswerer(keyring, hostKey, hop),
     about: { device, hop },
+    onMaster: (check) => {
+      context.usesMaster = true
+      if (hostKey !== 'new' && check !== 'checked')
+        context.warnOfHostKey(
+          `ssh has reused your open connection to ${hop}, so hostKey was not checked. ${MASTER_ADVICE}`,
+        )
+    },
   }
 }
 

@@ -1,5 +1,6 @@
 import { DeviceError } from '../target/errors.ts'
 import { sshVersion } from './ssh-client.ts'
+import { ASKING_OPTIONS } from './ssh-fingerprint.ts'
 import { legacyOptions } from './ssh-legacy.ts'
 import { resolveConfig, type SshHost } from './ssh-resolve.ts'
 import { includeUserConfig } from './ssh-user-config.ts'
@@ -57,6 +58,9 @@ export async function buildSshConfig(target: SshOptions & SshHost, use: Connecti
       ...own,
       'Host *',
       'ServerAliveInterval 30',
+      // With `ControlMaster auto`, the process for a ProxyJump becomes the master for other devices. This
+      // detaches that master, so that it outlives the first device
+      'ControlPersist 1',
       // x64 processors compute AES much faster than ssh's default cipher
       ...(use.isBulk && version >= 802 && process.arch === 'x64' ? ['Ciphers ^aes128-gcm@openssh.com'] : []),
       '',
@@ -81,20 +85,11 @@ function hostOptions(options: SshOptions & SshHost, use: ConnectionUse, version:
     ...(identity === undefined ? [] : [`IdentityFile ${quoteWithTokens(identity)}`, 'IdentitiesOnly yes']),
     ...(knownHosts === undefined || isPinned ? [] : [`UserKnownHostsFile ${quoteWithTokens(knownHosts)}`]),
     ...(hostKey === 'known' ? ['StrictHostKeyChecking yes'] : []),
-    // To check a pinned fingerprint, make ssh ask about the key. It asks only about unknown keys, so hide all
-    // known ones
-    ...(isPinned
-      ? [
-          'StrictHostKeyChecking ask',
-          'UserKnownHostsFile /dev/null',
-          'GlobalKnownHostsFile /dev/null',
-          'VerifyHostKeyDNS no',
-          'NoHostAuthenticationForLocalhost no',
-          'FingerprintHash sha256',
-          ...(version < 805 ? [] : ['KnownHostsCommand none']),
-        ]
-      : []),
+    ...(isPinned ? ASKING_OPTIONS : []),
+    ...(isPinned && version >= 805 ? ['KnownHostsCommand none'] : []),
     'BatchMode no',
+    // With another value, ssh would detach our master, and discard the messages of a proxy command
+    'ControlPersist no',
     ...(use.socket === undefined ? ['ControlMaster no', 'PermitLocalCommand no'] : masterOptions(use.socket)),
     ...(use.through === undefined ? [] : proxyOptions(use.through)),
     ...PLAIN_SESSION.flatMap(([option, since]) => (version < since ? [] : [option])),
@@ -112,7 +107,6 @@ function masterOptions(socket: string): string[] {
   return [
     'ControlMaster yes',
     `ControlPath ${quoteWithTokens(socket)}`,
-    'ControlPersist no',
     'PermitLocalCommand yes',
     'LocalCommand echo open',
   ]

@@ -1,5 +1,6 @@
 import type { Keyring } from '../session/keyring.ts'
 import { DeviceError, HostKeyRefused, SecretMissing } from '../target/errors.ts'
+import { fingerprintOf } from './ssh-fingerprint.ts'
 
 /**
  * Answers a question from ssh. `isOwn` is `false` if the question comes from a jump host that the user's ssh
@@ -16,11 +17,25 @@ const CODE_PART = /verification|(?<!pass)code|token|otp|one-time|factor|duo/i
 const CODE_WORD =
   /(?<![\w.-])(verification|(token)?code|token|[hmt]?otp|one-time|((two|2|multi|second)-)?factor|duo)(?![\w-]|\.\w)/i
 
+/** Matches a question that is answered with "yes" at a login, unless it is about the host key. */
+export const YES_NO_QUESTION: RegExp = /\(yes\/no/
+/** Matches what OpenSSH and the clients of network devices print about an unknown key. */
+const HOST_KEY_TEXT =
+  /fingerprint( is|:| SHA| MD5)|authenticity of|not authenticated|(host|server|public)('s)? key\b|Are you sure you want to continue connecting/i
+/** Matches the `(user@host)` that OpenSSH writes before a server's question. */
+const SERVER_PREFIX = /^\(.*@\S+\) /m
+
+/** Returns whether the client asks about a host key. A server may ask to acknowledge a banner instead. */
+export function isHostKeyQuestion(text: string): boolean {
+  return YES_NO_QUESTION.test(text) && HOST_KEY_TEXT.test(text) && !SERVER_PREFIX.test(text)
+}
+
 /** Creates the function that answers ssh's questions about host keys and secrets. */
 export function createSshAnswerer(keyring: Keyring, hostKey: string, hop: string): SshAnswer {
   return async (question, isOwn) => {
+    if (YES_NO_QUESTION.test(question) && !isHostKeyQuestion(question)) return 'yes'
     if (!isOwn) return answerJumpHost(question, keyring, hostKey)
-    if (/\(yes\/no/.test(question)) return answerHostKey(question, hostKey, hop)
+    if (isHostKeyQuestion(question)) return answerHostKey(question, hostKey, hop)
     if (/passphrase for/.test(question)) return readPassphrase(keyring)
     return keyring.take(chooseSecretName(question, keyring, hop))
   }
@@ -33,7 +48,7 @@ export function createSshAnswerer(keyring: Keyring, hostKey: string, hop: string
 function answerHostKey(question: string, hostKey: string, hop: string): string {
   if (hostKey === 'new') return 'yes'
   const presented = /fingerprint is:? (SHA256:[\w+/]+)/.exec(question)?.[1] ?? 'another one'
-  if (presented === hostKey.replace(/=$/, '')) return 'yes'
+  if (presented === fingerprintOf(hostKey)) return 'yes'
   const problem = hostKey === 'known' ? 'is not known' : `is ${presented}, not ${hostKey}`
   throw new HostKeyRefused(`The host key of ${hop} ${problem}`, { changed: false })
 }
@@ -43,7 +58,7 @@ function answerHostKey(question: string, hostKey: string, hop: string): string {
  * device's password, only the secret with its own `user@host` as the name.
  */
 async function answerJumpHost(question: string, keyring: Keyring, hostKey: string): Promise<string> {
-  if (/\(yes\/no/.test(question)) {
+  if (isHostKeyQuestion(question)) {
     if (hostKey === 'new') return 'yes'
     const host = /host '([^' ]+)/.exec(question)?.[1] ?? 'the jump host'
     throw new HostKeyRefused(

@@ -7,27 +7,28 @@ export interface ClientHost {
    * that shell by mistake after the client exits.
    */
   isShell: boolean
-  /** Whether to accept only known host keys. */
-  isStrict: boolean
+  /** Further arguments for ssh. They need no quoting. */
+  args: readonly string[]
 }
 
 /** Builds the command that is typed on a host to reach the next one. */
-export function buildClientCommand(
-  { protocol, user, host, port }: Address,
-  { isShell, isStrict }: ClientHost,
-): string {
-  const words = protocol === 'ssh' ? ['ssh', ...sshOptions(user, port, { isShell, isStrict })] : ['telnet']
-  const end = protocol === 'ssh' || port === null ? [host] : [host, String(port)]
-  return [...(isShell ? ['exec'] : []), ...words, ...end].join(' ')
+export function buildClientCommand(address: Address, from: ClientHost): string {
+  const { protocol, host, port } = address
+  const words =
+    protocol === 'ssh'
+      ? ['ssh', ...listSshArguments(address, from)]
+      : ['telnet', host, ...(port === null ? [] : [port])]
+  return [...(from.isShell ? ['exec'] : []), ...words].join(' ')
 }
 
-/** Returns the ssh options. Network devices support only -l and -p. */
-function sshOptions(user: string | null, port: number | null, { isShell, isStrict }: ClientHost): string[] {
+/** Returns the arguments of ssh. Network devices support only -l and -p. */
+export function listSshArguments({ user, host, port }: Address, { isShell, args }: ClientHost): string[] {
   return [
     ...(isShell ? ['-e', 'none'] : []),
-    ...(isShell && isStrict ? ['-o', 'StrictHostKeyChecking=yes'] : []),
+    ...args,
     ...(user === null ? [] : ['-l', quoteUser(user, isShell)]),
     ...(port === null ? [] : ['-p', String(port)]),
+    host,
   ]
 }
 

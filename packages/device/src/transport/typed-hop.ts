@@ -8,9 +8,11 @@ import { type Limits, type ScreenMatch, SessionEnded, Terminal } from '../sessio
 import type { Listener, Transport } from '../session/transport.ts'
 import { type Circumstances, ConnectionLost, DeviceError } from '../target/errors.ts'
 import type { Address } from '../target/url.ts'
-import type { SshAnswer } from './ssh-questions.ts'
+import { fingerprintOf } from './ssh-fingerprint.ts'
+import { isHostKeyQuestion, type SshAnswer, YES_NO_QUESTION } from './ssh-questions.ts'
 import { buildClientCommand } from './typed-command.ts'
 import { errorFromClientOutput } from './typed-failures.ts'
+import { prepareFingerprintCheck } from './typed-fingerprint.ts'
 
 export interface TypedHopOptions {
   /** The options for the session on the jump host, in which the client is started. */
@@ -19,25 +21,27 @@ export interface TypedHopOptions {
   hop: string
   /** The next host. */
   address: Address
-  /** Whether the next host's key must already be known. */
-  isStrict: boolean
+  /** The next host's `hostKey`. */
+  hostKey: string
   /** Answers the questions of the jump host's ssh client. */
   answer: SshAnswer
   about: Circumstances
   /** Called when the jump host has accepted the login. */
   reached(): void
-  /** Called if the client on the jump host has connected without asking to confirm the next host's key. */
-  onKeyNotAsked(): void
+  /** Called if the client on the jump host has connected without a check of the fingerprint in `hostKey`. */
+  onKeyNotChecked(): void
 }
 
 /** Matches a question from the ssh client, before the next host has a terminal. */
 const SSH_QUESTION = /\(yes\/no|^\S+@\S+'s password: ?$|^\(\S+@\S+\) |^Enter (passphrase|PIN) for/
 /** Matches the progress messages that clients print while connecting. */
 const PROGRESS_LINE = /\.\.\.? ?$/
-/**
- * The silence to wait for after a question or prompt, after any other line, and after the jump host's prompt.
- */
-const [PROMPT_SILENCE_MS, OTHER_LINE_SILENCE_MS, HOP_PROMPT_SILENCE_MS] = [5, 100, 50] as const
+/** The silence after which a line that looks like a question or prompt counts as complete. */
+const PROMPT_SILENCE_MS = 5
+/** The silence after which any other line counts as waiting for input. */
+const OTHER_LINE_SILENCE_MS = 100
+/** The silence after the jump host's prompt that shows that the client has exited. */
+const HOP_PROMPT_SILENCE_MS = 50
 /** The number of trailing characters that are kept to find the last line. */
 const TAIL_LENGTH = 4096
 
@@ -45,7 +49,7 @@ const TAIL_LENGTH = 4096
 export class TypedHop implements Transport {
   readonly #options: TypedHopOptions
   readonly #hopTransport: SwitchableTransport
-  #wasKeyAsked = false
+  #isKeyChecked = false
 
   constructor(options: TypedHopOptions) {
     this.#options = options
@@ -53,9 +57,9 @@ export class TypedHop implements Transport {
   }
 
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
-    const { session, hop, reached, about, address, isStrict } = this.#options
+    const { session, hop, reached, about, address, hostKey } = this.#options
+    const opened = new Session({ ...session, transport: this.#hopTransport })
     try {
-      const opened = new Session({ ...session, transport: this.#hopTransport })
       await opened.logIn(signal)
       await opened.setUp(signal)
     } catch (error) {
@@ -65,19 +69,36 @@ export class TypedHop implements Transport {
     const prompt = this.#hopTransport.line
     const isShell = isMarked(prompt)
     const hopPrompt = new RegExp(`^${escapeRegExp(prompt).replace(/\d+/g, '\\d+')}$`)
-    const command = buildClientCommand(address, { isShell, isStrict })
-    const rest = await this.#startClient(command, hopPrompt, { timeout: session.connectTimeout, signal })
-    if (!this.#wasKeyAsked) this.#options.onKeyNotAsked()
+    const limits = { timeout: session.connectTimeout, signal }
+    const isSsh = address.protocol === 'ssh'
+    const args = isSsh ? await this.#prepareKeyCheck(opened, limits) : []
+    if (isShell && hostKey === 'known') args.push('-o', 'StrictHostKeyChecking=yes')
+    const rest = await this.#startClient(buildClientCommand(address, { isShell, args }), hopPrompt, limits)
+    if (isSsh && fingerprintOf(hostKey) !== null && !this.#isKeyChecked) this.#options.onKeyNotChecked()
     // In a shell, the client was started with `exec`, so the session ends with it. Other devices return to
     // their own prompt, which must be detected
     this.#hopTransport.listener = isShell
       ? {
           data: (bytes) => listener.data(bytes),
           // Forward the status only for ssh. Unlike telnet, ssh exits with the status of the remote shell
-          end: (failure, status) => listener.end(failure, address.protocol === 'ssh' ? status : undefined),
+          end: (failure, status) => listener.end(failure, isSsh ? status : undefined),
         }
       : new HopPromptWatcher(listener, hopPrompt, this.#hopTransport)
     this.#hopTransport.listener.data(Buffer.from(rest))
+  }
+
+  /** Resolves to the arguments with which ssh in the jump host's shell checks a fingerprint. */
+  async #prepareKeyCheck({ runner, prompts }: Session, limits: Limits): Promise<string[]> {
+    const { address, hostKey, about, hop } = this.#options
+    const fingerprint = fingerprintOf(hostKey)
+    if (fingerprint === null || !prompts.isShell) return []
+    const run = async (command: string) => (await runner.exchange(command, limits)).text
+    const host = { address, fingerprint, connectTimeout: limits.timeout, about }
+    const { args, isChecked } = await prepareFingerprintCheck(run, host).catch((error: unknown) => {
+      throw toHopError(error, { ...about, hop })
+    })
+    this.#isKeyChecked = isChecked
+    return args
   }
 
   /**
@@ -119,9 +140,9 @@ export class TypedHop implements Transport {
     const { address, answer } = this.#options
     const [, user, host] = /([^\s('"]+)@([^\s)'"]+)/.exec(line) ?? []
     const isOwn = host === undefined || (host === address.host && user === (address.user ?? user))
-    const isAboutKey = /\(yes\/no/.test(line)
-    this.#wasKeyAsked ||= isAboutKey
-    return answer(isAboutKey ? text : line, isOwn || isAboutKey)
+    if (!YES_NO_QUESTION.test(line)) return answer(line, isOwn)
+    this.#isKeyChecked ||= isHostKeyQuestion(text)
+    return answer(text, true)
   }
 
   write(text: string | Uint8Array): void {

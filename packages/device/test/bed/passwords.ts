@@ -10,6 +10,8 @@ export interface PasswordOptions {
   password?: string
   /** The code to ask for after the password, by keyboard-interactive. */
   code?: string
+  /** A question to ask after the password instead, whose answer must be "yes". */
+  question?: string
   banner?: string
   /** The private host key. */
   hostKey?: string
@@ -44,7 +46,7 @@ function newHostKey(): string {
 const METHODS = ['password', 'keyboard-interactive']
 
 export async function startPasswordServer(options: PasswordOptions = {}): Promise<PasswordServer> {
-  const { user = 'ada', password = 'lovelace', code, banner, hostKey } = options
+  const { user = 'ada', password = 'lovelace', question, code = question && 'yes', banner, hostKey } = options
   const { programs = process.env.PATH } = options
   const attempts: string[] = []
   const forwarded: string[] = []
@@ -60,7 +62,7 @@ export async function startPasswordServer(options: PasswordOptions = {}): Promis
     connection.on('authentication', (attempt: Attempt) => {
       if (attempt.method === 'password' && code === undefined) return decide(attempt, attempt.password, true)
       if (attempt.method !== 'keyboard-interactive') return attempt.reject(code ? METHODS.slice(1) : METHODS)
-      const questions = ['Password: ', ...(code === undefined ? [] : ['Verification code: '])]
+      const questions = ['Password: ', ...(code === undefined ? [] : [question ?? 'Verification code: '])]
       attempt.prompt(
         questions.map((prompt) => ({ prompt, echo: false })),
         (answers = []) => decide(attempt, answers[0], answers[1] === code),

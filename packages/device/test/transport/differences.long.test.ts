@@ -1,15 +1,13 @@
-import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { deepEqual, rejects } from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { SSHD_USER } from '../../../../test/helpers/sshd-account.ts'
-import { until } from '../../../../test/helpers/until.ts'
 import { device, type Place } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
-import { captureWarnings } from '../bed/warnings.ts'
 
 describeWith('sshd', HAS_SSHD, 'OpenSSH and ssh2', () => {
   const { path, remove } = testFolder()
@@ -73,29 +71,6 @@ describeWith('sshd', HAS_SSHD, 'OpenSSH and ssh2', () => {
       logInWithBoth(`IdentityAgent ${socket}`, { identity: `${path}/${name}` })
     deepEqual(await logInAs('public.pub'), ['ok', 'AuthenticationFailed'])
     deepEqual(await logInAs('public'), ['ok', 'ok'])
-  })
-
-  it("differ for the user's ControlPath, which OpenSSH uses with warnings", async () => {
-    const socket = `${path}/master`
-    deepEqual(await captureWarnings(() => logInWithBoth(`ControlPath ${socket}`, {})), [])
-    const { identity = '', knownHosts, url } = sshd.place
-    children.push(
-      spawn('ssh', ['-MNF', sshConfig, '-i', identity, `-oUserKnownHostsFile=${knownHosts}`, url]),
-    )
-    await until(() => existsSync(socket))
-    const hostKey = `SHA256:${'A'.repeat(43)}` as const
-    const warnings = await captureWarnings(async () => {
-      for (const _ of [1, 2]) {
-        await using host = createDevice({ hostKey })
-        const controller = new AbortController()
-        host.on('state', (state) => state === 'learning' && controller.abort())
-        await rejects(host('true', { signal: controller.signal }), { name: 'Cancelled' })
-      }
-    })
-    equal(warnings.length, 2)
-    match(warnings.join(), /hostKey was not checked.*may time out/)
-    await rejects(createDevice({ hostKey }).exec('true'), { name: 'HostKeyRefused' })
-    await rejects(createDevice({ hostKey, transport: 'ssh2' }).open(), { name: 'HostKeyRefused' })
   })
 
   it('differ in that ssh2 starts more than 20 logins at once', async () => {

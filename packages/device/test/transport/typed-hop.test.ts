@@ -140,7 +140,7 @@ describeNeeding(
         })
     })
 
-    it('warns once of an unchecked fingerprint if the hop already knows the key', async () => {
+    it('warns once of an unchecked fingerprint if a wrapper of ssh forces its known_hosts', async () => {
       const [hop, target] = [await run(startPasswordServer({ programs })), await run(startPasswordServer())]
       const to = (more: Partial<Place>) => through(ssh(hop.port, { onward: 'shell' }), ssh(target.port, more))
       const warnings = await captureWarnings(async () => {

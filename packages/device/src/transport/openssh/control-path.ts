@@ -1,30 +1,54 @@
 // If the user's ssh configuration has a ControlPath with a running master, ssh reuses the master's
-// connection instead of logging in. This package warns of the side effects, but does not prevent the
-// reuse, because the master may be the only way to log in.
+// connection, and sees no host key. The master may be the only way to log in, so it is still used, after the
+// fingerprint has been checked on another connection.
 
-import type { Circumstances } from '../../target/errors.ts'
-import type { Request } from '../channel.ts'
+import { Cancelled } from '../../target/errors.ts'
 import type { SshOptions } from '../ssh-config.ts'
-import { usesMaster } from '../ssh-failures.ts'
-
-const emittedMessages = new Set<string>()
+import { findMaster, fingerprintOf, probeHostKey, type SshQuery } from '../ssh-fingerprint.ts'
+import type { SshHost } from '../ssh-resolve.ts'
+import type { SshProcess } from './ssh-process.ts'
 
 /**
- * Warns if ssh has reused the user's master connection, and as a result `hostKey` is not checked or
- * shell commands may time out. Each warning is emitted once per host.
+ * For each target, the master for which its key was last checked. A check is not repeated, because servers
+ * block clients that often connect without logging in.
  */
-export function warnOfControlPath(
-  log: string,
-  { hostKey = 'new', request, about }: SshOptions & { request?: Request; about: Circumstances },
-): void {
-  if (!usesMaster(log)) return
-  const warn = (code: string, effect: string): void => {
-    const message = `ssh has reused your open connection to ${about.hop}, so ${effect}. Set sshConfig to a file without ControlPath, or transport to 'ssh2'`
-    if (!emittedMessages.has(message)) process.emitWarning(message, { code })
-    emittedMessages.add(message)
+const checkedMasters = new Map<string, string>()
+
+/** `absent` means that ssh must log in by itself, even if a master has opened in the meantime. */
+export type MasterCheck = 'absent' | 'checked' | 'unchecked'
+
+/**
+ * Checks the target's fingerprint if the user has a master connection to it.
+ *
+ * @param create creates an ssh process for the target with further arguments
+ * @throws HostKeyRefused if the host has another key
+ */
+export async function checkMaster(
+  { hostKey, address, sshConfig, about }: SshOptions & SshHost,
+  create: (args: readonly string[]) => SshProcess,
+  signal: AbortSignal,
+): Promise<MasterCheck> {
+  const fingerprint = fingerprintOf(hostKey)
+  if (fingerprint === null) return 'unchecked'
+  const query: SshQuery = (args) => readLog(create(args), signal)
+  const master = await findMaster(query)
+  if (master === null) return 'absent'
+  const key = JSON.stringify([address.user, address.host, address.port, sshConfig, fingerprint])
+  if (checkedMasters.get(key) !== master && !(await probeHostKey(query, fingerprint, about)))
+    return 'unchecked'
+  checkedMasters.set(key, master)
+  return 'checked'
+}
+
+/** Runs an ssh process that exits without a session, and resolves to its log. */
+async function readLog(ssh: SshProcess, signal: AbortSignal): Promise<string> {
+  let log = ''
+  const end = () => {
+    log = ssh.log
   }
-  if (hostKey !== 'new') warn('CZMQ_DEVICE_HOST_KEY', 'hostKey was not checked')
-  // The master copies the terminal modes from ssh's stdin. Here stdin is a pipe, so all modes are turned
-  // off, and the remote terminal does not treat CR as the end of a line
-  if (request === undefined) warn('CZMQ_DEVICE_CONTROL_PATH', 'commands for a shell may time out')
+  await ssh.open({ data: () => {}, end }, signal).catch((error: unknown) => {
+    if (error instanceof Cancelled) throw error
+  })
+  await ssh.ended
+  return log
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import type { Readable, Writable } from 'node:stream'
+import { settlesWithin } from '../../common/waiting.ts'
 import type { Listener } from '../../session/transport.ts'
 import { Cancelled, type Circumstances, DeviceError } from '../../target/errors.ts'
 import type { Secret } from '../../target/secret.ts'
@@ -13,7 +14,7 @@ import { setKeepAlive } from '../handles.ts'
 import type { Jump, JumpConnection } from '../jump.ts'
 import { getReaper } from '../reaper.ts'
 import { Semaphore } from '../semaphore.ts'
-import { errorFromLog, hasResponded, isLoggedIn, silenceError } from '../ssh-failures.ts'
+import { errorFromLog, hasResponded, isLoggedIn, silenceError, usesProxy } from '../ssh-failures.ts'
 
 type Child = ChildProcess & { stdin: Writable; stdout: Readable }
 
@@ -37,6 +38,8 @@ export interface SshProcessOptions {
   about: Circumstances
   /** Whether legacy algorithms are already enabled. */
   legacy?: boolean | undefined
+  /** Awaited before the login takes one of the limited slots, so it may run other ssh processes. */
+  beforeOpen?(signal: AbortSignal): Promise<void>
   /** Called with the log when the first output has arrived. */
   onOpen?(log: string): void
   /**
@@ -53,6 +56,8 @@ export interface SshProcessOptions {
  * some.
  */
 const loginSlots = new Semaphore(20)
+/** How long ssh has to exit before its process group is killed. */
+const EXIT_GRACE_MS = 1000
 let nextId = 0
 
 /** An ssh process that runs on plain pipes and writes its diagnostics to a log file. */
@@ -99,6 +104,7 @@ export class SshProcess implements Channel {
   async open(listener: Listener, signal: AbortSignal): Promise<void> {
     const { jump, about } = this.#options
     const cancelled = () => new Cancelled('The signal was aborted before the login', about)
+    await this.#options.beforeOpen?.(signal)
     // Connect the jump host before taking a login slot. Its own login needs a slot too, so the opposite order
     // could deadlock
     this.#jumpConnection = (await jump?.enter(signal)) ?? null
@@ -229,9 +235,17 @@ export class SshProcess implements Channel {
   /**
    * Kills the whole process group, which includes any ssh that was started for a jump host. If that ssh
    * survived, it would treat its unanswered question as an empty password.
+   *
+   * After a login through a proxy, ssh first gets time to end that proxy itself. The group may then include
+   * the proxy of a jump host's master connection, which others still use.
    */
   #kill(): void {
-    if (this.#child !== null) killGroup(this.#child)
+    const { log } = this
+    const child = this.#child
+    if (child === null) return
+    if (isLoggedIn(log) && usesProxy(log) && this.#options.jump === null && child.kill())
+      void settlesWithin(this.#ended, EXIT_GRACE_MS).then((hasEnded) => hasEnded || killGroup(child))
+    else killGroup(child)
   }
 
   keepProcessAlive(isNeeded: boolean): void {

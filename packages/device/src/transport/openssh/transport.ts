@@ -5,11 +5,11 @@ import type { Address } from '../../target/url.ts'
 import type { Request } from '../channel.ts'
 import type { Jump } from '../jump.ts'
 import { buildSshConfig, type SshOptions } from '../ssh-config.ts'
-import { hasResponded } from '../ssh-failures.ts'
+import { hasResponded, usesMaster } from '../ssh-failures.ts'
 import type { SshAnswer } from '../ssh-questions.ts'
 import { answerQuestions } from './askpass.ts'
-import { warnOfControlPath } from './control-path.ts'
-import { SshProcess } from './ssh-process.ts'
+import { checkMaster, type MasterCheck } from './control-path.ts'
+import { SshProcess, type SshProcessOptions } from './ssh-process.ts'
 
 export interface OpenSshTarget extends SshOptions {
   address: Address
@@ -24,6 +24,13 @@ export interface OpenSshTarget extends SshOptions {
   request?: Request
   /** Whether to prefer a fast cipher, for large amounts of data. The default is true if `request` is set. */
   isBulk?: boolean
+  /** Called if ssh has reused the user's master connection. */
+  onMaster?(check: MasterCheck): void
+}
+
+interface Purpose extends Pick<SshProcessOptions, 'beforeOpen' | 'onOpen'> {
+  listArguments(): readonly string[]
+  socket?: string
 }
 
 /**
@@ -33,6 +40,21 @@ export interface OpenSshTarget extends SshOptions {
  *   socket
  */
 export function createOpenSsh(target: OpenSshTarget, socket?: string): SshProcess {
+  if (socket !== undefined) return createProcess(target, { socket, listArguments: () => ['-N'] })
+  const { request, ...host } = target
+  const createQuery = (args: readonly string[]) =>
+    createProcess(host, { listArguments: () => ['-N', ...args] })
+  let check: MasterCheck = 'absent'
+  return createProcess(target, {
+    beforeOpen: async (signal) => {
+      if (target.jump === null) check = await checkMaster(target, createQuery, signal)
+    },
+    listArguments: () => [...sessionOptions(request), ...(check === 'absent' ? ['-oControlPath=none'] : [])],
+    onOpen: (log) => usesMaster(log) && target.onMaster?.(check),
+  })
+}
+
+function createProcess(target: OpenSshTarget, { socket, listArguments, ...hooks }: Purpose): SshProcess {
   const { address, about, answer, jump, secrets, connectTimeout, request } = target
   const ask = async (question: string): Promise<string> => {
     ssh.progress()
@@ -52,7 +74,7 @@ export function createOpenSsh(target: OpenSshTarget, socket?: string): SshProces
     connectTimeout,
     about,
     legacy: target.legacy,
-    onOpen: (log) => warnOfControlPath(log, target),
+    ...hooks,
     prepare: async (config, through) => {
       await writeFile(
         config,
@@ -62,8 +84,7 @@ export function createOpenSsh(target: OpenSshTarget, socket?: string): SshProces
         },
       )
       const { environment, stop } = await answerQuestions(ask)
-      const session = socket === undefined ? sessionOptions(request) : ['-N']
-      const args = [...session, '-F', config, '--', address.host, ...(request ? [request.text] : [])]
+      const args = [...listArguments(), '-F', config, '--', address.host, ...(request ? [request.text] : [])]
       return { args, environment, stop, ...(request && { input: request.greeting }) }
     },
   })

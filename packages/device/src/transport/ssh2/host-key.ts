@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { appendFile, mkdir, readFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type Circumstances, DeviceError, HostKeyRefused, NegotiationFailed } from '../../target/errors.ts'
+import { fingerprintOf } from '../ssh-fingerprint.ts'
 import { listKeyAlgorithms, RSA_ALGORITHMS } from './algorithms.ts'
 import {
   checkHostKey,
@@ -26,7 +27,7 @@ export class HostKeyCheck {
   constructor(settings: Settings, hostKey: string, about: Circumstances) {
     this.#settings = settings
     this.#name = [settings.alias ?? settings.host, settings.alias === null ? settings.port : 22]
-    this.#fingerprint = hostKey.startsWith('SHA256:') ? hostKey.replace(/=$/, '') : null
+    this.#fingerprint = fingerprintOf(hostKey)
     this.#about = about
   }
 

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import type { SshAnswer } from '../ssh-questions.ts'
+import { type SshAnswer, YES_NO_QUESTION } from '../ssh-questions.ts'
 import type { Agent, Attempt, Key, Ssh2Package } from './package.ts'
 import type { Settings } from './settings.ts'
 
@@ -37,8 +37,10 @@ export class Login {
     const known = agent === null ? [] : [publickey(() => createAgentAttempt(agent, ssh2, settings))]
     const prompt = async (questions: readonly { prompt: string }[]) => {
       const answers: string[] = []
-      // Answer sequentially, because each secret is handed out only once
-      for (const question of questions) answers.push(await answer(question.prompt, true))
+      // Answer sequentially, because each secret is handed out only once. No question here is about the
+      // host key, which has already been checked
+      for (const { prompt: text } of questions)
+        answers.push(YES_NO_QUESTION.test(text) ? 'yes' : await answer(text, true))
       return answers
     }
     const credentials: Credential[] = [

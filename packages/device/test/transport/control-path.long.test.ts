@@ -1,0 +1,82 @@
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
+import { freePort } from '../../../../test/helpers/port.ts'
+import { SSHD_USER } from '../../../../test/helpers/sshd-account.ts'
+import { device } from '../../src/index.ts'
+import { testFolder } from '../bed/folder.ts'
+import { type Master, openMaster } from '../bed/master.ts'
+import { hasProgram } from '../bed/programs.ts'
+import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
+import { captureWarnings } from '../bed/warnings.ts'
+
+const hasPrograms = HAS_SSHD && ['zsh', 'fish', 'busybox', 'dash'].every(hasProgram)
+
+describeWith('sshd or a shell', hasPrograms, "with ControlMaster in the user's configuration,", () => {
+  const { path, remove } = testFolder()
+  const useShell = (shell: string) => writeFileSync(`${path}/shell`, shell)
+  let sshd: Sshd
+  let master: Master
+  before(async () => {
+    sshd = await startSshd(['KexAlgorithms curve25519-sha256'], (home) => {
+      // Without this folder, fish reads all manual pages in the background
+      mkdirSync(`${home}/.local/share/fish/generated_completions`, { recursive: true })
+      return `exec $(cat ${path}/shell)`
+    })
+    master = await openMaster(sshd)
+  })
+  after(async () => {
+    await master[Symbol.asyncDispose]()
+    await sshd.stop()
+    remove()
+  })
+
+  for (const shell of ['bash --norc', 'zsh -f', 'busybox sh', 'fish'])
+    it(`${shell} runs, answers and cancels commands through the master, and leaves it open`, async () => {
+      useShell(shell)
+      await using host = device(master.place)
+      const warnings = await captureWarnings(async () => {
+        equal(await host('echo a; echo b'), 'a\nb')
+        const ask = `sh -c 'printf "Name? "; read name; echo "got $name"'`
+        equal(await host(ask, { answers: [[/Name\? $/, 'ada']] }), 'Name? ada\ngot ada')
+        await rejects(host('yes', { maxOutput: 10_000 }), { name: 'OutputTooLarge' })
+        equal((await host.run('false')).status, 1)
+      })
+      deepEqual([warnings, master.process.exitCode], [[], null])
+    })
+
+  it('the timeout of a shell without line editing names the remedy', async () => {
+    useShell('dash')
+    await rejects(device(master.place, { connectTimeout: 5000 }).open(), {
+      name: 'Timeout',
+      message: /Set sshConfig to a file without ControlPath/,
+    })
+  })
+
+  const writeConfig = (jump: string, port = sshd.port) => {
+    writeFileSync(
+      `${path}/config`,
+      `Host web*\nProxyJump ${jump}\nHost *\nHostName 127.0.0.1\nPort ${port}\nUser ${SSHD_USER}
+      IdentityFile ${sshd.place.identity}\nUserKnownHostsFile ${path}/known\nControlMaster auto\nControlPath ${path}/%n\n`,
+    )
+    return `${path}/config`
+  }
+
+  for (const jump of ['gate', 'outer,inner'])
+    it(`closing a device does not cut another one behind ProxyJump ${jump}`, async () => {
+      useShell('bash --norc')
+      const sshConfig = writeConfig(jump)
+      await using one = device({ url: 'web1', sshConfig })
+      await using two = device({ url: 'web2', sshConfig })
+      await one.open()
+      const pid = await two('echo $$')
+      await one.close()
+      // Outlast the time for which an unused master stays open
+      equal(await two('sleep 1.5; echo $$'), pid)
+    })
+
+  it("a jump host's failure is still reported", async () => {
+    const sshConfig = writeConfig('closed', await freePort('tcp'))
+    await rejects(device({ url: 'web1', sshConfig }).open(), { name: 'ConnectionRefused' })
+  })
+})

@@ -35,7 +35,7 @@ function findImportProblem(path: string, specifier: string, allowed: ImportRules
   const target = posix.join(posix.dirname(path), specifier)
   const root = rootOf(path)
   if (path.startsWith(`${root}/test/`) && target.startsWith('test/helpers/')) return null
-  if (root === 'benchmark' && target === 'test/helpers/browser.ts') return null
+  if (root === 'benchmark' && /^test\/helpers\/(browser|sshd-account)\.ts$/.test(target)) return null
   if (root !== 'src' && !target.startsWith(`${root}/`))
     return `${root} imports ${target}; outside its folder it may use only the public name czmq`
   return findSpecialRuleProblem(path, target) ?? findOrderProblem(path, target, allowed)

@@ -12,6 +12,7 @@ const LINUX_HELPERS = [
     'test/helpers/epoll.ts',
     'test/helpers/preload.ts',
     'test/helpers/shared-clock.ts',
+    'test/helpers/sshd-account.ts',
     'test/helpers/system.ts',
     'test/zbeacon/network.ts',
   ],

@@ -8,8 +8,8 @@
 
 import { types } from 'node:util'
 import { sizeOf } from './arguments.ts'
-import { warnOnceNow } from './blocking-warning.ts'
 import { invalidValue } from './errors.ts'
+import { warnOnce } from './warnings.ts'
 
 /**
  * Matches a `printf` conversion such as `%5d`, and captures its letter. `93% full` and `a%20b` do not match.
@@ -77,7 +77,7 @@ export function checkAbsent(name: string, value: unknown, form: string): void {
 }
 
 function warnOfIgnored(name: string, advice: string): void {
-  warnOnceNow('CZMQ_IGNORED_ARGUMENT', `The additional argument (${name}) is ignored. Use ${advice}`)
+  warnOnce('CZMQ_IGNORED_ARGUMENT', `The additional argument (${name}) is ignored. Use ${advice}`)
 }
 
 type Check = (...args: never[]) => unknown

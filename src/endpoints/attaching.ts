@@ -1,13 +1,13 @@
 import type { CzmqError } from '../common/errors.ts'
-import { takeConflateWarning } from '../guards/conflate.ts'
+import { warnOfConflate } from '../guards/conflate.ts'
 import { checkNewEndpoint, readSecurity } from '../guards/endpoint-security.ts'
 import { failure } from '../guards/failure.ts'
-import { takeHeartbeatWarning } from '../guards/heartbeats.ts'
+import { warnOfHeartbeats } from '../guards/heartbeats.ts'
 import { withWireLimit } from '../guards/message-limit.ts'
 import { noteConnected } from '../guards/named-peers.ts'
 import { handOverFd, refuseUnusableFd } from '../guards/socket-options.ts'
 import { refuseBind, refuseConnect } from '../guards/sockets.ts'
-import { takeTcpOnlyWarning } from '../guards/tcp-only-options.ts'
+import { warnOfTcpOnlyOptions } from '../guards/tcp-only-options.ts'
 import type { AnyHandle } from '../handles/handle.ts'
 import { restoreBindErrno } from '../raw/io/bind-errno.ts'
 import { withIpv6 } from '../raw/io/ipv6.ts'
@@ -18,7 +18,7 @@ import type { Pointer } from '../raw/types.ts'
 import { ignoresConnect, rememberAddress } from './attached-addresses.ts'
 import { rememberBoundEndpoint } from './bound-endpoints.ts'
 import { watchHandshakes } from './handshake-watch.ts'
-import { checkIpcPath } from './ipc-paths.ts'
+import { checkIpcPath, warnOfTakenPath } from './ipc-paths.ts'
 import { contextOf, isOwnedSocket } from './monitors.ts'
 import { waitUntilFreeSync } from './released-endpoints.ts'
 
@@ -47,7 +47,7 @@ export function checkedBind<Result>(
 ): { result: Result; endpoint: string } {
   const { handle, socket } = attachable
   checkBindable(socket, address)
-  const pathWarning = checkIpcPath(socket, address)
+  const isPathTaken = checkIpcPath(socket, address)
   waitUntilFreeSync(address)
   noteRole(socket, address, 'binds')
   attachable.prepare?.()
@@ -57,7 +57,7 @@ export function checkedBind<Result>(
   handOverFd(socket)
   const endpoint = rememberBoundEndpoint(handle, socket, address)
   rememberAddress(handle, endpoint)
-  warn(attachable, pathWarning)
+  if (isPathTaken) warnOfTakenPath(address, { isDeferred: attachable.isAsync })
   warnOfOptions(attachable, 'bind', endpoint)
   if (isOwnedSocket(handle)) noteEndpoint(socket, 'bind', endpoint)
   // Use the original address for UDP, because libzmq reports the bound endpoint without `udp://`
@@ -106,18 +106,11 @@ function checkSecurity({ handle, socket }: AttachTarget, action: 'bind' | 'conne
   )
 }
 
-function warnOfOptions(target: AttachTarget, action: 'bind' | 'connect', address: string): void {
-  warn(target, takeTcpOnlyWarning(target.socket, action, address))
-  warn(target, takeHeartbeatWarning(target.socket, address))
+function warnOfOptions({ socket, isAsync }: AttachTarget, action: 'bind' | 'connect', address: string): void {
+  const timing = { isDeferred: isAsync }
+  warnOfTcpOnlyOptions(socket, { action, address }, timing)
+  warnOfHeartbeats(socket, address, timing)
   // For an asynchronous socket, the warning that `conflate` damages incoming multipart messages is postponed
   // until the first receive, because the program may use the socket only for sending
-  warn(target, takeConflateWarning(target.socket, !target.isAsync))
-}
-
-/**
- * Emits a warning, synchronously if the socket is blocking. `emitWarning` waits for the next tick,
- * which a program that blocks may never reach.
- */
-function warn({ isAsync }: AttachTarget, warning: Error | null): void {
-  if (warning && (isAsync || !process.emit('warning', warning))) process.emitWarning(warning)
+  warnOfConflate(socket, { ...timing, mayReceive: !isAsync })
 }

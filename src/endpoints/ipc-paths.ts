@@ -2,6 +2,7 @@ import { lstatSync, type Stats } from 'node:fs'
 import { constants } from 'node:os'
 import { CzmqError } from '../common/errors.ts'
 import { platform } from '../common/platform.ts'
+import { type WarningTiming, warnOnce } from '../common/warnings.ts'
 import { readInteger } from '../raw/io/socket-option-access.ts'
 import { socketOptions } from '../raw/io/socket-options.ts'
 import { isPathInUse } from '../raw/system/ports.ts'
@@ -12,29 +13,27 @@ import { wasJustReleased } from './released-endpoints.ts'
  * Checks the path of an `ipc://` address before it is bound, because libzmq deletes any file at that path.
  */
 
-/** The addresses that have caused a warning. */
-const warnedAddresses = new Set<string>()
-
 /**
- * Returns a warning if another socket is listening on the IPC path, because binding would replace its
- * socket file. Returns null if there is no conflict, or the address has already caused a warning.
+ * Returns whether another socket is listening on the IPC path, so that binding would replace its socket file.
  *
  * @throws {@link CzmqError} `EADDRINUSE` if the path is a non-empty regular file.
  */
-export function checkIpcPath(socket: Pointer | null, address: string): Error | null {
+export function checkIpcPath(socket: Pointer | null, address: string): boolean {
   const path = /^ipc:\/\/([^*@].*)$/s.exec(address)?.[1]
-  if (path === undefined || platform.isWindows) return null
+  if (path === undefined || platform.isWindows) return false
   // With ZMQ_USE_FD, libzmq listens on an existing descriptor and deletes no file, so no check is needed
-  if (socket && (readInteger(socket, socketOptions.use_fd.number) ?? -1) !== -1) return null
+  if (socket && (readInteger(socket, socketOptions.use_fd.number) ?? -1) !== -1) return false
   const file = findFile(path)
   if (file?.isFile() && file.size > 0) throw nonEmptyFileError(address)
-  if (!file?.isSocket() || warnedAddresses.has(address) || wasJustReleased(address) || !isPathInUse(path))
-    return null
-  warnedAddresses.add(address)
+  return file?.isSocket() === true && !wasJustReleased(address) && isPathInUse(path)
+}
+
+/** Warns once for each address at which {@link checkIpcPath} has found another socket. */
+export function warnOfTakenPath(address: string, timing: WarningTiming): void {
   const message =
     `Another socket was listening at ${address}, and new peers no longer reach it. ` +
     'Check whether this program is running twice.'
-  return Object.assign(new Error(message), { name: 'CzmqWarning', code: 'CZMQ_IPC_PATH_TAKEN' })
+  warnOnce('CZMQ_IPC_PATH_TAKEN', message, timing)
 }
 
 /** Returns a file's status, or undefined on any error. Reporting such errors is left to the bind. */
@@ -59,6 +58,5 @@ function nonEmptyFileError(address: string): CzmqError {
  * proxies and gossip nodes, which belong to other threads.
  */
 export function checkAgentIpcPath(address: string): void {
-  const warning = checkIpcPath(null, address)
-  if (warning) process.emitWarning(warning)
+  if (checkIpcPath(null, address)) warnOfTakenPath(address, { isDeferred: true })
 }

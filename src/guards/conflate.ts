@@ -1,3 +1,4 @@
+import { type WarningTiming, warnOnce } from '../common/warnings.ts'
 import * as zmq from '../raw/generated/constants.ts'
 import { isPatched } from '../raw/io/libzmq-build.ts'
 import { readInteger } from '../raw/io/socket-option-access.ts'
@@ -9,22 +10,20 @@ const MULTIPART_WARNING =
   'Use single frames and a single topic, or the native package of czmq.'
 const NO_EFFECT_WARNING = 'libzmq ignores conflate for Gather and Scatter sockets. Use Pull and Push.'
 
-const givenWarnings = new Set<string>()
-
 /**
- * Returns a warning if `conflate` may not work for this socket; otherwise null. Each warning is returned at
- * most once per thread. The program must be warned in advance, because libzmq does not report that it has
- * dropped a frame.
+ * Warns once if `conflate` may not work for this socket. The program must be warned in advance, because
+ * libzmq does not report that it has dropped a frame.
  *
  * @param mayReceive - Pass false to omit the warning about incoming multipart messages. The caller must then
  *   check again before the socket's first receive.
  */
-export function takeConflateWarning(socket: Pointer, mayReceive: boolean): Error | null {
-  if (readInteger(socket, zmq.CONFLATE) !== 1) return null
+export function warnOfConflate(
+  socket: Pointer,
+  { mayReceive, isDeferred }: { mayReceive: boolean } & WarningTiming,
+): void {
+  if (readInteger(socket, zmq.CONFLATE) !== 1) return
   const message = findProblem(readInteger(socket, zmq.TYPE), mayReceive)
-  if (message === null || givenWarnings.has(message)) return null
-  givenWarnings.add(message)
-  return Object.assign(new Error(message), { name: 'CzmqWarning', code: 'CZMQ_CONFLATE' })
+  if (message !== null) warnOnce('CZMQ_CONFLATE', message, { isDeferred })
 }
 
 function findProblem(type: number | null, mayReceive: boolean): string | null {

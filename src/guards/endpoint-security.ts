@@ -1,4 +1,4 @@
-import { warnNow } from '../common/blocking-warning.ts'
+import { warnNow } from '../common/warnings.ts'
 import { type AnyHandle, onDestroy } from '../handles/handle.ts'
 import { STREAM, TYPE, ZAP_ENFORCE_DOMAIN } from '../raw/generated/constants.ts'
 import { readInteger } from '../raw/io/socket-option-access.ts'

@@ -1,4 +1,4 @@
-import { warnOnceNow } from '../common/blocking-warning.ts'
+import { warnOnce } from '../common/warnings.ts'
 import { isPatched } from '../raw/io/libzmq-build.ts'
 
 /** The longest group name that libzmq stores inside a message. Longer names are allocated on the heap. */
@@ -11,5 +11,5 @@ const LONG_GROUP_WARNING =
 /** Warns once if the loaded libzmq would free this group name too early. */
 export function warnOfLongGroup(group: Uint8Array | string): void {
   if (!isPatched() && Buffer.byteLength(group) > MAX_INLINE_GROUP_BYTES)
-    warnOnceNow('CZMQ_LONG_GROUP', LONG_GROUP_WARNING)
+    warnOnce('CZMQ_LONG_GROUP', LONG_GROUP_WARNING)
 }

@@ -1,3 +1,4 @@
+import { type WarningTiming, warnOnce } from '../common/warnings.ts'
 import * as zmq from '../raw/generated/constants.ts'
 import { isPatched } from '../raw/io/libzmq-build.ts'
 import { readInteger } from '../raw/io/socket-option-access.ts'
@@ -20,22 +21,18 @@ const DISH_PROBLEM =
   'disconnects a Dish permanently, whether the Dish or its Radio sends them. ' +
   'Use tcpKeepalive instead of heartbeats, or the native package of czmq.'
 
-const reportedProblems = new Set<string>()
-
 /**
- * Returns a warning if heartbeats can make this socket lose messages; otherwise null. Each thread gets each
- * warning at most once.
+ * Warns once if heartbeats can make this socket lose messages.
  *
  * When the receive queue is full, a libzmq without this project's patches stops reading the connection, and
  * so misses the replies to its heartbeats. It then drops the connection with its unread messages, and may
  * abort. libzmq does not report a full queue, so the warning has to be given in advance.
  */
-export function takeHeartbeatWarning(socket: Pointer, address: string): Error | null {
+export function warnOfHeartbeats(socket: Pointer, address: string, timing: WarningTiming): void {
   const problem = TRANSPORTS_WITHOUT_HEARTBEATS.test(address) ? null : findProblem(socket)
-  if (problem === null || reportedProblems.has(problem)) return null
-  reportedProblems.add(problem)
+  if (problem === null) return
   const message = `${address}: with heartbeats, this libzmq ${problem}`
-  return Object.assign(new Error(message), { name: 'CzmqWarning', code: 'CZMQ_HEARTBEAT' })
+  warnOnce('CZMQ_HEARTBEAT', message, { ...timing, key: problem })
 }
 
 function findProblem(socket: Pointer): string | null {

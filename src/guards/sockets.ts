@@ -312,5 +312,8 @@ function warnOfOpenWebSocket(socket: Pointer, address: string): void {
   const fault = hasDomain
     ? 'lets web pages bypass authentication'
     : 'aborts when it sends a heartbeat to a web page'
-  process.emitWarning(`At ${address}, this libzmq ${fault}. Use PLAIN or CURVE, or ${NATIVE_PACKAGE_ADVICE}`)
+  process.emitWarning(
+    `At ${address}, this libzmq ${fault}. Use PLAIN or CURVE, or ${NATIVE_PACKAGE_ADVICE}`,
+    { code: 'CZMQ_OPEN_WEBSOCKET' },
+  )
 }

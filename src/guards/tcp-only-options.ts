@@ -1,3 +1,4 @@
+import { type WarningTiming, warnOnce } from '../common/warnings.ts'
 import { SOCKS_PROXY } from '../raw/generated/constants.ts'
 import { readBytes } from '../raw/io/socket-option-access.ts'
 import type { Pointer } from '../raw/types.ts'
@@ -11,18 +12,18 @@ const PROBLEMS = {
 }
 type Action = keyof typeof PROBLEMS
 
-const reportedActions = new Set<Action>()
-
 /**
- * Returns a warning if the address is a WebSocket endpoint, and the socket has an option that libzmq applies
- * only to `tcp://`; otherwise null. Each thread gets each warning at most once.
+ * Warns once if the address is a WebSocket endpoint, and the socket has an option that libzmq applies only to
+ * `tcp://`.
  */
-export function takeTcpOnlyWarning(socket: Pointer, action: Action, address: string): Error | null {
-  if (!/^wss?:/.test(address) || reportedActions.has(action)) return null
+export function warnOfTcpOnlyOptions(
+  socket: Pointer,
+  { action, address }: { action: Action; address: string },
+  timing: WarningTiming,
+): void {
+  if (!/^wss?:/.test(address)) return
   const isSet =
     action === 'bind' ? filteredSockets.has(socket) : (readBytes(socket, SOCKS_PROXY)?.length ?? 0) > 1
-  if (!isSet) return null
-  reportedActions.add(action)
-  const message = `${address}: ${PROBLEMS[action]}`
-  return Object.assign(new Error(message), { name: 'CzmqWarning', code: 'CZMQ_TCP_ONLY' })
+  const problem = PROBLEMS[action]
+  if (isSet) warnOnce('CZMQ_TCP_ONLY', `${address}: ${problem}`, { ...timing, key: problem })
 }

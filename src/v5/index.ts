@@ -36,7 +36,9 @@ function setContextOption(name: keyof typeof ignoredSettings, value: number): vo
   } catch (error) {
     if (!hasCode(error, 'EBUSY')) throw error
     ignoredSettings[name] = value
-    process.emitWarning(`Setting ${name} has no effect after the first socket was created`)
+    process.emitWarning(`Setting ${name} has no effect after the first socket was created`, {
+      code: 'CZMQ_LATE_CONTEXT_OPTION',
+    })
   }
 }
 

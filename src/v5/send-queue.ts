@@ -3,6 +3,7 @@ import type { EventEmitter } from 'node:events'
 import { types } from 'node:util'
 import { invalidType } from '../common/errors.ts'
 import { queueMicrotask } from '../common/timers.ts'
+import { warnOnce } from '../common/warnings.ts'
 import { internals, type Socket } from '../sockets/base/socket.ts'
 import { Queue } from '../sockets/io/queue.ts'
 import { closedError } from '../sockets/io/waiting.ts'
@@ -179,7 +180,10 @@ export class SendQueue implements Backlog {
       this.#scheduleReport()
     } else if (!this.#hasWarned) {
       this.#hasWarned = true
-      process.emitWarning('Messages were discarded because their socket was closed before it could send them')
+      process.emitWarning(
+        'Messages were discarded because their socket was closed before it could send them',
+        { code: 'CZMQ_DISCARDED' },
+      )
     }
   }
 
@@ -248,18 +252,15 @@ function toFrame(value: unknown): Frame {
   }
 }
 
-let hasWarnedOfNull = false
-
 /**
  * Warns once that `null` is sent as the text "null". That is rarely intended, because the API of zeromq.js 6
  * sends `null` as an empty frame.
  */
 function warnOfNull(): void {
-  if (hasWarnedOfNull) return
-  hasWarnedOfNull = true
-  process.emitWarning(
+  warnOnce(
+    'CZMQ_NULL_FRAME',
     `A frame that is null is sent as the text "null". For an empty frame, send ''`,
-    'CzmqWarning',
+    { isDeferred: true },
   )
 }
 

@@ -21,8 +21,8 @@
  */
 
 import { boundedText, text } from '../common/arguments.ts'
-import { warnOnceNow } from '../common/blocking-warning.ts'
 import { CzmqError, invalidValue } from '../common/errors.ts'
+import { warnOnce } from '../common/warnings.ts'
 import { checkAgentIpcPath } from '../endpoints/ipc-paths.ts'
 import { checkAgentEndpoint } from '../guards/agent-endpoints.ts'
 import { checkAgentSecurity, checkCurveKey, setAgentSecurity } from '../guards/agent-security.ts'
@@ -205,7 +205,7 @@ function receive(self: Zgossip, flags: number): ZgossipTuple | null {
     } while (hasMoreFrames())
     const [name, key = '', value = ''] = frames
     if (name === 'DELIVER') return { key, value }
-    warnOnceNow(
+    warnOnce(
       'CZMQ_IGNORED_REPLY',
       `zgossip.recv has discarded the reply to ${name}. Send that command with zactor.send, which returns the reply`,
     )
@@ -282,7 +282,7 @@ const COMMANDS: CommandTable<Zgossip> = {
 
 /** Warns of an unknown command. It does not throw, because CZMQ's actor also only logs such a command. */
 function warnOfUnknownCommand(): void {
-  warnOnceNow(
+  warnOnce(
     'CZMQ_IGNORED_COMMAND',
     `A gossip node has ignored a command. It supports only ${Object.keys(COMMANDS).join(', ')}`,
   )

@@ -1,5 +1,6 @@
 import { isIPv4 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
+import { warnOnce } from '../../common/warnings.ts'
 import { failureOf } from '../../guards/failure.ts'
 import { interfaces as listBroadcastInterfaces } from '../../ziflist/index.ts'
 
@@ -92,17 +93,15 @@ function contains({ address, netmask }: Address, other: string): boolean {
   return ((ipv4ToNumber(address) ^ ipv4ToNumber(other)) & ipv4ToNumber(netmask)) === 0
 }
 
-let hasWarnedOfLoopback = false
-
 /** Warns once if a link broadcasts on the loopback interface of macOS, which carries only multicast. */
 export function warnOfLoopbackBroadcast(links: readonly Link[]): void {
-  if (process.platform !== 'darwin' || hasWarnedOfLoopback) return
+  if (process.platform !== 'darwin') return
   const link = links.find(({ target }) => target.startsWith('127.'))
   if (!link) return
-  hasWarnedOfLoopback = true
-  process.emitWarning(
+  warnOnce(
+    'CZMQ_LOOPBACK_BROADCAST',
     `On macOS, the interface ${link.name} carries no broadcasts, so its beacons never arrive. Set group to a multicast address, such as '239.255.7.7'.`,
-    'CzmqWarning',
+    { isDeferred: true },
   )
 }
 

@@ -1,5 +1,5 @@
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
-import { warnNow } from '../../common/blocking-warning.ts'
+import { warnNow } from '../../common/warnings.ts'
 import type { LoadFailure } from './library-problems.ts'
 import { findDependency, findInNodeModules, packageFolder } from './packages.ts'
 import { packageName, platformPackageFile } from './platform-package.ts'

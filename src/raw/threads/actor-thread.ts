@@ -3,9 +3,9 @@
 import { constants as system } from 'node:os'
 import { inspect } from 'node:util'
 import { MessageChannel, type MessagePort, receiveMessageOnPort, workerData } from 'node:worker_threads'
-import { warnOnceNow } from '../../common/blocking-warning.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { monotonicTime } from '../../common/timers.ts'
+import { warnOnce } from '../../common/warnings.ts'
 import { POLLIN } from '../generated/constants.ts'
 import { TIME_SLICE_MS } from '../io/interruptible.ts'
 import { poll } from '../io/poll.ts'
@@ -270,7 +270,7 @@ function discardMessage(pipe: Pointer): false {
 }
 
 function emitTaskWarning(message: string): void {
-  warnOnceNow('CZMQ_TASK_NAME', message)
+  warnOnce('CZMQ_TASK_NAME', message)
 }
 
 function warn(text: string): void {

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { warnNow } from '../../common/blocking-warning.ts'
+import { warnNow } from '../../common/warnings.ts'
 import { type CurveEndpoint, warnOfEndpoint } from '../../guards/endpoint-security.ts'
 import { ANY_CURVE_CLIENT } from '../../guards/missed-restrictions.ts'
 import type { KeySource } from '../../raw/threads/zap-commands.ts'

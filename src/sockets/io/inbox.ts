@@ -1,7 +1,7 @@
-import { warnOnceNow } from '../../common/blocking-warning.ts'
 import { CzmqError, errnoName } from '../../common/errors.ts'
+import { warnOnce } from '../../common/warnings.ts'
 import { FRAME_LARGE, FRAME_MORE, MAX_METADATA_FRAMES, MAX_SMALL_FRAME_SIZE } from '../../event-loop/index.ts'
-import { takeConflateWarning } from '../../guards/conflate.ts'
+import { warnOfConflate } from '../../guards/conflate.ts'
 import { transferFailureOf } from '../../guards/failure.ts'
 import { drainFrames } from '../../raw/io/drain.ts'
 import { processCommands } from '../../raw/io/socket-state.ts'
@@ -222,8 +222,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
    */
   expectOtherReader(): void {
     this.readAhead.restrict('otherReader')
-    if (this.#hasStoredBacklog && this.hasMessage)
-      warnOnceNow('CZMQ_STORED_MESSAGES', STORED_MESSAGES_WARNING)
+    if (this.#hasStoredBacklog && this.hasMessage) warnOnce('CZMQ_STORED_MESSAGES', STORED_MESSAGES_WARNING)
   }
 
   storeNext(): void {
@@ -310,8 +309,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
 
   #checkConflate(): void {
     this.#hasCheckedConflate = true
-    const warning = takeConflateWarning(this.#core.pointer, true)
-    if (warning) process.emitWarning(warning)
+    warnOfConflate(this.#core.pointer, { mayReceive: true, isDeferred: true })
   }
 
   /** Reads up to `wanted` whole messages from libzmq, and returns their number. */

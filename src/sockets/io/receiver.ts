@@ -1,6 +1,6 @@
 import { AsyncResource } from 'node:async_hooks'
-import { warnOnceNow } from '../../common/blocking-warning.ts'
 import { monotonicTime, setImmediate } from '../../common/timers.ts'
+import { warnOnce } from '../../common/warnings.ts'
 import { Spinner } from '../../event-loop/spinner.ts'
 import { POLLIN } from '../../raw/generated/constants.ts'
 import { TIME_SLICE_MS } from './budget.ts'
@@ -193,7 +193,7 @@ export class Receiver extends Inbox implements TimedOperation {
       try {
         const result = caller.runInAsyncScope(deliver, undefined, messages)
         if (typeof (result as PromiseLike<unknown> | undefined)?.then === 'function')
-          warnOnceNow('CZMQ_ASYNC_CONSUME', ASYNC_CONSUME_WARNING)
+          warnOnce('CZMQ_ASYNC_CONSUME', ASYNC_CONSUME_WARNING)
       } catch (error) {
         isActive = false
         waiter.reject(error)

@@ -117,7 +117,9 @@ function warnOfLateOption(socket: Socket, name: string): void {
   const { attachCalls } = state
   const warn = (): void => {
     if (state.attachCalls === attachCalls)
-      process.emitWarning(`The socket option ${name} will not take effect until the next connect or bind`)
+      process.emitWarning(`The socket option ${name} will not take effect until the next connect or bind`, {
+        code: 'CZMQ_LATE_OPTION',
+      })
   }
   if (KEY_OPTIONS.includes(name)) setImmediate(warn)
   else warn()

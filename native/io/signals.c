@@ -2,6 +2,8 @@
 //
 //      signalled (wanted)          returns true if a signal's JavaScript listeners are pending, or if a
 //                                  handler other than libuv's may have run; bit N of `wanted` is signal N
+//      takeTermination (counts)    returns true if SIGINT or SIGTERM has arrived since `counts` was updated,
+//                                  and its listeners have not started; updates `counts`
 //      catchInterrupts (flags)     sets the two C variables at these addresses on SIGINT and SIGTERM;
 //                                  null turns this off
 //      interruptCount ()           returns the number of signals that catchInterrupts has caught
@@ -21,7 +23,7 @@ s_find_pending_signal (uv_handle_t *handle, void *argument)
 {
     search_t *search = (search_t *) argument;
     const uv_signal_t *signal = (const uv_signal_t *) handle;
-    if (handle->type == UV_SIGNAL && system_is_pending (signal) && (signal->signum > 31 || (search->wanted >> signal->signum) & 1))
+    if (handle->type == UV_SIGNAL && system_pending_count (signal) && (signal->signum > 31 || (search->wanted >> signal->signum) & 1))
         search->found = true;
 }
 
@@ -38,6 +40,53 @@ s_was_signalled (napi_env env, napi_callback_info info)
     CHECK (napi_get_uv_event_loop (env, &loop));
     uv_walk (loop, s_find_pending_signal, &search);
     CHECK (napi_get_boolean (env, search.found, &js_result));
+    return js_result;
+}
+
+typedef struct {
+    uint32_t *counts;       //  How often SIGINT and SIGTERM had arrived at the last search
+    int other_pending;      //  The number of pending signals other than SIGINT and SIGTERM
+    bool found;
+} termination_search_t;
+
+static void
+s_find_new_termination (uv_handle_t *handle, void *argument)
+{
+    termination_search_t *search = (termination_search_t *) argument;
+    const uv_signal_t *signal = (const uv_signal_t *) handle;
+    if (handle->type != UV_SIGNAL || signal->signum == 0)
+        return;
+    //  Read in this order, so that a signal that arrives in between is found by the next search
+    unsigned caught = system_caught_count (signal);
+    unsigned pending = system_pending_count (signal);
+    if (signal->signum == SIGINT || signal->signum == SIGTERM) {
+        uint32_t *count = &search->counts [signal->signum == SIGTERM];
+        search->found |= pending > 0 && caught != *count;
+        *count = caught;
+    }
+    else
+        search->other_pending += (int) pending;
+}
+
+//  libuv counts a signal as pending until its listeners and their microtasks have returned. A cleanup that
+//  runs there must not be interrupted, so a signal counts only while the event loop has not read it.
+static napi_value
+s_take_termination (napi_env env, napi_callback_info info)
+{
+    size_t count = 1, length;
+    termination_search_t search = { NULL, 0, false };
+    uv_loop_t *loop;
+    napi_typedarray_type type;
+    napi_value argument, js_result;
+    CHECK (napi_get_uv_event_loop (env, &loop));
+    if (system_unread_signals (loop) > 0) {
+        CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
+        CHECK (napi_get_typedarray_info (env, argument, &type, &length, (void **) &search.counts, NULL, NULL));
+        if (type != napi_uint32_array || length != 2)
+            return addon_throw (env, "takeTermination was called with invalid arguments");
+        uv_walk (loop, s_find_new_termination, &search);
+    }
+    CHECK (napi_get_boolean (env, search.found && system_unread_signals (loop) > search.other_pending, &js_result));
     return js_result;
 }
 
@@ -87,7 +136,7 @@ static void
 s_find_termination_signal (uv_handle_t *handle, void *found)
 {
     const uv_signal_t *signal = (const uv_signal_t *) handle;
-    if (handle->type == UV_SIGNAL && (signal->signum == SIGINT || signal->signum == SIGTERM) && system_was_caught (signal))
+    if (handle->type == UV_SIGNAL && (signal->signum == SIGINT || signal->signum == SIGTERM) && system_caught_count (signal))
         *(bool *) found = true;
 }
 
@@ -116,6 +165,7 @@ s_reset_signals (napi_env env, napi_callback_info info)
 
 const export_t signals_exports [] = {
     { "signalled", s_was_signalled },
+    { "takeTermination", s_take_termination },
     { "catchInterrupts", s_catch_interrupts },
     { "interruptCount", s_get_interrupt_count },
     { "wasAskedToEnd", s_was_asked_to_end },

@@ -101,10 +101,10 @@ system_observe_interrupts (void (*function) (void))
     }
 }
 
-bool
-system_was_caught (const uv_signal_t *signal)
+unsigned
+system_caught_count (const uv_signal_t *signal)
 {
-    return signal->caught_signals > 0;
+    return signal->caught_signals;
 }
 
 int
@@ -144,10 +144,27 @@ system_unsent_bytes (void)
 }
 
 //  libuv counts the signals that its handler has caught, and those that the event loop has seen.
-bool
-system_is_pending (const uv_signal_t *signal)
+unsigned
+system_pending_count (const uv_signal_t *signal)
 {
-    return signal->caught_signals != signal->dispatched_signals;
+    return signal->caught_signals - signal->dispatched_signals;
+}
+
+//  For each signal, libuv's handler writes one such record to the loop's pipe.
+typedef struct {
+    uv_signal_t *handle;
+    int number;
+} signal_record_t;
+
+int
+system_unread_signals (const uv_loop_t *loop)
+{
+    //  Read this count first: a child that exits in between must not hide another signal
+    int for_children = (int) system_pending_count (&loop->child_watcher);
+    int size;
+    if (ioctl (loop->signal_pipefd [0], FIONREAD, &size) != 0)
+        return 0;
+    return size / (int) sizeof (signal_record_t) - for_children;
 }
 
 //  Node's REPL installs its own Ctrl-C handler while a line runs, and CZMQ does so on request. The flags

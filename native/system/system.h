@@ -37,14 +37,18 @@ void
 void
     system_observe_interrupts (void (*function) (void));
 
-//  Returns true if the signal has arrived but its listeners have not been called yet.
-bool
-    system_is_pending (const uv_signal_t *signal);
+//  Returns how often the signal has arrived without its listeners having returned. At most 1 on Windows.
+unsigned
+    system_pending_count (const uv_signal_t *signal);
 
-//  Returns true if the signal has been received. On Windows, this is true only until the listeners are
-//  called.
-bool
-    system_was_caught (const uv_signal_t *signal);
+//  Returns the number of signals that the event loop has not read yet, apart from those for libuv's own
+//  watcher of child processes. Windows has no such queue, and returns INT_MAX.
+int
+    system_unread_signals (const uv_loop_t *loop);
+
+//  Returns how often the signal has arrived. On Windows, this is the same as system_pending_count.
+unsigned
+    system_caught_count (const uv_signal_t *signal);
 
 #if !defined (_WIN32)
 //  Returns the number of bytes in a connection's kernel send queue, or 0 for any other descriptor.

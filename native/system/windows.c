@@ -3,6 +3,7 @@
 #if defined (_WIN32)
 #include "imports.h"
 #include "system.h"
+#include <limits.h>
 #include <process.h>
 #include <stdlib.h>
 
@@ -85,16 +86,23 @@ system_observe_interrupts (void (*function) (void))
         SetConsoleCtrlHandler (s_observe, TRUE);
 }
 
-bool
-system_is_pending (const uv_signal_t *signal)
+unsigned
+system_pending_count (const uv_signal_t *signal)
 {
     return signal->pending_signum != 0;
 }
 
-bool
-system_was_caught (const uv_signal_t *signal)
+int
+system_unread_signals (const uv_loop_t *loop)
 {
-    return system_is_pending (signal);
+    (void) loop;
+    return INT_MAX;
+}
+
+unsigned
+system_caught_count (const uv_signal_t *signal)
+{
+    return system_pending_count (signal);
 }
 
 uint64_t

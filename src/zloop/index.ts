@@ -78,6 +78,9 @@ export function destroy(self: Zloop | null): void {
  * - a socket's context is terminating;
  * - no sockets or timers are left.
  *
+ * With the addon, SIGINT and SIGTERM also end the loop if they arrive while a handler runs, or before the
+ * start. Each signal does so once.
+ *
  * You can start the loop again, which restarts the delays of its timers.
  *
  * C: `zloop_start`

@@ -6,7 +6,7 @@ import { markUsed } from '../handles/handle.ts'
 import { C } from '../raw/index.ts'
 import { waitInterruptibly } from '../raw/io/interruptible.ts'
 import { poll } from '../raw/io/poll.ts'
-import { isCtrlCPending } from '../raw/io/signals.ts'
+import { countTerminations, isCtrlCPending, noticeTermination } from '../raw/io/signals.ts'
 import { hasEnded, hasFailedTwice, type Source, Sources } from './sources.ts'
 import { type ScheduledCall, TimerHeap } from './timer-heap.ts'
 
@@ -54,7 +54,9 @@ export class Reactor {
     try {
       this.#restartTimers()
       let outcome: Outcome | null = null
-      while (outcome === null) outcome = this.#runIteration()
+      // A signal that has ended a blocking call of a handler ends the loop, too
+      const terminations = countTerminations()
+      while (outcome === null) outcome = countTerminations() > terminations ? 0 : this.#runIteration()
       return outcome
     } finally {
       this.#isRunning = false
@@ -77,6 +79,7 @@ export class Reactor {
   /** Polls once, and calls the handlers that are due. Returns null if the loop should continue. */
   #runIteration(): Outcome | null {
     if (this.#isInterrupted || (this.sources.isEmpty && this.schedule.size === 0)) return 0
+    if (noticeTermination()) return 0
     const sources = this.sources.all
     if (this.#wait(sources) === -1) return handlePollFailure()
     if (this.#isInterrupted || isCtrlCPending()) return 0

@@ -20,6 +20,7 @@ import { adopt, destroyHandle, onDestroy, pointerOf, socketOf } from '../handles
 import type { AnySocket } from '../handles/socket-kinds.ts'
 import { C } from '../raw/index.ts'
 import { waitInterruptibly } from '../raw/io/interruptible.ts'
+import { noticeTermination } from '../raw/io/signals.ts'
 import { lastErrno } from '../raw/library/errno.ts'
 import { cast, type Pointer } from '../raw/types.ts'
 import { readersByPoller, type Zpoller, zpollerKind } from './kind.ts'
@@ -103,6 +104,9 @@ export function remove(self: Zpoller, reader: AnySocket): void {
  * - {@link terminated}: the process received a signal that has a listener, CZMQ was interrupted
  *   (`zsys.interrupted`), or the readers' context is terminating.
  *
+ * With the addon, a SIGINT or SIGTERM that arrives between two waits ends the next wait, even if a reader has
+ * a message. Later waits work as usual, so a cleanup can drain the readers.
+ *
  * C: `zpoller_wait`
  * @param timeout - Milliseconds; 0 does not wait, -1 waits indefinitely.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for waiting indefinitely without any reader.
@@ -113,11 +117,15 @@ export function wait(self: Zpoller, timeout: number): AnySocket | null {
   const polled = readers(self)
   if (checked === -1 && polled.isEmpty)
     throw invalidValue('timeout', 'must not be -1 for a poller without readers')
+  polled.wasInterrupted = noticeTermination()
+  if (polled.wasInterrupted) return null
   polled.markUsed()
   const waitFor = (slice: number) => C.zpoller_wait(poller, slice)
   const socket = waitInterruptibly(checked, waitFor, (found) => found === null && C.zpoller_expired(poller))
   polled.wasInterrupted =
     socket === null && (lastErrno() === constants.errno.EINTR || !C.zpoller_expired(poller))
+  // CZMQ's interrupt flag may have ended this wait. Its signal must not also end the next one
+  if (polled.wasInterrupted) noticeTermination()
   return socket && polled.get(socket)
 }
 

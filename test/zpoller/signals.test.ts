@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { type Outcome, runCode } from '../helpers/child.ts'
+import { describeIf } from '../helpers/skip.ts'
+import { hasAddon } from '../helpers/tools.ts'
 
 function runAndSignal(code: string): Promise<Outcome> {
   return runCode(code, { interrupt: 'SIGTERM' })
@@ -42,4 +44,90 @@ describe('SIGTERM during a blocking poll', () => {
     assert.equal(stdout, 'waiting\n')
     assert.equal(signal, 'SIGTERM')
   })
+})
+
+describeIf('the addon', hasAddon)('a signal between two waits', () => {
+  const SETUP = `
+    import { spawn } from 'node:child_process'
+    import { once } from 'node:events'
+    import { C, zloop, zpoller, zsock, zstr, zsys } from '$src/index.ts'
+    const [jobs, sender] = [zsock.newPull('inproc://jobs'), zsock.newPush('inproc://jobs')]
+    const poller = zpoller.new(jobs)
+    zstr.send(sender, 'never read')
+    const raise = (signal) => process.kill(process.pid, signal)
+    const wait = () => zpoller.wait(poller, -1) ? 'ready' : zpoller.terminated(poller) && !zpoller.expired(poller) && 'ended'
+    setInterval(() => {}, 1000)\n`
+
+  async function assertPrints(code: string, lines: string[]): Promise<void> {
+    const env = { CZMQ_EVENT_LOOP: 'addon' }
+    const { stdout, stderr } = await runCode(`${SETUP}${code}\nprocess.exit()`, { env })
+    assert.deepEqual(stdout.trim().split('\n'), lines, stderr)
+  }
+
+  it('ends one wait of a busy poller each time, also with a new listener', () =>
+    assertPrints(
+      `for (const signal of ['SIGTERM', 'SIGTERM', 'SIGINT']) {
+        const heard = once(process, signal)
+        raise(signal)
+        console.log(wait(), wait())
+        await heard
+      }
+      process.on('SIGINT', () => {})
+      for (const _ of [1, 2]) console.log(raise('SIGINT') && wait(), wait())`,
+      Array(5).fill('ended ready'),
+    ))
+
+  it('ends one run of a busy loop, and no other blocking call', () =>
+    assertPrints(
+      `process.on('SIGTERM', () => {})
+      const loop = zloop.new()
+      let calls = 0
+      zloop.reader(loop, jobs, () => {
+        if (++calls === 3) raise('SIGTERM')
+        zstr.send(sender, zstr.recv(jobs))
+        return calls === 9 ? -1 : 0
+      })
+      for (const _ of [1, 2]) console.log(zloop.start(loop), calls)`,
+      ['0 3', '-1 9'],
+    ))
+
+  it('ends no wait of a cleanup that its listener has started, even if other signals arrive', () =>
+    assertPrints(
+      `process.on('SIGHUP', () => {})
+      await once(spawn('true'), 'exit')
+      await new Promise((resolve) => {
+        process.on('SIGTERM', () => resolve(console.log(wait())))
+        raise('SIGTERM')
+      })
+      console.log(wait(), raise('SIGCHLD') && wait(), raise('SIGHUP') && wait())
+      console.log(raise('SIGTERM') && wait(), wait())`,
+      ['ready', 'ready ready ready', 'ended ready'],
+    ))
+
+  it("ends no wait after the program has read CZMQ's flag", () =>
+    assertPrints(
+      `process.on('SIGTERM', () => {})
+      zsys.catchInterrupts()
+      zpoller.setNonstop(poller, true)
+      console.log(raise('SIGTERM') && C.zsys_interrupted, wait())
+      console.log(raise('SIGTERM') && wait(), wait())`,
+      ['1 ready', 'ended ready'],
+    ))
+
+  it("ends the loop whose handler's call it has interrupted", () =>
+    assertPrints(
+      `process.on('SIGTERM', () => {}).on('SIGHUP', () => {})
+      const loop = zloop.new()
+      let child
+      zloop.reader(loop, jobs, () => {
+        raise('SIGTERM')
+        // One signal could arrive before the receive has begun, so another one is repeated
+        child = spawn('sh', ['-c', 'while kill -HUP $PPID; do sleep 0.05; done'])
+        console.log(zstr.recv(zsock.newPull('inproc://silent')))
+        child.kill('SIGKILL')
+      })
+      console.log(zloop.start(loop))
+      await once(child, 'exit')`,
+      ['null', '0'],
+    ))
 })

@@ -112,6 +112,29 @@ export function hasUnseenInterrupt(): boolean {
 /** Records that the program has noticed all signals so far. */
 export function markInterruptSeen(): void {
   seenCount = handler?.count() ?? 0
+  takeTermination()
+}
+
+/** How many of each of {@link SIGNALS} the program has noticed since that signal got its first listener. */
+const noticedCounts = new Uint32Array(SIGNALS.length)
+let terminationAddon: Addon | null | undefined
+
+/**
+ * Whether SIGINT or SIGTERM has arrived, and neither a wait nor a listener has reported it to the program.
+ * The signal then counts as noticed. Without the addon, the result is always false.
+ */
+export function takeTermination(): boolean {
+  if (!isMainThread || process.listenerCount('SIGINT') + process.listenerCount('SIGTERM') === 0) return false
+  if (terminationAddon === undefined) {
+    terminationAddon = signalAddon()
+    process.on('newListener', resetNoticedCount)
+  }
+  return terminationAddon?.takeTermination(noticedCounts) === true
+}
+
+/** For a signal's first listener, Node creates a new libuv handle, which counts from 0. */
+function resetNoticedCount(name: string | symbol): void {
+  if (SIGNALS.includes(name) && process.listenerCount(name) === 0) noticedCounts[SIGNALS.indexOf(name)] = 0
 }
 
 /** Returns the descriptor of an interrupt flag's property on `C`. */

@@ -4,7 +4,13 @@ import type { Callable } from '../binding/declaration.ts'
 import { dataProperty } from '../library/data-symbols.ts'
 import { preserveErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
-import { hasUnseenInterrupt, isIdleInterruptListener, markInterruptSeen, signalAddon } from './interrupts.ts'
+import {
+  hasUnseenInterrupt,
+  isIdleInterruptListener,
+  markInterruptSeen,
+  signalAddon,
+  takeTermination,
+} from './interrupts.ts'
 
 /**
  * Distinguishes the signals that a program has asked for from those that Node handles on its own: for child
@@ -27,7 +33,26 @@ export function isSignalled(): boolean {
     return true
   }
   const found = signalAddon()
-  return found ? found.signalled(getWantedSignals()) : interrupted.get?.() !== 0 || getWantedSignals() !== 0
+  if (!found) return interrupted.get?.() !== 0 || getWantedSignals() !== 0
+  return noticeTermination() || found.signalled(getWantedSignals())
+}
+
+let terminationCount = 0
+
+/**
+ * Whether a SIGINT or SIGTERM for which the program has a listener has not ended any wait yet. If so, the
+ * caller must end its wait, because the signal is not reported again.
+ */
+export function noticeTermination(): boolean {
+  if (!takeTermination() || !(isWanted('SIGINT') || isWanted('SIGTERM'))) return false
+  markInterruptSeen()
+  terminationCount++
+  return true
+}
+
+/** Returns how often {@link noticeTermination} has returned true. */
+export function countTerminations(): number {
+  return terminationCount
 }
 
 /** Whether a Ctrl-C listener is waiting to run on Windows, where Ctrl-C does not interrupt C calls. */

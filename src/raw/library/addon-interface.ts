@@ -184,6 +184,11 @@ export interface Addon {
    */
   signalled: (wanted: number) => boolean
   /**
+   * Whether a new SIGINT or SIGTERM has arrived whose listeners have not started. `counts` has the number of
+   * each of the two signals that are not new, and is updated.
+   */
+  takeTermination: (counts: Uint32Array) => boolean
+  /**
    * Makes SIGINT and SIGTERM set the two C variables whose addresses are in `flags`. Passing null turns that
    * off.
    */

@@ -1,4 +1,4 @@
-//  Works around two bugs of koffi 3.3.4 in worker threads.
+//  Works around two bugs of koffi 3.3.6 in worker threads.
 //
 //      patchKoffi (own: string, usual: string, musl: string)
 //          call it in a worker before koffi is loaded; the arguments are the paths of this addon, of

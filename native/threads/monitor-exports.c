@@ -1,20 +1,12 @@
-//  Exports the functions of monitors.c to JavaScript.
+//  Exports the functions of monitors.c to JavaScript. src/raw/library/addon-interface.ts explains their
+//  parameters.
 //
-//      discardEvents (pair: bigint)
-//          takes ownership of a monitor's PAIR, and closes it after the last event
-//      watchEvents (pair: bigint, socket: bigint, context: bigint, role: number, delay: number)
-//          like discardEvents, but also reports failed handshakes. `socket` is 0n if it is closed.
-//          `context`, unless it is 0n, is not terminated while the closed socket lingers. JavaScript has
-//          `delay` milliseconds to take a warning before it is written to stderr. If `pair` is 0n, the
-//          call only delays the socket's close
-//      closeWatched (socket: bigint, mayTake: number, hasOnePeer: number)
-//          call it before closing a watched socket; returns true if the monitor thread will close it
-//      awaitWatched (context: bigint, milliseconds: number)
-//          waits for a context's closed sockets, or with 0n for all closed servers; false on timeout
-//      onWarning (listener: function | null)
-//          sets the function to call when warnings are pending; with null, they are written to stderr
-//      takeWarning ()
-//          returns this thread's next warning, or undefined
+//      discardEvents       takes ownership of a monitor's PAIR socket, and closes it after the last event
+//      watchEvents         does the same, and also warns of failed handshakes
+//      closeWatched        prepares a watched socket for closing; returns true if the addon will close it
+//      awaitWatched        waits until closed sockets have stopped lingering; returns false on timeout
+//      onWarning           sets the function that is called when there are warnings
+//      takeWarning         returns this thread's next warning, or undefined
 
 #include "monitor.h"
 

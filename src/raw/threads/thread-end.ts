@@ -203,8 +203,8 @@ export interface LentSocket {
 }
 
 /**
- * Lends a socket from `openSocket` to a thread that will end first. The socket is closed when the lending
- * thread ends.
+ * Prepares a socket from `openSocket` for use by another thread, which must end before this thread does. If
+ * the socket is still open when this thread ends, it is closed then.
  */
 export function lend(socket: Pointer): LentSocket {
   const list = newCallList(['zmq_close', socket])

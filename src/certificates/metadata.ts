@@ -71,7 +71,7 @@ export function checkMetadataSize(metadata: Metadata): void {
 }
 
 /** Returns the encoded size of metadata in bytes. */
-export function metadataSize(metadata: Metadata): number {
+function metadataSize(metadata: Metadata): number {
   const sizes = [...metadata].map(
     ([name, value]) => ENTRY_OVERHEAD_BYTES + Buffer.byteLength(name) + Buffer.byteLength(value),
   )

@@ -91,7 +91,7 @@ function checkBindOrConnect(socket: Pointer, address: string): void {
  *
  * @throws {@link CzmqError} `EMFILE`
  */
-export function requireDescriptors(syscall: string, address: string): void {
+function requireDescriptors(syscall: string, address: string): void {
   if (!address.startsWith('inproc://') && !hasSpareDescriptors()) throw failure(syscall, { address })
 }
 

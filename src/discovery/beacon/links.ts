@@ -21,7 +21,7 @@ export interface Link {
 type Address = NetworkInterfaceInfo & { readonly name: string }
 
 /** The wildcard that selects all interfaces. */
-export const ALL_INTERFACES = '*'
+const ALL_INTERFACES = '*'
 
 /**
  * Returns the links to send on.

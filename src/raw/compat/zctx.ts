@@ -126,7 +126,7 @@ function register(values: Partial<Context>): Pointer<'zctx_t'> {
 }
 
 /** Returns the ZeroMQ context, and creates it on first use; null if it cannot be created. */
-export function getOrCreateZmqContext(context: Context): Pointer<'void'> | null {
+function getOrCreateZmqContext(context: Context): Pointer<'void'> | null {
   if (context.underlying !== null || !hasSpareDescriptors()) return context.underlying
   context.underlying = openWithThreads(context)
   return context.underlying

@@ -13,7 +13,7 @@ import { join } from 'node:path'
 import { format, inspect } from 'node:util'
 import { Certificate, curveKeyPair, Pull, Push, zcert, zmq } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
-import { freshFolder } from '../helpers/folder.ts'
+import { freshFolder, temporaryFolder } from '../helpers/folder.ts'
 import { itOnLinux } from '../helpers/linux.ts'
 import { isWindows } from '../helpers/system.ts'
 import { itWithC } from '../helpers/tools.ts'
@@ -322,5 +322,30 @@ describe('Certificate', () => {
       assert.deepEqual(readdirSync(folder()), ['cert'])
       assert.ok(existsSync(path()))
     })
+  })
+})
+
+describe('a deep comparison of certificates', () => {
+  const ada = Certificate.generate({ metadata: { name: 'Ada', role: 'admin' } })
+
+  it('notices another key, other metadata, and a missing secret key', () => {
+    const others = [
+      Certificate.generate({ metadata: ada.metadata }),
+      ada.withMetadata({ name: 'Ada', role: 'guest' }),
+      ada.toPublic(),
+    ]
+    for (const each of others) assert.notDeepEqual(each, ada)
+  })
+
+  it('finds a loaded copy equal, whatever the order of its metadata', async () => {
+    const path = join(temporaryFolder(), 'ada')
+    await ada.withMetadata({ role: 'admin', name: 'Ada' }).save(path)
+    assert.deepEqual(await Certificate.load(path), ada)
+    assert.deepEqual(await Certificate.load(path, { secret: false }), ada.toPublic())
+  })
+
+  it('cannot reveal the secret key', () => {
+    const shown = inspect(ada, { customInspect: false, showHidden: true, depth: null })
+    assert.ok(shown.includes(ada.publicKey) && !shown.includes(String(ada.secretKey)), shown)
   })
 })

@@ -50,6 +50,8 @@ export interface CertificateJson {
 }
 
 const CONSTRUCTOR_KEY = Symbol('make')
+/** The key of a property for deep comparisons, which cannot read private fields. */
+const PUBLIC_CONTENT = Symbol.for('czmq.certificate')
 let createCertificate: (content: CertificateContent) => Certificate
 let getContent: (certificate: Certificate) => CertificateContent
 let hasContent: (value: object) => boolean
@@ -57,6 +59,9 @@ let hasContent: (value: object) => boolean
 /**
  * A CURVE key pair, or a peer's public key, with metadata about the owner. It is immutable. The secret key
  * never appears in errors, `console.log` or JSON. Files use CZMQ's format.
+ *
+ * For `assert.deepStrictEqual` and `toEqual`, two certificates are equal if they have the same public key and
+ * metadata, and both or neither have a secret key.
  *
  * @example
  * ```ts
@@ -80,6 +85,7 @@ export class Certificate {
     if (permission !== CONSTRUCTOR_KEY)
       throw illegalConstructor('Use Certificate.generate, fromKeys or load to create a certificate')
     this.#content = content
+    Object.assign(this, { [PUBLIC_CONTENT]: describePublicContent(content) })
     Object.freeze(this)
   }
 
@@ -200,6 +206,12 @@ export class Certificate {
     const { publicKey, metadata } = this.toJSON()
     return `Certificate ${show({ publicKey, secretKey: this.secretKey === null ? null : new HiddenKey(), metadata }, options)}`
   }
+}
+
+/** Returns what `console.log` shows of a certificate, in a form that ignores the order of the metadata. */
+function describePublicContent({ publicKey, secretKey, metadata }: CertificateContent): string {
+  const sorted = [...metadata].sort(([first], [second]) => (first < second ? -1 : 1))
+  return JSON.stringify({ publicKey, hasSecretKey: secretKey !== null, metadata: sorted })
 }
 
 /** The placeholder that `console.log` shows instead of a secret key. */

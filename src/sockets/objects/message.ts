@@ -27,6 +27,8 @@ export type Part = Frame | Uint8Array | string
  * garbage-collected: send it, destroy it, or declare it with `using`. It owns its frames; callers borrow
  * them.
  *
+ * A deep comparison finds all messages equal, so compare the `data` of their frames in tests.
+ *
  * @example
  * ```ts
  * using message = await types.Message.recv(pull)

@@ -1,4 +1,4 @@
-import { clientNetworkOf } from '../zap/ip.ts'
+import { clientNetworkOf } from '../common/ip.ts'
 
 /** The maximum number of client networks that are tracked. */
 const MAX_NETWORKS = 10_000

@@ -1,5 +1,5 @@
 import { BlockList, isIP } from 'node:net'
-import { type Range, unmapIpv4, unmapIpv4Range } from './ip.ts'
+import { familyOf, parseRange, unmapIpv4, unmapIpv4Range } from '../common/ip.ts'
 
 /**
  * A set of IP addresses, ranges (`10.0.0.0/8`, `2001:db8::/32`), and other strings, which must match exactly.
@@ -40,23 +40,6 @@ export class AddressSet {
     const family = familyOf(version)
     return this.#lists[family].check(plain, family)
   }
-}
-
-/**
- * Parses an IP address or range; returns null for anything else. An address with an interface
- * (`fe80::1%eth0`) also gives null, because allowing it on one interface must not allow it on all.
- */
-export function parseRange(address: string): Range | null {
-  const [, network = '', digits] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(address) ?? []
-  const version = network.includes('%') ? 0 : isIP(network)
-  if (version === 0) return null
-  const bits = version === 4 ? 32 : 128
-  const prefix = digits === undefined ? bits : Number(digits)
-  return prefix > bits ? null : { network, prefix, family: familyOf(version) }
-}
-
-function familyOf(version: number): 'ipv4' | 'ipv6' {
-  return version === 4 ? 'ipv4' : 'ipv6'
 }
 
 /** Removes the interface from a link-local address such as `fe80::1%eth0`. */

@@ -7,8 +7,8 @@ import { checkMetadataName, checkMetadataValue } from '../certificates/metadata.
 import { text } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
 import { fileFailure } from '../common/files.ts'
+import { parseRange } from '../common/ip.ts'
 import type { KeySource, PasswordFileSource, PasswordSource } from '../raw/threads/zap-commands.ts'
-import { parseRange } from './addresses.ts'
 import { requirePasswordFile, SECRETS_DESCRIPTION } from './password-file.ts'
 
 /** The allowed PLAIN users: a file with `user=password` lines, or passwords by user name. */

@@ -1,4 +1,4 @@
-import { isIPv6 } from 'node:net'
+import { isIP, isIPv6 } from 'node:net'
 
 /** A range of IP addresses; a single address has a prefix of all bits. */
 export interface Range {
@@ -9,6 +9,35 @@ export interface Range {
 
 /** The number of bits before the IPv4 address in an IPv4-mapped IPv6 address. */
 const MAPPED_PREFIX_BITS = 96
+
+/**
+ * Parses an IP address or range; returns null for anything else. An address with an interface
+ * (`fe80::1%eth0`) also gives null, because allowing it on one interface must not allow it on all.
+ */
+export function parseRange(address: string): Range | null {
+  const [, network = '', digits] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(address) ?? []
+  const version = network.includes('%') ? 0 : isIP(network)
+  if (version === 0) return null
+  const bits = version === 4 ? 32 : 128
+  const prefix = digits === undefined ? bits : Number(digits)
+  return prefix > bits ? null : { network, prefix, family: familyOf(version) }
+}
+
+/** Returns the family for a result of `isIP`. */
+export function familyOf(version: number): 'ipv4' | 'ipv6' {
+  return version === 4 ? 'ipv4' : 'ipv6'
+}
+
+/**
+ * Returns a range's family, followed by the bits of its network as digits. A range contains another exactly
+ * if its result is a prefix of the other's result.
+ */
+export function toBitPrefix(range: Range): string {
+  const { network, prefix, family } = unmapIpv4Range(range)
+  const groups = family === 'ipv4' ? parseGroups(withHexadecimalTail(network)) : parseIpv6(network)
+  const bits = groups.map((each) => each.toString(2).padStart(16, '0')).join('')
+  return family + bits.slice(0, prefix)
+}
 
 /** The eight numbers of an IPv6 address without an interface. */
 function parseIpv6(address: string): number[] {

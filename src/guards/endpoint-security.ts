@@ -35,9 +35,11 @@ export interface CurveEndpoint extends SecuredEndpoint {
 }
 
 const sockets = new Map<SocketKey, AttachedSocket>()
+/** The open sockets that have had an endpoint as a CURVE server, by {@link toDomainKey}. */
+const curveServers = new Map<string, Set<AttachedSocket>>()
 
 /** The functions to call after a CURVE server has been bound or connected. */
-export const curveEndpointListeners: Set<() => void> = new Set()
+export const curveEndpointListeners: Set<(endpoint: CurveEndpoint) => void> = new Set()
 
 /** Returns the security options of a libzmq socket. */
 export function readSecurity(socket: Pointer): Security {
@@ -61,8 +63,25 @@ export function checkNewEndpoint(
   }
   socket.security = endpoint
   socket.endpoints.set(endpoint.address, endpoint)
+  if (isCurveServer(endpoint)) addCurveServer(handle, socket, endpoint.domain)
   check(socket, [endpoint])
-  if (isCurveServer(endpoint)) for (const listener of curveEndpointListeners) listener()
+  if (isCurveServer(endpoint))
+    for (const listener of curveEndpointListeners) listener({ ...endpoint, socket })
+}
+
+function toDomainKey(context: Pointer, domain: string): string {
+  return `${context} ${domain}`
+}
+
+function addCurveServer(handle: AnyHandle, socket: AttachedSocket, domain: string): void {
+  const key = toDomainKey(socket.context, domain)
+  const servers = curveServers.get(key) ?? new Set()
+  if (servers.has(socket)) return
+  curveServers.set(key, servers.add(socket))
+  onDestroy(handle, () => {
+    servers.delete(socket)
+    if (servers.size === 0) curveServers.delete(key)
+  })
 }
 
 /** Checks the endpoints of a socket whose security options have just been set. */
@@ -79,13 +98,11 @@ export function forgetEndpoints(key: SocketKey, address?: string): void {
   else sockets.get(key)?.endpoints.delete(address)
 }
 
-/** Returns the endpoints of this thread's CURVE servers in a ZeroMQ context. */
-export function listCurveEndpoints(context: Pointer): CurveEndpoint[] {
-  return [...sockets.values()]
-    .filter((socket) => socket.context === context)
-    .flatMap((socket) =>
-      [...socket.endpoints.values()].filter(isCurveServer).map((each) => ({ ...each, socket })),
-    )
+/** Yields the endpoints of this thread's CURVE servers that have this ZeroMQ context and domain in libzmq. */
+export function* curveEndpointsOf(context: Pointer, domain: string): Generator<CurveEndpoint> {
+  for (const socket of curveServers.get(toDomainKey(context, domain)) ?? [])
+    for (const each of socket.endpoints.values())
+      if (isCurveServer(each) && each.domain === domain) yield { ...each, socket }
 }
 
 /**

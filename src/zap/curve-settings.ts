@@ -42,6 +42,8 @@ export class CurveSettings<Keys, Handler> {
   readonly #noKeys: Keys
   /** The `curveServer` sockets by private domain, oldest first. */
   readonly #servers = new Map<string, CurveServer<Keys, Handler>>()
+  /** The open ones among them by name, oldest first. */
+  readonly #openByName = new Map<string, CurveServer<Keys, Handler>[]>()
   /** The private domains of closed servers. libzmq may still finish their handshakes. */
   readonly #retired = new Set<string>()
 
@@ -61,8 +63,8 @@ export class CurveSettings<Keys, Handler> {
   }
 
   /** Returns the open `curveServer` sockets that have this name, oldest first. */
-  listOpen(name: string): CurveServer<Keys, Handler>[] {
-    return this.list().filter((each) => each.isOpen && each.name === name)
+  listOpen(name: string): readonly CurveServer<Keys, Handler>[] {
+    return this.#openByName.get(name) ?? []
   }
 
   /** Converts a socket's domain in libzmq to the `zapDomain` that the program sees. */
@@ -72,15 +74,33 @@ export class CurveSettings<Keys, Handler> {
 
   add(server: CurveServer<Keys, Handler>): void {
     this.#servers.set(server.domain, server)
+    if (!server.isOpen) return
+    const named = this.#openByName.get(server.name)
+    if (named) named.push(server)
+    else this.#openByName.set(server.name, [server])
   }
 
   update(domain: string, { name, isOpen }: { name: string; isOpen: boolean }): void {
     const server = this.#servers.get(domain)
-    if (server)
-      Object.assign(server, { name, isOpen, usesDomainKeys: server.usesDomainKeys && server.name === name })
+    if (!server) return
+    this.#removeFromOpen(server)
+    Object.assign(server, { name, isOpen, usesDomainKeys: server.usesDomainKeys && server.name === name })
+    if (isOpen)
+      this.#openByName.set(
+        name,
+        this.list().filter((each) => each.isOpen && each.name === name),
+      )
+  }
+
+  #removeFromOpen(server: CurveServer<Keys, Handler>): void {
+    const others = this.listOpen(server.name).filter((each) => each !== server)
+    if (others.length > 0) this.#openByName.set(server.name, others)
+    else this.#openByName.delete(server.name)
   }
 
   remove(domain: string): void {
+    const server = this.#servers.get(domain)
+    if (server) this.#removeFromOpen(server)
     this.#servers.delete(domain)
     this.#keys.set(domain, null)
   }

@@ -1,5 +1,16 @@
 import assert from 'node:assert/strict'
-import { Client, capability, Dealer, Publisher, Server, Subscriber } from '../../src/index.ts'
+import {
+  Certificate,
+  Client,
+  Context,
+  capability,
+  curveServer,
+  Dealer,
+  Publisher,
+  Pull,
+  Server,
+  Subscriber,
+} from '../../src/index.ts'
 import { itIf } from '../helpers/skip.ts'
 import { closeAll, codeOf, join, nextIteration, open, upTo } from './ends.ts'
 
@@ -91,5 +102,26 @@ describe('subscribe between the messages of a backlog', () => {
   it('costs the same with many topics', async () => {
     const baseline = await measure(0)
     assertSimilar(await measure(10_000), baseline)
+  })
+})
+
+describe('starting a CURVE server beside many others', () => {
+  const certificate = Certificate.generate()
+
+  async function measure(optionsOf: (index: number) => { zapDomain?: string }): Promise<number> {
+    using context = new Context()
+    const servers: Pull[] = []
+    return await cpuTime(180, () => {
+      const server = new Pull({ context, ...optionsOf(servers.length) })
+      servers.push(server)
+      curveServer(server, { certificate, allow: '*' })
+      return server.bind('tcp://127.0.0.1:*')
+    })
+  }
+
+  it('costs the same with its own zapDomain, a shared one, or none', async () => {
+    const baseline = await measure(() => ({}))
+    assertSimilar(await measure((index) => ({ zapDomain: `tenant ${index}` })), baseline)
+    assertSimilar(await measure(() => ({ zapDomain: 'shop' })), baseline)
   })
 })

@@ -51,14 +51,15 @@ function warn(member: Member, cause: string): void {
  *
  * @param setting - The keys that the authenticator allows in that domain. If the domain has no setting,
  *   the keys for the domain `'*'`.
- * @param servers - The settings of the open `curveServer` sockets in that domain.
+ * @param servers - Returns the settings of the open `curveServer` sockets in that domain.
  */
 export function checkMember(
   member: Member,
-  { name, setting, servers }: { name: string; setting: KeySource; servers: readonly Admission[] },
+  { name, setting, servers }: { name: string; setting: KeySource; servers: () => readonly Admission[] },
 ): void {
+  if (member.joined === 'before') return
   const domain = `the zapDomain ${JSON.stringify(name)}`
-  const ignoresServer = member.keys === 'any' && servers.some((each) => isMorePermissive(member, each))
+  const ignoresServer = member.keys === 'any' && servers().some((each) => isMorePermissive(member, each))
   if (
     member.joined === 'after' &&
     (ignoresServer || isMorePermissive(member, { keys: setting, handler: null }))
@@ -86,14 +87,30 @@ export function checkRemainingMember(member: Member, name: string, before: Admis
     )
 }
 
+function isComparable({ keys, socket }: Member): boolean {
+  return keys !== null && !socket.hasWarned
+}
+
+function haveSameSettings(first: Admission, second: Admission): boolean {
+  return first.handler === second.handler && isDeepStrictEqual(first.keys, second.keys)
+}
+
+/** Whether a new member's settings differ from those of the other `members`, which agree with each other. */
+export function addsConflict(added: Member, members: Iterable<Member>): boolean {
+  if (!isComparable(added)) return false
+  for (const each of members)
+    if (each.socket !== added.socket && isComparable(each)) return !haveSameSettings(each, added)
+  return false
+}
+
 /**
  * Warns if the servers in the domain `name` have different keys or handlers. Servers that have no keys, or
  * have already caused a warning, are ignored. Returns whether a warning was emitted.
  */
 export function warnOfConflict(name: string, members: readonly Member[]): boolean {
-  const compared = members.filter(({ keys, socket }) => keys !== null && !socket.hasWarned)
-  const [first, ...others] = compared.map(({ keys, handler }) => [keys, handler])
-  if (others.every((each) => isDeepStrictEqual(each, first))) return false
+  const compared = members.filter(isComparable)
+  const [first] = compared
+  if (!first || compared.every((each) => haveSameSettings(each, first))) return false
   const clients = compared.map((each) => `${each.address} accepts ${describeClients(each)}`).join('; ')
   warnNow(
     'CZMQ_AUTHENTICATION',

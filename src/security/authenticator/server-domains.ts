@@ -1,16 +1,23 @@
 import { AsyncResource } from 'node:async_hooks'
-import { curveEndpointListeners, listCurveEndpoints } from '../../guards/endpoint-security.ts'
+import { domainNames } from '../../guards/domain-names.ts'
+import {
+  type CurveEndpoint,
+  curveEndpointListeners,
+  curveEndpointsOf,
+} from '../../guards/endpoint-security.ts'
 import { onDestroy, ownedSockets } from '../../handles/handle.ts'
 import { isExiting } from '../../raw/threads/exit-wait.ts'
 import { warnOfAuthentication, type ZapAgent } from '../../raw/threads/zap-agent.ts'
 import type { AgentSetting, KeySource } from '../../raw/threads/zap-commands.ts'
 import { forgetRole, type ZapServer, zapServerOf } from '../../raw/threads/zap-servers.ts'
+import type { Pointer } from '../../raw/types.ts'
 import type { Context } from '../../sockets/context/index.ts'
 import { type CurveServer, CurveSettings } from '../../zap/curve-settings.ts'
 import { ALL_DOMAINS, isPrivateDomain, newPrivateDomain } from '../../zap/domains.ts'
 import type { Handler } from './agent-port.ts'
 import {
   type Admission,
+  addsConflict,
   checkMember,
   checkRemainingMember,
   type Member,
@@ -61,8 +68,15 @@ export class ServerDomains {
   readonly #onContextClose = (): void => {
     this.#isContextClosing = true
   }
-  readonly #checkNames = (): void => {
-    for (const name of this.#names.keys()) this.#checkName(name)
+  /** Checks only the new endpoint, so that a bind costs the same however many servers are open. */
+  readonly #onEndpoint = (endpoint: CurveEndpoint): void => {
+    if (endpoint.socket.context !== this.#checkedContext) return
+    const name = this.#settings.serverOf(endpoint.domain)?.name ?? endpoint.domain
+    const state = this.#names.get(name)
+    if (!state) return
+    const member = this.#toMember(endpoint)
+    this.#checkMembers(name, [member])
+    if (!state.hasWarned && addsConflict(member, this.#membersOf(name))) this.#checkName(name)
   }
 
   constructor(context: Context) {
@@ -93,7 +107,8 @@ export class ServerDomains {
 
   #recordKeys(domain: string, source: KeySource): void {
     this.#settings.setKeys(domain, source)
-    this.#checkNames()
+    if (domain === ALL_DOMAINS || domain === '') for (const name of this.#names.keys()) this.#checkName(name)
+    else if (this.#names.has(domain)) this.#checkName(domain)
   }
 
   /**
@@ -110,7 +125,9 @@ export class ServerDomains {
   /** Returns the domains of the open CURVE servers that `curveServer` has not set up. */
   #otherDomains(): string[] {
     const context = this.#context.deref()
-    return (context ? listOpenServers(context) : [])
+    return (context ? ownedSockets(context.handle) : [])
+      .filter((socket) => !domainNames.has(socket))
+      .flatMap((socket) => zapServerOf(socket) ?? [])
       .filter(({ mechanism, domain }) => mechanism === 'CURVE' && !this.#settings.serverOf(domain))
       .map(({ domain }) => domain)
   }
@@ -130,7 +147,7 @@ export class ServerDomains {
     }
     this.#agent?.execute(serverCommand(server, source))
     this.#settings.add(server)
-    if (name !== null) this.#addName(name)
+    if (name !== null) this.#join(server)
     return domain
   }
 
@@ -145,7 +162,7 @@ export class ServerDomains {
     if (!server || server.name === name) return
     this.#renamed.add(server)
     this.#update(server, { name, isOpen: true })
-    this.#addName(name)
+    this.#join(server)
   }
 
   /**
@@ -179,15 +196,23 @@ export class ServerDomains {
     if (this.#names.has(name) || state.isOpen) this.#agent?.tryExecute(command)
     else this.#agent?.post(command)
     if (this.#names.has(name) && this.#settings.listOpen(name).length === 0) this.#names.delete(name)
-    if (this.#names.size === 0) curveEndpointListeners.delete(this.#checkNames)
-    if (before) for (const each of this.#listMembers(name)) checkRemainingMember(each, name, before)
+    if (this.#names.size === 0) curveEndpointListeners.delete(this.#onEndpoint)
+    if (before) for (const each of this.#membersOf(name, [])) checkRemainingMember(each, name, before)
   }
 
-  #addName(name: string): void {
+  /** Checks the domain whose name a server has just got. */
+  #join(server: Server): void {
+    const { name } = server
     if (!this.#names.has(name)) this.#names.set(name, { hasWarned: false })
-    curveEndpointListeners.add(this.#checkNames)
-    this.#checkName(name)
-    const isOldest = this.#settings.listOpen(name).length === 1
+    curveEndpointListeners.add(this.#onEndpoint)
+    const servers = this.#settings.listOpen(name)
+    const isOldest = servers.length === 1
+    if (isOldest || this.#renamed.has(server)) this.#checkName(name)
+    else {
+      // A further server has no endpoint yet, and changes the settings of no other socket
+      const renamed = servers.filter((each) => this.#renamed.has(each))
+      this.#checkMembers(name, this.#membersOf(name, renamed))
+    }
     if (isOldest && this.#settings.keysOf(name) === null && this.#otherDomains().includes(name))
       warnOfAuthentication(
         `The option allow of curveServer also applies to another open socket with the zapDomain ${JSON.stringify(name)}, which had no allowed clients`,
@@ -199,25 +224,41 @@ export class ServerDomains {
    * accepts clients that the domain's keys or another server would reject.
    */
   #checkName(name: string): void {
-    const members = this.#listMembers(name)
-    const servers = this.#settings.listOpen(name).map(({ domain }) => this.#admissionOf(domain))
-    for (const each of members) checkMember(each, { name, setting: this.#settings.keysOf(name), servers })
+    const members = [...this.#membersOf(name)]
+    this.#checkMembers(name, members)
     const state = this.#names.get(name)
     if (state) state.hasWarned ||= warnOfConflict(name, members)
   }
 
-  /**
-   * Returns the endpoints of the CURVE servers in the domain `name`. Returns an empty array during
-   * shutdown.
-   */
-  #listMembers(name: string): Member[] {
-    if (!this.#agent || this.#agent.closed || this.#isContextClosing || isExiting()) return []
-    return listCurveEndpoints(this.#agent.context).flatMap((endpoint): Member[] => {
-      const own = this.#settings.serverOf(endpoint.domain)
-      if ((own?.name ?? endpoint.domain) !== name) return []
-      const joined = own && (this.#renamed.has(own) ? 'after' : 'before')
-      return [{ ...endpoint, ...this.#admissionOf(endpoint.domain), joined: joined ?? 'byOptions' }]
-    })
+  #checkMembers(name: string, members: Iterable<Member>): void {
+    let admissions: Admission[] | undefined
+    const servers = () =>
+      (admissions ??= this.#settings.listOpen(name).map(({ domain }) => this.#admissionOf(domain)))
+    for (const each of members) checkMember(each, { name, setting: this.#settings.keysOf(name), servers })
+  }
+
+  /** The ZeroMQ context whose endpoints are checked. It is null during shutdown. */
+  get #checkedContext(): Pointer | null {
+    return !this.#agent || this.#agent.closed || this.#isContextClosing || isExiting()
+      ? null
+      : this.#agent.context
+  }
+
+  /** Yields the endpoints of `servers`, and of the CURVE servers that have the domain `name` through options. */
+  *#membersOf(name: string, servers = this.#settings.listOpen(name)): Generator<Member> {
+    for (const { domain } of servers) yield* this.#endpointsOf(domain)
+    if (!this.#settings.serverOf(name)) yield* this.#endpointsOf(name)
+  }
+
+  *#endpointsOf(domain: string): Generator<Member> {
+    const context = this.#checkedContext
+    if (context !== null) for (const each of curveEndpointsOf(context, domain)) yield this.#toMember(each)
+  }
+
+  #toMember(endpoint: CurveEndpoint): Member {
+    const own = this.#settings.serverOf(endpoint.domain)
+    const joined = own && (this.#renamed.has(own) ? 'after' : 'before')
+    return { ...endpoint, ...this.#admissionOf(endpoint.domain), joined: joined ?? 'byOptions' }
   }
 
   #admissionOf(domain: string): Admission {

@@ -85,7 +85,9 @@ describe('a send that waits for a live peer', () => {
           await peer.sendMany(['first', 'stored'])
           await socket.receive()
           while (socket.trySend('filler'));
-          await socket.send('waits', { timeout: 20 }).catch(() => console.log(order))
+          // The second send stores messages even if the machine has stalled during the first
+          for (const timeout of [150, 1]) await socket.send('waits', { timeout }).catch(() => {})
+          console.log(order)
           if (order === 'emptied') await socket.receive()
           await peer.send('last')
           void ${use}

@@ -17,8 +17,11 @@ const PEER_BOUND_TYPES: readonly number[] = [Router, Stream, Server, Peer, Pair,
 export interface MessageStore {
   readonly hasMessage: boolean
   readonly readAhead: ReadAhead
-  /** Stores the messages that have arrived, up to {@link ReadAhead.capacity}. It does not throw. */
-  storeBacklog(): void
+  /**
+   * Stores the messages that have arrived, up to {@link ReadAhead.capacity} and `MAX_STORED_BYTES`. Returns
+   * whether it has reached the limit in bytes. It does not throw.
+   */
+  storeBacklog(): boolean
   /** Reads one whole message from libzmq and stores it. It does not throw. */
   storeNext(): void
 }
@@ -116,15 +119,6 @@ export class EventReader {
    */
   get hidesSendErrors(): boolean {
     return this.#type === Router
-  }
-
-  /**
-   * Reads and stores the incoming messages, so that libzmq can release disconnected peers. Call it while a
-   * send is waiting. An unpatched libzmq reports a disconnected peer's queue as full until that peer's last
-   * message has been read.
-   */
-  releaseEndedPeers(): void {
-    if (!isPatched() && this.sendsToOnePeer) this.store?.storeBacklog()
   }
 
   /** If libzmq has prefetched the first frame of a message, reads and stores that whole message. */

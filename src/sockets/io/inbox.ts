@@ -8,7 +8,7 @@ import { processCommands } from '../../raw/io/socket-state.ts'
 import type { Core, WaitQueue } from './core.ts'
 import { channels } from './diagnostics.ts'
 import type { MessageStore } from './event-reader.ts'
-import { MAX_PREFETCH, ReadAhead } from './read-ahead.ts'
+import { MAX_PREFETCH, MAX_STORED_BYTES, ReadAhead } from './read-ahead.ts'
 import { moreFlag, newFrames, renewSlab, SHARED_SLAB_ALLOWANCE, sharedSlab, sliceOf } from './slabs.ts'
 
 const NO_METADATA: readonly string[] = []
@@ -34,6 +34,10 @@ export function isOutOfTurn(error: unknown): error is CzmqError {
 
 /** A message as it is received: its frames. */
 export type ReceivedMessage = Buffer[]
+
+function sizeOf(message: ReceivedMessage): number {
+  return message.reduce((sum, frame) => sum + frame.length, 0)
+}
 
 /** Tests whether the program still wants a message. */
 export type MessageFilter = (message: ReceivedMessage) => boolean
@@ -67,6 +71,9 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   #awaitsReply = false
   /** Whether {@link storeBacklog} has added messages since `#rewind` last reset the queue to empty. */
   #hasStoredBacklog = false
+  /** The size of the messages from `#nextIndex` to `#measuredIndex`. Only {@link storeBacklog} measures any. */
+  #measuredBytes = 0
+  #measuredIndex = 0
 
   constructor(core: Core) {
     this.#core = core
@@ -104,6 +111,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
   #rewind(): void {
     this.#nextIndex = 0
     this.#endIndex = 0
+    this.#measuredIndex = 0
     this.#filter = null
     this.#hasStoredBacklog = false
   }
@@ -169,6 +177,7 @@ export abstract class Inbox implements WaitQueue, MessageStore {
 
   #shift(): ReceivedMessage {
     const message = this.#messages[this.#nextIndex] as ReceivedMessage
+    if (this.#nextIndex < this.#measuredIndex) this.#measuredBytes -= sizeOf(message)
     this.#messages[this.#nextIndex++] = CONSUMED_MESSAGE
     return message
   }
@@ -206,14 +215,25 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     return this.#messages.slice(this.#nextIndex, this.#endIndex)
   }
 
-  storeBacklog(): void {
-    if (this.waiting) return
+  storeBacklog(): boolean {
+    if (this.waiting) return false
     this.#messages.splice(0, this.#nextIndex)
     this.#endIndex -= this.#nextIndex
+    this.#measuredIndex = Math.max(0, this.#measuredIndex - this.#nextIndex)
     this.#nextIndex = 0
     const { capacity } = this.readAhead
-    while (this.#endIndex < capacity && this.#drainQuietly(capacity - this.#endIndex))
+    while (this.#measure() < MAX_STORED_BYTES) {
+      if (this.#endIndex >= capacity || !this.#drainQuietly(1)) return false
       this.#hasStoredBacklog = true
+    }
+    return true
+  }
+
+  /** Returns the size of the queued messages. Each message is measured only once. */
+  #measure(): number {
+    while (this.#measuredIndex < this.#endIndex)
+      this.#measuredBytes += sizeOf(this.#messages[this.#measuredIndex++] as ReceivedMessage)
+    return this.#measuredBytes
   }
 
   /**

@@ -1,0 +1,54 @@
+import { monotonicTime } from '../../common/timers.ts'
+import { warnOnce } from '../../common/warnings.ts'
+import type { MessageStore } from './event-reader.ts'
+import { MAX_STORED_BYTES } from './read-ahead.ts'
+
+/** How long sends wait before messages are stored. It is just below the delay of `Core.retryLater`. */
+const STORING_DELAY_MS = 90
+const WARNING_DELAY_MS = 30_000
+
+const BLOCKED_SEND_WARNING =
+  `A send has waited for ${WARNING_DELAY_MS / 1000} s while its socket holds ${MAX_STORED_BYTES >> 20} MiB of unread messages. ` +
+  "If the peer has disconnected, the system's libzmq reports that only after its messages have been received. " +
+  'Receive while you send, set sendTimeout, or use the native package of czmq.'
+
+/**
+ * A period in which an unpatched libzmq accepts no message of a socket. It reports a disconnected peer's queue
+ * as full until that peer's last message has been read, so a long wait reads and stores the incoming messages.
+ * A short wait does not, because storing lifts the high-water mark for live peers.
+ *
+ * The waits of consecutive sends add up. Otherwise a program that retries with a short timeout would never
+ * learn that its peer has left.
+ */
+export class Stall {
+  #waitedMs = 0
+  /** How long sends have waited since the store became full. */
+  #blockedMs = 0
+  #isFull = false
+  /** When the times were last updated; null while no send waits. */
+  #updatedAt: number | null = null
+
+  /** Stores the incoming messages if sends have waited long enough. Call it regularly while a send waits. */
+  releaseEndedPeers(store: MessageStore): void {
+    this.#addElapsedTime()
+    if (this.#waitedMs < STORING_DELAY_MS) return
+    this.#isFull = store.storeBacklog()
+    if (this.#isFull && this.#blockedMs >= WARNING_DELAY_MS)
+      warnOnce('CZMQ_BLOCKED_SEND', BLOCKED_SEND_WARNING, { isDeferred: true })
+  }
+
+  /** Stops counting the time, because the last waiting send has timed out or was aborted. */
+  pause(): void {
+    this.#addElapsedTime()
+    this.#updatedAt = null
+    this.#blockedMs = 0
+  }
+
+  #addElapsedTime(): void {
+    const now = monotonicTime()
+    const elapsed = now - (this.#updatedAt ?? now)
+    this.#updatedAt = now
+    this.#waitedMs += elapsed
+    this.#blockedMs = this.#isFull ? this.#blockedMs + elapsed : 0
+  }
+}

@@ -11,6 +11,8 @@ import {
   Server,
   Subscriber,
 } from '../../src/index.ts'
+import { runCode } from '../helpers/child.ts'
+import { itOnLinux } from '../helpers/linux.ts'
 import { itIf } from '../helpers/skip.ts'
 import { closeAll, codeOf, join, nextIteration, open, upTo } from './ends.ts'
 
@@ -67,6 +69,27 @@ describe('a large message that waits', () => {
     controller.abort()
     await Promise.all([aborted, peer.receive(), peer.receive(), sent])
     assert.equal(String(await peer.receive()), 'b'.repeat(10_000))
+  })
+
+  itOnLinux("frees its copy in libzmq's memory when it is aborted", async () => {
+    const { stdout, stderr } = await runCode(`
+      import { Push } from '$src/index.ts'
+      import { collectRepeatedly } from '$src/../test/helpers/gc.ts'
+      // malloc returns a block of this size to the system at once
+      const [push, message] = [new Push(), Buffer.alloc(33 << 20, 1)]
+      const before = process.memoryUsage.rss()
+      for (let count = 0; count < 5; count++) {
+        const controller = new AbortController()
+        const sent = push.send(message, { signal: controller.signal }).catch(() => {})
+        // This retries the waiting send, which makes the copy
+        push.trySend('')
+        await new Promise(setImmediate)
+        controller.abort()
+        await sent
+      }
+      await collectRepeatedly(5)
+      console.log((process.memoryUsage.rss() - before) / message.length)`)
+    assert.ok(Number.parseFloat(stdout) < 4, `${stdout} copies are left. ${stderr}`)
   })
 
   itIf('draft sockets', capability.draft === true)('does not slow down a Server', async () => {

@@ -43,6 +43,9 @@ s_was_signalled (napi_env env, napi_callback_info info)
     return js_result;
 }
 
+//  With fewer handles, a search costs less than the system call that could rule it out.
+enum { MANY_HANDLES = 100 };
+
 typedef struct {
     uint32_t *counts;       //  How often SIGINT and SIGTERM had arrived at the last search
     int other_pending;      //  The number of pending signals other than SIGINT and SIGTERM
@@ -79,7 +82,7 @@ s_take_termination (napi_env env, napi_callback_info info)
     napi_typedarray_type type;
     napi_value argument, js_result;
     CHECK (napi_get_uv_event_loop (env, &loop));
-    if (system_unread_signals (loop) > 0) {
+    if (loop->active_handles < MANY_HANDLES || system_unread_signals (loop) > 0) {
         CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
         CHECK (napi_get_typedarray_info (env, argument, &type, &length, (void **) &search.counts, NULL, NULL));
         if (type != napi_uint32_array || length != 2)

@@ -2,6 +2,9 @@ import type { ChildProcess } from 'node:child_process'
 import { DeviceError } from '../target/errors.ts'
 import { type Exit, OUTPUT_NAMES, type ProgramChannel, type ProgramListener } from './multiplexer.ts'
 
+/** How often SIGTERM is repeated before SIGKILL is sent, and the interval between the signals. */
+const [SIGNAL_REPEATS, SIGNAL_INTERVAL_MS] = [10, 200]
+
 /**
  * Uses the standard streams of a detached child process as a channel.
  *
@@ -30,16 +33,37 @@ export function createChildChannel(
       for (const name of OUTPUT_NAMES) child[name]?.[isPaused ? 'pause' : 'resume']()
     },
     close: () => {
-      if (child.exitCode === null && child.signalCode === null) killGroup(child)
+      if (isRunning(child)) killGroup(child)
       for (const each of child.stdio ?? []) each?.destroy()
     },
   }
 }
 
-/** Sends SIGTERM to the process group of a detached child. */
-export function killGroup({ pid }: ChildProcess): void {
+/**
+ * Ends the process group of a detached child, so that the child emits `close` within about two seconds.
+ * SIGTERM is repeated, because ssh can miss a signal that arrives just before it waits for the network.
+ */
+export function killGroup(child: ChildProcess): void {
+  let repeats = 0
+  const timer = setInterval(() => {
+    const isLast = ++repeats > SIGNAL_REPEATS
+    if (isRunning(child)) signalGroup(child, isLast ? 'SIGKILL' : 'SIGTERM')
+    if (!isLast) return
+    clearInterval(timer)
+    // A process outside the group may have the pipes open
+    for (const each of child.stdio ?? []) each?.destroy()
+  }, SIGNAL_INTERVAL_MS).unref()
+  child.once('close', () => clearInterval(timer))
+  signalGroup(child, 'SIGTERM')
+}
+
+function isRunning({ exitCode, signalCode }: ChildProcess): boolean {
+  return exitCode === null && signalCode === null
+}
+
+function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
   try {
-    if (pid !== undefined) process.kill(-pid)
+    if (pid !== undefined) process.kill(-pid, signal)
   } catch {
     // The processes have already exited
   }

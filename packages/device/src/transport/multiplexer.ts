@@ -32,6 +32,11 @@ export interface ProgramChannel {
   endInput(): void
   /** Pauses or resumes both output streams. */
   pause(isPaused: boolean): void
+  /**
+   * Sends keep-alive requests until `close`, so that a dead link ends the channel. Missing if the transport
+   * does that by itself.
+   */
+  watchLink?(): void
   /** Closes the streams. This does not terminate the program. */
   close(): void
 }

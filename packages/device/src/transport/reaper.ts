@@ -10,7 +10,8 @@ import { ASKPASS_SCRIPT } from './openssh/askpass-program.ts'
 /**
  * A shell script that cleans up when this process exits, even by a signal. It kills the remaining child
  * processes, so that they do not occupy the few sessions that a router allows (often five). It also unblocks
- * askpass scripts that are waiting for an answer, and removes the private folder.
+ * askpass scripts that are waiting for an answer, and removes the private folder. The signal is sent twice,
+ * because ssh can miss one.
  */
 const REAPER_SCRIPT = `
 while read -r change pid; do
@@ -22,6 +23,7 @@ done
 [ -z "$pids" ] || kill $pids
 for each in "$0"/*.answer; do [ ! -p "$each" ] || echo 1<>"$each"; done
 rm -rf "$0"
+[ -z "$pids" ] || { sleep 0.2; kill $pids; }
 `
 
 /** A private folder for child processes. Children passed to `keep` are killed when this process exits. */

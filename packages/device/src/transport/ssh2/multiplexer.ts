@@ -21,10 +21,15 @@ export class Ssh2Multiplexer implements Multiplexer {
   readonly #connection: Ssh2
   readonly #channels = new Set<SessionChannel>()
   #isPaused = false
+  #hasReceived = false
   #failure: DeviceError | null = null
 
   constructor(target: Ssh2Target) {
-    this.#connection = new Ssh2({ ...target, onSharedData: () => this.#limitUnread() })
+    const onSharedData = () => {
+      this.#hasReceived = true
+      this.#limitUnread()
+    }
+    this.#connection = new Ssh2({ ...target, onSharedData })
   }
 
   get isOpen(): boolean {
@@ -52,12 +57,17 @@ export class Ssh2Multiplexer implements Multiplexer {
       use((channel) => {
         for (const each of [channel, channel.stderr]) each[isPaused ? 'pause' : 'resume']()
       })
+    let unwatch: (() => void) | undefined
     return {
       write: (bytes) =>
         new Promise((resolve) => use((channel) => channel.write(bytes, (error) => error || resolve()))),
       endInput: () => use((channel) => channel.end()),
       pause,
+      watchLink: () => {
+        unwatch ??= this.#connection.watchLink(() => this.#wasSilent())
+      },
       close: () => {
+        unwatch?.()
         pause(false)
         use((channel) => channel.destroy())
       },
@@ -103,6 +113,12 @@ export class Ssh2Multiplexer implements Multiplexer {
       listener.end({ status: isLost ? null : status, failure })
     }
     channel.once('close', () => (channel.stderr.readableEnded ? end() : channel.stderr.once('end', end)))
+  }
+
+  #wasSilent(): boolean {
+    const wasSilent = !this.#hasReceived && !this.#isPaused
+    this.#hasReceived = false
+    return wasSilent
   }
 
   #limitUnread(): void {

@@ -26,6 +26,7 @@ export interface Client extends EventEmitter {
   shell(window: object, then: ChannelCallback): void
   exec(command: string, then: ChannelCallback): void
   subsys(name: string, then: ChannelCallback): void
+  unforwardIn(address: string, port: number, then: () => void): void
   end(): void
   destroy(): void
 }

@@ -28,7 +28,11 @@ export interface Settings {
   /** The allowed authentication methods, in order. */
   methods: readonly string[]
   algorithms: AlgorithmChoices
+  /** The interval between keep-alive requests, and how many may stay unanswered. */
+  serverAlive: { intervalMs: number; countMax: number }
 }
+
+export const DEFAULT_SERVER_ALIVE: Settings['serverAlive'] = { intervalMs: 30_000, countMax: 3 }
 
 /** Unsupported options that cannot be ignored, because they affect the route or which hosts are trusted. */
 const UNSUPPORTED_OPTIONS = ['proxyjump', 'proxycommand', 'revokedhostkeys', 'knownhostscommand']
@@ -81,6 +85,10 @@ async function readSettings(
       isAllowed,
     ),
     algorithms: chooseAlgorithms(values, await sshDefaults(), target.legacy ?? false),
+    serverAlive: {
+      intervalMs: Number(found('serveraliveinterval')) * 1000 || DEFAULT_SERVER_ALIVE.intervalMs,
+      countMax: Number(found('serveralivecountmax')) || DEFAULT_SERVER_ALIVE.countMax,
+    },
   }
 }
 
@@ -106,6 +114,7 @@ function defaultSettings({
     isHashed: false,
     methods: [...OPTION_BY_METHOD.keys()],
     algorithms: chooseAlgorithms(new Map(), new Map(), legacy),
+    serverAlive: DEFAULT_SERVER_ALIVE,
   }
 }
 

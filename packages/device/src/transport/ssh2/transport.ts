@@ -11,7 +11,7 @@ import { HostKeyCheck } from './host-key.ts'
 import { Login } from './login.ts'
 import { type ChannelCallback, type Client, loadSsh2, type Ssh2Package } from './package.ts'
 import { Pipe } from './pipe.ts'
-import { resolveSettings, type Settings, type SettingsTarget } from './settings.ts'
+import { DEFAULT_SERVER_ALIVE, resolveSettings, type Settings, type SettingsTarget } from './settings.ts'
 
 export interface Ssh2Target extends SettingsTarget {
   answer: SshAnswer
@@ -41,6 +41,7 @@ export class Ssh2 implements Channel {
   #client: Client | null = null
   #channel: Duplex | null = null
   #failure: DeviceError | null = null
+  #serverAlive = DEFAULT_SERVER_ALIVE
   #ended: Promise<void> = Promise.resolve()
 
   constructor(target: Ssh2Target) {
@@ -59,6 +60,7 @@ export class Ssh2 implements Channel {
     await pipe.open(signal)
     const client = new ssh2.Client()
     this.#client = client
+    this.#serverAlive = settings.serverAlive
     const opened = this.#watch(client, pipe, listener, signal)
     this.#connect(client, pipe, { ssh2, settings, check, kinds })
     await opened
@@ -170,6 +172,29 @@ export class Ssh2 implements Channel {
   /** Pauses or resumes reading for all channels. */
   pauseConnection(isPaused: boolean): void {
     this.#stream?.pause?.(isPaused)
+  }
+
+  /**
+   * Ends the connection if the host stops responding. Returns a function that stops watching. ssh2's own
+   * keep-alive would keep the process running, and would end a connection that is only paused.
+   *
+   * @param wasSilent returns whether the host has sent nothing since the previous call
+   */
+  watchLink(wasSilent: () => boolean): () => void {
+    const { intervalMs, countMax } = this.#serverAlive
+    let silentCount = 0
+    const probe = () => {
+      silentCount = wasSilent() ? silentCount + 1 : 0
+      if (silentCount >= countMax) return this.#fail(new Error('the host does not respond'))
+      try {
+        // ssh2 has no public ping. Cancelling a forwarding that does not exist also gets a reply
+        this.#client?.unforwardIn('localhost', 0, () => {})
+      } catch (error) {
+        this.#fail(error)
+      }
+    }
+    const timer = setInterval(probe, Math.min(intervalMs, 2 ** 31 - 1)).unref()
+    return () => clearInterval(timer)
   }
 
   #fail(error: unknown): void {

@@ -38,6 +38,10 @@ export class AgentLink {
     this.#queue = new Queue(name)
   }
 
+  get hasWaiting(): boolean {
+    return this.#queue.hasWaiting
+  }
+
   /**
    * Runs a call after the earlier calls have finished. Without this queue, calls could reach the agent out of
    * order, because a call may first open a file, read a secret or look for the agent.
@@ -94,7 +98,7 @@ export class AgentLink {
 }
 
 /** Resolves to true if the agent's API version is below `version`. An unknown version gives false. */
-async function isOlderThan(agent: Remote<AgentApi>, version: number): Promise<boolean> {
+export async function isOlderThan(agent: Remote<AgentApi>, version: number): Promise<boolean> {
   try {
     return (await fetchVersion(agent)) < version
   } catch (error) {

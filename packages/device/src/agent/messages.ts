@@ -16,9 +16,10 @@ export const DEVICE_INTERFACE = 'org.czmq.device'
 /**
  * The version of {@link AgentApi}. Agents of version 1 have neither `version` nor `confirm`, and ignore
  * `onUnclear`. Agents up to version 2 ignore `caller`. Agents up to version 3 have neither `exec` nor folder
- * transfers.
+ * transfers. Agents up to version 4 refuse an infinite `timeout`, and ignore a transfer's `onError` and
+ * `cancelled`.
  */
-export const API_VERSION = 4
+export const API_VERSION = 5
 
 /** The result of a call to an agent, with the device's current state. */
 export interface AgentResult<T> {

@@ -2,7 +2,7 @@ import { type Context, MethodNotFound, RemoteError } from '@czmq/remote'
 import type { BackupOptions } from '../device/backup.ts'
 import type { Device } from '../device/device.ts'
 import { copyLines, markAsDiff } from '../device/difference.ts'
-import { createExecMethod } from '../device/exec.ts'
+import { createExecMethod, type ExecCall } from '../device/exec.ts'
 import { rebuildExecReply } from '../device/exec-reply.ts'
 import { type Copier, createFileMethods } from '../device/files.ts'
 import {
@@ -14,7 +14,7 @@ import {
   checkOptions,
 } from '../device/options.ts'
 import type { Reply } from '../device/reply.ts'
-import { AgentLink, fetchVersion, type Request } from './agent-link.ts'
+import { AgentLink, fetchVersion, isOlderThan, type Request } from './agent-link.ts'
 import { requestExec, type SentExec } from './exec.ts'
 import { rebuildReply } from './failures.ts'
 import { type SentOptions, serializeOptions } from './messages.ts'
@@ -28,6 +28,8 @@ function agentTooOldError(device: string, feature: string): TypeError {
 
 /** The first API version in which an agent supports `onUnclear` and `confirm()`. */
 const VERDICT_VERSION = 2
+/** The first API version in which `exec()` accepts an infinite `timeout`. */
+const NO_TIMEOUT_VERSION = 5
 
 /**
  * Returns whether an error is an agent's complaint that a transfer request has no local file. An agent that
@@ -87,9 +89,11 @@ export function createRemoteDevice(context: Context, name: string): Device {
     })
     return replies.map(rebuildReply)
   }
-  const exec = createExecMethod(name, async (each) => {
+  const runExec = async (each: ExecCall) => {
     const ask = (sent: SentExec, signal: AbortSignal) =>
       link.sendWithoutStateCheck(async (agent, caller) => {
+        if (sent.timeout === Number.POSITIVE_INFINITY && (await isOlderThan(agent, NO_TIMEOUT_VERSION)))
+          throw agentTooOldError(name, 'timeout: Infinity')
         try {
           return await agent.exec(name, each.command, sent, caller)
         } catch (error) {
@@ -97,7 +101,8 @@ export function createRemoteDevice(context: Context, name: string): Device {
         }
       }, signal)
     return rebuildExecReply(await link.enqueue(() => requestExec(ask, each), each.streams.signal))
-  })
+  }
+  const exec = createExecMethod(name, runExec, { hasWaiting: () => link.hasWaiting })
   const close = () => callAfresh((agent, caller) => agent.close(name, true, caller))
   const copier: Copier = (end, remote, options) =>
     requestTransfer(

@@ -1,4 +1,4 @@
-import { createReadStream } from 'node:fs'
+import { createReadStream, fstatSync } from 'node:fs'
 import { access, constants, stat } from 'node:fs/promises'
 import { addAbortSignal, type Readable, Writable } from 'node:stream'
 import { CommandFailed, type Reply } from '../device/reply.ts'
@@ -32,6 +32,7 @@ export async function exec(words: readonly string[], flags: ExecFlags): Promise<
   const options = readOptions(command, flags)
   const inventory = await loadInventory(flags)
   const count = [...inventory].length
+  if (flags.stdin === undefined) warnOfUnusedInput(flags)
   const openInput = flags.stdin === undefined ? undefined : await prepareInput(flags.stdin, count)
   const isLive = count === 1 && !flags.json
   const outputs = isLive && {
@@ -63,6 +64,19 @@ function readVariable(text: string): [string, string | Secret] {
   if (value === undefined && process.env[name] === undefined)
     throw new UsageError('--env needs NAME=VALUE, or the name of a variable that is set')
   return [name, value ?? secret.env(name)]
+}
+
+/**
+ * Warns if stdin is a pipe, or a file with content. It is not read, because it may belong to a loop around
+ * this command. A socket does not count, because Node.js gives one to every child process.
+ */
+function warnOfUnusedInput({ inventory }: ExecFlags): void {
+  const status = fstatSync(0)
+  if (inventory === '/dev/stdin' || !(status.isFIFO() || (status.isFile() && status.size > 0))) return
+  process.emitWarning(
+    'stdin is a pipe or a file, but the command gets no input. Add --stdin - to send it, or </dev/null to hide this warning',
+    { code: 'CZMQ_DEVICE_UNUSED_INPUT' },
+  )
 }
 
 /**

@@ -69,6 +69,10 @@ export class CallQueue {
     this.#queue = new Queue(connection.name)
   }
 
+  get hasWaiting(): boolean {
+    return this.#queue.hasWaiting
+  }
+
   run<T>(call: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     const scope = this.#immediateScope ?? scopes.getStore()
     const { caller, isTemporary } =

@@ -12,7 +12,7 @@ import { SessionStateTracker } from './continuity.ts'
 import { DriverChoice, detectDriver, type Profile } from './driver-choice.ts'
 import { Endpoint } from './endpoint.ts'
 import { addMasterAdvice, explainSilence, loginEndedError } from './login-failures.ts'
-import type { CallLimits, CommandOptions, DeviceOptions } from './options.ts'
+import type { CallLimits, CommandOptions, ResolvedOptions } from './options.ts'
 import { DeviceRules } from './own-rules.ts'
 import { type RawReply, ReplyFactory } from './replies.ts'
 import type { Reply } from './reply.ts'
@@ -46,7 +46,7 @@ export class Connection {
   readonly replyFactory: ReplyFactory
   #session: Session | null = null
 
-  constructor(route: Route, options: Required<DeviceOptions>) {
+  constructor(route: Route, options: ResolvedOptions) {
     const to = route.target
     this.#driverChoice = new DriverChoice(to)
     this.endpoint = new Endpoint(route, options)

@@ -182,8 +182,10 @@ export function device(target: Target | readonly Target[], options: DeviceOption
       queue.run(work, signal),
     ),
     run,
-    exec: createExecMethod(connection.name, (each) =>
-      queue.run(() => exec(connection, each), each.streams.signal),
+    exec: createExecMethod(
+      connection.name,
+      (each) => queue.run(() => exec(connection, each), each.streams.signal),
+      { timeout: connection.endpoint.options.timeout, hasWaiting: () => queue.hasWaiting },
     ),
     enter,
     configure: (text, given = {}) => {

@@ -8,7 +8,7 @@ import type { Route } from '../target/place.ts'
 import { defaultDeviceName } from '../target/url.ts'
 import type { Channel, Request } from '../transport/channel.ts'
 import { SharedConnection } from '../transport/shared-connection.ts'
-import type { DeviceOptions } from './options.ts'
+import type { ResolvedOptions } from './options.ts'
 import { createChannelOpener, createMultiplexerOpener, type TransportContext } from './transport-of.ts'
 
 /** The state that all sessions and transfers of a device share: its route, secrets and encoding. */
@@ -16,14 +16,14 @@ export class Endpoint {
   readonly name: string
   readonly route: Route
   readonly redactor: Redactor = new Redactor()
-  readonly options: Required<DeviceOptions>
+  readonly options: ResolvedOptions
   readonly encoding: Encoding
   readonly #keyring: Keyring
   /** The warnings about unchecked host keys so far. An agent sends them to each of its clients. */
   readonly hostKeyWarnings: Set<string> = new Set()
   #shared: SharedConnection | null = null
 
-  constructor(route: Route, options: Required<DeviceOptions>) {
+  constructor(route: Route, options: ResolvedOptions) {
     const { name, address, encoding, secrets } = route.target
     const { user, host } = address
     this.name = name ?? defaultDeviceName(address)

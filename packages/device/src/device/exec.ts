@@ -3,6 +3,7 @@ import { Collector } from '../exec/collector.ts'
 import { execute } from '../exec/execute.ts'
 import type { Job } from '../exec/job.ts'
 import { checkExec, type ExecOptions } from '../exec/options.ts'
+import { StallTimer } from '../exec/stall-timer.ts'
 import { CallStreams } from '../exec/streams.ts'
 import { hideVariables, readVariables, type Variable } from '../exec/variables.ts'
 import { Cancelled, DeviceError } from '../target/errors.ts'
@@ -10,11 +11,16 @@ import { OUTPUT_NAMES } from '../transport/multiplexer.ts'
 import type { Connection } from './connection.ts'
 import { ExecReply } from './exec-reply.ts'
 import { CommandFailed } from './reply.ts'
+import { Warnings } from './warnings.ts'
 
 const OPEN_OUTPUT_MESSAGE =
   'A background process still had the output of exec() open. What it prints later is lost, and may end it. Redirect the whole job, as in (cd app && program) >log 2>&1 &'
 const NOT_RECORDED_MESSAGE =
   'The transcript does not contain the calls of exec(). Use run() for commands that must be recorded'
+const BLOCKED_CALLS_MESSAGE =
+  'exec() is waiting for one of its streams, while another call is waiting for exec(). The calls of a device run in order, so if that call has to read or write the stream, neither can finish. Use a second device() for it, or join the commands with | in one call'
+/** The longest time that a call waits for its streams before the warning about blocked calls. */
+const MAX_STALL_MS = 30_000
 
 /** One call of `exec()`. */
 export interface ExecCall {
@@ -27,14 +33,22 @@ export interface ExecCall {
  * Creates the method `exec`.
  *
  * @param run runs a call after all earlier calls have finished
+ * @param queue the device's `timeout`, and a function that returns whether a call is waiting for its turn
  */
 export function createExecMethod(
   device: string,
   run: (call: ExecCall) => Promise<ExecReply>,
+  queue?: { readonly timeout?: number; hasWaiting(): boolean },
 ): (command: string, options?: ExecOptions) => Promise<ExecReply> {
+  // The connection's warnings may be collected until the call ends, which a blocked call never does
+  const warnings = new Warnings(device)
+  const onStall = () => {
+    if (queue?.hasWaiting()) warnings.emitOnce('CZMQ_DEVICE_BLOCKED_CALLS', BLOCKED_CALLS_MESSAGE)
+  }
   return async (command, options = {}) => {
     checkExec(command, options)
-    const streams = new CallStreams(options)
+    const stallMs = Math.min(options.timeout ?? queue?.timeout ?? MAX_STALL_MS, MAX_STALL_MS)
+    const streams = new CallStreams(options, new StallTimer(stallMs, onStall))
     try {
       return await run({ command, options: { ...options, env: { ...options.env } }, streams })
     } catch (error) {
@@ -120,6 +134,7 @@ function describeJob(
   let password: Promise<string> | undefined
   return {
     ...{ command, cwd, sudo, shell, timeout },
+    isDefaultTimeout: options.timeout === undefined && endpoint.options.isDefaultTimeout,
     connectTimeout: endpoint.options.connectTimeout,
     encoding: endpoint.encoding,
     input: streams.input,

@@ -105,6 +105,11 @@ const OPTION_NAMES = {
 }
 export type MethodName = keyof typeof OPTION_NAMES
 
+/** The options of a device, with the defaults filled in. */
+export interface ResolvedOptions extends Required<DeviceOptions> {
+  readonly isDefaultTimeout: boolean
+}
+
 const DEFAULTS: Required<DeviceOptions> = {
   connectTimeout: 15_000,
   timeout: 30_000,
@@ -117,12 +122,12 @@ const DEFAULTS: Required<DeviceOptions> = {
  *
  * @throws RangeError for a value that is not a positive number
  */
-export function withDefaults(options: DeviceOptions): Required<DeviceOptions> {
+export function withDefaults(options: DeviceOptions): ResolvedOptions {
   const names = Object.keys(DEFAULTS)
   checkNames('option of device()', options, names)
   const all = { ...DEFAULTS, ...options }
   for (const name of names) checkNumber(name, Reflect.get(all, name))
-  return all
+  return { ...all, isDefaultTimeout: options.timeout === undefined }
 }
 
 export function checkNumber(name: string, value: unknown): void {

@@ -5,9 +5,15 @@ import { Cancelled } from '../target/errors.ts'
 export class Queue {
   readonly #device: string
   #last: Promise<unknown> = Promise.resolve()
+  #waitingCount = 0
 
   constructor(device: string) {
     this.#device = device
+  }
+
+  /** Whether a call is waiting for its turn. */
+  get hasWaiting(): boolean {
+    return this.#waitingCount > 0
   }
 
   /**
@@ -20,8 +26,10 @@ export class Queue {
       const cancel = () =>
         reject(new Cancelled('The signal was aborted before the command was sent', { device: this.#device }))
       const unwatch = signal && onAbort(signal, cancel)
+      this.#waitingCount++
       this.#last = this.#last
         .then(() => {
+          this.#waitingCount--
           unwatch?.()
           return signal?.aborted ? cancel() : work().then(resolve)
         })

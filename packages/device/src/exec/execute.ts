@@ -104,7 +104,7 @@ async function runBare(connection: SharedConnection, login: Multiplexer, job: Jo
   const program: RunningProgram = new RunningProgram(login, job.command, { ...job, receive })
   try {
     void program.sendInput(job.input)
-    await program.until(() => false, job.timeout)
+    await program.untilTimeout(() => false)
     if (program.exit === null) throw silenceError(job)
     if (program.exit.failure !== null) throw program.exit.failure
     return { status: program.exit.status, isOutputOpen: false }

@@ -9,8 +9,10 @@ import type { Invocation } from './scripts.ts'
  */
 export interface Job extends Invocation, UseOptions {
   readonly encoding: Encoding
-  /** How long in ms the command may run without printing or reading input. */
+  /** How long in ms the command may run after its last output, or the last input sent. May be infinite. */
   readonly timeout: number
+  /** Whether neither the call nor the device has set `timeout`. */
+  readonly isDefaultTimeout: boolean
   /** The timeout in ms for each preparatory step, such as starting the shell or sudo. */
   readonly connectTimeout: number
   readonly input: AsyncIterable<string | Uint8Array> | null
@@ -32,6 +34,10 @@ export interface Completion {
   readonly isOutputOpen: boolean
 }
 
-export function silenceError({ timeout }: Job): Timeout {
-  return new Timeout(`The command has neither printed nor taken input for ${timeout} ms`)
+export function silenceError({ timeout, input }: Job): Timeout {
+  const detail =
+    input === null
+      ? ''
+      : ', counted from the last input sent. If it needs longer to read that input, raise timeout'
+  return new Timeout(`The command has neither printed nor taken input for ${timeout} ms${detail}`)
 }

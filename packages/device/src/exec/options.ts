@@ -36,8 +36,9 @@ export interface ExecOptions {
   /** With `'continue'`, a non-zero exit status does not reject the call. The reply then has `ok: false`. */
   onError?: 'stop' | 'continue' | undefined
   /**
-   * How long in ms the command may run without printing or reading input; the device's `timeout` by default.
-   * Use `AbortSignal.timeout()` to limit the total time.
+   * How long in ms the command may run after its last output, or the last input sent; the device's `timeout`
+   * by default. `Infinity` means no limit. If neither the call nor the device sets it, a call that has sent
+   * more than 64 KiB of input has no limit. Use `AbortSignal.timeout()` to limit the total time.
    */
   timeout?: number | undefined
   /** Ends the command's processes, after which the call rejects with `Cancelled`. */
@@ -98,7 +99,7 @@ export function checkExec(command: unknown, options: ExecOptions): void {
     if (typeof value === 'string') checkArgument(name, value)
   for (const [name, value] of Object.entries(env)) checkVariable(name, value)
   for (const [name, value] of Object.entries({ timeout, maxOutput }))
-    if (!(value > 0 && value < 2 ** 31))
+    if (!(value > 0 && value < 2 ** 31) && !(name === 'timeout' && value === Number.POSITIVE_INFINITY))
       throw new RangeError(`${name} is ${value}, not a number from 1 to ${2 ** 31 - 1}`)
   if (shell === false && (cwd || sudo || Object.keys(env).length > 0))
     throw new TypeError('cwd, env and sudo need a shell, but shell is false')

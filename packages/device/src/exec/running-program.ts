@@ -3,9 +3,15 @@ import type { Encoding } from '../target/encoding.ts'
 import { InvalidTemplate } from '../target/errors.ts'
 import type { Exit, Multiplexer, OutputName, ProgramChannel } from '../transport/multiplexer.ts'
 import type { UseOptions } from '../transport/shared-connection.ts'
+import type { Job } from './job.ts'
 
-export interface ProgramOptions extends UseOptions {
-  readonly encoding: Encoding
+/**
+ * After more input than this, the default timeout no longer applies. ssh accepts megabytes at once, and does
+ * not show whether the command is still reading them.
+ */
+const MAX_TIMED_INPUT_BYTES = 64 * 1024
+
+export interface ProgramOptions extends UseOptions, Pick<Job, 'encoding' | 'timeout' | 'isDefaultTimeout'> {
   /** Receives a chunk of output. If it throws, `until` and `within` reject with that error. */
   receive(name: OutputName, bytes: Buffer): void
 }
@@ -23,6 +29,7 @@ export class RunningProgram {
   #failure: unknown = null
   #isAbandoned = false
   #pauseCount = 0
+  #isTimed = true
   /** Called after each event, to end the current wait or to restart its timer. */
   #wake = () => {}
 
@@ -42,8 +49,14 @@ export class RunningProgram {
       this.#wake()
     }
     this.#channel = login.start({ kind: 'command', text: command }, { data, end })
+    if (options.timeout === Number.POSITIVE_INFINITY) this.#disableTimeout()
     this.#unwatch = onAbort(signal, () => this.#fail(signal.reason))
     if (signal.aborted) this.#fail(signal.reason)
+  }
+
+  #disableTimeout(): void {
+    this.#isTimed = false
+    this.#channel.watchLink?.()
   }
 
   #fail(error: unknown): void {
@@ -57,13 +70,15 @@ export class RunningProgram {
    */
   async until(isDone: () => boolean, silence: number): Promise<boolean> {
     const isOver = () => this.#failure !== null || this.exit !== null || isDone()
-    if (!isOver())
-      await new Promise<void>((resolve) => {
+    // Keep the reason for which the wait has ended, because the next chunk can make `isDone` false again
+    const isInTime =
+      isOver() ||
+      (await new Promise<boolean>((resolve) => {
         let isSilent = false
         const finish = () => {
           clearTimeout(timer)
           this.#wake = () => {}
-          resolve()
+          resolve(!isSilent)
         }
         const timer = setTimeout(() => {
           isSilent = this.#pauseCount === 0
@@ -77,9 +92,16 @@ export class RunningProgram {
           if (isOver()) finish()
           else timer.refresh()
         }
-      })
+      }))
     if (this.#failure !== null) throw this.#failure
-    return isOver()
+    return isInTime || isOver()
+  }
+
+  /** Like `until`, with the command's timeout for as long as that applies. */
+  async untilTimeout(isDone: () => boolean): Promise<boolean> {
+    while (!(await this.until(isDone, Math.min(this.#options.timeout, 2 ** 31 - 1))))
+      if (this.#isTimed) return false
+    return true
   }
 
   /**
@@ -106,9 +128,16 @@ export class RunningProgram {
    * After an error, stdin stays open, so that the program cannot mistake partial input for the whole.
    */
   async sendInput(input: AsyncIterable<string | Uint8Array> | null): Promise<void> {
+    const { encoding, isDefaultTimeout } = this.#options
+    let sentBytes = 0
     try {
       for await (const piece of input ?? []) {
-        await this.send(piece)
+        const bytes = typeof piece === 'string' ? encode(piece, encoding) : piece
+        const accepted = this.send(bytes)
+        sentBytes += bytes.length
+        if (isDefaultTimeout && sentBytes > MAX_TIMED_INPUT_BYTES) this.#disableTimeout()
+        this.#wake()
+        await accepted
         this.#wake()
       }
       this.#checkSending()

@@ -2,6 +2,7 @@
 
 import { quoteForShell as quote } from '../common/text.ts'
 import { SET_UTF8_LOCALE } from '../target/locale.ts'
+import { buildPrefixLines } from './startup-files.ts'
 import type { Variable } from './variables.ts'
 
 /** A command and the settings with which it runs. */
@@ -57,13 +58,16 @@ export function buildScript(
     // discarded, so that messages such as "Killed" do not appear in the output
     '{ trap : HUP INT QUIT TERM; exec 3>&2 2>/dev/null; (exec 2>&3 3>&-',
     // The prefix `./` keeps `cd` from searching CDPATH, and from reading a leading `-` as an option
-    ...(cwd === undefined ? [] : [`cd ${quote(cwd.startsWith('/') ? cwd : `./${cwd}`)} || exit`]),
+    ...(cwd === undefined
+      ? []
+      : [`cd ${quote(cwd.startsWith('/') ? cwd : `./${cwd}`)} || exit`, '_czmq_cwd=$PWD']),
     // With a lower SHLVL, bash would read .bashrc a second time
     'export SHLVL=2',
     ...env.map((each) => `export ${each.name}=${quote('secret' in each ? each.secret : each.value)} || exit`),
     ...(isUtf8 && !env.some(({ name }) => name === 'LC_CTYPE') ? [SET_UTF8_LOCALE.posix] : []),
+    ...buildPrefixLines(shell, { names: env.map(({ name }) => name), hasCwd: cwd !== undefined }),
     `echo ${mark}open; echo ${mark}open >&2`,
-    `exec ${quote(shell)} -c ${quote(command)})`,
+    `exec ${quote(shell)} -c "$1"${quote(command)})`,
     'status=$? tries=60',
     // Retry writing the closing mark. The write fails if the command has left a full pipe in non-blocking
     // mode

@@ -3,6 +3,7 @@ import { onAbort, unlessAborted } from '../common/waiting.ts'
 import { Cancelled, DeviceError } from '../target/errors.ts'
 import { OUTPUT_NAMES, type OutputName } from '../transport/multiplexer.ts'
 import { type ExecOptions, isData } from './options.ts'
+import type { StallTimer } from './stall-timer.ts'
 
 /** The maximum length of one piece of input. The timeout restarts whenever a piece has been sent. */
 const MAX_PIECE_LENGTH = 256 * 1024
@@ -30,13 +31,15 @@ export class CallStreams {
   readonly signal: AbortSignal = this.#controller.signal
   readonly #lastWrites = new Map<OutputName, Promise<void>>()
   readonly #cleanups: (() => void)[] = []
+  readonly #stallTimer: StallTimer
 
   /**
    * Starts watching the streams and the signal in `options`.
    *
    * @throws TypeError if `stdin` is a stream that has been used
    */
-  constructor(options: ExecOptions) {
+  constructor(options: ExecOptions, stallTimer: StallTimer) {
+    this.#stallTimer = stallTimer
     const { stdin, signal } = options
     if (stdin !== undefined && !isData(stdin)) this.#watchInput(stdin)
     this.input = stdin === undefined ? null : this.#read(isData(stdin) ? [stdin] : stdin)
@@ -62,13 +65,17 @@ export class CallStreams {
     source: AsyncIterable<unknown> | Iterable<unknown>,
   ): AsyncGenerator<string | Uint8Array, void> {
     try {
+      this.#stallTimer.beginWait()
       // A duplex stream may also be the call's stdout, so the end of its input must not destroy it
       for await (const chunk of source instanceof Readable
         ? source.iterator({ destroyOnReturn: false })
         : source) {
         if (!isData(chunk)) throw new TypeError(`a chunk is ${typeof chunk}, not a string or bytes`)
+        this.#stallTimer.endWait()
         yield* split(chunk)
+        this.#stallTimer.beginWait()
       }
+      this.#stallTimer.endWait()
     } catch (error) {
       this.#fail('stdin', error)
       throw this.signal.reason
@@ -91,9 +98,10 @@ export class CallStreams {
     })
     return (bytes) => {
       let hasRoom = false
+      this.#stallTimer.beginWait()
       const written = new Promise<void>((resolve, reject) => {
         hasRoom = stream.write(bytes, (error) => (error ? reject(error) : resolve()))
-      }).catch(fail)
+      }).then(() => this.#stallTimer.endWait(), fail)
       this.#lastWrites.set(name, written)
       return hasRoom ? undefined : written
     }
@@ -112,6 +120,7 @@ export class CallStreams {
   }
 
   release(): void {
+    this.#stallTimer.stop()
     for (const cleanUp of this.#cleanups) cleanUp()
     this.input?.return().catch(() => {})
   }

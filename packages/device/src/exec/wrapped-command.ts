@@ -151,7 +151,7 @@ export class WrappedCommand {
     // sends more input, so release the output after `HOLD_MS` to avoid a deadlock
     const mayBeBlocked = () => this.#stdout.isHolding && this.#isInputOpen && this.status === null
     while (!isComplete() && this.program.exit === null) {
-      if (!(await this.program.until(() => isComplete() || mayBeBlocked(), this.#job.timeout)))
+      if (!(await this.program.untilTimeout(() => isComplete() || mayBeBlocked())))
         throw silenceError(this.#job)
       if (!(await this.program.until(() => !mayBeBlocked(), HOLD_MS))) this.#stdout.flush()
     }

@@ -30,6 +30,8 @@ function agentTooOldError(device: string, feature: string): TypeError {
 const VERDICT_VERSION = 2
 /** The first API version in which `exec()` accepts an infinite `timeout`. */
 const NO_TIMEOUT_VERSION = 5
+/** The first API version in which a folder's transfer has `onError`. */
+const ON_ERROR_VERSION = 5
 
 /**
  * Returns whether an error is an agent's complaint that a transfer request has no local file. An agent that
@@ -108,10 +110,12 @@ export function createRemoteDevice(context: Context, name: string): Device {
     requestTransfer(
       (sent, signal) =>
         link.send(async (agent, caller) => {
+          const isFolder = 'folderSource' in end || 'folderSink' in end
+          if (isFolder && sent.onError === 'continue' && (await isOlderThan(agent, ON_ERROR_VERSION)))
+            throw agentTooOldError(name, "the option recursive with onError: 'continue'")
           try {
             return await agent.transfer(name, sent, caller)
           } catch (error) {
-            const isFolder = 'folderSource' in end || 'folderSink' in end
             throw isFolder && (error instanceof MethodNotFound || lacksFileName(error))
               ? agentTooOldError(name, 'the option recursive')
               : error

@@ -8,16 +8,26 @@ import { queueOf } from '../device/callers.ts'
 import type { Device } from '../device/device.ts'
 import { checkTransfer, createCopier } from '../device/files.ts'
 import type { LocalEnd } from '../device/transfer.ts'
+import { TransferFailed } from '../target/errors.ts'
+import { isEntryError } from '../transfer/entry-failures.ts'
 import type { FolderEnd, FolderSink, FolderSource } from '../transfer/folder-entries.ts'
 import { checkName } from '../transfer/names.ts'
 import type { CopyOutcome, Sink, Source, TransferOptions, TransferProgress } from '../transfer/types.ts'
 
 /** A client's request for a transfer. */
-export interface SentTransfer extends Pick<TransferOptions, 'protocol' | 'checksum' | 'timeout'> {
+export interface SentTransfer extends Pick<TransferOptions, 'protocol' | 'checksum' | 'timeout' | 'onError'> {
   readonly remote: string
   readonly source?: Source
   readonly sink?: Sink
-  readonly folderSource?: FolderSource
+  /** After the agent has called `cancelled`, `read` resolves to the error's message if a file cannot be read. */
+  readonly folderSource?: Pick<FolderSource, 'entries'> & {
+    read(...args: Parameters<FolderSource['read']>): Promise<Uint8Array | string>
+  }
+  /**
+   * Resolves if the client cancels a folder's upload. Once the agent has called it, the client does not cancel
+   * the remote call itself, because files that are written in place still need their data.
+   */
+  readonly cancelled?: () => Promise<void>
   readonly folderSink?: FolderSink
   readonly progress?: (progress: TransferProgress) => void
 }
@@ -33,7 +43,18 @@ export async function requestTransfer(
 ): Promise<CopyOutcome> {
   const controller = new AbortController()
   const failures: unknown[] = []
-  const abort = () => controller.abort()
+  let cancel: (() => void) | undefined
+  const cancelled = () =>
+    new Promise<void>((resolve) => {
+      cancel = resolve
+    })
+  const abort = () => (cancel ? cancel() : controller.abort())
+  const readErrors = new Map<string, TransferFailed>()
+  const toMessage = (error: unknown) => {
+    if (!cancel || !isEntryError(error)) throw error
+    readErrors.set(error.message, error)
+    return error.message
+  }
   const abortOnError =
     <Args extends unknown[], T>(work: (...args: Args) => T | Promise<T>) =>
     async (...args: Args): Promise<T> => {
@@ -50,7 +71,13 @@ export async function requestTransfer(
     ...('source' in end && { source: { ...end.source, read: abortOnError(end.source.read) } }),
     ...('folderSink' in end && { folderSink: abortOnError(end.folderSink) }),
     ...('folderSource' in end && {
-      folderSource: { ...end.folderSource, read: abortOnError(end.folderSource.read) },
+      folderSource: {
+        ...end.folderSource,
+        read: abortOnError((...args: Parameters<FolderSource['read']>) =>
+          end.folderSource.read(...args).catch(toMessage),
+        ),
+      },
+      cancelled,
     }),
   }
   const report = progress && abortOnError(progress)
@@ -64,27 +91,44 @@ export async function requestTransfer(
       ...(report && { progress: (now: TransferProgress) => void report(now).catch(() => {}) }),
     }
     const result = await ask(sent, controller.signal).catch((error: unknown) => {
-      throw failures.length > 0 ? failures[0] : error
+      if (failures.length > 0) throw failures[0]
+      // Prefer the local error, which has a `cause`
+      for (const [start, local] of readErrors)
+        if (error instanceof TransferFailed && error.message.startsWith(start))
+          throw Object.assign(local, { message: error.message })
+      throw error
     })
     if (failures.length > 0) throw failures[0]
     return result
   } finally {
+    cancel?.()
     signal?.removeEventListener('abort', abort)
   }
 }
 
 /** Runs the transfer that a client has requested. */
 export function serveTransfer(device: Device, sent: SentTransfer, signal: AbortSignal): Promise<CopyOutcome> {
-  const { remote, protocol, checksum, timeout, progress } = sent
-  const given = Object.entries({ protocol, checksum, timeout }).filter(([, value]) => value !== undefined)
+  const { remote, protocol, checksum, timeout, onError, progress, cancelled } = sent
+  const given = Object.entries({ protocol, checksum, timeout, onError }).filter(
+    ([, value]) => value !== undefined,
+  )
   const options: TransferOptions = {
     ...Object.fromEntries(given),
     ...(progress && { progress: (now: TransferProgress) => void progress(now) }),
-    signal,
+    signal: cancelled ? watchCancel(cancelled, signal) : signal,
   }
   checkTransfer(remote, options)
   const [queue, end] = [queueOf(device), wrapClientEnd(sent, signal)]
   return queue.run(() => createCopier(queue.connection)(end, remote, options), options.signal)
+}
+
+/** Returns a signal that is aborted when the client's callback settles, or `signal` is aborted. */
+function watchCancel(cancelled: () => Promise<void>, signal: AbortSignal): AbortSignal {
+  if (signal.aborted) return signal
+  const controller = new AbortController()
+  const abort = () => controller.abort()
+  call(cancelled, { timeout: Number.POSITIVE_INFINITY, signal })().then(abort, abort)
+  return controller.signal
 }
 
 function wrapClientEnd(
@@ -95,8 +139,11 @@ function wrapClientEnd(
   const callOptions = { timeout: Number.POSITIVE_INFINITY, signal }
   if (folderSink) return { folderSink: call(folderSink, callOptions) }
   if (folderSource) {
-    const readEntry: FolderSource['read'] = async (index, position, length) =>
-      checkLength(await call(folderSource.read, callOptions)(index, position, length), length)
+    const readEntry: FolderSource['read'] = async (index, position, length) => {
+      const bytes = await call(folderSource.read, callOptions)(index, position, length)
+      if (typeof bytes === 'string') throw new TransferFailed(bytes)
+      return checkLength(bytes, length)
+    }
     return { folderSource: { entries: folderSource.entries, read: readEntry } }
   }
   if (typeof sink === 'function')

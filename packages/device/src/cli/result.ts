@@ -51,6 +51,7 @@ const CLI_ADVICE: readonly (readonly [field: string, options: string])[] = [
     'Use --ask-password or --password-env; for a jump host, write its password in the field jump of an inventory.',
   ],
   ['Set secrets.enable.', 'Use --ask-enable or --enable-env.'],
+  ["entries, set onError to 'continue'", 'entries, use --on-error continue'],
 ]
 
 /** Builds the result for a device that failed. */

@@ -38,5 +38,11 @@ function addTransferOptions(command: Command): Command {
       '-r, --recursive',
       'also copy a folder; the destination is the copy, or its parent if it ends with /',
     )
+    .addOption(
+      new Option('--on-error <what>', 'what to do if an entry of a folder fails; stop by default').choices([
+        'stop',
+        'continue',
+      ]),
+    )
     .option('--no-checksum', 'verify only the size')
 }

@@ -16,6 +16,7 @@ export interface TransferFlags extends OutputFlags {
   protocol?: TransferProtocol
   checksum: boolean
   recursive?: true
+  onError?: 'stop' | 'continue'
 }
 
 /** `upload`: copies one file to all devices. */
@@ -68,7 +69,7 @@ async function copyAll(
   copy: (device: Device, options: TransferOptions) => Promise<Transferred>,
   flags: TransferFlags,
 ): Promise<void> {
-  const { protocol, checksum, recursive = false } = flags
+  const { protocol, checksum, recursive = false, onError = 'stop' } = flags
   const bar = new ProgressBar([...inventory].length)
   await runOnAll(
     inventory,
@@ -77,6 +78,7 @@ async function copyAll(
         signal,
         checksum,
         recursive,
+        onError,
         ...(protocol && { protocol }),
         progress: (now) => bar.set(name, now),
       }
@@ -89,8 +91,11 @@ async function copyAll(
 
 function toTransferResult({ device, value, error }: Outcome<Transferred>): Result {
   if (error) return toFailedResult(device, error)
-  const { bytes, protocol, checksum, files } = value
+  const { bytes, protocol, checksum, files, failed = [] } = value
   const count = files === undefined ? '' : ` in ${files} ${files === 1 ? 'file' : 'files'}`
   const text = `${bytes} bytes${count} copied by ${protocol.toUpperCase()}, ${checksum === null ? 'size verified' : `verified by ${checksum}`}`
-  return { device, text, rows: null, failure: null, json: { device, ok: true, ...value } }
+  const json = { device, ok: failed.length === 0, ...value }
+  if (json.ok) return { device, text, rows: null, failure: null, json }
+  const failure = `${failed.length} ${failed.length === 1 ? 'entry' : 'entries'} failed; ${text}`
+  return { device, text: failed.map(({ message }) => message).join('\n'), rows: null, failure, json }
 }

@@ -1,4 +1,5 @@
 import { DeviceError } from '../target/errors.ts'
+import { EntryFailures } from '../transfer/entry-failures.ts'
 import type { FolderEnd } from '../transfer/folder-entries.ts'
 import { checkName } from '../transfer/names.ts'
 import type { CopyOutcome, TransferOptions, Transferred } from '../transfer/types.ts'
@@ -70,6 +71,7 @@ export function createFileMethods(
         local,
         remote,
         allowsFolder,
+        failures: new EntryFailures(options.onError),
         copy: (end, to) => copier(end, to, options),
       })
       if (result.skipped?.length)
@@ -88,11 +90,13 @@ export function createFileMethods(
 
 /** Validates the arguments of a transfer before anything is opened. */
 export function checkTransfer(remote: string, options: TransferOptions): void {
-  const { protocol, progress } = options
+  const { protocol, progress, recursive, onError } = options
   checkName('remote', remote)
   checkOptions('a transfer', options)
   if (!['sftp', 'scp', undefined].includes(protocol))
     throw new TypeError(`protocol is ${String(protocol)}, not 'sftp' or 'scp'`)
+  if (recursive && !['stop', 'continue', undefined].includes(onError))
+    throw new TypeError(`onError is ${String(onError)}, not 'stop' or 'continue'`)
   if (progress !== undefined && typeof progress !== 'function')
     throw new TypeError(`progress is ${typeof progress}, not a function`)
 }

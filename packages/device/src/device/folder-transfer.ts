@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { DeviceError, TransferFailed, UnsupportedProtocol } from '../target/errors.ts'
+import { CONTINUE_ADVICE, EntryFailures } from '../transfer/entry-failures.ts'
 import type { FolderEnd } from '../transfer/folder-entries.ts'
 import {
   type CopiedFile,
@@ -10,6 +11,7 @@ import {
 } from '../transfer/sftp-folders.ts'
 import { withSftp } from '../transfer/shared-sftp.ts'
 import type { CopyOutcome, TransferOptions } from '../transfer/types.ts'
+import { UnfinishedFiles } from '../transfer/unfinished-files.ts'
 import type { Connection } from './connection.ts'
 import { createExecMethod, execInternal } from './exec.ts'
 import { checksumTimeout, TransferStage } from './transfer.ts'
@@ -38,46 +40,66 @@ export async function transferFolder(
   const { endpoint } = connection
   const { signal = new AbortController().signal, timeout = endpoint.options.timeout, progress } = options
   const stage = new TransferStage(progress)
+  const [failures, unfinished] = [new EntryFailures(options.onError), new UnfinishedFiles(signal)]
   try {
     // Called only because it throws if the route does not support file transfers
     endpoint.createChannelOpener()
     const { transfer } = await connection.resolveProfile(signal)
-    const job = { remote, report: stage.report }
-    const limits = { signal, timeout, guard: () => connection.guard() }
+    const job = { remote, report: stage.report, failures, unfinished }
+    const limits = { signal: unfinished.signal, timeout, guard: () => connection.guard() }
     const copied = await withSftp(endpoint.getSharedConnection(), limits, (client) => {
       stage.onOpen()
       return 'folderSink' in end
         ? downloadFolder(client, end.folderSink, job)
         : uploadFolder(client, end.folderSource, job)
     })
-    const { root, files, ...lists } = copied
-    const bytes = files.reduce((sum, each) => sum + each.bytes, 0)
-    const result: CopyOutcome = {
+    for (const each of unfinished.describe())
+      connection.warnings.emit('CZMQ_DEVICE_UNFINISHED_FILES', endpoint.redactor.hideAll(each))
+    const { root, files: all, ...lists } = copied
+    const bytes = countBytes(all)
+    if (copied.entries?.length !== 0) progress?.({ bytes, total: bytes })
+    const isVerified = options.checksum !== false && transfer?.shell && transfer.checksum && all.length > 0
+    if (isVerified)
+      await verify(connection, copied, { failures, signal, timeout: checksumTimeout(timeout, bytes) })
+    const files = all.filter(({ path }) => !failures.covers(path))
+    const failed = failures.list.map(({ path, message }) => ({
+      path,
+      message: endpoint.redactor.hideAll(message),
+    }))
+    return {
       remote,
-      bytes,
+      bytes: countBytes(files),
       protocol: 'sftp',
-      checksum: null,
+      checksum: isVerified ? hashList(files) : null,
       files: files.length,
       ...lists,
+      ...(failures.continues && { failed }),
     }
-    if (copied.entries?.length !== 0) progress?.({ bytes, total: bytes })
-    if (options.checksum === false || !transfer?.shell || !transfer.checksum || files.length === 0)
-      return result
-    await verify(connection, copied, { signal, timeout: checksumTimeout(timeout, bytes) })
-    const list = files.map(({ sum, path }) => `${sum}  ${path}\n`).join('')
-    return { ...result, checksum: `sha256:${createHash('sha256').update(list).digest('hex')}` }
   } catch (error) {
-    throw error instanceof DeviceError ? endpoint.annotateError(error, stage.deliveredAt(error)) : error
+    if (!(error instanceof DeviceError)) throw error
+    for (const each of unfinished.describe()) error.message = `${error.message.replace(/\.$/, '')}. ${each}`
+    throw endpoint.annotateError(error, stage.deliveredAt(error))
+  } finally {
+    unfinished.release()
   }
+}
+
+function countBytes(files: readonly CopiedFile[]): number {
+  return files.reduce((sum, { bytes }) => sum + bytes, 0)
+}
+
+function hashList(files: readonly CopiedFile[]): string {
+  const list = files.map(({ sum, path }) => `${sum}  ${path}\n`).join('')
+  return `sha256:${createHash('sha256').update(list).digest('hex')}`
 }
 
 async function verify(
   connection: Connection,
   { root, files, entries }: CopiedFolder,
-  limits: { signal: AbortSignal; timeout: number },
+  { failures, ...limits }: { failures: EntryFailures; signal: AbortSignal; timeout: number },
 ): Promise<void> {
   const run = createExecMethod(connection.name, (call) => execInternal(connection, call))
-  const findDifferent = async (some: readonly CopiedFile[], command: string) => {
+  const findDifferent = async (some: readonly CopiedFile[], command: string): Promise<CopiedFile[]> => {
     const words = some.map(
       ({ path, bytes }) =>
         `${command === HASH_PREFIXES ? `${bytes}\0` : ''}${resolveEntry(root, path).replace(/^-/, './-')}\0`,
@@ -92,15 +114,21 @@ async function verify(
       throw error instanceof UnsupportedProtocol ? unverifiedError('it runs no commands') : error
     })
     const sums = stdout.match(/(?<=^\\?)[\da-f]{64}/gm) ?? []
-    if (sums.length !== some.length) throw unverifiedError(JSON.stringify(stderr.trim().slice(-200)))
-    return some.filter(({ sum }, at) => sum !== sums[at])
+    if (sums.length === some.length) return some.filter(({ sum }, at) => sum !== sums[at])
+    // The slower command prints a checksum even for a file that has been removed
+    if (failures.continues && command === HASH_FILES) return findDifferent(some, HASH_PREFIXES)
+    const advice = sums.length > 0 && !failures.continues ? `. ${CONTINUE_ADVICE}` : ''
+    throw unverifiedError(JSON.stringify(stderr.trim().slice(-200)) + advice)
   }
   let different = await findDifferent(files, HASH_FILES)
   // A log file may have grown since it was downloaded, so compare only the bytes that were copied
   if (different.length > 0 && entries !== undefined) different = await findDifferent(different, HASH_PREFIXES)
-  if (different[0] !== undefined)
-    throw new TransferFailed(
-      `${JSON.stringify(resolveEntry(root, different[0].path))} has another sha256 checksum on the device than the copied bytes`,
+  for (const { path } of different)
+    failures.handle(
+      path,
+      new TransferFailed(
+        `${JSON.stringify(resolveEntry(root, path))} has another sha256 checksum on the device than the copied bytes. To skip this check, set checksum to false`,
+      ),
     )
 }
 

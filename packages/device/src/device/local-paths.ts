@@ -1,6 +1,7 @@
 // The caller's side of `upload` and `download`: opens the local file or folder, and chooses the target's name.
 
 import { basename, join, resolve } from 'node:path'
+import type { EntryFailures } from '../transfer/entry-failures.ts'
 import type { FolderEnd } from '../transfer/folder-entries.ts'
 import { withFileSink, withFileSource } from '../transfer/local-files.ts'
 import { FolderDownload, openFolderSource } from '../transfer/local-folders.ts'
@@ -12,6 +13,7 @@ interface PathCopy {
   readonly local: string
   readonly remote: string
   readonly allowsFolder: boolean
+  readonly failures: EntryFailures
   readonly copy: (end: LocalEnd | FolderEnd, remote: string) => Promise<CopyOutcome>
 }
 
@@ -23,23 +25,53 @@ const FILES_ONLY = /does not start SFTP, which a folder needs|is too old for the
 /** Matches the errors that SFTP and SCP report if a path is a folder instead of a file. */
 const NOT_A_FILE = /is a (?:folder|directory)|not a regular file/i
 
-export async function uploadPath({ local, remote, allowsFolder, copy }: PathCopy): Promise<Transferred> {
-  const folderSource = allowsFolder ? await openFolderSource(local) : null
+export async function uploadPath({
+  local,
+  remote,
+  allowsFolder,
+  failures,
+  copy,
+}: PathCopy): Promise<Transferred> {
+  const folderSource = allowsFolder ? await openFolderSource(local, failures) : null
   if (folderSource === null)
     return { local, ...(await withFileSource(local, (source) => copy({ source }, remote))) }
   const target = isFolderName(remote) ? joinRemotePath(remote, basename(resolve(local))) : remote
-  return { ...(await copy({ folderSource }, target)), local }
+  const { failed = [], ...result } = await copy({ folderSource }, target)
+  for (const each of failed) failures.add(each)
+  return { ...result, local, ...listFailed(failures) }
+}
+
+function listFailed({ continues, list }: EntryFailures): Pick<Transferred, 'failed'> {
+  return continues ? { failed: [...list].sort((one, other) => (one.path < other.path ? -1 : 1)) } : {}
 }
 
 /** Downloads a folder. Resolves to null if `remote` is not a folder. */
-async function downloadIfFolder({ local: given, remote, copy }: PathCopy): Promise<Transferred | null> {
+async function downloadIfFolder({
+  local: given,
+  remote,
+  failures,
+  copy,
+}: PathCopy): Promise<Transferred | null> {
   const name = remote.replace(/\/+$/, '')
   const keepsName = /[/\\]$/.test(given) && !/(^|[/:])\.{0,2}$/.test(name)
   const local = keepsName ? join(given, baseNameOf(name)) : given
   const download = new FolderDownload(local)
   try {
-    const { entries = [], ...result } = await copy({ folderSink: download.sink }, remote)
-    return entries.length === 0 ? null : { ...result, local, skipped: await download.install(entries) }
+    const { entries = [], failed = [], ...result } = await copy({ folderSink: download.sink }, remote)
+    if (entries.length === 0) return null
+    for (const each of failed) failures.add(each)
+    const received = entries.filter(({ kind, path }) => kind === 'file' && !failures.covers(path))
+    const skipped = await download.install(entries, failures)
+    const unplaced = received.filter(({ path }) => failures.covers(path))
+    const bytes = unplaced.reduce((left, { size }) => left - size, result.bytes)
+    return {
+      ...result,
+      bytes,
+      files: received.length - unplaced.length,
+      local,
+      skipped,
+      ...listFailed(failures),
+    }
   } finally {
     await download.close()
   }

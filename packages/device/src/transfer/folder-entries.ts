@@ -1,6 +1,6 @@
 import { TransferFailed } from '../target/errors.ts'
+import { EntryFailures, MAX_ENTRIES, markFatal } from './entry-failures.ts'
 
-const MAX_ENTRIES = 250_000
 const MAX_PATH_BYTES = 4096
 /** The number of files that are copied concurrently, so that their network round trips overlap. */
 const CONCURRENCY = 32
@@ -46,25 +46,33 @@ export type FolderEnd = { readonly folderSource: FolderSource } | { readonly fol
 export async function walkFolder(
   mode: number,
   list: (folder: string, add: (member: FolderEntry) => void) => Promise<void>,
+  failures: EntryFailures = new EntryFailures(),
 ): Promise<FolderEntry[]> {
   const entries: FolderEntry[] = [{ path: '', kind: 'folder', size: 0, mode }]
+  const add = (folder: string, member: FolderEntry): void => {
+    const path = joinEntryPath(folder, member.path)
+    if (Buffer.byteLength(path + (member.target ?? '')) > MAX_PATH_BYTES)
+      throw markFatal(new TransferFailed(`A path in the folder has more than ${MAX_PATH_BYTES} bytes`))
+    if (!isPlainName(member.path)) failures.handle(path, invalidNameError(path))
+    else if (entries.push({ ...member, path }) > MAX_ENTRIES)
+      throw markFatal(
+        new TransferFailed(
+          `The folder has more than ${MAX_ENTRIES} entries. Copy it in parts, or run tar with exec()`,
+        ),
+      )
+  }
   for (let listed = 0; listed < entries.length; ) {
     const folders = entries.slice(listed).filter(({ kind }) => kind === 'folder')
     listed = entries.length
-    await forEachConcurrently(folders, ({ path: folder }) =>
-      list(folder, (member) => {
-        const path = folder === '' ? member.path : `${folder}/${member.path}`
-        if (!isPlainName(member.path)) throw invalidNameError(path)
-        if (entries.push({ ...member, path }) > MAX_ENTRIES)
-          throw new TransferFailed(
-            `The folder has more than ${MAX_ENTRIES} entries. Copy it in parts, or run tar with exec()`,
-          )
-        if (Buffer.byteLength(path + (member.target ?? '')) > MAX_PATH_BYTES)
-          throw new TransferFailed(`A path in the folder has more than ${MAX_PATH_BYTES} bytes`)
-      }),
+    await forEachConcurrently(folders, ({ path }) =>
+      failures.attempt(path, () => list(path, (member) => add(path, member))),
     )
   }
-  return entries
+  return entries.filter(({ path }) => !failures.covers(path))
+}
+
+export function joinEntryPath(folder: string, name: string): string {
+  return folder === '' ? name : `${folder}/${name}`
 }
 
 /**

@@ -17,12 +17,14 @@ import {
 import { join } from 'node:path'
 import { TransferFailed } from '../target/errors.ts'
 import { removeAtExit } from '../transport/reaper.ts'
+import { EntryFailures } from './entry-failures.ts'
 import {
   checkEntries,
   type FolderEntry,
   type FolderSink,
   type FolderSource,
   forEachConcurrently,
+  joinEntryPath,
   staysInside,
   walkFolder,
 } from './folder-entries.ts'
@@ -30,15 +32,15 @@ import { changedError, copyPermissions, createFailureHandler } from './local-fil
 import { kindOf } from './sftp-packets.ts'
 
 /** Lists a local folder for an upload. Resolves to null if the path is not a folder. */
-export async function openFolderSource(root: string): Promise<FolderSource | null> {
+export async function openFolderSource(root: string, failures: EntryFailures): Promise<FolderSource | null> {
   const status = await stat(root).catch(() => null)
   if (!status?.isDirectory()) return null
   const times = new Map<string, number>()
-  const entries = await walkFolder(status.mode & 0o777, async (folder, add) => {
+  const list = async (folder: string, add: (member: FolderEntry) => void) => {
     const names = await readdir(join(root, folder)).catch(
       createFailureHandler(`${join(root, folder)} cannot be read`),
     )
-    await forEachConcurrently(names, async (name) => {
+    const addMember = async (name: string) => {
       const path = join(root, folder, name)
       const fail = createFailureHandler(`${path} cannot be read`)
       const { size, mode, mtimeMs } = await lstat(path).catch(fail)
@@ -51,8 +53,12 @@ export async function openFolderSource(root: string): Promise<FolderSource | nul
         mode: mode & 0o777,
         ...(kind === 'link' && { target: await readlink(path).catch(fail) }),
       })
-    })
-  })
+    }
+    await forEachConcurrently(names, (name) =>
+      failures.attempt(joinEntryPath(folder, name), () => addMember(name)),
+    )
+  }
+  const entries = await walkFolder(status.mode & 0o777, list, failures)
   const read: FolderSource['read'] = async (index, position, length) => {
     const entry = entries[index]
     if (entry?.kind !== 'file') throw new RangeError(`The entry ${index} is not a file`)
@@ -120,24 +126,31 @@ export class FolderDownload {
   }
 
   /** Moves the files into place, and resolves to the paths of the entries that were left out. */
-  async install(entries: readonly FolderEntry[]): Promise<string[]> {
+  async install(
+    entries: readonly FolderEntry[],
+    failures: EntryFailures = new EntryFailures(),
+  ): Promise<string[]> {
     checkEntries(entries)
     await this.#prepare()
     const isCopied = (entry: FolderEntry) =>
       entry.kind === 'link' ? process.platform !== 'win32' && staysInside(entry) : entry.kind !== 'other'
     const old = new Map<string, Stats | null>()
     if (!this.#isRootTemporary)
-      await forEachConcurrently(entries.slice(1).filter(isCopied), async (each) =>
-        old.set(each.path, await this.#findOld(each)),
+      await forEachConcurrently(entries.slice(1).filter(isCopied), (each) =>
+        failures.attempt(each.path, async () => old.set(each.path, await this.#findOld(each))),
       )
     // Create all folders before any link. `rename` cannot replace a folder with a link, so no later file can
     // be written through a downloaded link
     for (const { path, kind, mode } of entries.slice(1))
       if (kind === 'folder' && !old.get(path))
-        await mkdir(join(this.#root, path), (mode & 0o755) | 0o700).catch(this.#fail(path))
+        await failures.attempt(path, () =>
+          mkdir(join(this.#root, path), (mode & 0o755) | 0o700).catch(this.#fail(path)),
+        )
     await forEachConcurrently(entries, async (entry, index) => {
       if (entry.kind !== 'folder' && isCopied(entry))
-        await this.#place(entry, index, old.get(entry.path)).catch(this.#fail(entry.path))
+        await failures.attempt(entry.path, () =>
+          this.#place(entry, index, old.get(entry.path)).catch(this.#fail(entry.path)),
+        )
     })
     this.#isRootTemporary = false
     return entries.filter((each) => !isCopied(each)).map(({ path }) => path)

@@ -1,5 +1,6 @@
 import { TransferFailed } from '../target/errors.ts'
 import type { Request } from '../transport/channel.ts'
+import { markFatal } from './entry-failures.ts'
 import {
   encodePacket,
   type Field,
@@ -19,7 +20,9 @@ export const SFTP_REQUEST: Request = {
 
 /** The data size per request that every server accepts, and the largest size that is ever used. */
 export const [SAFE_REQUEST_BYTES, MAX_REQUEST_BYTES]: readonly [number, number] = [32_768, 261_120]
-const [STATUS_OK, STATUS_EOF] = [0, 1]
+const [STATUS_OK, STATUS_EOF, STATUS_NO_FILE] = [0, 1, 2]
+/** The end of the message for a write that has failed without a reason. SFTP 3 has no code for a full disk. */
+export const FULL_STORAGE_HINT = '. Its storage may be full'
 const STATUS_MESSAGES = ['', 'End of file', 'No such file', 'Permission denied']
 
 interface Packet {
@@ -37,6 +40,11 @@ export class SftpClient {
    * symlink request in OpenSSH's order, which is the reverse of the specification's.
    */
   followsOpenSsh = false
+  /** Whether `rename` can replace an existing file. */
+  hasPosixRename = false
+  /** The bytes of all write requests whose replies have not arrived. */
+  bytesInFlight = 0
+  readonly #writeSizes = new Map<number, number>()
   readonly #wire: BufferedChannel
   /** The replies by request id. An entry is null until its reply has arrived. */
   readonly #replies = new Map<number, Packet | null>()
@@ -53,6 +61,7 @@ export class SftpClient {
     const { type, body } = await this.#readPacket()
     if (type !== PACKET_TYPE.version) throw malformedReplyError()
     this.followsOpenSsh = Buffer.concat(body).includes('@openssh.com')
+    this.hasPosixRename = Buffer.concat(body).includes('posix-rename@openssh.com')
     if (!Buffer.concat(body).includes('limits@openssh.com')) return
     const limits = await this.#awaitOptional(
       this.send(PACKET_TYPE.extended, 'limits@openssh.com'),
@@ -69,6 +78,18 @@ export class SftpClient {
     this.#replies.set(id, null)
     this.#wire.write(...encodePacket(type, [id, ...fields]))
     return id
+  }
+
+  sendWrite(handle: Buffer, position: number, data: Uint8Array): number {
+    const id = this.send(PACKET_TYPE.write, handle, BigInt(position), data)
+    this.#writeSizes.set(id, data.length)
+    this.bytesInFlight += data.length
+    return id
+  }
+
+  /** Sends a request, and resolves to whether the server has carried it out. */
+  async attempt(type: number, ...fields: readonly Field[]): Promise<boolean> {
+    return readStatusCode(await this.#awaitReply(this.send(type, ...fields))) === STATUS_OK
   }
 
   async #readPacket(): Promise<Packet & { id: number }> {
@@ -98,11 +119,13 @@ export class SftpClient {
         const packet = await this.#readPacket()
         if (this.#replies.get(packet.id) !== null) throw malformedReplyError()
         this.#replies.set(packet.id, packet)
+        this.bytesInFlight -= this.#writeSizes.get(packet.id) ?? 0
+        this.#writeSizes.delete(packet.id)
         this.#waiting.get(packet.id)?.resolve(packet)
         this.#waiting.delete(packet.id)
       }
     } catch (error) {
-      this.#failure = error
+      this.#failure = markFatal(error)
       for (const { reject } of this.#waiting.values()) reject(error)
       this.#waiting.clear()
     }
@@ -126,7 +149,8 @@ export class SftpClient {
    */
   async awaitSuccess(id: number, what: string): Promise<void> {
     const reply = await this.#awaitReply(id)
-    if (readStatusCode(reply) !== STATUS_OK) throw statusError(reply, what)
+    if (readStatusCode(reply) !== STATUS_OK)
+      throw statusError(reply, what, what.endsWith('written') ? FULL_STORAGE_HINT : '')
   }
 
   /** Resolves to the data of a read request, or to null at the end of the file. */
@@ -172,13 +196,35 @@ export class SftpClient {
     return fields.bytes().toString()
   }
 
-  /** Creates a symbolic link, replacing any file at `path`. Call it only if `followsOpenSsh` is true. */
-  async replaceLink(path: string, target: string): Promise<void> {
-    await this.#awaitReply(this.send(PACKET_TYPE.remove, path))
-    await this.awaitSuccess(
-      this.send(PACKET_TYPE.symlink, target, path),
-      `The link ${JSON.stringify(path)} cannot be created`,
+  /** Resolves to whether the server has renamed the file. */
+  rename(from: string, to: string): Promise<boolean> {
+    return this.hasPosixRename
+      ? this.attempt(PACKET_TYPE.extended, 'posix-rename@openssh.com', from, to)
+      : this.attempt(PACKET_TYPE.rename, from, to)
+  }
+
+  /** Resolves to the free bytes in a file's file system, or to null if the server does not report them. */
+  async readFreeBytes(path: string): Promise<number | null> {
+    const fields = await this.#awaitOptional(
+      this.send(PACKET_TYPE.extended, 'statvfs@openssh.com', path),
+      PACKET_TYPE.extendedReply,
     )
+    if (fields === null) return null
+    const [, blockBytes = 0, , , freeBlocks = 0] = Array.from({ length: 5 }, () => fields.uint64())
+    return blockBytes * freeBlocks
+  }
+
+  /** Like `stat`, but describes a link itself if the server can. */
+  async lstat(path: string): Promise<Status | null> {
+    const reply = await this.#awaitReply(this.send(PACKET_TYPE.lstat, path))
+    if (reply.type === PACKET_TYPE.attributes) return new FieldReader(reply.body).status()
+    return readStatusCode(reply) === STATUS_NO_FILE ? null : this.stat(path)
+  }
+
+  /** Like `stat`, for an open file. */
+  async fstat(handle: Buffer): Promise<Status | null> {
+    const fields = await this.#awaitOptional(this.send(PACKET_TYPE.fstat, handle), PACKET_TYPE.attributes)
+    return fields?.status() ?? null
   }
 
   /** Resolves to a file's attributes, or to null if it does not exist. */
@@ -199,13 +245,12 @@ function readStatusCode({ type, body }: Packet): number {
   return new FieldReader(body).uint32()
 }
 
-function statusError(reply: Packet, what: string): TransferFailed {
+function statusError(reply: Packet, what: string, guess = ''): TransferFailed {
   const code = readStatusCode(reply)
   const fields = new FieldReader(reply.body)
   fields.uint32()
   const reason =
     (fields.isEmpty ? '' : fields.bytes().toString()) || STATUS_MESSAGES[code] || `status ${code}`
-  // SFTP version 3 has no status code for a full disk
-  const hint = reason === 'Failure' && what.includes('written') ? '. Its storage may be full' : ''
+  const hint = reason === 'Failure' ? guess : ''
   return new TransferFailed(`${what} on the device: ${quoteDeviceText(reason)}${hint}`, { delivered: true })
 }

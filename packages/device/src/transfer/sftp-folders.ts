@@ -1,17 +1,21 @@
 import { createHash } from 'node:crypto'
 import { TransferFailed } from '../target/errors.ts'
+import { type EntryFailures, isEntryError, markFatal } from './entry-failures.ts'
+import { FileReplacer } from './file-replacer.ts'
 import {
   checkEntries,
   type FolderEntry,
   type FolderSink,
   type FolderSource,
   forEachConcurrently,
+  joinEntryPath,
   walkFolder,
 } from './folder-entries.ts'
-import { readRemoteFile, writeRemoteFile } from './sftp.ts'
-import type { SftpClient } from './sftp-client.ts'
+import { readRemoteFile } from './sftp.ts'
+import { FULL_STORAGE_HINT, type SftpClient } from './sftp-client.ts'
 import { ATTRIBUTE_FLAGS, PACKET_TYPE } from './sftp-packets.ts'
 import type { ProgressCallback } from './types.ts'
+import type { UnfinishedFiles } from './unfinished-files.ts'
 
 /** One copied file in a folder transfer. */
 export interface CopiedFile {
@@ -38,6 +42,8 @@ export interface CopiedFolder {
 interface FolderJob {
   readonly remote: string
   readonly report: ProgressCallback
+  readonly failures: EntryFailures
+  readonly unfinished: UnfinishedFiles
 }
 
 /** Returns an entry's path on the device. `path` is relative to the copied folder, `root`. */
@@ -49,42 +55,68 @@ export function resolveEntry(root: string, path: string): string {
 export async function uploadFolder(
   client: SftpClient,
   source: FolderSource,
-  { remote, report }: FolderJob,
+  job: FolderJob,
 ): Promise<CopiedFolder> {
-  const { entries } = source
+  const [{ entries }, { remote, failures, unfinished }] = [source, job]
   checkEntries(entries)
-  await createFolder(client, remote, entries[0]?.mode ?? 0)
-  report(0, totalSize(entries))
-  const created = new Map<string, Promise<void>>()
-  await forEachConcurrently(entries.slice(1), async ({ path, kind, mode }) => {
-    if (kind !== 'folder') return
-    const parent = created.get(path.replace(/\/?[^/]*$/, '')) ?? Promise.resolve()
-    created.set(
-      path,
-      parent.then(() => createFolder(client, resolveEntry(remote, path), mode)),
-    )
-    await created.get(path)
-  })
-  const files = await copyFiles(entries, report, ({ path, size, mode }, { index, addBytes, progress }) => {
-    const read = async (position: number, length: number) =>
-      addBytes(await source.read(index, position, length))
-    return writeRemoteFile(client, {
+  const newFolders = await createFolders(client, entries, job)
+  const replacer = new FileReplacer(client, unfinished)
+  const files = await copyFiles(entries, job, async ({ path, size, mode }, file) => {
+    const read = async (position: number, length: number) => {
+      if (position === 0) file.restart()
+      return file.addBytes(await source.read(file.index, position, length))
+    }
+    const upload = {
       source: { name: path, size, mode: mode & 0o777, read },
       remote: resolveEntry(remote, path),
-      report: progress,
-    })
+      report: file.progress,
+    }
+    const old = newFolders.has(parentOf(path)) ? null : await client.lstat(upload.remote)
+    await (file.isRetry ? replacer.writeOnFullDisk(upload, old) : replacer.writeFile(upload, old))
   })
   const links = client.followsOpenSsh ? entries.filter(({ kind }) => kind === 'link') : []
   await forEachConcurrently(links, ({ path, target = '' }) =>
-    client.replaceLink(resolveEntry(remote, path), target),
+    failures.attempt(path, () => replacer.writeLink(resolveEntry(remote, path), target)),
   )
+  unfinished.throwIfCancelled()
   const skipped = entries.filter(
     ({ kind }) => kind === 'other' || (kind === 'link' && !client.followsOpenSsh),
   )
   return { root: await client.realpath(remote), files, skipped: skipped.map(({ path }) => path) }
 }
 
-async function createFolder(client: SftpClient, path: string, mode: number): Promise<void> {
+function parentOf(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf('/')))
+}
+
+/** Creates the folders that do not exist, and resolves to their relative paths. */
+async function createFolders(
+  client: SftpClient,
+  entries: readonly FolderEntry[],
+  { remote, report, failures }: FolderJob,
+): Promise<Set<string>> {
+  const newFolders = new Set<string>()
+  const create = (path: string, mode: number) =>
+    failures.attempt(path, async () => {
+      if (await createFolder(client, resolveEntry(remote, path), mode)) newFolders.add(path)
+    })
+  await create('', entries[0]?.mode ?? 0)
+  report(0, totalSize(entries))
+  const created = new Map<string, Promise<void>>()
+  await forEachConcurrently(entries.slice(1), async ({ path, kind, mode }) => {
+    if (kind !== 'folder') return
+    const parent = created.get(parentOf(path)) ?? Promise.resolve()
+    created.set(
+      path,
+      parent.then(() => create(path, mode)),
+    )
+    await created.get(path)
+  })
+  return newFolders
+}
+
+/** Resolves to false if the folder already exists. */
+async function createFolder(client: SftpClient, path: string, mode: number): Promise<boolean> {
   const what = `The folder ${JSON.stringify(path)} cannot be created`
   const old = await client.stat(path)
   if (old === null)
@@ -94,29 +126,40 @@ async function createFolder(client: SftpClient, path: string, mode: number): Pro
     )
   else if (old.kind !== 'folder')
     throw new TransferFailed(`${what} on the device: a file has that name`, { delivered: true })
+  return old === null
 }
 
 /** Copies the files of a folder from the device, and verifies their sizes. */
 export async function downloadFolder(
   client: SftpClient,
   sink: FolderSink,
-  { remote, report }: FolderJob,
+  job: FolderJob,
 ): Promise<CopiedFolder> {
+  const { remote, report, failures } = job
   if ((await client.stat(remote))?.kind !== 'folder') return { root: remote, files: [], entries: [] }
-  const entries = await walkFolder(0o700, async (folder, add) => {
+  const list = async (folder: string, add: (member: FolderEntry) => void) => {
     const parent = resolveEntry(remote, folder)
     for await (const { name, kind, size, mode } of client.list(parent)) {
-      const link = kind === 'link' && { target: await client.readLink(resolveEntry(parent, name)) }
-      add({ path: name, kind, size: size ?? 0, mode, ...link })
+      const member = { path: name, kind, size: size ?? 0, mode: mode & 0o777 }
+      if (kind !== 'link') add(member)
+      else
+        await client.readLink(resolveEntry(parent, name)).then(
+          (target) => add({ ...member, target }),
+          (error: unknown) => failures.handle(joinEntryPath(folder, name), error),
+        )
     }
-  })
+  }
+  const entries = await walkFolder(0o700, list, failures)
   checkEntries(entries)
   report(0, totalSize(entries))
-  const files = await copyFiles(entries, report, ({ path, size }, { index, addBytes, progress }) =>
+  const files = await copyFiles(entries, job, ({ path, size }, { index, addBytes, progress }) =>
     readRemoteFile(
       client,
       { name: resolveEntry(remote, path), size },
-      (pieces) => sink(index, addBytes(Buffer.concat(pieces))),
+      (pieces) =>
+        sink(index, addBytes(Buffer.concat(pieces))).then(undefined, (error: unknown) =>
+          Promise.reject(markFatal(error)),
+        ),
       progress,
     ),
   )
@@ -125,6 +168,10 @@ export async function downloadFolder(
 
 interface FileCopy {
   readonly index: number
+  /** Whether the disk seemed full at the first attempt. No other file is copied during the second. */
+  readonly isRetry: boolean
+  /** Forgets the bytes that were added. */
+  restart(): void
   /** Updates the file's checksum with `bytes`, and returns `bytes`. */
   addBytes(bytes: Uint8Array): Uint8Array
   readonly progress: ProgressCallback
@@ -133,30 +180,54 @@ interface FileCopy {
 /** Calls `copy` for each file, and reports the progress of all of them together. */
 async function copyFiles(
   entries: readonly FolderEntry[],
-  report: ProgressCallback,
+  { report, failures, unfinished }: FolderJob,
   copy: (entry: FolderEntry, file: FileCopy) => Promise<unknown>,
 ): Promise<CopiedFile[]> {
   const files: CopiedFile[] = []
   const total = totalSize(entries)
+  const reported = new Map<number, number>()
   let done = 0
-  await forEachConcurrently(entries, async (entry, index, checkOthers) => {
-    if (entry.kind !== 'file') return
-    const hash = createHash('sha256')
-    let [bytes, reported] = [0, 0]
+  const copyOne = async (
+    entry: FolderEntry,
+    { index, isRetry }: Pick<FileCopy, 'index' | 'isRetry'>,
+    checkOthers?: () => void,
+  ) => {
+    let [hash, bytes] = [createHash('sha256'), 0]
+    const restart = () => {
+      if (bytes > 0) [hash, bytes] = [createHash('sha256'), 0]
+    }
     const addBytes = (next: Uint8Array) => {
       hash.update(next)
       bytes += next.length
       return next
     }
     const progress = (now: number) => {
-      checkOthers()
-      done += now - reported
-      reported = now
+      checkOthers?.()
+      unfinished.throwIfCancelled()
+      const before = reported.get(index) ?? 0
+      if (now < before) return
+      done += now - before
+      reported.set(index, now)
       report(done, Math.max(done, total))
     }
-    await copy(entry, { index, addBytes, progress })
+    await copy(entry, { index, isRetry, restart, addBytes, progress })
     files.push({ path: entry.path, bytes, sum: hash.digest('hex') })
+  }
+  const retries = new Map<number, FolderEntry>()
+  await forEachConcurrently(entries, async (entry, index, checkOthers) => {
+    if (entry.kind !== 'file' || failures.covers(entry.path)) return
+    await copyOne(entry, { index, isRetry: false }, checkOthers).catch((error: unknown) => {
+      // The temporary files of this upload may have filled the disk. If a file is partial, it is really full
+      const mayFitAlone =
+        isEntryError(error) &&
+        error.message.endsWith(FULL_STORAGE_HINT) &&
+        unfinished.partial.size <= unfinished.inPlaceCount
+      if (mayFitAlone) retries.set(index, entry)
+      else failures.handle(entry.path, error)
+    })
   })
+  for (const [index, entry] of retries)
+    await failures.attempt(entry.path, () => copyOne(entry, { index, isRetry: true }))
   return files.sort((one, other) => (one.path < other.path ? -1 : 1))
 }
 

@@ -11,12 +11,16 @@ export const PACKET_TYPE = {
   close: 4,
   read: 5,
   write: 6,
+  lstat: 7,
+  fstat: 8,
+  fsetstat: 10,
   opendir: 11,
   readdir: 12,
   remove: 13,
   mkdir: 14,
   realpath: 16,
   stat: 17,
+  rename: 18,
   readlink: 19,
   symlink: 20,
   status: 101,
@@ -36,8 +40,9 @@ export interface Status {
   readonly size: number | null
   /** The type of the file; `file` if the server does not report one. */
   readonly kind: 'file' | 'folder' | 'link' | 'other'
-  /** The permission bits. */
+  /** The permission bits, including setuid, setgid and sticky. */
   readonly mode: number
+  readonly owner: readonly [uid: number, gid: number] | null
 }
 
 /** Returns the type of file that a POSIX mode stands for. */
@@ -105,12 +110,12 @@ export class FieldReader {
   status(): Status {
     const flags = this.uint32()
     const size = flags & ATTRIBUTE_FLAGS.size ? this.uint64() : null
-    if (flags & ATTRIBUTE_FLAGS.owner) this.uint64()
+    const owner = flags & ATTRIBUTE_FLAGS.owner ? ([this.uint32(), this.uint32()] as const) : null
     const mode = flags & ATTRIBUTE_FLAGS.permissions ? this.uint32() : 0
     if (flags & ATTRIBUTE_FLAGS.times && !this.isEmpty) this.uint64()
     if (flags & ATTRIBUTE_FLAGS.extended && !this.isEmpty)
       for (let left = 2 * this.uint32(); left > 0; left--) this.bytes()
-    return { size, kind: kindOf(mode), mode: mode & 0o777 }
+    return { size, kind: kindOf(mode), mode: mode & 0o7777, owner }
   }
 
   bytes(): Buffer {

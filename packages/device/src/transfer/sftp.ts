@@ -1,4 +1,5 @@
 import { TransferFailed } from '../target/errors.ts'
+import { isEntryError } from './entry-failures.ts'
 import { joinRemotePath } from './names.ts'
 import { SAFE_REQUEST_BYTES, type SftpClient } from './sftp-client.ts'
 import { ATTRIBUTE_FLAGS, malformedReplyError, PACKET_TYPE } from './sftp-packets.ts'
@@ -7,7 +8,12 @@ import type { CopyResult, ProgressCallback, Sink, Upload } from './types.ts'
 /** The maximum bytes in flight, which bounds memory use, and the size of each local read or write. */
 const [MAX_BYTES_IN_FLIGHT, BLOCK_BYTES] = [4 << 20, 1 << 20]
 const MAX_PENDING_REQUESTS = 64
-const OPEN_FLAGS = { read: 1, write: 2 | 8 | 16 }
+/** `write` truncates an existing file, and `create` refuses it. */
+export const OPEN_FLAGS: Readonly<Record<'read' | 'write' | 'create', number>> = {
+  read: 1,
+  write: 2 | 8 | 16,
+  create: 2 | 8 | 16 | 32,
+}
 
 interface PendingRequest {
   readonly id: number
@@ -39,6 +45,26 @@ export async function writeRemoteFile(
     ATTRIBUTE_FLAGS.permissions,
     source.mode | 0o200,
   )
+  await writeContent(client, handle, { source, remote: name, report }).catch((error: unknown) =>
+    closeAndThrow(client, handle, error),
+  )
+  await client.awaitSuccess(client.send(PACKET_TYPE.close, handle), what)
+  checkSize(name, (await client.stat(name))?.size ?? null, source.size)
+}
+
+/** Closes a file after an error, if the channel may still be used for other files. */
+async function closeAndThrow(client: SftpClient, handle: Buffer, error: unknown): Promise<never> {
+  if (isEntryError(error)) await client.attempt(PACKET_TYPE.close, handle).catch(() => {})
+  throw error
+}
+
+/** Writes all bytes of a source to an open file. */
+export async function writeContent(
+  client: SftpClient,
+  handle: Buffer,
+  { source, remote, report }: Upload,
+): Promise<void> {
+  const what = `${JSON.stringify(remote)} cannot be written`
   const sizer = new RequestSizer(client)
   const pending: PendingRequest[] = []
   const confirm = async (most: () => number) => {
@@ -57,18 +83,17 @@ export async function writeRemoteFile(
     for (let at = 0; at < block.length; ) {
       const data = block.subarray(at, at + sizer.size)
       pending.push({
-        id: client.send(PACKET_TYPE.write, handle, BigInt(start + at), data),
+        id: client.sendWrite(handle, start + at, data),
         position: start + at,
         length: data.length,
       })
       at += data.length
-      await confirm(() => sizer.requests)
+      // The files of a folder share the limit, so that the cleanup after a cancel does not wait behind their data
+      await confirm(() => (client.bytesInFlight > MAX_BYTES_IN_FLIGHT ? 0 : sizer.requests))
     }
     start += block.length
   }
   await confirm(() => 0)
-  await client.awaitSuccess(client.send(PACKET_TYPE.close, handle), what)
-  checkSize(name, (await client.stat(name))?.size ?? null, source.size)
 }
 
 /**
@@ -146,7 +171,9 @@ async function* readChunks(
     for (; pending.length < (isAtEnd(next) ? 1 : sizer.requests); next += sizer.size)
       pending.push(request(next, sizer.size))
     const { id, position, length } = pending.shift() ?? request(next, 0)
-    const pieces = await client.awaitData(id, what)
+    const pieces = await client
+      .awaitData(id, what)
+      .catch((error: unknown) => closeAndThrow(client, handle, error))
     if (pieces === null) return
     const received = totalLength(pieces)
     if (received === 0 || received > length) throw malformedReplyError()
@@ -196,7 +223,7 @@ function totalLength(pieces: readonly Uint8Array[]): number {
  * Checks that the file's size on the device equals the number of copied bytes. If the server reports no size,
  * the transfer relies on the acknowledged writes or the end-of-file status alone.
  */
-function checkSize(name: string, size: number | null, copied: number): void {
+export function checkSize(name: string, size: number | null, copied: number): void {
   if (size !== null && size !== copied)
     throw new TransferFailed(
       `${JSON.stringify(name)} has ${size} bytes on the device, but ${copied} were copied`,

@@ -1,3 +1,4 @@
+import type { FailedEntry } from './entry-failures.ts'
 import type { FolderEntry } from './folder-entries.ts'
 
 /** The protocols for copying a file over ssh. */
@@ -23,6 +24,11 @@ export interface TransferOptions {
    * makes `backup` the copy. With a trailing slash, as in `backup/`, the copy is `backup/logs`.
    */
   recursive?: boolean
+  /**
+   * With `'continue'`, an entry of a folder that cannot be copied or verified does not reject the call. It is
+   * listed in the result's `failed`, and the other entries are copied.
+   */
+  onError?: 'stop' | 'continue'
   /** The only protocol to use. By default, SFTP is tried first, then SCP. */
   protocol?: TransferProtocol
   /**
@@ -55,6 +61,8 @@ export interface Transferred {
   readonly files?: number
   /** For a folder, the relative paths of the special files and links that were left out. */
   readonly skipped?: readonly string[]
+  /** For a folder with `onError: 'continue'`, the entries that could not be copied or verified. */
+  readonly failed?: readonly FailedEntry[]
 }
 
 /** The result of a transfer. It omits the local path, because an agent does not know that path. */

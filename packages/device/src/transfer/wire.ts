@@ -162,7 +162,7 @@ export class BufferedChannel {
   }
 }
 
-function cancelledError(): Cancelled {
+export function cancelledError(): Cancelled {
   return new Cancelled('The signal was aborted during the transfer')
 }
 

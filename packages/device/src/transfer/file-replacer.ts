@@ -1,0 +1,179 @@
+import { randomBytes } from 'node:crypto'
+import { TransferFailed } from '../target/errors.ts'
+import { isEntryError } from './entry-failures.ts'
+import { checkSize, OPEN_FLAGS, writeContent, writeRemoteFile } from './sftp.ts'
+import type { SftpClient } from './sftp-client.ts'
+import { ATTRIBUTE_FLAGS, PACKET_TYPE, type Status } from './sftp-packets.ts'
+import type { Upload } from './types.ts'
+import type { UnfinishedFiles } from './unfinished-files.ts'
+
+/** How much of a source is read before its destination is truncated. */
+const READ_AHEAD_BYTES = 1 << 20
+
+/**
+ * Writes the files and links of a folder's upload under temporary names, and renames them. If that is
+ * impossible, or would change a file's mode, owner or group, the file is written in place.
+ */
+export class FileReplacer {
+  readonly #client: SftpClient
+  readonly #unfinished: UnfinishedFiles
+  readonly #id = randomBytes(8).toString('hex')
+  #count = 0
+  /** Whether the server renames files, or null while that is unknown. */
+  #canRename: boolean | null = null
+
+  constructor(client: SftpClient, unfinished: UnfinishedFiles) {
+    this.#client = client
+    this.#unfinished = unfinished
+  }
+
+  /**
+   * Writes a file. The source may be read a second time, from its start.
+   *
+   * @param old what `lstat` has reported for the destination
+   */
+  async writeFile(upload: Upload, old: Status | null): Promise<void> {
+    const [client, { remote }] = [this.#client, upload]
+    const what = `${JSON.stringify(remote)} cannot be written on the device`
+    const isLink = old?.kind === 'link'
+    if ((isLink ? await client.stat(remote) : old)?.kind === 'folder')
+      throw new TransferFailed(`${what}: a folder has that name`)
+    const mayRename =
+      this.#canRename !== false && (old === null || (client.hasPosixRename && old.kind !== 'other'))
+    const write = (temporary: string) => this.#writeTemporary(temporary, upload, isLink ? null : old)
+    if (mayRename && (await this.#replace(remote, write))) return
+    await this.#writeInPlace(upload, async () => {
+      if (isLink && !(await client.attempt(PACKET_TYPE.remove, remote)))
+        throw new TransferFailed(`${what}: the link of that name cannot be removed`)
+    })
+  }
+
+  /**
+   * Like `writeFile`, but writes in place if the disk has room for the new file only instead of the old one.
+   * No other file may be written meanwhile.
+   */
+  async writeOnFullDisk(upload: Upload, old: Status | null): Promise<void> {
+    const free = old?.kind === 'file' ? await this.#client.readFreeBytes(upload.remote) : null
+    const missing = free === null ? 0 : upload.source.size - free
+    return missing > 0 && missing <= (old?.size ?? 0)
+      ? this.#writeInPlace(upload)
+      : this.writeFile(upload, old)
+  }
+
+  /** Creates a symbolic link, replacing any file at `path`. Call it only if `followsOpenSsh` is true. */
+  async writeLink(path: string, target: string): Promise<void> {
+    const client = this.#client
+    const what = `The link ${JSON.stringify(path)} cannot be created`
+    const create = (name: string) =>
+      client.awaitSuccess(client.send(PACKET_TYPE.symlink, target, name), what).then(() => true)
+    if (this.#canRename !== false && (await this.#replace(path, create))) return
+    await this.#withoutCancel(() => client.attempt(PACKET_TYPE.remove, path).then(() => create(path)))
+  }
+
+  /** Lets `create` make a temporary file, and renames that to `path`. Resolves to false if either is refused. */
+  async #replace(path: string, create: (temporary: string) => Promise<boolean>): Promise<boolean> {
+    const temporary = `${path.slice(0, path.lastIndexOf('/'))}/.czmq-device-${this.#id}-${this.#count++}.part`
+    let isRenamed = false
+    this.#unfinished.throwIfCancelled()
+    this.#unfinished.temporary.add(temporary)
+    try {
+      if (!(await create(temporary))) return false
+      isRenamed = await this.#client.rename(temporary, path)
+      if (isRenamed) this.#canRename = true
+      return isRenamed
+    } finally {
+      if (isRenamed || (await this.#remove(temporary).catch(() => false)))
+        this.#unfinished.temporary.delete(temporary)
+      // An account that may only upload would keep a second copy of every file
+      else this.#canRename ??= false
+    }
+  }
+
+  async #remove(path: string): Promise<boolean> {
+    return (await this.#client.attempt(PACKET_TYPE.remove, path)) || (await this.#client.lstat(path)) === null
+  }
+
+  async #writeTemporary(path: string, upload: Upload, old: Status | null): Promise<boolean> {
+    const [client, { source, remote }] = [this.#client, upload]
+    const what = `${JSON.stringify(remote)} cannot be written`
+    const handle = await client
+      .open(what, path, OPEN_FLAGS.create, ATTRIBUTE_FLAGS.permissions, old ? 0o600 : source.mode | 0o200)
+      .catch((error: unknown) => (isEntryError(error) ? null : Promise.reject(error)))
+    if (handle === null) return false
+    let isFilled = false
+    try {
+      isFilled = await this.#fill(handle, upload, old)
+    } finally {
+      if (!isFilled) await client.attempt(PACKET_TYPE.close, handle).catch(() => {})
+    }
+    if (!isFilled) return false
+    // Sending both requests together saves a round trip. A server may reorder them, so ask again after a mismatch
+    const [, early] = await Promise.all([
+      client.awaitSuccess(client.send(PACKET_TYPE.close, handle), what),
+      client.stat(path),
+    ])
+    const now = early?.size === source.size ? early : await client.stat(path)
+    checkSize(remote, now?.size ?? null, source.size)
+    return old === null || (now?.mode === old.mode && haveSameOwner(now, old))
+  }
+
+  /** Writes the content, with the owner and mode of `old`. Resolves to false if the file must not replace `old`. */
+  async #fill(handle: Buffer, upload: Upload, old: Status | null): Promise<boolean> {
+    if (old !== null && !(await this.#copyOwner(handle, old))) return false
+    await writeContent(this.#client, handle, upload)
+    // Set the mode last, because a write or a new owner clears setuid
+    if (old !== null)
+      await this.#client.attempt(PACKET_TYPE.fsetstat, handle, ATTRIBUTE_FLAGS.permissions, old.mode)
+    return true
+  }
+
+  async #copyOwner(handle: Buffer, old: Status): Promise<boolean> {
+    const own = await this.#client.fstat(handle)
+    // A rename would replace a read-only file, which only root may write
+    if (own === null || ((old.mode & 0o200) === 0 && own.owner?.[0] !== 0)) return false
+    if (old.owner === null || haveSameOwner(own, old)) return true
+    return this.#client.attempt(PACKET_TYPE.fsetstat, handle, ATTRIBUTE_FLAGS.owner, ...old.owner)
+  }
+
+  /** Writes into the destination itself. Once that has begun, an error of `report` is thrown only at the end. */
+  async #writeInPlace({ source, remote, report }: Upload, prepare?: () => Promise<void>): Promise<void> {
+    const head =
+      source.size > 0 ? await source.read(0, Math.min(source.size, READ_AHEAD_BYTES)) : Buffer.alloc(0)
+    const read = async (position: number, length: number) =>
+      position < head.length ? head.subarray(position, position + length) : source.read(position, length)
+    const errors: unknown[] = []
+    const reportSafely = (bytes: number, total: number) => {
+      this.#unfinished.partial.add(remote)
+      try {
+        if (errors.length === 0) report(bytes, total)
+      } catch (error) {
+        errors.push(error)
+      }
+    }
+    report(0, source.size)
+    await this.#withoutCancel(async () => {
+      await prepare?.()
+      await writeRemoteFile(this.#client, {
+        source: { ...source, read },
+        remote,
+        report: reportSafely,
+      }).catch((error: unknown) => {
+        // The file may have been opened, although no reply has arrived
+        if (!isEntryError(error)) this.#unfinished.partial.add(remote)
+        throw error
+      })
+    })
+    this.#unfinished.partial.delete(remote)
+    if (errors.length > 0) throw errors[0]
+  }
+
+  async #withoutCancel(work: () => Promise<unknown>): Promise<void> {
+    this.#unfinished.throwIfCancelled()
+    this.#unfinished.inPlaceCount++
+    await work().finally(() => this.#unfinished.inPlaceCount--)
+  }
+}
+
+function haveSameOwner(one: Status, other: Status): boolean {
+  return String(one.owner) === String(other.owner)
+}

@@ -94,6 +94,12 @@ async function timeFolder(client: Client, direction: Direction, pathTo: PathTo):
   return { time }
 }
 
+async function timeReplacement(client: Client, pathTo: PathTo): Promise<Sample> {
+  execFileSync('cp', ['-R', pathTo('folder'), pathTo('copy')])
+  // Without the dot, sftp would copy the folder into the existing one
+  return timeFolder(client, 'upload', (name) => pathTo(name) + (name === 'folder' ? '/.' : ''))
+}
+
 async function compare(
   title: string,
   clients: Record<string, Client>,
@@ -134,6 +140,11 @@ export async function measureHosts(): Promise<string> {
           timeFolder(client, direction, pathTo),
         ),
       )
+    tables.push(
+      await compare(`upload over ${files} existing files`, { sftp: all.ssh, ...own }, (client) =>
+        timeReplacement(client, pathTo),
+      ),
+    )
     return tables.join('\n\n')
   } finally {
     for (const client of Object.values(all)) await client.close()

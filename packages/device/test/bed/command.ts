@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 
 /** The built command. Loading the TypeScript sources would take most of the time. */
-const PROGRAM = join(import.meta.dirname, '../../dist/cli/main.js')
+export const PROGRAM: string = join(import.meta.dirname, '../../dist/cli/main.js')
 
 export interface CommandOptions {
   env?: Readonly<Record<string, string>>

@@ -50,6 +50,7 @@ mount -t tmpfs -o mode=755 tmpfs /run; mkdir -m 755 /run/sshd
 printf 'auth required pam_unix.so nodelay\naccount required pam_permit.so\nsession required pam_permit.so\n' >/etc/pam.d/sudo
 for each in sudo-i su su-l; do cp /etc/pam.d/sudo /etc/pam.d/$each; done
 for each in ${USERS.join(' ')}; do mkdir -m 755 home/$each; chown $each home/$each; done; chmod 700 home/root
+mkdir /run/small; mount -t tmpfs -o size=4m tmpfs /run/small
 for each in host id; do ssh-keygen -q -t ed25519 -N '' -f $each; done
 # As the first process, bash reaps orphans. The end of its input ends all processes
 /usr/sbin/sshd -D -e -f "$PWD/sshd.conf" & read`

@@ -1,5 +1,6 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
-import { czmqDevice } from '../bed/command.ts'
+import { spawnSync } from 'node:child_process'
+import { czmqDevice, PROGRAM } from '../bed/command.ts'
 import { describeWithHost, PASSWORD } from '../bed/linux-host.ts'
 
 describeWithHost('czmq-device on a host', (server) => {
@@ -14,6 +15,19 @@ describeWithHost('czmq-device on a host', (server) => {
       { env: { PASSWORD, B: '\x1b' }, input: '\0\x1b' },
     )
     deepEqual(result, { code: 0, out: 'postgres\n/etc\n\0\x1b', err: 'b=c \\u001b\n' })
+  })
+
+  it('exec warns of piped input that it does not send, and leaves it unread', () => {
+    const run = (script: string) =>
+      spawnSync(
+        'sh',
+        ['-c', script, 'sh', process.execPath, PROGRAM, 'exec', 'wc -c', '-H', 'local:///bin/sh'],
+        { encoding: 'utf8' },
+      )
+    const { stdout, stderr } = run('echo a | { "$@"; cat; }')
+    equal(stdout, '0\na\n')
+    match(stderr, /CZMQ_DEVICE_UNUSED_INPUT.*--stdin -/)
+    equal(run('"$@" </dev/null; echo a | "$@" --stdin -').stderr, '')
   })
 
   it('exec escapes control characters on a terminal', async () => {

@@ -66,6 +66,44 @@ describeMatrix('exec()', (scenario) => {
     },
   )
 
+  for (const order of [
+    ['stdout', 'stdin'],
+    ['stdin', 'stdout'],
+  ])
+    scenario(
+      `warns if its ${order[0]} belongs to a call that waits for it`,
+      ['ssh2', 'agent'],
+      async (cell) => {
+        const [host, pipe, controller] = [await cell.createDevice(), new PassThrough(), new AbortController()]
+        const options = { timeout: Number.POSITIVE_INFINITY, signal: controller.signal }
+        const [{ setInterval: original }, { emitWarning }] = [globalThis, process]
+        // Without a timeout, the warning is due after 30 s
+        Object.assign(globalThis, {
+          setInterval: (tick: () => void, ms: number) => original(tick, ms === 30_000 ? 1000 : ms),
+        })
+        process.emitWarning = (warning) => controller.abort(warning)
+        await Promise.allSettled(
+          order.map((name) => host.exec('seq 100000; cat', { ...options, [name]: pipe })),
+        )
+        Object.assign(globalThis, { setInterval: original })
+        process.emitWarning = emitWarning
+        match(controller.signal.reason, /Use a second device\(\)/)
+      },
+    )
+
+  scenario('refuses options that its agent is too old for', ['agent'], async (cell) => {
+    await cell.createDevice()
+    const context = cell.createContext()
+    context.use(async (call, next) => (call.method === 'version' ? 4 : next()))
+    const host = devices(context).get(cell.name)
+    await rejects(host.exec('true', { timeout: Number.POSITIVE_INFINITY }), /too old for timeout: Infinity/)
+    for (const method of ['upload', 'download'] as const)
+      await rejects(
+        host[method](cell.near, cell.far, { recursive: true, onError: 'continue' }),
+        /too old.*onError/,
+      )
+  })
+
   scenario('runs on an inventory', ['jump'], async (cell) => {
     const texts = []
     for await (const { value } of (await cell.createInventory(2)).run((host, { name }, signal) =>

@@ -164,6 +164,12 @@ describeNeeding(['setsid', 'awk'], 'exec() in a local shell', () => {
     })
   })
 
+  it('counts both streams together for maxOutput', async () => {
+    const command = 'printf 123; printf 456 >&2'
+    equal((await host.exec(command, { maxOutput: 6 })).stderr, '456')
+    await rejects(host.exec(command, { maxOutput: 5 }), { name: 'OutputTooLarge' })
+  })
+
   it('ends the command, and not its input, if the input fails', async () => {
     const stdin = new PassThrough()
     const stdout = new PassThrough().on('data', () => stdin.destroy(new Error('mine')))

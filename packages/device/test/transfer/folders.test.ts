@@ -56,7 +56,7 @@ describe("the listing of a device's folder", () => {
             ok(realpathSync.native(each).startsWith(root))
         },
       ),
-      { numRuns: 60 },
+      { numRuns: 60, examples: [[[[{ path: 'a', target: '..', kind: 'link' }]]]] },
     )
   })
 })

@@ -946,7 +946,8 @@ export function setPriority(socket: Zsocket, priority: number): void {
 }
 
 /**
- * Sets whether an empty message is sent to each new peer. It is off by default.
+ * Sets whether an empty message is sent to a new peer. It is off by default. After a reconnection, it is
+ * sent again only with `immediate`.
  *
  * C: `zsocket_set_probe_router`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER or DEALER or REQ.
@@ -1171,8 +1172,8 @@ export function setReqRelaxed(socket: Zsocket, reqRelaxed: boolean | 0 | 1): voi
 }
 
 /**
- * Sets whether a new peer takes over a routing id that is already in use. By default, the new peer is
- * ignored.
+ * Sets whether a new peer takes over a routing id that is already in use. By default, the new peer waits for
+ * the id; a system's libzmq ignores that peer.
  *
  * C: `zsocket_set_router_handover`
  * @throws {@link CzmqError} `ERR_CZMQ_SOCKET_TYPE` unless the socket type is ROUTER.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { Dealer, liveHandles, Pull, Push } from '../../src/index.ts'
+import { Dealer, Dish, liveHandles, Pull, Push, Radio } from '../../src/index.ts'
 import { countPausedDescriptors } from '../helpers/epoll.ts'
 import { skipUnlessLinux } from '../helpers/linux.ts'
 import { describePatched } from '../helpers/patched.ts'
@@ -67,6 +67,22 @@ describePatched('a slow receiver with a native package', () => {
     closeAll()
     // Monitors close after their sockets
     await until(() => liveHandles() === 0)
+  })
+
+  it('stays connected to a Radio that sends heartbeats', async () => {
+    const [radio, dish] = [
+      open(new Radio({ ...HEARTBEATS, sendHighWaterMark: 0 })),
+      open(new Dish(SMALL_QUEUE)),
+    ]
+    dish.join('news')
+    dish.connect(await radio.bind('tcp://127.0.0.1:*'))
+    await until(() => radio.trySend('', { group: 'news' }) && dish.readable)
+    await radio.sendMany(TASKS, { group: 'news' })
+    await outlastHeartbeatTimeout()
+    await radio.send('end', { group: 'news' })
+    const received: string[] = []
+    while (received.at(-1) !== 'end') received.push(String((await dish.receive({ timeout: 10_000 }))[0]))
+    assert.deepEqual(received.filter(Boolean), [...TASKS, 'end'])
   })
 
   it('stays connected and loses no message, whichever side sends heartbeats', async () => {

@@ -119,7 +119,7 @@ describePatched('the successor of a peer', () => {
   })
 
   for (const type of ['Router', 'Pair'])
-    it(`is not a second peer that a ${type} refused while the first was alive`, async () => {
+    it(`is the second peer of a ${type}, and a third waits behind it`, async () => {
       const server = open(type === 'Pair' ? new Pair() : new Router())
       const address = await server.bind(freeAddress('tcp'))
       const start = async (text: string): Promise<Pair | Dealer> => {
@@ -130,11 +130,14 @@ describePatched('the successor of a peer', () => {
         return client
       }
       const first = await start('first')
-      await start('second')
+      const second = await start('second')
       first.close()
       await nextEvent(server, 'disconnect')
       await start('third')
-      for (const each of ['first', 'third']) assert.equal(String((await server.receive()).at(-1)), each)
+      for (const each of ['first', 'second']) assert.equal(String((await server.receive()).at(-1)), each)
+      assert.equal(server.tryReceive(), null)
+      second.close()
+      assert.equal(String((await server.receive()).at(-1)), 'third')
     })
 
   it('does not get the rest of a message that a Pair had begun', async () => {

@@ -245,7 +245,7 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
   router_handover: {
     text: [
       'whether a new peer takes over a routing id that is already in use',
-      'By default, the new peer is ignored.',
+      "By default, the new peer waits for the id; a system's libzmq ignores that peer.",
     ],
     sample: ['ROUTER', 1],
   },
@@ -282,7 +282,10 @@ export const descriptions: Readonly<Record<OptionName, Description>> = {
     sample: ['ROUTER', 1],
   },
   probe_router: {
-    text: ['whether an empty message is sent to each new peer', 'It is off by default.'],
+    text: [
+      'whether an empty message is sent to a new peer',
+      'It is off by default. After a reconnection, it is sent again only with `immediate`.',
+    ],
     sample: ['DEALER', 1],
   },
   req_relaxed: {

@@ -164,7 +164,7 @@ export interface ZsocketOptionFunctions {
   zsocket_set_xpub_nodrop(zocket: RawSocket, xpub_nodrop: number): void
   /** C: `void zsocket_set_router_mandatory(void *zocket, int router_mandatory)`. Sets whether sending to an unknown peer fails with `EHOSTUNREACH`. */
   zsocket_set_router_mandatory(zocket: RawSocket, router_mandatory: number): void
-  /** C: `void zsocket_set_probe_router(void *zocket, int probe_router)`. Sets whether an empty message is sent to each new peer. */
+  /** C: `void zsocket_set_probe_router(void *zocket, int probe_router)`. Sets whether an empty message is sent to a new peer. */
   zsocket_set_probe_router(zocket: RawSocket, probe_router: number): void
   /** C: `void zsocket_set_req_relaxed(void *zocket, int req_relaxed)`. Sets whether a REQ may send a new request before it has received the reply. */
   zsocket_set_req_relaxed(zocket: RawSocket, req_relaxed: number): void

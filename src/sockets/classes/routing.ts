@@ -82,7 +82,8 @@ export interface Router extends Readable, Writable, RoutingIdOptions, ProbeRoute
    */
   mandatory: boolean
   /**
-   * Whether a new peer takes over a routing id that is in use; `false` (the default) refuses the new peer.
+   * Whether a new peer takes over a routing id that is in use, which discards the old connection's unread
+   * messages. With `false` (the default), the new peer waits for the id; a system's libzmq ignores that peer.
    * Takes effect immediately.
    *
    * C: `ZMQ_ROUTER_HANDOVER`

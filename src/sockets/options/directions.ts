@@ -98,8 +98,8 @@ export interface ConflateOption {
 /** An option of sockets that can introduce themselves to a Router. */
 export interface ProbeRouterOption {
   /**
-   * Whether an empty message is sent to each new peer, which must be a Router; `false` by default. Takes
-   * effect immediately.
+   * Whether an empty message is sent to a new peer, which must be a Router; `false` by default. After a
+   * reconnection, it is sent again only with `immediate`. Takes effect immediately.
    *
    * C: `ZMQ_PROBE_ROUTER`
    */

@@ -45,13 +45,14 @@ describe('metadata that a client sends in its handshake', () => {
     return NAMES.map((name) => message.metadata(name))
   }
 
-  it('is accepted without an authenticator, except for Peer-Address', async () => {
-    assert.deepEqual(await told(), ['admin', 'staff', '127.0.0.1'])
+  it('is accepted without an authenticator, except for Peer-Address, and User-Id with the native package', async () => {
+    assert.deepEqual(await told(), [isPatched ? null : 'admin', 'staff', '127.0.0.1'])
   })
 
-  itOnLinux('can set Peer-Address over IPC only with musl', async () => {
+  itOnLinux('can set Peer-Address over IPC only with musl and an unpatched libzmq', async () => {
     const [, , address] = await told(`ipc://${temporaryFolder()}/socket`)
-    assert.match(address ?? '', isMusl ? /^192\.0\.2\.1$/ : /^localhost:/)
+    if (isMusl) assert.equal(address, isPatched ? null : '192.0.2.1')
+    else assert.match(address ?? '', /^localhost:/)
   })
 
   it('cannot override User-Id with an authenticator, but can set other properties', async () => {
@@ -76,7 +77,7 @@ describe('the metadata of a message:', () => {
   })
   afterEach(() => scene.close())
 
-  it('without an authenticator, a CURVE client can set User-Id', async () => {
+  it('without an authenticator, a CURVE client can set User-Id, unless libzmq is patched', async () => {
     const server = scene.pull({ curveServer: true, curveSecretKey: service.secretKey })
     const peer = new Peer(await server.bind(ANY))
     peer.patience = 30_000
@@ -90,7 +91,7 @@ describe('the metadata of a message:', () => {
     client.message('hello')
     using message = await types.Message.recv(server)
     peer.destroy()
-    assert.equal(message.metadata('User-Id'), 'admin')
+    assert.equal(message.metadata('User-Id'), isPatched ? null : 'admin')
   })
 
   it("a polled ROUTER's first frame has metadata only with the native package or libzmq 4.3.5", async () => {

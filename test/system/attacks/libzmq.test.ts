@@ -84,7 +84,7 @@ describe('libzmq', () => {
   }
 
   it('4.3.4 aborts if a peer has taken the next routing id that a ROUTER generates', async function () {
-    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    if (!IS_LIBZMQ_4_3_4 || IS_PATCHED) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const { signal, stderr } = await runCode(`
       import { C, Dealer, Router, zmq } from '$src/index.ts'
       const router = new Router()
@@ -252,7 +252,7 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 does not release extra connections to a PAIR that have sent data, until the PAIR is closed', async function () {
-    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    if (!IS_LIBZMQ_4_3_4 || IS_PATCHED) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     const first = new Pair({ context, linger: 0 })
     using server = new Pair({ context, linger: 0 })
     const address = await server.bind('tcp://127.0.0.1:*')
@@ -289,7 +289,7 @@ describe('libzmq', () => {
   })
 
   it('4.3.4 leaks earlier message bytes in its reply to a PING without a TTL', async function () {
-    if (!IS_LIBZMQ_4_3_4) return skipWithout(this, 'an unpatched libzmq 4.3.4')
+    if (!IS_LIBZMQ_4_3_4 || IS_PATCHED) return skipWithout(this, 'an unpatched libzmq 4.3.4')
     using server = new Pull({ context, linger: 0 })
     const peer = await peerTo(await server.bind('tcp://127.0.0.1:*'), 'PUSH')
     peer.write(zmtp.frame('a message of 24 letters.'))

@@ -247,8 +247,16 @@ describe('a client, a nameserver and two services in separate processes', functi
     const end = new AbortController()
     const full = Array.from({ length: 4 }, () => call(located, { signal: end.signal }).run('full'))
     const ended = Promise.allSettled(full)
-    // After two round trips to each service, the calls that one refused have reached the other
-    for (const each of [first, second, first, second]) await ping(each)
+    // The calls may wait for a lookup or a retry, so wait until both services are full
+    for (const each of [first, second])
+      await until(() =>
+        call(each, { retries: 0 })
+          .pid()
+          .then(
+            () => false,
+            (error) => error instanceof Busy,
+          ),
+      )
     await assert.rejects(async () => located.pid(), Busy)
     end.abort()
     await ended

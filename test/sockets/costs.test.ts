@@ -81,15 +81,17 @@ describe('a large message that waits', () => {
       for (let count = 0; count < 5; count++) {
         const controller = new AbortController()
         const sent = push.send(message, { signal: controller.signal }).catch(() => {})
-        // This retries the waiting send, which makes the copy
-        push.trySend('')
-        await new Promise(setImmediate)
+        // A retry of the waiting send makes the copy. The first retry may find its time slice used up
+        for (const _ of [1, 2, 3]) {
+          push.trySend('')
+          await new Promise(setImmediate)
+        }
         controller.abort()
         await sent
       }
       await collectRepeatedly(5)
       console.log((process.memoryUsage.rss() - before) / message.length)`)
-    assert.ok(Number.parseFloat(stdout) < 4, `${stdout} copies are left. ${stderr}`)
+    assert.ok(Number.parseFloat(stdout) < 3, `${stdout} copies are left. ${stderr}`)
   })
 
   itIf('draft sockets', capability.draft === true)('does not slow down a Server', async () => {

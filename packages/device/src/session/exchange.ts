@@ -175,8 +175,12 @@ export class Exchange {
   }
 
   #findLatePrompt(line: string): 'new' | null {
-    this.hasLatePrompt =
-      this.#parts.statement?.mayShowPrompt === true && isLikelyPrompt({ line, before: this.above })
+    const { statement, dialogue } = this.#parts
+    const { above } = this
+    // Ignore the lines up to a question that has been answered, such as sudo's
+    const answered = dialogue.outcome.questions.at(-1)?.trim()
+    const before = above.slice(above.findLastIndex((each) => answered && each.includes(answered)) + 1)
+    this.hasLatePrompt = statement?.mayShowPrompt === true && isLikelyPrompt({ line, before })
     return this.hasLatePrompt ? 'new' : null
   }
 

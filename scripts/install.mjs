@@ -3,10 +3,10 @@
 import { installInProject } from './release/install.mjs'
 import { runScript, SetupError, thisMachine } from './setup/machine.mjs'
 
-const USAGE = `Usage: node ../czmq/scripts/install.mjs [options] [arguments for npm install]
+const USAGE = `Usage: node ../czmq/scripts/install.mjs [options] [arguments for the package manager]
 
   --library=native  install the native package, with the patched libzmq (the default for a new project)
-  --library=system  use the system's libczmq, for example for PGM, NORM or GSSAPI
+  --library=system  use the system's libczmq, for example for GSSAPI
   --native-only     add only the native package to a project that has czmq`
 
 /** Matches options that resemble this script's options, except npm's `--libc`. */
@@ -46,7 +46,7 @@ function parseOptions(args) {
 function reportMistypedOption(option, nextArg) {
   const problem = `unknown option ${JSON.stringify(option)}`
   if (nextArg === 'native' || nextArg === 'system') throw new SetupError(`${problem}\n${USAGE}`)
-  console.error(`Warning: ${problem} is passed to npm\n${USAGE}`)
+  console.error(`Warning: ${problem} is passed to the package manager\n${USAGE}`)
 }
 
 /** @param {string} value */

@@ -6,14 +6,16 @@ import { build } from '../compile/build.mjs'
 import { reportAddonProblem } from '../compile/native.mjs'
 import { prepareInstallation } from '../setup/installation.mjs'
 import { withLock } from '../setup/lock.mjs'
-import { run, SetupError, shortenOutput } from '../setup/machine.mjs'
+import { SetupError, shortenOutput } from '../setup/machine.mjs'
 import { requireNode } from '../setup/node-version.mjs'
 import { loadLibrary } from '../setup/own-library.mjs'
 import { suggestInstallation } from '../setup/package-managers.mjs'
 import { arePackagesInstalled, installPackages } from '../setup/packages.mjs'
 import { checkSameAddon, chooseLibrary, listNativeDependencies } from './library-choice.mjs'
 import { packLocalTarballs, packNativeTarball } from './pack/tarballs.mjs'
-import { installTarballs, TARBALL_FOLDER } from './project.mjs'
+import { TARBALL_FOLDER } from './project/copies.mjs'
+import { detectPackageManager } from './project/detection.mjs'
+import { evaluate, installTarballs } from './project.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {import('./library-choice.mjs').Choice} Choice */
@@ -44,17 +46,21 @@ export function installInProject(machine, folder, options) {
   if (pathInClone === 'scripts') machine.say(`Warning: ${advice}`)
   requireNode(machine)
   const project = { ...machine, project: folder }
+  const manager = detectPackageManager(project)
   if (options.isNativeOnly) checkSameAddon(machine, folder)
   const unwanted = options.library === 'system' ? listNativeDependencies(folder) : []
   const { choice, tarballs } = withLock(machine, () => {
     const choice = chooseLibrary(machine, folder, options.library)
-    const tarballs = options.isNativeOnly ? [] : packPackages(machine, choice, options)
+    const tarballs = options.isNativeOnly ? [] : packPackages(machine, choice, { ...options, manager })
     if (choice.target) tarballs.push(packNativeTarball(machine, choice.target))
     // Read the tarballs while holding the lock, because another installation would overwrite them
     return { choice, tarballs: tarballs.map((each) => ({ ...each, content: readFileSync(each.file) })) }
   })
-  if (!installTarballs(project, tarballs, { npmArgs: options.npmArgs, unwanted })) return
+  if (!installTarballs(project, tarballs, { npmArgs: options.npmArgs, unwanted, manager })) return
   machine.say(`Installed ${tarballs.map(({ name }) => name).join(', ')}`)
+  for (const name of listNativeDependencies(folder))
+    if (!tarballs.some((each) => each.name === name))
+      machine.say(`Warning: ${name} was not updated. Run this command on its platform, too.`)
   reportLibrary(machine, describeLibrary(project), choice)
 }
 
@@ -63,16 +69,18 @@ export function installInProject(machine, folder, options) {
  *
  * @param {Machine} machine
  * @param {Choice} choice
- * @param {InstallOptions} options
+ * @param {InstallOptions & { manager: { name: string } }} options
  */
-function packPackages(machine, { target }, { library }) {
+function packPackages(machine, { target }, { library, manager }) {
   if (!arePackagesInstalled(machine)) installPackages(machine)
   build(machine)
   if (library === 'system' && !['system', 'CZMQ_LIBRARY'].includes(loadLibrary(machine).output.trim()))
     throw new SetupError(`the system has no libczmq that loads. ${suggestInstallation(['library'], machine)}`)
   if (target === null) prepareInstallation(machine)
   machine.say(`Packing into ${TARBALL_FOLDER}`)
-  return packLocalTarballs(machine, target === null ? findNativeFiles(machine) : [])
+  if (target === null) return packLocalTarballs(machine, { compiledFiles: findNativeFiles(machine) })
+  // In a workspace of pnpm or Yarn, a package may find only the packages that it declares
+  return packLocalTarballs(machine, { hasNativePeers: ['pnpm', 'yarn'].includes(manager.name) })
 }
 
 /**
@@ -85,7 +93,7 @@ function reportLibrary(machine, { path, origin, patched, addon }, { target, note
   if (addon === undefined) reportAddonProblem(machine)
   if (target && origin === 'system')
     throw new SetupError(
-      'czmq does not load the native package. If it is damaged, run npm ci. For the cause, run: npx --no -- czmq info',
+      'czmq does not load the native package. If it is damaged, delete node_modules and install again. For the cause, run: npx --no -- czmq info',
     )
   // With --native-only, the project may have an older czmq, which lacks `library.patched`
   if (patched !== undefined) machine.say(patched ? "This library has czmq's patches." : UNPATCHED_NOTE)
@@ -110,7 +118,7 @@ function findNativeFiles(machine) {
  * @returns {{ path: string, origin: string, patched?: boolean, addon?: string }}
  */
 function describeLibrary(machine) {
-  const outcome = run(machine, process.execPath, ['-p', PRINT_LIBRARY])
+  const outcome = evaluate(machine, PRINT_LIBRARY)
   if (!outcome.ok)
     throw new SetupError(`czmq does not load in ${machine.project}:\n${shortenOutput(outcome.problem)}`)
   return JSON.parse(outcome.output)

@@ -1,12 +1,14 @@
 // Decides whether a user's project gets the native package or the system's libczmq.
 
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { listNativeFiles } from '../compile/native.mjs'
 import { buildPackage } from '../prebuild/build.mjs'
 import { chooseOwnTarget } from '../prebuild/local-target.mjs'
-import { run, SetupError, shortenOutput } from '../setup/machine.mjs'
-import { listDependencies, TARBALL_FOLDER } from './project.mjs'
+import { SetupError, shortenOutput } from '../setup/machine.mjs'
+import { TARBALL_FOLDER } from './project/copies.mjs'
+import { isNativePackage, readText } from './project/manifest.mjs'
+import { evaluate, listDependencies } from './project.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
 /** @typedef {'native' | 'system'} LibraryKind */
@@ -16,6 +18,14 @@ import { listDependencies, TARBALL_FOLDER } from './project.mjs'
  *
  * @typedef {{ target: import('../prebuild/targets.mjs').Target | null, note?: string }} Choice
  */
+
+const MODULE_FILE = 'native/module.c'
+/** This runs in the project, because Yarn's Plug'n'Play keeps packages in archives. */
+const READ_INSTALLED_FILES = `(files) => {
+  const folder = path.dirname(require.resolve('czmq/package.json'))
+  const read = (file) => (fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '')
+  return JSON.stringify(Object.fromEntries(files.map((file) => [file, read(path.join(folder, file))])))
+}`
 
 const KEPT_NOTES = {
   native: "The project keeps the patched library. To change to the system's, add --library=system.",
@@ -57,7 +67,7 @@ export function chooseLibrary(machine, folder, requested) {
  * @param {string} folder
  */
 export function listNativeDependencies(folder) {
-  return listDependencies(folder).filter((name) => name.startsWith('@czmq/native-'))
+  return listDependencies(folder).filter(isNativePackage)
 }
 
 /**
@@ -72,8 +82,8 @@ function findCurrentKind(machine, folder) {
   const isComplete = readText(folder, 'node_modules/.package-lock.json').includes('"node_modules/czmq"')
   const isLeftover = !isComplete && existsSync(join(folder, TARBALL_FOLDER))
   if (!isDeclared && (isLeftover || !existsSync(join(folder, 'node_modules/czmq')))) return undefined
-  const args = ['-p', "require('czmq').library.origin"]
-  const { ok, output } = run({ ...machine, project: folder }, process.execPath, args, { CZMQ_LIBRARY: '' })
+  const expression = "require('czmq').library.origin"
+  const { ok, output } = evaluate({ ...machine, project: folder }, expression, { CZMQ_LIBRARY: '' })
   if (ok) return output.trim() === 'package' ? 'native' : 'system'
   return readText(folder, 'package-lock.json').includes('"node_modules/@czmq/native-') ? 'native' : 'system'
 }
@@ -86,32 +96,25 @@ function findCurrentKind(machine, folder) {
  * @param {string} folder the user's project
  */
 export function checkSameAddon(machine, folder) {
-  const args = ['-p', "path.dirname(require.resolve('czmq/package.json'))"]
-  const { ok, output } = run({ ...machine, project: folder }, process.execPath, args)
+  const files = listNativeFiles(machine)
+  const expression = `(${READ_INSTALLED_FILES})(${JSON.stringify(files)})`
+  const { ok, output } = evaluate({ ...machine, project: folder }, expression)
   if (!ok) throw new SetupError('--native-only needs a project in which czmq is installed')
-  const installed = output.trim()
+  /** @type {Record<string, string>} */
+  const installed = JSON.parse(output)
   const problem = "the project's czmq is from another commit than this clone"
   const advice =
     'Check out that commit, or update all packages with --library=native instead of --native-only.'
-  if (readInterfaceVersion(installed) !== readInterfaceVersion(machine.project))
-    machine.say(`Warning: ${problem}, and cannot load this addon. ${advice}`)
-  else if (
-    listNativeFiles(machine).some((file) => readText(installed, file) !== readText(machine.project, file))
+  if (
+    parseInterfaceVersion(installed[MODULE_FILE]) !==
+    parseInterfaceVersion(readText(machine.project, MODULE_FILE))
   )
+    machine.say(`Warning: ${problem}, and cannot load this addon. ${advice}`)
+  else if (files.some((file) => installed[file] !== readText(machine.project, file)))
     machine.say(`Warning: ${problem}. ${advice}`)
 }
 
-/** @param {string} folder */
-function readInterfaceVersion(folder) {
-  return /INTERFACE_VERSION = (\d+)/.exec(readText(folder, 'native/module.c'))?.[1]
-}
-
-/**
- * @param {string} folder
- * @param {string} name
- * @returns {string} empty if the file does not exist
- */
-function readText(folder, name) {
-  const file = join(folder, name)
-  return existsSync(file) ? readFileSync(file, 'utf8') : ''
+/** @param {string} source */
+function parseInterfaceVersion(source = '') {
+  return /INTERFACE_VERSION = (\d+)/.exec(source)?.[1]
 }

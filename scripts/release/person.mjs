@@ -8,6 +8,7 @@
 export function listManualSteps(version, isDated) {
   return [
     'package.json: set repository, bugs and homepage. Packing gives them to the other packages.',
+    'Dependencies: run npm outdated. Each range in peerDependencies must include the latest version, after its tests have passed.',
     'Tests: .ci/run --full must pass for this commit, with the recordings of devices.',
     'Registry: the name czmq and the scope @czmq must belong to your account, which needs two-factor authentication.',
     'Tests on real Windows, macOS and Alpine: the workflow ci must have one green run for this commit, with all its jobs.',

@@ -1,17 +1,26 @@
-// Reads and changes the user's project: its package.json, its lock file and its copies of the tarballs.
+// Installs tarballs in the user's project with its package manager, and runs code there.
 
-import { spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
-import { SetupError } from '../setup/machine.mjs'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { run } from '../setup/machine.mjs'
+import { removeReplacedCopies } from './project/copies.mjs'
+import { detectPackageManager } from './project/detection.mjs'
+import { readDependencies } from './project/manifest.mjs'
+import { installWithNpm } from './project/npm.mjs'
+import { installWithOtherManager } from './project/other-managers.mjs'
+import { findWorkspaceRoot } from './project/workspace.mjs'
 
 /** @typedef {import('../setup/machine.mjs').Machine} Machine */
+/** @typedef {import('./project/detection.mjs').PackageManager} PackageManager */
+/**
+ * @typedef {object} Installation
+ * @property {PackageManager} manager
+ * @property {string[]} args the user's arguments for the package manager
+ * @property {string[]} unwanted the names of the dependencies to remove
+ * @property {boolean} isDryRun
+ * @property {boolean} isSaved false with `--no-save`
+ */
 
-/** The tarballs stay in the project, because its package.json and lock file refer to them. */
-export const TARBALL_FOLDER = 'czmq-tarballs'
-
-const DEPENDENCY_FIELDS = ['dependencies', 'devDependencies', 'optionalDependencies']
-const NEW_MANIFEST = '{\n  "private": true,\n  "type": "module"\n}\n'
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP']
 
 /**
@@ -20,91 +29,49 @@ const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP']
  * @param {string} folder
  */
 export function listDependencies(folder) {
-  const file = join(folder, 'package.json')
-  if (!existsSync(file)) return []
-  try {
-    // Like npm, accept a byte order mark
-    const manifest = JSON.parse(readFileSync(file, 'utf8').trim())
-    return DEPENDENCY_FIELDS.flatMap((field) => Object.keys(manifest[field] ?? {}))
-  } catch (error) {
-    throw new SetupError(`${file} cannot be read: ${error instanceof Error ? error.message : error}`)
-  }
+  return Object.keys(readDependencies(folder))
 }
 
 /**
- * Copies tarballs into the project, and installs them. If npm fails or is interrupted, and after a dry run,
- * the previous files are restored. If the new tarballs stayed, `npm ci` would fail, because the lock file has
- * the checksums of the previous tarballs.
+ * Copies tarballs into the project, and installs them.
  *
  * @param {Machine} machine its `project` is the user's project
- * @param {{ file: string, content: Buffer }[]} tarballs
- * @param {{ npmArgs: string[], unwanted: string[] }} options `unwanted` names the dependencies to remove
+ * @param {import('./project/copies.mjs').Tarball[]} tarballs
+ * @param {{ npmArgs: string[], unwanted: string[], manager?: PackageManager }} options
  * @returns {boolean} false after a dry run
  */
-export function installTarballs(machine, tarballs, { npmArgs, unwanted }) {
-  const copies = tarballs.map(({ file }) => pathOfCopy(file))
-  const restore = backUp(machine.project, ['package.json', 'package-lock.json', ...copies])
-  // Ignore these signals, so that this process can restore the files. Ctrl-C still stops npm
+export function installTarballs(machine, tarballs, options) {
+  const { npmArgs: args, unwanted, manager = detectPackageManager(machine) } = options
+  const isDryRun = args.some((arg) => /^--dry-run(=true)?$/.test(arg))
+  const isSaved = !args.some((arg) => /^--(no-save|save=false)$/.test(arg))
+  const previousSources = Object.values(readDependencies(machine.project))
+  const install = manager.name === 'npm' ? installWithNpm : installWithOtherManager
+  // Ignore these signals, so that this process can handle the failure. Ctrl-C still stops the package manager
   const ignore = () => undefined
   for (const signal of STOP_SIGNALS) process.on(signal, ignore)
-  let isInstalled = false
   try {
-    mkdirSync(join(machine.project, TARBALL_FOLDER), { recursive: true })
-    for (const { file, content } of tarballs) writeFileSync(join(machine.project, pathOfCopy(file)), content)
-    prepareManifest(machine, unwanted)
-    runNpm(machine, ['install', ...npmArgs, ...copies])
-    isInstalled = !npmArgs.some((arg) => /^--dry-run(=true)?$/.test(arg))
-    return isInstalled
+    install(machine, tarballs, { manager, args, unwanted, isDryRun, isSaved })
   } finally {
-    if (!isInstalled) restore()
     for (const signal of STOP_SIGNALS) process.off(signal, ignore)
   }
-}
-
-/** @param {string} tarball */
-function pathOfCopy(tarball) {
-  return `./${TARBALL_FOLDER}/${basename(tarball)}`
+  removeReplacedCopies(machine.project, manager.root, previousSources)
+  return !isDryRun
 }
 
 /**
- * Reads the files, and returns a function that restores them. That function deletes any of the files that did
- * not exist at the time of the backup.
+ * Prints the value of an expression in a Node that finds the project's packages, also with Yarn's Plug'n'Play.
  *
- * @param {string} folder
- * @param {string[]} names
- */
-function backUp(folder, names) {
-  const files = names
-    .map((name) => join(folder, name))
-    .map((path) => ({ path, content: existsSync(path) ? readFileSync(path) : null }))
-  return () => {
-    for (const { path, content } of files)
-      if (content) writeFileSync(path, content)
-      else rmSync(path, { force: true })
-  }
-}
-
-/**
  * @param {Machine} machine
- * @param {string[]} unwanted
+ * @param {string} expression
+ * @param {Record<string, string>} [extraEnv]
  */
-function prepareManifest(machine, unwanted) {
-  // Without a package.json, npm would install in the nearest parent directory that has one
-  const manifest = join(machine.project, 'package.json')
-  if (!existsSync(manifest)) writeFileSync(manifest, NEW_MANIFEST)
-  // Remove unwanted native packages first, because `npm install` fails if one is for another platform
-  const keys = unwanted.flatMap((name) => DEPENDENCY_FIELDS.map((field) => `${field}.${name}`))
-  if (keys.length > 0) runNpm(machine, ['pkg', 'delete', ...keys])
-}
-
-/**
- * @param {Machine} machine
- * @param {string[]} args
- */
-function runNpm({ env, project }, args) {
-  const { status } = spawnSync('npm', args, { cwd: project, env, stdio: 'inherit' })
-  if (status !== 0)
-    throw new SetupError(
-      `this command failed: npm ${args.join(' ')}\npackage.json, the lock file and the tarballs are unchanged.`,
-    )
+export function evaluate(machine, expression, extraEnv) {
+  const loader = join(findWorkspaceRoot(machine.project), '.pnp.cjs')
+  const isPlugAndPlay = existsSync(loader) && !existsSync(join(machine.project, 'node_modules/czmq'))
+  return run(
+    machine,
+    process.execPath,
+    [...(isPlugAndPlay ? ['-r', loader] : []), '-p', expression],
+    extraEnv,
+  )
 }

@@ -13,7 +13,7 @@ function pack(name: string, fields: object = {}) {
   mkdirSync(join(cwd, 'package'))
   writeFileSync(join(cwd, 'package/package.json'), JSON.stringify({ name, version: '1.0.0', ...fields }))
   execFileSync('tar', ['czf', 'packed.tgz', 'package'], { cwd })
-  return { file: `${name}.tgz`, content: readFileSync(join(cwd, 'packed.tgz')) }
+  return { name, file: `${name}.tgz`, content: readFileSync(join(cwd, 'packed.tgz')) }
 }
 
 describe('installing tarballs in a project that has a package for another platform', function () {

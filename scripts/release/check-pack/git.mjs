@@ -24,7 +24,7 @@ export function testGitInstallation(machine) {
   const folder = mkdtempSync(join(tmpdir(), 'czmq-from-git-'))
   try {
     writeFileSync(join(folder, 'package.json'), '{}')
-    const options = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
+    const options = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline', '--allow-git=root']
     withTools(folder, [
       findNpmScript(machine),
       'install',

@@ -1,4 +1,4 @@
-// Installs the bundlers, test runners and package managers that test/package/packed/package.json lists. They
+// Installs the bundlers, test runners and package managers that a package.json in test/package lists. They
 // are kept in the user's cache folder, so only the first run downloads them.
 
 import { createHash } from 'node:crypto'
@@ -19,10 +19,11 @@ const NPM_OPTIONS = ['--ignore-scripts', '--no-package-lock', '--no-audit', '--n
  * Installs the tools unless they are cached.
  *
  * @param {Machine} machine
+ * @param {string} [source] the folder of the package.json that lists the tools
  * @returns {Tools}
  */
-export function provideTools(machine) {
-  const manifest = join(machine.project, 'test/package/packed/package.json')
+export function provideTools(machine, source = 'test/package/packed') {
+  const manifest = join(machine.project, source, 'package.json')
   // Run the tools with Node 22, because some no longer support the oldest Node that czmq supports
   const [node] = selectRuntimes(['node22'])
   if (node === undefined) throw new SetupError('no Node 22 is pinned')

@@ -18,6 +18,11 @@ import { copySourceFiles } from './source-files.mjs'
 
 /** @typedef {import('../../setup/machine.mjs').Machine} Machine */
 /** @typedef {{ name: string, file: string, bytes: number, entries: string[] }} Tarball */
+/**
+ * @typedef {object} LocalOptions
+ * @property {string[]} [compiledFiles] files for czmq's tarball, relative to the clone
+ * @property {boolean} [hasNativePeers] whether czmq declares the native packages as optional peer dependencies
+ */
 
 const CZMQ = { name: 'czmq', folder: '.' }
 const CZMQ_DOCUMENTS = ['README.md', 'CHANGELOG.md', 'SECURITY.md', 'LICENSE', 'docs/guide', 'examples']
@@ -35,7 +40,7 @@ export function packTarballs(machine, chosen = targets) {
   const natives = findBuiltPackages(machine, chosen)
   if (natives.length === 0 && chosen.length > 0)
     throw new SetupError('no native package has been built; run: npm run build:prebuilt')
-  return packAll(machine, join(machine.project, 'build/pack'), natives, [])
+  return packAll(machine, join(machine.project, 'build/pack'), natives, {})
 }
 
 /**
@@ -43,11 +48,11 @@ export function packTarballs(machine, chosen = targets) {
  * depends on no native package.
  *
  * @param {Machine} machine
- * @param {string[]} compiledFiles paths relative to the clone
+ * @param {LocalOptions} options
  * @returns {Tarball[]}
  */
-export function packLocalTarballs(machine, compiledFiles) {
-  return packAll(machine, join(machine.project, 'build/pack-local'), [], compiledFiles)
+export function packLocalTarballs(machine, options) {
+  return packAll(machine, join(machine.project, 'build/pack-local'), [], options)
 }
 
 /**
@@ -68,12 +73,13 @@ export function packNativeTarball(machine, target) {
  * @param {Machine} machine
  * @param {string} folder receives the tarballs, and is emptied first
  * @param {{ name: string, path: string }[]} natives
- * @param {string[]} compiledFiles
+ * @param {LocalOptions} options
  */
-function packAll(machine, folder, natives, compiledFiles) {
+function packAll(machine, folder, natives, { compiledFiles = [], hasNativePeers }) {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(join(folder, 'czmq'), { recursive: true })
   stageCzmq(machine, join(folder, 'czmq'), natives)
+  if (hasNativePeers) addNativePeers(join(folder, 'czmq/package.json'))
   for (const file of compiledFiles) cpSync(join(machine.project, file), join(folder, 'czmq', file))
   const others = WORKSPACE_PACKAGES.map((each) => stageWorkspace(machine, each, folder))
   const staged = [
@@ -82,6 +88,17 @@ function packAll(machine, folder, natives, compiledFiles) {
     ...natives.map((each) => stageNative(machine, each, folder)),
   ]
   return staged.map((path) => pack(machine, path, folder))
+}
+
+/** @param {string} file czmq's staged package.json */
+function addNativePeers(file) {
+  const names = targets.map(({ name }) => `@czmq/native-${name}`)
+  const manifest = {
+    ...readJson(file),
+    peerDependencies: Object.fromEntries(names.map((name) => [name, '*'])),
+    peerDependenciesMeta: Object.fromEntries(names.map((name) => [name, { optional: true }])),
+  }
+  writeFileSync(file, `${JSON.stringify(manifest, null, 2)}\n`)
 }
 
 /**

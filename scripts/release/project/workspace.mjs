@@ -1,0 +1,65 @@
+// Finds the workspace that the user's project belongs to.
+
+import { dirname, posix, relative } from 'node:path'
+import { SetupError } from '../../setup/machine.mjs'
+import { readManifest, readText } from './manifest.mjs'
+
+/**
+ * Returns the root of the workspace, or the folder itself if no workspace lists it. A lock file in a parent
+ * folder is not enough, because many home folders have a forgotten one.
+ *
+ * @param {string} folder
+ * @returns {string}
+ */
+export function findWorkspaceRoot(folder) {
+  for (let parent = folder; parent !== dirname(parent); ) {
+    parent = dirname(parent)
+    // Yarn's workspaces can be nested
+    if (isListed(relative(parent, folder), readPatterns(parent))) return findWorkspaceRoot(parent)
+  }
+  return folder
+}
+
+/** @param {string} folder */
+function readPatterns(folder) {
+  // The clone's YAML parser may not be installed yet
+  const yaml = readText(folder, 'pnpm-workspace.yaml').replace(/(^|\s)#.*/g, '')
+  const [, list] = /^["']?packages["']?:(.*(?:[\r\n]+[ \t-].*)*)/m.exec(yaml) ?? []
+  if (list !== undefined)
+    return [...list.matchAll(/'(.*?)'|"(.*?)"|[^\s,[\]-](?:\{.*?\}|[^\r\n,\]])*/g)].map(
+      ([plain, single, double]) => single ?? double ?? plain.trim(),
+    )
+  try {
+    const { workspaces } = readManifest(folder)
+    return Array.isArray(workspaces) ? workspaces : (workspaces?.packages ?? [])
+  } catch (error) {
+    // Like npm, ignore an invalid package.json in a parent folder
+    if (error instanceof SetupError) return []
+    throw error
+  }
+}
+
+/**
+ * @param {string} path
+ * @param {string[]} patterns
+ */
+function isListed(path, patterns) {
+  const matching = patterns.filter((each) => compileGlob(each.replace(/^!/, '')).test(`${path}/`))
+  return matching.length > 0 && !matching.some((each) => each.startsWith('!'))
+}
+
+/**
+ * Returns an expression for paths that end with a slash. `path.matchesGlob` prints a warning in Node 20.
+ *
+ * @param {string} pattern
+ */
+function compileGlob(pattern) {
+  /** @type {Record<string, string>} */
+  const wildcards = { '**/': '(.*/)?', '*': '[^/]*', '?': '[^/]' }
+  const source = posix
+    .normalize(`${pattern}/`)
+    .replace(/[@+]?\((.*?\|.*?)\)/g, (_, names) => `{${names.replaceAll('|', ',')}}`)
+    .replace(/\*\*\/|[*?.+^$()|\\]|\[(?!.*\])/g, (token) => wildcards[token] ?? `\\${token}`)
+    .replace(/\{(.*?)\}/g, (_, names) => `(${names.replaceAll(',', '|')})`)
+  return new RegExp(`^${source}$`)
+}

@@ -1,18 +1,7 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
 import { checkSameAddon, chooseLibrary } from '../../scripts/release/library-choice.mjs'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
-import { temporaryFolder } from '../helpers/folder.ts'
-
-function createFolder(files: Record<string, string>): string {
-  const folder = temporaryFolder()
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true })
-    writeFileSync(join(folder, name), text, { mode: 0o755 })
-  }
-  return folder
-}
+import { createFolder } from './files.ts'
 
 describe('the choice of a library, for a user who cannot install the build tools,', () => {
   function choose(files: Record<string, string>, requested?: 'native' | 'system', platform = 'linux') {

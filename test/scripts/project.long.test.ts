@@ -2,9 +2,11 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { tarballName } from '../../scripts/release/person.mjs'
 import { installTarballs, listDependencies } from '../../scripts/release/project.mjs'
 import { thisMachine } from '../../scripts/setup/machine.mjs'
 import { temporaryFolder } from '../helpers/folder.ts'
+import { createFolder } from './files.ts'
 
 const NPM_OPTIONS = ['--offline', '--no-audit', '--no-fund', '--silent']
 
@@ -47,5 +49,51 @@ describe('installing tarballs in a project that has a package for another platfo
     assert.equal(install([pack('main', { description: 'new' })], ['foreign']), true)
     assert.deepEqual(listDependencies(project), ['main'])
     assert.match(readFileSync(join(project, 'node_modules/main/package.json'), 'utf8'), /"new"/)
+  })
+})
+
+describe('updating a project that requires the native packages of two platforms', function () {
+  this.timeout(120_000)
+  const yarnLock = '__metadata:\n  version: 10\n'
+  let project = ''
+  const read = (name: string) => readFileSync(join(project, name), 'utf8')
+  const packRelease = (version: string) =>
+    [
+      pack('czmq', { version }),
+      pack('@czmq/remote', { version, peerDependencies: { czmq: version } }),
+      pack('@czmq/native-own', { version }),
+    ].map((each) => ({ ...each, file: tarballName(each.name, version) }))
+
+  before(() => {
+    const old = [
+      ...packRelease('0.2.0'),
+      { ...pack('@czmq/native-aix', { os: ['aix'] }), file: 'czmq-aix.tgz' },
+    ]
+    const files = Object.fromEntries(old.map(({ file, content }) => [`./czmq-tarballs/${file}`, content]))
+    project = createFolder({ ...files, 'package.json': '{}' })
+    execFileSync('npm', ['install', '--force', ...NPM_OPTIONS, ...Object.keys(files)], { cwd: project })
+    writeFileSync(join(project, 'yarn.lock'), yarnLock)
+    installTarballs({ ...thisMachine(), project }, packRelease('0.3.0'), {
+      npmArgs: [...NPM_OPTIONS, '--save-dev'],
+      unwanted: [],
+    })
+  })
+
+  it('makes both optional, also with --save-dev', () => {
+    const { devDependencies, optionalDependencies } = JSON.parse(read('package.json'))
+    assert.deepEqual(Object.keys(devDependencies), ['@czmq/remote', 'czmq'])
+    assert.deepEqual(Object.keys(optionalDependencies), ['@czmq/native-aix', '@czmq/native-own'])
+    const { packages } = JSON.parse(read('package-lock.json'))
+    for (const name of Object.keys(optionalDependencies))
+      assert.equal(packages[`node_modules/${name}`].optional, true)
+  })
+
+  it('deletes only the replaced tarballs, and adds a .gitignore', () => {
+    const tarballs = ['0.3.0', 'aix', 'native-own-0.3.0', 'remote-0.3.0'].map((name) => `czmq-${name}.tgz`)
+    assert.deepEqual(readdirSync(join(project, 'czmq-tarballs')).sort(), ['.gitignore', ...tarballs])
+  })
+
+  it('keeps a forgotten lock file of Yarn 4', () => {
+    assert.equal(read('yarn.lock'), yarnLock)
   })
 })

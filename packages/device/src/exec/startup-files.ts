@@ -60,7 +60,8 @@ const DIALECTS: readonly Dialect[] = [
     program: /(^|\/)(t|bsd-)?csh([-\d][^/]*)?$/,
     prefix: 'eval "$_czmq"\n',
     // After `exit`, tcsh would still run the remaining lines of the command
-    enter: 'if (x$cwd:q != x$_czmq_cwd:q) chdir $_czmq_cwd:q; if ($status) exec /bin/sh -c false',
+    enter:
+      'if (x$cwd:q != x$_czmq_cwd:q) chdir $_czmq_cwd:q; if ($status && x$cwd:q != x$_czmq_cwd:q) exec /bin/sh -c false',
     assign: (copies) => copies.map(([name, copy]) => `setenv ${name} $${copy}:q`),
     remove: (names) => names.map((name) => `unsetenv ${name}`),
   },

@@ -46,6 +46,13 @@ for (const [shell, [file, text]] of Object.entries(STARTUP_FILES))
       deepEqual([text, stderr], [String(process.getuid?.()), ''])
     })
 
+    it('runs the command if the last line of the file fails', async () => {
+      for (const start of ['', 'cd /; ']) {
+        writeFileSync(`${path}/${file}`, `${start}false\n`)
+        equal((await host.exec('echo ran', { shell, cwd, env: home })).text, 'ran')
+      }
+    })
+
     it('runs nothing if it cannot return to cwd', async () => {
       mkdirSync(`${path}/removed`)
       writeFileSync(`${path}/${file}`, `cd /; rmdir ${path}/removed\n`)

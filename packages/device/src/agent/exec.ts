@@ -123,9 +123,11 @@ async function* readAll(
 }
 
 function createWritable(write: (bytes: Uint8Array) => PromiseLike<unknown>): Writable {
-  return new Writable({
+  const stream = new Writable({
     highWaterMark: OUTPUT_BUFFER_BYTES,
     writev: (chunks, done) =>
       void write(Buffer.concat(chunks.map(({ chunk }) => chunk))).then(() => done(), done),
   })
+  // A write that is pending when the call ends can fail after `exec()` has removed its listener
+  return stream.on('error', () => {})
 }

@@ -86,8 +86,8 @@ export class Child {
       isRunning: (task) => this.#getRunningTasks().includes(task),
       interrupt: (task) => this.#interrupt(task),
       kill: (problem) => this.#killWithProblem(problem),
-      onStuck: (task) =>
-        listener.onMessage({ kind: KIND.STUCK, task, time: 0, engine: 0, frames: [Buffer.from('null')] }),
+      onStuck: (task, time) =>
+        listener.onMessage({ kind: KIND.STUCK, task, time, engine: 0, frames: [Buffer.from('null')] }),
     })
 
     const command = buildCommand(options, getEngineFolder(name))
@@ -229,6 +229,10 @@ export class Child {
 
   #handleMessage(message: IncomingMessage): void {
     const { kind, task } = message
+    if (kind === KIND.ALIVE) {
+      this.#stopper.confirmInterrupt(task)
+      return
+    }
     if (kind === KIND.IMPORTING) {
       if (!this.isEnding) this.#stopper.extendForImport(task)
       return

@@ -3,6 +3,7 @@
 
 import {
   type DeathBody,
+  IMMEDIATE_KILL_BODY,
   type IncomingMessage,
   KIND,
   MANUAL_RESTART_BODY,
@@ -53,6 +54,7 @@ export class EngineSlot {
   send(message: OutgoingMessage): void {
     const child = this.#child
     if (message.kind === KIND.CANCEL) child?.cancel(message.task, message.time)
+    else if (message.kind === KIND.KILL && String(message.body) === IMMEDIATE_KILL_BODY) child?.kill()
     else if (message.kind === KIND.KILL) child?.killAfterOtherTasks()
     else if (message.kind === KIND.INTERRUPT) child?.interrupt()
     else if (message.kind === KIND.RESTART) this.#restart(message)

@@ -2,6 +2,7 @@
 
 import {
   type DeathBody,
+  IMMEDIATE_KILL_BODY,
   type IncomingMessage,
   KIND,
   type OutgoingMessage,
@@ -107,7 +108,9 @@ export class ProgramConnection {
     const number = TASK_KINDS.has(kind)
       ? engine.addTask(this, task, this.#names.describe(kind, body))
       : this.#translateNumber(kind, task, engine)
-    if (number === undefined || (kind === KIND.INTERRUPT && engine.isBusyForOthers(this))) return
+    const stopsAllTasks =
+      kind === KIND.INTERRUPT || (kind === KIND.KILL && String(body) === IMMEDIATE_KILL_BODY)
+    if (number === undefined || (stopsAllTasks && engine.isBusyForOthers(this))) return
     if (kind === KIND.DEFINE) this.#names.define(task, body)
     else if (kind === KIND.CANCEL)
       engine.markCancelled(number, String(body) === TIMEOUT_CANCEL_BODY ? 'timeout' : 'unwanted')

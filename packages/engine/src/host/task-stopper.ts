@@ -14,8 +14,12 @@ export interface TaskStopperListener {
    * @param problem an explanation to include in the errors of the other tasks that die with the process
    */
   kill(problem?: string): void
-  /** Called instead of `kill` if the kill is postponed. */
-  onStuck(task: number): void
+  /**
+   * Called instead of `kill` if the kill is postponed.
+   *
+   * @param silentMs how long the process has left the interrupt unanswered; 0 if it has answered
+   */
+  onStuck(task: number, silentMs: number): void
 }
 
 /** The time that a task has to react to its aborted signal. */
@@ -36,6 +40,8 @@ export class TaskStopper {
    * Maps each cancelled task to the extra time in ms before the process is killed if the task is stuck.
    */
   readonly #postponements = new Map<number, number>()
+  /** The tasks whose interrupts the engine has not confirmed with ALIVE. */
+  readonly #unconfirmed = new Set<number>()
   #postponedKill: DeadlineTimer | null = null
 
   constructor(listener: TaskStopperListener) {
@@ -56,8 +62,13 @@ export class TaskStopper {
   /** Interrupts the task at once, without the grace period. */
   interrupt(task: number): void {
     this.#interruptTimes.set(task, performance.now())
+    this.#unconfirmed.add(task)
     this.#listener.interrupt(task)
     this.#scheduleKill(task)
+  }
+
+  confirmInterrupt(task: number): void {
+    this.#unconfirmed.delete(task)
   }
 
   /**
@@ -82,7 +93,7 @@ export class TaskStopper {
     }
     const problem = `It was killed ${postponeMs / 1000} s after another task, which had timed out or was cancelled, could not be interrupted`
     this.#postponedKill ??= new DeadlineTimer(postponeMs, () => this.#listener.kill(problem))
-    this.#listener.onStuck(task)
+    this.#listener.onStuck(task, this.#unconfirmed.has(task) ? KILL_DELAY_MS : 0)
   }
 
   /** Forgets a task that has finished, and starts the timer of the next cancelled task if it now runs. */
@@ -91,6 +102,7 @@ export class TaskStopper {
     this.#tasks.get(task)?.clear()
     this.#tasks.delete(task)
     this.#interruptTimes.delete(task)
+    this.#unconfirmed.delete(task)
     this.#postponements.delete(task)
     this.#startTimers()
   }

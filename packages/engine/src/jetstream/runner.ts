@@ -45,6 +45,13 @@ interface BoundFunction {
 }
 
 class EncodedTask extends Task {
+  /** Whether the queue would deliver the task again if its engine died. */
+  hasQueueRetry = false
+
+  override get hasRetry(): boolean {
+    return this.hasQueueRetry || super.hasRetry
+  }
+
   protected override decodeResult(frames: readonly Buffer[]): unknown {
     return frames
   }
@@ -72,10 +79,11 @@ export class Runner {
    * Runs a task on an engine. Resolves to the encoded result and the average run time of the task's
    * function. Rejects with the task's error if the task fails.
    *
+   * @param attempts the number of times the task has started, including this time
    * @throws NoEngineFree if no engine becomes free in time
    * @throws TypeError if no engine supports the task's language
    */
-  async run(body: TaskBody, signal: AbortSignal): Promise<RunResult> {
+  async run(body: TaskBody, attempts: number, signal: AbortSignal): Promise<RunResult> {
     signal.throwIfAborted()
     const known = registerTaskFunction(body)
     const bound = body.use && this.#bind(known, body.use, body.args)
@@ -89,6 +97,7 @@ export class Runner {
       body: `[${callee.id},[${body.item}]]`,
       frames: body.frames,
     })
+    task.hasQueueRetry = attempts <= body.retries
     // Share the caller's signal, because creating an AbortSignal takes longer than running a short task
     const removeListener = onAbort(signal, () => this.#queue.abort(task, signal.reason))
     let timer: DeadlineTimer | undefined

@@ -231,7 +231,7 @@ export class Worker {
     try {
       // If no engine runs the task's language, `run` throws. The worker then stops, so that it does not keep
       // taking such tasks from workers that can run them
-      const { frames, averageMs } = await this.#runner.run(delivery.task, signal)
+      const { frames, averageMs } = await this.#runner.run(delivery.task, delivery.attempts, signal)
       const ran = performance.now() - begun
       await delivery.succeed(
         frames,

@@ -31,6 +31,7 @@ export const KIND = {
   IMPORTING: 27,
   ITEM: 28,
   WARNING: 30,
+  ALIVE: 31,
   // from a host, about an engine
   DIED: 23,
   STUCK: 29,
@@ -68,6 +69,9 @@ export const MANUAL_RESTART_BODY = '"manual"'
  */
 export const SHARED_STUCK_BODY = '"shared"'
 
+/** The body of KILL if the host must not wait for the process's other tasks. */
+export const IMMEDIATE_KILL_BODY = '"now"'
+
 /** A message to send. */
 export interface OutgoingMessage {
   kind: number
@@ -82,7 +86,8 @@ export interface OutgoingMessage {
   frames?: readonly Uint8Array[]
   /**
    * The task's run time in milliseconds. In a CANCEL message, this field is a grace period instead: if
-   * the task cannot be interrupted, the host waits this long before it kills the process.
+   * the task cannot be interrupted, the host waits this long before it kills the process. In a STUCK
+   * message, it is how long the process has left the interrupt unanswered, or 0 if it has answered.
    */
   time?: number
   /** The host's number for the engine. */

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 RUN, LIST, CALL, CANCEL, INTERRUPT, RESTART, START, STOP, SEEN = range(2, 11)
 READY, VALUE, VALUES, ERROR, REPORT, DROPPED, OUTPUT, DIED = range(16, 24)
-PAUSE, KILL, IMPORTING, STUCK = 12, 13, 27, 29
+PAUSE, KILL, IMPORTING, STUCK, ALIVE = 12, 13, 27, 29, 31
 TASKS = {RUN, LIST, CALL}
 ANSWERS = {VALUE, VALUES, ERROR, DROPPED}
 
@@ -186,6 +186,7 @@ class Engine:
         self.unwanted: dict[float, Any] = {}  # with the timer of those that run
         self.interrupted: dict[float, float] = {}  # when
         self.postponements: dict[float, float] = {}  # by task: seconds that the others may go on if it is stuck
+        self.unconfirmed: set[float] = set()  # tasks whose interrupts the engine has not confirmed with ALIVE
         self.postponed_kill: Any = None
         self.deadline: Any = None  # set when it is ending
         self.begun: list[float] = []  # tasks whose answers came when it was ending
@@ -322,6 +323,7 @@ class Engine:
         self.pause(False)
         self.control.write(RECORD.pack(INTERRUPT, task))
         self.kill_later(task, loop.time())
+        self.unconfirmed.add(task)
 
     def kill_later(self, task: float, since: float) -> None:
         self.forget(task)
@@ -335,7 +337,8 @@ class Engine:
             self.kill()
             return
         self.postponed_kill = self.postponed_kill or loop.call_later(seconds, self.kill_stuck, seconds)
-        self.host.output.write(HEAD.pack(1, STUCK, task, 0, self.number) + struct.pack('<d', 4) + b'null')
+        silent_ms = 1000 * UNTIL_KILL if task in self.unconfirmed else 0
+        self.host.output.write(HEAD.pack(1, STUCK, task, silent_ms, self.number) + struct.pack('<d', 4) + b'null')
 
     def kill_stuck(self, seconds: float) -> None:
         cause = 'another task, which had timed out or was cancelled, could not be interrupted'
@@ -349,6 +352,7 @@ class Engine:
 
     def forget(self, task: float) -> None:
         self.interrupted.pop(task, None)
+        self.unconfirmed.discard(task)
         timer = self.unwanted.pop(task, None)
         if timer:
             timer.cancel()
@@ -377,6 +381,9 @@ class Engine:
                     if not self.unanswered:
                         self.requests.close()
                     continue
+            elif kind == ALIVE:
+                self.unconfirmed.discard(task)
+                continue
             elif kind == IMPORTING:
                 self.importing(task)
                 continue

@@ -62,6 +62,10 @@ export class EngineQueue {
   readonly #isolation: Isolation<Job> | null
   readonly #sentFunctions = new SentFunctions()
   readonly #spinner: Spinner | null
+  /** The retired processes that must exit before `setup` is tried again, because it has failed beside them. */
+  #setupBlockers: StreamOwner[] = []
+  /** The process whose `setup` is waiting for `#setupBlockers`. */
+  #unpreparedProcess: StreamOwner | null = null
   /**
    * The callers of `idle`. The engine does not count as idle while its process is being replaced, because
    * jobs may be waiting for the new process.
@@ -335,7 +339,7 @@ export class EngineQueue {
     else if (kind === KIND.DIED) this.#handleExit(process, JSON.parse(String(frames[0])))
   }
 
-  #handleStuck(process: Process<EngineQueue>, { task, frames }: IncomingMessage): void {
+  #handleStuck(process: Process<EngineQueue>, { task, time, frames }: IncomingMessage): void {
     const sent = process.jobs.all.get(task)
     if (sent === undefined) return
     const isShared = String(frames[0]) === SHARED_STUCK_BODY
@@ -343,7 +347,8 @@ export class EngineQueue {
     sent.job.onStuck?.()
     // If the process can be killed now, do not settle the task yet. It is settled when the process exits,
     // so that its error can name the exit as the cause
-    if (!isShared && this.#processes.killIfFinished(process)) return
+    const isKilled = time > 0 && this.#processes.killIfRetriable(process)
+    if (!isShared && (isKilled || this.#processes.killIfFinished(process))) return
     const canRetire = !isShared && this.#processes.canRetire && !this.#processState.isEnding
     if (canRetire && process === this.currentProcess) this.#retire('after a task could not be interrupted')
     settleStuck(sent, this)
@@ -355,6 +360,7 @@ export class EngineQueue {
     this.#processes.recordDeath(process, death)
     if (!death.final) this.statistics.died++
     settleLost(process.jobs.takeAll(), death, this)
+    if (this.#unpreparedProcess === this.currentProcess && !this.#processState.isEnding) this.#prepare()
     this.pullJobs()
     this.#checkWaiters()
   }
@@ -376,13 +382,15 @@ export class EngineQueue {
   }
 
   #prepare(): void {
+    const mustWait = this.#setupBlockers.some(({ death }) => death === null)
+    this.#unpreparedProcess = mustWait ? this.currentProcess : null
+    if (mustWait) return
+    // List them now, because a process may exit between causing a failure and the report of that failure
+    const retired = [...this.#processes.retired.values()].filter(({ death }) => death === null)
+    const onEnd = (error: Error | null) =>
+      error === null ? this.#markReady() : this.#handleSetupFailure(error, retired)
     if (this.#setup === undefined) this.#markReady()
-    else
-      this.#send(
-        new SetupJob(this.#setup, (error) =>
-          error === null ? this.#markReady() : this.#handleSetupFailure(error),
-        ),
-      )
+    else this.#send(new SetupJob(this.#setup, onEnd))
   }
 
   #markReady(): void {
@@ -391,11 +399,17 @@ export class EngineQueue {
     this.#checkWaiters()
   }
 
-  /** Replaces or closes a process whose setup failed, so that the process never receives tasks. */
-  #handleSetupFailure(error: Error): void {
+  /**
+   * Replaces or closes a process whose setup failed, so that the process never receives tasks.
+   *
+   * @param retired the processes that ran beside the setup. They may hold what it needs, such as a port
+   */
+  #handleSetupFailure(error: Error, retired: Process<EngineQueue>[]): void {
     if (this.#processState.isEnding) return
+    this.#setupBlockers = this.#processState.findSetupBlockers(error, retired)
+    const triesAgain = this.#setupBlockers.length > 0 || this.#processState.recordSetupFailure(error)
     // Close asynchronously, because the host may be in the middle of reporting a death
-    if (!this.#processState.recordSetupFailure(error)) queueMicrotask(() => void this.close())
+    if (!triesAgain) queueMicrotask(() => void this.close())
     else if (!(error instanceof EngineDied)) this.#replace('after its setup failed')
   }
 

@@ -11,6 +11,7 @@ import { recordDuration } from './task.ts'
 /** The callbacks through which a batch reports its items' outcomes to its map. */
 export interface ItemListener {
   readonly timeout: number | undefined
+  readonly retries: number
   /** Records the total size of `count` results. */
   recordResultSize(count: number, bytes: number): void
   onSuccess(index: number, value: unknown, engineQueue: EngineQueue): void
@@ -84,6 +85,10 @@ export class ItemBatch implements Job {
 
   get timeout(): number | undefined {
     return this.#map.timeout
+  }
+
+  get hasRetry(): boolean {
+    return this.deaths < this.#map.retries
   }
 
   get estimatedMs(): number {

@@ -25,6 +25,7 @@ const BATCH_DEATH_ADVICE =
 export class MapRun implements JobSource, ItemListener {
   readonly ahead: number
   readonly timeout: number | undefined
+  readonly retries: number
   readonly #pool: Pool
   readonly #callee: RegisteredFunction
   readonly #options: MapOptions
@@ -58,6 +59,7 @@ export class MapRun implements JobSource, ItemListener {
   constructor(pool: Pool, callee: RegisteredFunction, items: Items, options: MapOptions, origin: CallOrigin) {
     this.ahead = options.ahead ?? DEFAULT_AHEAD_MS
     this.timeout = options.timeout
+    this.retries = options.retries ?? 0
     this.#pool = pool
     this.#callee = callee
     this.#options = options
@@ -153,7 +155,7 @@ export class MapRun implements JobSource, ItemListener {
 
   isNextSuspect(engineQueue: EngineQueue): boolean {
     const deaths = this.#requeuedBatches[0]?.deaths ?? 0
-    return mustRunAlone(deaths, this.#options.retries ?? 0) && canRun(this.#callee, engineQueue)
+    return mustRunAlone(deaths, this.retries) && canRun(this.#callee, engineQueue)
   }
 
   /** Takes the next batch from the source, sized for this engine. */
@@ -246,7 +248,7 @@ export class MapRun implements JobSource, ItemListener {
 
   onEngineDeath(items: ItemBatch, death: Omit<DeathBody, 'begun'>, engineQueue: EngineQueue): void {
     this.#runningBatches.delete(items)
-    if (items.deaths < (this.#options.retries ?? 0)) {
+    if (items.hasRetry) {
       // Retry the items one at a time, so that only the item that kills its engine fails
       this.#requeue(this.#buildSingleBatches(items.first, items.items, items.deaths + 1, engineQueue))
       this.#scheduleOffer()

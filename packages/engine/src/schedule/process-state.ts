@@ -30,6 +30,7 @@ export class ProcessState {
   /** The reason why the program requested a new process. */
   #restartReason: string | null = null
   #failedSetups = 0
+  #hasWarnedOfStreams = false
   readonly #waiting: { resolve(): void; reject(reason: unknown): void }[] = []
 
   /** Creates the initial state for the engine called `name`. */
@@ -67,6 +68,24 @@ export class ProcessState {
   markRetired(reason: string): void {
     this.isReady = false
     this.replacement = { reason, hadCalls: this.hadCalls }
+  }
+
+  /**
+   * Returns the retired processes that a failed setup must wait for. If there are any, the failure does not
+   * count. A process with a stuck task exits soon. One with open streams is awaited only instead of giving
+   * up, because the reader of a stream may itself be waiting for the new process.
+   */
+  findSetupBlockers<Process extends { hasStuckTask: boolean }>(error: Error, retired: Process[]): Process[] {
+    const stuck = retired.filter(({ hasStuckTask }) => hasStuckTask)
+    if (stuck.length > 0 || retired.length === 0 || this.#failedSetups + 1 < MAX_SETUP_ATTEMPTS) return stuck
+    if (!this.#hasWarnedOfStreams)
+      process.emitWarning(
+        `The setup of ${this.#name} failed beside its previous process: ${error.message}. The engine takes no tasks until the open streams of that process have ended`,
+        { code: 'CZMQ_ENGINE_SETUP_WAITS' },
+      )
+    this.#hasWarnedOfStreams = true
+    this.#failedSetups = 0
+    return retired
   }
 
   /** Records a failed setup, and returns whether to try another process. */

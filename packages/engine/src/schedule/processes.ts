@@ -7,7 +7,7 @@
 
 import { MAX_RETIRED_PROCESSES } from '../host/options.ts'
 import type { Link } from '../links/link.ts'
-import { type DeathBody, KIND, TIMEOUT_CANCEL_BODY } from '../message/message.ts'
+import { type DeathBody, IMMEDIATE_KILL_BODY, KIND, TIMEOUT_CANCEL_BODY } from '../message/message.ts'
 import type { Job, StreamOwner } from './job.ts'
 import { type SentJob, SentJobs } from './sent-jobs.ts'
 
@@ -113,6 +113,17 @@ export class Processes<Engine> {
     const hasThread = sent.filter(({ isAbandoned }) => isAbandoned).length < this.#settings.concurrency
     if (hasWork && hasThread) return false
     this.#link.send({ kind: KIND.KILL, task: 0, body: 'null', engine: number })
+    return true
+  }
+
+  /**
+   * Asks the host to kill a process that no longer responds, provided that its other tasks will run again.
+   * Returns whether the kill was requested.
+   */
+  killIfRetriable({ number, jobs, streams }: Process<Engine>): boolean {
+    const running = [...jobs.all.values()].slice(0, this.#settings.concurrency)
+    if (streams > 0 || running.some(({ job, reason }) => reason === null && !job.hasRetry)) return false
+    this.#link.send({ kind: KIND.KILL, task: 0, body: IMMEDIATE_KILL_BODY, engine: number })
     return true
   }
 

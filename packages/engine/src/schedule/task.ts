@@ -71,6 +71,10 @@ export class Task implements Job {
     return this.#deathCount > 0
   }
 
+  get hasRetry(): boolean {
+    return this.#deathCount < (this.options.retries ?? 0)
+  }
+
   /** Whether the task must have its engine to itself. */
   get isSuspect(): boolean {
     return mustRunAlone(this.#deathCount, this.options.retries ?? 0)

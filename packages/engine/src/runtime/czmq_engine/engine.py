@@ -144,7 +144,9 @@ class Engine:
         self.has_loop_stopped = False
         for task in asyncio.all_tasks(self.loop):
             is_cancelled = hasattr(task, 'cancelling') and task.cancelling()  # Python 3.11 and later
-            if task.get_name() != STREAM_TASK_NAME and not is_cancelled:
+            # asyncio itself creates a task to close an async generator that was left early
+            closes_generator = type(task.get_coro()).__name__ == 'async_generator_athrow'
+            if task.get_name() != STREAM_TASK_NAME and not is_cancelled and not closes_generator:
                 self.has_warned = True
                 self.writer.send(WARNING, 0, write_json(SUSPENDED_WARNING))
                 return

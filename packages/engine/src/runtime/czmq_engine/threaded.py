@@ -7,7 +7,7 @@ import threading
 from .engine import Engine, capture_outcome
 from .interrupts import ThreadInterrupts
 from .namespace import Namespace
-from .protocol import DEFINE
+from .protocol import ALIVE, DEFINE, INTERRUPT
 from .stream_threads import StreamThreads
 from .wire import new_queue
 
@@ -74,6 +74,11 @@ class ThreadedEngine(Engine):
             self.prepared.set(shared)
         self.number.set(number)
         super().work(kind, number, body, frames)
+
+    def control(self, kind: float, number: float) -> None:
+        super().control(kind, number)
+        if kind == INTERRUPT:  # show the host that no call is holding the interpreter lock
+            self.writer.post(ALIVE, number)
 
     def run_loop(self) -> None:
         """Runs the event loop that all tasks share.

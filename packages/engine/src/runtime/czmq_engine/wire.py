@@ -133,6 +133,10 @@ class QueuedWriter(Writer):
         if written:
             written.acquire()
 
+    def post(self, kind: int, task: float) -> None:
+        """Sends a message without a body, and does not wait for the write."""
+        self.queue.put((pack(kind, task, 'null'), None))
+
     def run(self) -> None:
         while True:
             pieces, written = self.queue.get()

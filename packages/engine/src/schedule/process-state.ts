@@ -1,5 +1,6 @@
 // Tracks whether an engine's process can take tasks, and why the previous process ended.
 
+import { warnOnce } from '../common/warn-once.ts'
 import type { DeathBody } from '../message/message.ts'
 import { EngineDied } from './errors.ts'
 
@@ -30,7 +31,6 @@ export class ProcessState {
   /** The reason why the program requested a new process. */
   #restartReason: string | null = null
   #failedSetups = 0
-  #hasWarnedOfStreams = false
   readonly #waiting: { resolve(): void; reject(reason: unknown): void }[] = []
 
   /** Creates the initial state for the engine called `name`. */
@@ -78,12 +78,10 @@ export class ProcessState {
   findSetupBlockers<Process extends { hasStuckTask: boolean }>(error: Error, retired: Process[]): Process[] {
     const stuck = retired.filter(({ hasStuckTask }) => hasStuckTask)
     if (stuck.length > 0 || retired.length === 0 || this.#failedSetups + 1 < MAX_SETUP_ATTEMPTS) return stuck
-    if (!this.#hasWarnedOfStreams)
-      process.emitWarning(
-        `The setup of ${this.#name} failed beside its previous process: ${error.message}. The engine takes no tasks until the open streams of that process have ended`,
-        { code: 'CZMQ_ENGINE_SETUP_WAITS' },
-      )
-    this.#hasWarnedOfStreams = true
+    warnOnce(
+      'CZMQ_ENGINE_SETUP_WAITS',
+      `The setup of ${this.#name} failed beside its previous process: ${error.message}. The engine takes no tasks until the open streams of that process have ended`,
+    )
     this.#failedSetups = 0
     return retired
   }

@@ -126,8 +126,13 @@ describeWithPython('with concurrency, a Python task that cannot be interrupted',
     const gate = join(machines.folder(), 'gate')
     const pid = await engines.run(getPid)
     const healthy = engines.with({ retries: 1 }).run(awaitFile, gate)
-    using _ = rescheduleTimers(KILL_DELAY_MS, 5000)
-    await rejects(cancelWhileAsleep(engines), { name: 'AbortError' })
+    using kills = rescheduleTimers(KILL_DELAY_MS)
+    const cancelled = rejects(cancelWhileAsleep(engines), { name: 'AbortError' })
+    await until(() => kills.pending > 0)
+    // The engine handles interrupts in order, so it has confirmed the first once this task has failed
+    await rejects(engines.with({ timeout: 100 }).run(awaitFile, gate), { name: 'TimeoutError' })
+    kills.fire()
+    await cancelled
     writeFileSync(gate, '')
     equal(await healthy, pid)
   })

@@ -66,6 +66,7 @@ export class BatchWriter {
     this.#noticeTimer = setTimeout(() => {
       this.#clearedStopCount = this.#markActive(signal).catch(() => null)
     }, MAX_ACTIVATION_DELAY_MS).unref()
+    await this.check.start(signal)
   }
 
   /** Encodes the task of an item that the run has taken from its source. */

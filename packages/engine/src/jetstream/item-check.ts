@@ -1,11 +1,14 @@
 // Compares a run's items with the stored results of its batch. A run that resumes a batch may read results
 // immediately, but submits tasks only after `complete` has resolved. That keeps a run with the wrong id from
 // adding its tasks to another batch.
+//
+// The check knows how many records the batch has, but not their indexes. It reads in order until it has found
+// that many.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Items } from '../schedule/source.ts'
-import { checkSameItem, computeFingerprint, isSameItem, type TaskRecord } from './payload.ts'
-import type { Store } from './store.ts'
+import { checkSameItem, computeFingerprint, isSameItem, type TaskRecord, unpackRecord } from './payload.ts'
+import type { Store, SubjectCount } from './store.ts'
 
 /**
  * How long the check waits for the next item of a lazy source. The wait is limited because the source may
@@ -39,10 +42,24 @@ export class ItemCheck {
   readonly #store: Store
   readonly #source: BatchSource
   readonly #comparisons = new Set<Promise<unknown>>()
+  /** The batch's records when the run began. */
+  #stored: SubjectCount = { count: 0, lastSequence: 0 }
+  #foundCount = 0
+  /** The records found during `#compareAhead`. The run may read them too, but they must count only once. */
+  #foundIndexes: Set<number> | null = null
 
   constructor(store: Store, source: BatchSource) {
     this.#store = store
     this.#source = source
+  }
+
+  /** Counts the stored records. Must finish before the first comparison. */
+  async start(signal: AbortSignal): Promise<void> {
+    this.#stored = await this.#store.countRecords(this.#source.batch, signal)
+  }
+
+  get #hasFoundAll(): boolean {
+    return this.#foundCount >= this.#stored.count
   }
 
   /**
@@ -67,6 +84,10 @@ export class ItemCheck {
   ): Promise<TaskRecord | null> {
     const comparison = read()
       .then(async (first) => {
+        if (first !== null && !this.#foundIndexes?.has(index)) {
+          this.#foundIndexes?.add(index)
+          this.#foundCount++
+        }
         const isOutdated = first?.state === 'begun' && (await this.#awaitOtherItem(index, payload, signal))
         const record = isOutdated ? await read() : first
         this.verify(index, payload, record)
@@ -111,23 +132,16 @@ export class ItemCheck {
    * run consumes are checked.
    */
   async complete(signal: AbortSignal): Promise<void> {
-    const { batch, items } = this.#source
-    const indexes = this.hasSourceEnded ? [] : await this.#store.listRecords(batch, signal)
-    const list = toList(items)
-    if (list === null) await this.#awaitItem(indexes.at(-1) ?? -1, signal)
-    else {
-      const remaining = indexes.values()
-      await Promise.all(
-        Array.from({ length: CONCURRENT_COMPARISONS }, () => this.#compareAhead(list, remaining, signal)),
-      )
-    }
+    const list = toList(this.#source.items)
+    if (list === null) await this.#awaitStoredItems(signal)
+    else if (!this.hasSourceEnded) await this.#compareAhead(list, signal)
     await Promise.all(this.#comparisons)
     if (this.refusal !== null) throw this.refusal
   }
 
-  /** Waits until the run has taken the item at `index`, or the source has ended or stalled. */
-  async #awaitItem(index: number, signal: AbortSignal): Promise<void> {
-    for (let idleMs = 0; this.takenCount <= index && !this.hasSourceEnded && idleMs < SOURCE_WAIT_MS; ) {
+  /** Waits until the run has taken all items with a record, or the source has ended or stalled. */
+  async #awaitStoredItems(signal: AbortSignal): Promise<void> {
+    for (let idleMs = 0; !this.#hasFoundAll && !this.hasSourceEnded && idleMs < SOURCE_WAIT_MS; ) {
       const before = this.takenCount
       await delay(SOURCE_POLL_MS)
       signal.throwIfAborted()
@@ -135,17 +149,28 @@ export class ItemCheck {
     }
   }
 
-  async #compareAhead(
-    list: ArrayLike<unknown>,
-    indexes: Iterable<number>,
-    signal: AbortSignal,
-  ): Promise<void> {
-    for (const index of indexes) {
-      if (index >= list.length || this.refusal !== null) return
-      const payload = index < this.takenCount ? null : this.#tryPack(index, list[index])
-      const read = () => this.#store.readRecord({ batch: this.#source.batch, index }, signal)
-      if (payload !== null) await this.compare(index, payload, { read, signal })
+  /** Compares the items that the run has not taken yet, up to the last one with a record. */
+  async #compareAhead(list: ArrayLike<unknown>, signal: AbortSignal): Promise<void> {
+    let next = this.takenCount
+    // Records that workers have added since the count make it complete too early. So also go on for as long
+    // as older records turn up
+    let lastOlder = next
+    const read = async (index: number) => {
+      const stored = await this.#store.getRecord({ batch: this.#source.batch, index }, signal)
+      if (stored !== null && stored.seq <= this.#stored.lastSequence) lastOlder = Math.max(lastOlder, index)
+      return stored && unpackRecord(stored.data)
     }
+    const isDone = () => this.#hasFoundAll && next > lastOlder + CONCURRENT_COMPARISONS
+    const compareNext = async () => {
+      while (next < list.length && this.refusal === null && !isDone()) {
+        const index = next++
+        const payload = index < this.takenCount ? null : this.#tryPack(index, list[index])
+        if (payload !== null) await this.compare(index, payload, { read: () => read(index), signal })
+      }
+    }
+    this.#foundIndexes = new Set()
+    await Promise.all(Array.from({ length: CONCURRENT_COMPARISONS }, compareNext))
+    this.#foundIndexes = null
   }
 
   #tryPack(index: number, item: unknown): Uint8Array | null {

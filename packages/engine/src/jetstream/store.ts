@@ -2,7 +2,7 @@
 
 import type { ConsumerInfo } from '@nats-io/jetstream'
 import type { Connection } from './connection.ts'
-import { parseSubject, type QueueNames } from './names.ts'
+import type { QueueNames } from './names.ts'
 import type { QueueOptions } from './options.ts'
 import { type TaskRecord, unpackRecord } from './payload.ts'
 import { QueueStreams } from './queue-streams.ts'
@@ -26,6 +26,12 @@ const SMALL_RECORD_BYTES = 512
 export interface StoredMessage {
   seq: number
   data: Buffer
+}
+
+export interface SubjectCount {
+  count: number
+  /** The sequence number of the stream's last message at the time of counting. */
+  lastSequence: number
 }
 
 /** Identifies an item by its batch and its index in that batch. */
@@ -154,27 +160,22 @@ export class Store {
 
   /** Returns whether an item has an unfinished task, without downloading the task. */
   async hasTask({ batch, index }: ItemKey, signal: AbortSignal): Promise<boolean> {
-    return (
-      (await this.#listIndexes(this.names.taskStream, this.names.taskSubject(batch, index), signal)).length >
-      0
-    )
+    return (await this.#count(this.names.taskStream, this.names.taskSubject(batch, index), signal)).count > 0
   }
 
-  /** Returns the indexes of the items that have a record, in ascending order. */
-  listRecords(batch: string, signal: AbortSignal): Promise<number[]> {
-    return this.#listIndexes(this.names.resultStream, this.names.resultSubject(batch, '*'), signal)
+  countRecords(batch: string, signal: AbortSignal): Promise<SubjectCount> {
+    return this.#count(this.names.resultStream, this.names.resultSubject(batch, '*'), signal)
   }
 
-  async #listIndexes(stream: string, subjects_filter: string, signal: AbortSignal): Promise<number[]> {
-    const indexes: number[] = []
+  /**
+   * Counts subjects by asking for a page beyond the end of their list. The list itself can exceed
+   * `max_payload`, which makes a leaf node drop its connection.
+   */
+  async #count(stream: string, subjects_filter: string, signal: AbortSignal): Promise<SubjectCount> {
     const getPage = () =>
-      this.streams.getInfo(stream, { subjects_filter, offset: indexes.length }).catch(ignoreNotFound)
-    for (;;) {
-      const page = await this.connection.retry(getPage, signal)
-      const subjects = Object.keys(page?.state.subjects ?? {})
-      for (const subject of subjects) indexes.push(parseSubject(subject).index)
-      if (subjects.length === 0 || indexes.length >= (page?.total ?? 0)) return indexes.sort((a, b) => a - b)
-    }
+      this.streams.getInfo(stream, { subjects_filter, offset: 2 ** 31 - 1 }).catch(ignoreNotFound)
+    const page = await this.connection.retry(getPage, signal)
+    return { count: page?.total ?? 0, lastSequence: page?.state.last_seq ?? 0 }
   }
 
   /** Returns an item's unfinished task. */

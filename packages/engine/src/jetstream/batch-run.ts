@@ -179,7 +179,9 @@ export class BatchRun implements ResultRun {
   #endSubmission(): void {
     const { writer } = this.#settings
     this.#isSubmissionOver = true
-    if (writer !== undefined) writer.check.hasSourceEnded = true
+    if (writer === undefined) return
+    writer.check.hasSourceEnded = true
+    writer.hasSourceFailed = this.#source.error !== null
   }
 
   /**

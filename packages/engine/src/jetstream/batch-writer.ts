@@ -37,6 +37,8 @@ export class BatchWriter {
   isResumed = false
   /** Whether this run has registered the batch. A resumed run does so only after `check` has passed. */
   isRegistered = false
+  /** Whether the source of a map has thrown. The map may then not have submitted the items that it took. */
+  hasSourceFailed = false
   readonly #options: WriterOptions
   readonly #withdrawal: Withdrawal
   #registration: Promise<void> | null = null
@@ -47,8 +49,14 @@ export class BatchWriter {
    * marker.
    */
   #clearedStopCount: Promise<number | null> | null = null
-  /** The batch's item count on the server, as last read or written by this run. */
-  #storedCount = 0
+  /** The batch's item count on the server, as last read or written by this run; null if it has none. */
+  #storedCount: number | null = null
+  /** Whether this run has stored its own item count. */
+  #hasSetCount = false
+  /** Whether an earlier run has left the batch without an item count. */
+  #wasIncomplete = false
+  /** Resolves once this run has removed the item count of the batch, because it adds items. */
+  #growth: Promise<void> | null = null
   #lastCleanup: Promise<void> = Promise.resolve()
 
   constructor(options: WriterOptions) {
@@ -88,7 +96,9 @@ export class BatchWriter {
   /** Marks the batch as active, and stores the batch's record unless that record already exists. */
   async announce(signal: AbortSignal): Promise<void> {
     await this.#markActive(signal)
-    this.#storedCount = (await this.#options.batches.announce(this.#options.batch, signal)) ?? 0
+    const { isNew, count } = await this.#options.batches.announce(this.#options.batch, signal)
+    this.#storedCount = count
+    if (!this.isRegistered) this.#wasIncomplete = !isNew && count === null
   }
 
   async #markActive(signal: AbortSignal): Promise<number | null> {
@@ -117,6 +127,7 @@ export class BatchWriter {
       for (let known: TaskRecord | null = record; ; known = await store.readRecord(task, signal)) {
         if (this.check.refusal !== null) throw this.check.refusal
         if (task.writes?.isWanted === false) throw NOT_SENT
+        if (this.#isBeyondCount(task.index)) await this.#markGrowing(signal)
         const newTask = known?.state === 'failed' ? { ...task, failedTask: known.task } : task
         const outcome = known?.state === 'value' ? known : await store.submit(newTask, signal)
         if (outcome !== null) {
@@ -133,15 +144,35 @@ export class BatchWriter {
     }
   }
 
+  #isBeyondCount(index: number): boolean {
+    return !this.#hasSetCount && this.#storedCount !== null && index >= this.#storedCount
+  }
+
+  #markGrowing(signal: AbortSignal): Promise<void> {
+    this.#growth ??= this.#options.batches.setCount(this.#options.batch, null, signal)
+    return this.#growth
+  }
+
+  /** Returns whether an earlier run has submitted more than `count` items. */
+  async #hasMoreItems(count: number, signal: AbortSignal): Promise<boolean> {
+    const { store, batch } = this.#options
+    if (this.#storedCount !== null) return count < this.#storedCount
+    if (!this.#wasIncomplete) return false
+    const next = { batch, index: count }
+    return (await store.hasTask(next, signal)) || (await store.getRecord(next, signal)) !== null
+  }
+
   async setCount(count: number, signal: AbortSignal): Promise<void> {
     const { store, batches, batch } = this.#options
     await this.#register(signal)
-    if (count < this.#storedCount)
+    const from = this.#storedCount === null ? '' : ` from ${this.#storedCount}`
+    if (await this.#hasMoreItems(count, signal))
       store.connection.waits.warn(
         'CZMQ_ENGINE_QUEUE_SHORTENED',
-        `shortens the batch ${batch} from ${this.#storedCount} to ${count} items, because its id was used again with fewer items. To read the other results, run it again with all items`,
+        `shortens the batch ${batch}${from} to ${count} items, because its id was used again with fewer items. To read the other results, run it again with all items`,
       )
     this.#storedCount = count
+    this.#hasSetCount = true
     await batches.setCount(batch, count, signal)
   }
 
@@ -188,6 +219,8 @@ export class BatchWriter {
     if (this.isRegistered && !isStopped && !isRefused) return this.setCount(count, signal)
     const stop = isRefused && !this.isRegistered ? await this.#clearedStopCount : count
     if (stop !== null) await batches.markStopped(batch, stop, signal)
+    if (this.hasSourceFailed && !isRefused && count > ((await batches.getCount(batch, signal)) ?? count))
+      await batches.setCount(batch, null, signal)
     if (!this.isRegistered && !isRefused) await this.#extendKeep(signal)
   }
 }

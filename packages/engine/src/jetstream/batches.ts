@@ -27,14 +27,17 @@ export class Batches {
     this.#sizes = new BatchSizes(store.connection, store.names, replicas)
   }
 
-  /** Registers a batch before its items are submitted. Returns the item count of an earlier run, or null. */
-  async announce(batch: string, signal: AbortSignal): Promise<number | null> {
+  /** Registers a batch before its items are submitted. `count` is the item count of an earlier run, or null. */
+  async announce(batch: string, signal: AbortSignal): Promise<{ isNew: boolean; count: number | null }> {
     const { names } = this.#store
     const isNew = (await this.#store.put(names.batchSubject(batch), 'null', 0, signal)) !== null
-    if (!isNew)
-      return parseCount(await this.#store.getLast(names.resultStream, names.batchSubject(batch), signal))
-    await this.#sizes.set(batch, null, signal)
-    return null
+    if (isNew) await this.#sizes.set(batch, null, signal)
+    return { isNew, count: isNew ? null : await this.getCount(batch, signal) }
+  }
+
+  async getCount(batch: string, signal: AbortSignal): Promise<number | null> {
+    const { names } = this.#store
+    return parseCount(await this.#store.getLast(names.resultStream, names.batchSubject(batch), signal))
   }
 
   /** Marks a stopped submission as resumed. Returns the count at which it had stopped, or null. */
@@ -44,7 +47,8 @@ export class Batches {
     return count
   }
 
-  async setCount(batch: string, count: number, signal: AbortSignal): Promise<void> {
+  /** Stores the item count, or null while more items are being submitted. */
+  async setCount(batch: string, count: number | null, signal: AbortSignal): Promise<void> {
     await this.#store.put(this.#store.names.batchSubject(batch), String(count), null, signal)
     await this.#sizes.set(batch, count, signal)
   }

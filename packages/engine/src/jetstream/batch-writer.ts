@@ -39,6 +39,8 @@ export class BatchWriter {
   isRegistered = false
   /** Whether the source of a map has thrown. The map may then not have submitted the items that it took. */
   hasSourceFailed = false
+  /** Whether this run has found that `queue.cancel` has removed its tasks. */
+  isCancelled = false
   readonly #options: WriterOptions
   readonly #withdrawal: Withdrawal
   #registration: Promise<void> | null = null
@@ -174,6 +176,14 @@ export class BatchWriter {
     this.#storedCount = count
     this.#hasSetCount = true
     await batches.setCount(batch, count, signal)
+  }
+
+  /** Sets `isCancelled` if that is why the task with this sequence number is missing. */
+  async checkCancellation(task: number, signal: AbortSignal): Promise<void> {
+    const { batches, batch } = this.#options
+    if (this.isCancelled) return
+    // Without the task stream, or the permission to read the marker, the task counts as lost
+    if (await batches.wasCancelled(batch, task, signal).catch(() => false)) this.isCancelled = true
   }
 
   /** Withdraws this run's tasks for the items, if possible. */

@@ -3,6 +3,7 @@
 // marker) holds the number of items submitted so far.
 
 import { setTimeout as delay } from 'node:timers/promises'
+import type { PurgeResponse, StreamState } from '@nats-io/jetstream'
 import { BatchSizes } from './sizes.ts'
 import type { Store, StoredMessage } from './store.ts'
 
@@ -17,6 +18,9 @@ export interface BatchExtent {
   /** Whether the submission ended early, so that its source may have had more than `count` items. */
   isStopped: boolean
 }
+
+/** The last message of the task stream when a batch was cancelled. */
+type Cancellation = Pick<StreamState, 'last_seq' | 'last_ts'>
 
 export class Batches {
   readonly #store: Store
@@ -56,6 +60,37 @@ export class Batches {
   /** Records that the submission has ended early, after `count` items. */
   async markStopped(batch: string, count: number, signal: AbortSignal): Promise<void> {
     await this.#store.put(this.#store.names.stopSubject(batch), String(count), null, signal)
+  }
+
+  /**
+   * Removes the batch's tasks, and returns their number. First stores a marker, because a running map would
+   * otherwise take its tasks for lost, and submit them again. The marker is in the size stream, which is
+   * never full.
+   */
+  async cancel(batch: string, signal: AbortSignal): Promise<number> {
+    const { connection, names, streams } = this.#store
+    const { last_seq, last_ts } = (await connection.retry(() => streams.getInfo(names.taskStream), signal))
+      .state
+    await this.#sizes.set(toCancellationKey(batch), { last_seq, last_ts }, signal)
+    const filter = names.taskSubject(batch, '*')
+    const purge = () => connection.callApi<PurgeResponse>(`STREAM.PURGE.${names.taskStream}`, { filter })
+    return (await connection.retry(purge, signal)).purged
+  }
+
+  /** Returns whether the batch was cancelled after the task with this sequence number had been stored. */
+  async wasCancelled(batch: string, task: number, signal: AbortSignal): Promise<boolean> {
+    const { connection, names, streams } = this.#store
+    const stored = await this.#store.getLast(
+      names.sizeStream,
+      names.sizeSubject(toCancellationKey(batch)),
+      signal,
+    )
+    if (stored === null) return false
+    const { last_seq, last_ts } = JSON.parse(String(stored.data)) as Cancellation
+    if (task > last_seq) return false
+    // Sequence numbers start again if the stream is lost
+    const { created } = await connection.retry(() => streams.getInfo(names.taskStream), signal)
+    return Date.parse(created) <= Date.parse(last_ts)
   }
 
   /**
@@ -104,6 +139,11 @@ export class Batches {
     // between them
     return (await store.hasTasks(batch, signal)) || (await store.hasRecords(batch, signal)) ? count : null
   }
+}
+
+/** The key cannot be that of another batch, because `!` is escaped in batch ids. */
+function toCancellationKey(batch: string): string {
+  return `${batch}!cancelled`
 }
 
 function parseCount(stored: StoredMessage | null): number | null {

@@ -186,6 +186,10 @@ export class PendingItems {
 
   async #submit(item: PendingItem, payload: Uint8Array, record: TaskRecord | null): Promise<void> {
     if (!this.#isPending(item) || this.#writer === undefined) return
+    if (this.#writer.isCancelled) {
+      this.#hasMissingItems = true
+      return this.#settle(item, toOutcome(record, item.task))
+    }
     const task = { batch: item.batch, index: item.index, payload, writes: item }
     const outcome = await this.#writer.submit(task, record, this.#signal)
     if (typeof outcome === 'number') item.task = outcome
@@ -258,6 +262,7 @@ export class PendingItems {
     if (outcome !== null) return this.#settle(item, outcome)
     if (record?.state === 'failed') item.replacedTask = record.task
     if (item.payload !== null) {
+      if (task === null) await this.#writer?.checkCancellation(item.task, this.#signal)
       if (task?.seq !== item.task) await this.#submit(item, item.payload, record)
     } else if (task === null && isConfirming) {
       this.#hasMissingItems = true

@@ -177,6 +177,18 @@ export class JetStreamQueue implements AsyncDisposable {
   }
 
   /**
+   * Withdraws the unfinished tasks of a batch, whichever program has submitted them. Tasks that a worker has
+   * fetched may still run. Readers get an error for each withdrawn task. Stored results are kept, and a later
+   * run with the same id resumes the batch.
+   *
+   * @param id the id of the batch
+   * @returns the number of tasks removed, including those that workers have fetched; 0 for an unknown id
+   */
+  async cancel(id: string): Promise<number> {
+    return this.#batches.cancel(encodeBatchId(id), this.#closing.signal)
+  }
+
+  /**
    * Runs the queue's tasks on engines until the signal is aborted. Running tasks then have `grace` to finish,
    * and all other tasks return to the queue immediately.
    *

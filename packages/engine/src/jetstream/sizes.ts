@@ -24,15 +24,15 @@ export class BatchSizes {
   }
 
   /**
-   * Stores the item count of a batch.
+   * Stores the item count of a batch, or the marker of its cancellation (see batches.ts).
    *
-   * @param count the number of items, or null while they are being submitted
+   * @param value null while the items are being submitted
    */
-  async set(batch: string, count: number | null, signal: AbortSignal): Promise<void> {
+  async set(key: string, value: number | object | null, signal: AbortSignal): Promise<void> {
     const store = async () => {
       this.#exists ??= this.#create()
       if (await this.#exists)
-        await this.#connection.requester.request(this.#names.sizeSubject(batch), JSON.stringify(count))
+        await this.#connection.requester.request(this.#names.sizeSubject(key), JSON.stringify(value))
     }
     // Check the stream again after a failure, because the server may have lost it
     const forgetStream = (error: unknown) => {

@@ -1,5 +1,6 @@
 // Runs a batch in the program that submits it. More items are submitted as the program reads results.
 
+import { onAbort } from '../common/on-abort.ts'
 import type { ResultRun } from '../engines/results.ts'
 import type { CallOrigin } from '../schedule/errors.ts'
 import { ProgressMeter } from '../schedule/progress.ts'
@@ -87,8 +88,10 @@ export class BatchRun implements ResultRun {
       this.#fail(getAbortReason(signal))
       return
     }
-    const abort = () => signal && this.#fail(getAbortReason(signal))
-    signal?.addEventListener('abort', abort, { once: true, signal: this.#endController.signal })
+    if (signal !== undefined) {
+      const removeListener = onAbort(signal, () => this.#fail(getAbortReason(signal)))
+      onAbort(this.#endController.signal, removeListener)
+    }
     this.#failOnRejection(this.#start())
   }
 

@@ -7,6 +7,12 @@
 
 const [MIN_LIMIT_BYTES, MAX_LIMIT_BYTES] = [128_000, 8_000_000]
 const PERIOD_MS = 1000
+/** A rate is measured over at least this time, because a narrow link may let a short burst pass quickly. */
+const MIN_SAMPLE_MS = 200
+/** The number of recent transfers whose mean size is expected of a flow's next read. */
+const MEAN_TRANSFERS = 16
+/** The factor by which a flow's concurrent reads of unknown size may grow in each round trip. */
+export const READ_GROWTH = 4
 /**
  * The number of bytes that a flow may start to transfer before the next flow is served. If each flow
  * started only one transfer per round, a flow of small reads would fall behind a flow of large uploads.
@@ -37,11 +43,20 @@ interface Flow {
   activeCount: number
   finishedCount: number
   estimatedBytes: number
+  lastBytes: number
 }
 
 /** Returns the expected size of the next message. The estimate rises at once, and falls slowly. */
 export function updateEstimate(estimate: number, bytes: number): number {
   return Math.max(bytes, 0.9 * estimate)
+}
+
+/** Updates a flow's estimate. One large message only raises the mean, but two in a row set the estimate. */
+function recordTransfer(flow: Flow, bytes: number): void {
+  const weight = 1 / Math.min(++flow.finishedCount, MEAN_TRANSFERS)
+  const mean = flow.estimatedBytes + weight * (bytes - flow.estimatedBytes)
+  flow.estimatedBytes = Math.max(mean, Math.min(bytes, flow.lastBytes))
+  flow.lastBytes = bytes
 }
 
 export class ByteBudget {
@@ -51,11 +66,20 @@ export class ByteBudget {
   #periodStart = 0
   #periodBytes = 0
   #previousPeriodBytes = 0
+  #totalBytes = 0
+  /** The link's rate during the last transfer, in bytes per period. It reveals a wide link within a round trip. */
+  #sampledBytes = 0
   #roundTripMs = Number.POSITIVE_INFINITY
 
   /** New transfers wait while at least this many bytes are in flight. */
   get limit(): number {
-    return Math.min(MAX_LIMIT_BYTES, Math.max(MIN_LIMIT_BYTES, this.#periodBytes, this.#previousPeriodBytes))
+    const measured = Math.max(this.#periodBytes, this.#previousPeriodBytes, this.#sampledBytes)
+    return Math.min(MAX_LIMIT_BYTES, Math.max(MIN_LIMIT_BYTES, measured))
+  }
+
+  /** The maximum number of a flow's concurrent reads of unknown size. It grows with the round-trip time. */
+  get maxReads(): number {
+    return BASE_READS + (Number.isFinite(this.#roundTripMs) ? Math.ceil(READS_PER_MS * this.#roundTripMs) : 0)
   }
 
   /** How many bytes of the budget are left. Negative if the bytes in flight exceed `limit`. */
@@ -70,6 +94,7 @@ export class ByteBudget {
       activeCount: 0,
       finishedCount: 0,
       estimatedBytes: 0,
+      lastBytes: 0,
     }
     this.#flows.set(name, flow)
     flow.waiting.push(transfer)
@@ -84,28 +109,31 @@ export class ByteBudget {
       this.#periodBytes = 0
     }
     this.#periodBytes += bytes
+    this.#totalBytes += bytes
   }
 
   #canStart({ waiting: [next], activeCount, finishedCount }: Flow): boolean {
     if (next === undefined || this.room <= 0) return false
     if (next.bytes !== undefined) return true
-    // Allow two concurrent reads of unknown size at first. The number doubles with each round trip
-    return activeCount < Math.min(2 + finishedCount, BASE_READS + READS_PER_MS * this.#roundTripMs)
+    // Allow two concurrent reads of unknown size at first
+    return activeCount < Math.min(2 + (READ_GROWTH - 1) * finishedCount, this.maxReads)
   }
 
   #startNext(flow: Flow): void {
     const transfer = flow.waiting.shift()
     const reserved = transfer?.bytes ?? Math.ceil(flow.estimatedBytes)
     const start = performance.now()
+    const earlierBytes = this.#totalBytes
     const finish = (bytes: number) => {
       const now = performance.now()
       this.#bytesInFlight -= reserved
       flow.activeCount--
       if (bytes > 0) {
-        flow.finishedCount++
-        flow.estimatedBytes = updateEstimate(flow.estimatedBytes, bytes)
+        recordTransfer(flow, bytes)
         this.#roundTripMs = Math.min(this.#roundTripMs, now - start)
         this.count(bytes, now)
+        this.#sampledBytes =
+          ((this.#totalBytes - earlierBytes) * PERIOD_MS) / Math.max(MIN_SAMPLE_MS, now - start)
       }
       this.#forgetIfIdle(flow)
       this.#startWaiting()
@@ -127,7 +155,12 @@ export class ByteBudget {
     }
   }
 
-  #forgetIfIdle({ name, activeCount, waiting }: Flow): void {
-    if (activeCount === 0 && waiting.length === 0) this.#flows.delete(name)
+  /** Forgets an idle flow, unless its last response leads straight to the next request. */
+  #forgetIfIdle(flow: Flow): void {
+    const isIdle = () => flow.activeCount === 0 && flow.waiting.length === 0
+    if (!isIdle()) return
+    setImmediate(() => {
+      if (isIdle() && this.#flows.get(flow.name) === flow) this.#flows.delete(flow.name)
+    })
   }
 }

@@ -21,6 +21,8 @@ export interface PendingItem extends WrittenItem {
   recordBytes: number
   /** Whether the last record that was read is a start record. */
   isRunning: boolean
+  /** The time at which a poll first found the task running, or 0. */
+  runningSince: number
   /** The sequence number of a failed task that a later task has replaced, or 0. */
   replacedTask: number
   /** Resolves when the item's last scheduled step (a submission, read or check) ends. Steps run in order. */
@@ -39,6 +41,7 @@ export function createPendingItem(batch: string, index: number, payload: Uint8Ar
     isAnnounced: false,
     recordBytes: 0,
     isRunning: false,
+    runningSince: 0,
     replacedTask: 0,
     step: DONE,
     stepCount: 0,

@@ -63,6 +63,7 @@ export class PendingItems {
   readonly #poller = new ResultPoller({
     read: (item, bytes) => this.#schedule(item, () => this.#readOutcome(item, bytes)),
     isPending: (item) => this.#isPending(item),
+    getMaxReads: () => this.#store.connection.requester.budget.maxReads,
   })
   /** Whether the server may have records for this batch that this run has not seen. */
   #mayHaveRecords = false

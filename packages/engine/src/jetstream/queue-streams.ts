@@ -23,6 +23,8 @@ const RECREATION_DELAY_MS = 500
 export class QueueStreams {
   /** The consumer's settings, as the server last reported them. */
   consumer: Pick<ConsumerConfig, 'ack_wait' | 'max_batch' | 'max_expires'>
+  /** False if the result stream had no size limit when it was last seen, or may not be inspected. */
+  mayLimitResults = true
   readonly #connection: Connection
   readonly #names: QueueNames
   readonly #options: QueueOptions
@@ -159,6 +161,7 @@ export class QueueStreams {
     const isReplaced =
       previous && Date.parse(info.created) - Date.parse(previous.created) > CREATION_TOLERANCE_MS
     this.#known.set(name, info)
+    if (name === this.#names.resultStream) this.mayLimitResults = info.config.max_bytes > 0
     if (isReplaced || (isCreated && known !== undefined))
       this.#connection.waits.warn(
         'CZMQ_ENGINE_QUEUE_LOST_STREAM',

@@ -2,11 +2,12 @@
 //
 // - Subscribing to the records that workers publish. This gives the shortest delay, but the reader
 //   receives a copy of each record, without flow control.
-// - Polling. This is used at the start, while results are large, and while the reader lags behind the
-//   workers.
+// - Polling. This is used at the start, while results are large and frequent, and while the reader lags
+//   behind the workers.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Subscription } from '@nats-io/transport-node'
+import { updateEstimate } from './byte-budget.ts'
 import { parseSubject } from './names.ts'
 import { STREAM_FULL } from './server-errors.ts'
 import type { Store } from './store.ts'
@@ -17,6 +18,10 @@ import type { Wait } from './waits.ts'
  * download the message twice.
  */
 export const LARGE_MESSAGE_BYTES = 4096
+/** Large results are subscribed to as well, if they arrive at a rate below this. Any byte budget allows it. */
+const MAX_COPIED_BYTES_PER_MS = 128
+/** The number of recent results that make up the mean interval between results. */
+const MEAN_RESULTS = 16
 /** How many small results must follow a large one before the reader subscribes again. */
 const SMALL_RESULTS_AFTER_LARGE = 32
 /**
@@ -26,18 +31,24 @@ const SMALL_RESULTS_AFTER_LARGE = 32
  */
 export const MAX_SMALL_MAP_ITEMS = 8
 /**
- * The reader unsubscribes once it has received more than this many bytes of records it does not need.
+ * The reader unsubscribes once it has received more than this many bytes of records it does not need,
+ * or of large records that it has yet to read from the stream.
  */
 const MAX_UNWANTED_BYTES = 64_000
 /** The delay between polls is a fraction of the time since the last result, within these limits. */
 const [POLL_FRACTION, MIN_POLL_MS, MAX_POLL_MS] = [1 / 8, 2, 250]
+/** Each running task costs one request per poll, and so adds this much to the longest delay. */
+export const POLL_MS_PER_TASK = 10
+/** The idle readers of a queue together poll about this often. */
+const POLLS_PER_MS = 1
 /**
  * A poll stops after `NEAR_LOOKAHEAD` consecutive items that have not started. Workers take tasks in
  * order, so later items are unlikely to have results. But if a dead worker holds the unstarted items,
  * later items can finish first. To find those, one poll in every `FAR_POLL_INTERVAL_MS` uses
  * `FAR_LOOKAHEAD` instead.
  */
-const [NEAR_LOOKAHEAD, FAR_LOOKAHEAD, FAR_POLL_INTERVAL_MS] = [2, 128, 5000]
+export const NEAR_LOOKAHEAD = 2
+const [FAR_LOOKAHEAD, FAR_POLL_INTERVAL_MS] = [128, 5000]
 
 export interface ResultReader {
   isSmallMap(): boolean
@@ -58,6 +69,11 @@ export class ResultWatcher {
   #subscription: Subscription | null = null
   #smallResultsNeeded = 1
   #lastResultTime = performance.now()
+  /** The mean time between recent results. Each interval counts as at most `MAX_POLL_MS`. */
+  #intervalMs = 0
+  #expectedBytes = 0
+  /** The size of the large records that the subscription has received, but that have not been read yet. */
+  #unreadBytes = 0
   /**
    * The size of the largest record that workers have published since the last result was read, or since
    * `checkRoom` reset this value.
@@ -81,7 +97,9 @@ export class ResultWatcher {
   /** Watches until the signal is aborted. */
   async run(): Promise<void> {
     const signal = this.#signal
+    this.#store.pollerCount++
     const release = () => {
+      this.#store.pollerCount--
       this.#subscription?.unsubscribe()
       this.#fullStreamWait?.end('abandoned')
     }
@@ -94,15 +112,25 @@ export class ResultWatcher {
       const hasCaughtUp = this.#lastResultTime < start
       const needed =
         this.#smallResultsNeeded - Number(this.#store.hasSmallResults && this.#reader.isSmallMap())
-      if (hasCaughtUp && (needed <= 0 || this.#isNearlyFull)) await this.#listen()
-      // Each running task costs one request per poll, so the maximum delay grows with the number of such
-      // tasks
-      const delayMs = Math.min(
-        MAX_POLL_MS + 10 * running,
-        POLL_FRACTION * (performance.now() - this.#lastResultTime),
-      )
-      await delay(Math.max(MIN_POLL_MS, delayMs), undefined, { signal })
+      const isAffordable =
+        this.#expectedBytes > LARGE_MESSAGE_BYTES && this.#expectedBytes <= this.#affordableBytes
+      if (hasCaughtUp && (needed <= 0 || isAffordable || this.#isNearlyFull)) await this.#listen()
+      await delay(this.#getPollDelay(running), undefined, { signal })
     }
+  }
+
+  /** The size up to which the link has room for a copy of each result, at their current frequency. */
+  get #affordableBytes(): number {
+    return MAX_COPIED_BYTES_PER_MS * this.#intervalMs
+  }
+
+  #getPollDelay(running: number): number {
+    const idleMs = performance.now() - this.#lastResultTime
+    // With many running tasks, the interval between results is only a small fraction of a task's duration
+    const intervalMs = this.#intervalMs * Math.min(1, POLL_FRACTION * running)
+    const ownMs = Math.min(MAX_POLL_MS + POLL_MS_PER_TASK * running, POLL_FRACTION * idleMs)
+    const sharedMs = Math.min(this.#store.pollerCount / POLLS_PER_MS, idleMs)
+    return Math.max(MIN_POLL_MS, intervalMs, ownMs, sharedMs)
   }
 
   /** Records that the reader has received an item's result. `bytes` is the result's size. */
@@ -110,21 +138,26 @@ export class ResultWatcher {
     this.#store.hasSmallResults = bytes <= LARGE_MESSAGE_BYTES
     this.#smallResultsNeeded =
       bytes > LARGE_MESSAGE_BYTES ? SMALL_RESULTS_AFTER_LARGE : this.#smallResultsNeeded - 1
-    this.#lastResultTime = performance.now()
+    const now = performance.now()
+    this.#intervalMs += (Math.min(now - this.#lastResultTime, MAX_POLL_MS) - this.#intervalMs) / MEAN_RESULTS
+    this.#expectedBytes = updateEstimate(this.#expectedBytes, bytes)
+    this.#unreadBytes = Math.max(0, this.#unreadBytes - bytes)
+    this.#lastResultTime = now
     this.#largestPublishedBytes = 0
     this.#fullStreamWait?.end('over')
     this.#fullStreamWait = null
   }
 
   /**
-   * Subscribes to the batch's records. Resolves when the subscription ends, which happens after a large
-   * record, or after too many records that the reader is not waiting for.
+   * Subscribes to the batch's records. Resolves when the subscription ends, which happens once the copies
+   * take too much of the link, or after too many records that the reader is not waiting for.
    */
   async #listen(): Promise<void> {
     const { connection, names } = this.#store
     if (connection.nats.isClosed()) await connection.throwClosed()
     this.#signal.throwIfAborted()
     this.#isNearlyFull = false
+    this.#unreadBytes = 0
     let unwantedBytes = 0
     const subscription = connection.nats.subscribe(names.resultSubject(this.#batch, '*'), {
       callback: (error, message) => {
@@ -132,14 +165,19 @@ export class ResultWatcher {
         const { subject, data } = message
         this.#largestPublishedBytes = Math.max(this.#largestPublishedBytes, data.length)
         if (!this.#reader.onSent(parseSubject(subject).index, data)) unwantedBytes += data.length
-        if (data.length > LARGE_MESSAGE_BYTES || unwantedBytes > MAX_UNWANTED_BYTES)
+        else if (data.length > LARGE_MESSAGE_BYTES) this.#unreadBytes += data.length
+        // The factor keeps the watcher from changing its mode at each small change of the rate
+        const maxBytes = Math.max(LARGE_MESSAGE_BYTES, 2 * this.#affordableBytes)
+        if (data.length > maxBytes || unwantedBytes + this.#unreadBytes > MAX_UNWANTED_BYTES)
           subscription.unsubscribe()
       },
     })
     this.#subscription = subscription
     await connection.retry(() => connection.nats.flush(), this.#signal)
     await this.#reader.poll(FAR_LOOKAHEAD)
+    this.#store.pollerCount--
     await subscription.closed
+    this.#store.pollerCount++
     this.#smallResultsNeeded = SMALL_RESULTS_AFTER_LARGE
   }
 

@@ -71,6 +71,8 @@ export class Store {
   readonly streams: QueueStreams
   /** Whether the most recently read result was small, whichever batch it belonged to. */
   hasSmallResults = false
+  /** The number of readers that are polling for results. */
+  pollerCount = 0
   readonly #expectNone: RequestOptions['headers']
   readonly #room = new TaskRoom(() => this.streams.getInfo(this.names.taskStream))
 
@@ -216,7 +218,12 @@ export class Store {
 
   /** Returns how large a new record may be without exceeding the result stream's `maxBytes`. */
   async getRecordRoom(batch: string): Promise<number> {
-    const { config, state } = await this.streams.getInfo(this.names.resultStream)
+    if (!this.streams.mayLimitResults) return Number.POSITIVE_INFINITY
+    const { config, state } = await this.streams.getInfo(this.names.resultStream).catch((error: Error) => {
+      if (error.name === 'PermissionViolationError') this.streams.mayLimitResults = false
+      throw error
+    })
+    this.streams.mayLimitResults = config.max_bytes > 0
     const overhead = this.names.resultSubject(batch, '*').length + RECORD_OVERHEAD_BYTES
     return config.max_bytes > 0 ? config.max_bytes - state.bytes - overhead : Number.POSITIVE_INFINITY
   }

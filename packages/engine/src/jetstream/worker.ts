@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { hostname } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
+import { onAbort } from '../common/on-abort.ts'
 import type { Engines } from '../engines/engines.ts'
 import { ISOLATION_WAIT_MS } from '../schedule/isolation.ts'
 import { createNoEngineError } from '../schedule/languages.ts'
@@ -62,11 +63,10 @@ export class Worker {
   /** Resolves when the signal has been aborted and the worker holds no more tasks. */
   async serve(signal: AbortSignal): Promise<void> {
     if (signal.aborted) return
-    const stop = () => this.#beginShutdown()
-    signal.addEventListener('abort', stop, { once: true })
     const { connection, streams } = this.#store
     const timer = setInterval(() => this.#sendHeartbeats(), streams.ackWaitMs / 3)
     const removeListeners = [
+      onAbort(signal, () => this.#beginShutdown()),
       connection.on('reconnect', () => this.#sendHeartbeats()),
       // Close the pull requests, because the server forgets them when the connection is lost
       connection.on('disconnect', () => this.#requests.close()),
@@ -81,7 +81,6 @@ export class Worker {
     this.#refusal?.end('abandoned')
     this.#runner.release()
     this.#taskController.abort()
-    signal.removeEventListener('abort', stop)
     if (this.#failure !== null) throw this.#failure.error
   }
 

@@ -10,6 +10,7 @@ async function listGroups(...polls: number[][]): Promise<number[]> {
   let readCount = 0
   const poller = new ResultPoller({
     isPending: () => false,
+    getMaxReads: () => 32,
     read(item, expectedBytes) {
       if (expectedBytes !== undefined) groups.set(readCount, (groups.get(readCount) ?? 0) + 1)
       item.step = item.step.then(() => poller.recordResult(sizes[readCount++] ?? 0))

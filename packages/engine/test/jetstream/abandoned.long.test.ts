@@ -84,6 +84,60 @@ describeNats('a run that is refused or ends early', function (nats) {
       deepEqual(await queue.results('a').toArray(), range(8).map(twice))
     })
 
+  for (const gap of [4, 300])
+    it(`changes nothing if only its last item is different, after ${gap} items without a record`, async () => {
+      const worker = await JetStreamQueue.open(options)
+      void worker.serve(engines)
+      // An item that cannot be sent gets no task
+      const first = [...range(gap).map(() => Symbol()), 1]
+      await collect(queue.map((item: unknown) => item, first, { id: 'a' }).settled())
+      await worker.close()
+      const before = await getLastWrites()
+      await rejects(
+        queue.map(twice, range(gap + 1), { id: 'a', window: 2 }).toArray(),
+        new RegExp(`item ${gap} is different`),
+      )
+      deepEqual(await getLastWrites(), before)
+    })
+
+  function* failAfter(count: number): Iterable<number> {
+    yield* range(count)
+    throw new Error('damaged')
+  }
+
+  for (const method of ['submit', 'map'] as const)
+    it(`leaves the batch incomplete only if its ${method} was adding items`, async () => {
+      await storeResults([])
+      void queue.serve(engines)
+      const run = (items: Iterable<number>) =>
+        method === 'map'
+          ? queue.map(twice, items, { id: 'a' }).toArray()
+          : queue.submit(twice, items, { id: 'a' })
+      await rejects(run(failAfter(6)), /damaged/)
+      deepEqual(await queue.results('a').toArray(), range(6).map(twice))
+      await rejects(run(failAfter(9)), /damaged/)
+      await rejects(collect(queue.results('a').settled()), /stopped after 9 items/)
+      await run(range(2))
+      await warnings.expect(/shortens the batch a to 2 items/)
+      deepEqual(await queue.results('a').toArray(), [0, 2])
+    })
+
+  it('keeps readers waiting while it adds items', async () => {
+    await storeResults([])
+    let read: Promise<unknown> | undefined
+    async function* items() {
+      yield* range(7)
+      await untilTasks(1)
+      read = queue.results('a').toArray()
+      // Use a second reader as a barrier: when it ends, the first reader has made the same requests
+      await rejects(queue.results('none').toArray(), /has no batch/)
+      yield 7
+    }
+    await queue.submit(twice, items(), { id: 'a' })
+    void queue.serve(engines)
+    deepEqual(await read, range(8).map(twice))
+  })
+
   it('changes nothing if the different item is still running', async () => {
     const gate = join(temporaryFolder(), 'gate')
     await queue.submit(block, range(3), { id: 'a', args: [gate] })

@@ -18,6 +18,8 @@ export interface Link extends Disposable {
   /** The subject of each message that clients have sent. */
   readonly subjects: string[]
   largestResponseBytes: number
+  /** The length of the longest chain of requests, each sent after the response to the previous one. */
+  roundTrips: number
   /** Responses are held back until this promise resolves. */
   gate: Promise<unknown> | null
 }
@@ -28,14 +30,20 @@ export async function openLink(servers: string, shape: LinkShape = {}): Promise<
     servers: `127.0.0.1:${portOf(await forwarder.start())}`,
     subjects: [],
     largestResponseBytes: 0,
+    roundTrips: 0,
     gate: null,
     [Symbol.dispose]: () => forwarder.close(),
   }
-  forwarder.through = (direction) => carry(link, direction, shape)
+  const server = { roundTrips: 0 }
+  forwarder.through = (direction) => carry({ link, server }, direction, shape)
   return link
 }
 
-function carry(link: Link, direction: Direction, shape: LinkShape): Transform {
+function carry(
+  { link, server }: { link: Link; server: { roundTrips: number } },
+  direction: Direction,
+  shape: LinkShape,
+): Transform {
   const { roundTripMs = 0, bytesPerSecond = Number.POSITIVE_INFINITY } = shape
   const parse = createParser((subject, bytes) => {
     if (direction === 'toBackend') link.subjects.push(subject)
@@ -46,6 +54,8 @@ function carry(link: Link, direction: Direction, shape: LinkShape): Transform {
   return new Transform({
     transform(chunk: Buffer, _encoding, done) {
       parse(chunk)
+      const [receiver, roundTrips] =
+        direction === 'toBackend' ? [server, link.roundTrips + 1] : [link, server.roundTrips]
       for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
         const piece = chunk.subarray(start, start + PIECE_BYTES)
         freeAt = Math.max(freeAt, performance.now()) + (1000 * piece.length) / bytesPerSecond
@@ -54,6 +64,7 @@ function carry(link: Link, direction: Direction, shape: LinkShape): Transform {
           if (direction === 'toClient') await link.gate
           const waitMs = arrival - performance.now()
           if (waitMs > 0) await delay(waitMs)
+          receiver.roundTrips = roundTrips
           this.push(piece)
         })
       }

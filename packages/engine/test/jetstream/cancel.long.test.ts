@@ -1,0 +1,79 @@
+import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { jetstream, jetstreamManager } from '@nats-io/jetstream'
+import { connect } from '@nats-io/transport-node'
+import { itConcurrently } from '../../../../test/helpers/together.ts'
+import { until } from '../../../../test/helpers/until.ts'
+import { Engines } from '../../src/index.ts'
+import { JetStreamQueue } from '../../src/jetstream.ts'
+import { collect, range } from '../items.ts'
+import { describeNats } from './nats.ts'
+
+const twice = (value: number) => 2 * value
+
+async function countWithdrawn(
+  outcomes: AsyncIterable<{ status: string; reason?: unknown }>,
+): Promise<number> {
+  return (await collect(outcomes)).filter(({ reason }) => String(reason).includes('was withdrawn')).length
+}
+
+describeNats('queue.cancel', function (nats) {
+  this.timeout(120_000)
+  let engines: Engines
+  before(async () => {
+    engines = await Engines.start({ count: 1 })
+  })
+  after(() => engines.close())
+
+  itConcurrently({
+    async 'withdraws the tasks of one batch, until that batch is run again'() {
+      const options = nats().createQueueOptions()
+      await using queue = await JetStreamQueue.open(options)
+      await using other = await JetStreamQueue.open(options)
+      for (const id of ['before', '*', 'after']) await queue.submit(twice, range(9), { id })
+      deepEqual([await other.cancel('*'), await other.cancel('*'), await other.cancel('none')], [9, 0, 0])
+      await rejects(other.cancel(''), TypeError)
+      void queue.serve(engines)
+      for (const id of ['before', 'after']) deepEqual(await queue.results(id).toArray(), range(9).map(twice))
+      equal(await countWithdrawn(queue.results('*').settled()), 9)
+      deepEqual(await queue.map(twice, range(9), { id: '*' }).toArray(), range(9).map(twice))
+    },
+
+    async 'leaves the fetched tasks of other batches to be delivered again'() {
+      const options = nats().createQueueOptions({ ackWait: 600_000 })
+      await using queue = await JetStreamQueue.open(options)
+      await using client = await connect({ servers: nats().address, timeout: 60_000 })
+      for (const id of ['before', 'a', 'after']) await queue.submit(twice, range(3), { id })
+      const consumer = await jetstream(client, { timeout: 60_000 }).consumers.get(
+        `czmq-${options.name}-tasks`,
+        'engines',
+      )
+      const fetched = await collect(await consumer.fetch({ max_messages: 7, expires: 60_000 }))
+      await queue.cancel('a')
+      for (const message of fetched) message.nak()
+      void queue.serve(engines)
+      for (const id of ['before', 'after']) deepEqual(await queue.results(id).toArray(), [0, 2, 4])
+      equal(await countWithdrawn(queue.results('a').settled()), 3)
+    },
+
+    async 'ends a running map, but lets a later map replace lost tasks'() {
+      const options = nats().createQueueOptions()
+      const stream = `czmq-${options.name}-tasks`
+      await using queue = await JetStreamQueue.open(options)
+      await using other = await JetStreamQueue.open(options)
+      await using client = await connect({ servers: nats().address, timeout: 60_000 })
+      const { streams } = await jetstreamManager(client, { timeout: 60_000 })
+      const untilTasks = (count: number) =>
+        until(async () => (await streams.info(stream)).state.messages === count, { interval: 20 })
+      const withdrawn = countWithdrawn(queue.map(twice, range(9), { id: 'a', window: 4 }).settled())
+      await untilTasks(4)
+      await other.cancel('a')
+      equal(await withdrawn, 9)
+      await untilTasks(0)
+      const resumed = queue.map(twice, range(9), { id: 'a' }).toArray()
+      await untilTasks(9)
+      await streams.purge(stream)
+      void queue.serve(engines)
+      deepEqual(await resumed, range(9).map(twice))
+    },
+  })
+})

@@ -1,0 +1,87 @@
+import { deepEqual, equal, ok } from 'node:assert/strict'
+import { until } from '../../../../test/helpers/until.ts'
+import { Engines } from '../../src/index.ts'
+import { JetStreamQueue } from '../../src/jetstream.ts'
+import { range } from '../items.ts'
+import { type Link, type LinkShape, openLink } from './link.ts'
+import { describeNats } from './nats.ts'
+import { collectWarnings } from './warnings.ts'
+
+const id = { id: 'a' }
+const create = (size: number) => 'x'.repeat(size)
+
+describeNats("a reader's traffic", function (nats) {
+  this.timeout(180_000)
+  const warnings = collectWarnings()
+  let engines: Engines
+  let link: Link
+  let near: JetStreamQueue
+  let far: JetStreamQueue
+  before(async () => {
+    engines = await Engines.start({ count: 1, concurrency: 100 })
+  })
+  after(() => engines.close())
+  afterEach(() => Promise.all([near.close(), far.close()]).finally(() => link[Symbol.dispose]()))
+
+  async function open(shape?: LinkShape): Promise<void> {
+    const options = nats().createQueueOptions({ ackWait: 600_000 })
+    link = await openLink(nats().address, shape)
+    near = await JetStreamQueue.open(options)
+    far = await JetStreamQueue.open({ ...options, servers: link.servers })
+  }
+  const countRequests = (pattern: RegExp) => link.subjects.filter((subject) => pattern.test(subject)).length
+
+  it('takes few round trips for uneven results over a long link', async () => {
+    await open({ roundTripMs: 200 })
+    const sizes = range(400).map((index) => (index % 15 === 0 ? 60_000 : 10))
+    void near.serve(engines)
+    await near.map(create, sizes, id).toArray()
+    deepEqual(await far.results('a').toArray(), sizes.map(create))
+    ok(link.roundTrips < 40, `${link.roundTrips} round trips`)
+  })
+
+  it('takes few round trips for the large results of a map over a long link', async () => {
+    await open({ roundTripMs: 100 })
+    const sizes = range(1000).map(() => 5000)
+    const read = far.map(create, sizes, id).toArray()
+    await until(() => countRequests(/\.size\.a$/) === 2, { timeout: 120_000 })
+    void near.serve(engines)
+    link.gate = near.results('a').toArray()
+    const before = link.roundTrips
+    deepEqual(await read, sizes.map(create))
+    ok(link.roundTrips - before < 40, `${link.roundTrips - before} round trips`)
+  })
+
+  it("does not grow with each running task, or ask for an unlimited stream's size", async () => {
+    await open()
+    void near.serve(engines)
+    const work = (item: number) =>
+      new Promise((resolve) => setTimeout(resolve, 1500 + 20 * ((37 * item) % 100), 'x'.repeat(5000)))
+    const start = performance.now()
+    equal((await far.map(work, range(100), id).toArray()).length, 100)
+    const seconds = (performance.now() - start) / 1000
+    ok(link.subjects.length < 2000 + 200 * seconds, `${link.subjects.length} requests in ${seconds} s`)
+    // A map makes sure that the stream exists at its start, and with each check of all items
+    ok(countRequests(/STREAM\.INFO\..*-results/) <= countRequests(/\.batch\.a$/) / 2)
+  })
+
+  it('has no response that grows with a resumed batch, and does not read far beyond its results', async () => {
+    await open()
+    void near.serve(engines)
+    await near.map(create, range(300), id).toArray()
+    const results = far.map(create, range(100_000), { ...id, window: 20 })
+    for await (const { length } of results) if (length === 300) break
+    ok(link.largestResponseBytes < 4000, `${link.largestResponseBytes} bytes`)
+    ok(link.subjects.length < 10_000, `${link.subjects.length} requests`)
+  })
+
+  it('causes no warning of a leak with many maps and workers', async () => {
+    await open()
+    for (const _ of range(12)) void near.serve(engines)
+    await Promise.all(range(12).map((item) => far.map(create, [item], { id: `${item}` }).toArray()))
+    deepEqual(
+      warnings.all.filter((text) => text.includes('leak')),
+      [],
+    )
+  })
+})

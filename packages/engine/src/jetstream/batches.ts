@@ -3,7 +3,8 @@
 // marker) holds the number of items submitted so far.
 
 import { setTimeout as delay } from 'node:timers/promises'
-import type { PurgeResponse, StreamState } from '@nats-io/jetstream'
+import type { StreamState } from '@nats-io/jetstream'
+import { purgeTasks } from './purge.ts'
 import { BatchSizes } from './sizes.ts'
 import type { Store, StoredMessage } from './store.ts'
 
@@ -69,12 +70,10 @@ export class Batches {
    */
   async cancel(batch: string, signal: AbortSignal): Promise<number> {
     const { connection, names, streams } = this.#store
-    const { last_seq, last_ts } = (await connection.retry(() => streams.getInfo(names.taskStream), signal))
-      .state
+    const info = await connection.retry(() => streams.getInfo(names.taskStream), signal)
+    const { last_seq, last_ts } = info.state
     await this.#sizes.set(toCancellationKey(batch), { last_seq, last_ts }, signal)
-    const filter = names.taskSubject(batch, '*')
-    const purge = () => connection.callApi<PurgeResponse>(`STREAM.PURGE.${names.taskStream}`, { filter })
-    return (await connection.retry(purge, signal)).purged
+    return purgeTasks({ store: this.#store, batch, signal }, info)
   }
 
   /** Returns whether the batch was cancelled after the task with this sequence number had been stored. */

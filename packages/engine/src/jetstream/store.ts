@@ -207,8 +207,13 @@ export class Store {
   }
 
   async hasTasks(batch: string, signal: AbortSignal): Promise<boolean> {
-    const query = { seq: 1, next_by_subj: this.names.taskSubject(batch, '*') }
-    return (await this.#get(this.names.taskStream, query, { flow: `tasks ${batch}`, signal })) !== null
+    return (await this.getNextTask(batch, 1, signal)) !== null
+  }
+
+  /** Returns the batch's first task whose sequence number is at least `seq`. */
+  getNextTask(batch: string, seq: number, signal: AbortSignal): Promise<StoredMessage | null> {
+    const query = { seq, next_by_subj: this.names.taskSubject(batch, '*') }
+    return this.#get(this.names.taskStream, query, { flow: `tasks ${batch}`, signal })
   }
 
   async hasRecords(batch: string, signal: AbortSignal): Promise<boolean> {

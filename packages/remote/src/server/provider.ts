@@ -48,7 +48,7 @@ export class Provider {
   /** The names of withdrawn interfaces. */
   readonly #withdrawn = new Set<string>()
   readonly #hooks: Hook[] = []
-  readonly #namesByInstance = new WeakMap<object, Set<string>>()
+  readonly #interfacesByInstance = new WeakMap<object, Map<string, ProvidedInterface>>()
   #mayDenyCalls = false
   /**
    * The cached results of {@link meta}, by `wantsMembers`. They are reset when interfaces or hooks change.
@@ -170,15 +170,15 @@ export class Provider {
     return this.#hooks.reduceRight<() => unknown>((inner, hook) => () => hook(invocation, inner), next)()
   }
 
-  /** Returns the names of the interfaces of which an object is an instance, including withdrawn ones. */
-  interfacesOf(instance: object): string[] {
-    return [...(this.#namesByInstance.get(instance) ?? [])]
+  /** Returns the interfaces of which an object is an instance, including withdrawn ones. */
+  interfacesOf(instance: object): ProvidedInterface[] {
+    return [...(this.#interfacesByInstance.get(instance)?.values() ?? [])]
   }
 
-  #recordInstance(instance: object, { name }: ProvidedInterface): void {
-    const names = this.#namesByInstance.get(instance)
-    if (names) names.add(name)
-    else this.#namesByInstance.set(instance, new Set([name]))
+  #recordInstance(instance: object, provided: ProvidedInterface): void {
+    const interfaces = this.#interfacesByInstance.get(instance)
+    if (interfaces) interfaces.set(provided.name, provided)
+    else this.#interfacesByInstance.set(instance, new Map([[provided.name, provided]]))
   }
 
   /** Executes a call on the instance that serves it. */

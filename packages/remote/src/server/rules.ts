@@ -3,6 +3,7 @@ import type { User } from '../interface/call-context.ts'
 import type { Hook, Invocation } from '../interface/invocation.ts'
 import { IncomingCall } from '../session/incoming-call.ts'
 import { matchesGlob } from './glob.ts'
+import type { ProvidedInterface } from './provided.ts'
 import type { Provider } from './provider.ts'
 
 /**
@@ -77,13 +78,29 @@ export class Rules<Action extends string> {
     return rule ? rule.allow !== undefined : this.#allowsByDefault
   }
 
-  /** Whether a rule denies an action by name. Rules that deny it for all names are skipped. */
-  deniesByName(action: Action, name: string, subject: RuleSubject): boolean {
+  /**
+   * Whether a rule denies a member by name. Denials that only set a default are skipped: those of all names,
+   * and those of the whole interface to everyone, if the caller may use a method of it, such as `login`.
+   */
+  deniesByName(
+    this: Rules<'call'>,
+    provided: ProvidedInterface,
+    member: string,
+    subject: RuleSubject,
+  ): boolean {
+    const prefix = `${provided.name}.`
+    const name = prefix + member
+    const isDefault = (rule: Rule, pattern: string): boolean =>
+      pattern === '*' ||
+      (isForEveryone(rule) &&
+        matchesGlob(pattern, prefix) &&
+        [...provided.members.keys()].some((each) => this.allows('call', prefix + each, subject)))
     const rule = this.#rules?.find(
       (each) =>
-        (each.allow !== undefined || each.names?.some((one) => one !== '*' && matchesGlob(one, name))) &&
-        matchesAction(each, action, name) &&
-        matchesCaller(each, subject),
+        matchesAction(each, 'call', name) &&
+        matchesCaller(each, subject) &&
+        (each.allow !== undefined ||
+          each.names?.some((one) => matchesGlob(one, name) && !isDefault(each, one))),
     )
     return rule?.deny !== undefined
   }
@@ -132,8 +149,11 @@ function matchesAction(rule: Rule, action: string, name: string): boolean {
   return rule.names?.some((each) => matchesGlob(each, name)) ?? true
 }
 
-function matchesCaller({ keys, users, roles }: Rule, { key, user }: RuleSubject): boolean {
-  if (!keys && !users && !roles) return true
+const isForEveryone = ({ keys, users, roles }: Rule): boolean => !keys && !users && !roles
+
+function matchesCaller(rule: Rule, { key, user }: RuleSubject): boolean {
+  if (isForEveryone(rule)) return true
+  const { keys, users, roles } = rule
   // Compare keys exactly and not as patterns, because `*` is an ordinary character in a Z85 key
   if (key !== null && keys?.includes(key)) return true
   if (user === null) return false
@@ -170,13 +190,13 @@ function findDeniedInterface(call: Invocation, rules: Rules<'call'>, provider: P
   const allows = (name: string): boolean => rules.allows('call', `${name}.${member}`, subject)
   if (call.interface !== null) return allows(call.interface) ? undefined : call.interface
   const target = IncomingCall.targetOf(call)
-  const names = target ? provider.interfacesOf(target) : []
+  const interfaces = target ? provider.interfacesOf(target) : []
   // An object can have several interfaces, and the caller may be allowed to use another of them
-  const isCallable = (name: string): boolean => {
+  const isCallable = ({ name }: ProvidedInterface): boolean => {
     const provided = provider.get(name)
     if (provided?.authentication === 'required' && caller.token === null) return false
     return provided?.members.has(member) === true && allows(name)
   }
-  if (names.some(isCallable)) return undefined
-  return names.find((each) => rules.deniesByName('call', `${each}.${member}`, subject))
+  if (interfaces.some(isCallable)) return undefined
+  return interfaces.find((each) => rules.deniesByName(each, member, subject))?.name
 }

@@ -369,6 +369,33 @@ describe('at a daemon with rules,', () => {
     await assert.rejects(vault.open().who(), AccessDenied)
   })
 
+  it('a login works if the rest of its interface is denied to everyone, also after a withdrawal', async () => {
+    const login = { allow: 'call', names: ['*.open'] } as const
+    for (const pattern of ['com.foo.vault.*', 'com.foo.*']) {
+      const { daemon, vault } = await serve({
+        rules: [login, { deny: 'call', names: [pattern, '*.item*'] }],
+        otherwise: 'allow',
+      })
+      await assert.rejects(vault.who(), AccessDenied)
+      const opened = (await vault.open()) as unknown as typeof vault
+      assert.equal(await opened.who(), undefined)
+      await assert.rejects(async () => opened.items(), AccessDenied)
+      daemon.unprovide('com.foo.vault')
+      assert.equal(await opened.who(), undefined)
+    }
+  })
+
+  it('an interface that is denied to certain callers stays denied on a returned instance', async () => {
+    const { vault } = await serve({
+      authentication: { validate: (name) => ({ name, roles: ['guest'] }) },
+      rules: [
+        { allow: 'call', names: ['*.open'] },
+        { deny: 'call', roles: ['guest'], names: ['com.foo.vault.*'] },
+      ],
+    })
+    await assert.rejects(call(await vault.open(), { token: 'ada' }).who(), /may not call/)
+  })
+
   it('an instance that another interface returns is denied, unless one of its interfaces is allowed', async () => {
     const { daemon, com } = await serve({
       rules: [{ deny: 'call', names: ['com.foo.admin.*'] }, { allow: 'call' }],

@@ -107,10 +107,15 @@ export class CertificateDirectory {
   }
 
   async #poll(): Promise<void> {
+    this.#timer = undefined
     this.#handlerIds.clear()
     await this.#scan()
-    if (this.#isClosed) return
+  }
+
+  #schedulePoll(): void {
     const isMissing = [...this.#clients.values()].some((each) => each.missingSince !== undefined)
+    if (this.#timer && !isMissing) return
+    clearTimeout(this.#timer)
     this.#timer = setTimeout(() => void this.#poll(), isMissing ? RECHECK_INTERVAL_MS : SCAN_INTERVAL_MS)
     this.#timer.unref()
   }
@@ -129,6 +134,7 @@ export class CertificateDirectory {
       if (error) client.missingSince = undefined
       else this.#noteMissing(key, client)
     }
+    this.#schedulePoll()
     this.#warnIfLasting(problem)
     if (this.#revokedKeys.size > 0) this.#options.endSessions(this.#revokedKeys)
   }

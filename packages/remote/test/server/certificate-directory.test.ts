@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Authenticator, Certificate, curveClient, Dealer, Context as SocketContext } from 'czmq'
+import { mock } from 'node:test'
+import {
+  Authenticator,
+  Certificate,
+  CertificateStore,
+  curveClient,
+  Dealer,
+  Context as SocketContext,
+} from 'czmq'
 import { fc } from '../../../../test/helpers/fast-check.ts'
 import { freshFolder } from '../../../../test/helpers/folder.ts'
 import { itIf } from '../../../../test/helpers/skip.ts'
@@ -85,6 +93,28 @@ describe('the directory of clients', () => {
     await allow(ada, 'ada')
     assert.equal(await removed.who(), 'Ada')
     assert.deepEqual(warnings, [])
+  })
+
+  it('does not take two replacements for a removal, if a call has noticed the first', async () => {
+    const timers = mock.method(globalThis, 'setTimeout').mock
+    const scans = mock.method(CertificateStore.prototype, 'files').mock
+    try {
+      const object = await (await serve()).connect(ada).open()
+      await passTime(async () => {
+        renameSync(path('ada'), path('.ada'))
+        assert.equal(await object.who(), 'Ada')
+        renameSync(path('.ada'), path('ada'))
+        assert.ok(
+          timers.calls.some((each) => each.arguments[1] === 250),
+          'the next scan is soon',
+        )
+        scans.resetCalls()
+        await until(() => scans.callCount() > 0)
+        await scans.calls.at(-1)?.result
+      })
+    } finally {
+      mock.restoreAll()
+    }
   })
 
   it('revokes the last client of a nameserver', async () => {

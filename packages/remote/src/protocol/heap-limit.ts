@@ -1,4 +1,3 @@
-import { isAscii } from 'node:buffer'
 import { getHeapStatistics } from 'node:v8'
 import { resourceLimits } from 'node:worker_threads'
 import { TooLarge } from '../common/errors.ts'
@@ -12,9 +11,9 @@ const MAX_YOUNG_GENERATION_BYTES = 192 * MIB
 export function checkFitsHeap(json: Buffer): void {
   if (json.length <= MIB) return
   const limit = getHeapLimit()
-  if (json.length * (MAX_EXPANSION + 1) <= limit) return
-  // The text is in the heap while it is parsed. Two bytes of UTF-8 can become one
-  const bytes = countValueBytes(json) + (isAscii(json) ? json.length : json.length / 2)
+  if (json.length * MAX_EXPANSION <= limit) return
+  // The text does not count: V8 lets a large, short-lived string exceed the limit
+  const bytes = countValueBytes(json)
   if (bytes > limit)
     throw new TooLarge(
       `The values need at least ${Math.ceil(bytes / MIB)} MiB, but the receiver's heap has ${Math.floor(limit / MIB)} MiB. Send large data as a Buffer, a typed array or a stream, or raise the receiver's --max-old-space-size`,

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { mock } from 'node:test'
+import v8 from 'node:v8'
 import { Dealer } from 'czmq'
 import { CODES } from '../../src/common/errors.ts'
 import type { Header } from '../../src/protocol/messages.ts'
@@ -66,6 +68,22 @@ describe('large JSON at a daemon', () => {
     assert.equal(count(), 2)
   })
 
+  it('is accepted if its values fit into the heap without its text', async () => {
+    const daemon = await start()
+    daemon.provide('com.foo.it', { count: (value: string | object[]) => value.length })
+    const proxy = context().connect<{ count(value: unknown): number }>(daemon.address, 'com.foo.it')
+    // With a real heap of this size, the result would depend on when V8 collects garbage
+    const heap = mock.method(v8, 'getHeapStatistics', () => ({ heap_size_limit: 2 ** 21 }))
+    syncBuiltinESMExports()
+    try {
+      assert.equal(await proxy.count('x'.repeat(3e6)), 3e6)
+      await assert.rejects(async () => proxy.count(Array(6e5).fill(0)), { name: 'TooLarge' })
+    } finally {
+      heap.mock.restore()
+      syncBuiltinESMExports()
+    }
+  })
+
   it('is refused below the limit only if it cannot fit into the heap', async () => {
     const echo = also(new Program(process.execPath, ['--max-old-space-size=64', COMMAND, 'echo']))
     const [address = ''] = /tcp:\S+/.exec(await echo.readLine()) ?? []
@@ -73,7 +91,7 @@ describe('large JSON at a daemon', () => {
     const send = async (items: string) =>
       (await exchange('CALL', `{"interface":"org.czmq.echo","method":"echo","args":{"value":[${items}1]}}`))
         .code
-    for (const items of ['{},'.repeat(1.1e6), '[ ],'.repeat(2e6), '0,'.repeat(8e6), '['.repeat(2e6)])
+    for (const items of ['{},'.repeat(1.1e6), '[ ],'.repeat(2e6), '0,'.repeat(9e6), '['.repeat(2e6)])
       assert.equal(await send(items), CODES.TOO_LARGE)
     for (const items of ['{},'.repeat(4e5), `"\\"${'{},'.repeat(2e6)}",`]) assert.equal(await send(items), 0)
     const proxy = context().connect<{ echo(value: unknown): unknown }>(address, 'org.czmq.echo')

@@ -1,8 +1,7 @@
-// Removes all tasks of a batch. When nats-server 2.9.10 purges some subjects, it moves the consumer past all
-// messages, so that the tasks of other batches are never delivered. Before 2.11, tasks are therefore deleted
-// one by one.
+// Removes all tasks of a batch, one by one. The server's own purge of some subjects harms the other batches:
+// nats-server 2.9.10 never delivers their waiting tasks, and 2.15.1 ignores the return of their earlier tasks.
 
-import type { PurgeResponse, StreamInfo } from '@nats-io/jetstream'
+import type { StreamInfo } from '@nats-io/jetstream'
 import type { Store } from './store.ts'
 
 /** The number of parts of the stream that are searched for tasks at the same time. */
@@ -15,9 +14,7 @@ interface Purge {
 }
 
 /** Removes the batch's tasks from the task stream, whose info is given, and returns their number. */
-export async function purgeTasks(purge: Purge, { config, state }: StreamInfo): Promise<number> {
-  // Servers add this field from 2.11 on. The connection's own version may be that of a leaf node
-  if (config.metadata?.['_nats.ver'] !== undefined) return purgeSubjects(purge)
+export async function purgeTasks(purge: Purge, { state }: StreamInfo): Promise<number> {
   const first = await purge.store.getNextTask(purge.batch, 1, purge.signal)
   if (first === null) return 0
   const length = Math.ceil((state.last_seq + 1 - first.seq) / CONCURRENT_RANGES)
@@ -25,12 +22,6 @@ export async function purgeTasks(purge: Purge, { config, state }: StreamInfo): P
   for (let start = first.seq; start <= state.last_seq; start += length)
     counts.push(deleteRange(purge, start, start + length))
   return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0)
-}
-
-async function purgeSubjects({ store: { connection, names }, batch, signal }: Purge): Promise<number> {
-  const filter = names.taskSubject(batch, '*')
-  const request = () => connection.callApi<PurgeResponse>(`STREAM.PURGE.${names.taskStream}`, { filter })
-  return (await connection.retry(request, signal)).purged
 }
 
 async function deleteRange({ store, batch, signal }: Purge, start: number, end: number): Promise<number> {

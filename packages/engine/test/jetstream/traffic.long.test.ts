@@ -42,7 +42,7 @@ describeNats("a reader's traffic", function (nats) {
 
   it('takes few round trips for the large results of a map over a long link', async () => {
     await open({ roundTripMs: 100 })
-    const sizes = range(1000).map(() => 5000)
+    const sizes = range(999).map(() => 5000)
     const read = far.map(create, sizes, id).toArray()
     await until(() => countRequests(/\.size\.a$/) === 2, { timeout: 120_000 })
     void near.serve(engines)

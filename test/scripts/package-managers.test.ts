@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { detectPackageManager } from '../../scripts/release/project/detection.mjs'
 import { findWorkspaceRoot } from '../../scripts/release/project/workspace.mjs'
@@ -10,6 +10,7 @@ import { createFolder } from './files.ts'
 type Files = Record<string, string>
 
 const NPM = { 'package-lock.json': '{}' }
+const NPM_MODULES = { 'node_modules/.package-lock.json': '' }
 const PNPM = { 'pnpm-lock.yaml': "lockfileVersion: '9.0'\n" }
 const YARN_1 = { 'yarn.lock': '# yarn lockfile v1\n' }
 const YARN_4 = { 'yarn.lock': '__metadata:\n  version: 10\n' }
@@ -29,7 +30,14 @@ describe("the detection of a project's package manager", () => {
   const cases: [string, string, Files, string?][] = [
     ['npm', 'an empty folder', {}],
     ['npm', 'a project with a forgotten yarn.lock', { ...NPM, ...YARN_4 }],
-    ['npm', 'a project that npm has installed', { ...PNPM, 'node_modules/.package-lock.json': '' }],
+    ['npm', 'a project that npm has installed', { ...PNPM, ...NPM, ...NPM_MODULES }],
+    ['npm', 'a project that npm has installed without a lock file', { ...YARN_1, ...NPM_MODULES }],
+    [
+      'npm',
+      'a project that declares an unused Yarn',
+      { ...NPM, 'package.json': '{ "packageManager": "yarn@1.22.22" }' },
+    ],
+    ['pnpm', 'a project that has changed from npm', { ...PNPM, ...NPM_MODULES }],
     ['npm', 'a folder below an unrelated project', { ...PNPM, ...member, 'package.json': '{' }, 'app'],
     ['pnpm', 'a project with a forgotten package-lock.json', { ...NPM, ...PNPM }],
     ['pnpm', 'a project that only declares it', { 'package.json': '{ "packageManager": "pnpm@12.0.0" }' }],
@@ -83,7 +91,7 @@ describe("installing tarballs in another package manager's project", () => {
 
   const cases: [string, Files, Record<string, number>, RegExp][] = [
     ['is missing', PNPM, {}, /not found in PATH.*\n {2}pnpm install/s],
-    ['fails', PNPM, { pnpm: 12 }, /pnpm install failed.*\n {2}pnpm install/s],
+    ['fails', PNPM, { pnpm: 12 }, /pnpm failed.*\n {2}pnpm install/s],
     ['is too old', YARN_4, { yarn: 1 }, /PATH has yarn 1.*format of yarn 4.*\n {2}yarn install$/s],
     [
       'is too new',
@@ -108,6 +116,31 @@ describe("installing tarballs in another package manager's project", () => {
     const machine = createMachine(YARN_4, { yarn: 4 })
     const args = ['--no-audit', '--save-dev', '--ignore-scripts', 'ms@>2']
     assert.throws(() => install(machine, ...args), /yarn add -D --mode=skip-build 'ms@>2'$/)
+  })
+
+  it("tells a package from an option's value", () => {
+    const machine = createMachine(YARN_1, { yarn: 1 })
+    assert.throws(() => install(machine, '--ignore-scripts', 'ms'), /yarn add --ignore-scripts ms$/)
+    assert.throws(() => install(machine, '--cache-folder', 'ms'), /yarn install --cache-folder ms$/)
+  })
+
+  it('runs Yarn 1 in the root of a workspace', () => {
+    const files = { ...YARN_1, 'package.json': '{ "workspaces": ["*"] }', 'app/package.json': '{}' }
+    assert.throws(() => install(createMachine(files, { yarn: 1 }, 'app')), /yarn --cwd \.\. install$/)
+  })
+
+  it('deletes the tarball of the previous build', () => {
+    const machine = createMachine(YARN_1, { yarn: 1 })
+    writeFileSync(join(machine.env.PATH, 'yarn'), '#!/bin/sh\n[ "$1" = install ] || echo 1.0.0')
+    const previous = tarballs.map((each) => ({ ...each, content: Buffer.from('previous') }))
+    installTarballs(machine, previous, { npmArgs: [], unwanted: [] })
+    install(machine)
+    const folder = join(machine.project, 'czmq-tarballs')
+    const names = readdirSync(folder).filter((name) => name.endsWith('.tgz'))
+    assert.deepEqual(
+      names.map((name) => readFileSync(join(folder, name), 'utf8')),
+      ['czmq', '@czmq/native-aix'],
+    )
   })
 
   it('changes nothing with --dry-run or --no-save', () => {

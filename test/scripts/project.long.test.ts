@@ -88,8 +88,11 @@ describe('updating a project that requires the native packages of two platforms'
       assert.equal(packages[`node_modules/${name}`].optional, true)
   })
 
-  it('deletes only the replaced tarballs, and adds a .gitignore', () => {
-    const tarballs = ['0.3.0', 'aix', 'native-own-0.3.0', 'remote-0.3.0'].map((name) => `czmq-${name}.tgz`)
+  it('keeps the tarballs of the previous version, and adds a .gitignore', () => {
+    const tarballs = [
+      'czmq-aix.tgz',
+      ...['0.2.0', '0.3.0'].flatMap(packRelease).map(({ file }) => file),
+    ].sort()
     assert.deepEqual(readdirSync(join(project, 'czmq-tarballs')).sort(), ['.gitignore', ...tarballs])
   })
 

@@ -17,7 +17,7 @@ const DEFAULT_FILES = {
   'package.json': '{\n  "private": true,\n  "type": "module"\n}\n',
   [IGNORE_FILE]: '# Commit these tarballs, because package.json refers to them\n!*.tgz\n',
 }
-const COPY_SOURCE = /^(?:file:)?(?:\.\/)?(czmq-tarballs\/czmq-[\w.-]+\.tgz)$/
+const COPY_SOURCE = /^file:(czmq-tarballs\/czmq-[\w.-]+-[\da-f]{8}\.tgz)$/
 
 /**
  * Writes the tarballs, and creates package.json and the tarballs' .gitignore unless they exist.
@@ -34,6 +34,7 @@ export function writeCopies(folder, copies) {
 
 /**
  * Deletes the tarballs of previous dependencies, unless package.json or a lock file still refers to them.
+ * Only names with a digest are deleted, because each build has a new one. Others may be the only copy of a release.
  *
  * @param {string} folder
  * @param {string} root the folder of the lock file

@@ -91,8 +91,14 @@ function identify(root) {
   const { packageManager, devEngines } = readManifest(root)
   const [declared] =
     /^(npm|pnpm|yarn|bun)\b/.exec(packageManager ?? devEngines?.packageManager?.name ?? '') ?? []
-  if (declared) return { name: declared, root, evidence: 'package.json' }
-  const found = Object.entries(EVIDENCE).find(([file]) => existsSync(join(root, file)))
+  const files = Object.entries(EVIDENCE).filter(([file]) => existsSync(join(root, file)))
+  const hasNpmLock = files.some(([file]) => ['package-lock.json', 'npm-shrinkwrap.json'].includes(file))
+  // Corepack declares any package manager that was once started in the project
+  const hasOnlyNpmFiles = hasNpmLock && files.every(([, name]) => name === 'npm')
+  if (declared && !hasOnlyNpmFiles) return { name: declared, root, evidence: 'package.json' }
+  // In a project that has changed from npm to another package manager, node_modules may still be npm's
+  const successor = files.find(([file, name]) => name !== 'npm' && file !== 'yarn.lock')
+  const found = (hasNpmLock ? undefined : successor) ?? files[0]
   return found && { name: found[1], root, evidence: found[0] }
 }
 

@@ -47,7 +47,8 @@ export function installWithNpm(machine, tarballs, { manager: { root }, args, unw
  */
 function saveNativePackages(folder, copies) {
   for (const { name, path } of copies)
-    if (isNativePackage(name)) setDependency(folder, { name, source: `file:${path}` })
+    if (isNativePackage(name))
+      setDependency(folder, { name, source: `file:${path}`, field: 'optionalDependencies' })
   makeNativePackagesOptional(folder)
 }
 

@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { basename, join } from 'node:path'
+import { basename, join, relative } from 'node:path'
 import { run, SetupError } from '../../setup/machine.mjs'
 import { TARBALL_FOLDER, writeCopies } from './copies.mjs'
 import { COREPACK_ENV } from './detection.mjs'
@@ -19,6 +19,8 @@ const SAVE_OPTIONS = [
 ]
 /** npm's options for what the others do by default. */
 const REDUNDANT_OPTIONS = ['--no-audit', '--no-fund', '--save', '-S']
+/** Matches an option whose value may be the next word. */
+const OPTION_WITH_VALUE = /^(?!(--(ignore-scripts|(prefer-)?offline|silent|force|save-exact)|-E)$)-[^=]*$/
 
 const KOFFI_NOTE = `pnpm 11 and later needs these lines in pnpm-workspace.yaml:
 allowBuilds:
@@ -36,7 +38,7 @@ export function installWithOtherManager(machine, tarballs, { manager, args, unwa
   const { project } = machine
   machine.say(`The project uses ${manager.name}, according to ${join(manager.root, manager.evidence ?? '')}`)
   if (!isSaved) throw new SetupError('--no-save works only with npm. The project is unchanged.')
-  const words = translateArguments(manager, args)
+  const words = translateArguments(manager, project, args)
   const command = [manager.name, ...words].map(quote).join(' ')
   if (isDryRun) return machine.say(`Would add ${tarballs.map(({ name }) => name).join(', ')} to package.json`)
   const copies = tarballs.map((each) => ({ ...each, path: pathOfCopy(each) }))
@@ -73,22 +75,27 @@ function findSaveOption(args) {
  * Returns the package manager's arguments for those of `npm install`. Unknown arguments are kept.
  *
  * @param {PackageManager} manager
+ * @param {string} project
  * @param {string[]} args
  */
-function translateArguments({ name, major = 0 }, args) {
+function translateArguments({ name, root, major = 0 }, project, args) {
   const save = findSaveOption(args)
   let words = args.filter((arg) => !REDUNDANT_OPTIONS.includes(arg) && !save?.options.includes(arg))
   if (name === 'yarn' && major > 1)
     words = words
       .filter((word) => word !== '--prefer-offline')
       .map((word) => (word === '--ignore-scripts' ? '--mode=skip-build' : word))
-  // A word after an option may be its value
-  const hasPackages = words.some((word, at) => !word.startsWith('-') && !/^-[^=]*$/.test(words[at - 1] ?? ''))
+  const hasPackages = words.some(
+    (word, at) => !word.startsWith('-') && !OPTION_WITH_VALUE.test(words[at - 1] ?? ''),
+  )
   // Yarn's -P means a peer dependency
   if (hasPackages) return ['add', ...(save?.options.filter((each) => /^-[DO]$/.test(each)) ?? []), ...words]
   // On a build server, pnpm and Yarn do not change the lock file by default
   if (name === 'pnpm') return ['install', '--no-frozen-lockfile', ...words]
-  return ['install', ...(name === 'yarn' && major > 1 ? ['--no-immutable'] : []), ...words]
+  if (name === 'yarn' && major > 1) return ['install', '--no-immutable', ...words]
+  // Yarn 1 finds the tarballs of a workspace's package only if it runs in the root
+  if (name === 'yarn' && root !== project) return ['--cwd', relative(project, root), 'install', ...words]
+  return ['install', ...words]
 }
 
 /**
@@ -105,7 +112,7 @@ function runManager(machine, manager, words) {
     env,
     stdio: 'inherit',
   })
-  if (status !== 0) return `${manager.name} ${words[0]} failed`
+  if (status !== 0) return `${manager.name} failed`
   if (!lacksKoffiSetting(manager)) return null
   run({ ...machine, project: manager.root }, 'pnpm', ['approve-builds', '!koffi'], COREPACK_ENV)
   if (!lacksKoffiSetting(manager))

@@ -1,6 +1,8 @@
 // Proxies, members and replies seem to have every method, which misleads code that tests a value's type by its
 // methods. This module recognises such tests.
 
+import { getCallerFrame, isCalledByNode } from '../common/caller-frame.ts'
+
 /**
  * Properties that code such as `JSON.stringify` and test frameworks reads from arbitrary objects. They
  * are not treated as remote members.
@@ -32,7 +34,7 @@ const LIBRARY_TESTS: ReadonlyMap<string, RegExp> = new Map([
 
 /** Whether RxJS or Fastify is reading the property `name` to test a value's type. */
 export function isTestedByLibrary(name: string, trap: Trap): boolean {
-  return LIBRARY_TESTS.get(name)?.test(getReaderFrame(trap)) === true
+  return LIBRARY_TESTS.get(name)?.test(getCallerFrame(trap)) === true
 }
 
 /** Whether libraries test arbitrary values for a method of this name. */
@@ -48,24 +50,5 @@ const READ_BY_NODE = /^(name|length|pipe|pipeThrough|getWriter|on|write|_?(reada
 
 /** Whether Node is reading the property `name` of a function, as `AsyncResource.bind` and `pipeline` do. */
 export function isReadByNode(name: string, trap: Trap): boolean {
-  return READ_BY_NODE.test(name) && /[ (]node:/.test(getReaderFrame(trap))
-}
-
-/** Returns the stack frame of the code that is reading a property. */
-function getReaderFrame(trap: Trap): string {
-  const trace: { stack?: unknown } = {}
-  const limit = Error.stackTraceLimit
-  const prepare: unknown = Reflect.get(Error, 'prepareStackTrace')
-  // The program may have disabled or reformatted stack traces, so use the default settings for this trace.
-  // Unlike an assignment, `Reflect.set` does not throw if `Error` is frozen
-  Reflect.set(Error, 'stackTraceLimit', 10)
-  Reflect.set(Error, 'prepareStackTrace', undefined)
-  try {
-    Error.captureStackTrace(trace, trap)
-    const frames = String(trace.stack).split('\n').slice(1)
-    return frames.find((each) => !each.includes('Reflect.get ')) ?? ''
-  } finally {
-    Reflect.set(Error, 'stackTraceLimit', limit)
-    Reflect.set(Error, 'prepareStackTrace', prepare)
-  }
+  return READ_BY_NODE.test(name) && isCalledByNode(trap)
 }

@@ -142,13 +142,22 @@ describe('a stream that Node would discard', () => {
       assert.equal(await store(await received.promise), CONTENT)
     })
 
-  it('buffers a limited amount of output, and then delivers all of it in order', async () => {
-    const child = startChild()
-    const content = Array.from({ length: 500_000 }, (_, index) => index).join()
+  it('buffers a limited amount of output, and then delivers all of it in order', async function () {
+    if (process.platform === 'win32') this.skip()
+    const child = spawn('sh', ['-c', 'read line; seq 500000 &'])
+    const content = Array.from({ length: 500_000 }, (_, index) => `${index + 1}\n`).join('')
     const received = await (await serve({ get: (): Stream => child.stdout })).proxy.get()
-    child.stdin.end(content)
-    await once(child.stdout.resume(), 'pause')
+    child.stdin.end()
+    await once(child.stdout, 'pause')
     assert((await store(received)) === content)
+  })
+
+  it("is discarded by the program's own resume(), so that the child can finish", async () => {
+    const child = startChild()
+    const received = await (await serve({ get: (): Stream => child.stdout })).proxy.get()
+    child.stdout.resume()
+    child.stdin.end(Buffer.alloc(5_000_000))
+    assert.deepEqual([await once(child, 'close'), await store(received)], [[0, null], ''])
   })
 
   it("flows to the program's own data listener while it is on offer", async () => {

@@ -5,6 +5,7 @@
 
 import type { Readable } from 'node:stream'
 import { ReadableStream, type ReadableStreamDefaultReader } from 'node:stream/web'
+import { isCalledByNode } from '../../common/caller-frame.ts'
 import { isChildOutput } from './unread-streams.ts'
 
 /** Protects an unread stream's data until the peer requests it. */
@@ -90,11 +91,15 @@ class OutputReservation implements Reservation {
   constructor(stream: Readable) {
     this.#stream = stream.on('newListener', this.#endIfRead)
     this.#resume = stream.resume.bind(stream)
-    this.#restore = overrideMethod(stream, 'resume', () => {
-      this.#wasResumed = true
-      this.#beginBuffering()
-      return stream
-    })
+    this.#restore = overrideMethod(stream, 'resume', this.#interceptResume)
+  }
+
+  readonly #interceptResume = (): Readable => {
+    this.#wasResumed = true
+    // A program calls `resume` to discard the output. Postponing that call would block a running child
+    if (isCalledByNode(this.#interceptResume)) this.#beginBuffering()
+    else this.end('unused')
+    return this.#stream
   }
 
   readonly #endIfRead = (event: unknown, listener: unknown): void => {

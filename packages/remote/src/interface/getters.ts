@@ -20,7 +20,10 @@ export function ignoreRejection(value: unknown): void {
   if (isPromise(value)) void Promise.prototype.then.call(value, undefined, () => undefined)
 }
 
-const METHOD_OPTIONS = ['args', 'attachments', 'idempotent', 'oneway', 'raw', 'results', 'schema'] as const
+/** Whether options make no sense for an attribute. That is not so for `idempotent` or the schema of a result. */
+function impliesMethod({ args, attachments, oneway, raw, schema }: MethodOptions): boolean {
+  return Boolean(args || attachments || oneway || raw || schema?.args)
+}
 
 /**
  * Creates the member for a getter without running the getter. Peers are told that it is an attribute, unless
@@ -37,7 +40,7 @@ export function createGetterMember(object: object, name: string, options: Method
   }
   return {
     ...base,
-    kind: METHOD_OPTIONS.some((each) => options[each]) ? 'method' : 'attribute',
+    kind: impliesMethod(options) ? 'method' : 'attribute',
     getter: { forValue, describe: () => last?.member ?? forValue(peekProperty(object, name)) },
   }
 }

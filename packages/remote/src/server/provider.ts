@@ -235,7 +235,9 @@ export class Provider {
     const provided = this.#interfaces.get(name)
     if (!provided) return { idempotent: [], session: false, withdrawn: true }
     const { members, mode } = provided
-    const idempotentMethods = [...members].filter(([, each]) => each.kind === 'method' && each.idempotent)
+    const idempotentMethods = [...members].filter(
+      ([, each]) => (each.kind === 'method' || each.getter) && each.idempotent,
+    )
     const meta = { idempotent: idempotentMethods.map(([each]) => each), session: mode === 'session' }
     // If the daemon may deny calls, omit the member names, because a client without access must not learn
     // them. `AttributeReporter` sends the attribute names later, once a call has been accepted

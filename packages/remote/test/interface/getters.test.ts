@@ -46,6 +46,17 @@ describe("an object's own getter", () => {
       await assert.rejects(invoke(proxy, '.subtract'), /is a method/)
     })
 
+  it('begins a chain if its options also suit an attribute', async () => {
+    const job = {
+      get rows() {
+        return [1, 2]
+      },
+    }
+    const options = { rows: { idempotent: true, schema: { result: z.array(z.number()) } } }
+    const { proxy } = await serve({ open: () => expose(job, options) })
+    assert.equal(await Reflect.get((await proxy.open()).rows, 'length'), 2)
+  })
+
   it('keeps the schema of its function', async () => {
     const schema = { args: [z.number(), z.number().positive()] }
     const { proxy } = await serve(

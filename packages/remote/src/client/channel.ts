@@ -1,5 +1,6 @@
 import { runDetached } from '../common/async-scope.ts'
 import { ConnectionLost, ServiceNotAvailable } from '../common/errors.ts'
+import type { Introspection } from '../interface/introspection.ts'
 import { type MemberNames, readMemberNames } from '../interface/member-names.ts'
 import { checkLocalReads } from '../session/attribute-warning.ts'
 import type { Link } from '../session/link.ts'
@@ -40,6 +41,8 @@ let socketLimitUntil = 0
  * session with the next daemon that listens at the address.
  */
 export class Channel {
+  /** The descriptions of interfaces whose members the daemon does not report. All proxies share them. */
+  readonly descriptions: Map<string, Promise<Introspection>> = new Map()
   /** Incremented whenever the state that the daemon kept for this client is lost. */
   session = 0
   readonly #options: ChannelOptions & ChannelEvents
@@ -152,6 +155,7 @@ export class Channel {
       onMeta: (meta) => {
         if (session === this.#currentSession)
           for (const [name, each] of readMeta(meta)) this.#meta.set(name, each)
+        this.descriptions.clear()
         checkLocalReads()
       },
       onRestart: () => this.session++,

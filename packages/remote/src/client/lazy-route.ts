@@ -58,7 +58,7 @@ export class LazyRoute implements Route {
     this.#pendingLookup ??= outsideCalls(this.#find).then(
       (route) => {
         this.#foundRoute = route
-        checkLocalReads()
+        checkLocalReads(this)
         return route
       },
       (error) => {

@@ -80,8 +80,13 @@ export class ServiceRoute implements Route {
         each.isUsable &&
         (!each.link.wantsMembers || each.meta(this.#interface)?.forwarded),
     )
+    if (!channel) return undefined
     // Use the link directly, because hooks and the report of a lost session are meant for the program's calls
-    return channel && new LinkRoute(channel.link, this.#target).introspect(options)
+    const description =
+      channel.descriptions.get(this.#interface) ??
+      new LinkRoute(channel.link, this.#target).introspect(options)
+    channel.descriptions.set(this.#interface, description)
+    return description
   }
 
   get hasSession(): boolean {

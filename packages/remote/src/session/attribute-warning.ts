@@ -12,8 +12,8 @@ interface LocalReads {
   /** The first property that was read from each member. */
   readonly properties: Map<string, string>
   readonly options: CallOptions
-  /** The names of the attributes, if the peer had to be asked for them. */
-  attributes?: Promise<readonly string[]> | undefined
+  /** The names of the attributes, if the peer had to be asked for them. Empty until it replies. */
+  attributes?: readonly string[]
 }
 
 const readsByRoute = new WeakMap<Route, LocalReads>()
@@ -34,35 +34,51 @@ export function noteLocalRead(
   }
   if (reads.properties.has(member)) return
   reads.properties.set(member, property)
-  checkSoon(route)
+  checkLocalReads(route)
 }
 
-/** Warns if a recorded read has turned out to be wrong. Call it when a route may have learnt its members. */
-export function checkLocalReads(): void {
+/**
+ * Warns if a recorded read has turned out to be wrong. Call it when a route may have learnt its members.
+ * Without `route`, it checks all routes.
+ */
+export function checkLocalReads(route?: Route): void {
+  if (route ? !readsByRoute.has(route) : waitingRoutes.size === 0) return
+  runDetached(() => queueMicrotask(route ? () => check(route) : checkAll))
+}
+
+function checkAll(): void {
   for (const each of waitingRoutes) {
     const route = each.deref()
-    if (route) checkSoon(route)
+    if (route) check(route)
     else waitingRoutes.delete(each)
   }
 }
 
-function checkSoon(route: Route): void {
+function check(route: Route): void {
   const reads = readsByRoute.get(route)
   if (!reads?.properties.size) return
-  // If the peer refuses to describe its members, their kinds stay unknown
-  runDetached(() => queueMicrotask(() => void check(route, reads).catch(() => undefined)))
-}
-
-async function check(route: Route, reads: LocalReads): Promise<void> {
-  reads.attributes ??= route.describeUnreported?.(reads.options)?.then(
-    ({ attributes }) => attributes,
-    () => [],
-  )
-  const attributes = await reads.attributes
   for (const [member, property] of reads.properties) {
-    const kind = attributes?.includes(member) ? 'attribute' : route.getMemberKind?.(member)
+    const kind = reads.attributes?.includes(member) ? 'attribute' : route.getMemberKind?.(member)
     if (kind) reads.properties.delete(member)
     if (kind === 'attribute') warnOfLocalRead(member, property)
+  }
+  if (!reads.attributes) requestAttributes(route, reads)
+}
+
+/** Asks a peer that reports no members. If the request fails, the kinds stay unknown. */
+function requestAttributes(route: Route, reads: LocalReads): void {
+  try {
+    const description = route.describeUnreported?.(reads.options)
+    if (!description) return
+    reads.attributes = []
+    description
+      .then(({ attributes }) => {
+        if (Array.isArray(attributes)) reads.attributes = attributes
+        check(route)
+      })
+      .catch(() => undefined)
+  } catch {
+    reads.attributes = []
   }
 }
 

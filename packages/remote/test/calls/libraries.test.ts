@@ -131,6 +131,21 @@ describe('libraries', () => {
     await assert.rejects(proxy.order().cancel(), /Too late/)
   })
 
+  it('cause only one introspect if they wrap the methods of many proxies of a forwarded interface', async () => {
+    const inner = await serve(createStock())
+    const { com, daemon } = await serve(createStock())
+    daemon.provide('com.foo.forwarded', inner.proxy)
+    const methods: string[] = []
+    inner.daemon.use(({ method }, next) => {
+      methods.push(method)
+      return next()
+    })
+    const connect = () => com.connect<Stock>(daemon.address, 'com.foo.forwarded')
+    await connect().exists('A')
+    for (const code of ['A', 'B', 'C']) await connect().price.bind(null)(code)
+    assert.deepEqual(methods.sort(), ['exists', 'introspect', 'price', 'price', 'price'])
+  })
+
   it('Fastify stores a one-way proxy', async () => {
     const stock = oneway((await serve(createStock())).proxy)
     await using app = fastify()

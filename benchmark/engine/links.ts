@@ -3,10 +3,10 @@
 
 import { basename, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { type LinkShape, openLink } from '../../packages/engine/test/jetstream/link.ts'
 import { median } from '../method/compare.ts'
 import { type RunningProgram, start, stopPrograms, typeScriptProgram } from '../method/programs.ts'
 import { formatInteger, formatTable } from '../method/tables.ts'
+import { type LinkShape, openLink } from './link.ts'
 import type { LinkJob } from './link-client.ts'
 import { describeServers, startNats } from './servers.ts'
 

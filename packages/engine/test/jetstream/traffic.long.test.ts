@@ -1,9 +1,9 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
+import { type Link, type LinkShape, openLink } from '../../../../benchmark/engine/link.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
 import { range } from '../items.ts'
-import { type Link, type LinkShape, openLink } from './link.ts'
 import { describeNats } from './nats.ts'
 import { collectWarnings } from './warnings.ts'
 

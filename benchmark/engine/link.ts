@@ -1,9 +1,11 @@
 // A link to a NATS server that can be long or narrow, and that records what crosses it.
 
-import { Transform } from 'node:stream'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { pipeline, Transform } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Direction, Forwarder } from '../../../../test/helpers/forwarder.ts'
-import { portOf } from '../../../../test/helpers/port.ts'
+
+type Direction = 'toBackend' | 'toClient'
 
 const PIECE_BYTES = 16_384
 
@@ -25,17 +27,22 @@ export interface Link extends Disposable {
 }
 
 export async function openLink(servers: string, shape: LinkShape = {}): Promise<Link> {
-  const forwarder = new Forwarder(servers)
+  const relay = createServer({ noDelay: true }).listen(0, '127.0.0.1')
+  await once(relay, 'listening')
   const link: Link = {
-    servers: `127.0.0.1:${portOf(await forwarder.start())}`,
+    servers: `127.0.0.1:${(relay.address() as AddressInfo).port}`,
     subjects: [],
     largestResponseBytes: 0,
     roundTrips: 0,
     gate: null,
-    [Symbol.dispose]: () => forwarder.close(),
+    [Symbol.dispose]: () => void relay.close(),
   }
   const server = { roundTrips: 0 }
-  forwarder.through = (direction) => carry({ link, server }, direction, shape)
+  relay.on('connection', (client) => {
+    const backend = connect({ host: '127.0.0.1', port: Number(servers.split(':')[1]), noDelay: true })
+    pipeline(client, carry({ link, server }, 'toBackend', shape), backend, () => client.destroy())
+    pipeline(backend, carry({ link, server }, 'toClient', shape), client, () => backend.destroy())
+  })
   return link
 }
 

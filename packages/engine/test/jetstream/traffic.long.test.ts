@@ -1,5 +1,5 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import { type Link, type LinkShape, openLink } from '../../../../benchmark/engine/link.ts'
+import { type Link, type LinkShape, openLink } from '../../../../test/helpers/nats-link.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'

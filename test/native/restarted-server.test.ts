@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
-import { Client, Dealer, Pair, Pull } from '../../src/index.ts'
+import { Client, Dealer, Pair, Pull, zmq, zsock, zstr } from '../../src/index.ts'
 import { isPatched } from '../helpers/patched.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
@@ -121,6 +121,35 @@ describeWithReset('a worker whose server ends', () => {
       await work(worker, 150),
       upTo(3).flatMap((run) => jobsOf(run)),
     )
+  })
+
+  it('publishes its first message to each new subscriber with immediate, although it was not used in between', async () => {
+    // Unlike a class, a zsock learns of the old connection's end only during the send
+    const publisher = zsock.new(zmq.PUB)
+    try {
+      zsock.setImmediate(publisher, 1)
+      zsock.setReconnectIvl(publisher, 5)
+      zsock.connect(publisher, address)
+      for (const _ of upTo(10)) {
+        const connection = await accept('SUB')
+        let received = ''
+        connection.on('data', (chunk) => {
+          received += chunk
+        })
+        await until(() => received.includes('READY'))
+        connection.write(zmtp.frame('\x01'))
+        // The second reply shows that libzmq has passed the subscription to the socket
+        for (const context of ['first', 'second']) {
+          connection.write(zmtp.command('PING', Buffer.from(`\0\0${context}`)))
+          await until(() => received.endsWith(context))
+        }
+        zstr.send(publisher, 'news')
+        await until(() => received.endsWith('news'))
+        connection.destroy()
+      }
+    } finally {
+      zsock.destroy(publisher)
+    }
   })
 
   it('delivers its results to the next server after it was closed with a full queue', async () => {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
-import { Dealer, Pair, Router } from '../../src/index.ts'
+import { connect } from 'node:net'
+import { Dealer, Pair, Router, Stream } from '../../src/index.ts'
 import { isPatched } from '../helpers/patched.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { until } from '../helpers/until.ts'
 import { collectWarnings } from '../helpers/warnings.ts'
-import { closeAll, codeOf, join, nextIteration, open, upTo } from './ends.ts'
+import { closeAll, codeOf, freeAddress, join, nextEvent, nextIteration, open, upTo } from './ends.ts'
 
 const MARKS = { sendHighWaterMark: 1, receiveHighWaterMark: 1 }
 const HALF_MESSAGE = Buffer.alloc(1 << 20)
@@ -77,6 +78,17 @@ describeIf('an unpatched libzmq', !isPatched)('a send that waits with unread mes
       codes.push((await collectWarnings(() => countAccepted(pair))).map(({ code }) => code))
     }
     assert.deepEqual(codes, [[], [], ['CZMQ_BLOCKED_SEND'], []])
+  })
+
+  it('learns without a delay that the client of a Stream has left', async () => {
+    stopClock()
+    const server = open(new Stream())
+    const disconnected = nextEvent(server, 'disconnect')
+    const { port } = new URL(await server.bind(freeAddress('tcp')))
+    connect(Number(port), '127.0.0.1').end('question')
+    const [id] = await server.receive()
+    await disconnected
+    await until(async () => (await codeOf(server.send([id, 'answer']))) === 'EHOSTUNREACH')
   })
 
   for (const timeout of [-1, 20])

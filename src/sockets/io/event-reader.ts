@@ -18,10 +18,10 @@ export interface MessageStore {
   readonly hasMessage: boolean
   readonly readAhead: ReadAhead
   /**
-   * Stores the messages that have arrived, up to {@link ReadAhead.capacity} and `MAX_STORED_BYTES`. Returns
+   * Stores the messages that have arrived, up to {@link ReadAhead.capacity} and `maxBytes`. Returns
    * whether it has reached the limit in bytes. It does not throw.
    */
-  storeBacklog(): boolean
+  storeBacklog(maxBytes: number): boolean
   /** Reads one whole message from libzmq and stores it. It does not throw. */
   storeNext(): void
 }
@@ -111,6 +111,11 @@ export class EventReader {
   /** Whether a send waits for one particular peer, and so must be retried when that peer disconnects. */
   get sendsToOnePeer(): boolean {
     return PEER_BOUND_TYPES.includes(this.#type)
+  }
+
+  /** Whether an unpatched libzmq refuses a reply to a disconnected peer as if its empty queue were full. */
+  get hidesDepartures(): boolean {
+    return this.#type === Stream || this.#type === Server || this.#type === Peer
   }
 
   /**

@@ -8,7 +8,7 @@ import { processCommands } from '../../raw/io/socket-state.ts'
 import type { Core, WaitQueue } from './core.ts'
 import { channels } from './diagnostics.ts'
 import type { MessageStore } from './event-reader.ts'
-import { MAX_PREFETCH, MAX_STORED_BYTES, ReadAhead } from './read-ahead.ts'
+import { MAX_PREFETCH, ReadAhead } from './read-ahead.ts'
 import { moreFlag, newFrames, renewSlab, SHARED_SLAB_ALLOWANCE, sharedSlab, sliceOf } from './slabs.ts'
 
 const NO_METADATA: readonly string[] = []
@@ -215,14 +215,14 @@ export abstract class Inbox implements WaitQueue, MessageStore {
     return this.#messages.slice(this.#nextIndex, this.#endIndex)
   }
 
-  storeBacklog(): boolean {
+  storeBacklog(maxBytes: number): boolean {
     if (this.waiting) return false
     this.#messages.splice(0, this.#nextIndex)
     this.#endIndex -= this.#nextIndex
     this.#measuredIndex = Math.max(0, this.#measuredIndex - this.#nextIndex)
     this.#nextIndex = 0
     const { capacity } = this.readAhead
-    while (this.#measure() < MAX_STORED_BYTES) {
+    while (this.#measure() < maxBytes) {
       if (this.#endIndex >= capacity || !this.#drainQuietly(1)) return false
       this.#hasStoredBacklog = true
     }

@@ -2,8 +2,6 @@ import { nextTick } from '../../common/timers.ts'
 
 /** The maximum number of messages that are read from libzmq before the program asks for them. */
 export const MAX_PREFETCH = 256
-/** A waiting send stores no further message once the unread ones have this size. */
-export const MAX_STORED_BYTES: number = 16 << 20
 /**
  * The number of consecutive messages that are read singly before batching starts. This keeps
  * request-reply round trips fast, because batching costs a `nextTick` callback.

@@ -1,8 +1,11 @@
 import { monotonicTime } from '../../common/timers.ts'
 import { warnOnce } from '../../common/warnings.ts'
 import type { MessageStore } from './event-reader.ts'
-import { MAX_STORED_BYTES } from './read-ahead.ts'
 
+/** A waiting send stores no further message once the unread ones have this size. */
+const MAX_STORED_BYTES = 16 << 20
+/** The same limit during a short wait, for the sockets that store at once. */
+const MAX_EARLY_BYTES = 256 << 10
 /** How long sends wait before messages are stored. It is just below the delay of `Core.retryLater`. */
 const STORING_DELAY_MS = 90
 const WARNING_DELAY_MS = 30_000
@@ -28,11 +31,16 @@ export class Stall {
   /** When the times were last updated; null while no send waits. */
   #updatedAt: number | null = null
 
-  /** Stores the incoming messages if sends have waited long enough. Call it regularly while a send waits. */
-  releaseEndedPeers(store: MessageStore): void {
+  /**
+   * Stores the incoming messages if sends have waited long enough. Call it regularly while a send waits.
+   *
+   * @param storesAtOnce - Whether a short wait stores a little, too. For sockets on which every client that
+   *   leaves before its reply would otherwise delay all other clients.
+   */
+  releaseEndedPeers(store: MessageStore, storesAtOnce: boolean): void {
     this.#addElapsedTime()
-    if (this.#waitedMs < STORING_DELAY_MS) return
-    this.#isFull = store.storeBacklog()
+    if (this.#waitedMs >= STORING_DELAY_MS) this.#isFull = store.storeBacklog(MAX_STORED_BYTES)
+    else if (storesAtOnce) store.storeBacklog(MAX_EARLY_BYTES)
     if (this.#isFull && this.#blockedMs >= WARNING_DELAY_MS)
       warnOnce('CZMQ_BLOCKED_SEND', BLOCKED_SEND_WARNING, { isDeferred: true })
   }

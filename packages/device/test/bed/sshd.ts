@@ -50,7 +50,8 @@ export async function startSshd(
     ],
     ...[
       `ForceCommand ${program(folder.path)}`,
-      'SetEnv SHLVL=5',
+      // By default, fish uses a folder in /tmp with the account's name, which another user's tests may own
+      `SetEnv SHLVL=5 "XDG_RUNTIME_DIR=${folder.path}"`,
       'StrictModes no',
       'UsePAM no',
       'PidFile none',

@@ -40,10 +40,14 @@ export function isQuestion(line: string): boolean {
   return /[:?] *$|[([](y|yes|n|no)\/(y|yes|n|no)\b[^)\]]*[)\]] *$/i.test(line)
 }
 
+/** Matches a question mark, a percentage or a default value. */
+const NEVER_PROMPT = /\?|\d ?% ?$|\S [([].*[)\]] ?$/
+/** Patterns for prompts that need no further evidence: `ada@web1:~$`, `shop=#` and `[web1:9990 /]`. */
+const CERTAIN_PROMPTS = [/\S@[\w.-]+(:[~/]\S*| \S+\])[$#] ?$/, /^\w+=# $/, /^\[.*[\w.]{3}:\d+\S* [\d/]+\] $/]
 /** Patterns for the questions of scripts that end like prompts. */
 const SCRIPT_QUESTIONS = [
-  // A question mark, a percentage, a default value
-  /\?|\d ?% ?$|\S [([].*[)\]] ?$|^\[[^\]]*\] *(>+ ?)?$/,
+  // Only a default value
+  /^\[[^\]]*\] *(>+ ?)?$/,
   // No name or address, except for the prompts of shells and Python
   /^(?!([/~] )?[$#%] ?$|>>> ?$)[^\p{L}~/:]*$/u,
   // Several words. A shell's prompt may have two, for the host and the directory
@@ -51,6 +55,7 @@ const SCRIPT_QUESTIONS = [
   // Alternatives, or a label
   /\by(es)?\/no?\b|[([](\d+-\d+|\w([/|,]\w)+|default\b.*)[)\]]|: +>+ ?$/i,
   /^\W*(choice|choose|select(ion)?|option|enter|answer|continue|proceed|confirm|name|password)[ >]/i,
+  /^\W*(press|hit|overwrite|replace|delete|remove|install) /i,
 ]
 /** Matches a line that asks for the input on the next line, or is an item of a menu. */
 const REQUEST_LINE =
@@ -58,7 +63,8 @@ const REQUEST_LINE =
 
 /** Returns whether a line ends like a prompt, and neither it nor the line above reads like a question. */
 export function isLikelyPrompt({ line, before }: Sample): boolean {
-  if (line.length > 200 || !endsLikePrompt(line) || isQuestion(line)) return false
+  if (line.length > 200 || !endsLikePrompt(line) || isQuestion(line) || NEVER_PROMPT.test(line)) return false
+  if (CERTAIN_PROMPTS.some((each) => each.test(line))) return true
   const above = before.findLast((each) => each.trim() !== '') ?? ''
   return !SCRIPT_QUESTIONS.some((each) => each.test(line)) && !REQUEST_LINE.test(above)
 }

@@ -28,6 +28,8 @@ describe('the last line at a timeout', () => {
       ],
       ...['>>> ', '$ ', '/ # ', '[ada@web1 shop]$ ', 'web1 shop % ', 'PS /home/ada> ', '127.0.0.1:6379> '],
       ...['rs0 [direct: primary] test> ', 'Type "help" for help.\n\nshop=> ', 'php > '],
+      ...['I have no name!@3f2a:/$ ', 'Entering the container:\n[root@3f2a /]# ', 'Connecting:\nshop=# '],
+      ...['[standalone@localhost:9990 /] ', '[zk: localhost:2181(CONNECTED) 0] '],
     ]
     deepEqual(prompts.filter(isPrompt), prompts)
   })
@@ -54,6 +56,7 @@ describe('the last line at a timeout', () => {
         'Port: > ',
       ],
       ...['Please, press ENTER to continue\n>>> ', '1) Replace\n2) Cancel\nsetup> ', 'Replace it?\nsetup> '],
+      ...['<Press Enter>', '(hit return)', 'Delete /var/shop > ', '[ada@web1] ', '[localhost:80] '],
     ]
     deepEqual(questions.filter(isPrompt), [])
   })

@@ -125,6 +125,21 @@ describeWith('sshd or a shell', hasPrograms, 'a fingerprint in hostKey', () => {
     match((await logIn({ ...master.place, hostKey: secondKey })).join(), /hostKey was not checked/)
   })
 
+  it('delays only the first login through a master if the host ignores new connections', async () => {
+    await using master = await openMaster(sshd)
+    appendFileSync(
+      master.place.sshConfig,
+      `ProxyCommand sh -c 'echo tried >>${path}/attempts; exec sleep 60'\n`,
+    )
+    await using host = device({ ...master.place, hostKey: right }, { connectTimeout: 5000 })
+    await captureWarnings(async () => {
+      await host.open()
+      await host.close()
+      equal(await host('echo a'), 'a')
+    })
+    equal(readFileSync(`${path}/attempts`, 'utf8'), 'tried\n')
+  })
+
   for (const question of [
     'Do you acknowledge the statement above ? (yes/no) : ',
     'Are you sure you want to continue connecting (yes/no)? ',

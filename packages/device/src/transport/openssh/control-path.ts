@@ -10,9 +10,9 @@ import type { SshProcess } from './ssh-process.ts'
 
 /**
  * For each target, the master for which its key was last checked. A check is not repeated, because servers
- * block clients that often connect without logging in.
+ * block clients that often connect without logging in. Nor is one that has timed out, which would delay each login.
  */
-const checkedMasters = new Map<string, string>()
+const lastChecks = new Map<string, { master: string; check: MasterCheck }>()
 
 /** `absent` means that ssh must log in by itself, even if a master has opened in the meantime. */
 export type MasterCheck = 'absent' | 'checked' | 'unchecked'
@@ -24,7 +24,7 @@ export type MasterCheck = 'absent' | 'checked' | 'unchecked'
  * @throws HostKeyRefused if the host has another key
  */
 export async function checkMaster(
-  { hostKey, address, sshConfig, about }: SshOptions & SshHost,
+  { hostKey, address, sshConfig, connectTimeout, about }: SshOptions & SshHost,
   create: (args: readonly string[]) => SshProcess,
   signal: AbortSignal,
 ): Promise<MasterCheck> {
@@ -34,10 +34,12 @@ export async function checkMaster(
   const master = await findMaster(query)
   if (master === null) return 'absent'
   const key = JSON.stringify([address.user, address.host, address.port, sshConfig, fingerprint])
-  if (checkedMasters.get(key) !== master && !(await probeHostKey(query, fingerprint, about)))
-    return 'unchecked'
-  checkedMasters.set(key, master)
-  return 'checked'
+  const last = lastChecks.get(key)
+  if (last?.master === master) return last.check
+  const deadline = performance.now() + connectTimeout
+  const check = (await probeHostKey(query, fingerprint, about)) ? 'checked' : 'unchecked'
+  if (check === 'checked' || performance.now() >= deadline) lastChecks.set(key, { master, check })
+  return check
 }
 
 /** Runs an ssh process that exits without a session, and resolves to its log. */

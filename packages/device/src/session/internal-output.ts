@@ -1,7 +1,7 @@
 import type { InternalText } from './transport.ts'
 
-/** Matches the line that precedes the output of a wrapped statement. */
-const BEGIN_LINE = /_<mark>::> \r*\n/
+/** Matches the line that precedes the output of a wrapped statement, even if its mark contains a secret. */
+const BEGIN_LINE = /_(?:[\da-f]|<[^<>]+>){1,8}::> \r*\n/
 /** Matches our prompts, and what the internal commands print. */
 const INTERNAL_OUTPUT = /_<mark>:[\d:+]+> |pipe:[\d ]*:|_czmq_sum:\d+\s+\d+/g
 

@@ -109,7 +109,11 @@ export class Observer {
    * recorded as unsolicited.
    */
   received(bytes: Uint8Array, isOutputExpected: boolean): void {
-    if (this.#recorder === null && this.#listeners.output.size === 0) return
+    if (this.#recorder === null && this.#listeners.output.size === 0) {
+      // The user's output may begin in these bytes, so withhold nothing from a listener that is added later
+      this.#internal = null
+      return
+    }
     const text = this.#decoder.write(bytes)
     if (isOutputExpected !== this.#isOutputExpected) this.#flush()
     this.#isOutputExpected = isOutputExpected

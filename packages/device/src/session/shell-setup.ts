@@ -29,12 +29,14 @@ const ASSIGNMENTS = Object.entries(PAGERS).map(([name, value]) => `${name}=${val
  * status.
  */
 export const PIPE_FUNCTION = '_czmq_pipe'
+const RUN_INTERNAL = '{ echo "pipe:$2:"; eval "$3"; }'
 /** The definitions that POSIX shells and zsh share. */
 const DEFINITIONS = [
   `${PIPE_FUNCTION}() { { set -- $({ { "$@"; echo $? >&4; } | cat >&5; } 4>&1); } 5>&1; return $1; }`,
   // Runs an internal command of this package, and preserves `$?`. The arguments are `$?`, `PIPESTATUS`, the
-  // command and `$_`. It writes to the terminal through stdin, because the user may have redirected the outputs
-  '_czmq_run() { { echo "pipe:$2:"; eval "$3"; } >&0 2>&0; return $1; }',
+  // command and `$_`. If the user has redirected stdout, it writes to the terminal through stdin. Otherwise it
+  // avoids stdin, which is read-only after `exec </dev/tty`
+  `_czmq_run() { if [ -t 1 ]; then ${RUN_INTERNAL} 2>&1; else ${RUN_INTERNAL} >&0 2>&0; fi; return $1; }`,
   // Reads a line that was typed ahead, if there is one. bash is called because it can test for pending input
   // without consuming it
   `_czmq_read() { bash -pc 'read -t 0' && IFS= read -r _czmq_line; }`,

@@ -1,5 +1,5 @@
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
-import type { Device } from '../../src/index.ts'
+import { type Device, device, secret } from '../../src/index.ts'
 import { withShell } from '../bed/local-shell.ts'
 import { describeNeeding } from '../bed/programs.ts'
 
@@ -32,6 +32,31 @@ describeNeeding(['bash', 'dash', 'zsh', 'fish', 'tcsh', 'busybox', 'script'], 'i
       match(read('report'), /a\.log/)
       doesNotMatch(read('report'), INTERNAL)
     }))
+
+  it('preserve PIPESTATUS if stdin is read-only', () =>
+    withShell('bash', FILES, async ({ host }) =>
+      equal(await host(`exec </dev/tty\nfalse | true\necho \${PIPESTATUS[*]}; ls *.log`), '1 0\na.log'),
+    ))
+
+  it('hide nothing from a listener that is added during a command', async () => {
+    await using host = device('local:///bin/bash --norc')
+    let shown = ''
+    const send = () => {
+      host.on('output', (text) => {
+        shown += text
+      })
+      return '6'
+    }
+    host.rules.set('number', { when: /^Number: $/, send })
+    await host('. /dev/null; read -p "Number: " n; echo $((n * 7))')
+    match(shown, /^42\r$/m)
+  })
+
+  it("hide no output if a secret occurs in the prompt's random mark", async () => {
+    const secrets = Object.fromEntries([...'0123456789abcdef'].map((each) => [`pin${each}`, secret(each)]))
+    await using host = device({ url: 'local:///bin/bash --norc', secrets })
+    match(await listen(host, ['. /dev/null; printf out%s put']), /output/)
+  })
 
   it("leave only the user's commands and their output to a listener", () =>
     withShell('bash', FILES, async ({ host }) =>

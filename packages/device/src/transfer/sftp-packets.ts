@@ -58,21 +58,25 @@ export type Field = number | bigint | string | Uint8Array
 
 /** Encodes a packet as a list of buffers. The data of a write request is not copied. */
 export function encodePacket(type: number, fields: readonly Field[]): Uint8Array[] {
-  const parts = fields.flatMap((field) => {
-    if (typeof field === 'number') return [uint32(field)]
-    if (typeof field === 'bigint') return [uint32(Number(field >> 32n)), uint32(Number(field & 0xffffffffn))]
-    const bytes = typeof field === 'string' ? Buffer.from(field) : field
-    return [uint32(bytes.length), bytes]
-  })
-  const length = parts.reduce((sum, part) => sum + part.length, 1)
-  const data = type === PACKET_TYPE.write ? parts.splice(-1) : []
-  return [Buffer.concat([uint32(length), Buffer.of(type), ...parts]), ...data]
+  const last = fields.at(-1)
+  const data = type === PACKET_TYPE.write && typeof last === 'object' ? last : null
+  const length = fields.reduce((sum: number, field) => sum + measureField(field), 1)
+  const head = Buffer.allocUnsafe(4 + length - (data?.length ?? 0))
+  let at = head.writeUInt8(type, head.writeUInt32BE(length))
+  for (const field of fields) {
+    const size = measureField(field)
+    if (typeof field === 'bigint') head.writeBigUInt64BE(field, at)
+    else head.writeUInt32BE(typeof field === 'number' ? field : size - 4, at)
+    if (typeof field === 'string') head.write(field, at + 4)
+    else if (typeof field === 'object' && field !== data) head.set(field, at + 4)
+    at += size
+  }
+  return data === null ? [head] : [head, data]
 }
 
-function uint32(value: number): Buffer {
-  const bytes = Buffer.allocUnsafe(4)
-  bytes.writeUInt32BE(value)
-  return bytes
+function measureField(field: Field): number {
+  if (typeof field === 'number') return 4
+  return typeof field === 'bigint' ? 8 : 4 + Buffer.byteLength(field)
 }
 
 /** Creates the error for a reply that violates the SFTP protocol. */

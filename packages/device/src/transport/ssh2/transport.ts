@@ -185,7 +185,9 @@ export class Ssh2 implements Channel {
     let silentCount = 0
     const probe = () => {
       silentCount = wasSilent() ? silentCount + 1 : 0
-      if (silentCount >= countMax) return this.#fail(new Error('the host does not respond'))
+      if (silentCount === 0) return
+      // The first silent interval has had no request
+      if (silentCount >= Math.max(2, countMax)) return this.#fail(new Error('the host does not respond'))
       try {
         // ssh2 has no public ping. Cancelling a forwarding that does not exist also gets a reply
         this.#client?.unforwardIn('localhost', 0, () => {})

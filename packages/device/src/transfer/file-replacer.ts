@@ -27,6 +27,15 @@ export class FileReplacer {
     this.#unfinished = unfinished
   }
 
+  /** Asks whether the account may rename files in `folder`, before any data is written under a temporary name. */
+  async probe(folder: string): Promise<void> {
+    if (await this.#client.forbidsRename(this.#nameTemporary(folder))) this.#canRename = false
+  }
+
+  #nameTemporary(folder: string): string {
+    return `${folder.replace(/\/$/, '')}/.czmq-device-${this.#id}-${this.#count++}.part`
+  }
+
   /**
    * Writes a file. The source may be read a second time, from its start.
    *
@@ -72,7 +81,7 @@ export class FileReplacer {
 
   /** Lets `create` make a temporary file, and renames that to `path`. Resolves to false if either is refused. */
   async #replace(path: string, create: (temporary: string) => Promise<boolean>): Promise<boolean> {
-    const temporary = `${path.slice(0, path.lastIndexOf('/'))}/.czmq-device-${this.#id}-${this.#count++}.part`
+    const temporary = this.#nameTemporary(path.slice(0, path.lastIndexOf('/')))
     let isRenamed = false
     this.#unfinished.throwIfCancelled()
     this.#unfinished.temporary.add(temporary)
@@ -119,20 +128,26 @@ export class FileReplacer {
 
   /** Writes the content, with the owner and mode of `old`. Resolves to false if the file must not replace `old`. */
   async #fill(handle: Buffer, upload: Upload, old: Status | null): Promise<boolean> {
-    if (old !== null && !(await this.#copyOwner(handle, old))) return false
+    if (old !== null && !(await this.#copyAccess(handle, old))) return false
     await writeContent(this.#client, handle, upload)
-    // Set the mode last, because a write or a new owner clears setuid
-    if (old !== null)
-      await this.#client.attempt(PACKET_TYPE.fsetstat, handle, ATTRIBUTE_FLAGS.permissions, old.mode)
-    return true
+    // A write clears setuid and setgid
+    return old === null || old.mode <= 0o777 || this.#setMode(handle, old.mode)
   }
 
-  async #copyOwner(handle: Buffer, old: Status): Promise<boolean> {
+  #setMode(handle: Buffer, mode: number): Promise<boolean> {
+    return this.#client.attempt(PACKET_TYPE.fsetstat, handle, ATTRIBUTE_FLAGS.permissions, mode)
+  }
+
+  /** Copies the owner, group and permissions. That precedes the content, so that a refusal wastes no transfer. */
+  async #copyAccess(handle: Buffer, old: Status): Promise<boolean> {
     const own = await this.#client.fstat(handle)
     // A rename would replace a read-only file, which only root may write
     if (own === null || ((old.mode & 0o200) === 0 && own.owner?.[0] !== 0)) return false
-    if (old.owner === null || haveSameOwner(own, old)) return true
-    return this.#client.attempt(PACKET_TYPE.fsetstat, handle, ATTRIBUTE_FLAGS.owner, ...old.owner)
+    const hasOwner =
+      old.owner === null ||
+      haveSameOwner(own, old) ||
+      (await this.#client.attempt(PACKET_TYPE.fsetstat, handle, ATTRIBUTE_FLAGS.owner, ...old.owner))
+    return hasOwner && (own.mode === old.mode || this.#setMode(handle, old.mode & 0o777))
   }
 
   /** Writes into the destination itself. Once that has begun, an error of `report` is thrown only at the end. */

@@ -20,7 +20,7 @@ export const SFTP_REQUEST: Request = {
 
 /** The data size per request that every server accepts, and the largest size that is ever used. */
 export const [SAFE_REQUEST_BYTES, MAX_REQUEST_BYTES]: readonly [number, number] = [32_768, 261_120]
-const [STATUS_OK, STATUS_EOF, STATUS_NO_FILE] = [0, 1, 2]
+const [STATUS_OK, STATUS_EOF, STATUS_NO_FILE, STATUS_DENIED, STATUS_UNSUPPORTED] = [0, 1, 2, 3, 8]
 /** The end of the message for a write that has failed without a reason. SFTP 3 has no code for a full disk. */
 export const FULL_STORAGE_HINT = '. Its storage may be full'
 const STATUS_MESSAGES = ['', 'End of file', 'No such file', 'Permission denied']
@@ -197,10 +197,20 @@ export class SftpClient {
   }
 
   /** Resolves to whether the server has renamed the file. */
-  rename(from: string, to: string): Promise<boolean> {
+  async rename(from: string, to: string): Promise<boolean> {
+    return readStatusCode(await this.#awaitReply(this.#sendRename(from, to))) === STATUS_OK
+  }
+
+  /** Resolves to whether the server refuses a rename before it looks for the file. `missing` must not exist. */
+  async forbidsRename(missing: string): Promise<boolean> {
+    const code = readStatusCode(await this.#awaitReply(this.#sendRename(missing, `${missing}2`)))
+    return code === STATUS_DENIED || code === STATUS_UNSUPPORTED
+  }
+
+  #sendRename(from: string, to: string): number {
     return this.hasPosixRename
-      ? this.attempt(PACKET_TYPE.extended, 'posix-rename@openssh.com', from, to)
-      : this.attempt(PACKET_TYPE.rename, from, to)
+      ? this.send(PACKET_TYPE.extended, 'posix-rename@openssh.com', from, to)
+      : this.send(PACKET_TYPE.rename, from, to)
   }
 
   /** Resolves to the free bytes in a file's file system, or to null if the server does not report them. */

@@ -61,6 +61,7 @@ export async function uploadFolder(
   checkEntries(entries)
   const newFolders = await createFolders(client, entries, job)
   const replacer = new FileReplacer(client, unfinished)
+  await replacer.probe(remote)
   const files = await copyFiles(entries, job, async ({ path, size, mode }, file) => {
     const read = async (position: number, length: number) => {
       if (position === 0) file.restart()

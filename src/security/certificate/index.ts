@@ -61,7 +61,7 @@ let hasContent: (value: object) => boolean
  * never appears in errors, `console.log` or JSON. Files use CZMQ's format.
  *
  * For `assert.deepStrictEqual` and `toEqual`, two certificates are equal if they have the same public key and
- * metadata, and both or neither have a secret key.
+ * metadata, and both or neither have a secret key. The legacy `assert.deepEqual` finds all certificates equal.
  *
  * @example
  * ```ts

@@ -45,9 +45,10 @@ export class InternalOutput {
       echoCount++
       return line.replace(typed, '')
     }
-    return lines
-      .map((line) => removeEcho(line).replace(INTERNAL_OUTPUT, ''))
-      .filter((line) => !/^[\s⏎]*$|_czmq/.test(line))
-      .join('')
+    const rest = lines.map((line) => removeEcho(line).replace(INTERNAL_OUTPUT, ''))
+    // Beside a whole echo, internal text comes from a line editor that redraws. If a job has interrupted the echo,
+    // its output shares lines with the pieces, so keep those lines
+    const isWhole = echoCount >= this.#typedLines.length - 1
+    return rest.filter((line) => /[^\s⏎]/.test(line) && !(isWhole && line.includes('_czmq'))).join('')
   }
 }

@@ -1,5 +1,6 @@
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { type Device, device, secret } from '../../src/index.ts'
+import { InternalOutput } from '../../src/session/internal-output.ts'
 import { withShell } from '../bed/local-shell.ts'
 import { describeNeeding } from '../bed/programs.ts'
 
@@ -75,6 +76,15 @@ describeNeeding(['bash', 'dash', 'zsh', 'fish', 'tcsh', 'busybox', 'script'], 'i
         match(shown, /a\.log.*a\.log/s)
         doesNotMatch(shown, INTERNAL)
       }))
+
+  it("do not hide a job's lines that interrupt their echo", () => {
+    const output = new InternalOutput(' _czmq_run 0 "unset _czmq_set" && :\r', {
+      statement: undefined,
+      hasJobs: true,
+    })
+    output.push(' _czmq_run 0one\r\n "unset _czmq_settwo" && :\r\n\r\npipe:0:\r\n')
+    match(output.end(), /one.*two/s)
+  })
 
   it('do not hide other output from a listener if the session has started a job', () =>
     // The checksum of the shell's state runs this program before and after the command

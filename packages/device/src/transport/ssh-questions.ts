@@ -4,7 +4,7 @@ import { fingerprintOf } from './ssh-fingerprint.ts'
 
 /**
  * Answers a question from ssh. `isOwn` is `false` if the question comes from a jump host that the user's ssh
- * configuration names, instead of from the target host.
+ * configuration names, instead of from the target host. A yes/no question counts as one about the host key.
  */
 export type SshAnswer = (question: string, isOwn: boolean) => Promise<string>
 
@@ -23,19 +23,32 @@ export const YES_NO_QUESTION: RegExp = /\(yes\/no/
 const HOST_KEY_TEXT =
   /fingerprint( is|:| SHA| MD5)|authenticity of|not authenticated|(host|server|public)('s)? key\b|Are you sure you want to continue connecting/i
 /** Matches the `(user@host)` that OpenSSH writes before a server's question. */
-const SERVER_PREFIX = /^\(.*@\S+\) /m
+const SERVER_PREFIX = /^\(.*@\S+\) /
+/** Matches a question that names a login banner. */
+const BANNER_QUESTION = /\b(banner|statement|terms|agreement)\b/i
 
-/** Returns whether the client asks about a host key. A server may ask to acknowledge a banner instead. */
-export function isHostKeyQuestion(text: string): boolean {
-  return YES_NO_QUESTION.test(text) && HOST_KEY_TEXT.test(text) && !SERVER_PREFIX.test(text)
+/** Returns whether OpenSSH passes on a server's yes/no question, instead of asking about a host key. */
+export function isServerQuestion(question: string): boolean {
+  return YES_NO_QUESTION.test(question) && (SERVER_PREFIX.test(question) || !HOST_KEY_TEXT.test(question))
+}
+
+/**
+ * Returns whether a yes/no question in a jump host's terminal may be about a host key.
+ *
+ * @param text all output since the last answer, which ends with `line`
+ * @param mayUseAnyWording whether an unknown client may still ask about the key
+ */
+export function mayConcernHostKey(line: string, text: string, mayUseAnyWording: boolean): boolean {
+  if (SERVER_PREFIX.test(line)) return false
+  if (HOST_KEY_TEXT.test(text)) return true
+  return mayUseAnyWording && (!BANNER_QUESTION.test(line) || /key\b|fingerprint/i.test(text))
 }
 
 /** Creates the function that answers ssh's questions about host keys and secrets. */
 export function createSshAnswerer(keyring: Keyring, hostKey: string, hop: string): SshAnswer {
   return async (question, isOwn) => {
-    if (YES_NO_QUESTION.test(question) && !isHostKeyQuestion(question)) return 'yes'
     if (!isOwn) return answerJumpHost(question, keyring, hostKey)
-    if (isHostKeyQuestion(question)) return answerHostKey(question, hostKey, hop)
+    if (YES_NO_QUESTION.test(question)) return answerHostKey(question, hostKey, hop)
     if (/passphrase for/.test(question)) return readPassphrase(keyring)
     return keyring.take(chooseSecretName(question, keyring, hop))
   }
@@ -58,7 +71,7 @@ function answerHostKey(question: string, hostKey: string, hop: string): string {
  * device's password, only the secret with its own `user@host` as the name.
  */
 async function answerJumpHost(question: string, keyring: Keyring, hostKey: string): Promise<string> {
-  if (isHostKeyQuestion(question)) {
+  if (YES_NO_QUESTION.test(question)) {
     if (hostKey === 'new') return 'yes'
     const host = /host '([^' ]+)/.exec(question)?.[1] ?? 'the jump host'
     throw new HostKeyRefused(

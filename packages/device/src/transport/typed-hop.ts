@@ -9,7 +9,7 @@ import type { Listener, Transport } from '../session/transport.ts'
 import { type Circumstances, ConnectionLost, DeviceError } from '../target/errors.ts'
 import type { Address } from '../target/url.ts'
 import { fingerprintOf } from './ssh-fingerprint.ts'
-import { isHostKeyQuestion, type SshAnswer, YES_NO_QUESTION } from './ssh-questions.ts'
+import { mayConcernHostKey, type SshAnswer, YES_NO_QUESTION } from './ssh-questions.ts'
 import { buildClientCommand } from './typed-command.ts'
 import { errorFromClientOutput } from './typed-failures.ts'
 import { prepareFingerprintCheck } from './typed-fingerprint.ts'
@@ -50,6 +50,8 @@ export class TypedHop implements Transport {
   readonly #options: TypedHopOptions
   readonly #hopTransport: SwitchableTransport
   #isKeyChecked = false
+  /** False once the client has proved to be OpenSSH, or is past its check of the key. */
+  #mayUseAnyWording = true
 
   constructor(options: TypedHopOptions) {
     this.#options = options
@@ -98,6 +100,7 @@ export class TypedHop implements Transport {
       throw toHopError(error, { ...about, hop })
     })
     this.#isKeyChecked = isChecked
+    this.#mayUseAnyWording = args.length === 0
     return args
   }
 
@@ -140,8 +143,13 @@ export class TypedHop implements Transport {
     const { address, answer } = this.#options
     const [, user, host] = /([^\s('"]+)@([^\s)'"]+)/.exec(line) ?? []
     const isOwn = host === undefined || (host === address.host && user === (address.user ?? user))
-    if (!YES_NO_QUESTION.test(line)) return answer(line, isOwn)
-    this.#isKeyChecked ||= isHostKeyQuestion(text)
+    if (!YES_NO_QUESTION.test(line)) {
+      if (isOwn && host !== undefined) this.#mayUseAnyWording = false
+      return answer(line, isOwn)
+    }
+    if (!mayConcernHostKey(line, text, this.#mayUseAnyWording)) return 'yes'
+    this.#isKeyChecked = true
+    this.#mayUseAnyWording = false
     return answer(text, true)
   }
 

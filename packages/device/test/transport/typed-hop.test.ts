@@ -154,6 +154,27 @@ describeNeeding(
       match(warnings.join(), /The fingerprint in hostKey was not checked/)
     })
 
+    for (const [question, isAboutKey] of [
+      ['Unknown peer 3f:a1:09. Trust it? (yes/no): ', true],
+      ['(Contact noc@example.com) \r\nThe host key is new. Continue (yes/no)? ', true],
+      ['Do you acknowledge the statement above? (yes/no): ', false],
+    ] as const)
+      it(`${isAboutKey ? 'lets hostKey decide' : 'confirms'} ${JSON.stringify(question)} on a router`, async () => {
+        const commands: BoxOptions['commands'] = {
+          ssh: async (talk) => {
+            if ((await talk.ask(question)) === 'yes') talk.prompt = 'sw1#'
+          },
+        }
+        const hop = await run(startBox({ prompt: 'gate>', commands }))
+        for (const hostKey of ['known', `SHA256:${'A'.repeat(43)}`, 'new'] as const) {
+          const host = through(`telnet://127.0.0.1:${hop.port}`, { url: 'ssh://ada@127.0.0.1', hostKey })
+          const isRefused = isAboutKey && hostKey !== 'new'
+          if (isRefused) await rejects(host.open(), { name: 'HostKeyRefused' })
+          else await captureWarnings(async () => match(await host('version'), /^Version 1/))
+          equal(hop.typed.splice(0).includes('yes'), !isRefused)
+        }
+      })
+
     it('enforces the hostKey option of the device', async () => {
       const [hop, target] = [await run(startPasswordServer({ programs })), await run(startSshd())]
       const to = (hostKey: NonNullable<Place['hostKey']>) =>

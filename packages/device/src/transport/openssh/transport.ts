@@ -6,7 +6,7 @@ import type { Request } from '../channel.ts'
 import type { Jump } from '../jump.ts'
 import { buildSshConfig, type SshOptions } from '../ssh-config.ts'
 import { hasResponded, usesMaster } from '../ssh-failures.ts'
-import type { SshAnswer } from '../ssh-questions.ts'
+import { isServerQuestion, type SshAnswer } from '../ssh-questions.ts'
 import { answerQuestions } from './askpass.ts'
 import { checkMaster, type MasterCheck } from './control-path.ts'
 import { SshProcess, type SshProcessOptions } from './ssh-process.ts'
@@ -58,6 +58,7 @@ function createProcess(target: OpenSshTarget, { socket, listArguments, ...hooks 
   const { address, about, answer, jump, secrets, connectTimeout, request } = target
   const ask = async (question: string): Promise<string> => {
     ssh.progress()
+    if (isServerQuestion(question)) return 'yes'
     try {
       // Until this host has responded, a question comes from a jump host that the user's ssh configuration
       // names

@@ -3,7 +3,7 @@ import { sshVersion } from './ssh-client.ts'
 import { ASKING_OPTIONS } from './ssh-fingerprint.ts'
 import { legacyOptions } from './ssh-legacy.ts'
 import { resolveConfig, type SshHost } from './ssh-resolve.ts'
-import { includeUserConfig } from './ssh-user-config.ts'
+import { buildSettingsCommand, includeUserConfig } from './ssh-user-config.ts'
 
 export interface SshOptions {
   /** The policy for an unknown host key. */
@@ -58,15 +58,27 @@ export async function buildSshConfig(target: SshOptions & SshHost, use: Connecti
       ...own,
       'Host *',
       'ServerAliveInterval 30',
-      // With `ControlMaster auto`, the process for a ProxyJump becomes the master for other devices. This
-      // detaches that master, so that it outlives the first device
-      'ControlPersist 1',
       // x64 processors compute AES much faster than ssh's default cipher
       ...(use.isBulk && version >= 802 && process.arch === 'x64' ? ['Ciphers ^aes128-gcm@openssh.com'] : []),
+      ...jumpHostDefaults(target),
       '',
     ].join('\n')
   const configured = target.legacy ? await resolveConfig(text([]), target) : null
   return text(configured === null ? [] : await legacyOptions(configured.values))
+}
+
+/**
+ * With `ControlMaster auto`, the process for a ProxyJump becomes the master for other devices. These lines detach
+ * that master, so that it outlives the first device. With `ask` or `autoask`, a detached master would need a
+ * confirmation even for that device.
+ */
+function jumpHostDefaults({ address, sshConfig }: SshOptions & SshHost): string[] {
+  const settings = buildSettingsCommand(sshConfig)
+  if (settings === null) return []
+  return [
+    `Match !originalhost ${address.host} exec "${settings} | grep -qx 'controlmaster auto'"`,
+    'ControlPersist 1',
+  ]
 }
 
 function hostOptions(options: SshOptions & SshHost, use: ConnectionUse, version: number): string[] {

@@ -19,7 +19,7 @@ const INCLUDE_SYSTEM_CONFIG = 'Include /etc/ssh/ssh_config'
 export async function includeUserConfig(file: string | undefined, about: Circumstances): Promise<string[]> {
   if (file === undefined) return ['Include ~/.ssh/config', INCLUDE_SYSTEM_CONFIG]
   if (file === 'none' || file === '/dev/null') return []
-  const path = resolve(file.replace(/^~(?=[/\\])/, homedir()))
+  const path = resolvePath(file)
   try {
     const [text, status] = await Promise.all([readFile(path, 'utf8'), stat(path)])
     // Prefer Include, so that ssh's errors name the file and line. Include rejects a file that others can
@@ -34,4 +34,19 @@ export async function includeUserConfig(file: string | undefined, about: Circums
     const code = cause instanceof Error && 'code' in cause ? cause.code : cause
     throw new DeviceError(`sshConfig names ${path}, which cannot be read: ${code}`, { ...about, cause })
   }
+}
+
+/**
+ * Returns a command for `Match exec` that prints the user's settings for the host being matched. Returns null
+ * if there are no settings, or if versions of ssh or shells would disagree on the quoting of the path.
+ */
+export function buildSettingsCommand(file: string | undefined): string | null {
+  if (file === undefined) return "ssh -GT -- '%n'"
+  if (file === 'none' || file === '/dev/null') return null
+  const path = resolvePath(file)
+  return /["'\\%#!\r\n]/.test(path) ? null : `ssh -GTF '${path}' -- '%n'`
+}
+
+function resolvePath(file: string): string {
+  return resolve(file.replace(/^~(?=[/\\])/, homedir()))
 }

@@ -53,11 +53,11 @@ describeWith('sshd or a shell', hasPrograms, "with ControlMaster in the user's c
     })
   })
 
-  const writeConfig = (jump: string, port = sshd.port) => {
+  const writeConfig = (jump: string, port = sshd.port, sharing = 'auto') => {
     writeFileSync(
       `${path}/config`,
       `Host web*\nProxyJump ${jump}\nHost *\nHostName 127.0.0.1\nPort ${port}\nUser ${SSHD_USER}
-      IdentityFile ${sshd.place.identity}\nUserKnownHostsFile ${path}/known\nControlMaster auto\nControlPath ${path}/%n\n`,
+      IdentityFile ${sshd.place.identity}\nUserKnownHostsFile ${path}/known\nControlMaster ${sharing}\nControlPath ${path}/%n\n`,
     )
     return `${path}/config`
   }
@@ -73,6 +73,13 @@ describeWith('sshd or a shell', hasPrograms, "with ControlMaster in the user's c
       await one.close()
       // Outlast the time for which an unused master stays open
       equal(await two('sleep 1.5; echo $$'), pid)
+    })
+
+  for (const sharing of ['ask', 'autoask', 'yes'])
+    it(`ProxyJump works with ControlMaster ${sharing}`, async () => {
+      useShell('bash --norc')
+      await using host = device({ url: 'web1', sshConfig: writeConfig(sharing, sshd.port, sharing) })
+      equal(await host('echo a'), 'a')
     })
 
   it("a jump host's failure is still reported", async () => {

@@ -91,6 +91,26 @@ describeIf('an unpatched libzmq', !isPatched)('a send that waits with unread mes
     await until(async () => (await codeOf(server.send([id, 'answer']))) === 'EHOSTUNREACH')
   })
 
+  it("frees the place of a Pair's departed peer without a delay", async () => {
+    stopClock()
+    const [socket, first, second] = [open(new Pair()), open(new Pair()), open(new Pair())]
+    const address = await join(socket, first, 'inproc')
+    await first.sendMany(['read', 'unread'])
+    await socket.receive()
+    first.disconnect(address)
+    await until(() => !socket.writable)
+    const sent = codeOf(socket.send('welcome'))
+    // Over inproc, both sockets release the connection in this thread, within a few iterations
+    for (const _ of upTo(10)) {
+      assert.ok(!first.writable && !socket.trySend('retry'))
+      await nextIteration()
+    }
+    second.connect(address)
+    assert.equal(String(await second.receive()), 'welcome')
+    assert.equal(await sent, undefined)
+    assert.equal(String(await socket.receive()), 'unread')
+  })
+
   for (const timeout of [-1, 20])
     it(`learns that its peer has left, with a timeout of ${timeout}`, async () => {
       const server = open(new Router({ mandatory: true, ...MARKS, sendBufferSize: 65_536 }))

@@ -113,8 +113,14 @@ export class EventReader {
     return PEER_BOUND_TYPES.includes(this.#type)
   }
 
-  /** Whether an unpatched libzmq refuses a reply to a disconnected peer as if its empty queue were full. */
-  get hidesDepartures(): boolean {
+  /**
+   * Whether even a short wait of a send stores some messages. An unpatched libzmq refuses a message for a
+   * disconnected peer as if its empty queue were full. Until that peer's messages are read, a server's other
+   * clients wait, and a bound Pair or Channel rejects its next peer permanently.
+   */
+  get storesAtOnce(): boolean {
+    if (this.#type === Pair || this.#type === Channel)
+      return this.mayListen && !this.store?.readAhead.hasReducedMark
     return this.#type === Stream || this.#type === Server || this.#type === Peer
   }
 

@@ -9,6 +9,7 @@ export const MAX_PREFETCH = 256
 const MESSAGES_BEFORE_BATCHING = 2
 /** Caps the high-water mark from which read-ahead limits are computed. Also used for "unlimited". */
 const MAX_HIGH_WATER_MARK = 100_000
+const DEFAULT_HIGH_WATER_MARK = 1000
 
 /** A reason to read one message at a time. */
 export type Restriction =
@@ -48,7 +49,7 @@ export class ReadAhead {
   #restrictions: Set<Restriction> | null = null
   /** Whether a restriction other than `unwanted` applies. */
   #readsOneAtATime = false
-  #highWaterMark = 1000
+  #highWaterMark = DEFAULT_HIGH_WATER_MARK
   /** The number of frames in the last message that was read; 0 before the first. */
   #lastFrameCount = 0
 
@@ -68,6 +69,11 @@ export class ReadAhead {
   /** Records the socket's `receiveHighWaterMark`. */
   setHighWaterMark(mark: number): void {
     this.#highWaterMark = Math.min(mark || MAX_HIGH_WATER_MARK, MAX_HIGH_WATER_MARK)
+  }
+
+  /** Whether the program has set `receiveHighWaterMark` below its default. */
+  get hasReducedMark(): boolean {
+    return this.#highWaterMark < DEFAULT_HIGH_WATER_MARK
   }
 
   /** Whether the program may get several messages in one call. */

@@ -188,10 +188,10 @@ export class Sender implements WaitQueue, TimedOperation {
   }
 
   #releaseEndedPeers(): void {
-    const { store, sendsToOnePeer, hidesDepartures } = this.#core.eventReader
+    const { store, sendsToOnePeer, storesAtOnce } = this.#core.eventReader
     if (isPatched() || !sendsToOnePeer || !store?.readAhead.mayStore) return
     this.#stall ??= new Stall()
-    this.#stall.releaseEndedPeers(store, hidesDepartures)
+    this.#stall.releaseEndedPeers(store, storesAtOnce)
     // No event reports that the delay has passed, and reading the events can consume the one for new messages
     this.#core.retryLater()
   }

@@ -34,8 +34,7 @@ export class Stall {
   /**
    * Stores the incoming messages if sends have waited long enough. Call it regularly while a send waits.
    *
-   * @param storesAtOnce - Whether a short wait stores a little, too. For sockets on which every client that
-   *   leaves before its reply would otherwise delay all other clients.
+   * @param storesAtOnce - Whether a short wait stores a little, too.
    */
   releaseEndedPeers(store: MessageStore, storesAtOnce: boolean): void {
     this.#addElapsedTime()

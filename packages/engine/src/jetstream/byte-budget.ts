@@ -69,6 +69,8 @@ export class ByteBudget {
   #totalBytes = 0
   /** The link's rate during the last transfer, in bytes per period. It reveals a wide link within a round trip. */
   #sampledBytes = 0
+  /** The start time of the transfer that finished last, or of the first one after an idle time. */
+  #oldestStart = 0
   #roundTripMs = Number.POSITIVE_INFINITY
 
   /** New transfers wait while at least this many bytes are in flight. */
@@ -124,6 +126,9 @@ export class ByteBudget {
     const reserved = transfer?.bytes ?? Math.ceil(flow.estimatedBytes)
     const start = performance.now()
     const earlierBytes = this.#totalBytes
+    if (this.#bytesInFlight === 0) this.#oldestStart = start
+    // The sample includes the transfers in flight, which may have crossed the link while the program was busy
+    const minSampleMs = Math.max(MIN_SAMPLE_MS, start - this.#oldestStart)
     const finish = (bytes: number) => {
       const now = performance.now()
       this.#bytesInFlight -= reserved
@@ -133,7 +138,8 @@ export class ByteBudget {
         this.#roundTripMs = Math.min(this.#roundTripMs, now - start)
         this.count(bytes, now)
         this.#sampledBytes =
-          ((this.#totalBytes - earlierBytes) * PERIOD_MS) / Math.max(MIN_SAMPLE_MS, now - start)
+          ((this.#totalBytes - earlierBytes) * PERIOD_MS) / Math.max(minSampleMs, now - start)
+        this.#oldestStart = start
       }
       this.#forgetIfIdle(flow)
       this.#startWaiting()

@@ -45,7 +45,9 @@ export class Submission {
       await store.connection.bestEffort(async (_, onProgress) => {
         while (this.#isUnfinished) await this.#nextConfirmation().then(onProgress)
       })
-      void writer.stop(this.#count > 0 ? { count: this.#count, isStopped: true } : null)
+      const stopped = writer.stop(this.#count > 0 ? { count: this.#count, isStopped: true } : null)
+      // A reader that starts before the stop is stored would wait for the submission to resume
+      if (!signal.aborted && !this.#isUnfinished) await stopped
       throw error
     }
     await writer.setCount(this.#count, signal)

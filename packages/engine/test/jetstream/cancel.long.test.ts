@@ -1,6 +1,7 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { jetstream, jetstreamManager } from '@nats-io/jetstream'
 import { connect } from '@nats-io/transport-node'
+import { openLink } from '../../../../test/helpers/nats-link.ts'
 import { itConcurrently } from '../../../../test/helpers/together.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
@@ -24,7 +25,42 @@ describeNats('queue.cancel', function (nats) {
   })
   after(() => engines.close())
 
+  /** Grows a finished batch from 3 to 20 items, cancels it, and resumes it. */
+  async function cancelGrowth(growth: 'complete' | 'stopped', resumption: 'map' | 'submit'): Promise<void> {
+    const options = nats().createQueueOptions()
+    await using queue = await JetStreamQueue.open(options)
+    {
+      await using worker = await JetStreamQueue.open(options)
+      void worker.serve(engines)
+      await queue.map(twice, range(3), { id: 'a' }).toArray()
+    }
+    using link = await openLink(nats().address, { roundTripMs: 100 })
+    await using far = await JetStreamQueue.open({ ...options, servers: link.servers })
+    function* items() {
+      yield* range(20)
+      if (growth === 'stopped') throw new Error('damaged')
+    }
+    const submitted = far.submit(twice, items(), { id: 'a' })
+    await (growth === 'stopped' ? rejects(submitted, /damaged/) : submitted)
+    const withdrawn = countWithdrawn(queue.results('a').settled())
+    await queue.cancel('a')
+    if (growth === 'stopped') await rejects(withdrawn, /stopped after 20 items/)
+    else equal(await withdrawn, 17)
+    void queue.serve(engines)
+    if (resumption === 'map') await queue.map(twice, range(25), { id: 'a' }).toArray()
+    else await queue.submit(twice, range(25), { id: 'a' })
+    deepEqual(await queue.results('a').toArray(), range(25).map(twice))
+  }
+
+  const growthCases: Record<string, () => Promise<void>> = {}
+  for (const growth of ['complete', 'stopped'] as const)
+    for (const resumption of ['map', 'submit'] as const)
+      growthCases[`withdraws a ${growth} addition to a batch, until ${resumption} resumes it`] = () =>
+        cancelGrowth(growth, resumption)
+
   itConcurrently({
+    ...growthCases,
+
     async 'withdraws the tasks of one batch, until that batch is run again'() {
       const options = nats().createQueueOptions()
       await using queue = await JetStreamQueue.open(options)

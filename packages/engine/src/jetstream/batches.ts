@@ -73,7 +73,7 @@ export class Batches {
     const info = await connection.retry(() => streams.getInfo(names.taskStream), signal)
     const { last_seq, last_ts } = info.state
     await this.#sizes.set(toCancellationKey(batch), { last_seq, last_ts }, signal)
-    return purgeTasks({ store: this.#store, batch, signal }, info)
+    return purgeTasks({ store: this.#store, batch, signal }, last_seq)
   }
 
   /** Returns whether the batch was cancelled after the task with this sequence number had been stored. */

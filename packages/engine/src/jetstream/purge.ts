@@ -1,11 +1,12 @@
 // Removes all tasks of a batch, one by one. The server's own purge of some subjects harms the other batches:
 // nats-server 2.9.10 never delivers their waiting tasks, and 2.15.1 ignores the return of their earlier tasks.
 
-import type { StreamInfo } from '@nats-io/jetstream'
 import type { Store } from './store.ts'
 
-/** The number of parts of the stream that are searched for tasks at the same time. */
-const CONCURRENT_RANGES = 32
+/** The maximum number of parts of the stream that are searched for tasks at the same time. */
+const MAX_RANGES = 128
+/** A shorter range is not split, because each range downloads one task beyond its end. */
+const MIN_SPLIT_LENGTH = 8
 
 interface Purge {
   store: Store
@@ -13,29 +14,43 @@ interface Purge {
   signal: AbortSignal
 }
 
-/** Removes the batch's tasks from the task stream, whose info is given, and returns their number. */
-export async function purgeTasks(purge: Purge, { state }: StreamInfo): Promise<number> {
-  const first = await purge.store.getNextTask(purge.batch, 1, purge.signal)
-  if (first === null) return 0
-  const length = Math.ceil((state.last_seq + 1 - first.seq) / CONCURRENT_RANGES)
-  const counts: Promise<number>[] = []
-  for (let start = first.seq; start <= state.last_seq; start += length)
-    counts.push(deleteRange(purge, start, start + length))
-  return (await Promise.all(counts)).reduce((sum, count) => sum + count, 0)
+/** Removes the batch's tasks up to a sequence number, and returns their number. */
+export async function purgeTasks(purge: Purge, lastSequence: number): Promise<number> {
+  let [deletedCount, rangeCount] = [0, 1]
+  // Ranges are split where tasks turn up, because the batch may fill only a small part of the stream
+  const deleteRange = async (start: number, end: number): Promise<void> => {
+    for (let next = start; next < end; ) {
+      const seq = await findTask(purge, next)
+      if (seq >= end) break
+      next = seq + 1
+      const deletion = deleteTask(purge, seq).then((isDeleted) => isDeleted && deletedCount++)
+      if (rangeCount < MAX_RANGES && end - next >= MIN_SPLIT_LENGTH) {
+        const middle = Math.floor((next + end) / 2)
+        rangeCount++
+        await Promise.all([deletion, deleteRange(next, middle), deleteRange(middle, end)])
+        return
+      }
+      await deletion
+    }
+    rangeCount--
+  }
+  await deleteRange(1, lastSequence + 1)
+  return deletedCount
 }
 
-async function deleteRange({ store, batch, signal }: Purge, start: number, end: number): Promise<number> {
-  const { connection, names } = store
-  let count = 0
-  for (let task = await store.getNextTask(batch, start, signal); task !== null && task.seq < end; ) {
-    const { seq } = task
-    const request = () => connection.callApi(`STREAM.MSG.DELETE.${names.taskStream}`, { seq, no_erase: true })
-    const [deletion] = await Promise.allSettled([connection.retry(request, signal)])
-    const isDeleted = deletion.status === 'fulfilled'
-    task = await store.getNextTask(batch, isDeleted ? seq + 1 : seq, signal)
-    if (isDeleted) count++
-    // A deletion also fails if a worker has just finished the task
-    else if (task?.seq === seq) throw deletion.reason
+async function findTask({ store, batch, signal }: Purge, start: number): Promise<number> {
+  return (await store.getNextTask(batch, start, signal))?.seq ?? Number.POSITIVE_INFINITY
+}
+
+/** Resolves to false if the task is already gone, because a worker has just finished it. */
+async function deleteTask(purge: Purge, seq: number): Promise<boolean> {
+  const { connection, names } = purge.store
+  const request = () => connection.callApi(`STREAM.MSG.DELETE.${names.taskStream}`, { seq, no_erase: true })
+  try {
+    await connection.retry(request, purge.signal)
+    return true
+  } catch (error) {
+    if ((await findTask(purge, seq)) === seq) throw error
+    return false
   }
-  return count
 }

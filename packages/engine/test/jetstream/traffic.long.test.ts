@@ -75,6 +75,16 @@ describeNats("a reader's traffic", function (nats) {
     ok(link.subjects.length < 10_000, `${link.subjects.length} requests`)
   })
 
+  it('takes few round trips to cancel a batch that is ahead of a larger one', async () => {
+    await open({ roundTripMs: 50 })
+    await near.submit(create, range(100), id)
+    await near.submit(create, range(3200), { id: 'b' })
+    const before = link.roundTrips
+    equal(await far.cancel('a'), 100)
+    ok(link.roundTrips - before < 100, `${link.roundTrips - before} round trips`)
+    deepEqual([await near.cancel('a'), await near.cancel('b')], [0, 3200])
+  })
+
   it('causes no warning of a leak with many maps and workers', async () => {
     await open()
     for (const _ of range(12)) void near.serve(engines)

@@ -1,6 +1,7 @@
 // Carries device errors from an agent to its client, which recreates them with the same classes.
 
 import {
+  AccessDenied,
   Gone,
   RemoteError,
   Cancelled as RemotelyCancelled,
@@ -119,6 +120,9 @@ export function deserializeError(cause: unknown, device: string, signal?: AbortS
       ...about,
       delivered: 'unknown',
     })
+  // Unlike other denials, a revocation also ends commands that are running
+  if (cause instanceof AccessDenied && message.includes('certificate has been removed'))
+    return new DeviceError(message, { ...about, delivered: 'unknown' })
   // Invalid arguments, or a caller that is not allowed to use devices
   if (type === 'TypeError') return new TypeError(message, { cause })
   return type === 'RangeError' ? new RangeError(message, { cause }) : new DeviceError(message, about)

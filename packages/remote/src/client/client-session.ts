@@ -296,8 +296,7 @@ export class ClientSession {
     } else if (command === 'BYE') this.#handleBye(header)
     else if (command === 'HELLO') this.#handleDaemonUpdate(header)
     else if (command === 'OK' && !this.#isWelcomed && header.id === undefined) this.#handleWelcome(packet)
-    else if (command === 'FAIL' && header.refused === true)
-      this.#refuse(decodeRefusal(packet), decodeRefusal(packet))
+    else if (command === 'FAIL' && header.refused === true) this.#handleRefusal(packet)
     else if (command === 'FAIL' && header.code === CODES.SESSION_EXPIRED) this.#handleUnknownSession(header)
     else this.link.receivePacket(packet)
   }
@@ -363,6 +362,13 @@ export class ClientSession {
     }
     this.#owner.onRestart()
     this.link.restart()
+  }
+
+  #handleRefusal(packet: Packet): void {
+    const createError = (): RemoteError => decodeRefusal(packet)
+    // If a reconnection is refused, the streams have ended because their connection was lost
+    if (this.#isWelcomed) this.link.table.createEndError = createError
+    this.#refuse(createError(), createError())
   }
 
   #refuse(unsent: RemoteError, sent?: RemoteError): void {

@@ -79,7 +79,7 @@ describe('the directory of clients', () => {
   it('revokes a removed client with its streams, and accepts it again when its file returns', async () => {
     const { connect, daemon, state } = await serve()
     const [removed, other] = [connect(ada), await connect(bob).open()]
-    const stream = await removed.count()
+    const [stream, unread] = [await removed.count(), await removed.count()]
     await stream.next()
     rmSync(path('ada'))
     writeFileSync(path('ada.gz'), 'not a certificate')
@@ -88,7 +88,8 @@ describe('the directory of clients', () => {
     await until(() => !state.isStreaming)
     await assert.rejects(async () => {
       for await (const _ of stream);
-    })
+    }, REVOKED)
+    await assert.rejects(unread.next(), REVOKED)
     await assert.rejects(async () => removed.who(), AccessDenied)
     await allow(ada, 'ada')
     assert.equal(await removed.who(), 'Ada')

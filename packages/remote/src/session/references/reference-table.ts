@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { type AsyncScope, captureScope } from '../../common/async-scope.ts'
-import { BadRequest, ConnectionLost, Gone } from '../../common/errors.ts'
+import { BadRequest, ConnectionLost, Gone, type RemoteError } from '../../common/errors.ts'
 import { type CallContext, runInCall } from '../../interface/call-context.ts'
 import { membersOf } from '../../interface/expose.ts'
 import { listMemberNames, readMemberNames } from '../../interface/member-names.ts'
@@ -80,6 +80,8 @@ export class ReferenceTable implements References {
    * reconnection.
    */
   isPeerDead = false
+  /** Creates the error for incoming streams, if the peer has reported why it ends the session. */
+  createEndError: (() => RemoteError) | undefined
   hasHadStreams = false
   readonly #port: ReferencePort
   readonly #exported = new Map<number, ExportEntry>()
@@ -288,7 +290,7 @@ export class ReferenceTable implements References {
     onStart: (inflow) => {
       this.#markAsRead(inflow)
       this.inflows.set(inflow.id, inflow)
-      if (this.#hasEnded) inflow.fail()
+      if (this.#hasEnded) inflow.fail(this.createEndError?.())
       else if (this.isPeerDead) inflow.cancel(createDeadPeerError())
     },
     onEnd: (inflow) => {
@@ -341,7 +343,7 @@ export class ReferenceTable implements References {
     this.stubs.clear()
     this.#unreadUploads.clear()
     this.handleDrop([...this.#exported].map(([id, { count }]) => [id, count - (keptCounts.get(id) ?? 0)]))
-    for (const each of [...this.inflows.values()]) each.fail()
+    for (const each of [...this.inflows.values()]) each.fail(this.createEndError?.())
     for (const each of [...this.outflows.values()]) if (!keptCounts.has(each.id)) each.abort('dropped')
     this.#endedStreams.clear()
   }

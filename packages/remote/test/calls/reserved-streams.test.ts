@@ -142,6 +142,36 @@ describe('a stream that Node would discard', () => {
       assert.equal(await store(await received.promise), CONTENT)
     })
 
+  for (const state of ['is running', 'has failed', 'was answered by a hook'])
+    it(`does not delay a child's close event as the upload of a call that ${state}`, async () => {
+      const child = startChild()
+      const finish = async (): Promise<void> => {
+        child.stdin.end(CONTENT)
+        await once(child, 'close')
+      }
+      const { proxy, com } = await serve({
+        put: (upload: Stream) =>
+          state === 'has failed' ? assert.fail() : finish().then(() => store(upload)),
+      })
+      if (state === 'was answered by a hook') com.use(async () => Readable.from(['cached']))
+      const stored = await proxy.put(child.stdout).catch(() => undefined)
+      if (state === 'is running') assert.equal(stored, CONTENT)
+      else assert.equal(await finish().then(() => store(child.stdout)), CONTENT)
+    })
+
+  it("delays a child's close event until other processes have stopped writing its upload", async function () {
+    if (process.platform === 'win32') this.skip()
+    const child = spawn('sh', ['-c', 'read line; head -c 500000 /dev/zero &'])
+    const { proxy } = await serve({
+      async put(upload: Stream) {
+        child.stdin.end()
+        await once(child, 'close')
+        return [child.stdout.readableLength, (await store(upload)).length]
+      },
+    })
+    assert.deepEqual(await proxy.put(child.stdout), [500_000, 500_000])
+  })
+
   it('buffers a limited amount of output, and then delivers all of it in order', async function () {
     if (process.platform === 'win32') this.skip()
     const child = spawn('sh', ['-c', 'read line; seq 500000 &'])

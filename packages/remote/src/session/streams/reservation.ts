@@ -77,6 +77,31 @@ class WebReservation implements Reservation {
 /** More than a child can leave in its pipe. The limit matters if another process keeps writing to that pipe. */
 const MAX_BUFFERED_BYTES = 1024 * 1024
 
+/**
+ * Lets a child that has exited emit `close` once its output has arrived, and leaves that output in the stream.
+ * Node has no API for this, so its own listener is called early. If there is none, `close` waits for a reader.
+ */
+function closeChildAtEndOfFile(stream: Readable, isUnread: () => boolean): void {
+  const notifyChild = (): void => {
+    const [listener] = stream.listeners('close') as (() => void)[]
+    if (!listener || !String(listener).includes('maybeClose(this)') || stream.destroyed || !isUnread()) return
+    // `isChildOutput` needs a listener
+    stream.off('close', listener).prependListener('close', () => undefined)
+    listener()
+  }
+  if ((Reflect.get(stream, '_readableState') as { ended?: boolean } | undefined)?.ended) {
+    setImmediate(notifyChild)
+    return
+  }
+  const push = stream.push.bind(stream)
+  overrideMethod(stream, 'push', (chunk: unknown, encoding?: BufferEncoding) => {
+    if (chunk === null) setImmediate(notifyChild)
+    return push(chunk, encoding)
+  })
+  // A request for more than the stream holds takes nothing, but raises its high-water mark
+  if (stream.readableLength < MAX_BUFFERED_BYTES) stream.read(MAX_BUFFERED_BYTES)
+}
+
 class OutputReservation implements Reservation {
   readonly #stream: Readable
   readonly #resume: () => void
@@ -99,8 +124,11 @@ class OutputReservation implements Reservation {
     // A program calls `resume` to discard the output. Postponing that call would block a running child
     if (isCalledByNode(this.#interceptResume)) this.#beginBuffering()
     else this.end('unused')
+    if (this.#isUnread()) closeChildAtEndOfFile(this.#stream, this.#isUnread)
     return this.#stream
   }
+
+  readonly #isUnread = (): boolean => this.#restore !== undefined && !this.#isBuffering
 
   readonly #endIfRead = (event: unknown, listener: unknown): void => {
     if ((event === 'data' || event === 'readable') && listener !== this.#buffer) this.end('unused')

@@ -53,6 +53,10 @@ export function createChain(options: CallOptions): Chain {
       if (!binding) return LOCAL_CHAIN.call(result, method, args)
       return sendCall(binding.route, target === result ? method : '', args, binding.options).result
     },
+    knowsMethod(result, name) {
+      const route = findBinding(result as object)?.route
+      return route ? route.getMemberKind?.(name) === 'method' : LOCAL_CHAIN.knowsMethod(result, name)
+    },
     async hasMethod(result, name) {
       const binding = typeof result === 'object' ? bindStep(result, options) : undefined
       if (!binding) return LOCAL_CHAIN.hasMethod(result, name)

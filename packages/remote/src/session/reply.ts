@@ -25,6 +25,8 @@ export interface Chain {
   call(result: unknown, method: string, args: readonly unknown[]): unknown
   /** Whether the result has a method of this name. */
   hasMethod(result: unknown, name: string): boolean | Promise<boolean>
+  /** Like {@link hasMethod}, but returns false if the peer would have to be asked. */
+  knowsMethod(result: unknown, name: string): boolean
 }
 
 /** Runs chained calls locally. Used if the result was sent by value. */
@@ -35,7 +37,8 @@ export const LOCAL_CHAIN: Chain = {
     if (typeof body !== 'function') throw new TypeError(`The result has no method '${method}'`)
     return Reflect.apply(body, result, args)
   },
-  hasMethod: (result, name) => typeof Reflect.get(Object(result), name) === 'function',
+  hasMethod: (result, name) => LOCAL_CHAIN.knowsMethod(result, name),
+  knowsMethod: (result, name) => typeof Reflect.get(Object(result), name) === 'function',
 }
 
 /**
@@ -119,15 +122,28 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
   /** Returns the accessor for a member of a result. `getReply` is called for each use of the member. */
   static accessMember(getReply: () => Reply<unknown>, name: string): MemberAccess {
     return {
-      call(args) {
-        const reply = getReply().#callMember(name, args)
-        // Libraries such as p-timeout call `cancel()` on any promise that has it, and ignore the result
-        if (name === 'cancel' && args.length === 0) reply.catch(() => undefined)
-        return reply
-      },
+      call: (args) =>
+        name === 'cancel' && args.length === 0
+          ? getReply().#callCancel()
+          : getReply().#callMember(name, args),
       read: () => getReply().#readMember(name),
       child: (childName) => Reply.accessMember(() => getReply().#callMember(`.${name}`, []), childName),
     }
+  }
+
+  /**
+   * Libraries such as p-timeout call `cancel()` on any promise that has it, and ignore the result. So a failure
+   * can be an unhandled rejection only if the result does have that method.
+   */
+  #callCancel(): Reply<unknown> {
+    const call = this.#callMember('cancel', [])
+    const outcome = call.catch(async (error: unknown) => {
+      const hasMethod = this.then((result) => this.#chain.knowsMethod(result, 'cancel'))
+      if (!(await hasMethod.catch(() => false))) reply.catch(() => undefined)
+      throw error
+    })
+    const reply: Reply<unknown> = Reply.chain(this, outcome, call.#pipe)
+    return reply
   }
 
   #callMember(method: string, args: readonly unknown[]): Reply<unknown> {

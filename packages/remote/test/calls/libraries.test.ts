@@ -131,6 +131,16 @@ describe('libraries', () => {
     await assert.rejects(proxy.order().cancel(), /Too late/)
   })
 
+  it('do not hide the error of a cancel() that is not awaited', async () => {
+    const { proxy } = await serve({ order: () => expose({ cancel: (): number => assert.fail('Too late') }) })
+    const listeners = process.listeners('unhandledRejection')
+    process.removeAllListeners('unhandledRejection')
+    fixtures.also({ close: () => listeners.map((each) => process.on('unhandledRejection', each)) })
+    void proxy.order().cancel()
+    const reason = await new Promise((resolve) => process.once('unhandledRejection', resolve))
+    assert.match(String(reason), /Too late/)
+  })
+
   it('cause only one introspect if they wrap the methods of many proxies of a forwarded interface', async () => {
     const inner = await serve(createStock())
     const { com, daemon } = await serve(createStock())

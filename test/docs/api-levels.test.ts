@@ -81,16 +81,17 @@ describe('the namespaces', () => {
     assert.match(stdout, /czmq\.node/)
   })
 
+  // Not SIGTERM, which would end the wait if it arrived just before it
   itOnLinux('keep waiting if another thread gets a signal', async () => {
     const { stdout, stderr } = await runCode(`import { once } from 'node:events'
       import { Worker } from 'node:worker_threads'
       import { zpoller, zsock } from '$src/index.ts'
-      process.on('SIGTERM', () => {})
+      process.on('SIGHUP', () => {})
       // Linux prefers the thread whose id is passed to kill
       const source = \`const id = require('node:fs').readlinkSync('/proc/thread-self').split('/').pop()
-        setInterval(() => process.kill(Number(id), 'SIGTERM'), 10)\`
+        setInterval(() => process.kill(Number(id), 'SIGHUP'), 10)\`
       const worker = new Worker(source, { eval: true, execArgv: [] })
-      await once(process, 'SIGTERM')
+      await once(process, 'SIGHUP')
       const poller = zpoller.new(zsock.newPull())
       zpoller.wait(poller, 100)
       console.log(zpoller.expired(poller))

@@ -177,6 +177,7 @@ describe('devices used through an agent', () => {
     const own = { address: `ipc://${path}/other`, service: '/agent/other' }
     const other = await startAgent({ ...own, devices: await Inventory.read(file) })
     try {
+      await other.registered
       match(await all.get('sw1')('version'), /^Version 1\n/)
       await rejects(all.get('sw2')('version'), { name: 'InvalidInventory', message: /devices.csv:3: / })
       deepEqual(other.driving, ['sw1'])

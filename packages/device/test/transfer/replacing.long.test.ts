@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { Context, Nameserver } from '@czmq/remote'
 import { fc } from '../../../../test/helpers/fast-check.ts'
+import { itOnLinux } from '../../../../test/helpers/linux.ts'
 import { Agent, devices } from '../../src/agent.ts'
 import { type Device, device, Inventory, type Transferred } from '../../src/index.ts'
 import { czmqDevice } from '../bed/command.ts'
@@ -135,7 +136,7 @@ describeWithHost('the transfer of a folder over existing files', (server) => {
     }
   })
 
-  it('replaces a running program and links to files, but follows a link to a folder', async () => {
+  itOnLinux('replaces a running program and links to files, but follows a link to a folder', async () => {
     prepare(
       'mkdir folder; echo new | tee sleep soft hard folder/a',
       'cp /bin/sleep .; mkdir real; echo old >kept; ln -s kept soft; ln kept hard; ln -s real folder',

@@ -18,7 +18,7 @@ for (const denied of ['rename,posix-rename,remove', 'rename,posix-rename', 'posi
       server = await startSshd(['Subsystem sftp internal-sftp'], () => `internal-sftp -P ${denied}`)
     })
     after(async () => {
-      await link.close()
+      link.close()
       await server.stop()
       remove()
     })

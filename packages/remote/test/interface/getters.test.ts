@@ -17,7 +17,7 @@ describe("an object's own getter", () => {
     }
     const { proxy, daemon } = await serve({ open: () => expose(job, { rows: {} }) })
     daemon.provide('com.foo.job', job, { methods: { rows: {} } })
-    const received = await proxy.open()
+    const received: { rows: unknown } = await proxy.open()
     assert.deepEqual([count, await received.rows, await received.rows], [0, 1, 2])
     await assert.rejects(invoke(received, 'rows'), /is an attribute/)
   })
@@ -54,7 +54,8 @@ describe("an object's own getter", () => {
     }
     const options = { rows: { idempotent: true, schema: { result: z.array(z.number()) } } }
     const { proxy } = await serve({ open: () => expose(job, options) })
-    assert.equal(await Reflect.get((await proxy.open()).rows, 'length'), 2)
+    const rows: { length: unknown } = (await proxy.open()).rows
+    assert.equal(await rows.length, 2)
   })
 
   it('keeps the schema of its function', async () => {

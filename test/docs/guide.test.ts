@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { freePort } from '../helpers/port.ts'
 import { anchorsOf, blocksOf, filesOf, listPages, matchesExpected, pageText, programsOf } from './blocks.ts'
@@ -49,6 +49,14 @@ async function freePorts(text: string): Promise<(text: string) => string> {
   const free = new Map<string, string>()
   for (const port of new Set(text.match(PORT))) free.set(port, String(await freePort('tcp')))
   return (given) => given.replaceAll(PORT, (port) => free.get(port) ?? port)
+}
+
+/** Gives a project the commands that a reader has installed, so that npx needs no registry. */
+function installCommands(project: string): void {
+  const folder = join(project, 'node_modules/.bin')
+  mkdirSync(folder, { recursive: true })
+  for (const [name, file] of Object.entries({ tsc: TSC, czmq: join(ROOT, 'dist/cli.js') }))
+    writeFileSync(join(folder, name), `#!/bin/sh\nexec node "${file}" "$@"\n`, { mode: 0o755 })
 }
 
 const commands = listPages()
@@ -102,9 +110,7 @@ describe('the check of the guide', function () {
       const substituted = await freePorts([...files.values()].join(''))
       for (const [name, content] of files) writeFileSync(join(folder, name), substituted(content))
       writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
-      // Readers install the current TypeScript, while this repository's tsc is version 6
-      mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true })
-      symlinkSync(TSC, join(folder, 'node_modules/.bin/tsc'))
+      installCommands(folder)
       const output = execFileSync('bash', ['-c', text], { cwd: folder, encoding: 'utf8', timeout: 240_000 })
       assert.ok(matchesExpected(output.trim(), note.slice('runs: '.length)), output)
     })

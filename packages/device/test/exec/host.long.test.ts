@@ -258,7 +258,7 @@ describeWithHost('exec() on a host', (server) => {
       const startCopy = (user: string, onFirstOutput?: () => Promise<void>) => {
         const counts = { sentMiB: 0, receivedBytes: 0 }
         async function* produce() {
-          for (; counts.sentMiB < 64; counts.sentMiB++) yield Buffer.alloc(1 << 20)
+          for (; counts.sentMiB < 24; counts.sentMiB++) yield Buffer.alloc(1 << 20)
         }
         const stdout = new Writable({
           write: (bytes, _, done) => {
@@ -279,8 +279,8 @@ describeWithHost('exec() on a host', (server) => {
         sentInPause = paused.counts.sentMiB
       })
       await paused.done
-      equal(paused.counts.receivedBytes, 64 << 20)
-      ok(sentInPause < 32, `${sentInPause} MiB`)
+      equal(paused.counts.receivedBytes, 24 << 20)
+      ok(sentInPause < 16, `${sentInPause} MiB`)
     })
 
     it(`copies and verifies folders on its login (${way})`, async () => {

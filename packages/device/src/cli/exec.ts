@@ -1,4 +1,4 @@
-import { createReadStream, fstatSync } from 'node:fs'
+import { createReadStream, fstatSync, readFileSync } from 'node:fs'
 import { access, constants, stat } from 'node:fs/promises'
 import { addAbortSignal, type Readable, Writable } from 'node:stream'
 import { CommandFailed, type Reply } from '../device/reply.ts'
@@ -67,16 +67,29 @@ function readVariable(text: string): [string, string | Secret] {
 }
 
 /**
- * Warns if stdin is a pipe, or a file with content. It is not read, because it may belong to a loop around
+ * Warns if stdin is a pipe, or an unread file. It is not read, because it may belong to a loop around
  * this command. A socket does not count, because Node.js gives one to every child process.
  */
 function warnOfUnusedInput({ inventory }: ExecFlags): void {
   const status = fstatSync(0)
-  if (inventory === '/dev/stdin' || !(status.isFIFO() || (status.isFile() && status.size > 0))) return
+  if (
+    inventory === '/dev/stdin' ||
+    !(status.isFIFO() || (status.isFile() && status.size > 0 && !hasStdinBeenRead()))
+  )
+    return
   process.emitWarning(
     'stdin is a pipe or a file, but the command gets no input. Add --stdin - to send it, or </dev/null to hide this warning',
     { code: 'CZMQ_DEVICE_UNUSED_INPUT' },
   )
+}
+
+/** Returns whether another program, such as a `while read` loop, has read from the file. Only Linux shows that. */
+function hasStdinBeenRead(): boolean {
+  try {
+    return /^pos:\s*[1-9]/.test(readFileSync('/proc/self/fdinfo/0', 'utf8'))
+  } catch {
+    return false
+  }
 }
 
 /**

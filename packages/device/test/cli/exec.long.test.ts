@@ -28,6 +28,8 @@ describeWithHost('czmq-device on a host', (server) => {
     equal(stdout, '0\na\n')
     match(stderr, /CZMQ_DEVICE_UNUSED_INPUT.*--stdin -/)
     equal(run('"$@" </dev/null; echo a | "$@" --stdin -').stderr, '')
+    match(run('"$@" <"$2"').stderr, /CZMQ_DEVICE_UNUSED_INPUT/)
+    equal(run('while read line; do "$@"; break; done <"$2"').stderr, '')
   })
 
   it('exec escapes control characters on a terminal', async () => {

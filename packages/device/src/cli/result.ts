@@ -65,7 +65,8 @@ export function toFailedResult(device: string, error: DeviceError): Result {
     device,
     text: '',
     rows: null,
-    failure: last ? `${message}, after ${JSON.stringify(last)}` : message,
+    failure:
+      last && !message.includes(JSON.stringify(last)) ? `${message}, after ${JSON.stringify(last)}` : message,
     json,
   }
 }

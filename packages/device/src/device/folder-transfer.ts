@@ -12,6 +12,7 @@ import {
 import { withSftp } from '../transfer/shared-sftp.ts'
 import type { CopyOutcome, TransferOptions } from '../transfer/types.ts'
 import { UnfinishedFiles } from '../transfer/unfinished-files.ts'
+import { findAclPaths } from './acl-paths.ts'
 import type { Connection } from './connection.ts'
 import { createExecMethod, execInternal } from './exec.ts'
 import { checksumTimeout, TransferStage } from './transfer.ts'
@@ -45,7 +46,11 @@ export async function transferFolder(
     // Called only because it throws if the route does not support file transfers
     endpoint.createChannelOpener()
     const { transfer } = await connection.resolveProfile(signal)
-    const job = { remote, report: stage.report, failures, unfinished }
+    const mayRunCommands = options.checksum !== false && transfer?.shell && transfer.checksum
+    const findAcls = mayRunCommands
+      ? (paths: readonly string[]) => findAclPaths(connection, paths, { signal, timeout })
+      : null
+    const job = { remote, report: stage.report, failures, unfinished, findAcls }
     const limits = { signal: unfinished.signal, timeout, guard: () => connection.guard() }
     const copied = await withSftp(endpoint.getSharedConnection(), limits, (client) => {
       stage.onOpen()
@@ -58,7 +63,7 @@ export async function transferFolder(
     const { root, files: all, ...lists } = copied
     const bytes = countBytes(all)
     if (copied.entries?.length !== 0) progress?.({ bytes, total: bytes })
-    const isVerified = options.checksum !== false && transfer?.shell && transfer.checksum && all.length > 0
+    const isVerified = mayRunCommands && all.length > 0
     if (isVerified)
       await verify(connection, copied, { failures, signal, timeout: checksumTimeout(timeout, bytes) })
     const files = all.filter(({ path }) => !failures.covers(path))

@@ -51,7 +51,7 @@ export class FileReplacer {
       this.#canRename !== false && (old === null || (client.hasPosixRename && old.kind !== 'other'))
     const write = (temporary: string) => this.#writeTemporary(temporary, upload, isLink ? null : old)
     if (mayRename && (await this.#replace(remote, write))) return
-    await this.#writeInPlace(upload, async () => {
+    await this.writeInPlace(upload, async () => {
       if (isLink && !(await client.attempt(PACKET_TYPE.remove, remote)))
         throw new TransferFailed(`${what}: the link of that name cannot be removed`)
     })
@@ -65,7 +65,7 @@ export class FileReplacer {
     const free = old?.kind === 'file' ? await this.#client.readFreeBytes(upload.remote) : null
     const missing = free === null ? 0 : upload.source.size - free
     return missing > 0 && missing <= (old?.size ?? 0)
-      ? this.#writeInPlace(upload)
+      ? this.writeInPlace(upload)
       : this.writeFile(upload, old)
   }
 
@@ -151,7 +151,7 @@ export class FileReplacer {
   }
 
   /** Writes into the destination itself. Once that has begun, an error of `report` is thrown only at the end. */
-  async #writeInPlace({ source, remote, report }: Upload, prepare?: () => Promise<void>): Promise<void> {
+  async writeInPlace({ source, remote, report }: Upload, prepare?: () => Promise<void>): Promise<void> {
     const head =
       source.size > 0 ? await source.read(0, Math.min(source.size, READ_AHEAD_BYTES)) : Buffer.alloc(0)
     const read = async (position: number, length: number) =>

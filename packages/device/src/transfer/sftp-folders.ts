@@ -44,6 +44,8 @@ interface FolderJob {
   readonly report: ProgressCallback
   readonly failures: EntryFailures
   readonly unfinished: UnfinishedFiles
+  /** Resolves to those of the absolute paths that have an ACL. Null if the device cannot be asked. */
+  readonly findAcls: ((paths: readonly string[]) => Promise<Set<string>>) | null
 }
 
 /** Returns an entry's path on the device. `path` is relative to the copied folder, `root`. */
@@ -62,6 +64,11 @@ export async function uploadFolder(
   const newFolders = await createFolders(client, entries, job)
   const replacer = new FileReplacer(client, unfinished)
   await replacer.probe(remote)
+  const root = await client.realpath(remote)
+  const mayExist = entries.filter(({ path }) => !newFolders.has(parentOf(path)))
+  const acls = mayExist.some(({ kind }) => kind === 'file')
+    ? await job.findAcls?.(mayExist.map(({ path }) => resolveEntry(root, path)))
+    : undefined
   const files = await copyFiles(entries, job, async ({ path, size, mode }, file) => {
     const read = async (position: number, length: number) => {
       if (position === 0) file.restart()
@@ -73,6 +80,9 @@ export async function uploadFolder(
       report: file.progress,
     }
     const old = newFolders.has(parentOf(path)) ? null : await client.lstat(upload.remote)
+    // A new file would lose the old one's ACL, or inherit the folder's. Either can widen the access
+    if (old?.kind === 'file' && [path, parentOf(path)].some((each) => acls?.has(resolveEntry(root, each))))
+      return replacer.writeInPlace(upload)
     await (file.isRetry ? replacer.writeOnFullDisk(upload, old) : replacer.writeFile(upload, old))
   })
   const links = client.followsOpenSsh ? entries.filter(({ kind }) => kind === 'link') : []
@@ -83,7 +93,7 @@ export async function uploadFolder(
   const skipped = entries.filter(
     ({ kind }) => kind === 'other' || (kind === 'link' && !client.followsOpenSsh),
   )
-  return { root: await client.realpath(remote), files, skipped: skipped.map(({ path }) => path) }
+  return { root, files, skipped: skipped.map(({ path }) => path) }
 }
 
 function parentOf(path: string): string {

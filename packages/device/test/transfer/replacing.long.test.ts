@@ -136,6 +136,19 @@ describeWithHost('the transfer of a folder over existing files', (server) => {
     }
   })
 
+  itOnLinux("keeps a file's ACL, and does not add its folder's", async () => {
+    const write = (text: string) => `mkdir team; echo ${text} | tee plain 'ä b\nc' team/private`
+    prepare(write('new'), `${write('old')}; ln plain hard`)
+    const python = (code: string) => execFileSync('python3', ['-c', `import os\n${code}`], { cwd: far })
+    // user::rw-, user:7:rw-, group::---, mask::rw-, other::---
+    python(String.raw`acl = bytes.fromhex('02000000 01000600ffffffff 0200060007000000 04000000ffffffff 10000600ffffffff 20000000ffffffff')
+os.setxattr('ä b\nc', 'system.posix_acl_access', acl)
+os.setxattr('team', 'system.posix_acl_default', acl)`)
+    await hosts.ssh2.upload(near, 'app', { recursive })
+    deepEqual(sh(far, 'ls -l ä*; ls -l team').match(/^-[-rw+]+/gm), ['-rw-rw----+', '-rw-r--r--'])
+    equal(sh(far, 'cat ä* team/private plain hard'), 'new\nnew\nnew\nold\n')
+  })
+
   itOnLinux('replaces a running program and links to files, but follows a link to a folder', async () => {
     prepare(
       'mkdir folder; echo new | tee sleep soft hard folder/a',

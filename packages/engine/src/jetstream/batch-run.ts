@@ -272,9 +272,8 @@ export class BatchRun implements ResultRun {
 }
 
 function createMissingError(index: number): Error {
-  return new Error(
-    `The queue has no result for item ${index}: it has expired (see the keep option), or its task was withdrawn`,
-  )
+  const message = `The queue has no result for item ${index}: it has expired (see the keep option), or its task was withdrawn`
+  return Object.assign(new Error(message), { code: 'ERR_CZMQ_NO_RESULT' })
 }
 
 /** Decodes a result. If JavaScript cannot represent it, only this item fails. */

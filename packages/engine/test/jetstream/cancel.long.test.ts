@@ -14,7 +14,9 @@ const twice = (value: number) => 2 * value
 async function countWithdrawn(
   outcomes: AsyncIterable<{ status: string; reason?: unknown }>,
 ): Promise<number> {
-  return (await collect(outcomes)).filter(({ reason }) => String(reason).includes('was withdrawn')).length
+  const withdrawn = (await collect(outcomes)).filter(({ reason }) => String(reason).includes('was withdrawn'))
+  for (const { reason } of withdrawn) equal((reason as NodeJS.ErrnoException).code, 'ERR_CZMQ_NO_RESULT')
+  return withdrawn.length
 }
 
 describeNats('queue.cancel', function (nats) {

@@ -3,12 +3,12 @@
 // adding its tasks to another batch.
 //
 // The check knows how many records the batch has, but not their indexes. It reads in order until it has found
-// that many.
+// that many, not counting those that workers have added since. If in doubt, it reads to the last item.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Items } from '../schedule/source.ts'
 import { checkSameItem, computeFingerprint, isSameItem, type TaskRecord, unpackRecord } from './payload.ts'
-import type { Store, SubjectCount } from './store.ts'
+import { getReplacedSequence, type Store, type StoredMessage, type SubjectCount } from './store.ts'
 
 /**
  * How long the check waits for the next item of a lazy source. The wait is limited because the source may
@@ -62,6 +62,12 @@ export class ItemCheck {
     return this.#foundCount >= this.#stored.count
   }
 
+  /** Returns whether `start` has counted this record, or the one that it has replaced. */
+  #wasCounted(stored: StoredMessage): boolean {
+    const { lastSequence } = this.#stored
+    return stored.seq <= lastSequence || (getReplacedSequence(stored) || stored.seq) <= lastSequence
+  }
+
   /**
    * Checks that a stored result belongs to the item in `payload`. The first mismatch is kept in `refusal`.
    *
@@ -80,16 +86,17 @@ export class ItemCheck {
   compare(
     index: number,
     payload: Uint8Array,
-    { read, signal }: { read(): Promise<TaskRecord | null>; signal: AbortSignal },
+    { read, signal }: { read(): Promise<StoredMessage | null>; signal: AbortSignal },
   ): Promise<TaskRecord | null> {
     const comparison = read()
-      .then(async (first) => {
-        if (first !== null && !this.#foundIndexes?.has(index)) {
+      .then(async (stored) => {
+        if (stored !== null && this.#wasCounted(stored) && !this.#foundIndexes?.has(index)) {
           this.#foundIndexes?.add(index)
           this.#foundCount++
         }
-        const isOutdated = first?.state === 'begun' && (await this.#awaitOtherItem(index, payload, signal))
-        const record = isOutdated ? await read() : first
+        let record = stored && unpackRecord(stored.data)
+        if (record?.state === 'begun' && (await this.#awaitOtherItem(index, payload, signal)))
+          record = await read().then((latest) => latest && unpackRecord(latest.data))
         this.verify(index, payload, record)
         return record
       })
@@ -152,20 +159,12 @@ export class ItemCheck {
   /** Compares the items that the run has not taken yet, up to the last one with a record. */
   async #compareAhead(list: ArrayLike<unknown>, signal: AbortSignal): Promise<void> {
     let next = this.takenCount
-    // Records that workers have added since the count make it complete too early. So also go on for as long
-    // as older records turn up
-    let lastOlder = next
-    const read = async (index: number) => {
-      const stored = await this.#store.getRecord({ batch: this.#source.batch, index }, signal)
-      if (stored !== null && stored.seq <= this.#stored.lastSequence) lastOlder = Math.max(lastOlder, index)
-      return stored && unpackRecord(stored.data)
-    }
-    const isDone = () => this.#hasFoundAll && next > lastOlder + CONCURRENT_COMPARISONS
     const compareNext = async () => {
-      while (next < list.length && this.refusal === null && !isDone()) {
+      while (next < list.length && this.refusal === null && !this.#hasFoundAll) {
         const index = next++
         const payload = index < this.takenCount ? null : this.#tryPack(index, list[index])
-        if (payload !== null) await this.compare(index, payload, { read: () => read(index), signal })
+        const read = () => this.#store.getRecord({ batch: this.#source.batch, index }, signal)
+        if (payload !== null) await this.compare(index, payload, { read, signal })
       }
     }
     this.#foundIndexes = new Set()

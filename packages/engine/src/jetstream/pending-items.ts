@@ -18,7 +18,7 @@ import {
 import { ResultPoller } from './result-poller.ts'
 import { LARGE_MESSAGE_BYTES, MAX_SMALL_MAP_ITEMS, ResultWatcher } from './result-watcher.ts'
 import { NOT_SENT } from './server-errors.ts'
-import type { Store } from './store.ts'
+import type { Store, StoredMessage } from './store.ts'
 
 const PROBE_INTERVAL_MS = 1000
 const PROBES_PER_FULL_CHECK = 30
@@ -176,7 +176,7 @@ export class PendingItems {
     }
     const record = this.#mayHaveRecords
       ? await this.#writer.check.compare(index, payload, {
-          read: () => this.#read(item),
+          read: () => this.#download(item),
           signal: this.#signal,
         })
       : null
@@ -198,6 +198,11 @@ export class PendingItems {
   }
 
   async #read(item: PendingItem, expectedBytes?: number): Promise<TaskRecord | null> {
+    const stored = await this.#download(item, expectedBytes)
+    return stored && unpackRecord(stored.data)
+  }
+
+  async #download(item: PendingItem, expectedBytes?: number): Promise<StoredMessage | null> {
     const stored = await this.#store.getRecord(
       item,
       this.#signal,
@@ -206,7 +211,7 @@ export class PendingItems {
     if (stored === null) return null
     item.recordBytes = stored.data.length
     this.#listener.onRecord(stored.data.length)
-    return unpackRecord(stored.data)
+    return stored
   }
 
   async #readOutcome(item: PendingItem, expectedBytes?: number): Promise<void> {

@@ -26,6 +26,13 @@ const SMALL_RECORD_BYTES = 512
 export interface StoredMessage {
   seq: number
   data: Buffer
+  /** The headers, in base64. */
+  hdrs: string
+}
+
+/** Returns the sequence number of the message that this one has replaced, or 0 if none is known. */
+export function getReplacedSequence({ hdrs }: StoredMessage): number {
+  return Number(/^Nats-Expected-Last-Subject-Sequence: *(\d+)/m.exec(atob(hdrs))?.[1] ?? 0)
 }
 
 export interface SubjectCount {
@@ -238,7 +245,7 @@ export class Store {
     query: object,
     { flow, bytes, signal }: RequestOptions & { signal: AbortSignal },
   ): Promise<StoredMessage | null> {
-    type Response = { message: { seq: number; data?: string } }
+    type Response = { message: { seq: number; data?: string; hdrs?: string } }
     const options = { flow, bytes, isWanted: () => !signal.aborted }
     const request = () =>
       this.connection.requester.request<Response>(
@@ -247,8 +254,8 @@ export class Store {
         options,
       )
     try {
-      const { seq, data = '' } = (await this.connection.retry(request, signal)).message
-      return { seq, data: Buffer.from(data, 'base64') }
+      const { seq, data = '', hdrs = '' } = (await this.connection.retry(request, signal)).message
+      return { seq, data: Buffer.from(data, 'base64'), hdrs }
     } catch (error) {
       return ignoreNotFound(error)
     }

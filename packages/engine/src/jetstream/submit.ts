@@ -94,7 +94,7 @@ export class Submission {
     this.#unconfirmedCount++
     this.#unconfirmedBytes += payload.length
     try {
-      const read = () => store.readRecord(task, signal)
+      const read = () => store.getRecord(task, signal)
       const record = writer.isResumed ? await writer.check.compare(index, payload, { read, signal }) : null
       const outcome = await writer.submit(task, record, signal)
       if (typeof outcome !== 'number' && outcome !== record) writer.check.verify(index, payload, outcome)

@@ -1,9 +1,9 @@
-import { deepEqual, equal, ok } from 'node:assert/strict'
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { type Link, type LinkShape, openLink } from '../../../../test/helpers/nats-link.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
 import { JetStreamQueue } from '../../src/jetstream.ts'
-import { range } from '../items.ts'
+import { collect, range } from '../items.ts'
 import { describeNats } from './nats.ts'
 import { collectWarnings } from './warnings.ts'
 
@@ -72,6 +72,38 @@ describeNats("a reader's traffic", function (nats) {
     const results = far.map(create, range(100_000), { ...id, window: 20 })
     for await (const { length } of results) if (length === 300) break
     ok(link.largestResponseBytes < 4000, `${link.largestResponseBytes} bytes`)
+    ok(link.subjects.length < 10_000, `${link.subjects.length} requests`)
+  })
+
+  /** Returns numbers for a map on `far`. Once that has counted the batch's records, it waits for `action`. */
+  function interpose(count: number, action: () => Promise<unknown>): number[] {
+    const get = () => {
+      link.gate ??= action()
+      return 0
+    }
+    return Object.defineProperty(range(count), 0, { get })
+  }
+
+  it('has no task if an item differs after a gap, in which results arrive during the comparison', async () => {
+    await open()
+    void near.serve(engines)
+    // An item that cannot be sent gets no task
+    await collect(near.map((item: unknown) => item, [...range(300).map(() => Symbol()), 1], id).settled())
+    const items = interpose(301, () => near.map(create, range(10), id).toArray())
+    await rejects(far.map(create, items, { ...id, window: 2 }).toArray(), /item 300 is different/)
+    equal(countRequests(/\.task\.a\./), 0)
+  })
+
+  it('does not read far beyond the results if a task finishes during the comparison', async () => {
+    await open()
+    void near.serve(engines)
+    const work = (item: number) =>
+      item !== 5 || new Promise((finish) => Object.assign(globalThis, { finish }))
+    const earlier = near.map(work, range(6), id).toArray()
+    await until(() => engines.run(() => 'finish' in globalThis), { timeout: 120_000 })
+    const finish = () => (globalThis as unknown as { finish(): void }).finish()
+    const items = interpose(20_000, () => engines.run(finish).then(() => earlier))
+    for await (const { index } of far.map(work, items, { ...id, window: 2 }).settled()) if (index === 6) break
     ok(link.subjects.length < 10_000, `${link.subjects.length} requests`)
   })
 

@@ -12,6 +12,7 @@ import { collectWarnings } from './warnings.ts'
 type Role = (setting: {
   near: JetStreamQueue
   far: JetStreamQueue
+  unshared: Engines
   count: number
   size: number
 }) => Promise<unknown[]>
@@ -40,8 +41,9 @@ describeNats('a queue over a slow link', function (nats) {
       void near.serve(engines)
       return far.map(measure, repeat(count, create(size)), id).toArray()
     },
-    'worker with large tasks'({ near, far, count, size }) {
-      void far.serve(engines)
+    'worker with large tasks'({ near, far, unshared, count, size }) {
+      // A task that waits a second behind other roles' tasks returns to the queue, and crosses the link again
+      void far.serve(unshared)
       return near.map(measure, repeat(count, create(size)), id).toArray()
     },
     async 'worker with large results'({ near, far, count, size }) {
@@ -57,12 +59,13 @@ describeNats('a queue over a slow link', function (nats) {
 
   /** Runs all roles at once, each on its own link, because they mostly wait. */
   async function runRoles(count: number, size: number, bytesPerSecond: number): Promise<void> {
+    await using unshared = await Engines.start({ count: 1 })
     const run = async ([name, role]: [string, Role]) => {
       const options = nats().createQueueOptions()
       await using near = await JetStreamQueue.open(options)
       await using link = await openSlowQueue(options, bytesPerSecond)
       const start = performance.eventLoopUtilization()
-      deepEqual(await role({ near, far: link.queue, count, size }), repeat(count, size))
+      deepEqual(await role({ near, far: link.queue, unshared, count, size }), repeat(count, size))
       // Only the time spent waiting counts, because all roles and their links share this process
       const time = (performance.eventLoopUtilization(start).idle / 1000) * (bytesPerSecond / (count * size))
       const traffic = (link.bytes.toBackend + link.bytes.toClient) / (count * size)

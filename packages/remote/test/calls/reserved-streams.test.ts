@@ -157,7 +157,30 @@ describe('a stream that Node would discard', () => {
       const stored = await proxy.put(child.stdout).catch(() => undefined)
       if (state === 'is running') assert.equal(stored, CONTENT)
       else assert.equal(await finish().then(() => store(child.stdout)), CONTENT)
+      assert.equal(Reflect.get(child.stdout, 'bytesRead'), CONTENT.length)
     })
+
+  it('is garbage-collected if a hook has dropped it, and its child has exited', async () => {
+    const { proxy, com } = await serve({ store })
+    com.use(async () => Readable.from(['cached']))
+    const upload = async (): Promise<WeakRef<object>> => {
+      const child = startChild()
+      await proxy.store(child.stdout)
+      child.stdin.end(CONTENT)
+      await once(child, 'close')
+      return new WeakRef(child.stdout)
+    }
+    const output = await upload()
+    await collectUntil(() => output.deref() === undefined)
+  })
+
+  it('closes if the program discards it after its child has closed', async () => {
+    const child = startChild()
+    await assert.rejects((await serve({ put: (_: Stream): void => assert.fail() })).proxy.put(child.stdout))
+    child.stdin.end(CONTENT)
+    await once(child, 'close').then(() => setImmediate())
+    await once(child.stdout.resume(), 'close')
+  })
 
   it("delays a child's close event until other processes have stopped writing its upload", async function () {
     if (process.platform === 'win32') this.skip()

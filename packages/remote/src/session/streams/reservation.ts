@@ -3,7 +3,7 @@
 // calls. It does not act as a reader, because hooks, schemas and the caller of a failed call may still read the
 // stream.
 
-import type { Readable } from 'node:stream'
+import type { Socket } from 'node:net'
 import { ReadableStream, type ReadableStreamDefaultReader } from 'node:stream/web'
 import { isCalledByNode } from '../../common/caller-frame.ts'
 import { isChildOutput } from './unread-streams.ts'
@@ -78,15 +78,28 @@ class WebReservation implements Reservation {
 const MAX_BUFFERED_BYTES = 1024 * 1024
 
 /**
+ * Closes the file descriptor of a stream whose data has all arrived, so that the stream can be garbage-collected
+ * if nobody reads it. `destroy()` would discard the data.
+ */
+function closePipe(stream: Socket & { _handle?: { close(): void } | null }): void {
+  // The socket gets this count from its handle
+  Reflect.defineProperty(stream, 'bytesRead', { value: stream.bytesRead })
+  stream._handle?.close()
+  stream._handle = null
+}
+
+/**
  * Lets a child that has exited emit `close` once its output has arrived, and leaves that output in the stream.
  * Node has no API for this, so its own listener is called early. If there is none, `close` waits for a reader.
  */
-function closeChildAtEndOfFile(stream: Readable, isUnread: () => boolean): void {
+function closeChildAtEndOfFile(stream: Socket, isUnread: () => boolean): void {
   const notifyChild = (): void => {
     const [listener] = stream.listeners('close') as (() => void)[]
     if (!listener || !String(listener).includes('maybeClose(this)') || stream.destroyed || !isUnread()) return
     // `isChildOutput` needs a listener
     stream.off('close', listener).prependListener('close', () => undefined)
+    // In Node 20, a socket without a handle cannot end its writable side
+    stream.end(() => closePipe(stream))
     listener()
   }
   if ((Reflect.get(stream, '_readableState') as { ended?: boolean } | undefined)?.ended) {
@@ -103,7 +116,7 @@ function closeChildAtEndOfFile(stream: Readable, isUnread: () => boolean): void 
 }
 
 class OutputReservation implements Reservation {
-  readonly #stream: Readable
+  readonly #stream: Socket
   readonly #resume: () => void
   readonly #chunks: unknown[] = []
   /** Undefined once the reservation has ended. */
@@ -113,13 +126,13 @@ class OutputReservation implements Reservation {
   #mayBuffer = false
   #isBuffering = false
 
-  constructor(stream: Readable) {
+  constructor(stream: Socket) {
     this.#stream = stream.on('newListener', this.#endIfRead)
     this.#resume = stream.resume.bind(stream)
     this.#restore = overrideMethod(stream, 'resume', this.#interceptResume)
   }
 
-  readonly #interceptResume = (): Readable => {
+  readonly #interceptResume = (): Socket => {
     this.#wasResumed = true
     // A program calls `resume` to discard the output. Postponing that call would block a running child
     if (isCalledByNode(this.#interceptResume)) this.#beginBuffering()

@@ -54,6 +54,13 @@ function readField(result: unknown, name: string): unknown {
 
 const NO_RESULT = Symbol('noResult')
 
+/** The last reply that the running code has created, and how many of its members have been read. */
+let newest: { readonly reply: object; readCount: number } | undefined
+
+function forgetNewest(): void {
+  newest = undefined
+}
+
 /**
  * The promise that a call returns. It can be used without awaiting it first: iterate it if the result
  * is a stream, or access the result's methods and attributes, as in `stock.order().confirm()`.
@@ -93,6 +100,8 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
     const reply = result instanceof Reply ? result : Reply.create((resolve) => resolve(result))
     reply.#pipe = pipe ?? noPipelining
     if (chain) reply.#chain = chain
+    if (!newest) void Promise.resolve().then(forgetNewest)
+    newest = { reply, readCount: 0 }
     return reply
   }
 
@@ -133,10 +142,13 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
 
   /**
    * Libraries such as p-timeout call `cancel()` on any promise that has it, and ignore the result. So a failure
-   * can be an unhandled rejection only if the result does have that method.
+   * can be an unhandled rejection only if the result does have that method, or if the program has written
+   * `order().cancel()`. A library calls the method later, or tests for it first.
    */
   #callCancel(): Reply<unknown> {
+    const isDirect = newest?.reply === this && newest.readCount === 1
     const call = this.#callMember('cancel', [])
+    if (isDirect) return call
     const outcome = call.catch(async (error: unknown) => {
       const hasMethod = this.then((result) => this.#chain.knowsMethod(result, 'cancel'))
       if (!(await hasMethod.catch(() => false))) reply.catch(() => undefined)
@@ -205,6 +217,7 @@ const pipeliningPrototype = new Proxy(Object.create(Promise.prototype) as object
     if (typeof name === 'symbol' || name in target || PROBED_NAMES.has(name) || !pipe)
       return Reflect.get(target, name, receiver)
     if (isSymbolName(name) || isTestedByLibrary(name, get)) return undefined
+    if (newest && newest.reply === receiver) newest.readCount++
     return createMember(Reply.accessMember(() => receiver as Reply<unknown>, name))
   },
 })

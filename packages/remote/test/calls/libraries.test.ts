@@ -132,13 +132,23 @@ describe('libraries', () => {
   })
 
   it('do not hide the error of a cancel() that is not awaited', async () => {
-    const { proxy } = await serve({ order: () => expose({ cancel: (): number => assert.fail('Too late') }) })
+    const { proxy } = await serve({
+      order: (error?: string) =>
+        error ? assert.fail(error) : expose({ cancel: (): number => assert.fail('Too late') }),
+    })
     const listeners = process.listeners('unhandledRejection')
     process.removeAllListeners('unhandledRejection')
     fixtures.also({ close: () => listeners.map((each) => process.on('unhandledRejection', each)) })
-    void proxy.order().cancel()
-    const reason = await new Promise((resolve) => process.once('unhandledRejection', resolve))
-    assert.match(String(reason), /Too late/)
+    const nextRejection = () => new Promise((resolve) => process.once('unhandledRejection', resolve))
+    const tested = proxy.order('Tested by a library')
+    if (typeof tested.cancel === 'function') void tested.cancel()
+    const late = proxy.order('Timed out')
+    await late.catch(() => void late.cancel())
+    const order = proxy.order()
+    void proxy.order('Sold out').cancel()
+    assert.match(String(await nextRejection()), /Sold out/)
+    void order.cancel()
+    assert.match(String(await nextRejection()), /Too late/)
   })
 
   it('cause only one introspect if they wrap the methods of many proxies of a forwarded interface', async () => {

@@ -65,8 +65,7 @@ export function toFailedResult(device: string, error: DeviceError): Result {
     device,
     text: '',
     rows: null,
-    failure:
-      last && !message.includes(JSON.stringify(last)) ? `${message}, after ${JSON.stringify(last)}` : message,
+    failure: last ? `${message}, after ${JSON.stringify(last)}` : message,
     json,
   }
 }

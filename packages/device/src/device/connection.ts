@@ -18,7 +18,6 @@ import { type RawReply, ReplyFactory } from './replies.ts'
 import type { Reply } from './reply.ts'
 import { createSession } from './session-of.ts'
 import type { SessionState } from './session-state.ts'
-import { addQuestion } from './timeout-question.ts'
 import { TrialTracker } from './trial.ts'
 import { Warnings } from './warnings.ts'
 
@@ -276,7 +275,6 @@ export class Connection {
     await session.abandon()
     const error = cause instanceof SessionEnded ? (cause.failure ?? loginEndedError(session.screen)) : cause
     if (!(error instanceof DeviceError)) return error
-    addQuestion(error, about.screen)
     if (this.stateTracker.takeVariables())
       error.message += ". The session is closed, and the shell's variables are lost"
     // Keep the error's own hop, because the failure may have occurred on a jump host

@@ -65,12 +65,8 @@ describe('the last line at a timeout', () => {
 describeNeeding(['bash', 'script'], 'a script that waits for input ends in Timeout,', () =>
   itConcurrently<readonly [questions: string, message: RegExp, answers: string]>(
     {
-      'without a return at a menu': ["'1) Replace\\n2) Cancel\\nsetup> '", /ms, after "setup>"$/, ''],
-      'without a return at a sentence': [
-        "'Name of the new site> '",
-        /ms, after "Name of the new site>"$/,
-        '',
-      ],
+      'without a return at a menu': ["'1) Replace\\n2) Cancel\\nsetup> '", /ms$/, ''],
+      'without a return at a sentence': ["'Name of the new site> '", /ms$/, ''],
       'which reports the return at a line like a prompt': ["'site> '", /a return was typed/, 'answered\n'],
       'without a second return': ["'site> ' 'Erase all? '", /a return was typed/, 'answered\n'],
     },

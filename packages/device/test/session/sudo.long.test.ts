@@ -134,11 +134,11 @@ describeNeeding(['bash', 'script'], 'a command times out, and nothing is typed,'
       'at an su that it does not name': ['wrapper', /No secret was typed.*answers/],
       "at sudo's question for a second factor": [
         "ASK='[sudo: authenticate] Verification code: ' sudo true",
-        /ms, after "\[sudo: authenticate\] Verification code:"$/,
+        /ms$/,
       ],
-      "at sudo's question in another wording": ["ASK='Secret: ' sudo true", /ms, after "Secret:"$/],
+      "at sudo's question in another wording": ["ASK='Secret: ' sudo true", /ms$/],
       'at a translated question of su': ["ASK='Passwort: ' su -c true", /4000 ms/],
-      "at a script's question": ["bash console 'Name [shop] '", /ms, after "Name \[shop\]"$/],
+      "at a script's question": ["bash console 'Name [shop] '", /ms$/],
     },
     ([command, message]) =>
       withShell('bash', FILES, async ({ host, read }) => {

@@ -7,6 +7,7 @@ import {
   type CopiedFolder,
   downloadFolder,
   resolveEntry,
+  type SftpRunner,
   uploadFolder,
 } from '../transfer/sftp-folders.ts'
 import { withSftp } from '../transfer/shared-sftp.ts'
@@ -52,12 +53,14 @@ export async function transferFolder(
       : null
     const job = { remote, report: stage.report, failures, unfinished, findAcls }
     const limits = { signal: unfinished.signal, timeout, guard: () => connection.guard() }
-    const copied = await withSftp(endpoint.getSharedConnection(), limits, (client) => {
-      stage.onOpen()
-      return 'folderSink' in end
-        ? downloadFolder(client, end.folderSink, job)
-        : uploadFolder(client, end.folderSource, job)
-    })
+    const useSftp: SftpRunner = (work) =>
+      withSftp(endpoint.getSharedConnection(), limits, (client) => {
+        stage.onOpen()
+        return work(client)
+      })
+    const copied = await ('folderSink' in end
+      ? useSftp((client) => downloadFolder(client, end.folderSink, job))
+      : uploadFolder(useSftp, end.folderSource, job))
     for (const each of unfinished.describe())
       connection.warnings.emit('CZMQ_DEVICE_UNFINISHED_FILES', endpoint.redactor.hideAll(each))
     const { root, files: all, ...lists } = copied

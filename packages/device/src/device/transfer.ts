@@ -112,7 +112,7 @@ export class TransferStage {
   }
 
   readonly onOpen: () => void = () => {
-    this.#stage = 'opening'
+    if (this.#stage === 'connecting') this.#stage = 'opening'
   }
 
   /**

@@ -48,6 +48,9 @@ interface FolderJob {
   readonly findAcls: ((paths: readonly string[]) => Promise<Set<string>>) | null
 }
 
+/** Runs `work` with a new SFTP channel, and then closes it. */
+export type SftpRunner = <T>(work: (client: SftpClient) => Promise<T>) => Promise<T>
+
 /** Returns an entry's path on the device. `path` is relative to the copied folder, `root`. */
 export function resolveEntry(root: string, path: string): string {
   return path === '' ? root : `${root.replace(/\/$/, '')}/${path}`
@@ -55,20 +58,36 @@ export function resolveEntry(root: string, path: string): string {
 
 /** Copies a folder to the device, and verifies the size of each file there. */
 export async function uploadFolder(
-  client: SftpClient,
+  useSftp: SftpRunner,
   source: FolderSource,
   job: FolderJob,
 ): Promise<CopiedFolder> {
+  const { entries } = source
+  const { copied, mayExist, destination } = await useSftp(async (client) => {
+    checkEntries(entries)
+    const newFolders = await createFolders(client, entries, job)
+    const destination = { root: await client.realpath(job.remote), newFolders }
+    const mayExist = entries.filter(({ path }) => !newFolders.has(parentOf(path)))
+    const needsAcls = job.findAcls !== null && mayExist.some(({ kind }) => kind === 'file')
+    const copied = needsAcls ? null : await uploadEntries(client, source, job, destination)
+    return { copied, mayExist, destination }
+  })
+  if (copied !== null) return copied
+  // No SFTP channel may be open during this command. With MaxSessions 1, it would take another login
+  const acls = await job.findAcls?.(mayExist.map(({ path }) => resolveEntry(destination.root, path)))
+  return useSftp((client) => uploadEntries(client, source, job, { ...destination, acls }))
+}
+
+/** Copies the files and links, once their folders exist. */
+async function uploadEntries(
+  client: SftpClient,
+  source: FolderSource,
+  job: FolderJob,
+  { root, newFolders, acls }: { root: string; newFolders: Set<string>; acls?: Set<string> | undefined },
+): Promise<CopiedFolder> {
   const [{ entries }, { remote, failures, unfinished }] = [source, job]
-  checkEntries(entries)
-  const newFolders = await createFolders(client, entries, job)
   const replacer = new FileReplacer(client, unfinished)
   await replacer.probe(remote)
-  const root = await client.realpath(remote)
-  const mayExist = entries.filter(({ path }) => !newFolders.has(parentOf(path)))
-  const acls = mayExist.some(({ kind }) => kind === 'file')
-    ? await job.findAcls?.(mayExist.map(({ path }) => resolveEntry(root, path)))
-    : undefined
   const files = await copyFiles(entries, job, async ({ path, size, mode }, file) => {
     const read = async (position: number, length: number) => {
       if (position === 0) file.restart()

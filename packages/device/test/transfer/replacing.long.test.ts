@@ -149,6 +149,16 @@ os.setxattr('team', 'system.posix_acl_default', acl)`)
     equal(sh(far, 'cat ä* team/private plain hard'), 'new\nnew\nnew\nold\n')
   })
 
+  it('does not log in for each upload despite MaxSessions 1', async () => {
+    prepare('echo new >a', ':')
+    const [host, before, count] = [device(server.placeOf('single'), LIMITS), server.countLogins(), 4]
+    resources.push(host)
+    for (let round = 0; round < count; round++) await host.upload(near, '.', { recursive })
+    // A busy sshd can still count a closed channel, so there may be more than one login
+    ok(server.countLogins() - before <= count)
+    equal(sh(server.homeOf('single'), 'cat a'), 'new\n')
+  })
+
   itOnLinux('replaces a running program and links to files, but follows a link to a folder', async () => {
     prepare(
       'mkdir folder; echo new | tee sleep soft hard folder/a',

@@ -354,7 +354,9 @@ describe('zconfig', () => {
       })
     })
     assert.throws(() => zconfig.strLoad('a\n'.repeat(20_001)), { code: 'EMSGSIZE' })
-    withTree(zconfig.strLoad('a\n'.repeat(20_000)), (root) => {
+    // C scans all siblings to add an item, so a flat tree of this size would take seconds
+    const groups = `group\n${'    a\n'.repeat(198)}a\n`.repeat(100)
+    withTree(zconfig.strLoad(groups), (root) => {
       assert.throws(() => zconfig.put(root, 'b', '1'), { code: 'EMSGSIZE' })
       assert.throws(() => zconfig.new('b', root), { code: 'EMSGSIZE' })
       zconfig.put(root, 'a', '1')

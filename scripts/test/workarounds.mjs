@@ -7,7 +7,6 @@ import { listTestFiles } from './files.mjs'
 const WORKAROUND_TESTS = [
   'packages/remote/test/transport/heartbeat.long.test.ts',
   'packages/remote/test/transport/host-names.long.test.ts',
-  'test/cli/delivery.long.test.ts',
   'test/security/differential/differential.long.test.ts',
   'test/security/failing-handler.long.test.ts',
   'test/sockets/adversity.long.test.ts',

@@ -4,6 +4,7 @@ import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { Certificate, Context, curveServer, Pull, Push, Subscriber, XPublisher } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { isPatched } from '../helpers/patched.ts'
 import { describeIf } from '../helpers/skip.ts'
 import { hasAddon } from '../helpers/tools.ts'
 import { until } from '../helpers/until.ts'
@@ -140,6 +141,8 @@ describe('czmq push with undelivered messages', () => {
     it('succeeds if that handshake has failed before the first message', async () => {
       using receiver = new Pull({ receiveTimeout: 30_000 })
       const { command, reveal } = await startWithWrongPeer('push', await receiver.bind('tcp://127.0.0.1:*'))
+      // An unpatched libzmq can lose a connection that is made after the failure: see system-libzmq.md
+      if (!isPatched) await command.prints(/connect tcp:/, 'stderr')
       reveal()
       await command.prints(/is not retried/, 'stderr')
       assert.equal((await command.input(lines(10)).ended()).code, 0)

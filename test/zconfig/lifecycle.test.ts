@@ -98,7 +98,9 @@ describe('zconfig lifecycle:', () => {
     assert.deepEqual([stdout, stderr], ['1 1\n', ''])
   })
 
-  it('wide and deep trees can be destroyed on the small stack of a worker thread', async () => {
+  it('wide and deep trees can be destroyed on the small stack of a worker thread', async function () {
+    // C scans all siblings to add an item, which takes seconds of CPU time
+    this.timeout(180_000)
     const { stdout, stderr, code, signal } = await runChild('test/zconfig/children/zconfig-worker.ts')
     assert.deepEqual(
       { stdout, stderr, code, signal },

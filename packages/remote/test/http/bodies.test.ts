@@ -44,12 +44,13 @@ describe('request bodies in the HTTP gateway', () => {
 
   it('are rejected if they are too large after decompression', async () => {
     const gateway = await start({ maxBody: 100_000 })
-    const size = async (length: number): Promise<number> => {
-      const headers = { ...BINARY_HEADERS, 'content-encoding': 'gzip' }
-      const body = gzipSync(Buffer.alloc(length))
-      return (await fetch(`${gateway.url}call/com.foo.x/size`, { method: 'POST', body, headers })).status
-    }
-    assert.deepEqual([await size(100_000), await size(100_001), await size(50_000_000)], [200, 413, 413])
+    // Compress first. If that blocked the process between two requests, the idle connection could expire
+    const bodies = [100_000, 100_001, 50_000_000].map((length) => gzipSync(Buffer.alloc(length)))
+    const headers = { ...BINARY_HEADERS, 'content-encoding': 'gzip' }
+    const url = `${gateway.url}call/com.foo.x/size`
+    const statuses: number[] = []
+    for (const body of bodies) statuses.push((await fetch(url, { method: 'POST', body, headers })).status)
+    assert.deepEqual(statuses, [200, 413, 413])
   })
 
   it('that are incomplete time out with 408, and do not block other requests', async () => {

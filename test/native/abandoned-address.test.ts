@@ -1,20 +1,31 @@
 import assert from 'node:assert/strict'
-import { Pull, Push, Reply } from '../../src/index.ts'
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import { Pull, Push } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { until } from '../helpers/until.ts'
 import { closeAll, open, upTo } from '../sockets/ends.ts'
 
 /** With this many connections, a new one is likely to get the memory of one that has ended. */
 const CONNECTION_COUNT = 32
+const GREETING = '\xff\0\0\0\0\0\0\0\x01\x7f\x03\0NULL'.padEnd(64, '\0')
+const READY_OF_REP = '\x04\x19\x05READY\x0bSocket-Type\0\0\0\x03REP'
 
 describePatched('disconnect from an address that libzmq has given up on', () => {
+  // A real Reply may close the connection before it has announced its type, and the sender then reconnects
+  const server = createServer((connection) => {
+    connection.on('error', () => undefined).resume()
+    connection.write(GREETING + READY_OF_REP, 'latin1')
+  })
+  before(() => once(server.listen(0, '127.0.0.1'), 'listening'))
+  after(() => void server.close())
   afterEach(closeAll)
 
   it('closes no connection that was made later', async () => {
     const sender = open(new Push({ linger: 0, sendTimeout: 30_000 }))
     const receivers = upTo(CONNECTION_COUNT).map(() => open(new Pull({ receiveTimeout: 30_000 })))
     const addresses = await Promise.all(receivers.map((each) => each.bind('tcp://127.0.0.1:*')))
-    const incompatible = await open(new Reply()).bind('tcp://127.0.0.1:*')
+    const incompatible = `tcp://127.0.0.1:${(server.address() as AddressInfo).port}`
     for (const _ of addresses) sender.connect(incompatible)
     await until(() => !sender.writable)
     for (const each of addresses) sender.connect(each)

@@ -13,6 +13,11 @@ import { findNpmScript } from './isolation.mjs'
 const NPM_OPTIONS = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline']
 /** Debian's Python, which has the package python3-jupyter-client. */
 const DEBIAN_PYTHON = '/usr/bin/python3'
+/**
+ * The arguments of `unshare` that give a command its own network. Jupyter chooses free ports seconds before the
+ * kernel binds them, so another test could take them meanwhile.
+ */
+const OWN_NETWORK = ['-n', 'sh', '-c', 'ip link set lo up && exec "$@"', '-']
 const PRINT_ZEROMQ_NAMES = `fs.readdirSync('node_modules', { recursive: true })
   .filter((path) => /(^|\\/)zeromq\\/package.json$/.test(path))
   .map((path) => require('./node_modules/' + path).name).join()`
@@ -37,7 +42,8 @@ export function* testDependents(machine, runNode, packed) {
     }
     // The system's libzmq cannot be hidden here, because Jupyter needs it. Instead, a cell prints which
     // library the kernel loaded
-    const notebook = run(machine, DEBIAN_PYTHON, [join(folder, 'notebook.py'), process.execPath])
+    const command = [DEBIAN_PYTHON, join(folder, 'notebook.py'), process.execPath]
+    const notebook = run(machine, 'unshare', [...OWN_NETWORK, ...command])
     const output = notebook.ok ? notebook.output : notebook.problem
     yield expectOutput('tslab as a kernel of Jupyter', output, /^42 with the package\nheartbeat True$/m)
   } finally {

@@ -126,6 +126,7 @@ const programs: Record<string, () => Promise<unknown>> = {
     const pull = new Pull()
     await pull.bind('inproc://main')
     const worker = new Worker(new URL(import.meta.url), { argv: ['inproc', address, amount] })
+    const exited = once(worker, 'exit')
     const push = new Push()
     const [ready] = (await once(worker, 'message')) as [string]
     push.connect(ready)
@@ -138,7 +139,7 @@ const programs: Record<string, () => Promise<unknown>> = {
     })()
     for (const _ of upTo(COUNT)) sum.received += Number((await pull.receive())[0])
     await send
-    await once(worker, 'exit')
+    await exited
     return sum.sent === sum.received
   },
 

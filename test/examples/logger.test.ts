@@ -104,6 +104,7 @@ describe('the logger example', () => {
       const file = join(folder, name)
       writeFileSync(file, cut)
       const logger = start('logger/logger', file, address)
+      await logger.printed(1)
       const source = start('logger/source', 'a', 1, 3, address)
       await source.endsWith(0)
       await until(() => readFileSync(file, 'utf8').includes('a.1 3 '))

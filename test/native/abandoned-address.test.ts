@@ -5,17 +5,17 @@ import { Pull, Push } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { until } from '../helpers/until.ts'
 import { closeAll, open, upTo } from '../sockets/ends.ts'
+import { command, greeting, metadata } from '../system/attacks/zmtp.ts'
 
 /** With this many connections, a new one is likely to get the memory of one that has ended. */
 const CONNECTION_COUNT = 32
-const GREETING = '\xff\0\0\0\0\0\0\0\x01\x7f\x03\0NULL'.padEnd(64, '\0')
-const READY_OF_REP = '\x04\x19\x05READY\x0bSocket-Type\0\0\0\x03REP'
 
 describePatched('disconnect from an address that libzmq has given up on', () => {
   // A real Reply may close the connection before it has announced its type, and the sender then reconnects
   const server = createServer((connection) => {
     connection.on('error', () => undefined).resume()
-    connection.write(GREETING + READY_OF_REP, 'latin1')
+    connection.write(greeting('NULL'))
+    connection.write(command('READY', metadata('REP')))
   })
   before(() => once(server.listen(0, '127.0.0.1'), 'listening'))
   after(() => void server.close())

@@ -149,6 +149,8 @@ describe('libraries', () => {
     assert.match(String(await nextRejection()), /Sold out/)
     void order.cancel()
     assert.match(String(await nextRejection()), /Too late/)
+    void proxy.order().cancel()
+    assert.match(String(await nextRejection()), /Too late/)
   })
 
   it('cause only one introspect if they wrap the methods of many proxies of a forwarded interface', async () => {

@@ -5,7 +5,7 @@ import { createExecMethod, execInternal } from './exec.ts'
 /** Lists the paths from stdin. `ls` prints `+` after the mode for an ACL, and `?` for each unprintable byte. */
 const LIST_PATHS = 'LC_ALL=C QUOTING_STYLE=literal xargs -0 ls -dLnq -- 2>/dev/null'
 
-/** Resolves to those of the absolute paths that have an ACL. It runs a command, because SFTP does not show ACLs. */
+/** Finds the paths that have an ACL. Paths are absolute. It runs a command, because SFTP does not show ACLs. */
 export async function findAclPaths(
   connection: Connection,
   paths: readonly string[],

@@ -44,7 +44,7 @@ interface FolderJob {
   readonly report: ProgressCallback
   readonly failures: EntryFailures
   readonly unfinished: UnfinishedFiles
-  /** Resolves to those of the absolute paths that have an ACL. Null if the device cannot be asked. */
+  /** Finds the paths that have an ACL. Paths are absolute. Null if no commands may be run. */
   readonly findAcls: ((paths: readonly string[]) => Promise<Set<string>>) | null
 }
 

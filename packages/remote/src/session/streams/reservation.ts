@@ -79,7 +79,7 @@ const MAX_BUFFERED_BYTES = 1024 * 1024
 
 /**
  * Closes the file descriptor of a stream whose data has all arrived, so that the stream can be garbage-collected
- * if nobody reads it. `destroy()` would discard the data.
+ * if it is never read. `destroy()` would discard the data.
  */
 function closePipe(stream: Socket & { _handle?: { close(): void } | null }): void {
   // The socket gets this count from its handle

@@ -13,7 +13,7 @@ import {
 import { withSftp } from '../transfer/shared-sftp.ts'
 import type { CopyOutcome, TransferOptions } from '../transfer/types.ts'
 import { UnfinishedFiles } from '../transfer/unfinished-files.ts'
-import { findAclPaths } from './acl-paths.ts'
+import { probeAcls } from './acl-paths.ts'
 import type { Connection } from './connection.ts'
 import { createExecMethod, execInternal } from './exec.ts'
 import { checksumTimeout, TransferStage } from './transfer.ts'
@@ -49,7 +49,7 @@ export async function transferFolder(
     const { transfer } = await connection.resolveProfile(signal)
     const mayRunCommands = options.checksum !== false && transfer?.shell && transfer.checksum
     const findAcls = mayRunCommands
-      ? (paths: readonly string[]) => findAclPaths(connection, paths, { signal, timeout })
+      ? (paths: readonly string[]) => probeAcls(connection, paths, { signal, timeout })
       : null
     const job = { remote, report: stage.report, failures, unfinished, findAcls }
     const limits = { signal: unfinished.signal, timeout, guard: () => connection.guard() }

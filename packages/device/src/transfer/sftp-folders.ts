@@ -39,13 +39,16 @@ export interface CopiedFolder {
   readonly skipped?: readonly string[]
 }
 
+/** Returns whether an existing, absolute path has an ACL. */
+export type AclLookup = (path: string) => boolean
+
 interface FolderJob {
   readonly remote: string
   readonly report: ProgressCallback
   readonly failures: EntryFailures
   readonly unfinished: UnfinishedFiles
   /** Finds the paths that have an ACL. Paths are absolute. Null if no commands may be run. */
-  readonly findAcls: ((paths: readonly string[]) => Promise<Set<string>>) | null
+  readonly findAcls: ((paths: readonly string[]) => Promise<AclLookup>) | null
 }
 
 /** Runs `work` with a new SFTP channel, and then closes it. */
@@ -74,8 +77,8 @@ export async function uploadFolder(
   })
   if (copied !== null) return copied
   // No SFTP channel may be open during this command. With MaxSessions 1, it would take another login
-  const acls = await job.findAcls?.(mayExist.map(({ path }) => resolveEntry(destination.root, path)))
-  return useSftp((client) => uploadEntries(client, source, job, { ...destination, acls }))
+  const hasAcl = await job.findAcls?.(mayExist.map(({ path }) => resolveEntry(destination.root, path)))
+  return useSftp((client) => uploadEntries(client, source, job, { ...destination, hasAcl }))
 }
 
 /** Copies the files and links, once their folders exist. */
@@ -83,7 +86,7 @@ async function uploadEntries(
   client: SftpClient,
   source: FolderSource,
   job: FolderJob,
-  { root, newFolders, acls }: { root: string; newFolders: Set<string>; acls?: Set<string> | undefined },
+  { root, newFolders, hasAcl }: { root: string; newFolders: Set<string>; hasAcl?: AclLookup | undefined },
 ): Promise<CopiedFolder> {
   const [{ entries }, { remote, failures, unfinished }] = [source, job]
   const replacer = new FileReplacer(client, unfinished)
@@ -100,7 +103,7 @@ async function uploadEntries(
     }
     const old = newFolders.has(parentOf(path)) ? null : await client.lstat(upload.remote)
     // A new file would lose the old one's ACL, or inherit the folder's. Either can widen the access
-    if (old?.kind === 'file' && [path, parentOf(path)].some((each) => acls?.has(resolveEntry(root, each))))
+    if (old?.kind === 'file' && [path, parentOf(path)].some((each) => hasAcl?.(resolveEntry(root, each))))
       return replacer.writeInPlace(upload)
     await (file.isRetry ? replacer.writeOnFullDisk(upload, old) : replacer.writeFile(upload, old))
   })

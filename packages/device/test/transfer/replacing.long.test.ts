@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSyn
 import { Context, Nameserver } from '@czmq/remote'
 import { fc } from '../../../../test/helpers/fast-check.ts'
 import { itOnLinux } from '../../../../test/helpers/linux.ts'
+import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { Agent, devices } from '../../src/agent.ts'
 import { type Device, device, Inventory, type Transferred } from '../../src/index.ts'
 import { czmqDevice } from '../bed/command.ts'
@@ -144,10 +145,24 @@ describeWithHost('the transfer of a folder over existing files', (server) => {
     python(String.raw`acl = bytes.fromhex('02000000 01000600ffffffff 0200060007000000 04000000ffffffff 10000600ffffffff 20000000ffffffff')
 os.setxattr('ä b\nc', 'system.posix_acl_access', acl)
 os.setxattr('team', 'system.posix_acl_default', acl)`)
-    await hosts.ssh2.upload(near, 'app', { recursive })
+    deepEqual(await collectWarnings(() => hosts.ssh2.upload(near, 'app', { recursive })), [])
     deepEqual(sh(far, 'ls -l ä*; ls -l team').match(/^-[-rw+]+/gm), ['-rw-rw----+', '-rw-r--r--'])
     equal(sh(far, 'cat ä* team/private plain hard'), 'new\nnew\nnew\nold\n')
   })
+
+  for (const way of ['ssh2', 'agent'] as const)
+    it(`warns once if it replaces a file whose ACL is unknown (${way})`, async () => {
+      await using root = device(server.placeOf('root'), LIMITS)
+      const upload = async () =>
+        (await collectWarnings(() => hosts[way].upload(near, far, { recursive }))).map(({ code }) => code)
+      prepare('echo new | tee a b', ':')
+      await root.exec('ln -s /bin/false /usr/local/bin/ls')
+      try {
+        deepEqual([await upload(), await upload(), await upload()], [[], ['CZMQ_DEVICE_ACL_UNKNOWN'], []])
+      } finally {
+        await root.exec('rm /usr/local/bin/ls')
+      }
+    })
 
   it('does not log in for each upload despite MaxSessions 1', async () => {
     prepare('echo new >a', ':')

@@ -70,5 +70,5 @@ if (addonOrigin()?.origin === 'build' && process.platform !== 'win32')
 /** Resolves when the socket next reports this event. */
 export function nextEvent(socket: Socket, type: 'handshake' | 'disconnect'): Promise<unknown> {
   observers.push(socket.events)
-  return new Promise((resolve) => socket.events.on(type, resolve))
+  return new Promise((resolve) => socket.events.once(type, resolve))
 }

@@ -20,9 +20,9 @@ export function accessMember(route: Route, options: CallOptions, name: string): 
   return {
     call: (args) => send(name, args),
     read,
-    child: (childName) => Reply.accessMember(read, childName),
+    child: (childName, isPromise) => Reply.accessMember(read, childName, isPromise),
     getKind: () => route.getMemberKind?.(name),
-    noteLocalRead: (property) => noteLocalRead(route, { member: name, property }, options),
+    noteLocalRead: (property, wasCalled) => noteLocalRead(route, name, { property, wasCalled }, options),
   }
 }
 

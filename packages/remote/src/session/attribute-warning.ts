@@ -8,9 +8,15 @@ import type { CallOptions, Route } from './route.ts'
 /** The maximum number of routes that wait for a report. Beyond it, the oldest is forgotten. */
 const MAX_WAITING_ROUTES = 1000
 
+interface LocalRead {
+  readonly property: string
+  /** Whether the program has called the member since, which shows that it is a method. */
+  wasCalled(): boolean
+}
+
 interface LocalReads {
   /** The first property that was read from each member. */
-  readonly properties: Map<string, string>
+  readonly properties: Map<string, LocalRead>
   readonly options: CallOptions
   /** The names of the attributes, if the peer had to be asked for them. Empty until it replies. */
   attributes?: readonly string[]
@@ -20,11 +26,7 @@ const readsByRoute = new WeakMap<Route, LocalReads>()
 const waitingRoutes = new Set<WeakRef<Route>>()
 
 /** Records that a property of a member of unknown kind was read from the local function. */
-export function noteLocalRead(
-  route: Route,
-  { member, property }: { member: string; property: string },
-  { token }: CallOptions,
-): void {
+export function noteLocalRead(route: Route, member: string, read: LocalRead, { token }: CallOptions): void {
   let reads = readsByRoute.get(route)
   if (!reads) {
     reads = { properties: new Map(), options: token === undefined ? {} : { token } }
@@ -33,7 +35,7 @@ export function noteLocalRead(
     if (oldest && waitingRoutes.size > MAX_WAITING_ROUTES) waitingRoutes.delete(oldest)
   }
   if (reads.properties.has(member)) return
-  reads.properties.set(member, property)
+  reads.properties.set(member, read)
   checkLocalReads(route)
 }
 
@@ -57,12 +59,12 @@ function checkAll(): void {
 function check(route: Route): void {
   const reads = readsByRoute.get(route)
   if (!reads?.properties.size) return
-  for (const [member, property] of reads.properties) {
+  for (const [member, { property, wasCalled }] of reads.properties) {
     const kind = reads.attributes?.includes(member) ? 'attribute' : route.getMemberKind?.(member)
-    if (kind) reads.properties.delete(member)
+    if (kind || wasCalled()) reads.properties.delete(member)
     if (kind === 'attribute') warnOfLocalRead(member, property)
   }
-  if (!reads.attributes) requestAttributes(route, reads)
+  if (!reads.attributes && reads.properties.size > 0) requestAttributes(route, reads)
 }
 
 /** Asks a peer that reports no members. If the request fails, the kinds stay unknown. */

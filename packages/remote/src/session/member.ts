@@ -8,12 +8,16 @@ export interface MemberAccess {
   call(args: unknown[]): unknown
   /** Reads the member as an attribute. */
   read(): Promise<unknown>
-  /** Returns the accessor for a member of the attribute's value, without making a remote call. */
-  child(name: string): MemberAccess
+  /**
+   * Returns the accessor for a member of the attribute's value, without making a remote call.
+   *
+   * @param isPromise - whether any code has treated the attribute as a promise
+   */
+  child(name: string, isPromise: boolean): MemberAccess
   /** Returns the kind of the member, if the peer has reported it. */
   getKind?(): Member['kind'] | undefined
   /** Called if a property is read from the local function although the member may be an attribute. */
-  noteLocalRead?(property: string): void
+  noteLocalRead?(property: string, wasCalled: () => boolean): void
 }
 
 /** Properties that other code reads from functions. `EventEmitter` reads `listener`. */
@@ -64,6 +68,7 @@ export function createMember(access: MemberAccess, owner: 'proxy' | 'chain' = 'c
 
 class MemberHandler implements ProxyHandler<object> {
   wasCalled = false
+  #isPromise = false
   #lastName: string | undefined
   readonly #access: MemberAccess
   readonly #belongsToProxy: boolean
@@ -94,9 +99,12 @@ class MemberHandler implements ProxyHandler<object> {
   get(target: object, name: string | symbol): unknown {
     if (name === WRAPPED_FUNCTION) return target
     const local: unknown = Reflect.get(target, name)
-    if (isPromiseMethod(name)) return this.#belongsToProxy ? local : bindPromiseMethod(this.#access, name)
+    if (isPromiseMethod(name)) {
+      this.#isPromise = true
+      return this.#belongsToProxy ? local : bindPromiseMethod(this.#access, name)
+    }
     if (typeof name === 'symbol' || !this.#isChainStep(target, name)) return local
-    const step = createMember(this.#access.child(name))
+    const step = createMember(this.#access.child(name, this.#isPromise))
     // `name` and `length` could mean a remote attribute or a property of the local function. Support both:
     // awaiting `step` reads the remote value, and converting it to a string or number gives the local value
     return local === undefined ? step : Object.assign(step, { [Symbol.toPrimitive]: () => local })
@@ -113,7 +121,7 @@ class MemberHandler implements ProxyHandler<object> {
     if (kind === 'method') return false
     const mayBeMethod = kind === undefined && this.#belongsToProxy
     if (mayBeMethod && (READ_BY_WRAPPERS.has(name) || isAccessorName(name))) {
-      if (!isArrayTest) this.#access.noteLocalRead?.(name)
+      if (!isArrayTest) this.#access.noteLocalRead?.(name, () => this.wasCalled)
       return false
     }
     const trap = Reflect.get(MemberHandler.prototype, 'get')

@@ -128,15 +128,19 @@ export class Reply<T> extends Promise<T> implements AsyncIterable<unknown> {
     return Reply.of(reply.#isOptional ? Reply.optional(result) : result, pipe, reply.#chain)
   }
 
-  /** Returns the accessor for a member of a result. `getReply` is called for each use of the member. */
-  static accessMember(getReply: () => Reply<unknown>, name: string): MemberAccess {
+  /**
+   * Returns the accessor for a member of a result. `getReply` is called for each use of the member.
+   *
+   * @param isPromise - whether a library may have taken the member's owner for a promise
+   */
+  static accessMember(getReply: () => Reply<unknown>, name: string, isPromise: boolean): MemberAccess {
     return {
       call: (args) =>
-        name === 'cancel' && args.length === 0
+        isPromise && name === 'cancel' && args.length === 0
           ? getReply().#callCancel()
           : getReply().#callMember(name, args),
       read: () => getReply().#readMember(name),
-      child: (childName) => Reply.accessMember(() => getReply().#callMember(`.${name}`, []), childName),
+      child: (...child) => Reply.accessMember(() => getReply().#callMember(`.${name}`, []), ...child),
     }
   }
 
@@ -218,7 +222,7 @@ const pipeliningPrototype = new Proxy(Object.create(Promise.prototype) as object
       return Reflect.get(target, name, receiver)
     if (isSymbolName(name) || isTestedByLibrary(name, get)) return undefined
     if (newest && newest.reply === receiver) newest.readCount++
-    return createMember(Reply.accessMember(() => receiver as Reply<unknown>, name))
+    return createMember(Reply.accessMember(() => receiver as Reply<unknown>, name, true))
   },
 })
 Object.setPrototypeOf(Reply.prototype, pipeliningPrototype)

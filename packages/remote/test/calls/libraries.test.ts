@@ -151,9 +151,23 @@ describe('libraries', () => {
     assert.match(String(await nextRejection()), /Too late/)
     void proxy.order().cancel()
     assert.match(String(await nextRejection()), /Too late/)
+    const shop = {
+      get job(): { cancel(): number } {
+        return assert.fail('No job')
+      },
+      count: new Promise<number>(() => {}),
+    }
+    const { proxy: other, com } = await serve(expose(shop, { job: {}, count: {} }))
+    void (other.job as unknown as typeof shop.job).cancel()
+    assert.match(String(await nextRejection()), /No job/)
+    await assert.rejects(pTimeout(other.count, { milliseconds: 1 }), { name: 'TimeoutError' })
+    const next = nextRejection()
+    await com.close()
+    void proxy.order('Last').cancel()
+    assert.match(String(await next), /Last/)
   })
 
-  it('cause only one introspect if they wrap the methods of many proxies of a forwarded interface', async () => {
+  it('cause one introspect of a forwarded interface, and only for wrapped methods that are not called', async () => {
     const inner = await serve(createStock())
     const { com, daemon } = await serve(createStock())
     daemon.provide('com.foo.forwarded', inner.proxy)
@@ -165,7 +179,12 @@ describe('libraries', () => {
     const connect = () => com.connect<Stock>(daemon.address, 'com.foo.forwarded')
     await connect().exists('A')
     for (const code of ['A', 'B', 'C']) await connect().price.bind(null)(code)
-    assert.deepEqual(methods.sort(), ['exists', 'introspect', 'price', 'price', 'price'])
+    assert.deepEqual(methods.splice(0), ['exists', 'price', 'price', 'price'])
+    for (const stock of [connect(), connect(), connect()]) {
+      stock.exists.bind(null)
+      await stock.price('A')
+    }
+    assert.deepEqual(methods.sort(), ['introspect', 'price', 'price', 'price'])
   })
 
   it('Fastify stores a one-way proxy', async () => {

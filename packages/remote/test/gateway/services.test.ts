@@ -4,10 +4,11 @@ import { ExpiringCache } from '../../src/gateway/expiring-cache.ts'
 import { InterfaceLocator } from '../../src/gateway/services.ts'
 import { ServiceNotFound } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
+import { LONG_TIMEOUTS } from '../helpers/fixtures.ts'
 
 describe('the interface cache of a gateway', () => {
   it('caches both found and missing interfaces for a limited time', async () => {
-    await using bed = await TestBed.start()
+    await using bed = await TestBed.start({ context: LONG_TIMEOUTS })
     await bed.daemon.registered
     const services = new InterfaceLocator(bed.context, undefined)
     let asked = 0

@@ -17,13 +17,13 @@ import {
 import { LATENCY_BUCKETS } from '../../src/services/metrics.ts'
 import { TestBed } from '../../src/testing.ts'
 import { freeAddress } from '../helpers/address.ts'
-import { deferred } from '../helpers/fixtures.ts'
+import { deferred, LONG_TIMEOUTS } from '../helpers/fixtures.ts'
 
 describe('the dashboard API', () => {
   let bed: TestBed
   let gateway: HttpGateway
   beforeEach(async () => {
-    bed = await TestBed.start()
+    bed = await TestBed.start({ context: LONG_TIMEOUTS })
   })
   afterEach(async () => {
     await gateway.close()
@@ -60,7 +60,9 @@ describe('the dashboard API', () => {
     await start('/a/9', { 'com.foo.a': { run: () => 1 } }, { metrics: false })
     const { address } = await start('/z', { 'com.foo.z': { run: fail } })
     const failing = bed.context.connect<{ run(text: string): void }>(address, 'com.foo.z')
-    await Promise.allSettled(Array.from({ length: 96 }, () => failing.run('a secret argument')))
+    await Promise.all(
+      Array.from({ length: 96 }, () => assert.rejects(failing.run('a secret argument'), /of a caller/)),
+    )
     await open()
     await (await fetch(`${gateway.url}call/com.foo.z/$meta`)).text()
     assert.deepEqual(

@@ -19,7 +19,7 @@ import {
   RemoteError,
 } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
-import { deferred } from '../helpers/fixtures.ts'
+import { deferred, LONG_TIMEOUTS } from '../helpers/fixtures.ts'
 
 const KEY = 'a key that is long enough'
 const shopEvents: string[] = []
@@ -114,7 +114,7 @@ describe('the HTTP gateway', () => {
     })
 
   before(async () => {
-    bed = await TestBed.start({ daemon: { metrics: true } })
+    bed = await TestBed.start({ context: LONG_TIMEOUTS, daemon: { metrics: true } })
     bed.daemon.provide(Shop)
     bed.daemon.provide(new Echo())
     await bed.daemon.registered

@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net'
 import { HttpGateway, type HttpGatewayOptions } from '../../src/http.ts'
 import { TestBed } from '../../src/testing.ts'
+import { LONG_TIMEOUTS } from '../helpers/fixtures.ts'
 
 /** A raw HTTP response. */
 export interface RawResponse {
@@ -21,7 +22,7 @@ export function useGateway(object: Record<string, (...args: never[]) => unknown>
   let gateways: HttpGateway[] = []
 
   before(async () => {
-    bed = await TestBed.start()
+    bed = await TestBed.start({ context: LONG_TIMEOUTS })
     const methods = Object.fromEntries(Object.keys(object).map((each) => [each, { idempotent: true }]))
     bed.daemon.provide('com.foo.x', object, { methods })
     await bed.daemon.registered

@@ -4,6 +4,7 @@ import { until } from '../../../../test/helpers/until.ts'
 import { HttpGateway } from '../../src/http.ts'
 import { Demo, type JsonSchema, type Schema } from '../../src/index.ts'
 import { TestBed } from '../../src/testing.ts'
+import { LONG_TIMEOUTS } from '../helpers/fixtures.ts'
 
 const schemaOf = (json: JsonSchema): Schema => ({
   '~standard': {
@@ -21,7 +22,7 @@ describe("the gateway's support for external tools", () => {
   const get = (path: string, headers: Record<string, string> = {}): Promise<Response> =>
     fetch(gateway.url + path, { headers: { 'x-czmq-key': key, ...headers } })
   beforeEach(async () => {
-    bed = await TestBed.start({ daemon: { service: '/one' } })
+    bed = await TestBed.start({ context: LONG_TIMEOUTS, daemon: { service: '/one' } })
     gateway = await HttpGateway.start({ context: bed.context, key, grace: 0 })
   })
   afterEach(async () => {

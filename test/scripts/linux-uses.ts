@@ -16,7 +16,7 @@ export function findUnguardedLines(text: string): number[] {
   const tokens = listTokens(file)
   return tokens
     .filter((token) => !ts.isRegularExpressionLiteral(token) && LINUX_ONLY.test(token.getText()))
-    .filter((token) => !isGuarded(token, tokens, new Set()))
+    .filter((token) => !isGuarded(token, tokens, new Map()))
     .map((token) => file.getLineAndCharacterOfPosition(token.getStart()).line + 1)
 }
 
@@ -26,17 +26,19 @@ function listTokens(node: ts.Node, tokens: ts.Node[] = []): ts.Node[] {
   return tokens
 }
 
-function isGuarded(node: ts.Node, tokens: ts.Node[], visited: Set<ts.Node>): boolean {
+/** `visited` records for each declaration whether all its uses are guarded. */
+function isGuarded(node: ts.Node, tokens: ts.Node[], visited: Map<ts.Node, boolean>): boolean {
   const { parent } = node
   if (ts.isSourceFile(node)) return false
   if (guards(parent, node)) return true
   const name = findDeclaredName(node)
   if (name && !visited.has(node)) {
     const uses = tokens.filter((each) => each !== name && ts.isIdentifier(each) && each.text === name.text)
-    const inside = new Set([...visited, node])
-    if (uses.length > 0 && uses.every((use) => isGuarded(use, tokens, inside))) return true
+    // The declaration may refer to itself
+    visited.set(node, false)
+    visited.set(node, uses.length > 0 && uses.every((use) => isGuarded(use, tokens, visited)))
   }
-  return isGuarded(parent, tokens, visited)
+  return visited.get(node) || isGuarded(parent, tokens, visited)
 }
 
 function guards(parent: ts.Node, child: ts.Node): boolean {

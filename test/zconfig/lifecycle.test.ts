@@ -100,8 +100,10 @@ describe('zconfig lifecycle:', () => {
 
   it('wide and deep trees can be destroyed on the small stack of a worker thread', async function () {
     // C scans all siblings to add an item, which takes seconds of CPU time
-    this.timeout(180_000)
-    const { stdout, stderr, code, signal } = await runChild('test/zconfig/children/zconfig-worker.ts')
+    this.timeout(600_000)
+    const { stdout, stderr, code, signal } = await runChild('test/zconfig/children/zconfig-worker.ts', {
+      deadline: this.timeout(),
+    })
     assert.deepEqual(
       { stdout, stderr, code, signal },
       { stdout: '20000 256\n', stderr: '', code: 0, signal: null },

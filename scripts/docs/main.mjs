@@ -136,6 +136,8 @@ async function testSearch(page, url) {
         input?.focus()
         return input && document.activeElement === input
       })()`)
+      // Typedoc ignores what is typed before its index is ready, and shows a status until then
+      await page.waitForFunction(`document.querySelector('#tsd-search-status').textContent === ''`)
       await page.keyboard.type(words)
       const found = `[...document.querySelectorAll('#tsd-search-results a')].map((each) => each.href)`
       await page

@@ -9,7 +9,7 @@ import { GossipNetwork, historyOf, type Node, untilAllHave } from './gossip-node
 
 const SCRIPT_COUNT = Number(process.env.GOSSIP_SCRIPTS ?? 4)
 const STEP_COUNT = 30
-const ANY_PORT = 'tcp://127.0.0.1:*'
+const ANY_PORT = 'tcp://127.0.0.1:0'
 const PUBLISH_HEADER = Buffer.from('aaa00201', 'hex')
 
 describe('a gossip network', () => {

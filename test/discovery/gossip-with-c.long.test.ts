@@ -5,7 +5,9 @@ import { mapChunks } from '../helpers/forwarder.ts'
 import { until } from '../helpers/until.ts'
 import { GossipNetwork, historyOf, untilAllHave } from './gossip-nodes.ts'
 
-const ANY_PORT = 'tcp://127.0.0.1:*'
+const ANY_PORT = 'tcp://127.0.0.1:0'
+/** For CZMQ's nodes, which choose their ports themselves. */
+const RANDOM_PORT = 'tcp://127.0.0.1:!'
 
 describe("a gossip network with CZMQ's nodes", () => {
   let network: GossipNetwork
@@ -21,7 +23,7 @@ describe("a gossip network with CZMQ's nodes", () => {
   function start(): [actor: Pointer<'zactor_t'>, endpoint: string] {
     const actor = C.zactor_new(C.zgossip, null)
     actors.add(actor)
-    C.zstr_sendx(actor, 'BIND', ANY_PORT, null)
+    C.zstr_sendx(actor, 'BIND', RANDOM_PORT, null)
     C.zstr_sendx(actor, 'PORT', null)
     const [, port] = [C.zstr_recv(actor), C.zstr_recv(actor)]
     return [actor, `tcp://127.0.0.1:${port}`]

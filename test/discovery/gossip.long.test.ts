@@ -22,7 +22,7 @@ describe('Gossip', () => {
 
   it('delivers a published tuple to all nodes', async () => {
     const base = node({ name: 'base' })
-    const endpoint = await base.bind('tcp://127.0.0.1:*')
+    const endpoint = await base.bind('tcp://127.0.0.1:0')
     assert.equal(endpoint, `tcp://127.0.0.1:${base.port}`)
     const [one, other] = [node(), node()]
     one.connect(endpoint)
@@ -72,7 +72,7 @@ describe('Gossip', () => {
 
   it('refuses an endpoint that is in use', async () => {
     const [one, other] = [node(), node()]
-    const endpoint = await one.bind('tcp://127.0.0.1:*')
+    const endpoint = await one.bind('tcp://127.0.0.1:0')
     await assert.rejects(other.bind(endpoint), { code: 'EADDRINUSE' })
     await one.bind('inproc://gossip-face')
     await assert.rejects(other.bind('inproc://gossip-face'), { code: 'EADDRINUSE' })
@@ -81,7 +81,7 @@ describe('Gossip', () => {
   it('encrypts its connections with CURVE if keys is set', async () => {
     const keys = zmq.curveKeypair()
     const base = node({ keys })
-    const endpoint = await base.bind('tcp://127.0.0.1:*')
+    const endpoint = await base.bind('tcp://127.0.0.1:0')
     const friend = node({ keys: zmq.curveKeypair() })
     friend.connect(endpoint, { serverKey: keys.publicKey })
     friend.publish('sealed', 'yes')

@@ -5,7 +5,7 @@ describe('the load-balancer example', () => {
   afterEach(endPrograms)
 
   it('answers every request, and stops on SIGINT while it is idle', async () => {
-    const broker = start('load-balancer/broker', 'tcp://127.0.0.1:*', 1, 0)
+    const broker = start('load-balancer/broker', 'tcp://127.0.0.1:0', 1, 0)
     const client = start('broker/client', await broker.line(/clients at (.*)/), 60_000)
     for (const request of ['a', 'b', 'c']) client.say(request)
     client.finish()
@@ -19,7 +19,7 @@ describe('the load-balancer example', () => {
   })
 
   it('passes each request to an idle worker, and forwards outstanding replies before stopping', async () => {
-    const broker = start('load-balancer/broker', 'tcp://127.0.0.1:*', 2, 1000)
+    const broker = start('load-balancer/broker', 'tcp://127.0.0.1:0', 2, 1000)
     const endpoint = await broker.line(/clients at (.*)/)
     // Both workers have reported that they are ready
     await broker.printed(3)

@@ -61,7 +61,7 @@ describe('zgossip', () => {
     it(`propagates new and changed values over ${transport}`, () => {
       const folder = temporaryFolder()
       const base = node()
-      const port = zgossip.bind(base, transport === 'tcp' ? 'tcp://127.0.0.1:*' : `ipc://${folder}/base`)
+      const port = zgossip.bind(base, transport === 'tcp' ? 'tcp://127.0.0.1:0' : `ipc://${folder}/base`)
       assert.equal(zgossip.port(base), port)
       assert.equal(port > 0, transport === 'tcp')
       const other = node()
@@ -129,7 +129,7 @@ describe('zgossip', () => {
     const base = node()
     zgossip.setPublickey(base, keys.publicKey)
     zgossip.setSecretkey(base, keys.secretKey)
-    const address = `tcp://127.0.0.1:${zgossip.bind(base, 'tcp://127.0.0.1:*')}`
+    const address = `tcp://127.0.0.1:${zgossip.bind(base, 'tcp://127.0.0.1:0')}`
     const stranger = node()
     zgossip.connect(stranger, address)
     zgossip.publish(stranger, 'a', 'open')
@@ -148,7 +148,7 @@ describe('zgossip', () => {
     const first = node()
     const second = node()
     zgossip.bind(first, 'inproc://gossip-taken')
-    const port = zgossip.bind(first, 'tcp://127.0.0.1:*')
+    const port = zgossip.bind(first, 'tcp://127.0.0.1:0')
     assert.throws(() => zgossip.bind(second, 'inproc://gossip-taken'), { code: 'EADDRINUSE' })
     assert.throws(() => zgossip.bind(second, `tcp://127.0.0.1:${port}`), { code: 'EADDRINUSE' })
     zgossip.connect(second, 'inproc://gossip-taken')

@@ -19,7 +19,7 @@ export function openPair(outputType: number = PAIR, inputType: number = PAIR): P
   const output = zsocket.new(context, outputType)
   const input = zsocket.new(context, inputType)
   for (const each of [output, input]) setTimeouts(each, DEADLINE_MS)
-  zsocket.connect(input, `tcp://127.0.0.1:${zsocket.bind(output, 'tcp://127.0.0.1:*')}`)
+  zsocket.connect(input, `tcp://127.0.0.1:${zsocket.bind(output, 'tcp://127.0.0.1:0')}`)
   return { context, output, input }
 }
 

@@ -72,7 +72,7 @@ function withAuthenticatedClient(linger: number): Situation {
     const auth = zauth.new(context)
     const sockets = [zsocket.new(context, PULL), zsocket.new(context, PUSH)] as const
     zsocket.setZapDomain(sockets[0], 'global')
-    const port = zsocket.bind(sockets[0], 'tcp://127.0.0.1:*')
+    const port = zsocket.bind(sockets[0], 'tcp://127.0.0.1:0')
     zsocket.connect(sockets[1], `tcp://127.0.0.1:${port}`)
     zstr.send(sockets[1], 'let in')
     zstr.recv(sockets[0])
@@ -97,7 +97,7 @@ export const situations: Record<string, Situation> = {
   'bound and connected sockets': ({ zctx, zsocket }) => {
     const context = zctx.new()
     const sockets = [zsocket.new(context, PULL), zsocket.new(context, PUSH)] as const
-    const port = zsocket.bind(sockets[0], 'tcp://127.0.0.1:*')
+    const port = zsocket.bind(sockets[0], 'tcp://127.0.0.1:0')
     zsocket.connect(sockets[1], `tcp://127.0.0.1:${port}`)
     return sockets
   },

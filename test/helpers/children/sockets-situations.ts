@@ -157,7 +157,7 @@ async function everything(library: Library) {
   const beacon = new Beacon({ port: await freePort('udp'), interface: '127.0.0.1' })
   beacon.subscribe()
   const [gossip, other] = [new Gossip(), new Gossip()]
-  other.connect(await gossip.bind('tcp://127.0.0.1:*'))
+  other.connect(await gossip.bind('tcp://127.0.0.1:0'))
   const proxy = new library.Proxy(new Router(), new Dealer({ linger: 0 }))
   await proxy.frontEnd.bind('tcp://127.0.0.1:*')
   const pulls = [new Pull(), new Pull()]

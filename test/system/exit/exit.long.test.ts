@@ -74,7 +74,7 @@ describe('a process', function () {
   beforeEach(() => {
     const context = zctx.new()
     peer = zsocket.new(context, PULL)
-    peerAddress = `tcp://127.0.0.1:${zsocket.bind(peer, 'tcp://127.0.0.1:*')}`
+    peerAddress = `tcp://127.0.0.1:${zsocket.bind(peer, 'tcp://127.0.0.1:0')}`
   })
 
   afterEach(() => peer.owner?.destroy())

@@ -10,8 +10,8 @@ import {
 /** Creates a proxy with messages waiting on both sides. */
 function stuckProxy({ zmq, zproxy, zsock, zstr }: Library): unknown {
   const proxy = zproxy.new()
-  const port = zproxy.frontend(proxy, zmq.PULL, 'tcp://127.0.0.1:*')
-  zproxy.backend(proxy, zmq.PUSH, 'tcp://127.0.0.1:*')
+  const port = zproxy.frontend(proxy, zmq.PULL, 'tcp://127.0.0.1:0')
+  zproxy.backend(proxy, zmq.PUSH, 'tcp://127.0.0.1:0')
   zproxy.capture(proxy, 'inproc://nobody')
   const faucet = zsock.newPush(`tcp://127.0.0.1:${port}`)
   for (let count = 0; count < 100; count++) zstr.send(faucet, 'to nobody')
@@ -23,7 +23,7 @@ const situations: Situations = {
   'a proxy': stuckProxy,
   'a gossip node': ({ zgossip }) => {
     const node = zgossip.new()
-    zgossip.connect(node, `tcp://127.0.0.1:${zgossip.bind(node, 'tcp://127.0.0.1:*')}`)
+    zgossip.connect(node, `tcp://127.0.0.1:${zgossip.bind(node, 'tcp://127.0.0.1:0')}`)
     for (let count = 0; count < 2000; count++) zgossip.publish(node, String(count), 'value')
     return node
   },

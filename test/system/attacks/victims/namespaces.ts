@@ -72,7 +72,7 @@ function openZsocket(mechanism: Target['mechanism'], type: keyof typeof NAMES): 
   const socket = zsocket.new(context, NAMES[type])
   protect(socket, mechanism, zsocket)
   if (type === 'Subscriber') zsocket.setSubscribe(socket, '')
-  const port = zsocket.bind(socket, 'tcp://127.0.0.1:*')
+  const port = zsocket.bind(socket, 'tcp://127.0.0.1:0')
   targets.push({ type, mechanism, address: `tcp://127.0.0.1:${port}`, serverKey })
   uses.set(socket, { type, mechanism })
 }

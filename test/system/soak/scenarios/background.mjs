@@ -133,7 +133,7 @@ function agents() {
 function gossip() {
   const step = async (/** @type {number} */ round) => {
     const [one, other] = [new Gossip(), new Gossip()]
-    other.connect(await one.bind('tcp://127.0.0.1:*'))
+    other.connect(await one.bind('tcp://127.0.0.1:0'))
     one.publish(`key ${round}`, 'value')
     await other.receive({ timeout: 10_000 })
     one.close()

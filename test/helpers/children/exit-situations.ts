@@ -81,11 +81,15 @@ function withAuthenticatedClient(linger: number): Situation {
   }
 }
 
-/** Combines all other situations. */
+/**
+ * Combines all other situations. The linger for the absent peer is short, because exit warns when it has waited
+ * 500 ms for the contexts of a worker.
+ */
 const everything: Situation = (library) =>
-  Object.entries(situations).map(
-    ([name, leave]) => name !== 'everything' && !name.startsWith('blocked') && leave(library),
-  )
+  Object.entries({
+    ...situations,
+    'a message for an absent peer': withPendingMessage(ABSENT_ENDPOINT, 50),
+  }).map(([name, leave]) => name !== 'everything' && !name.startsWith('blocked') && leave(library))
 
 /**
  * The situations by name. Those starting with `blocked` print `ready` themselves, because they return only if

@@ -5,7 +5,7 @@ import { Dealer, Dish, liveHandles, Pull, Push, Radio } from '../../src/index.ts
 import { countPausedDescriptors } from '../helpers/epoll.ts'
 import { skipUnlessLinux } from '../helpers/linux.ts'
 import { describePatched } from '../helpers/patched.ts'
-import { portOf } from '../helpers/port.ts'
+import { freePort, portOf } from '../helpers/port.ts'
 import { until } from '../helpers/until.ts'
 import { keysOf } from '../security/authentication.ts'
 import { closeAll, open, upTo } from '../sockets/ends.ts'
@@ -144,7 +144,7 @@ describePatched('a slow receiver with a native package', () => {
   it('continues to read after it has reconnected with a full queue', async () => {
     const receiver = open(new Pull(SMALL_QUEUE))
     const sender = open(new Push())
-    const address = await sender.bind('tcp://127.0.0.1:*')
+    const address = await sender.bind(`tcp://127.0.0.1:${await freePort('tcp')}`)
     receiver.connect(address)
     await sender.sendMany(TASKS.slice(0, 4))
     const disconnected = nextEvent(receiver, 'disconnect')

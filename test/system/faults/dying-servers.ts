@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Dealer, Push, Request, Subscriber } from '../../../src/index.ts'
+import { freePort } from '../../helpers/port.ts'
 import { closeAll, codeOf, nextIteration, open, upTo } from '../../sockets/ends.ts'
 import { type Fault, withDeadline } from './fault.ts'
 import { Ledger } from './ledger.ts'
@@ -12,8 +13,8 @@ import { Peer } from './peer.ts'
 
 const PADDING = ' '.repeat(20_000)
 
-async function serve(type: string, address = 'tcp://127.0.0.1:*'): Promise<{ peer: Peer; address: string }> {
-  const peer = new Peer({ args: [type, address] })
+async function serve(type: string, address?: string): Promise<{ peer: Peer; address: string }> {
+  const peer = new Peer({ args: [type, address ?? `tcp://127.0.0.1:${await freePort('tcp')}`] })
   const [, bound = ''] = (await peer.line()).split(' ')
   return { peer, address: bound }
 }

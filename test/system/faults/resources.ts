@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Context, Dealer, Pull, Push, Router } from '../../../src/index.ts'
+import { freePort } from '../../helpers/port.ts'
 import { closeAll, codeOf, nextIteration, open, upTo } from '../../sockets/ends.ts'
 import { type Fault, UnsupportedFault, withDeadline } from './fault.ts'
 import { Peer } from './peer.ts'
@@ -66,7 +67,7 @@ const descriptors: Fault = {
     'EMFILE, or it is tried again; who is connected is served; whoever waits is let in when there are some again',
   run: async ({ long }) => {
     let elsewhere = open(new Router())
-    const address = await elsewhere.bind('tcp://127.0.0.1:*')
+    const address = await elsewhere.bind(`tcp://127.0.0.1:${await freePort('tcp')}`)
     const peer = new Peer({ program: 'test/system/faults/children/fault-descriptors.ts', args: [address] })
     const [, at = ''] = (await peer.line()).split(' ')
     const [known, late] = [open(new Dealer({ linger: 0 })), open(new Dealer({ linger: 0 }))]
@@ -171,7 +172,7 @@ const ports: Fault = {
   promised:
     'EADDRINUSE with the address, the socket is as good as before, and takes the port once it is free',
   run: async () => {
-    const peer = new Peer({ args: ['pull', 'tcp://127.0.0.1:*'] })
+    const peer = new Peer({ args: ['pull', `tcp://127.0.0.1:${await freePort('tcp')}`] })
     const [, address = ''] = (await peer.line()).split(' ')
     const [pull, push] = [open(new Pull()), open(new Push())]
     await assert.rejects(pull.bind(address), { code: 'EADDRINUSE', address })

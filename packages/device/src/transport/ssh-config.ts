@@ -70,15 +70,14 @@ export async function buildSshConfig(target: SshOptions & SshHost, use: Connecti
 /**
  * With `ControlMaster auto`, the process for a ProxyJump becomes the master for other devices. These lines detach
  * that master, so that it outlives the first device. With `ask` or `autoask`, a detached master would need a
- * confirmation even for that device.
+ * confirmation even for that device. A `ControlPersist` of the user is looked up too, because these lines would
+ * override one from ssh's second pass, as with `CanonicalizeHostname`.
  */
 function jumpHostDefaults({ address, sshConfig }: SshOptions & SshHost): string[] {
   const settings = buildSettingsCommand(sshConfig)
   if (settings === null) return []
-  return [
-    `Match !originalhost ${address.host} exec "${settings} | grep -qx 'controlmaster auto'"`,
-    'ControlPersist 1',
-  ]
+  const hasBoth = "grep -cx -e 'controlmaster auto' -e 'controlpersist no' | grep -qx 2"
+  return [`Match !originalhost ${address.host} exec "${settings} | ${hasBoth}"`, 'ControlPersist 1']
 }
 
 function hostOptions(options: SshOptions & SshHost, use: ConnectionUse, version: number): string[] {

@@ -1,9 +1,12 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { SSHD_USER } from '../../../../test/helpers/sshd-account.ts'
 import { device } from '../../src/index.ts'
+import { parseUrl } from '../../src/target/url.ts'
+import { buildSshConfig } from '../../src/transport/ssh-config.ts'
+import { resolveConfig } from '../../src/transport/ssh-resolve.ts'
 import { testFolder } from '../bed/folder.ts'
 import { type Master, openMaster } from '../bed/master.ts'
 import { hasProgram } from '../bed/programs.ts'
@@ -74,6 +77,14 @@ describeWith('sshd or a shell', hasPrograms, "with ControlMaster in the user's c
       // Outlast the time for which an unused master stays open
       equal(await two('sleep 1.5; echo $$'), pid)
     })
+
+  it("a jump host keeps a ControlPersist that is set in ssh's final pass", async () => {
+    const sshConfig = writeConfig('gate')
+    appendFileSync(sshConfig, 'Match final originalhost gate\nControlPersist 60\n')
+    const hostOf = (name: string) => ({ address: parseUrl(name), secrets: [], about: {} })
+    const text = await buildSshConfig({ ...hostOf('web1'), sshConfig, connectTimeout: 1000 })
+    deepEqual((await resolveConfig(text, hostOf('gate')))?.values.get('controlpersist'), ['60'])
+  })
 
   for (const sharing of ['ask', 'autoask', 'yes'])
     it(`ProxyJump works with ControlMaster ${sharing}`, async () => {

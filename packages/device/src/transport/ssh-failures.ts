@@ -96,15 +96,15 @@ export function errorFromLog(
 
 /** Returns the jump host from ssh's own configuration that a log line refers to, or null. */
 function findFailedHop(line: string, log: string): string | null {
-  if (hasResponded(log) || !usesProxy(log)) return null
+  if (hasResponded(log) || !/^debug1: Executing proxy command/m.test(log)) return null
   const [, login, host, port] =
     /^(\S+@\S+): |(?:connect to host|resolve hostname) ([^\s:]+)(?: port (\d+))?/.exec(line) ?? []
   return login ?? (port === undefined ? (host ?? null) : `${host}:${port}`)
 }
 
-/** Returns whether ssh has connected through a ProxyJump or ProxyCommand. */
-export function usesProxy(log: string): boolean {
-  return /^debug1: Executing proxy command/m.test(log)
+/** Returns whether ssh has connected through a ProxyJump, or a ProxyCommand that is ssh itself. */
+export function usesSshProxy(log: string): boolean {
+  return /^debug1: Executing proxy command: exec (\S*\/)?ssh /m.test(log)
 }
 
 /** Returns whether the host has sent its protocol version. */

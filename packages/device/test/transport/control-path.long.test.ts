@@ -1,8 +1,9 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { SSHD_USER } from '../../../../test/helpers/sshd-account.ts'
+import { until } from '../../../../test/helpers/until.ts'
 import { device } from '../../src/index.ts'
 import { parseUrl } from '../../src/target/url.ts'
 import { buildSshConfig } from '../../src/transport/ssh-config.ts'
@@ -92,6 +93,21 @@ describeWith('sshd or a shell', hasPrograms, "with ControlMaster in the user's c
       await using host = device({ url: 'web1', sshConfig: writeConfig(sharing, sshd.port, sharing) })
       equal(await host('echo a'), 'a')
     })
+
+  it("closing a device ends a ProxyCommand's background process, such as a tunnel", async () => {
+    useShell('bash --norc')
+    const sshConfig = writeConfig('gate', sshd.port, 'no')
+    writeFileSync(
+      `${path}/proxy`,
+      `(trap 'touch ${path}/ended' TERM; sleep 120 & wait) >/dev/null &
+      exec ssh -F ${sshConfig} -oStrictHostKeyChecking=accept-new -W 127.0.0.1:${sshd.port} gate\n`,
+    )
+    appendFileSync(sshConfig, `Host tunnelled\nProxyCommand sh ${path}/proxy\n`)
+    await using host = device({ url: 'tunnelled', sshConfig })
+    await host.open()
+    await host.close()
+    await until(() => existsSync(`${path}/ended`))
+  })
 
   it("a jump host's failure is still reported", async () => {
     const sshConfig = writeConfig('closed', await freePort('tcp'))

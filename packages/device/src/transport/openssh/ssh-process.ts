@@ -14,7 +14,7 @@ import { setKeepAlive } from '../handles.ts'
 import type { Jump, JumpConnection } from '../jump.ts'
 import { getReaper } from '../reaper.ts'
 import { Semaphore } from '../semaphore.ts'
-import { errorFromLog, hasResponded, isLoggedIn, silenceError, usesProxy } from '../ssh-failures.ts'
+import { errorFromLog, hasResponded, isLoggedIn, silenceError, usesSshProxy } from '../ssh-failures.ts'
 
 type Child = ChildProcess & { stdin: Writable; stdout: Readable }
 
@@ -236,14 +236,15 @@ export class SshProcess implements Channel {
    * Kills the whole process group, which includes any ssh that was started for a jump host. If that ssh
    * survived, it would treat its unanswered question as an empty password.
    *
-   * After a login through a proxy, ssh first gets time to end that proxy itself. The group may then include
-   * the proxy of a jump host's master connection, which others still use.
+   * After a login through another ssh, ssh first gets time to end that proxy itself. The group may then include
+   * the proxy of a jump host's master connection, which others still use. Any other proxy is killed with the
+   * group, because ssh would leave the proxy's children running.
    */
   #kill(): void {
     const { log } = this
     const child = this.#child
     if (child === null) return
-    if (isLoggedIn(log) && usesProxy(log) && this.#options.jump === null && child.kill())
+    if (isLoggedIn(log) && usesSshProxy(log) && this.#options.jump === null && child.kill())
       void settlesWithin(this.#ended, EXIT_GRACE_MS).then((hasEnded) => hasEnded || killGroup(child))
     else killGroup(child)
   }

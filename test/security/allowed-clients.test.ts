@@ -37,6 +37,12 @@ describe('the allowed clients:', () => {
         assert.ok(each.includes(`${deny} is accepted, because ${allow}`), each)
     })
 
+  it('a range that is allowed later is compared with every denied address', async () => {
+    const deny = ['11.0.0.1', '10.1.2.3', '12.0.0.1']
+    new Authenticator({ context: scene.context, deny }).allow('10.0.0.0/8')
+    assert.match(String(await scene.messages()), /10\.1\.2\.3 is accepted/)
+  })
+
   it('allow takes back the denial of the same address without a warning, but deny cannot undo allow', () => {
     const authenticator = new Authenticator({ context: scene.context, deny: '10.1.2.3' })
     authenticator.allow('10.1.2.3')

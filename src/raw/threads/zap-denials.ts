@@ -1,6 +1,8 @@
 import { parseRange, toBitPrefix } from '../../common/ip.ts'
 import { warnNow } from '../../common/warnings.ts'
 
+type Action = 'allow' | 'deny'
+
 /**
  * Warns once if an authenticator denies an address inside a range that it allows. As in CZMQ, that address is
  * accepted. The reverse, an allowed address inside a denied range, works as intended.
@@ -9,9 +11,22 @@ export class DenialCheck {
   /** The addresses and ranges as the program wrote them, by bit prefix. */
   readonly #allowed = new Map<string, string>()
   readonly #denied = new Map<string, string>()
+  /** The commands so far, while all have the same action. Such a list may be long, and has no conflict. */
+  #unchecked: [action: Action, address: string][] | null = []
   #hasWarned = false
 
-  record(action: 'allow' | 'deny', address: string): void {
+  record(action: Action, address: string): void {
+    const unchecked = this.#unchecked
+    if (unchecked && (unchecked[0]?.[0] ?? action) === action) {
+      unchecked.push([action, address])
+      return
+    }
+    this.#unchecked = null
+    for (const each of unchecked ?? []) this.#check(...each)
+    this.#check(action, address)
+  }
+
+  #check(action: Action, address: string): void {
     const range = this.#hasWarned ? null : parseRange(address)
     if (range === null) return
     if (action === 'deny') this.#deny(toBitPrefix(range), address)

@@ -64,6 +64,14 @@ describe("the detection of a project's package manager", () => {
       assert.equal(detectPackageManager(createMachine(YARN_1, versions)).name, 'npm')
   })
 
+  it('chooses npm for the lock files of both npm and Bun, unless PATH has Bun', () => {
+    for (const lock of ['bun.lock', 'bun.lockb']) {
+      const files = { ...NPM, [lock]: '' }
+      assert.equal(detectPackageManager(createMachine(files)).name, 'npm')
+      assert.equal(detectPackageManager(createMachine(files, { bun: 1 })).name, 'bun')
+    }
+  })
+
   it('reads the patterns of a workspace', () => {
     const lists = {
       '\n- apps/* # comment\n': true,

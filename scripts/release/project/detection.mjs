@@ -71,6 +71,11 @@ export function detectPackageManager(machine) {
     machine.say('Using npm, because only yarn.lock refers to Yarn 1, and PATH has no Yarn 1')
     return { name: 'npm', root }
   }
+  // Some project generators write both lock files
+  if (checked.problem && found.evidence?.startsWith('bun.lock') && hasNpmLock(found.root)) {
+    machine.say("Using npm, because the project also has npm's lock file, and PATH has no Bun")
+    return { name: 'npm', root }
+  }
   return checked
 }
 
@@ -83,6 +88,11 @@ export function hasModernYarnLock(folder) {
   return /^__metadata:/m.test(readText(folder, 'yarn.lock'))
 }
 
+/** @param {string} folder */
+function hasNpmLock(folder) {
+  return ['package-lock.json', 'npm-shrinkwrap.json'].some((file) => existsSync(join(folder, file)))
+}
+
 /**
  * @param {string} root
  * @returns {PackageManager | undefined}
@@ -92,13 +102,12 @@ function identify(root) {
   const [declared] =
     /^(npm|pnpm|yarn|bun)\b/.exec(packageManager ?? devEngines?.packageManager?.name ?? '') ?? []
   const files = Object.entries(EVIDENCE).filter(([file]) => existsSync(join(root, file)))
-  const hasNpmLock = files.some(([file]) => ['package-lock.json', 'npm-shrinkwrap.json'].includes(file))
   // Corepack declares any package manager that was once started in the project
-  const hasOnlyNpmFiles = hasNpmLock && files.every(([, name]) => name === 'npm')
+  const hasOnlyNpmFiles = hasNpmLock(root) && files.every(([, name]) => name === 'npm')
   if (declared && !hasOnlyNpmFiles) return { name: declared, root, evidence: 'package.json' }
   // In a project that has changed from npm to another package manager, node_modules may still be npm's
   const successor = files.find(([file, name]) => name !== 'npm' && file !== 'yarn.lock')
-  const found = (hasNpmLock ? undefined : successor) ?? files[0]
+  const found = (hasNpmLock(root) ? undefined : successor) ?? files[0]
   return found && { name: found[1], root, evidence: found[0] }
 }
 

@@ -13,6 +13,7 @@ const NPM = { 'package-lock.json': '{}' }
 const NPM_MODULES = { 'node_modules/.package-lock.json': '' }
 const PNPM = { 'pnpm-lock.yaml': "lockfileVersion: '9.0'\n" }
 const YARN_1 = { 'yarn.lock': '# yarn lockfile v1\n' }
+const DECLARED_YARN_1 = { ...YARN_1, 'package.json': '{ "packageManager": "yarn@1.22.22" }' }
 const YARN_4 = { 'yarn.lock': '__metadata:\n  version: 10\n' }
 
 /** The programs in PATH only print their version; other commands fail. `test:installer` uses the real ones. */
@@ -37,6 +38,8 @@ describe("the detection of a project's package manager", () => {
       'a project that declares an unused Yarn',
       { ...NPM, 'package.json': '{ "packageManager": "yarn@1.22.22" }' },
     ],
+    ['npm', 'a project that npm has installed after Yarn 1', { ...DECLARED_YARN_1, ...NPM, ...NPM_MODULES }],
+    ['yarn', 'a checkout that declares Yarn 1, and has both lock files', { ...DECLARED_YARN_1, ...NPM }],
     ['pnpm', 'a project that has changed from npm', { ...PNPM, ...NPM_MODULES }],
     ['npm', 'a folder below an unrelated project', { ...PNPM, ...member, 'package.json': '{' }, 'app'],
     ['pnpm', 'a project with a forgotten package-lock.json', { ...NPM, ...PNPM }],

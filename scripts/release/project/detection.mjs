@@ -89,6 +89,11 @@ export function hasModernYarnLock(folder) {
 }
 
 /** @param {string} folder */
+function declaresYarn1(folder) {
+  return /^yarn@1\./.test(readManifest(folder).packageManager ?? '')
+}
+
+/** @param {string} folder */
 function hasNpmLock(folder) {
   return ['package-lock.json', 'npm-shrinkwrap.json'].some((file) => existsSync(join(folder, file)))
 }
@@ -104,7 +109,10 @@ function identify(root) {
   const files = Object.entries(EVIDENCE).filter(([file]) => existsSync(join(root, file)))
   // Corepack declares any package manager that was once started in the project
   const hasOnlyNpmFiles = hasNpmLock(root) && files.every(([, name]) => name === 'npm')
-  if (declared && !hasOnlyNpmFiles) return { name: declared, root, evidence: 'package.json' }
+  // Yarn 1 deletes this file of npm, so npm has run last
+  const hasLeftYarn1 =
+    declaresYarn1(root) && hasNpmLock(root) && files[0]?.[0] === 'node_modules/.package-lock.json'
+  if (declared && !hasOnlyNpmFiles && !hasLeftYarn1) return { name: declared, root, evidence: 'package.json' }
   // In a project that has changed from npm to another package manager, node_modules may still be npm's
   const successor = files.find(([file, name]) => name !== 'npm' && file !== 'yarn.lock')
   const found = (hasNpmLock(root) ? undefined : successor) ?? files[0]

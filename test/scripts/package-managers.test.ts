@@ -67,6 +67,16 @@ describe("the detection of a project's package manager", () => {
       assert.equal(detectPackageManager(createMachine(YARN_1, versions)).name, 'npm')
   })
 
+  it('chooses npm if the project declares Yarn 1 or was installed by it, and PATH has no Yarn 1', () => {
+    for (const files of [DECLARED_YARN_1, { ...YARN_1, 'node_modules/.yarn-integrity': '' }])
+      assert.equal(detectPackageManager(createMachine(files)).name, 'npm')
+  })
+
+  it('does not choose npm if the project declares a later Yarn, and PATH has none', () => {
+    const files = { ...YARN_1, 'package.json': '{ "packageManager": "yarn@4.0.0" }' }
+    assert.equal(detectPackageManager(createMachine(files)).name, 'yarn')
+  })
+
   it('chooses npm for the lock files of both npm and Bun, unless PATH has Bun', () => {
     for (const lock of ['bun.lock', 'bun.lockb']) {
       const files = { ...NPM, [lock]: '' }

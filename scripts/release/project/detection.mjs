@@ -66,9 +66,9 @@ export function detectPackageManager(machine) {
   const found = identify(root) ?? identify(machine.project) ?? { name: 'npm', root }
   if (found.name === 'npm') return found
   const checked = { ...found, ...checkVersion(machine, found) }
-  // An npm project with a forgotten yarn.lock looks like this, too. npm keeps the versions in this format
-  if (checked.problem && found.evidence === 'yarn.lock' && !hasModernYarnLock(found.root)) {
-    machine.say('Using npm, because only yarn.lock refers to Yarn 1, and PATH has no Yarn 1')
+  // npm can install in a project of Yarn 1, and keeps the versions of its lock file
+  if (checked.problem && isYarn1(found)) {
+    machine.say(`Using npm, because ${found.evidence} refers to Yarn 1, but PATH has no Yarn 1`)
     return { name: 'npm', root }
   }
   // Some project generators write both lock files
@@ -86,6 +86,13 @@ export function detectPackageManager(machine) {
  */
 export function hasModernYarnLock(folder) {
   return /^__metadata:/m.test(readText(folder, 'yarn.lock'))
+}
+
+/** @param {PackageManager} manager */
+function isYarn1({ root, evidence }) {
+  if (hasModernYarnLock(root)) return false
+  if (evidence === 'package.json') return declaresYarn1(root)
+  return evidence === 'yarn.lock' || evidence === 'node_modules/.yarn-integrity'
 }
 
 /** @param {string} folder */

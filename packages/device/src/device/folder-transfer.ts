@@ -13,9 +13,9 @@ import {
 import { withSftp } from '../transfer/shared-sftp.ts'
 import type { CopyOutcome, TransferOptions } from '../transfer/types.ts'
 import { UnfinishedFiles } from '../transfer/unfinished-files.ts'
-import { probeAcls } from './acl-paths.ts'
 import type { Connection } from './connection.ts'
 import { createExecMethod, execInternal } from './exec.ts'
+import { findInPlaceFiles } from './in-place-files.ts'
 import { checksumTimeout, TransferStage } from './transfer.ts'
 
 /** Sets `$sum` to an available SHA-256 program, because BSD and macOS may lack sha256sum. */
@@ -48,10 +48,10 @@ export async function transferFolder(
     endpoint.createChannelOpener()
     const { transfer } = await connection.resolveProfile(signal)
     const mayRunCommands = options.checksum !== false && transfer?.shell && transfer.checksum
-    const findAcls = mayRunCommands
-      ? (paths: readonly string[]) => probeAcls(connection, paths, { signal, timeout })
+    const findInPlace = mayRunCommands
+      ? (paths: readonly string[]) => findInPlaceFiles(connection, paths, { signal, timeout })
       : null
-    const job = { remote, report: stage.report, failures, unfinished, findAcls }
+    const job = { remote, report: stage.report, failures, unfinished, findInPlace }
     const limits = { signal: unfinished.signal, timeout, guard: () => connection.guard() }
     const useSftp: SftpRunner = (work) =>
       withSftp(endpoint.getSharedConnection(), limits, (client) => {

@@ -39,16 +39,16 @@ export interface CopiedFolder {
   readonly skipped?: readonly string[]
 }
 
-/** Returns whether an existing, absolute path has an ACL. */
-export type AclLookup = (path: string) => boolean
+/** Returns whether the existing file at an absolute path must be written in place. */
+export type InPlaceLookup = (path: string) => boolean
 
 interface FolderJob {
   readonly remote: string
   readonly report: ProgressCallback
   readonly failures: EntryFailures
   readonly unfinished: UnfinishedFiles
-  /** Finds the paths that have an ACL. Paths are absolute. Null if no commands may be run. */
-  readonly findAcls: ((paths: readonly string[]) => Promise<AclLookup>) | null
+  /** Examines the absolute paths of files and their folders. Null if no commands may be run. */
+  readonly findInPlace: ((paths: readonly string[]) => Promise<InPlaceLookup>) | null
 }
 
 /** Runs `work` with a new SFTP channel, and then closes it. */
@@ -71,14 +71,14 @@ export async function uploadFolder(
     const newFolders = await createFolders(client, entries, job)
     const destination = { root: await client.realpath(job.remote), newFolders }
     const mayExist = entries.filter(({ path }) => !newFolders.has(parentOf(path)))
-    const needsAcls = job.findAcls !== null && mayExist.some(({ kind }) => kind === 'file')
-    const copied = needsAcls ? null : await uploadEntries(client, source, job, destination)
+    const mustExamine = job.findInPlace !== null && mayExist.some(({ kind }) => kind === 'file')
+    const copied = mustExamine ? null : await uploadEntries(client, source, job, destination)
     return { copied, mayExist, destination }
   })
   if (copied !== null) return copied
   // No SFTP channel may be open during this command. With MaxSessions 1, it would take another login
-  const hasAcl = await job.findAcls?.(mayExist.map(({ path }) => resolveEntry(destination.root, path)))
-  return useSftp((client) => uploadEntries(client, source, job, { ...destination, hasAcl }))
+  const isInPlace = await job.findInPlace?.(mayExist.map(({ path }) => resolveEntry(destination.root, path)))
+  return useSftp((client) => uploadEntries(client, source, job, { ...destination, isInPlace }))
 }
 
 /** Copies the files and links, once their folders exist. */
@@ -86,7 +86,11 @@ async function uploadEntries(
   client: SftpClient,
   source: FolderSource,
   job: FolderJob,
-  { root, newFolders, hasAcl }: { root: string; newFolders: Set<string>; hasAcl?: AclLookup | undefined },
+  {
+    root,
+    newFolders,
+    isInPlace,
+  }: { root: string; newFolders: Set<string>; isInPlace?: InPlaceLookup | undefined },
 ): Promise<CopiedFolder> {
   const [{ entries }, { remote, failures, unfinished }] = [source, job]
   const replacer = new FileReplacer(client, unfinished)
@@ -102,9 +106,7 @@ async function uploadEntries(
       report: file.progress,
     }
     const old = newFolders.has(parentOf(path)) ? null : await client.lstat(upload.remote)
-    // A new file would lose the old one's ACL, or inherit the folder's. Either can widen the access
-    if (old?.kind === 'file' && [path, parentOf(path)].some((each) => hasAcl?.(resolveEntry(root, each))))
-      return replacer.writeInPlace(upload)
+    if (old?.kind === 'file' && isInPlace?.(resolveEntry(root, path))) return replacer.writeInPlace(upload)
     await (file.isRetry ? replacer.writeOnFullDisk(upload, old) : replacer.writeFile(upload, old))
   })
   const links = client.followsOpenSsh ? entries.filter(({ kind }) => kind === 'link') : []

@@ -164,6 +164,58 @@ os.setxattr('team', 'system.posix_acl_default', acl)`)
       }
     })
 
+  itOnLinux("keeps extended attributes, and a label that is not the folder's", async () => {
+    const write = (text: string) => `echo ${text} | tee plain 'ä b' labelled`
+    prepare(write('new'), `${write('old')}; ln plain hard`)
+    const python = (code: string) =>
+      String(execFileSync('python3', ['-c', `import os\n${code}`], { cwd: far }))
+    python(`os.setxattr('ä b', 'user.origin', b'shop')
+for name, label in ('.', b'a:r:usr_t:s0'), ('plain', b'b:r:usr_t:s0'), ('labelled', b'a:r:bin_t:s0'):
+  os.setxattr(name, 'security.selinux', label)`)
+    await hosts.ssh2.upload(near, far, { recursive })
+    equal(
+      python("print(os.getxattr('ä b', 'user.origin'), os.getxattr('labelled', 'security.selinux'))"),
+      "b'shop' b'a:r:bin_t:s0'\n",
+    )
+    equal(sh(far, 'cat ä* labelled plain hard'), 'new\nnew\nnew\nold\n')
+  })
+
+  itOnLinux('shows the new content to a container that has mounted the file', async () => {
+    const write = (text: string) => `mkdir other; echo ${text} | tee 'a b' 'other/a b'`
+    prepare(write('new'), `${write('old')}; touch mounted; ln other/* hard`)
+    await using root = device(server.placeOf('root'), LIMITS)
+    await root.exec(
+      `mkfifo ready read seen
+      unshare -m sh -c 'mount --bind "a b" mounted; : >ready; : <read; cat mounted >seen' >/dev/null 2>&1 &
+      : <ready`,
+      { cwd: far },
+    )
+    await hosts.ssh2.upload(near, far, { recursive })
+    equal((await root.exec(': >read; cat seen hard', { cwd: far })).stdout, 'new\nold\n')
+  })
+
+  /** Runs `work` while `ls` on the device is this script. */
+  async function withLs(script: string, work: (host: Device) => Promise<void>): Promise<void> {
+    await using root = device(server.placeOf('root'), LIMITS)
+    await root.exec('cat >/usr/local/bin/ls; chmod 755 /usr/local/bin/ls', { stdin: `#!/bin/sh\n${script}` })
+    await work(root).finally(() => root.exec('rm /usr/local/bin/ls'))
+  }
+
+  it('does not warn of ACLs on a device that has only BusyBox', () =>
+    withLs('exec busybox ls "$@"', async (host) => {
+      prepare('echo new >a', 'echo old >a')
+      // The host's /usr is an overlay
+      await host.exec('rm -f /usr/bin/setfacl')
+      deepEqual(await collectWarnings(() => host.upload(near, far, { recursive })), [])
+    }))
+
+  it('writes in place if the check for ACLs times out', () =>
+    withLs('exec tail -f /dev/null', async (host) => {
+      prepare('echo new >a', 'echo old >a; ln a hard')
+      await host.upload(near, far, { recursive, timeout: 5000 })
+      equal(sh(far, 'cat a hard'), 'new\nnew\n')
+    }))
+
   it('does not log in for each upload despite MaxSessions 1', async () => {
     prepare('echo new >a', ':')
     const [host, before, count] = [device(server.placeOf('single'), LIMITS), server.countLogins(), 4]

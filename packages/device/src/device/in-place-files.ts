@@ -1,0 +1,73 @@
+// Finds the files that would lose a property if a new file were renamed over them. SFTP shows none of these
+// properties, so this takes a command.
+
+import { posix } from 'node:path'
+import { Timeout, UnsupportedProtocol } from '../target/errors.ts'
+import type { InPlaceLookup } from '../transfer/sftp-folders.ts'
+import type { Connection } from './connection.ts'
+import { createExecMethod, execInternal } from './exec.ts'
+
+/**
+ * Describes the paths from stdin, and lists the sources of all bind mounts.
+ *
+ * - `ls` prints `+` after the mode for an ACL, a SELinux label after the group, and `?` for each unprintable byte.
+ * - BusyBox can neither show nor set ACLs, so a device that has no other tool for that is taken to have none.
+ * - GNU tar prints `*` after the mode for extended attributes. It reads no content if it writes to /dev/null.
+ * - The first line of `mountinfo` differs between mount namespaces, so only one file of each is read in full.
+ */
+const DESCRIBE_PATHS = String.raw`exec 2>/dev/null; export LC_ALL=C QUOTING_STYLE=literal TAR_OPTIONS=; flags=-dLnq
+if ls -dZ / >/dev/null; then flags=-dLnqZ
+elif ls --help 2>&1 | grep -q BusyBox && ! command -v setfacl >/dev/null; then echo no-acls; fi
+xargs -0 sh -c 'ls $0 -- "$@"
+  tar -Pcvvf /dev/null --xattrs --xattrs-include="user.*" --no-recursion --no-unquote --hard-dereference \
+    --numeric-owner --quoting-style=literal -- "$@" | grep "^-.........[*]"' $flags
+grep -Hm1 . /proc/[0-9]*/mountinfo | sort -ut: -k2 | cut -d: -f1 | xargs cut -d' ' -f4 | sort -u`
+const ACL_UNKNOWN_MESSAGE =
+  'The check for ACLs with xargs and ls has failed, so a replaced file may lose its ACL. If this device uses ACLs, check the permissions, and install GNU coreutils or upload the files one by one'
+
+/** Examines existing files and their folders. The paths are absolute. */
+export async function findInPlaceFiles(
+  connection: Connection,
+  paths: readonly string[],
+  limits: { signal: AbortSignal; timeout: number },
+): Promise<InPlaceLookup> {
+  const run = createExecMethod(connection.name, (call) => execInternal(connection, call))
+  const stdin = Buffer.from(paths.map((path) => `${path}\0`).join(''))
+  const options = { stdin, shell: '/bin/sh', onError: 'continue', maxOutput: 256 << 20, ...limits } as const
+  const warn = () => connection.warnings.emitOnce('CZMQ_DEVICE_ACL_UNKNOWN', ACL_UNKNOWN_MESSAGE)
+  try {
+    return parseDescription((await run(DESCRIBE_PATHS, options)).stdout, warn)
+  } catch (error) {
+    if (error instanceof UnsupportedProtocol) return parseDescription('', warn)
+    // `ls` can be silent for long on a network file system. Writing in place keeps every property
+    if (error instanceof Timeout && error.delivered !== false) return () => true
+    throw error
+  }
+}
+
+function parseDescription(text: string, onUnknown: () => void): InPlaceLookup {
+  const findPaths = (line: RegExp) =>
+    new Set(Array.from(text.matchAll(line), ([, path = '']) => maskUnprintable(path)))
+  const listed = /^no-acls$/m.test(text) ? null : findPaths(/^\S{10}.*? (\/.*)/gm)
+  const [withAcl, withAttributes] = [findPaths(/^\S{10}\+.*? (\/.*)/gm), findPaths(/^\S{10}\*.*? (\/.*)/gm)]
+  // A label's user and role do not decide about the access to a file
+  const labelled = text.matchAll(/^\S{11}(?: +\d+){3} +[^\s:]+:[^\s:]+:(\S+).*? (\/.*)/gm)
+  const labels = new Map(Array.from(labelled, ([, label, path]) => [path, label]))
+  // A mount's source is relative to its file system, so only the ends of the paths can be compared
+  const mounted = findPaths(/^(?=\/).*?((?:\/[^/\n]+){1,2})$/gm)
+  return (path) => {
+    const file = maskUnprintable(path)
+    const folder = posix.dirname(file)
+    const ends = [`/${posix.basename(file)}`, `/${posix.basename(folder)}/${posix.basename(file)}`]
+    // A new file would also inherit its folder's ACL and label
+    if (withAcl.has(file) || withAcl.has(folder) || withAttributes.has(file)) return true
+    if (labels.has(file) && labels.get(file) !== labels.get(folder)) return true
+    if (ends.some((end) => mounted.has(end.replaceAll(' ', '\\040')))) return true
+    if (listed !== null && !(listed.has(file) && listed.has(folder))) onUnknown()
+    return false
+  }
+}
+
+function maskUnprintable(path: string): string {
+  return path.replace(/[^ -~]+/g, (text) => '?'.repeat(Buffer.byteLength(text)))
+}

@@ -62,7 +62,8 @@ function check(route: Route): void {
   for (const [member, { property, wasCalled }] of reads.properties) {
     const kind = reads.attributes?.includes(member) ? 'attribute' : route.getMemberKind?.(member)
     if (kind || wasCalled()) reads.properties.delete(member)
-    if (kind === 'attribute') warnOfLocalRead(member, property)
+    // A getter that returns a method is reported as an attribute
+    if (kind === 'attribute' && !wasCalled()) warnOfLocalRead(member, property)
   }
   if (!reads.attributes && reads.properties.size > 0) requestAttributes(route, reads)
 }

@@ -10,7 +10,17 @@ const warnings: string[] = []
 process.removeAllListeners('warning').on('warning', ({ name }) => warnings.push(name))
 const [kind, heartbeat] = [process.argv[2], { timeout: 60_000 }]
 const options = { timeout: 60_000, connectTimeout: 60_000, heartbeat }
-const service = expose({ me: { name: 'Ada' }, total: () => 1 }, { me: {} })
+const service = expose(
+  {
+    me: { name: 'Ada' },
+    total: () => 1,
+    // A compiled module exports its functions like this
+    get rate() {
+      return () => 2
+    },
+  },
+  { me: {}, rate: { idempotent: true } },
+)
 await using daemon = await Daemon.start({ address: 'tcp://127.0.0.1:*', heartbeat })
 await using inner = new Context(options)
 daemon.provide('com.foo.inner', service)
@@ -23,8 +33,10 @@ if (kind === 'guarded') daemon.use((_, next) => next())
 async function printWarnings(use: (bank: Remote<typeof service>) => unknown): Promise<void> {
   await using com = new Context(options)
   const bank = com.connect<typeof service>(daemon.address, 'com.foo.bank')
+  const rate = bank.rate.bind(null)
   use(bank)
-  await bank.total()
+  await setImmediate()
+  await Promise.all([rate(), bank.total()])
   // Its reply follows the reply to the proxy's own request for a description
   await introspect(bank)
   await setImmediate()

@@ -26,8 +26,8 @@ export async function prepareFingerprintCheck(
   run: Run,
   { address, fingerprint, connectTimeout, about }: PinnedHost,
 ): Promise<{ args: string[]; isChecked: boolean }> {
-  // The quotes bypass an alias, as `exec` does later
-  const ssh = (args: readonly string[]) => run(` 'ssh' ${args.join(' ')} </dev/null`)
+  // The quotes bypass an alias, as `exec` does later. With `set -e`, a failure would end the shell
+  const ssh = (args: readonly string[]) => run(` 'ssh' ${args.join(' ')} </dev/null || true`)
   const query = (args: readonly string[]) => ssh(listSshArguments(address, { isShell: true, args }))
   const isOpenSsh = /^OpenSSH/m.test(await ssh(['-V']))
   const config = parseSshValues(isOpenSsh ? await query(['-GT', '-oBatchMode=no']) : '')
@@ -55,6 +55,8 @@ async function selectKeyType(run: Run, config: SshValues, fingerprint: string): 
   const files = ['userknownhostsfile', 'globalknownhostsfile']
     .flatMap((name) => config.get(name)?.[0]?.split(' ') ?? [])
     .filter((file) => /^~?\/[\w/.@+-]+$/.test(file))
-  const known = await run(` cat /dev/null ${files.join(' ')} | ssh-keygen -lf - | grep -F ${fingerprint}`)
+  // `env` bypasses aliases and functions, which may change the output
+  const listKeys = `env cat /dev/null ${files.join(' ')} | ssh-keygen -lf -`
+  const known = await run(` ${listKeys} | env grep -F ${fingerprint} || true`)
   return [...KEY_TYPE_ARGUMENTS].flatMap(([type, each]) => (known.includes(`(${type})`) ? [each] : []))
 }

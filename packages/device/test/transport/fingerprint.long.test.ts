@@ -77,6 +77,14 @@ describeWith('sshd or a shell', hasPrograms, 'a fingerprint in hostKey', () => {
       deepEqual(await logIn(createHop({ shell }), pin(secondKey)), [])
     })
 
+  for (const profile of ['set -e', "alias cat='cat -n'"])
+    it(`is checked from a jump host whose profile has ${profile}`, async () => {
+      writeFileSync(`${path}/profile`, `${profile}\n`)
+      const hop = createHop({ shell: `bash --rcfile ${path}/profile` })
+      await rejects(logIn(hop, pin(WRONG)), REFUSED)
+      deepEqual(await logIn(hop, pin(secondKey)), [])
+    })
+
   it('is checked before a jump host sends the password', async () => {
     const server = await startPasswordServer()
     const url = `ssh://ada:lovelace@127.0.0.1:${server.port}`

@@ -3,7 +3,8 @@
 // adding its tasks to another batch.
 //
 // The check knows how many records the batch has, but not their indexes. It reads in order until it has found
-// that many, not counting those that workers have added since. If in doubt, it reads to the last item.
+// that many. A record that a worker has written since may or may not stand for one of them. If such records
+// make up the difference, the check reads on for a limited distance or time.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Items } from '../schedule/source.ts'
@@ -18,6 +19,8 @@ const SOURCE_WAIT_MS = 1000
 const SOURCE_POLL_MS = 10
 /** The number of items of a collection that are compared at a time. */
 const CONCURRENT_COMPARISONS = 64
+/** The number of consecutive items without a record that end the check, if it may have found all records. */
+const MAX_GAP_ITEMS = 1000
 /** The polling interval while waiting for a worker to finish an item's task from an earlier run. */
 export const EARLIER_TASK_POLL_MS = 250
 
@@ -45,6 +48,12 @@ export class ItemCheck {
   /** The batch's records when the run began. */
   #stored: SubjectCount = { count: 0, lastSequence: 0 }
   #foundCount = 0
+  /**
+   * The number of other records found. A task that starts again replaces its record twice, so its result
+   * looks like a new one.
+   */
+  #newerCount = 0
+  #lastFoundIndex = -1
   /** The records found during `#compareAhead`. The run may read them too, but they must count only once. */
   #foundIndexes: Set<number> | null = null
 
@@ -60,6 +69,18 @@ export class ItemCheck {
 
   get #hasFoundAll(): boolean {
     return this.#foundCount >= this.#stored.count
+  }
+
+  get #mayHaveFoundAll(): boolean {
+    return this.#foundCount + this.#newerCount >= this.#stored.count
+  }
+
+  #countRecord(index: number, stored: StoredMessage): void {
+    if (this.#foundIndexes?.has(index)) return
+    this.#foundIndexes?.add(index)
+    this.#lastFoundIndex = Math.max(this.#lastFoundIndex, index)
+    if (this.#wasCounted(stored)) this.#foundCount++
+    else this.#newerCount++
   }
 
   /** Returns whether `start` has counted this record, or the one that it has replaced. */
@@ -90,10 +111,7 @@ export class ItemCheck {
   ): Promise<TaskRecord | null> {
     const comparison = read()
       .then(async (stored) => {
-        if (stored !== null && this.#wasCounted(stored) && !this.#foundIndexes?.has(index)) {
-          this.#foundIndexes?.add(index)
-          this.#foundCount++
-        }
+        if (stored !== null) this.#countRecord(index, stored)
         let record = stored && unpackRecord(stored.data)
         if (record?.state === 'begun' && (await this.#awaitOtherItem(index, payload, signal)))
           record = await read().then((latest) => latest && unpackRecord(latest.data))
@@ -149,10 +167,13 @@ export class ItemCheck {
   /** Waits until the run has taken all items with a record, or the source has ended or stalled. */
   async #awaitStoredItems(signal: AbortSignal): Promise<void> {
     for (let idleMs = 0; !this.#hasFoundAll && !this.hasSourceEnded && idleMs < SOURCE_WAIT_MS; ) {
-      const before = this.takenCount
+      const [takenCount, lastFoundIndex] = [this.takenCount, this.#lastFoundIndex]
       await delay(SOURCE_POLL_MS)
       signal.throwIfAborted()
-      idleMs = this.takenCount === before && this.#comparisons.size === 0 ? idleMs + SOURCE_POLL_MS : 0
+      const isIdle = this.#mayHaveFoundAll
+        ? this.#lastFoundIndex === lastFoundIndex
+        : this.takenCount === takenCount && this.#comparisons.size === 0
+      idleMs = isIdle ? idleMs + SOURCE_POLL_MS : 0
     }
   }
 
@@ -161,6 +182,7 @@ export class ItemCheck {
     let next = this.takenCount
     const compareNext = async () => {
       while (next < list.length && this.refusal === null && !this.#hasFoundAll) {
+        if (this.#mayHaveFoundAll && next - this.#lastFoundIndex > MAX_GAP_ITEMS) return
         const index = next++
         const payload = index < this.takenCount ? null : this.#tryPack(index, list[index])
         const read = () => this.#store.getRecord({ batch: this.#source.batch, index }, signal)

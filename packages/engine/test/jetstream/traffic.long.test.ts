@@ -1,4 +1,5 @@
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
+import { setInterval } from 'node:timers/promises'
 import { type Link, type LinkShape, openLink } from '../../../../test/helpers/nats-link.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { Engines } from '../../src/index.ts'
@@ -105,6 +106,47 @@ describeNats("a reader's traffic", function (nats) {
     const items = interpose(20_000, () => engines.run(finish).then(() => earlier))
     for await (const { index } of far.map(work, items, { ...id, window: 2 }).settled()) if (index === 6) break
     ok(link.subjects.length < 10_000, `${link.subjects.length} requests`)
+  })
+
+  /** Stops a worker during the last of six tasks. Returns a function that lets another worker finish the batch. */
+  async function interruptBatch(): Promise<() => Promise<unknown>> {
+    const stop = new AbortController()
+    const serving = near.serve(engines, { signal: stop.signal, grace: 0 })
+    await engines.run(() => Reflect.deleteProperty(globalThis, 'hasStarted'))
+    const work = (item: number) =>
+      item !== 5 ||
+      'hasStarted' in globalThis ||
+      new Promise(() => Object.assign(globalThis, { hasStarted: true }))
+    const earlier = near.map(work, range(6), id).toArray()
+    await until(() => engines.run(() => 'hasStarted' in globalThis), { timeout: 120_000 })
+    stop.abort()
+    await serving
+    return () => {
+      void near.serve(engines)
+      return earlier
+    }
+  }
+
+  it('does not read far beyond the results if a task starts again during the comparison', async () => {
+    await open()
+    const items = interpose(20_000, await interruptBatch())
+    for await (const { length } of far.map(create, items, { ...id, window: 2 })) if (length === 6) break
+    ok(link.subjects.length < 10_000, `${link.subjects.length} requests`)
+  })
+
+  it('has tasks before a slow source ends, even if a task starts again during the comparison', async () => {
+    await open()
+    const finishBatch = await interruptBatch()
+    let count = 0
+    async function* arrive() {
+      await finishBatch()
+      for await (const _ of setInterval(50)) {
+        if (count === 300) return
+        yield count++
+      }
+    }
+    for await (const { length } of far.map(create, arrive(), id)) if (length === 6) break
+    ok(count < 300, `${count} items`)
   })
 
   it('takes few round trips to cancel a batch that is ahead of a larger one', async () => {

@@ -150,6 +150,15 @@ describe("installing tarballs in another package manager's project", () => {
     assert.throws(() => install(createMachine(files, { yarn: 1 }, 'app')), /yarn --cwd \.\. install$/)
   })
 
+  it('lets Yarn 1 change a lock file that .yarnrc freezes', () => {
+    const machine = createMachine({ ...YARN_1, '.yarnrc': '--install.frozen-lockfile true\n' }, { yarn: 1 })
+    const script = '#!/bin/sh\n[ "$1" = install ] || echo 1.0.0\nprintf %s "$3" > settings'
+    writeFileSync(join(machine.env.PATH, 'yarn'), script)
+    install(machine)
+    const settings = readFileSync(join(machine.project, 'settings'), 'utf8')
+    assert.match(readFileSync(settings, 'utf8'), /^--install\.frozen-lockfile false$/m)
+  })
+
   it('deletes the tarball of the previous build', () => {
     const machine = createMachine(YARN_1, { yarn: 1 })
     writeFileSync(join(machine.env.PATH, 'yarn'), '#!/bin/sh\n[ "$1" = install ] || echo 1.0.0')

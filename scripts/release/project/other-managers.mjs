@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { basename, join, relative } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { run, SetupError } from '../../setup/machine.mjs'
 import { TARBALL_FOLDER, writeCopies } from './copies.mjs'
 import { COREPACK_ENV } from './detection.mjs'
@@ -21,6 +22,8 @@ const SAVE_OPTIONS = [
 const REDUNDANT_OPTIONS = ['--no-audit', '--no-fund', '--save', '-S']
 /** Matches an option whose value may be the next word. */
 const OPTION_WITH_VALUE = /^(?!(--(ignore-scripts|(prefer-)?offline|silent|force|save-exact)|-E)$)-[^=]*$/
+
+const WRITABLE_LOCK_SETTINGS = fileURLToPath(new URL('writable-lock.yarnrc', import.meta.url))
 
 const KOFFI_NOTE = `pnpm 11 and later needs these lines in pnpm-workspace.yaml:
 allowBuilds:
@@ -106,6 +109,7 @@ function translateArguments({ name, root, major = 0 }, project, args) {
  */
 function runManager(machine, manager, words) {
   const options = lacksKoffiSetting(manager) ? ['--config.strict-dep-builds=false'] : []
+  if (hasReadOnlyYarnLock(manager)) options.push('--use-yarnrc', WRITABLE_LOCK_SETTINGS)
   const env = { ...machine.env, ...COREPACK_ENV }
   const { status } = spawnSync(manager.name, [...words, ...options], {
     cwd: machine.project,
@@ -128,6 +132,11 @@ function runManager(machine, manager, words) {
 function lacksKoffiSetting({ name, root, major = Infinity }) {
   const setting = /\bkoffi\S*: *(true|false)|^dangerouslyAllowAllBuilds: *true/m
   return name === 'pnpm' && major >= 11 && !setting.test(readText(root, 'pnpm-workspace.yaml'))
+}
+
+/** @param {PackageManager} manager */
+function hasReadOnlyYarnLock({ name, root, major }) {
+  return name === 'yarn' && major === 1 && /(frozen|pure)-lockfile/.test(readText(root, '.yarnrc'))
 }
 
 /** @param {string} word */

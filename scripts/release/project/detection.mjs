@@ -66,17 +66,10 @@ export function detectPackageManager(machine) {
   const found = identify(root) ?? identify(machine.project) ?? { name: 'npm', root }
   if (found.name === 'npm') return found
   const checked = { ...found, ...checkVersion(machine, found) }
-  // npm can install in a project of Yarn 1, and keeps the versions of its lock file
-  if (checked.problem && isYarn1(found)) {
-    machine.say(`Using npm, because ${found.evidence} refers to Yarn 1, but PATH has no Yarn 1`)
-    return { name: 'npm', root }
-  }
-  // Some project generators write both lock files
-  if (checked.problem && found.evidence?.startsWith('bun.lock') && hasNpmLock(found.root)) {
-    machine.say("Using npm, because the project also has npm's lock file, and PATH has no Bun")
-    return { name: 'npm', root }
-  }
-  return checked
+  if (!checked.problem || !canUseNpm(found)) return checked
+  const missing = found.name === 'yarn' ? 'Yarn 1' : 'Bun'
+  machine.say(`Using npm, because ${found.evidence} refers to ${missing}, but PATH has no ${missing}`)
+  return { name: 'npm', root }
 }
 
 /**
@@ -88,8 +81,13 @@ export function hasModernYarnLock(folder) {
   return /^__metadata:/m.test(readText(folder, 'yarn.lock'))
 }
 
-/** @param {PackageManager} manager */
-function isYarn1({ root, evidence }) {
+/**
+ * npm reads the lock file of Yarn 1. Some project generators write the lock files of both npm and Bun.
+ *
+ * @param {PackageManager} manager
+ */
+function canUseNpm({ root, evidence }) {
+  if (evidence?.startsWith('bun.lock')) return hasNpmLock(root)
   if (hasModernYarnLock(root)) return false
   if (evidence === 'package.json') return declaresYarn1(root)
   return evidence === 'yarn.lock' || evidence === 'node_modules/.yarn-integrity'

@@ -5,6 +5,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSyn
 import { Context, Nameserver } from '@czmq/remote'
 import { fc } from '../../../../test/helpers/fast-check.ts'
 import { itOnLinux } from '../../../../test/helpers/linux.ts'
+import { itWithSharedClock } from '../../../../test/helpers/shared-clock.ts'
 import { collectWarnings } from '../../../../test/helpers/warnings.ts'
 import { Agent, devices } from '../../src/agent.ts'
 import { type Device, device, Inventory, type Transferred } from '../../src/index.ts'
@@ -164,20 +165,14 @@ os.setxattr('team', 'system.posix_acl_default', acl)`)
       }
     })
 
-  itOnLinux("keeps extended attributes, and a label that is not the folder's", async () => {
-    const write = (text: string) => `echo ${text} | tee plain 'ä b' labelled`
+  itOnLinux('keeps extended attributes', async () => {
+    const write = (text: string) => `echo ${text} | tee plain 'ä b'`
     prepare(write('new'), `${write('old')}; ln plain hard`)
-    const python = (code: string) =>
-      String(execFileSync('python3', ['-c', `import os\n${code}`], { cwd: far }))
-    python(`os.setxattr('ä b', 'user.origin', b'shop')
-for name, label in ('.', b'a:r:usr_t:s0'), ('plain', b'b:r:usr_t:s0'), ('labelled', b'a:r:bin_t:s0'):
-  os.setxattr(name, 'security.selinux', label)`)
+    const python = (code: string) => sh(far, `python3 -c "import os; ${code}"`)
+    python("os.setxattr('ä b', 'user.origin', b'shop')")
     await hosts.ssh2.upload(near, far, { recursive })
-    equal(
-      python("print(os.getxattr('ä b', 'user.origin'), os.getxattr('labelled', 'security.selinux'))"),
-      "b'shop' b'a:r:bin_t:s0'\n",
-    )
-    equal(sh(far, 'cat ä* labelled plain hard'), 'new\nnew\nnew\nold\n')
+    equal(python("print(os.getxattr('ä b', 'user.origin'))"), "b'shop'\n")
+    equal(sh(far, 'cat ä* plain hard'), 'new\nnew\nold\n')
   })
 
   itOnLinux('shows the new content to a container that has mounted the file', async () => {
@@ -201,6 +196,22 @@ for name, label in ('.', b'a:r:usr_t:s0'), ('plain', b'b:r:usr_t:s0'), ('labelle
     await work(root).finally(() => root.exec('rm /usr/local/bin/ls'))
   }
 
+  /** Returns an `ls` that shows these SELinux types. The kernel may refuse to set real labels. */
+  const labelWith = (folder: string, file: string) => `for path; do case $path in
+    */app) echo "drwxr-xr-x. 2 0 0 system_u:object_r:${folder}:s0 6 Jan  1 00:00 $path";;
+    */labelled) echo "-rw-r--r--. 1 0 0 system_u:object_r:bin_t:s0 4 Jan  1 00:00 $path";;
+    /*) echo "-rw-r--r--. 2 0 0 unconfined_u:object_r:${file}:s0 4 Jan  1 00:00 $path";;
+  esac; done`
+
+  for (const [folder, file] of [['usr_t', 'usr_t']] as const)
+    it(`writes in place only if a new file would get another label (${folder})`, () =>
+      withLs(labelWith(folder, file), async (host) => {
+        const write = (text: string) => `echo ${text} | tee plain labelled`
+        prepare(write('new'), `${write('old')}; ln plain plain.hard; ln labelled labelled.hard`)
+        await host.upload(near, far, { recursive })
+        equal(sh(far, 'cat plain plain.hard labelled labelled.hard'), 'new\nold\nnew\nnew\n')
+      }))
+
   it('does not warn of ACLs on a device that has only BusyBox', () =>
     withLs('exec busybox ls "$@"', async (host) => {
       prepare('echo new >a', 'echo old >a')
@@ -209,12 +220,13 @@ for name, label in ('.', b'a:r:usr_t:s0'), ('plain', b'b:r:usr_t:s0'), ('labelle
       deepEqual(await collectWarnings(() => host.upload(near, far, { recursive })), [])
     }))
 
-  it('writes in place if the check for ACLs times out', () =>
+  itWithSharedClock('writes in place if the check for ACLs times out', () =>
     withLs('exec tail -f /dev/null', async (host) => {
       prepare('echo new >a', 'echo old >a; ln a hard')
       await host.upload(near, far, { recursive, timeout: 5000 })
       equal(sh(far, 'cat a hard'), 'new\nnew\n')
-    }))
+    }),
+  )
 
   it('does not log in for each upload despite MaxSessions 1', async () => {
     prepare('echo new >a', ':')

@@ -15,12 +15,12 @@ import { createExecMethod, execInternal } from './exec.ts'
  * - GNU tar prints `*` after the mode for extended attributes. It reads no content if it writes to /dev/null.
  * - The first line of `mountinfo` differs between mount namespaces, so only one file of each is read in full.
  */
-const DESCRIBE_PATHS = String.raw`exec 2>/dev/null; export LC_ALL=C QUOTING_STYLE=literal TAR_OPTIONS=; flags=-dLnq
+const DESCRIBE_PATHS = String.raw`exec 2>/dev/null; export LC_ALL=C QUOTING_STYLE=literal TAR_OPTIONS= flags=-dLnq
 if ls -dZ / >/dev/null; then flags=-dLnqZ
 elif ls --help 2>&1 | grep -q BusyBox && ! command -v setfacl >/dev/null; then echo no-acls; fi
-xargs -0 sh -c 'ls $0 -- "$@"
+xargs -0 sh -c 'ls $flags -- "$@"
   tar -Pcvvf /dev/null --xattrs --xattrs-include="user.*" --no-recursion --no-unquote --hard-dereference \
-    --numeric-owner --quoting-style=literal -- "$@" | grep "^-.........[*]"' $flags
+    --numeric-owner --quoting-style=literal -- "$@" | grep "^-.........[*]"' sh
 grep -Hm1 . /proc/[0-9]*/mountinfo | sort -ut: -k2 | cut -d: -f1 | xargs cut -d' ' -f4 | sort -u`
 const ACL_UNKNOWN_MESSAGE =
   'The check for ACLs with xargs and ls has failed, so a replaced file may lose its ACL. If this device uses ACLs, check the permissions, and install GNU coreutils or upload the files one by one'
@@ -40,7 +40,7 @@ export async function findInPlaceFiles(
   } catch (error) {
     if (error instanceof UnsupportedProtocol) return parseDescription('', warn)
     // `ls` can be silent for long on a network file system. Writing in place keeps every property
-    if (error instanceof Timeout && error.delivered !== false) return () => true
+    if (error instanceof Timeout && error.delivered !== false) return () => 'required'
     throw error
   }
 }
@@ -59,12 +59,13 @@ function parseDescription(text: string, onUnknown: () => void): InPlaceLookup {
     const file = maskUnprintable(path)
     const folder = posix.dirname(file)
     const ends = [`/${posix.basename(file)}`, `/${posix.basename(folder)}/${posix.basename(file)}`]
-    // A new file would also inherit its folder's ACL and label
-    if (withAcl.has(file) || withAcl.has(folder) || withAttributes.has(file)) return true
-    if (labels.has(file) && labels.get(file) !== labels.get(folder)) return true
-    if (ends.some((end) => mounted.has(end.replaceAll(' ', '\\040')))) return true
+    // A new file would also inherit its folder's ACL and label, which changes in a home folder
+    if (withAcl.has(file) || withAcl.has(folder)) return 'required'
+    const inherited = labels.get(folder)?.replace('user_home_dir_t', 'user_home_t')
+    if (labels.has(file) && labels.get(file) !== inherited) return 'required'
     if (listed !== null && !(listed.has(file) && listed.has(folder))) onUnknown()
-    return false
+    const isMounted = ends.some((end) => mounted.has(end.replaceAll(' ', '\\040')))
+    return isMounted || withAttributes.has(file) ? 'preferred' : null
   }
 }
 

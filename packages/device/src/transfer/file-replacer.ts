@@ -182,6 +182,17 @@ export class FileReplacer {
     if (errors.length > 0) throw errors[0]
   }
 
+  /** Like `writeInPlace`, but resolves to false if the file cannot be opened, as with a running program. */
+  async tryInPlace(upload: Upload): Promise<boolean> {
+    try {
+      await this.writeInPlace(upload)
+      return true
+    } catch (error) {
+      if (isEntryError(error) && !this.#unfinished.partial.has(upload.remote)) return false
+      throw error
+    }
+  }
+
   async #withoutCancel(work: () => Promise<unknown>): Promise<void> {
     this.#unfinished.throwIfCancelled()
     this.#unfinished.inPlaceCount++

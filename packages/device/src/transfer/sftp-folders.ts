@@ -39,8 +39,11 @@ export interface CopiedFolder {
   readonly skipped?: readonly string[]
 }
 
-/** Returns whether the existing file at an absolute path must be written in place. */
-export type InPlaceLookup = (path: string) => boolean
+/**
+ * Returns whether the existing file at an absolute path is written in place. That is 'required' if a rename could
+ * change the access to the file. If it is only 'preferred', a running program is still replaced by a rename.
+ */
+export type InPlaceLookup = (path: string) => 'required' | 'preferred' | null
 
 interface FolderJob {
   readonly remote: string
@@ -77,8 +80,10 @@ export async function uploadFolder(
   })
   if (copied !== null) return copied
   // No SFTP channel may be open during this command. With MaxSessions 1, it would take another login
-  const isInPlace = await job.findInPlace?.(mayExist.map(({ path }) => resolveEntry(destination.root, path)))
-  return useSftp((client) => uploadEntries(client, source, job, { ...destination, isInPlace }))
+  const lookUpInPlace = await job.findInPlace?.(
+    mayExist.map(({ path }) => resolveEntry(destination.root, path)),
+  )
+  return useSftp((client) => uploadEntries(client, source, job, { ...destination, lookUpInPlace }))
 }
 
 /** Copies the files and links, once their folders exist. */
@@ -89,8 +94,8 @@ async function uploadEntries(
   {
     root,
     newFolders,
-    isInPlace,
-  }: { root: string; newFolders: Set<string>; isInPlace?: InPlaceLookup | undefined },
+    lookUpInPlace,
+  }: { root: string; newFolders: Set<string>; lookUpInPlace?: InPlaceLookup | undefined },
 ): Promise<CopiedFolder> {
   const [{ entries }, { remote, failures, unfinished }] = [source, job]
   const replacer = new FileReplacer(client, unfinished)
@@ -106,7 +111,9 @@ async function uploadEntries(
       report: file.progress,
     }
     const old = newFolders.has(parentOf(path)) ? null : await client.lstat(upload.remote)
-    if (old?.kind === 'file' && isInPlace?.(resolveEntry(root, path))) return replacer.writeInPlace(upload)
+    const inPlace = old?.kind === 'file' ? lookUpInPlace?.(resolveEntry(root, path)) : null
+    if (inPlace === 'required') return replacer.writeInPlace(upload)
+    if (inPlace === 'preferred' && (await replacer.tryInPlace(upload))) return
     await (file.isRetry ? replacer.writeOnFullDisk(upload, old) : replacer.writeFile(upload, old))
   })
   const links = client.followsOpenSsh ? entries.filter(({ kind }) => kind === 'link') : []

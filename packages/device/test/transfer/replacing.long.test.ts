@@ -189,6 +189,22 @@ os.setxattr('team', 'system.posix_acl_default', acl)`)
     equal((await root.exec(': >read; cat seen hard', { cwd: far })).stdout, 'new\nold\n')
   })
 
+  itOnLinux('replaces a running program that has an attribute, or the name of a mounted folder', async () => {
+    prepare('echo new | tee tagged service', 'cp /bin/sh tagged; cp /bin/sh service')
+    sh(far, `python3 -c "import os; os.setxattr('tagged', 'user.origin', b'shop')"`)
+    await using root = device(server.placeOf('root'), LIMITS)
+    await root.exec(
+      `mkdir /run/service; mount --bind /run/service /run/service; mkfifo ready end
+      ./tagged -c './service -c ": >ready; : <end"; :' >/dev/null 2>&1 &
+      : <ready`,
+      { cwd: far },
+    )
+    await hosts.ssh2
+      .upload(near, far, { recursive })
+      .finally(() => root.exec(': >end; umount /run/service', { cwd: far }))
+    equal(sh(far, 'cat tagged service'), 'new\nnew\n')
+  })
+
   /** Runs `work` while `ls` on the device is this script. */
   async function withLs(script: string, work: (host: Device) => Promise<void>): Promise<void> {
     await using root = device(server.placeOf('root'), LIMITS)
@@ -203,7 +219,10 @@ os.setxattr('team', 'system.posix_acl_default', acl)`)
     /*) echo "-rw-r--r--. 2 0 0 unconfined_u:object_r:${file}:s0 4 Jan  1 00:00 $path";;
   esac; done`
 
-  for (const [folder, file] of [['usr_t', 'usr_t']] as const)
+  for (const [folder, file] of [
+    ['usr_t', 'usr_t'],
+    ['user_home_dir_t', 'user_home_t'],
+  ] as const)
     it(`writes in place only if a new file would get another label (${folder})`, () =>
       withLs(labelWith(folder, file), async (host) => {
         const write = (text: string) => `echo ${text} | tee plain labelled`

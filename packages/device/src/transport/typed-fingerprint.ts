@@ -56,7 +56,7 @@ async function selectKeyType(run: Run, config: SshValues, fingerprint: string): 
     .flatMap((name) => config.get(name)?.[0]?.split(' ') ?? [])
     .filter((file) => /^~?\/[\w/.@+-]+$/.test(file))
   // `env` bypasses aliases and functions, which may change the output
-  const listKeys = `env cat /dev/null ${files.join(' ')} | ssh-keygen -lf -`
-  const known = await run(` ${listKeys} | env grep -F ${fingerprint} || true`)
+  const listKeys = `'env' cat /dev/null ${files.join(' ')} | ssh-keygen -lf -`
+  const known = await run(` ${listKeys} | 'env' grep -F ${fingerprint} || true`)
   return [...KEY_TYPE_ARGUMENTS].flatMap(([type, each]) => (known.includes(`(${type})`) ? [each] : []))
 }

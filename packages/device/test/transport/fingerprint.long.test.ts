@@ -77,7 +77,7 @@ describeWith('sshd or a shell', hasPrograms, 'a fingerprint in hostKey', () => {
       deepEqual(await logIn(createHop({ shell }), pin(secondKey)), [])
     })
 
-  for (const profile of ['set -e', "alias cat='cat -n'"])
+  for (const profile of ['set -e', "alias cat='cat -n'", "alias env='env | sort'"])
     it(`is checked from a jump host whose profile has ${profile}`, async () => {
       writeFileSync(`${path}/profile`, `${profile}\n`)
       const hop = createHop({ shell: `bash --rcfile ${path}/profile` })

@@ -158,6 +158,21 @@ describe('libzmq', () => {
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
   })
 
+  it('in the native packages does not abort if both sockets close in the middle of a message', async function () {
+    if (!IS_PATCHED) return skipWithout(this, 'the native package')
+    const { code, stderr } = await runCode(`
+      import { Pull, Push } from '$src/index.ts'
+      const frames = Array(4).fill(Buffer.alloc(70_000))
+      for (let round = 0; round < 300; round++) {
+        const [pull, push] = [new Pull({ receiveHighWaterMark: 1 }), new Push({ linger: 0 })]
+        push.connect(await pull.bind('tcp://127.0.0.1:*'))
+        for (let count = 0; count < 30; count++) await push.send(frames)
+        await pull.receive()
+        for (const each of round % 2 === 0 ? [push, pull] : [pull, push]) each.close()
+      }`)
+    assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
+  })
+
   itOnLinux('survives a connection reset if no PINGs or heartbeats are used', async () => {
     assert.deepEqual(
       await afterFlood({ pings: 0, full: true, reads: true, options: SMALL_QUEUE }),

@@ -13,6 +13,7 @@ type Target = czmq.Socket & Record<string, Method | undefined>
 type Step = (socket: Target, random: Random) => unknown
 
 const MAX_SOCKETS = 10
+const IS_PATCHED = czmq.C.zmq_has('czmq-patches') === 1
 const MISUSE_CODES = [
   'ERR_INVALID_ARG_TYPE',
   'ERR_INVALID_ARG_VALUE',
@@ -60,7 +61,12 @@ function frame(random: Random): unknown {
 
 function message(random: Random): unknown {
   if (random.chance(30)) return frame(random)
-  const frames = Array.from({ length: random.below(5) }, () => frame(random))
+  // A system's libzmq can abort if a socket closes while a frame other than the last is being sent; see
+  // SECURITY.md. Empty frames leave next to no time for that
+  const length = random.below(5)
+  const frames = Array.from({ length }, (_, index) =>
+    IS_PATCHED || index === length - 1 ? frame(random) : '',
+  )
   return random.chance(10) ? [random.pick<unknown>('127.0.0.1:9', 'a', Buffer.of(0, 1)), ...frames] : frames
 }
 
@@ -118,7 +124,8 @@ const OPTIONS: Record<string, readonly unknown[]> = {
   heartbeatInterval: [0, 10],
   handshakeInterval: [10, 30_000],
   routingId: ['me', 'you'],
-  conflate: [true, false],
+  // A queue still conflates after the option is turned off, and then loses a message's last frame
+  conflate: IS_PATCHED ? [true, false] : [true],
   probeRouter: [true],
   correlate: [true, false],
   relaxed: [true, false],

@@ -2,9 +2,11 @@ import assert from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
 import { internals } from '../../src/sockets/base/socket.ts'
 import { Dealer } from '../../src/sockets/classes/index.ts'
+import { freezeClock } from '../helpers/frozen-clock.ts'
 
 describe('a socket with both a pending send and a pending receive', () => {
   it('stays idle until an event occurs', async () => {
+    using _clock = freezeClock()
     const dealer = new Dealer()
     const { core } = internals(dealer)
     const pending = Promise.allSettled([dealer.receive(), dealer.send('nobody is there')])

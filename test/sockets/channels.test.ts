@@ -17,6 +17,7 @@ import {
   zmq,
   zsocket,
 } from '../../src/index.ts'
+import { freezeClock } from '../helpers/frozen-clock.ts'
 
 declare const gc: () => void
 
@@ -237,6 +238,7 @@ describe('the diagnostics channels of sockets', () => {
   })
 
   it('let a channel subscriber use the socket, and close the socket or the context', async () => {
+    using _clock = freezeClock()
     const context = new Context()
     const [one, other] = [new Pair({ context }), new Pair({ context })]
     other.connect(await one.bind('inproc://subscriber'))

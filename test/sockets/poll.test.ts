@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
 import { Pair, Pull, Push, poll, pollOnce } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { freezeClock } from '../helpers/frozen-clock.ts'
 import { EVENT_LOOPS } from '../helpers/tools.ts'
 
 const BACKEND_ENV = { CZMQ_EVENT_LOOP: process.env.CZMQ_EVENT_LOOP ?? EVENT_LOOPS[0] }
@@ -158,6 +159,7 @@ describe('poll', () => {
   })
 
   it('resolves every pending call of next', async () => {
+    using _clock = freezeClock()
     const iteration = poll([a, b])
     const both = Promise.all([iteration.next(), iteration.next()])
     await toA.send('1')

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { capability, Pull, Push } from '../../src/index.ts'
 import * as draft from '../../src/sockets/draft/index.ts'
+import { freezeClock } from '../helpers/frozen-clock.ts'
 import { closeAll, codeOf, join, open, upTo } from './ends.ts'
 
 /** Returns a promise with its resolve function. */
@@ -182,6 +183,7 @@ describe('the error of sendMany', () => {
   })
 
   it('has no count if one signal ends calls with different counts', async () => {
+    using _clock = freezeClock()
     const controller = new AbortController()
     const pairs = [await withRoomFor(2), await withRoomFor(3)]
     const calls = pairs.map(([push]) => codeOf(push.sendMany(upTo(9), { signal: controller.signal })))

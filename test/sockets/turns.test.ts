@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Pull, Push } from '../../src/sockets/classes/index.ts'
+import { freezeClock } from '../helpers/frozen-clock.ts'
 import { closeAll, join, nextIteration, open, upTo } from './ends.ts'
 
 describe('an event loop iteration with asynchronous sockets', () => {
@@ -29,14 +30,8 @@ describe('an event loop iteration with asynchronous sockets', () => {
   })
 
   it('ends after a few hundred small messages', async () => {
-    // Freeze the clock that sockets read. On a busy machine, the time slice would otherwise end before the
-    // message limit is reached
-    const { uptime } = process
-    const now = uptime()
-    process.uptime = () => now
-    const messages = await messagesInOneTurn(1, 2000).finally(() => {
-      process.uptime = uptime
-    })
+    using _clock = freezeClock()
+    const messages = await messagesInOneTurn(1, 2000)
     assert.ok(messages > 50 && messages < 2000, `${messages} messages`)
   })
 

@@ -1,0 +1,16 @@
+/**
+ * Stops the clock that sockets read, until the result is disposed. Timers keep running.
+ *
+ * A socket yields to the event loop when its time slice ends, which on a busy machine can happen between any
+ * two messages. Call this before a socket's first message if a test needs several in one iteration.
+ */
+export function freezeClock(): Disposable {
+  const { uptime } = process
+  const now = uptime()
+  process.uptime = () => now
+  return {
+    [Symbol.dispose]: () => {
+      process.uptime = uptime
+    },
+  }
+}

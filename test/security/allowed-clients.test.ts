@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Authenticator, zauth, zmq } from '../../src/index.ts'
+import { runCode } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 import { ada, greet, Scene, service, statusAt } from './scene.ts'
 
@@ -49,6 +50,23 @@ describe('the allowed clients:', () => {
     assert.equal(scene.warnings.length, 0)
     authenticator.deny('10.1.2.3')
     assert.equal(scene.warnings.length, 1)
+  })
+
+  it('an address that is denied repeatedly is stored once', async () => {
+    const { stdout, stderr } = await runCode(
+      `import { Authenticator } from '$src/index.ts'
+      const create = (count) => new Authenticator({ deny: Array(count).fill('10.1.2.3') })
+      create(1).close()
+      gc()
+      const before = process.memoryUsage().heapUsed
+      const authenticator = create(50_000)
+      gc()
+      console.log(process.memoryUsage().heapUsed - before)
+      authenticator.close()`,
+      { execArgv: ['--expose-gc'] },
+    )
+    assert.equal(stderr, '')
+    assert.ok(Number.parseInt(stdout, 10) < 1_000_000, `the heap grew by ${stdout.trim()} bytes`)
   })
 
   it('a hidden certificate allows no client', async () => {

@@ -11,18 +11,20 @@ export class DenialCheck {
   /** The addresses and ranges as the program wrote them, by bit prefix. */
   readonly #allowed = new Map<string, string>()
   readonly #denied = new Map<string, string>()
-  /** The commands so far, while all have the same action. Such a list may be long, and has no conflict. */
-  #unchecked: [action: Action, address: string][] | null = []
+  /** The addresses so far, while all have the first action. Such a list may be long, and has no conflict. */
+  #unchecked: Set<string> | null = new Set()
+  #firstAction: Action | undefined
   #hasWarned = false
 
   record(action: Action, address: string): void {
     const unchecked = this.#unchecked
-    if (unchecked && (unchecked[0]?.[0] ?? action) === action) {
-      unchecked.push([action, address])
+    this.#firstAction ??= action
+    if (unchecked && action === this.#firstAction) {
+      unchecked.add(address)
       return
     }
     this.#unchecked = null
-    for (const each of unchecked ?? []) this.#check(...each)
+    for (const each of unchecked ?? []) this.#check(this.#firstAction, each)
     this.#check(action, address)
   }
 

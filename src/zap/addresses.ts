@@ -11,14 +11,16 @@ export class AddressSet {
    */
   readonly #lists = { ipv4: new BlockList(), ipv6: new BlockList() }
   readonly #exactStrings = new Set<string>()
-  #empty = true
+  /** Every string that was added. A BlockList would store and check a repeated range again. */
+  readonly #added = new Set<string>()
 
   get empty(): boolean {
-    return this.#empty
+    return this.#added.size === 0
   }
 
   add(address: string): void {
-    this.#empty = false
+    if (this.#added.has(address)) return
+    this.#added.add(address)
     const range = parseRange(address)
     if (!range) {
       this.#exactStrings.add(address)

@@ -11,7 +11,7 @@ export class DenialCheck {
   /** The addresses and ranges as the program wrote them, by bit prefix. */
   readonly #allowed = new Map<string, string>()
   readonly #denied = new Map<string, string>()
-  /** The addresses so far, while all have the first action. Such a list may be long, and has no conflict. */
+  /** The addresses so far, while all are allowed or all denied. The list may be long, and has no conflict. */
   #unchecked: Set<string> | null = new Set()
   #firstAction: Action | undefined
   #hasWarned = false

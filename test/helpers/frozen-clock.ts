@@ -2,7 +2,8 @@
  * Stops the clock that sockets read, until the result is disposed. Timers keep running.
  *
  * A socket yields to the event loop when its time slice ends, which on a busy machine can happen between any
- * two messages. Call this before a socket's first message if a test needs several in one iteration.
+ * two messages. Call this before a socket's first message if a test needs several messages in one event loop
+ * iteration. Do not use it with the option `spin`, which would then spin indefinitely.
  */
 export function freezeClock(): Disposable {
   const { uptime } = process

@@ -44,7 +44,8 @@ export function poll<S extends ReadableSocket>(
 /**
  * Waits until at least one of the sockets has a message.
  *
- * @returns The sockets that have a message, in the given order; an empty array if all are closed.
+ * @returns The sockets that have a message, in the given order; an empty array, at once, if all are closed.
+ *   A loop must end then, or it blocks the event loop.
  * @throws TypeError, RangeError (rejects) As {@link poll}.
  * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout; or the signal's reason.
  */

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { Context, Push } from '../../src/index.ts'
 import { probePacketPriority } from '../../src/raw/system/privileges.ts'
 import { runCode } from '../helpers/child.ts'
 import { skipUnlessLinux } from '../helpers/linux.ts'
 import { skipWithout } from '../helpers/skip.ts'
 
-const isRoot = process.getuid?.() === 0
+/** Root in a container usually lacks this privilege. */
+const canUseRealTime = (): boolean =>
+  process.getuid?.() === 0 && spawnSync('chrt', ['--fifo', '10', 'true']).status === 0
 
 /** Runs code in an unprivileged process, and returns its output or the code of its error. */
 async function runUnprivileged(code: string): Promise<string> {
@@ -62,7 +65,7 @@ describe('the thread scheduling options of a Context', () => {
   })
 
   it('are accepted for root, and do not affect the calling thread', async function () {
-    if (!isRoot) skipWithout(this, 'root')
+    if (!canUseRealTime()) skipWithout(this, 'root with real-time scheduling')
     const { stdout, signal } = await runCode(`
       import { readFileSync } from 'node:fs'
       import { Context, Push } from '$src/index.ts'

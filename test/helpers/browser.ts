@@ -1,5 +1,6 @@
 // The system's Chromium, headless, for tests and scripts.
 
+import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import type { Browser, Page } from 'puppeteer-core'
@@ -15,8 +16,11 @@ const OFFLINE_FLAGS = [
   '--disable-sync',
 ]
 
+/** Ubuntu's `chromium-browser` exists even without the snap that it starts. */
+const canRun = (path: string): boolean => existsSync(path) && spawnSync(path, ['--version']).status === 0
+
 const folders = (process.env.PATH ?? '').split(delimiter).filter((each) => each !== '')
-const file = BROWSER_NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync)
+const file = BROWSER_NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(canRun)
 
 /** Whether Chromium is in `PATH`; for `describeWith`. */
 export const hasBrowser: boolean = file !== undefined

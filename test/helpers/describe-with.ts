@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { isLinux } from './linux.ts'
+import { itIf, type TestBody } from './skip.ts'
 
 /**
  * Whether tests fail, instead of being skipped, if a program that they need is missing. That applies only in
@@ -28,4 +29,10 @@ export function describeWith(
     )
   })
   Object.assign(suite, { need: program })
+}
+
+/** Like `describeWith`, for one test. */
+export function itWith(program: string, isThere: boolean): (title: string, body: TestBody) => Mocha.Test {
+  if (isThere || !areProgramsRequired) return itIf(program, isThere)
+  return (title) => it(title, () => assert.fail(`there is no ${program}`))
 }

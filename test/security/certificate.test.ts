@@ -14,7 +14,7 @@ import { format, inspect } from 'node:util'
 import { Certificate, curveKeyPair, Pull, Push, zcert, zmq } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder, temporaryFolder } from '../helpers/folder.ts'
-import { itOnLinux } from '../helpers/linux.ts'
+import { itOnLinux, skipUnlessMounting } from '../helpers/linux.ts'
 import { isWindows } from '../helpers/system.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { loadInC, saveInC } from '../zcert/peer.ts'
@@ -269,7 +269,8 @@ describe('Certificate', () => {
       })
     }
 
-    itOnLinux('leaves no file when the disk is full', async () => {
+    itOnLinux('leaves no file when the disk is full', async function () {
+      skipUnlessMounting(this)
       mkdirSync(path('disk'))
       const { stdout, stderr } = await runCode(
         `import { spawnSync } from 'node:child_process'
@@ -290,7 +291,8 @@ describe('Certificate', () => {
       ['there was no secret file', ''],
       ['there was a secret file', 'old'],
     ] as const) {
-      itOnLinux(`rolls back if the public file cannot be replaced and ${what}`, async () => {
+      itOnLinux(`rolls back if the public file cannot be replaced and ${what}`, async function () {
+        skipUnlessMounting(this)
         const { stdout, stderr } = await runCode(
           `import { spawnSync } from 'node:child_process'
           import { writeFileSync } from 'node:fs'

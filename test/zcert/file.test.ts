@@ -16,7 +16,7 @@ import { inspect } from 'node:util'
 import { C, type Zcert, zcert, zmq, zsock } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
 import { freshFolder } from '../helpers/folder.ts'
-import { itOnLinux, skipUnlessLinux } from '../helpers/linux.ts'
+import { itOnLinux, skipUnlessLinux, skipUnlessMounting } from '../helpers/linux.ts'
 import { isWindows } from '../helpers/system.ts'
 import { itWithC } from '../helpers/tools.ts'
 import { loadInC, saveInC } from './peer.ts'
@@ -255,7 +255,8 @@ describe('the files of a zcert', () => {
     if (!isWindows) assert.equal(mode(`${path}_secret`), 0o600)
   })
 
-  itOnLinux('are not created when the disk is full', async () => {
+  itOnLinux('are not created when the disk is full', async function () {
+    skipUnlessMounting(this)
     const disk = join(folder(), 'disk')
     mkdirSync(disk)
     const { stdout, stderr } = await runCode(

@@ -4,7 +4,7 @@ import { Engines, type StartOptions } from '../src/index.ts'
 import { postponeKills } from './timers.ts'
 
 const canRunPython = (code: string) => spawnSync('python3', ['-c', code]).status === 0
-export const HAS_PYTHON: boolean = canRunPython('')
+export const HAS_PYTHON: boolean = canRunPython('import sys; assert sys.version_info >= (3, 8)')
 /** Returns whether python3 has a package, without spending time on importing it. */
 export const hasPackage = (name: string): boolean =>
   canRunPython(`import importlib.util as u; assert u.find_spec("${name}")`)

@@ -5,12 +5,12 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { availableParallelism, loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startPasswordServer } from '../../../packages/device/test/bed/passwords.ts'
-import { startTelnetd } from '../../../packages/device/test/bed/telnetd.ts'
-import { requirePrograms } from '../../prebuild/programs.mjs'
+import { HAS_TELNETD, startTelnetd } from '../../../packages/device/test/bed/telnetd.ts'
 import { targetOf } from '../../prebuild/targets.mjs'
 import { findNpmScript } from '../../release/check-pack/isolation.mjs'
 import { packTarballs } from '../../release/pack/tarballs.mjs'
 import { run, SetupError, shortenOutput } from '../../setup/machine.mjs'
+import { installWithApt } from '../../setup/package-managers.mjs'
 import { runMocha } from './mocha.mjs'
 import { toWindowsPath } from './wine.mjs'
 
@@ -31,7 +31,7 @@ const INSTALL_ARGS = ['install', '--ignore-scripts', '--no-audit', '--no-fund', 
  * @param {Machine} machine
  */
 export function installProject(machine) {
-  requirePrograms(machine, { busybox: 'busybox-static' })
+  if (!HAS_TELNETD) installWithApt(machine, ['busybox-static'], 'busybox telnetd')
   const packed = packTarballs(machine, [targetOf('win32-x64')])
   const folder = createEmptyProject()
   const { ssh2 } = JSON.parse(readFileSync(join(machine.project, 'package.json'), 'utf8')).devDependencies

@@ -15,6 +15,9 @@ export function toolOf(name: string): string {
 }
 
 export function hasTool(name: string): boolean {
+  // Compose 1, which Debian 12 has, cannot print JSON
+  if (name === 'docker-compose')
+    return String(spawnSync(toolOf(name), ['config', '--help']).stdout).includes('--format')
   return spawnSync(toolOf(name), ['--help']).status === 0
 }
 

@@ -1,4 +1,4 @@
-import { execFile, spawn } from 'node:child_process'
+import { execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, existsSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
@@ -11,8 +11,11 @@ import { testFolder } from './folder.ts'
 const PROGRAMS = '/usr/lib/frr'
 /** FRRouting's own tool for comparing configurations. FRR_RELOAD overrides its path. */
 const RELOAD_SCRIPT = process.env.FRR_RELOAD ?? join(PROGRAMS, 'frr-reload.py')
-/** FRRouting runs as its own user, so only root can start it. */
-export const HAS_FRR: boolean = existsSync(join(PROGRAMS, 'staticd')) && process.getuid?.() === 0
+/** FRRouting runs as its own user, so only root can start it. Root in a container may lack the capabilities. */
+export const HAS_FRR: boolean =
+  existsSync(join(PROGRAMS, 'staticd')) &&
+  process.getuid?.() === 0 &&
+  spawnSync('unshare', ['--net', 'true']).status === 0
 export const HAS_FRR_RELOAD: boolean = HAS_FRR && existsSync(RELOAD_SCRIPT)
 
 export type Daemon = 'staticd' | 'bgpd' | 'ospfd'

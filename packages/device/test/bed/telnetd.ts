@@ -6,17 +6,23 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { testFolder } from './folder.ts'
 
-export const HAS_BUSYBOX: boolean = spawnSync('busybox', ['telnetd', '--help']).status === 0
+/** `.ci/install` unpacks both servers here. */
+const CACHE = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'czmq')
 
-/** `.ci/install` unpacks GNU's server here. */
-const GNU_TELNETD = join(
-  process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'),
-  'czmq/telnetd/usr/sbin/telnetd',
+/** Debian's package `busybox-static` has the server, but `busybox` does not. */
+const BUSYBOX = ['busybox', `${CACHE}/busybox/bin/busybox`, `${CACHE}/busybox/usr/bin/busybox`].find(
+  (program) => spawnSync(program, ['telnetd', '--help']).status === 0,
 )
+export const HAS_TELNETD: boolean = BUSYBOX !== undefined
+
+const GNU_TELNETD = `${CACHE}/telnetd/usr/sbin/telnetd`
 export const HAS_GNU_TELNETD: boolean = spawnSync(GNU_TELNETD, ['--version']).status === 0
 
 /** The command line of each server, up to the path of the login program. */
-const SERVERS = { busybox: ['busybox', 'telnetd', '-i', '-l'], gnu: [GNU_TELNETD, '-h', '-E'] } as const
+const SERVERS = {
+  busybox: [BUSYBOX ?? 'busybox', 'telnetd', '-i', '-l'],
+  gnu: [GNU_TELNETD, '-h', '-E'],
+} as const
 
 const LOGIN = `#!/bin/bash
 for try in 1 2 3; do

@@ -11,8 +11,9 @@ import { SEED } from '../../../../test/helpers/random.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { HAS_FILE_SERVER } from '../bed/file-server.ts'
 import { testFolder } from '../bed/folder.ts'
+import { hasProgram } from '../bed/programs.ts'
 import { startSshd } from '../bed/sshd.ts'
-import { HAS_BUSYBOX, startTelnetd } from '../bed/telnetd.ts'
+import { HAS_TELNETD, startTelnetd } from '../bed/telnetd.ts'
 import { Cell, ROUTER_PORT_FILE, type Servers, type Way } from './cell.ts'
 
 export const DIRECT: readonly Way[] = ['openssh', 'telnet', 'ssh2', 'jump', 'jump-ssh2']
@@ -24,7 +25,8 @@ export type AddScenario = (title: string, ways: readonly Way[], run: (cell: Cell
 
 /** Defines a suite, in which `body` adds scenarios. */
 export function describeMatrix(title: string, body: (scenario: AddScenario) => void): void {
-  describeWith('sshd or busybox', HAS_FILE_SERVER && HAS_BUSYBOX, title, function () {
+  const hasPrograms = HAS_FILE_SERVER && HAS_TELNETD && hasProgram('busybox nc')
+  describeWith('sshd or busybox telnetd', hasPrograms, title, function () {
     this.timeout(120_000)
     const { path: folder, remove } = testFolder()
     const stops: (() => unknown)[] = []

@@ -1,16 +1,12 @@
 import { equal, match, rejects, throws } from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { until } from '../../../../test/helpers/until.ts'
 import { type Device, device, secret } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { describeNeeding } from '../bed/programs.ts'
 
-const HAS_SCRIPT = spawnSync('script', ['--version'], { encoding: 'utf8' }).stdout?.includes('util-linux')
-
-describeWith('script of util-linux', HAS_SCRIPT, 'a local:// device', () => {
+describeNeeding(['script'], 'a local:// device', () => {
   const { path, remove } = testFolder()
   const { HOME } = process.env
   // Bypass the startup files of the user who runs the tests

@@ -3,7 +3,8 @@ import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { device, secret } from '../../src/index.ts'
 import { TelnetDecoder } from '../../src/transport/telnet-options.ts'
-import { HAS_BUSYBOX, HAS_GNU_TELNETD, startTelnetd } from '../bed/telnetd.ts'
+import { hasProgram } from '../bed/programs.ts'
+import { HAS_GNU_TELNETD, HAS_TELNETD, startTelnetd } from '../bed/telnetd.ts'
 
 /** The received bytes, their text, and the expected reply. */
 const negotiations: readonly [string, number[], string, number[]][] = [
@@ -54,7 +55,7 @@ describe('TelnetDecoder, with chunks of any size,', () => {
     })
 })
 
-describeWith('busybox', HAS_BUSYBOX, 'telnet', () => {
+describeWith('busybox telnetd', HAS_TELNETD && hasProgram('busybox sh'), 'telnet', () => {
   it('logs in, and runs commands in a shell', async () => {
     const server = await startTelnetd()
     const host = device(`telnet://ada:lovelace@127.0.0.1:${server.port}`)

@@ -4,19 +4,20 @@ import crypto from 'node:crypto'
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
+import { itWith } from '../../../../test/helpers/describe-with.ts'
 import { freePort } from '../../../../test/helpers/port.ts'
 import { type Device, device, type Place, type Target } from '../../src/index.ts'
 import { type BoxOptions, startBox } from '../bed/box.ts'
 import { testFolder } from '../bed/folder.ts'
 import { startPasswordServer } from '../bed/passwords.ts'
 import { describeNeeding, SSH_LOGIN } from '../bed/programs.ts'
-import { startSshd } from '../bed/sshd.ts'
-import { startTelnetd } from '../bed/telnetd.ts'
+import { HAS_SSHD, startSshd } from '../bed/sshd.ts'
+import { HAS_TELNETD, startTelnetd } from '../bed/telnetd.ts'
 import { startTerminalServer } from '../bed/terminal-server.ts'
 import { captureWarnings } from '../bed/warnings.ts'
 
 describeNeeding(
-  [...SSH_LOGIN, 'busybox', 'which'],
+  [...SSH_LOGIN, 'busybox sh', 'busybox telnet', 'which'],
   'connecting onward from the command line of a hop',
   () => {
     const { path, remove } = testFolder()
@@ -57,7 +58,7 @@ describeNeeding(
     /** A shell in which telnet is available. */
     const gate = () => run(startTelnetd(`#!/bin/sh\nPATH=${programs} PS1='gate$ ' exec busybox sh\n`))
 
-    it('reaches a telnet device from a telnet hop', async () => {
+    itWith('busybox telnetd', HAS_TELNETD)('reaches a telnet device from a telnet hop', async () => {
       const [hop, target] = [await gate(), await run(startTelnetd())]
       const host = through(`telnet://127.0.0.1:${hop.port}`, `telnet://ada:lovelace@127.0.0.1:${target.port}`)
       equal(await host('echo a'), 'a')
@@ -175,7 +176,7 @@ describeNeeding(
         }
       })
 
-    it('enforces the hostKey option of the device', async () => {
+    itWith('sshd', HAS_SSHD)('enforces the hostKey option of the device', async () => {
       const [hop, target] = [await run(startPasswordServer({ programs })), await run(startSshd())]
       const to = (hostKey: NonNullable<Place['hostKey']>) =>
         through(ssh(hop.port, { onward: 'shell' }), { url: `ada@127.0.0.1:${target.port}`, hostKey })

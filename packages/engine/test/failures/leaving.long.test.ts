@@ -22,7 +22,9 @@ interface StartedProgram {
   exited: Promise<unknown[]>
 }
 
-describeWith('ps', spawnSync('ps').status === 0, 'a program with engines', () => {
+const hasPs = spawnSync('ps', ['-o', 'pid=,stat=', '-p', String(process.pid)]).status === 0
+
+describeWith('ps', hasPs, 'a program with engines', () => {
   const folder = freshFolder()
 
   async function startProgram(how: string, languages = LANGUAGES): Promise<StartedProgram> {

@@ -410,6 +410,19 @@ describe('at a daemon with rules,', () => {
     daemon.provide('com.foo.open', admin)
     assert.equal(await proxy.admin().erase(), 'erased')
   })
+
+  it('an interface that requires a token opens a denied method of a returned instance only with one', async () => {
+    const { daemon, com } = await serve({
+      authentication: { policy: 'optional', validate: (name) => ({ name, roles: [] }) },
+      rules: [{ deny: 'call', names: ['com.foo.open.wipe'] }, { allow: 'call' }],
+    })
+    const disk = expose({ open: (): { wipe(): string } => disk, wipe: () => 'wiped' })
+    daemon.provide('com.foo.open', disk)
+    daemon.provide('com.foo.admin', disk, { authentication: 'required' })
+    const opened = await com.connect<typeof disk>(daemon.address, 'com.foo.open').open()
+    await assert.rejects(opened.wipe(), { name: 'AccessDenied', message: /com\.foo\.open\.wipe/ })
+    assert.equal(await call(opened, { token: 'ada' }).wipe(), 'wiped')
+  })
 })
 
 describe('unknown options', () => {

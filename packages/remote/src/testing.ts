@@ -10,6 +10,7 @@ import { Context } from './client/context.ts'
 import type { ContextOptions, LocateOptions } from './client/context-options.ts'
 import type { Remote } from './client/remote-types.ts'
 import { checkFactory, FROM_FACTORY } from './common/factory.ts'
+import { warnIfPromise } from './common/option-warning.ts'
 import { checkKnownOptions, OBJECT_OPTION, type OptionSchema } from './common/options.ts'
 import { Nameserver } from './nameserver/nameserver.ts'
 import { MemoryStore, type Store } from './nameserver/stores/memory.ts'
@@ -100,6 +101,7 @@ export class TestBed {
 
   /** Starts another daemon. */
   async start(options: Partial<DaemonOptions> = {}): Promise<Daemon> {
+    warnIfPromise("A test bed's daemon", options)
     const common = { nameserver: this.nameserver.address, context: this.#sockets, grace: GRACE_MS }
     const daemon = await Daemon.start({ address: createInprocAddress(), ...common, ...options })
     this.#daemons.push(daemon)

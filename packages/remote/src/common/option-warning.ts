@@ -1,3 +1,4 @@
+import { isPromise } from 'node:util/types'
 import { warnOnce } from './warn-once.ts'
 
 /** Emits an `OptionWarning` about an option that has no effect, once for each text. */
@@ -6,4 +7,9 @@ export function warnOfOption(
   code: `CZMQ_REMOTE_${string}` = 'CZMQ_REMOTE_IGNORED_OPTION',
 ): void {
   warnOnce(text, { type: 'OptionWarning', code, key: text })
+}
+
+/** Warns of a forgotten `await`. A promise has no keys, so it would pass for empty options. */
+export function warnIfPromise(subject: string, options: unknown): void {
+  if (isPromise(options)) warnOfOption(`${subject} was given a promise, whose content is ignored: await it`)
 }

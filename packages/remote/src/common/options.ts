@@ -1,5 +1,5 @@
 import { ConfigurationError } from './errors.ts'
-import { warnOfOption } from './option-warning.ts'
+import { warnIfPromise, warnOfOption } from './option-warning.ts'
 import { isSecretName } from './redaction.ts'
 import { findNearestName } from './suggestions.ts'
 
@@ -91,6 +91,7 @@ export function checkOptions<Options extends object>(
   options: Options,
   known: Readonly<Record<string, OptionType | true>>,
 ): Options {
+  warnIfPromise(subject, options)
   const unknown = checkTypes(options, known)
   if (unknown !== undefined) throw new ConfigurationError(describeUnknownOption(subject, unknown, known))
   return withoutNulls(options, known)
@@ -107,6 +108,7 @@ export function checkKnownOptions<Options extends object>(
   options: Options,
   known: Readonly<Record<string, OptionType | true>>,
 ): Options {
+  warnIfPromise(subject, options)
   const unknown = checkTypes(options, known)
   if (unknown !== undefined) warnOfOption(describeUnknownOption(subject, unknown, known))
   return withoutNulls(options, known)
@@ -142,6 +144,7 @@ function checkTypes(
     if (kind === undefined || kind === true || value === undefined || (value === null && path === ''))
       continue
     if (!kind.accepts(value)) throw createTypeError(`${path}${name}`, kind, value)
+    if (kind === OBJECT_OPTION || kind.fields) warnIfPromise(`The option '${path}${name}'`, value)
     if (!kind.fields || !isObject(value) || Array.isArray(value)) continue
     const unknownField = checkTypes(value, kind.fields, `${path}${name}.`)
     if (unknownField !== undefined)

@@ -1,5 +1,5 @@
 import { ConfigurationError } from '../common/errors.ts'
-import { warnOfOption } from '../common/option-warning.ts'
+import { warnIfPromise, warnOfOption } from '../common/option-warning.ts'
 import { isPlainPrototype } from '../common/realms.ts'
 import { findNearestName } from '../common/suggestions.ts'
 import {
@@ -99,6 +99,7 @@ export function method(...args: unknown[]): (MemberDecorator & ExperimentalDecor
 
 /** Returns a decorator that exposes a member. */
 export function createMemberDecorator(options: MethodOptions): (...args: unknown[]) => void {
+  warnIfPromise('@method', options)
   return (...args) => {
     const member = parseDecoratorArguments(args)
     if (member.isHidden) throw new ConfigurationError(`The member ${String(member.name)} cannot be exposed`)
@@ -138,6 +139,7 @@ export function provides(
   name: string,
   options: InterfaceOptions = {},
 ): (value: AnyClass, context?: ClassDecoratorContext) => void {
+  warnIfPromise('@provides', options)
   return (value) => declareClass(value, { ...options, name: checkInterfaceName(name) })
 }
 
@@ -145,6 +147,7 @@ export function provides(
 export function behavior(
   options: BehaviorOptions,
 ): (value: AnyClass, context?: ClassDecoratorContext) => void {
+  warnIfPromise('@behavior', options)
   return (value) => declareClass(value, options)
 }
 
@@ -220,6 +223,7 @@ export type ObjectOptions<T extends object = object> = { [Name in keyof T]?: Met
  * @throws {@link ConfigurationError} if the object has no functions, or lacks a name in `methods`.
  */
 export function expose<T extends object>(object: T, methods: ObjectOptions<T> = {}): T {
+  warnIfPromise('expose()', methods)
   const previousOptions = exposedOptions.get(object) ?? {}
   const options = { ...previousOptions, ...inheritOptions(methods as NamedOptions, previousOptions) }
   exposedMembers.set(object, collectObjectMembers(object, options))

@@ -1,4 +1,5 @@
 import { ConfigurationError } from '../common/errors.ts'
+import { warnIfPromise } from '../common/option-warning.ts'
 import {
   checkOptions,
   FUNCTION_OPTION,
@@ -87,6 +88,7 @@ export function createProvidedInterface(
   given: ProvideOptions,
 ): ProvidedInterface {
   const options = checkOptions('An interface', given, PROVIDE_OPTIONS)
+  warnIfPromise("The option 'methods'", options.methods)
   if (typeof target === 'function') return provideClass(name, target as AnyClass, options)
   if (typeof target !== 'object' || target === null)
     throw new ConfigurationError(`${String(target)} cannot be provided: give a class or an object`)

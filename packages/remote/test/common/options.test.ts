@@ -1,21 +1,28 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { setImmediate } from 'node:timers/promises'
 import { Certificate } from 'czmq'
 import { HttpGateway } from '../../src/http.ts'
 import {
+  behavior,
   ConfigurationError,
   Context,
   call,
   Daemon,
   Echo,
+  expose,
   invoke,
   JournalStore,
+  method,
   Nameserver,
   ping,
   provides,
   TokenAuthenticator,
 } from '../../src/index.ts'
+import { PyroGateway } from '../../src/pyro.ts'
+import { TestBed } from '../../src/testing.ts'
 import { LONG_TIMEOUTS, useFixtures } from '../helpers/fixtures.ts'
+import { recordWarnings } from '../helpers/warnings.ts'
 
 /** A number as a string, as it is read from an environment variable. */
 const NUMERIC_STRING = '5000' as unknown as number
@@ -105,6 +112,38 @@ describe('invalid options', () => {
     const [warning] = await warned
     assert.match(String(warning), /connect\(\) has no option 'vershun'; did you mean 'version'\?/)
   })
+})
+
+describe('a promise in the place of options', () => {
+  const { daemon: start, context, also } = useFixtures()
+  const warnings = recordWarnings('OptionWarning')
+  const promise = Promise.resolve({}) as never
+  const createService = () => ({ one: () => 1 })
+
+  for (const [subject, use] of Object.entries({
+    // These four also lack a required option
+    'A daemon': () => assert.rejects(Daemon.start(promise)),
+    'A nameserver': () => assert.rejects(Nameserver.start(promise)),
+    'A gateway': () => assert.rejects(HttpGateway.start(promise)),
+    'A Pyro gateway': () => assert.rejects(PyroGateway.start(promise)),
+    'A context': () => also(new Context(promise)),
+    'A test bed': async () => also(await TestBed.start(promise)),
+    "A test bed's daemon": async () => also(await TestBed.start()).start(promise),
+    'An interface': async () => (await start()).provide('com.foo', createService(), promise),
+    'expose()': () => expose(createService(), promise),
+    '@provides': () => provides('com.foo', promise),
+    '@behavior': () => behavior(promise),
+    '@method': () => method(promise),
+    "The option 'methods'": async () =>
+      (await start()).provide('com.foo', createService(), { methods: promise }),
+    "The option 'handshake'": () => context({ handshake: promise }),
+    "The option 'data'": () => start({ data: promise }),
+  }))
+    it(`causes a warning: ${subject}`, async () => {
+      await use()
+      await setImmediate()
+      assert.deepEqual(warnings, [`${subject} was given a promise, whose content is ignored: await it`])
+    })
 })
 
 describe('options that are null', () => {

@@ -73,6 +73,15 @@ for (const shell of ['bash', 'dash', 'zsh', 'tcsh', 'fish', 'busybox sh'])
       equal(await replayed(command), '6000')
     })
 
+    it("can be replayed as a script's second line", async () => {
+      const command = `echo start\necho ${'x'.repeat(2999)} | wc -c`
+      await host.close()
+      host.record(join(path, 'script'))
+      equal(await host(command), 'start\n3000')
+      await using replayed = device(`replay://${path}/script`)
+      equal(await replayed(command), 'start\n3000')
+    })
+
     if (shell !== 'fish' && shell !== 'tcsh')
       it('arrives whole in a here-document, or is rejected', async () => {
         const sent = host(`cat >${path}/file <<END\n${generateWords(9000)}\nEND`)

@@ -44,6 +44,18 @@ describe('option validation', () => {
       match(warnings.join(), new RegExp(`^"${written}" .* is ignored. Write ${meant}$`))
     })
 
+  for (const [title, [call]] of Object.entries(calls).filter(([title]) => !/target|jump/.test(title)))
+    it(`warns about a promise in the place of the options: ${title}`, async () => {
+      const callWithPromise = async () => call(Promise.resolve({}) as never)
+      const warnings = await captureWarnings(() => callWithPromise().catch(() => {}))
+      match(warnings.join('\n'), /^A promise .* Add await$/)
+    })
+
+  it('warns about a promise in the place of the options: exec', async () => {
+    const warnings = await captureWarnings(() => rejects(host.exec('a', Promise.resolve({}) as never)))
+    match(warnings.join('\n'), /^A promise .* Add await$/)
+  })
+
   it('throws a TypeError for a misspelt url', () =>
     throws(() => device({ URL: url } as never), { name: 'TypeError', message: /^"URL" .* Write url$/ }))
 

@@ -2,16 +2,16 @@ import { equal } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
+import { describeWith } from '../../../../test/helpers/describe-with.ts'
 import { device } from '../../src/index.ts'
 import { testFolder } from '../bed/folder.ts'
 import { HAS_SSHD, type Sshd, startSshd } from '../bed/sshd.ts'
 import { Link } from '../endings/link.ts'
 
-const describeWithSshd = HAS_SSHD ? describe : describe.skip
 const [NAMES, FILE_BYTES] = [['a', 'b', 'c'.repeat(255)], 100_000]
 
 for (const denied of ['rename,posix-rename,remove', 'rename,posix-rename', 'posix-rename', 'fsetstat'])
-  describeWithSshd(`the upload of a folder to an sshd that denies ${denied}`, () => {
+  describeWith('sshd', HAS_SSHD, `the upload of a folder to an sshd that denies ${denied}`, () => {
     const [{ path, remove }, link] = [testFolder(), new Link()]
     let server: Sshd
     before(async () => {

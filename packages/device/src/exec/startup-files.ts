@@ -12,7 +12,7 @@ interface Dialect {
   readonly program: RegExp
   /** A test for the wrapper, if the shell does not always read a startup file. */
   readonly condition?: string
-  /** The text before the command. It has no line break if the shell's messages have line numbers. */
+  /** The text before the command. A line break in it would shift the line numbers in the shell's errors. */
   readonly prefix: string
   /** Matches more names like those of `MAINTAINED_NAMES`. In zsh, assigning to `UID` would change the user. */
   readonly reserved?: RegExp

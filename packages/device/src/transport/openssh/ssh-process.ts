@@ -24,7 +24,7 @@ export interface SpawnSettings {
   environment?: Readonly<Record<string, string>>
   /** The first bytes to write to its stdin. */
   input?: Uint8Array
-  /** Called when the process has exited, or could not be started. */
+  /** Releases what `prepare` has set up. Called after ssh has exited, or has failed to start. */
   stop?(): void
 }
 

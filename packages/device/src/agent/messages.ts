@@ -17,9 +17,9 @@ export const DEVICE_INTERFACE = 'org.czmq.device'
  * The version of {@link AgentApi}. Agents of version 1 have neither `version` nor `confirm`, and ignore
  * `onUnclear`. Agents up to version 2 ignore `caller`. Agents up to version 3 have neither `exec` nor folder
  * transfers. Agents up to version 4 refuse an infinite `timeout`, and ignore a transfer's `onError` and
- * `cancelled`.
+ * `cancelled`. Agents up to version 5 refuse a transfer's `inPlaceSource`.
  */
-export const API_VERSION = 5
+export const API_VERSION = 6
 
 /** The result of a call to an agent, with the device's current state. */
 export interface AgentResult<T> {
@@ -28,6 +28,8 @@ export interface AgentResult<T> {
   readonly reached: string | null
   /** Warnings for the client to emit. Older agents send none. */
   readonly warnings?: readonly Warning[]
+  /** Warnings that the client emits only if it has not yet emitted their code for this device, since 0.3.1. */
+  readonly repeatedWarnings?: readonly Warning[]
   /** Messages about unchecked host keys, since 0.3.0. Each result repeats them, and a client emits them once. */
   readonly hostKeyWarnings?: readonly string[]
   /** The value that the client sends as `caller` with its next call. Errors also carry this value. */

@@ -15,7 +15,8 @@ import { checkName } from '../transfer/names.ts'
 import type { CopyOutcome, Sink, Source, TransferOptions, TransferProgress } from '../transfer/types.ts'
 
 /** A client's request for a transfer. */
-export interface SentTransfer extends Pick<TransferOptions, 'protocol' | 'checksum' | 'timeout' | 'onError'> {
+export interface SentTransfer
+  extends Pick<TransferOptions, 'protocol' | 'checksum' | 'timeout' | 'onError' | 'inPlace'> {
   readonly remote: string
   readonly source?: Source
   readonly sink?: Sink
@@ -23,6 +24,11 @@ export interface SentTransfer extends Pick<TransferOptions, 'protocol' | 'checks
   readonly folderSource?: Pick<FolderSource, 'entries'> & {
     read(...args: Parameters<FolderSource['read']>): Promise<Uint8Array | string>
   }
+  /**
+   * Replaces `folderSource` if `inPlace` is true. An agent that would ignore that option then finds no source,
+   * and writes nothing.
+   */
+  readonly inPlaceSource?: SentTransfer['folderSource']
   /**
    * Resolves if the client cancels a folder's upload. Once the agent has called it, the client does not cancel
    * the remote call itself, because files that are written in place still need their data.
@@ -71,7 +77,7 @@ export async function requestTransfer(
     ...('source' in end && { source: { ...end.source, read: abortOnError(end.source.read) } }),
     ...('folderSink' in end && { folderSink: abortOnError(end.folderSink) }),
     ...('folderSource' in end && {
-      folderSource: {
+      [options.inPlace ? 'inPlaceSource' : 'folderSource']: {
         ...end.folderSource,
         read: abortOnError((...args: Parameters<FolderSource['read']>) =>
           end.folderSource.read(...args).catch(toMessage),
@@ -108,8 +114,8 @@ export async function requestTransfer(
 
 /** Runs the transfer that a client has requested. */
 export function serveTransfer(device: Device, sent: SentTransfer, signal: AbortSignal): Promise<CopyOutcome> {
-  const { remote, protocol, checksum, timeout, onError, progress, cancelled } = sent
-  const given = Object.entries({ protocol, checksum, timeout, onError }).filter(
+  const { remote, protocol, checksum, timeout, onError, inPlace, progress, cancelled } = sent
+  const given = Object.entries({ protocol, checksum, timeout, onError, inPlace }).filter(
     ([, value]) => value !== undefined,
   )
   const options: TransferOptions = {
@@ -132,7 +138,7 @@ function watchCancel(cancelled: () => Promise<void>, signal: AbortSignal): Abort
 }
 
 function wrapClientEnd(
-  { source, sink, folderSource, folderSink }: SentTransfer,
+  { source, sink, inPlaceSource, folderSource = inPlaceSource, folderSink }: SentTransfer,
   signal: AbortSignal,
 ): LocalEnd | FolderEnd {
   // No timeout is needed, because heartbeats detect a lost client

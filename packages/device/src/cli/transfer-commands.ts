@@ -9,6 +9,8 @@ export function createTransferCommands(): Command[] {
       .description('Copy a file to all devices, and verify it.')
       .argument('<local>', 'the file')
       .argument('<remote>', 'its name on the devices, or a folder')
+      .option('--in-place', 'write each file of a folder under its own name, as scp does')
+      .option('--no-in-place', 'rename temporary files, as by default, but without the warnings about that')
       .action(async (local: string, remote: string, flags: TransferFlags) => {
         const { upload } = await import('./transfer.ts')
         await upload(local, remote, flags)

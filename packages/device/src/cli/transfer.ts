@@ -16,6 +16,7 @@ export interface TransferFlags extends OutputFlags {
   protocol?: TransferProtocol
   checksum: boolean
   recursive?: true
+  inPlace?: boolean
   onError?: 'stop' | 'continue'
 }
 
@@ -69,7 +70,7 @@ async function copyAll(
   copy: (device: Device, options: TransferOptions) => Promise<Transferred>,
   flags: TransferFlags,
 ): Promise<void> {
-  const { protocol, checksum, recursive = false, onError = 'stop' } = flags
+  const { protocol, checksum, inPlace, recursive = false, onError = 'stop' } = flags
   const bar = new ProgressBar([...inventory].length)
   await runOnAll(
     inventory,
@@ -80,6 +81,7 @@ async function copyAll(
         recursive,
         onError,
         ...(protocol && { protocol }),
+        ...(inPlace !== undefined && { inPlace }),
         progress: (now) => bar.set(name, now),
       }
       return copy(device, options).finally(() => bar.end(name))

@@ -101,7 +101,7 @@ const OPTION_NAMES = {
   'configure()': [...CHANGE_OPTIONS, 'save', 'onError', 'confirm'],
   'backup()': [...COMMAND_OPTIONS, 'secrets'],
   'diff()': ['timeout', 'signal'],
-  'a transfer': ['recursive', 'onError', 'progress', 'protocol', 'checksum', 'timeout', 'signal'],
+  'a transfer': ['recursive', 'onError', 'inPlace', 'progress', 'protocol', 'checksum', 'timeout', 'signal'],
 }
 export type MethodName = keyof typeof OPTION_NAMES
 

@@ -37,6 +37,7 @@ export class UnfinishedFiles {
   /** Returns sentences about what is left on the device. */
   describe(): string[] {
     const names = [...this.partial].slice(0, 100).map((each) => JSON.stringify(each))
+    if (this.partial.size > names.length) names.push(`and ${this.partial.size - names.length} more`)
     return [
       ...(names.length > 0
         ? [`These files were written in place, and may be partial: ${names.join(', ')}`]

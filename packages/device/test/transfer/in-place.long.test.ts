@@ -1,0 +1,245 @@
+import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
+import { execFile, execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs'
+import { promisify } from 'node:util'
+import { until } from '../../../../test/helpers/until.ts'
+import { collectWarnings } from '../../../../test/helpers/warnings.ts'
+import type { Device, TransferOptions } from '../../src/index.ts'
+import { czmqDevice } from '../bed/command.ts'
+import { testFolder } from '../bed/folder.ts'
+import { describeWithHost } from '../bed/linux-host.ts'
+import { ROUTES, useRoutes } from '../bed/routes.ts'
+
+const IN_PLACE = { recursive: true, inPlace: true } as const
+const UNCHECKED = { recursive: true, checksum: false } as const
+const sh = (cwd: string, script: string) =>
+  execFileSync('sh', ['-ec', `umask 22; ${script}`], { cwd, encoding: 'utf8' })
+
+/** The same as `chmod 600` and `setfacl -m u:7:r`. */
+const ACL = '02000000 01000600ffffffff 0200040007000000 04000000ffffffff 10000400ffffffff 20000000ffffffff'
+/** What is in a file's place, and the script that puts it at `$f`. */
+const WRITABLE = {
+  nothing: ':',
+  shorter: 'echo old >$f; chmod 640 $f',
+  longer: 'seq 99999 >$f',
+  foreign: 'echo old >$f; chmod 666 $f',
+  hardLink: 'echo old >$f; ln $f $f.other',
+  acl: `echo old >$f; python3 -Sc "import os; os.setxattr('$f', 'system.posix_acl_access', bytes.fromhex('${ACL}'))"`,
+  link: 'echo old >target; ln -s target $f',
+  brokenLink: 'ln -s nowhere $f',
+}
+const REFUSED = {
+  readOnly: 'echo old >$f; chmod 444 $f',
+  folder: 'mkdir $f',
+  folderLink: 'ln -s . $f',
+  pipe: 'mkfifo $f',
+  program: 'cp /bin/cat $f',
+}
+const FILE_BYTES = 200_000
+const ENDINGS = {
+  success: /^$/,
+  'a refused file': /^TransferFailed.*cannot be written/,
+  "onError: 'continue'": /^folder,folderLink,pipe,program,readOnly$/,
+  'a cancel': /^Cancelled/,
+  'a cut link': /^(ConnectionLost|TransferFailed).*may be partial/s,
+}
+
+/** Returns the kind, mode, mark of an ACL, link count, owner, group and checksum of each entry. */
+function describeEntries(folder: string): Record<string, string> {
+  const entries: Record<string, string> = {}
+  const script =
+    "ls -lnA | awk 'NR > 1 { print $1, $2, $3, $4, $9 }'; find * -ignore_readdir_race -type f -exec cksum {} +"
+  for (const [, facts, name = ''] of sh(folder, script).matchAll(/^(.* )(\S+)$/gm))
+    entries[name] = `${entries[name] ?? ''}${facts}`
+  return entries
+}
+
+describeWithHost('the option inPlace', (server) => {
+  const { path, remove } = testFolder()
+  const [near, far] = [`${path}/near`, `${server.homeOf('ada')}/app`]
+  const { link, open } = useRoutes(server)
+  const prepare = (local: string, remote: string) =>
+    sh(
+      path,
+      `rm -rf near ${far}; mkdir near ${far}; cd near; ${local}; cd ${far}; ${remote}; chown -hR $(stat -c %u ..):100 ..`,
+    )
+  const observe = (onChunk: (bytes: number) => unknown) =>
+    link.stallWhen(
+      (bytes) => onChunk(bytes) === 'cut',
+      () => link.cut(),
+    )
+  const listWarnings = async (host: Device, options: TransferOptions) =>
+    (await collectWarnings(() => host.upload(near, far, options)))
+      .map(({ code, message }) => `${code} ${message}`)
+      .join('\n')
+  afterEach(() => observe(() => {}))
+  after(remove)
+
+  /** Makes a local file for each of `names`, fills all places on the device, and runs the program. */
+  async function fillPlaces(names: readonly string[]): Promise<AsyncDisposable> {
+    prepare(
+      ':',
+      Object.entries({ ...WRITABLE, ...REFUSED })
+        .map(([name, script]) => `f=${name}; ${script}`)
+        .join('; '),
+    )
+    sh(far, 'chown 7 foreign')
+    for (const name of names)
+      writeFileSync(`${near}/${name}`, Buffer.alloc(FILE_BYTES, name), { mode: 0o700 })
+    const program = spawn(`${far}/program`, { argv0: 'cat' })
+    await once(program, 'spawn')
+    return {
+      [Symbol.asyncDispose]: async () => {
+        program.kill()
+        await once(program, 'close')
+      },
+    }
+  }
+
+  let afterScp: Record<string, string>
+  before(async () => {
+    // scp would wait for the pipe's reader, and write through the links
+    const names = Object.keys({ ...WRITABLE, ...REFUSED }).filter((name) => name !== 'pipe')
+    await using _ = await fillPlaces(names)
+    sh(far, 'rm link brokenLink')
+    await rejects(
+      promisify(execFile)('scp', ['-F', server.sshConfig, ...names, 'ada@127.0.0.1:app'], { cwd: near }),
+      { code: 1 },
+    )
+    afterScp = describeEntries(far)
+  })
+
+  for (const route of ROUTES) {
+    for (const [ending, expected] of Object.entries(ENDINGS))
+      it(`leaves each entry as scp does, or untouched, or named in the error after ${ending} (${route})`, async () => {
+        const onError = ending.startsWith('onError') ? 'continue' : 'stop'
+        const hasRefusals = onError === 'continue' || ending === 'a refused file'
+        await using _ = await fillPlaces(Object.keys({ ...WRITABLE, ...(hasRefusals && REFUSED) }))
+        const [before, controller] = [describeEntries(far), new AbortController()]
+        let left = 3 * FILE_BYTES
+        observe((bytes) => {
+          left -= bytes
+          if (left < 0 && ending === 'a cancel') controller.abort()
+          return left < 0 && ending === 'a cut link' && 'cut'
+        })
+        const outcome = await open(route)
+          .upload(near, far, { ...IN_PLACE, onError, signal: controller.signal })
+          .then(({ failed = [] }) => failed.map((each) => each.path).join(), String)
+        match(outcome, expected)
+        const now = describeEntries(far)
+        if (ending === 'success' || onError === 'continue') return deepEqual(now, afterScp)
+        for (const name of Object.keys({ ...before, ...now })) {
+          const isNamed =
+            ending === 'a cut link' && outcome.includes(`"${far}/${name.replace('.other', '')}"`)
+          ok(isNamed || [before[name], afterScp[name]].includes(now[name]), `${name} is ${now[name]}`)
+        }
+      })
+
+    it(`uses no other name for files and links (${route})`, async () => {
+      prepare('echo new | tee a b; ln -s a c; ln -s a d', 'echo old | tee a c; chmod 640 a')
+      const seen = new Set<string | null>()
+      const watcher = watch(far, (_, name) => seen.add(name))
+      try {
+        equal(await listWarnings(open(route), { ...UNCHECKED, inPlace: true }), '')
+        sh(far, ': >end')
+        await until(() => seen.has('end'))
+      } finally {
+        watcher.close()
+      }
+      deepEqual([[...seen].sort().join(), sh(far, 'readlink c d')], ['a,b,c,d,end', 'a\na\n'])
+    })
+
+    it(`is named once to each client if a rename may have lost an ACL (${route})`, async () => {
+      prepare('echo new | tee a b', 'echo old | tee a b; chmod 640 a; chmod 770 b')
+      for (const host of [open(route), open(route)]) {
+        equal(await listWarnings(host, { ...UNCHECKED, inPlace: false }), '')
+        match(await listWarnings(host, UNCHECKED), /^CZMQ_DEVICE_ACL_UNKNOWN .*app\/[ab]".*inPlace: true.*$/)
+        equal(await listWarnings(host, UNCHECKED), '')
+      }
+    })
+
+    for (const [old, script] of Object.entries({ new: ':', existing: 'echo old | tee a b' }))
+      it(`is named once if the temporary files of ${old} files vanish (${route})`, async () => {
+        const host = open(route)
+        const upload = (options: TransferOptions) => {
+          prepare('echo new | tee a b', script)
+          return listWarnings(host, options)
+        }
+        observe(() => {
+          for (const name of readdirSync(far))
+            if (name.endsWith('.part')) rmSync(`${far}/${name}`, { force: true })
+        })
+        equal(await upload({ ...UNCHECKED, inPlace: false }), '')
+        match(await upload(UNCHECKED), /^CZMQ_DEVICE_FILE_VANISHED .*app\/[ab]".*inPlace: true.*$/)
+        equal(await upload(UNCHECKED), '')
+        equal(sh(far, 'cat a b'), 'new\nnew\n')
+      })
+  }
+
+  it('is not named for other modes, for files that are written in place anyway, or after a check for ACLs', async () => {
+    const host = open('ssh2')
+    const write = 'mkdir locked; echo text | tee public private foreign locked/a'
+    prepare(`${write} new; chmod 640 new`, write)
+    sh(far, 'chmod 600 private; chown 7 foreign; chmod 660 foreign locked/a; chmod 555 locked')
+    equal(await listWarnings(host, UNCHECKED), '')
+    equal(await listWarnings(host, { recursive: true }), '')
+  })
+
+  it('names the partial files on a full disk', async () => {
+    prepare('head -c 5000000 /dev/zero | tee a >b', ':')
+    await rejects(
+      open('ssh2').upload(near, '/run/small', IN_PLACE),
+      /may be full.*partial: "\/run\/small\/[ab]"/,
+    )
+  })
+
+  it('is refused by an agent that would ignore it, before anything is written', async () => {
+    prepare('echo new >a', ':')
+    // Imitate an old agent by removing the fields that it does not read
+    const host = open('agent', (context) =>
+      context.use((call, next) => {
+        if (call.method === 'transfer')
+          for (const field of ['inPlace', 'inPlaceSource'])
+            Reflect.deleteProperty(Object(Object.values(call.args)[1]), field)
+        return next()
+      }),
+    )
+    await rejects(host.upload(near, `${far}/copy`, IN_PLACE), {
+      name: 'TypeError',
+      message: /too old for the option inPlace/,
+    })
+    equal(existsSync(`${far}/copy`), false)
+    await host.upload(near, `${far}/copy`, { recursive: true, inPlace: false })
+    await host.upload(`${near}/a`, far, { ...UNCHECKED, inPlace: true })
+    equal(sh(far, 'cat a copy/a'), 'new\nnew\n')
+  })
+
+  it('is accepted for a single file by SCP, and causes a warning for a download', async () => {
+    prepare('echo new >a', 'echo old >a; ln a hard')
+    const [host, options] = [open('ssh2'), { ...UNCHECKED, inPlace: true, protocol: 'scp' } as const]
+    deepEqual(await collectWarnings(() => host.upload(`${near}/a`, far, options)), [])
+    match(
+      String(await collectWarnings(() => host.download(`${far}/hard`, near, options))),
+      /ignored by download/,
+    )
+    equal(sh(near, 'cat hard'), 'new\n')
+  })
+
+  it('must be a boolean', () =>
+    rejects(
+      open('ssh2').upload(near, far, { recursive: true, inPlace: 'no' as never }),
+      /^TypeError: inPlace is string/,
+    ))
+
+  for (const flags of [[], ['--in-place'], ['--no-in-place']])
+    it(`is passed on by czmq-device to the devices of an inventory (${flags[0] ?? 'no flag'})`, async () => {
+      prepare('echo new >a', 'echo old >a; chmod 640 a; ln a hard')
+      writeFileSync(`${path}/hosts.json`, JSON.stringify([{ url: 'ssh://ada@127.0.0.1' }]))
+      const hosts = ['-F', server.sshConfig, '-i', `${path}/hosts.json`, '--connect-timeout', '1m']
+      const { code, err } = await czmqDevice(['upload', '-r', near, far, ...flags, ...hosts])
+      deepEqual([code, readFileSync(`${far}/a`, 'utf8')], [0, 'new\n'])
+      equal(lstatSync(`${far}/a`).nlink, flags[0] === '--in-place' ? 2 : 1)
+      equal(err.includes('--in-place'), flags.length === 0)
+    })
+})

@@ -24,6 +24,8 @@ export function must({ machine, folder, date }, program, args) {
   const outcome = run(machine, program, args, {
     SOURCE_DATE_EPOCH: String(Date.parse(date) / 1000),
     LC_ALL: 'C',
+    // CMake 4 refuses projects that declare a version before 3.5, as libzmq and libczmq do
+    CMAKE_POLICY_VERSION_MINIMUM: '3.5',
     // Skips a libtool probe for which zig would compile all of musl
     lt_cv_prog_compiler_static_works: 'no',
     PKG_CONFIG_PATH: '',

@@ -19,6 +19,8 @@ import { applyPatches } from './patches.mjs'
 
 /** apt's own downloader, which uses apt's network settings and checks the digest. */
 const APT_HELPER = '/usr/lib/apt/apt-helper'
+/** Describes Debian's archives. It belongs to python-apt-common, which Ubuntu has, too. */
+const DEBIAN_TEMPLATE = 'usr/share/python-apt/templates/Debian.info'
 const DOWNLOAD_FOLDER = 'build/prebuild/sources'
 
 /**
@@ -37,7 +39,7 @@ export function readSources(machine) {
  */
 export function unpackSources(machine, folder) {
   const { archives: snapshots, packages } = readSources(machine)
-  const archives = [...listMirrors(machine), ...snapshots]
+  const archives = [...listMirrors(machine), ...findMainArchive(machine), ...snapshots]
   mkdirSync(join(machine.project, DOWNLOAD_FOLDER), { recursive: true })
   for (const [name, source] of Object.entries(packages)) {
     for (const [file, digest] of Object.entries(source.files))
@@ -62,6 +64,18 @@ function listMirrors(machine) {
 }
 
 /**
+ * Returns Debian's main archive, if the machine knows its address. The repositories of a derivative lack the
+ * pinned revisions, and the snapshot archive limits the rate of requests.
+ *
+ * @param {Machine} machine
+ */
+function findMainArchive(machine) {
+  const path = join(machine.root, DEBIAN_TEMPLATE)
+  const address = existsSync(path) && /^BaseURI: *(\S+\/debian)\/?$/m.exec(readFileSync(path, 'utf8'))?.[1]
+  return address ? [address] : []
+}
+
+/**
  * @param {Machine} machine
  * @param {string[]} archives
  * @param {Source} source
@@ -78,7 +92,8 @@ function fetchSourceFile(machine, archives, source, file, digest) {
     if (problem === null) return
     problems.push(problem)
   }
-  throw new SetupError(`${file} cannot be fetched:\n${problems.join('\n')}`)
+  const advice = 'Add a Debian mirror to "archives" in packages/native/sources.json, and try again'
+  throw new SetupError(`${file} cannot be fetched:\n${problems.join('\n')}\n${advice}`)
 }
 
 /**

@@ -49,7 +49,7 @@ enum { MANY_HANDLES = 100 };
 typedef struct {
     uint32_t *counts;       //  How often SIGINT and SIGTERM had arrived at the last search
     int other_pending;      //  The number of pending signals other than SIGINT and SIGTERM
-    bool found;
+    int new_pending;        //  The number of pending SIGINTs and SIGTERMs that are not in `counts`
 } termination_search_t;
 
 static void
@@ -64,7 +64,8 @@ s_find_new_termination (uv_handle_t *handle, void *argument)
     unsigned pending = system_pending_count (signal);
     if (signal->signum == SIGINT || signal->signum == SIGTERM) {
         uint32_t *count = &search->counts [signal->signum == SIGTERM];
-        search->found |= pending > 0 && caught != *count;
+        unsigned arrived = caught - *count;
+        search->new_pending += (int) (arrived < pending? arrived: pending);
         *count = caught;
     }
     else
@@ -72,24 +73,28 @@ s_find_new_termination (uv_handle_t *handle, void *argument)
 }
 
 //  libuv counts a signal as pending until its listeners and their microtasks have returned. A cleanup that
-//  runs there must not be interrupted, so a signal counts only while the event loop has not read it.
+//  runs there must not be interrupted, so a signal counts only while the event loop has not read it. If
+//  it has read one of the new signals, the others are taken for copies that a parent has forwarded.
 static napi_value
 s_take_termination (napi_env env, napi_callback_info info)
 {
     size_t count = 1, length;
-    termination_search_t search = { NULL, 0, false };
+    termination_search_t search = { NULL, 0, 0 };
     uv_loop_t *loop;
     napi_typedarray_type type;
     napi_value argument, js_result;
     CHECK (napi_get_uv_event_loop (env, &loop));
-    if (loop->active_handles < MANY_HANDLES || system_unread_signals (loop) > 0) {
+    bool always_searches = loop->active_handles < MANY_HANDLES;
+    if (always_searches || system_unread_signals (loop) > 0) {
         CHECK (napi_get_cb_info (env, info, &count, &argument, NULL, NULL));
         CHECK (napi_get_typedarray_info (env, argument, &type, &length, (void **) &search.counts, NULL, NULL));
         if (type != napi_uint32_array || length != 2)
             return addon_throw (env, "takeTermination was called with invalid arguments");
         uv_walk (loop, s_find_new_termination, &search);
     }
-    CHECK (napi_get_boolean (env, search.found && system_unread_signals (loop) > search.other_pending, &js_result));
+    //  If searches are skipped, a new signal that has been read may be of any age
+    int required = search.other_pending + (always_searches? search.new_pending: 1);
+    CHECK (napi_get_boolean (env, search.new_pending > 0 && system_unread_signals (loop) >= required, &js_result));
     return js_result;
 }
 

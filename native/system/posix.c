@@ -62,14 +62,20 @@ system_reset_signals (void)
 }
 
 static void (*volatile s_observer) (void);
+static pthread_t s_main_thread;
 static struct sigaction s_on_sigint, s_on_sigterm;      //  The handlers that s_observe has replaced
 
 static void
 s_observe (int number, siginfo_t *info, void *context)
 {
     void (*observer) (void) = s_observer;
-    if (observer)
+    if (observer) {
+        //  A signal interrupts only the thread that handles it. If a child exits at the same time, Linux
+        //  often chooses another thread
+        if (!pthread_equal (pthread_self (), s_main_thread) && pthread_kill (s_main_thread, number) == 0)
+            return;
         observer ();
+    }
     const struct sigaction *next = number == SIGINT? &s_on_sigint: &s_on_sigterm;
     if (next->sa_flags & SA_SIGINFO)
         next->sa_sigaction (number, info, context);
@@ -94,6 +100,7 @@ s_wrap_handler (int number, struct sigaction *next)
 void
 system_observe_interrupts (void (*function) (void))
 {
+    s_main_thread = pthread_self ();
     s_observer = function;
     if (function) {
         s_wrap_handler (SIGINT, &s_on_sigint);

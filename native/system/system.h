@@ -33,7 +33,7 @@ void
     system_reset_signals (void);
 
 //  Calls `function` on SIGINT and SIGTERM, before libuv's handlers, which must already be installed. NULL
-//  turns this off.
+//  turns this off. Only the main thread may call it.
 void
     system_observe_interrupts (void (*function) (void));
 

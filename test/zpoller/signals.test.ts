@@ -55,6 +55,11 @@ describeIf('the addon', hasAddon)('a signal between two waits', () => {
     const poller = zpoller.new(jobs)
     zstr.send(sender, 'never read')
     const raise = (signal) => process.kill(process.pid, signal)
+    // The clock moves only in pass(), so that a busy machine cannot turn a signal's copy into a later signal
+    let seconds = 0
+    process.uptime = () => seconds
+    const pass = (milliseconds) => (seconds += milliseconds / 1000)
+    const raiseLater = (signal) => pass(600) && wait() && raise(signal)
     const wait = () => zpoller.wait(poller, -1) ? 'ready' : zpoller.terminated(poller) && !zpoller.expired(poller) && 'ended'
     setInterval(() => {}, 1000)\n`
 
@@ -73,8 +78,36 @@ describeIf('the addon', hasAddon)('a signal between two waits', () => {
         await heard
       }
       process.on('SIGINT', () => {})
-      for (const _ of [1, 2]) console.log(raise('SIGINT') && wait(), wait())`,
+      for (const _ of [1, 2]) console.log(raiseLater('SIGINT') && wait(), wait())`,
       Array(5).fill('ended ready'),
+    ))
+
+  const CLEANUP_STARTS = {
+    'after a wait': `raise('SIGINT'); wait()`,
+    'after a loop': `const loop = zloop.new(); zloop.reader(loop, jobs, () => void raise('SIGINT')); zloop.start(loop)`,
+    'in the listener': `raise('SIGINT'); await once(process, 'SIGINT')`,
+    "after reading CZMQ's flag": `zsys.catchInterrupts(); zpoller.setNonstop(poller, true); raise('SIGINT'); zsys.interrupted()`,
+  }
+  for (const [when, start] of Object.entries(CLEANUP_STARTS))
+    it(`is ignored as a copy for 500 ms by a cleanup that starts ${when}`, () =>
+      assertPrints(
+        `process.on('SIGINT', () => {})
+        ${start}
+        process.on('SIGTERM', () => {})
+        console.log(raise('SIGINT') && wait(), pass(400) && wait())
+        console.log(raise('SIGTERM') && pass(2000) && wait())
+        console.log(raise('SIGINT') && wait(), wait())`,
+        ['ready ready', 'ready', 'ended ready'],
+      ))
+
+  it('is not taken for a copy after 500 ms without a wait, if the event loop has run', () =>
+    assertPrints(
+      `process.on('SIGINT', () => {})
+      console.log(raise('SIGINT') && wait())
+      await new Promise((resolve) => setTimeout(resolve, 600))
+      await new Promise((resolve) => setImmediate(resolve))
+      console.log(raise('SIGINT') && wait())`,
+      ['ended', 'ended'],
     ))
 
   it('ends one run of a busy loop, and no other blocking call', () =>
@@ -100,7 +133,7 @@ describeIf('the addon', hasAddon)('a signal between two waits', () => {
         raise('SIGTERM')
       })
       console.log(wait(), raise('SIGCHLD') && wait(), raise('SIGHUP') && wait())
-      console.log(raise('SIGTERM') && wait(), wait())`,
+      console.log(raiseLater('SIGTERM') && wait(), wait())`,
       ['ready', 'ready ready ready', 'ended ready'],
     ))
 
@@ -110,7 +143,7 @@ describeIf('the addon', hasAddon)('a signal between two waits', () => {
       zsys.catchInterrupts()
       zpoller.setNonstop(poller, true)
       console.log(raise('SIGTERM') && C.zsys_interrupted, wait())
-      console.log(raise('SIGTERM') && wait(), wait())`,
+      console.log(raiseLater('SIGTERM') && wait(), wait())`,
       ['1 ready', 'ended ready'],
     ))
 

@@ -11,7 +11,7 @@ import { elfFlags, elfLinkOptions, linuxZeromqOptions, weakNodeFunctionFlags } f
 const MOVED_THREAD_FUNCTIONS = [
   ...['__pthread_key_create', 'pthread_create', 'pthread_detach', 'pthread_join', 'pthread_once'],
   ...['pthread_mutex_trylock', 'pthread_mutexattr_init', 'pthread_mutexattr_destroy'],
-  ...['pthread_mutexattr_settype', 'pthread_sigmask'],
+  ...['pthread_mutexattr_settype', 'pthread_sigmask', 'pthread_kill'],
 ]
 /**
  * libpthread's functions by processor, then by the glibc version that introduced them.

@@ -9,7 +9,7 @@ import type { Addon } from '../library/addon-interface.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
-import { hasUnseenInterrupt, markInterruptSeen, signalAddon } from './interrupts.ts'
+import { expectsSignalCopy, hasUnseenInterrupt, markInterruptSeen, signalAddon } from './interrupts.ts'
 import { noteFrame } from './partial-messages.ts'
 import { isCtrlCPending, isSignalled } from './signals.ts'
 
@@ -157,6 +157,12 @@ export function waitInterruptibly<Result>(
   isTimeout: (result: Result) => boolean,
 ): Result {
   const deadline = toDeadline(milliseconds)
+  if (expectsSignalCopy()) {
+    // A signal can interrupt a poll even if a message is ready. A copy must end only a wait that blocks
+    setErrno(0)
+    const result = wait(0)
+    if (!wasInterrupted(result) && !isTimeout(result)) return result
+  }
   for (;;) {
     const isComplete = mayBlock()
     const slice = getSliceTimeout(deadline)
@@ -191,9 +197,13 @@ export function wouldBlock(result: unknown): boolean {
   return (result === -1 || result === null) && lastErrno() === EAGAIN
 }
 
+function wasInterrupted(result: unknown): boolean {
+  return (result === -1 || result === null || result === false) && lastErrno() === EINTR
+}
+
 /** Whether a call failed only because of a signal without a listener. */
 export function shouldRetry(result: unknown): boolean {
-  if ((result !== -1 && result !== null && result !== false) || lastErrno() !== EINTR) return false
+  if (!wasInterrupted(result)) return false
   const signalled = isSignalled()
   setErrno(signalled ? EINTR : 0)
   return !signalled

@@ -1,4 +1,5 @@
 import { isMainThread } from 'node:worker_threads'
+import { clearTimeout, monotonicTime, setTimeout } from '../../common/timers.ts'
 import { native } from '../binding/native.ts'
 import { addon } from '../library/addon.ts'
 import type { Addon } from '../library/addon-interface.ts'
@@ -120,21 +121,62 @@ const noticedCounts = new Uint32Array(SIGNALS.length)
 let terminationAddon: Addon | null | undefined
 
 /**
+ * For this long after a signal, a further one is taken for its copy. Ctrl-C reaches the whole process group,
+ * and a parent such as npm or `node --watch` also forwards it.
+ */
+const COPY_PERIOD_MS = 500
+let copyPeriod: { readonly end: number; readonly timer: NodeJS.Timeout } | null = null
+
+/**
  * Whether SIGINT or SIGTERM has arrived, and neither a wait nor a listener has reported it to the program.
- * The signal then counts as noticed. Without the addon, the result is always false.
+ * The signal then counts as noticed. The result is false for a copy, and always without the addon.
  */
 export function takeTermination(): boolean {
-  if (!isMainThread || process.listenerCount('SIGINT') + process.listenerCount('SIGTERM') === 0) return false
+  if (!isMainThread || !hasListeners()) return false
   if (terminationAddon === undefined) {
     terminationAddon = signalAddon()
     process.on('newListener', resetNoticedCount)
   }
-  return terminationAddon?.takeTermination(noticedCounts) === true
+  const before = sumNoticedCounts()
+  const isNew = terminationAddon?.takeTermination(noticedCounts) === true
+  if (copyPeriod !== null) {
+    // Even if the period is over, a signal that is found now may have arrived within it
+    if (!expectsSignalCopy()) endCopyPeriod()
+    return false
+  }
+  if (sumNoticedCounts() > before) startCopyPeriod()
+  return isNew
+}
+
+/** Whether a parent may still forward a signal that the program has just noticed. */
+export function expectsSignalCopy(): boolean {
+  return copyPeriod !== null && monotonicTime() < copyPeriod.end
+}
+
+function startCopyPeriod(): void {
+  const timer = setTimeout(endCopyPeriod, COPY_PERIOD_MS).unref()
+  copyPeriod = { end: monotonicTime() + COPY_PERIOD_MS, timer }
+}
+
+function endCopyPeriod(): void {
+  clearTimeout(copyPeriod?.timer)
+  copyPeriod = null
+}
+
+function sumNoticedCounts(): number {
+  return (noticedCounts[0] ?? 0) + (noticedCounts[1] ?? 0)
 }
 
 /** For a signal's first listener, Node creates a new libuv handle, which counts from 0. */
 function resetNoticedCount(name: string | symbol): void {
-  if (SIGNALS.includes(name) && process.listenerCount(name) === 0) noticedCounts[SIGNALS.indexOf(name)] = 0
+  const index = SIGNALS.indexOf(name)
+  if (index === -1 || process.listenerCount(name) > 0) return
+  if (noticedCounts[index] !== 0 || !hasListeners()) endCopyPeriod()
+  noticedCounts[index] = 0
+}
+
+function hasListeners(): boolean {
+  return process.listenerCount('SIGINT') + process.listenerCount('SIGTERM') > 0
 }
 
 /** Returns the descriptor of an interrupt flag's property on `C`. */

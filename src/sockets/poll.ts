@@ -44,8 +44,8 @@ export function poll<S extends ReadableSocket>(
 /**
  * Waits until at least one of the sockets has a message.
  *
- * @returns The sockets that have a message, in the given order; an empty array, at once, if all are closed.
- *   A loop must end then, or it blocks the event loop.
+ * @returns The sockets that have a message, in the given order; an empty array if all are closed. A loop
+ *   should end then, or it keeps a CPU core busy.
  * @throws TypeError, RangeError (rejects) As {@link poll}.
  * @throws {@link CzmqError} (rejects with) `EAGAIN` on timeout; or the signal's reason.
  */
@@ -58,6 +58,8 @@ export async function pollOnce<S extends ReadableSocket>(
   try {
     for (;;) {
       const { done } = await iteration.next()
+      // Otherwise, a loop over closed sockets would block the event loop
+      if (done) await new Promise((resolve) => setImmediate(resolve))
       const ready = checked.filter((each) => readinessOf(internals(each)).hasMessage)
       if (done || ready.length > 0) return ready
     }

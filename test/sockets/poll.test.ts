@@ -124,6 +124,15 @@ describe('poll', () => {
     assert.deepEqual(await pollOnce([]), [])
   })
 
+  it('lets the event loop run if pollOnce gets only closed sockets', async () => {
+    a.close()
+    let hasRun = false
+    setImmediate(() => {
+      hasRun = true
+    })
+    assert.deepEqual([await pollOnce([a]), hasRun], [[], true])
+  })
+
   it('continues with the other sockets when one is closed', async () => {
     const iteration = poll([a, b])
     const next = iteration.next()

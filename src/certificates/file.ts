@@ -1,6 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, readFileSync, type Stats } from 'node:fs'
 import { boundedText, flag } from '../common/arguments.ts'
-import { CzmqError, type ErrorCode, errnoOf, invalidType, invalidValue } from '../common/errors.ts'
+import { CzmqError, type ErrorCode, errnoOf, invalidValue } from '../common/errors.ts'
+import { checkObject } from '../common/options.ts'
 import { platform } from '../common/platform.ts'
 import { decodeText, normalizeText } from '../common/text.ts'
 import { isKey, mayHoldKey } from './curve-keys.ts'
@@ -127,7 +128,7 @@ const LOAD_OPTION_NAMES = ['secret', 'refuseExposed']
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE` for an option that does not exist.
  */
 export function checkLoadOptions(value: unknown): LoadOptions {
-  if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
+  checkObject('options', value)
   for (const [name, each] of Object.entries(value)) {
     if (!LOAD_OPTION_NAMES.includes(name))
       throw invalidValue('options', `has an unknown option; valid options: ${LOAD_OPTION_NAMES.join(', ')}`)
@@ -162,7 +163,7 @@ export function refuseExposedFile(path: string, mode: number, secret: string): v
   if (!isExposed(mode)) return
   throw new CzmqError(
     'ERR_CZMQ_EXPOSED',
-    `Every user of this system can read or change ${secret} in '${path}'. Run chmod 600 on the file, or replace the secret. On a read-only mount, set the mount's mode to 0440, or accept the file: on the command line, pass --allow-exposed; in a program, pass { allowExposed: true } to Certificate.load, or in the option plain of an Authenticator`,
+    `Every user of this system can read or change ${secret} in '${path}'. Run chmod 600 on the file, or replace the secret. On a read-only mount, set the mount's mode to 0440, or accept the file: on the command line, pass --allow-exposed; in a program, pass { allowExposed: true } to Certificate.load(file, options) or authenticator.plain(file, options)`,
   )
 }
 

@@ -36,14 +36,43 @@ export function checkSize(form: string, data: unknown, extra: readonly unknown[]
 /**
  * Checks for `printf`-style arguments, which are not supported. Throws if the first extra value fits
  * the format's first conversion, such as a string for `%s`. Warns if the string only looks like a
- * format. Values after a plain string are ignored, as in C.
+ * format, or as {@link checkNoMoreText} does.
  */
 export function checkFormat(form: string, format: unknown, extra: readonly unknown[]): void {
-  if (extra[0] === undefined || typeof format !== 'string' || !format.includes('%')) return
-  if (isIteration(format, extra, checkFormat)) return
-  const advice = `${form}, with a template literal for the values`
-  if (fitsConversion(format, extra[0])) throw invalidValue('format', `is never formatted. Use ${advice}`)
-  if (/%\S/.test(format)) warnOfIgnored('values', advice)
+  if (extra[0] === undefined) return
+  if (typeof format !== 'string' || !/%\S/.test(format)) checkNoMoreText(form, extra)
+  else if (!isIteration(format, extra, checkFormat)) {
+    const advice = `${form}, with a template literal for the values`
+    if (fitsConversion(format, extra[0])) throw invalidValue('format', `is never formatted. Use ${advice}`)
+    warnOfIgnored('values', advice)
+  }
+}
+
+/**
+ * Warns if a string or buffer follows the last argument. Emitters and loggers pass objects, flags and numbers
+ * there, and any `forEach` passes a key and its collection. These cause no warning.
+ */
+export function checkNoMoreText(form: string, [next, collection]: readonly unknown[]): void {
+  if (isObject(collection) && !types.isUint8Array(collection)) return
+  if (typeof next === 'string') warnOfIgnored('string', form)
+  else if (types.isUint8Array(next)) warnOfIgnored('buffer', form)
+}
+
+/** Warns of any argument after the last one, unless a function such as `forEach` has passed it. */
+export function checkNoMore(form: string, last: unknown, extra: readonly unknown[]): void {
+  const ignored = extra.find((each) => !isAbsent(each))
+  if (ignored === undefined || isEntry(extra) || isIteration(last, extra, checkNoMore)) return
+  warnOfIgnored(typeof ignored, form)
+}
+
+/** Whether the arguments are a key and its collection, as from `URLSearchParams` or lodash. */
+function isEntry([key, collection]: readonly unknown[]): boolean {
+  if (isAbsent(key) || !isObject(collection)) return false
+  return 'forEach' in collection || (!isObject(key) && String(key) in collection)
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null
 }
 
 function fitsConversion(format: string, value: unknown): boolean {

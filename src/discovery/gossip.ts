@@ -1,4 +1,5 @@
 import { invalidType } from '../common/errors.ts'
+import { checkObject } from '../common/options.ts'
 import { borrow, socketOf } from '../handles/handle.ts'
 import { type Zgossip, zsocketKind } from '../handles/socket-kinds.ts'
 import { Core } from '../sockets/io/core.ts'
@@ -112,7 +113,7 @@ export class Gossip {
    */
   connect(endpoint: string, options: GossipConnectOptions = {}): void {
     const node = this.#requireOpen()
-    if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
+    checkObject('options', options)
     zgossip.connect(node, endpoint, options.serverKey)
   }
 
@@ -190,7 +191,7 @@ export class Gossip {
 
 /** Creates and configures a node. If an option is invalid, the node is destroyed again. */
 function createNode(options: GossipOptions): Zgossip {
-  if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
+  checkObject('options', options)
   const { name, keys, zapDomain } = options
   if (keys !== undefined && (typeof keys !== 'object' || keys === null))
     throw invalidType('options.keys', 'an object', keys)

@@ -1,3 +1,4 @@
+import { checkAwaited } from '../common/options.ts'
 import { type ConcreteClass, classOf, registerSocketClass } from './base/class-table.ts'
 import * as classes from './classes/index.ts'
 import { Context } from './context/index.ts'
@@ -82,6 +83,7 @@ Object.defineProperty(Context.prototype, 'socket', {
   writable: true,
   value: function socket(this: Context, type: unknown, options?: object): object {
     const Class = classOf(type)
+    checkAwaited('options', options)
     return new Class({ ...options, context: this })
   },
 })

@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events'
 import { CzmqError, invalidType } from '../common/errors.ts'
+import { checkAwaited } from '../common/options.ts'
 import { queueMicrotask } from '../common/timers.ts'
 import { type Binding, createBinding, createOutgoing, type Outgoing } from './binding.ts'
 import { ZMQ_SNDMORE, ZMQ_SUBSCRIBE, ZMQ_UNSUBSCRIBE } from './constants.ts'
@@ -276,6 +277,7 @@ export function createSocket(
   type: SocketType,
   properties?: Partial<OptionProperties> & Record<string, unknown>,
 ): EmitterSocket {
+  checkAwaited('properties', properties)
   const socket = new EmitterSocket(type)
   try {
     return Object.assign(socket, properties)

@@ -22,9 +22,11 @@
  *
  * @module
  */
+
 import { boundedText, flag } from '../common/arguments.ts'
-import { checkFormat } from '../common/c-arguments.ts'
-import { invalidType, invalidValue } from '../common/errors.ts'
+import { checkFormat, checkNoMore } from '../common/c-arguments.ts'
+import { invalidValue } from '../common/errors.ts'
+import { checkObject } from '../common/options.ts'
 import { destroyHandle, pointerOf } from '../handles/handle.ts'
 import { agentOf } from '../raw/compat/zauth.ts'
 import type { ZapAgent } from '../raw/threads/zap-agent.ts'
@@ -105,7 +107,9 @@ export function destroy(self: Zauth | null): void {
  *   `'0.0.0.0/0'` all of IPv4.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
-export function allow(self: Zauth, address: string): void {
+export function allow(self: Zauth, address: string): void
+export function allow(self: Zauth, address: string, ...extra: unknown[]): void {
+  checkNoMore('zauth.allow(auth, address) for each address; it applies to all domains', address, extra)
   getAgent(self).execute({ do: 'allow', address: checkRange(address) })
 }
 
@@ -117,7 +121,9 @@ export function allow(self: Zauth, address: string): void {
  * @param address - As for {@link allow}.
  * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`.
  */
-export function deny(self: Zauth, address: string): void {
+export function deny(self: Zauth, address: string): void
+export function deny(self: Zauth, address: string, ...extra: unknown[]): void {
+  checkNoMore('zauth.deny(auth, address) for each address; it applies to all domains', address, extra)
   getAgent(self).execute({ do: 'deny', address: checkRange(address) })
 }
 
@@ -146,7 +152,7 @@ export function configurePlain(
 
 /** Rejects unknown options, so that a typo cannot weaken security. */
 function checkPasswordOptions(value: unknown): PasswordOptions {
-  if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
+  checkObject('options', value)
   if (Object.keys(value).some((each) => each !== 'refuseExposed'))
     throw invalidValue('options', 'has an unknown option; the only option is refuseExposed')
   const { refuseExposed = false } = value as PasswordOptions

@@ -52,6 +52,13 @@ describe('the allowed clients:', () => {
     assert.equal(scene.warnings.length, 1)
   })
 
+  it('a denial that allow has taken back does not conflict with a later range', async () => {
+    const authenticator = new Authenticator({ context: scene.context, deny: '10.1.2.3' })
+    authenticator.allow('10.1.2.3')
+    authenticator.allow('10.0.0.0/8')
+    assert.deepEqual(await scene.messages(), [])
+  })
+
   it('an address that is denied repeatedly is stored once', async () => {
     const { stdout, stderr } = await runCode(
       `import { Authenticator } from '$src/index.ts'

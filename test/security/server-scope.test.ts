@@ -116,7 +116,9 @@ describe('curveServer()', () => {
   describe('with the shared authenticator', () => {
     it('warns once if authenticator.use() replaces the handler of several servers', async () => {
       const { authenticator } = await scene.serve({ allow: '*' })
-      authenticator.use(allowOnly(guest)).use(allowOnly(ada))
+      authenticator.use(allowOnly(guest))
+      await Promise.resolve()
+      authenticator.use(allowOnly(ada))
       assert.deepEqual(await scene.messages(), [])
       await scene.serve({ allow: '*' })
       authenticator.use(allowOnly(ada, guest)).use(null)
@@ -124,6 +126,15 @@ describe('curveServer()', () => {
         (await scene.messages()).join('\n'),
         /^authenticator\.use has replaced .* option handler .*$/,
       )
+    })
+
+    it('warns once if authenticator.use() replaces a handler in the same tick', async () => {
+      const { authenticator } = await scene.serve({ allow: '*' })
+      const handler = allowOnly(ada)
+      authenticator.use(handler).use(handler, { timeout: 100 }).use(null).use(allowOnly(guest))
+      assert.deepEqual(await scene.messages(), [])
+      authenticator.use(allowOnly(guest)).use(allowOnly(ada)).use(handler)
+      assert.match((await scene.messages()).join('\n'), /^authenticator\.use .* was just set.*$/)
     })
 
     it('warns once if authenticator.curve() affects no server', async () => {

@@ -1,6 +1,7 @@
 import { isIPv4, isIPv6 } from 'node:net'
 import { bytesOrText, integer, sizeOf, text } from '../../common/arguments.ts'
-import { invalidType, invalidValue } from '../../common/errors.ts'
+import { invalidValue } from '../../common/errors.ts'
+import { checkObject } from '../../common/options.ts'
 import { interface as systemInterface } from '../../zsys/index.ts'
 import type { BeaconAddress } from './core.ts'
 
@@ -32,18 +33,14 @@ const MAX_PORT = 65_535
 /** The maximum size of an announcement in bytes (`UDP_FRAME_MAX`). */
 const MAX_ANNOUNCEMENT_BYTES = 255
 
-export function parseBeaconOptions(options: unknown): BeaconAddress {
-  const { port, interface: name, group } = checkObject<BeaconOptions>('options', options)
+export function parseBeaconOptions(options: BeaconOptions): BeaconAddress {
+  checkObject('options', options)
+  const { port, interface: name, group } = options
   return {
     port: integer('options.port', port, 1, MAX_PORT),
     interface: name === undefined ? systemInterface() : text('options.interface', name),
     group: group === undefined ? null : checkMulticastGroup(group),
   }
-}
-
-function checkObject<Options>(name: string, value: unknown): Options {
-  if (typeof value !== 'object' || value === null) throw invalidType(name, 'an object', value)
-  return value as Options
 }
 
 function checkMulticastGroup(value: unknown): string {
@@ -54,8 +51,9 @@ function checkMulticastGroup(value: unknown): string {
   return group
 }
 
-export function parseInterval(options: unknown): number {
-  const { interval = 1000 } = checkObject<PublishOptions>('options', options)
+export function parseInterval(options: PublishOptions): number {
+  checkObject('options', options)
+  const { interval = 1000 } = options
   return integer('options.interval', interval, 1)
 }
 

@@ -1,4 +1,5 @@
 import { flag, integer } from '../../common/arguments.ts'
+import { checkOptionNames } from '../../common/options.ts'
 import type { AgentSetting } from '../../raw/threads/zap-commands.ts'
 import { checkRange, type Passwords, passwordSource } from '../../zap/sources.ts'
 import { curveSource } from './clients.ts'
@@ -6,7 +7,6 @@ import {
   type AuthenticationLimits,
   type AuthenticatorOptions,
   checkDomain,
-  checkOptionNames,
   type PlainOptions,
   toAddresses,
   toNonEmptyAddresses,

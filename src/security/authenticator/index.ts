@@ -1,6 +1,9 @@
 import { AsyncResource } from 'node:async_hooks'
 import { integer } from '../../common/arguments.ts'
+import { checkNoMore } from '../../common/c-arguments.ts'
 import { invalidType } from '../../common/errors.ts'
+import { checkOptionNames } from '../../common/options.ts'
+import { queueMicrotask } from '../../common/timers.ts'
 import { ioBackend } from '../../event-loop/index.ts'
 import { onDestroy } from '../../handles/handle.ts'
 import { agentOf } from '../../raw/compat/zauth.ts'
@@ -21,7 +24,6 @@ import {
   type AuthenticationLimits,
   type AuthenticatorOptions,
   checkDomain,
-  checkOptionNames,
   DEFAULT_HANDLER_TIMEOUT_MS,
   type DomainOptions,
   type PlainOptions,
@@ -59,6 +61,9 @@ const OPTION_NAMES = ['context', 'domain', 'allow', 'deny', 'plain', 'curve', 'l
 const REPLACED_HANDLER_WARNING =
   'authenticator.use has replaced the handler of all servers in this context, not only of one. ' +
   'To decide for one server, pass the option handler to curveServer'
+const UNUSED_HANDLER_WARNING =
+  'authenticator.use has replaced a handler that was just set, so that handler checks no client. ' +
+  'Put all checks into one handler. To replace it on purpose, call use(null) first'
 const NO_EFFECT_WARNING =
   'authenticator.curve has no effect on any open server, because each socket of curveServer has its own setting. ' +
   'Call authenticator.curve(clients, { domain: socket.zapDomain })'
@@ -92,6 +97,8 @@ export class Authenticator {
   readonly #domain: string
   readonly #warnings = new Set<string>()
   #handler: Handler | null = null
+  /** Whether the handler was set in this tick. */
+  #isHandlerNew = false
   /** The handle, for use with `zauth`. */
   readonly handle: Zauth
 
@@ -155,7 +162,9 @@ export class Authenticator {
    * @throws TypeError `ERR_INVALID_ARG_TYPE`, `ERR_INVALID_ARG_VALUE`; {@link CzmqError}
    *   `ERR_CZMQ_DESTROYED`.
    */
-  allow(address: string): void {
+  allow(address: string): void
+  allow(address: string, ...extra: unknown[]): void {
+    checkNoMore('authenticator.allow(address) for each address; it applies to all domains', address, extra)
     allow(this.handle, address)
   }
 
@@ -166,7 +175,9 @@ export class Authenticator {
    * C: `zauth_deny`
    * @throws As {@link allow}.
    */
-  deny(address: string): void {
+  deny(address: string): void
+  deny(address: string, ...extra: unknown[]): void {
+    checkNoMore('authenticator.deny(address) for each address; it applies to all domains', address, extra)
     deny(this.handle, address)
   }
 
@@ -215,6 +226,8 @@ export class Authenticator {
    * that have passed the address lists and the configured checks. It is also called for PLAIN and CURVE
    * clients whose domain has no configuration.
    *
+   * There is only one handler: `use(a).use(b)` replaces `a`, and emits a warning.
+   *
    * If the handler throws or returns an invalid decision, the client is temporarily refused (status 300),
    * and a warning is emitted. After repeated failures, the handler is called less often for that client.
    *
@@ -238,10 +251,20 @@ export class Authenticator {
     )
     this.#port.handler = handler && AsyncResource.bind(handler)
     this.#execute({ do: 'ask', timeout: handler && timeout })
-    const replaces = this.#handler !== null && this.#handler !== handler
-    if (replaces && listOpenServers(this.#context).length > 1) this.#warnOnce(REPLACED_HANDLER_WARNING)
-    this.#handler = handler
+    if (handler !== this.#handler) this.#recordHandler(handler)
     return this
+  }
+
+  #recordHandler(handler: Handler | null): void {
+    if (this.#handler !== null) {
+      if (listOpenServers(this.#context).length > 1) this.#warnOnce(REPLACED_HANDLER_WARNING)
+      else if (handler !== null && this.#isHandlerNew) this.#warnOnce(UNUSED_HANDLER_WARNING)
+    }
+    this.#handler = handler
+    this.#isHandlerNew = true
+    queueMicrotask(() => {
+      this.#isHandlerNew = false
+    })
   }
 
   /**

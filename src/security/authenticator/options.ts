@@ -87,14 +87,6 @@ export interface AuthenticationCounters {
 
 const MAX_DOMAIN_BYTES = 255
 
-/** Throws for unknown option names, so that a typo cannot weaken security. */
-export function checkOptionNames(name: string, value: unknown, names: readonly string[]): void {
-  if (typeof value !== 'object' || value === null) throw invalidType(name, 'an object', value)
-  const other = Object.keys(value).find((each) => !names.includes(each))
-  if (other !== undefined)
-    throw invalidValue(`${name}.${other}`, `is not an option; valid options: ${names.join(', ')}`)
-}
-
 /** Validates a ZAP domain, and returns it. An empty string means all domains. */
 export function checkDomain(name: string, value: unknown, fallback = ALL_DOMAINS): string {
   if (value === undefined) return fallback

@@ -2,6 +2,7 @@ import { types } from 'node:util'
 import type { Metadata } from '../../certificates/metadata.ts'
 import { text } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
+import { checkOptionNames } from '../../common/options.ts'
 import {
   FAILED_VERDICT,
   findMetadataProblem,
@@ -10,7 +11,6 @@ import {
   type Verdict,
   type ZapStatus,
 } from '../../zap/reply.ts'
-import { checkOptionNames } from './options.ts'
 
 /** The decision that a handler returns. */
 export interface Ruling {

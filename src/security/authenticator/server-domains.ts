@@ -95,8 +95,8 @@ export class ServerDomains {
   }
 
   /**
-   * Attaches the agent of a new authenticator, and tracks its allowed clients, including those set through
-   * `zauth`.
+   * Attaches the agent of a new authenticator. From now on, each domain's allowed clients are recorded here,
+   * whether the authenticator or `zauth` sets them.
    */
   attach(agent: ZapAgent, settings: readonly AgentSetting[]): void {
     this.#agent = agent

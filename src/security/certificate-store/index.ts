@@ -1,6 +1,7 @@
 import { join, relative, resolve } from 'node:path'
 import { isKey } from '../../certificates/curve-keys.ts'
 import { integer, text } from '../../common/arguments.ts'
+import { checkNoMoreText } from '../../common/c-arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { checkOptions } from '../certificate/arguments.ts'
 import { type Certificate, isCertificate } from '../certificate/index.ts'
@@ -156,7 +157,9 @@ export class CertificateStore implements AsyncIterable<Certificate> {
    * @returns Whether the store had such a certificate.
    * @throws TypeError, {@link CzmqError} (rejects with) As {@link lookup}.
    */
-  async remove(publicKey: string): Promise<boolean> {
+  remove(publicKey: string): Promise<boolean>
+  async remove(publicKey: string, ...extra: unknown[]): Promise<boolean> {
+    checkNoMoreText('store.remove(publicKey) for each key', extra)
     const key = checkPublicKey(publicKey)
     return this.#enqueueChange(() => this.#storage.remove(key))
   }

@@ -8,6 +8,7 @@ import {
 } from '../../certificates/metadata.ts'
 import { sizeOf } from '../../common/arguments.ts'
 import { invalidType, invalidValue } from '../../common/errors.ts'
+import { checkAwaited, checkObject } from '../../common/options.ts'
 
 /** The metadata of a certificate, as an object or as an iterable of entries, such as a Map. */
 export type CertificateMetadata = Readonly<Record<string, string>> | Iterable<readonly [string, string]>
@@ -28,6 +29,7 @@ export function checkKey(name: string, value: unknown): string {
 export function toMetadata(value: unknown): Metadata {
   if (value === undefined) return new Map()
   if (typeof value !== 'object' || value === null) throw invalidType('metadata', 'an object or a Map', value)
+  checkAwaited('metadata', value)
   const entries = Symbol.iterator in value ? (value as Iterable<unknown>) : Object.entries(value)
   const metadata = new Map<string, string>()
   for (const entry of entries) {
@@ -46,7 +48,7 @@ export function checkBoolean(name: string, value: unknown): boolean {
 
 /** Validates an options object. Unknown names are rejected, so that a typo cannot weaken security. */
 export function checkOptions<Options extends object>(value: Options, names: readonly string[]): Options {
-  if (typeof value !== 'object' || value === null) throw invalidType('options', 'an object', value)
+  checkObject('options', value)
   const unknown = Object.keys(value).find((name) => !names.includes(name))
   if (unknown !== undefined)
     throw invalidValue('options', `has an unknown option; valid options: ${names.join(', ')}`)

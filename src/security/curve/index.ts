@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { certificateFileError } from '../../certificates/file.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import { checkOptionNames } from '../../common/options.ts'
 import { domainNames } from '../../guards/domain-names.ts'
 import { failure } from '../../guards/failure.ts'
 import { onDestroy } from '../../handles/handle.ts'
@@ -85,7 +86,11 @@ type SecureSocket = Socket & SecurityOptions
  *   - `EADDRINUSE` if other code already handles authentication in the context
  */
 export function curveServer(socket: Socket, options: CurveServerOptions): Authenticator {
-  const { certificate, allow, handler } = checkOptions(options, ['certificate', 'allow', 'handler'])
+  const { certificate, allow, handler } = checkOptionNames('options', options, [
+    'certificate',
+    'allow',
+    'handler',
+  ])
   const secure = requireUnusedSocket(socket)
   if (secure.zapDomain === ALL_DOMAINS)
     throw invalidValue('socket', `has the ZAP domain '${ALL_DOMAINS}', which is reserved to mean all domains`)
@@ -111,7 +116,7 @@ export function curveServer(socket: Socket, options: CurveServerOptions): Authen
  * @throws {@link CzmqError} As {@link curveServer}.
  */
 export function curveClient(socket: Socket, options: CurveClientOptions): void {
-  const { serverKey, certificate } = checkOptions(options, ['serverKey', 'certificate'])
+  const { serverKey, certificate } = checkOptionNames('options', options, ['serverKey', 'certificate'])
   const secure = requireUnusedSocket(socket)
   const own = certificate === undefined ? curveKeypair() : resolveIdentity('options.certificate', certificate)
   const server = resolveServerKey('options.serverKey', serverKey)
@@ -120,15 +125,6 @@ export function curveClient(socket: Socket, options: CurveClientOptions): void {
   secure.curveServerKey = server
   secure.curvePublicKey = own.publicKey
   secure.curveSecretKey = own.secretKey
-}
-
-/** Validates an options object. Unknown names are rejected, so that a typo cannot weaken security. */
-function checkOptions<Options extends object>(options: Options, names: readonly string[]): Options {
-  if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
-  const other = Object.keys(options).find((each) => !names.includes(each))
-  if (other !== undefined)
-    throw invalidValue(`options.${other}`, `is not an option; valid options: ${names.join(', ')}`)
-  return options
 }
 
 /** Checks that a socket is still unused, so that none of its traffic has been unencrypted. */

@@ -1,5 +1,5 @@
 import { endpoint } from '../../common/arguments.ts'
-import { invalidType } from '../../common/errors.ts'
+import { checkObject } from '../../common/options.ts'
 import { setRoutingId } from '../../guards/socket-options.ts'
 import { internals, Socket } from '../base/socket.ts'
 import type { SocketOptions } from '../mixins/constructor-options.ts'
@@ -163,7 +163,7 @@ function setNextRoutingId(
   address: string,
   options: RouterConnectOptions = {},
 ): void {
-  if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
+  checkObject('options', options)
   const { routingId } = options
   endpoint('address', address)
   const pointer = requireOpenPointer(socket)

@@ -1,5 +1,6 @@
 import { constants } from 'node:os'
 import { CzmqError, invalidType, invalidValue, outOfRange } from '../../common/errors.ts'
+import { checkObject } from '../../common/options.ts'
 import { clearTimeout, setTimeout } from '../../common/timers.ts'
 
 const { EAGAIN } = constants.errno
@@ -170,7 +171,7 @@ export function checkWaitOptions(options: WaitOptions | undefined, fallback: num
 }
 
 function checkOptions(options: WaitOptions, fallback: number): number {
-  if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
+  checkObject('options', options)
   for (const name in options) if (name !== 'timeout' && name !== 'signal') throw unknownOptionError(name)
   const { signal, timeout = fallback } = options
   if (signal !== undefined && !(signal instanceof AbortSignal))

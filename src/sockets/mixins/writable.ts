@@ -1,4 +1,5 @@
 import { invalidType, invalidValue } from '../../common/errors.ts'
+import { checkObject } from '../../common/options.ts'
 import type { Socket } from '../base/socket.ts'
 import { internals } from '../base/socket.ts'
 import type { MessageLike } from '../io/sender.ts'
@@ -105,7 +106,7 @@ async function sendJson(
   value: unknown,
   options: WaitOptions & { frames?: MessageLike[] } = {},
 ): Promise<void> {
-  if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
+  checkObject('options', options)
   const { frames = [], ...wait } = options
   if (!Array.isArray(frames)) throw invalidType('options.frames', 'an array', frames)
   await send.call(this, [...frames, toJson(value)], wait)

@@ -1,4 +1,5 @@
-import { invalidType, invalidValue } from '../../common/errors.ts'
+import { invalidValue } from '../../common/errors.ts'
+import { checkObject } from '../../common/options.ts'
 
 /**
  * Assigns options to an object's setters. Throws for an option that has no setter, such as a misspelt one.
@@ -10,7 +11,7 @@ export function setOptions(
   except: readonly string[] = [],
 ): void {
   if (options === undefined) return
-  if (typeof options !== 'object' || options === null) throw invalidType(name, 'an object', options)
+  checkObject(name, options)
   for (const [key, value] of Object.entries(options)) {
     if (except.includes(key)) continue
     if (!isSettable(target, key))

@@ -1,4 +1,5 @@
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
+import { checkObject } from '../../common/options.ts'
 import { refuseMultipartIfConflating } from '../../guards/sockets.ts'
 import { C } from '../../raw/index.ts'
 import { type Internals, internals, Socket } from '../base/socket.ts'
@@ -168,7 +169,7 @@ function internalsOf(name: string, value: unknown): Internals {
 }
 
 function checkCapture(options: unknown, ...ends: Socket[]): Socket | null {
-  if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
+  checkObject('options', options)
   const { capture } = options as ProxyOptions
   if (capture === undefined) return null
   internalsOf('options.capture', capture)

@@ -1,5 +1,6 @@
 import { integer } from '../../common/arguments.ts'
 import { invalidType } from '../../common/errors.ts'
+import { checkObject } from '../../common/options.ts'
 import type { Socket } from '../base/socket.ts'
 
 /** The options of the functions that wrap a socket in a stream. */
@@ -21,7 +22,7 @@ export function checkStreamOptions(
   options: StreamOptions = {},
   defaultHighWaterMark: number,
 ): { highWaterMark: number; autoClose: boolean } {
-  if (typeof options !== 'object' || options === null) throw invalidType('options', 'an object', options)
+  checkObject('options', options)
   const { highWaterMark = defaultHighWaterMark, autoClose = false } = options
   integer('options.highWaterMark', highWaterMark, 0)
   if (typeof autoClose !== 'boolean') throw invalidType('options.autoClose', 'a boolean', autoClose)

@@ -43,6 +43,15 @@ export function temporaryPath(path: string): string {
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `ENOSPC`, `EISDIR`, …
  */
 export function writeFiles(files: readonly NewFile[]): void {
+  writeAndMove(files, moveIntoPlace)
+}
+
+/** Like {@link writeFiles}, but fails with `EEXIST` if any of the files exists. */
+export function writeNewFiles(files: readonly NewFile[]): void {
+  writeAndMove(files, linkIntoPlace)
+}
+
+function writeAndMove(files: readonly NewFile[], move: typeof moveIntoPlace): void {
   const temporary = new Map<NewFile, string>()
   let current = ''
   try {
@@ -52,10 +61,26 @@ export function writeFiles(files: readonly NewFile[]): void {
       temporary.set(file, temporaryPath(file.path))
       writeAndSync(temporary.get(file) as string, file)
     }
-    moveIntoPlace(temporary)
+    move(temporary)
   } catch (error) {
     for (const path of temporary.values()) rmSync(path, { force: true })
-    throw certificateFileError(error as NodeJS.ErrnoException, current)
+    const { code, dest = current } = error as NodeJS.ErrnoException & { dest?: string }
+    throw certificateFileError(error as NodeJS.ErrnoException, code === 'EEXIST' ? dest : current)
+  }
+}
+
+/** Like {@link moveIntoPlace}, but replaces no file, even if another process has just created it. */
+function linkIntoPlace(temporary: ReadonlyMap<NewFile, string>): void {
+  const created: string[] = []
+  try {
+    for (const [{ path }, temporaryFile] of temporary) {
+      linkSync(temporaryFile, path)
+      created.push(path)
+      rmSync(temporaryFile)
+    }
+  } catch (error) {
+    for (const path of created) rmSync(path, { force: true })
+    throw error
   }
 }
 

@@ -1,4 +1,10 @@
-import { type NewFile, PUBLIC_MODE, SECRET_MODE, writeFiles } from '../certificates/atomic-files.ts'
+import {
+  type NewFile,
+  PUBLIC_MODE,
+  SECRET_MODE,
+  writeFiles,
+  writeNewFiles,
+} from '../certificates/atomic-files.ts'
 import {
   checkCertificatePath,
   checkLoadOptions,
@@ -7,11 +13,18 @@ import {
   SECRET_SUFFIX,
 } from '../certificates/file.ts'
 import { formatPublicFile, formatSecretFile } from '../certificates/text.ts'
-import { checkFormat } from '../common/c-arguments.ts'
+import { checkAbsent, checkFormat, checkNoMoreText } from '../common/c-arguments.ts'
+import { checkAwaited } from '../common/options.ts'
 import { adopt } from '../handles/handle.ts'
 import { createCertificate, pointer, readContent } from './content.ts'
 import { requireSecret } from './keys.ts'
 import { type Zcert, zcertKind } from './kind.ts'
+
+/** Options of {@link save}, {@link savePublic} and {@link saveSecret}. */
+export interface SaveOptions {
+  /** Whether existing files are replaced. Default: true, as in C. */
+  readonly overwrite?: boolean | undefined
+}
 
 /**
  * Loads a certificate written by {@link save} or C's `zcert_save`. Reads both keys from `file_secret` if it
@@ -40,13 +53,16 @@ export function load(file: string, options: LoadOptions = {}): Zcert {
  * @param file - The path of the public file, at most 248 bytes, because CZMQ would truncate a longer path.
  * @throws TypeError `ERR_INVALID_ARG_VALUE` for a certificate without a secret key; use {@link savePublic}
  *   instead.
- * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …, in which case nothing was written.
+ * @throws {@link CzmqError} `ENOENT`, `EACCES`, `EISDIR`, `ENOSPC`, …; `EEXIST` if `overwrite` is false and
+ *   a file exists. After an error, the files are unchanged.
  */
+export function save(self: Zcert, file: string, options?: SaveOptions): void
+/** Replaces existing files. With a bound certificate, this form can be the callback of `forEach`. */
 export function save(self: Zcert, file: string): void
 export function save(self: Zcert, file: string, ...extra: unknown[]): void {
   checkFormat('zcert.save(certificate, file)', file, extra)
   const path = checkCertificatePath('file', file)
-  writeFiles([prepareSecretFile(self, path + SECRET_SUFFIX), preparePublicFile(self, path)])
+  chooseWriter(extra[0])([prepareSecretFile(self, path + SECRET_SUFFIX), preparePublicFile(self, path)])
 }
 
 /**
@@ -55,10 +71,12 @@ export function save(self: Zcert, file: string, ...extra: unknown[]): void {
  * C: `zcert_save_public`
  * @throws As {@link save}, except that no secret key is required.
  */
+export function savePublic(self: Zcert, file: string, options?: SaveOptions): void
+/** Replaces existing files. With a bound certificate, this form can be the callback of `forEach`. */
 export function savePublic(self: Zcert, file: string): void
 export function savePublic(self: Zcert, file: string, ...extra: unknown[]): void {
   checkFormat('zcert.savePublic(certificate, file)', file, extra)
-  writeFiles([preparePublicFile(self, checkCertificatePath('file', file))])
+  chooseWriter(extra[0])([preparePublicFile(self, checkCertificatePath('file', file))])
 }
 
 /**
@@ -68,8 +86,20 @@ export function savePublic(self: Zcert, file: string, ...extra: unknown[]): void
  * C: `zcert_save_secret`
  * @throws As {@link save}.
  */
-export function saveSecret(self: Zcert, file: string): void {
-  writeFiles([prepareSecretFile(self, checkCertificatePath('file', file))])
+export function saveSecret(self: Zcert, file: string, options?: SaveOptions): void
+/** Replaces existing files. With a bound certificate, this form can be the callback of `forEach`. */
+export function saveSecret(self: Zcert, file: string): void
+export function saveSecret(self: Zcert, file: string, ...extra: unknown[]): void {
+  checkNoMoreText('zcert.saveSecret(certificate, file)', extra)
+  chooseWriter(extra[0])([prepareSecretFile(self, checkCertificatePath('file', file))])
+}
+
+/** Accepts any value, because `forEach` and emitters pass their own arguments in the place of the options. */
+function chooseWriter(options: unknown): typeof writeFiles {
+  checkAwaited('options', options)
+  const { overwrite }: SaveOptions = options ?? {}
+  if (typeof overwrite !== 'boolean') checkAbsent('options.overwrite', overwrite, 'true or false')
+  return overwrite === false ? writeNewFiles : writeFiles
 }
 
 function preparePublicFile(self: Zcert, path: string): NewFile {

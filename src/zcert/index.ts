@@ -17,7 +17,7 @@ import { type Zcert, zcertKind } from './kind.ts'
 
 export type { LoadOptions } from '../certificates/file.ts'
 export { dup, eq, print } from './copies.ts'
-export { load, save, savePublic, saveSecret } from './file.ts'
+export { load, type SaveOptions, save, savePublic, saveSecret } from './file.ts'
 export {
   apply,
   create as new,

@@ -94,11 +94,16 @@ async function writeAndMove(files: readonly NewFile[], move: MoveFile): Promise<
 async function moveIntoPlace(temporary: ReadonlyMap<NewFile, string>, move: MoveFile): Promise<void> {
   const files = [...temporary]
   const before = new Map<string, string | null>()
+  let movedCount = 0
   try {
     for (const [{ path }] of files.slice(0, -1)) before.set(path, await backUpFile(path))
-    for (const [{ path }, temporaryFile] of files) await move(temporaryFile, path)
+    for (const [{ path }, temporaryFile] of files) {
+      await move(temporaryFile, path)
+      movedCount++
+    }
   } catch (error) {
-    for (const [path, backup] of before) {
+    // The other paths may have the files of a concurrent save
+    for (const [path, backup] of [...before].slice(0, movedCount)) {
       if (backup === null) await fs.promises.rm(path, { force: true })
       else await replaceFile(backup, path)
     }

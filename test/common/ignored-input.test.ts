@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict'
+import { runCode } from '../helpers/child.ts'
+import { freshFolder } from '../helpers/folder.ts'
+
+const SETUP = `
+  import { EventEmitter } from 'node:events'
+  import * as czmq from '$src/index.ts'
+  const { zauth, zcert, zsock, zstr } = czmq
+  const [pull, push] = [zsock.newPull('inproc://news'), zsock.newPush('inproc://news')]
+  const auth = new czmq.Authenticator()
+  const store = new czmq.CertificateStore()
+  const [a, b, key] = ['10.0.0.1', '10.0.0.2', czmq.Certificate.generate().publicKey]
+  const promise = Promise.resolve({})
+  let warnings = []
+  process.removeAllListeners('warning').on('warning', ({ code }) => warnings.push(code))\n`
+
+describe('input that a call ignores', () => {
+  const folder = freshFolder()
+
+  /** Makes each call twice. A warning is emitted once for a process, so the calls run in a new one. */
+  async function assertWarnings(calls: string[], expected: string): Promise<void> {
+    const steps = calls.map(
+      (each) => `for (const _ of [1, 2]) await ${each}; console.log(warnings.splice(0).join())`,
+    )
+    const { stdout, stderr } = await runCode(`${SETUP}${steps.join('\n')}\nprocess.exit()`, { cwd: folder() })
+    const lines = stdout.split('\n')
+    assert.equal(stderr, '')
+    for (const [index, call] of calls.entries()) assert.equal(lines[index], expected, call)
+  }
+
+  it('causes one warning if it is a further address, key, string or buffer', () =>
+    assertWarnings(
+      [
+        'auth.deny(a, b)',
+        'auth.deny(a, 24)',
+        'auth.deny(a, undefined, [b])',
+        `auth.allow(b, { domain: 'shop' })`,
+        `auth.allow(b, a, { domain: 'shop' })`,
+        'zauth.allow(auth.handle, b, a, a)',
+        'zauth.deny(auth.handle, a, b, null)',
+        `zauth.configureCurve(auth.handle, '*', [key], key)`,
+        'store.remove(key, key)',
+        `zstr.send(push, 'topic', 'body')`,
+        `zstr.send(push, '93% full', Buffer.from('a'), Buffer.from('b'))`,
+        `zcert.setMeta(zcert.new(), 'roles', 'guest', 'admin')`,
+        `zcert.saveSecret(zcert.new(), 'key-%s', 'name')`,
+        `zcert.save(zcert.new(), 'key', { overwrite: 'no' })`,
+      ],
+      'CZMQ_IGNORED_ARGUMENT',
+    ))
+
+  it('causes no warning if forEach, a mapper or an emitter has passed it', () =>
+    assertWarnings(
+      [
+        '[a].forEach(auth.deny, auth)',
+        'new Set([a]).forEach(auth.deny, auth)',
+        'new URLSearchParams({ guest: a }).forEach(auth.deny, auth)',
+        'Array.from([a], auth.deny, auth)',
+        'Array.from([a], zauth.deny.bind(null, auth.handle))',
+        `auth.deny(a, 'guest', { guest: a })`,
+        'auth.deny(a, undefined)',
+        'store.remove(key, 0)',
+        'new Set([key]).forEach(store.remove, store)',
+        `new Map([['name', 'text']]).forEach(zstr.send.bind(null, push))`,
+        `new EventEmitter().on('add', zstr.send.bind(null, push)).emit('add', 'file', { size: 1 })`,
+        `zstr.send(push, 'text', false)`,
+        `['key'].forEach(zcert.save.bind(null, zcert.new()))`,
+      ],
+      '',
+    ))
+
+  for (const call of [
+    'new czmq.Pull(promise)',
+    `czmq.context.socket(czmq.zmq.PULL, promise)`,
+    `(auth.close(), new czmq.Authenticator(promise).close())`,
+    'new czmq.Gossip(promise).close()',
+    `czmq.Certificate.generate().save('key', promise)`,
+    `zcert.save(zcert.new(), 'key', promise)`,
+    `(await import('$src/v5-compat.ts')).createSocket('pull', promise).close()`,
+  ])
+    it(`causes one warning if it is a promise: ${call}`, () =>
+      assertWarnings([call], 'CZMQ_IGNORED_ARGUMENT'))
+})

@@ -6,6 +6,8 @@ import { basename, join } from 'node:path'
 /** @typedef {'quick' | 'long' | 'all'} Extent */
 /** @typedef {{ files: string[], nice?: number }} Job the files of one process */
 
+const TEST_FOLDERS = ['packages/remote/test', 'packages/engine/test', 'packages/device/test', 'test']
+
 /**
  * The suffix of slow tests, such as those of process exit, many processes or long runs of hostile input. `npm
  * run test:long` runs these files. `npm test` runs all others, and must be quick enough for each commit.
@@ -37,7 +39,7 @@ const EXIT_TESTS_NICE_VALUE = 5
 /** The file name of the fuzz test. It takes minutes, so it starts early and has a process of its own. */
 const FUZZ_TEST_FILE = 'fuzz.long.test.ts'
 
-/** Reads mocha's options and test file patterns. */
+/** Reads mocha's options. */
 export function readMochaConfig() {
   return JSON.parse(readFileSync('.mocharc.json', 'utf8'))
 }
@@ -47,14 +49,12 @@ export function readMochaConfig() {
  * @returns {string[]}
  */
 export function listTestFiles(extent) {
-  /** @type {string[]} */
-  const patterns = readMochaConfig().spec
-  return patterns
-    .flatMap(expandPattern)
-    .filter((file) => extent === 'all' || file.endsWith(LONG_SUFFIX) === (extent === 'long'))
+  return TEST_FOLDERS.flatMap(expandPattern).filter(
+    (file) => extent === 'all' || file.endsWith(LONG_SUFFIX) === (extent === 'long'),
+  )
 }
 
-/** @param {string} pattern as in .mocharc.json: all test files below a folder */
+/** @param {string} pattern a folder, or a glob for all test files below it */
 export function expandPattern(pattern) {
   const folder = pattern.replace(/\/\*\*.*/, '')
   if (!existsSync(folder)) return []

@@ -115,8 +115,7 @@ async function compileTests(files, folder) {
 
 /**
  * Returns the arguments for Node that run mocha. The options of .mocharc.json are passed explicitly. If mocha
- * read that file itself, it would add the configured test files to the given ones, and would run the tests in
- * a further child process.
+ * read that file itself, it would run the tests in a further child process.
  *
  * @param {Tests} tests
  * @param {string[]} options

@@ -16,7 +16,7 @@ import { Progress, showSlowest } from './output.mjs'
 const PROCESS_COUNT = Math.min(availableParallelism() + 1, 8)
 
 /**
- * @param {string[]} args test files or patterns as in .mocharc.json, `--verbose` and options for mocha;
+ * @param {string[]} args test files, globs for all test files below a folder, `--verbose` and options for mocha;
  *   without files, all files of `extent` run
  * @param {import('./files.mjs').Extent} [extent]
  * @returns {Promise<Result>}

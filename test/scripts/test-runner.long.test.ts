@@ -232,3 +232,21 @@ describe('the result of a mocha run', () => {
     assert.deepEqual([failed, problems], [1, ['mocha: the tests left something running: Timeout']])
   })
 })
+
+describe('npx mocha', () => {
+  const run = (...args: string[]) =>
+    spawnSync(process.execPath, ['node_modules/mocha/bin/mocha.js', ...args], { encoding: 'utf8' })
+
+  it('selects only the given file', () => {
+    const file = join(temporaryFolder(), 'sample.test.ts')
+    writeFileSync(file, "it('passes', () => {})")
+    const { stdout, stderr } = run('--dry-run', file)
+    assert.match(stdout, / 1 passing/, stderr)
+  })
+
+  it('fails without a file, and names the commands that run the suite', () => {
+    const { status, stderr } = run('--dry-run')
+    assert.equal(status, 1)
+    assert.match(stderr, /npm test .* npm run test:long/)
+  })
+})

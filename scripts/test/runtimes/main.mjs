@@ -5,13 +5,13 @@
 //
 // With --exits, Node runs only the tests of process and thread exit. With --brief, it runs the smoke suite,
 // which Bun and Deno always run. A runtime that cannot be downloaded is a failure, unless --skip-missing is
-// given.
+// given. Except with --exits, each Node also runs some tests of @czmq/remote.
 
 import { spawnSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { provideRuntime } from './install.mjs'
 import { describeRuntime, selectRuntimes } from './list.mjs'
-import { listBackends, runSuite } from './suites.mjs'
+import { listBackends, runRemoteTests, runSuite } from './suites.mjs'
 import { createMissingRow, printTable } from './table.mjs'
 
 /** @typedef {import('./list.mjs').Runtime} Runtime */
@@ -65,7 +65,7 @@ async function testRuntimes(runtimes, extent) {
     const place = places[index]
     if (place === undefined) continue
     if ('problem' in place) rows.push(createMissingRow(describeRuntime(runtime), place.problem))
-    else rows.push(...(await runBackends(runtime, place.program, extent)))
+    else rows.push(...(await runSuites(runtime, place.program, extent)))
   }
   return rows
 }
@@ -76,14 +76,19 @@ async function testRuntimes(runtimes, extent) {
  * @param {Extent} extent
  * @returns {Promise<Row[]>}
  */
-async function runBackends(runtime, program, extent) {
+async function runSuites(runtime, program, extent) {
   /** @type {Row[]} */
   const rows = []
-  for (const way of listBackends(runtime, extent)) {
+  /** @type {(import('./suites.mjs').Backend | 'remote')[]} */
+  const ways = listBackends(runtime, extent)
+  if (runtime.kind === 'node' && extent !== 'exits') ways.push('remote')
+  for (const way of ways) {
     const name = describeRuntime(runtime)
     console.log(`\n${name}, ${way}`)
     const start = performance.now()
-    const counts = await runSuite(runtime, program, way, extent)
+    const counts = await (way === 'remote'
+      ? runRemoteTests(program)
+      : runSuite(runtime, program, way, extent))
     rows.push({ name, way, counts, seconds: (performance.now() - start) / 1000 })
   }
   return rows

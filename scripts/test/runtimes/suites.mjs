@@ -30,6 +30,8 @@ const EXIT_TESTS = [
   'test/system/threads',
   'test/system/collection',
 ]
+/** The tests of `@czmq/remote` whose subject depends on Node's private details. */
+const REMOTE_TESTS = /\b(\w+-streams|libraries|members)\.test\.ts$/
 /** The time limit of the smoke suite, far more than it needs. The full suite detects hangs itself. */
 const SMOKE_TIMEOUT_MS = 180_000
 
@@ -77,6 +79,16 @@ export function selectTestFiles(backend, extent) {
     ...(backend === 'addon' ? EXIT_TESTS : []),
   ]
   return [...new Set(places.filter((place) => existsSync(place)).flatMap(listTestsIn))]
+}
+
+/** Returns the test files of `@czmq/remote` that run on each version of Node. */
+export function selectRemoteTests() {
+  return listTestsIn('packages/remote/test/calls').filter((file) => REMOTE_TESTS.test(file))
+}
+
+/** @param {string} program the path of Node */
+export function runRemoteTests(program) {
+  return runAndCount(program, ['scripts/test.mjs', '--no-build', ...selectRemoteTests()], process.env)
 }
 
 /** @param {string} folder a folder, or a single test file */

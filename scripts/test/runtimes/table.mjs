@@ -25,7 +25,7 @@ export function createMissingRow(name, problem) {
  */
 export function printTable(rows, absence) {
   const isSkipped = (/** @type {Row} */ row) => absence === 'is skipped' && row.problem !== undefined
-  console.log(`\n${formatCells(['runtime', 'event loop', 'passed', 'failed', 'seconds'])}`)
+  console.log(`\n${formatCells(['runtime', 'suite', 'passed', 'failed', 'seconds'])}`)
   for (const row of rows) console.log(formatRow(row, isSkipped(row)))
   const sum = sumCounts(rows.filter((row) => !isSkipped(row)).map(({ counts }) => counts))
   console.log(formatSummary(sum))

@@ -4,7 +4,12 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { provideRuntime } from '../../../scripts/test/runtimes/install.mjs'
 import { type Runtime, runtimeNames, selectRuntimes } from '../../../scripts/test/runtimes/list.mjs'
-import { listBackends, parseCounts, selectTestFiles } from '../../../scripts/test/runtimes/suites.mjs'
+import {
+  listBackends,
+  parseCounts,
+  selectRemoteTests,
+  selectTestFiles,
+} from '../../../scripts/test/runtimes/suites.mjs'
 import { createMissingRow, printTable } from '../../../scripts/test/runtimes/table.mjs'
 import { temporaryFolder } from '../../helpers/folder.ts'
 import { skipWithout } from '../../helpers/skip.ts'
@@ -40,6 +45,11 @@ describe('node scripts/test/runtimes/main.mjs', () => {
       selectRuntimes(['node26', 'bun', 'deno']).map((each) => listBackends(each)),
       [['addon', 'poll'], ['poll'], ['poll']],
     )
+  })
+
+  it("selects the tests of @czmq/remote that concern Node's private details", () => {
+    for (const name of ['reserved-streams', 'unread-streams', 'libraries', 'members'])
+      assert.ok(selectRemoteTests().includes(`packages/remote/test/calls/${name}.test.ts`), name)
   })
 
   it('runs the exit tests once, and the socket tests with both backends', () => {

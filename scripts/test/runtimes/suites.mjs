@@ -83,7 +83,7 @@ export function selectTestFiles(backend, extent) {
 
 /** Returns the test files of `@czmq/remote` that run on each version of Node. */
 export function selectRemoteTests() {
-  return listTestsIn('packages/remote/test/calls').filter((file) => REMOTE_TESTS.test(file))
+  return listTestsIn('packages/remote/test').filter((file) => REMOTE_TESTS.test(file))
 }
 
 /** @param {string} program the path of Node */

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { type Certificate, CertificateStore } from 'czmq'
 import { escapeControls } from 'czmq/text'
 import { AccessDenied } from '../common/errors.ts'
+import { warnOnce } from '../common/warn-once.ts'
 
 /** The time between two scans of the directory. */
 const SCAN_INTERVAL_MS = 4000
@@ -52,6 +53,8 @@ export class CertificateDirectory {
   readonly #handlerIds = new Set<string>()
   /** The lookups that wait for a scan. A client's calls share one, which keeps them in order. */
   readonly #lookups = new Map<string, Promise<Certificate | null>>()
+  /** The last known key of each file. A file that cannot be read keeps its entry. */
+  readonly #keysByPath = new Map<string, string>()
   /** When the last complete scan began. Its results may be that old. */
   #scannedAt = Number.NEGATIVE_INFINITY
   #problem: { readonly since: number; isReported: boolean } | undefined
@@ -126,6 +129,7 @@ export class CertificateDirectory {
     if (this.#isClosed) return
     this.#scannedAt = startedAt
     const foundKeys = this.#updateClients(files)
+    this.#warnOfCopies(files, foundKeys)
     let problem: Error | undefined
     for (const [key, client] of this.#clients) {
       if (foundKeys.has(key)) continue
@@ -161,6 +165,26 @@ export class CertificateDirectory {
       this.#handlerIds.delete(certificate.publicKey)
     }
     return keys
+  }
+
+  /** Warns of each file that was deleted, renamed or given a new key, if another file allows its old key. */
+  #warnOfCopies(files: Files, foundKeys: ReadonlySet<string>): void {
+    for (const [path, key] of this.#keysByPath) {
+      const [file, client] = [files.get(path), this.#clients.get(key)]
+      if ((file && 'publicKey' in file && file.publicKey === key) || findReadError(files, path)) continue
+      // A scan can miss both names of a file that is being renamed
+      if (client && !foundKeys.has(key)) continue
+      this.#keysByPath.delete(path)
+      if (!client) continue
+      const text = `The certificate '${path}' was removed, but '${client.path}' still allows its client. To revoke the client, delete every copy`
+      warnOnce(escapeControls(text), {
+        type: 'DaemonWarning',
+        code: 'CZMQ_REMOTE_CERTIFICATE_COPY',
+        source: this,
+        key: text,
+      })
+    }
+    for (const [path, file] of files) if ('publicKey' in file) this.#keysByPath.set(path, file.publicKey)
   }
 
   #noteMissing(key: string, client: Client): void {

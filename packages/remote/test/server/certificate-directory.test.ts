@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { mock } from 'node:test'
 import {
@@ -195,6 +195,59 @@ describe('the directory of clients', () => {
       assert.deepEqual(warnings, [])
     },
   )
+
+  describe('with copies of a certificate,', () => {
+    const remove = (name: string) => () => rmSync(path(name))
+    const rename = (from: string, to: string) => () => renameSync(path(from), path(to))
+    const copy = (from: string, to: string) => () => cpSync(path(from), path(to))
+    /** The steps, each followed by a scan, and the two files that the warning names. */
+    const CASES: Record<string, [steps: (() => void)[], removed?: string, remaining?: string]> = {
+      'a copy is added': [[copy('ada', 'ada.bak'), copy('ada', 'a-copy')]],
+      'a backup remains': [[copy('ada', 'ada.bak'), remove('ada')], 'ada', 'ada.bak'],
+      'a backup remains that is sorted first': [[copy('ada', 'Ada.bak'), remove('ada')], 'ada', 'Ada.bak'],
+      'a backup is deleted': [[copy('ada', 'ada~'), remove('ada~')], 'ada~', 'ada'],
+      'the file is renamed': [[rename('ada', 'ada.revoked')], 'ada', 'ada.revoked'],
+      'the file is moved': [[() => mkdirSync(path('old')), rename('ada', 'old/ada')], 'ada', 'old/ada'],
+      'a backup keeps a replaced key': [[copy('ada', 'ada~'), copy('bob', 'ada')], 'ada', 'ada~'],
+      'the file is emptied and then deleted': [
+        [copy('ada', 'ada~'), () => writeFileSync(path('ada'), ''), remove('ada')],
+        'ada',
+        'ada~',
+      ],
+      'only the secret file and a hidden one remain': [[copy('ada', 'ada_secret'), rename('ada', '.ada')]],
+    }
+
+    for (const [title, [steps, removed, remaining = '']] of Object.entries(CASES))
+      it(`${removed ? 'warns once' : 'does not warn'} if ${title}`, async () => {
+        const proxy = (await serve()).connect(bob)
+        await proxy.who()
+        await withStoppedClock(async (advance) => {
+          for (const step of [...steps, () => undefined]) {
+            step()
+            advance(PERIOD_MS)
+            await proxy.who()
+          }
+        })
+        const named = warnings.map((each) => /'(.*)' was removed, but '(.*)' still/.exec(each)?.slice(1))
+        assert.deepEqual(named, removed ? [[path(removed), path(remaining)]] : [])
+      })
+
+    itIf('symbolic links', process.platform !== 'win32')(
+      'does not warn if a link to the directory is swapped',
+      async () => {
+        const link = join(folder(), 'current')
+        symlinkSync(path(), link)
+        const proxy = (await serve({ clients: link })).connect(ada)
+        await proxy.who()
+        cpSync(path(), `${path()}.2`, { recursive: true })
+        symlinkSync(`${path()}.2`, `${link}.new`)
+        renameSync(`${link}.new`, link)
+        rmSync(path(), { recursive: true })
+        await passTime(async () => assert.equal(await proxy.who(), 'Ada'))
+        assert.deepEqual(warnings, [])
+      },
+    )
+  })
 
   it("does not revoke a client whose user id the program's handler has chosen", async () => {
     const sockets = also(new SocketContext())

@@ -59,3 +59,13 @@ export function warnOfPartialUpload(reason: string): void {
     key: reason,
   })
 }
+
+let lostBeginningCount = 0
+
+/** Warns of a stream whose first items cannot be sent. Each loss is reported, up to the limit of `warnOnce`. */
+export function warnOfLostBeginning(): void {
+  warnOnce(
+    "A stream may arrive without its beginning, which flowed away before the peer began to read. Instead of a 'data' listener or a second pipe, use a generator or Transform",
+    { type: 'StreamWarning', code: 'CZMQ_REMOTE_STREAM_FLOWED', key: String(lostBeginningCount++) },
+  )
+}

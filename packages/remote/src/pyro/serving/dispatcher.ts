@@ -2,7 +2,7 @@ import { AccessDenied, BadRequest, Busy, Gone, MethodNotFound } from '../../comm
 import { discardStreams } from '../../session/references/held-streams.ts'
 import type { BatchOptions } from '../../session/route.ts'
 import type { AnyIterator } from '../../session/streams/outflow.ts'
-import { reserveStream } from '../../session/streams/reservation.ts'
+import { reserveForIterator } from '../../session/streams/reservation.ts'
 import { getStreamIterator } from '../../session/streams/stream-iterators.ts'
 import { createException, EXCEPTION_WRAPPER, errorToException, isUndelivered } from '../errors.ts'
 import { DAEMON, FLAG, type Header, MESSAGE_TYPE, type Message, pack, readPayload } from '../message.ts'
@@ -113,9 +113,9 @@ export class Dispatcher {
       if (oneway) discardStreams(result, 'ignored')
       if (oneway) return null
       const iterator = typeof result === 'object' && result !== null ? getStreamIterator(result) : null
-      // The iterator's first read ends the reservation
-      if (iterator) reserveStream(result as object)
-      const value = iterator ? this.#openStream(iterator, reply) : convertResult(converter, result)
+      const value = iterator
+        ? this.#openStream(reserveForIterator(result as object, iterator), reply)
+        : convertResult(converter, result)
       return pack(reply, serializer.write(value))
     } catch (error) {
       if (oneway && isUndelivered(error)) throw error

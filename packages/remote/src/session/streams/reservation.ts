@@ -1,20 +1,31 @@
 // Node discards the data of two kinds of unread stream: it cancels the body of a garbage-collected
 // `Response`, and resumes the output of a child process that has exited. A reservation postpones those two
 // calls. It does not act as a reader, because hooks, schemas and the caller of a failed call may still read the
-// stream.
+// stream. Any other `Readable` loses data only if it flows; see flow-reservation.ts.
 
 import type { Socket } from 'node:net'
+import { Readable } from 'node:stream'
 import { ReadableStream, type ReadableStreamDefaultReader } from 'node:stream/web'
 import { isCalledByNode } from '../../common/caller-frame.ts'
-import { isChildOutput } from './unread-streams.ts'
+import { FlowReservation } from './flow-reservation.ts'
+import type { AnyIterator } from './outflow.ts'
+import { overrideMethod } from './override-method.ts'
+import { isChildOutput, type StreamRole } from './unread-streams.ts'
 
 /** Protects an unread stream's data until the peer requests it. */
 export interface Reservation {
   /** Begins to buffer the output of a child that has exited, so that the child can emit `close`. */
   allowBuffering?(): void
-  /** Removes and returns the oldest buffered chunk. */
-  takeChunk?(): unknown
-  /** Locks a web stream. Throws if it has another reader. */
+  /** Whether there is a copy of items that have flowed out of the stream. */
+  readonly hasItems?: boolean
+  /** Removes and returns the oldest buffered item. */
+  takeItem?(): IteratorYieldResult<unknown> | undefined
+  /**
+   * Ends the reservation and returns true if a reader has paused the stream and left, as a hook does that
+   * removes a header. That reader keeps its items.
+   */
+  endIfReaderLeft?(): boolean
+  /** Notes that the stream is on offer. Locks a web stream, and throws if it has another reader. */
   lock?(): void
   unlock?(): void
   /** Ends the reservation. If the stream is `unused`, the postponed call is made now. */
@@ -22,20 +33,26 @@ export interface Reservation {
 }
 
 /** Reserves a stream. Returns undefined if the stream needs no protection. */
-export function reserveStream(stream: object): Reservation | undefined {
+export function reserveStream(stream: object, role: StreamRole): Reservation | undefined {
   if (stream instanceof ReadableStream) return new WebReservation(stream)
-  if (!isChildOutput(stream) || stream.readableFlowing) return undefined
+  if (!(stream instanceof Readable)) return undefined
   const hasReader = stream.listenerCount('data') + stream.listenerCount('readable') > 0
-  return hasReader ? undefined : new OutputReservation(stream)
+  if (isChildOutput(stream) && !stream.readableFlowing && !hasReader) return new OutputReservation(stream)
+  return FlowReservation.create(stream, role)
 }
 
-/** Overrides a method of one object. Returns a function that restores the method. */
-function overrideMethod(object: object, name: string, value: unknown): () => void {
-  const original = Reflect.getOwnPropertyDescriptor(object, name)
-  Reflect.defineProperty(object, name, { value, configurable: true, writable: true })
-  return () => {
-    if (original) Reflect.defineProperty(object, name, original)
-    else Reflect.deleteProperty(object, name)
+/** Reserves a result that has no `StreamSource`. Returns the iterator to use instead of `iterator`. */
+export function reserveForIterator(stream: object, iterator: AnyIterator): AnyIterator {
+  // The first read of `iterator` ends the reservation
+  const reservation = reserveStream(stream, 'result')
+  if (!(reservation instanceof FlowReservation)) return iterator
+  reservation.lock()
+  return {
+    next: () => reservation.takeItem() ?? iterator.next(),
+    return() {
+      reservation.end('read')
+      return iterator.return?.()
+    },
   }
 }
 
@@ -165,8 +182,8 @@ class OutputReservation implements Reservation {
     if (this.#byteCount > MAX_BUFFERED_BYTES) this.#stream.pause()
   }
 
-  takeChunk(): unknown {
-    return this.#chunks.shift()
+  takeItem(): IteratorYieldResult<unknown> | undefined {
+    return this.#chunks.length > 0 ? { value: this.#chunks.shift(), done: false } : undefined
   }
 
   end(outcome: 'read' | 'unused'): void {

@@ -129,7 +129,8 @@ export class StreamSource implements AnyIterator {
   #take(role: StreamRole): void {
     this.#role = role
     reusePeriod.cancel(this)
-    if (!this.#iterator) this.#reservation ??= reserveStream(this.#stream)
+    if (this.#reservation?.endIfReaderLeft?.()) this.#reservation = undefined
+    if (!this.#iterator) this.#reservation ??= reserveStream(this.#stream, role)
   }
 
   /** Lets the reservation buffer items once the stream is on offer, and its call can no longer fail. */
@@ -196,7 +197,7 @@ export class StreamSource implements AnyIterator {
   #checkUnused(): void {
     const stream = this.#stream
     if (this.#earlierEnd && isSingleUse(stream)) throw createUsedError()
-    if (!hasFailed(stream) && isExhausted(stream))
+    if (!hasFailed(stream) && isExhausted(stream) && !this.#reservation?.hasItems)
       warnOfPartialUpload('has already been read or closed, so it arrives empty')
     if (this.#outflowCount > 0)
       warnOfPartialUpload('is being sent by another call, so each gets only a part of the items')
@@ -210,8 +211,8 @@ export class StreamSource implements AnyIterator {
 
   next(): ReturnType<AnyIterator['next']> {
     this.isRead = true
-    const chunk = this.#reservation?.takeChunk?.()
-    if (chunk !== undefined) return { value: chunk, done: false }
+    const item = this.#reservation?.takeItem?.()
+    if (item) return item
     const next = this.#getIterator().next()
     if (next instanceof Promise) this.#lastRead = next
     return this.#earlierEnd ? this.#checkNotEmpty(next) : next

@@ -14,4 +14,10 @@ daemon.provide('com.foo.files', service)
 await using com = new Context()
 const files = com.connect<typeof service>(daemon.address, 'com.foo.files')
 const source = Readable.from(Buffer.from('hello')) // or createReadStream(path)
-console.log(await files.store('greeting', source)) // greeting has 5 bytes
+async function* withProgress(chunks: AsyncIterable<Buffer>) {
+  for await (const chunk of chunks) {
+    console.log(`sending ${chunk.length} bytes`)
+    yield chunk
+  }
+}
+console.log(await files.store('greeting', withProgress(source))) // greeting has 5 bytes

@@ -175,7 +175,16 @@ describe('the manual of @czmq/remote', function () {
     const program = also(
       startTypeScript(join(import.meta.dirname, 'helpers/in-turn.ts'), ['calls', 'streams', 'uploads']),
     )
-    for (const line of ['42', '56', '[ 14, 28 ]', 'line 1', 'line 2', 'line 1', 'greeting has 5 bytes'])
+    for (const line of [
+      '42',
+      '56',
+      '[ 14, 28 ]',
+      'line 1',
+      'line 2',
+      'line 1',
+      'sending 5 bytes',
+      'greeting has 5 bytes',
+    ])
       assert.equal(await program.readLine(), line)
     assert.equal(await program.waitForExit(), 0)
   })

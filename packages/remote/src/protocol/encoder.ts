@@ -91,8 +91,8 @@ export class Encoder {
       const fieldValue = source[key]
       if (isForbidden(key, fieldValue)) throw new TypeError(`A key ${describeForbidden(key)} cannot be sent`)
       const json = this.encode(fieldValue, depth)
-      // An object with integer keys is copied into a sparse object, to save memory. JavaScript enumerates
-      // integer keys first, so only the first key has to be checked
+      // Copy the object when its first field changes. With integer keys, a sparse copy needs less memory.
+      // `Object.keys` lists such keys first
       if (result === null && json !== fieldValue)
         result = mayBeIndex(keys[0]) ? Object.assign(createSparseObject(), source) : { ...source }
       if (result) result[key] = json

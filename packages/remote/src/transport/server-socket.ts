@@ -119,7 +119,10 @@ export abstract class ServerSocket {
   /** Sends a message whose first frame is a routing id. Returns false if that client is not connected. */
   abstract send(frames: Frame[]): boolean
 
-  /** Sends a marker and then a message to a return address. Returns null if that client is not connected. */
+  /**
+   * Sends a message to a client. Returns a marker that shows when all earlier messages to that client have left
+   * the queue, or null if the client is not connected.
+   */
   abstract sendMarked(address: readonly Buffer[], frames: readonly Frame[]): FlushMarker | null
 
   /**

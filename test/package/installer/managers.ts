@@ -132,6 +132,17 @@ for (const [title, manager] of Object.entries(CASES))
       }
     })
 
+    // Yarn 4 keeps a package in a zip file, which Python cannot read, unless it has `preferUnplugged`
+    it('runs a task on a Python engine', () => {
+      const program = `
+        import { Engines, python } from '@czmq/engine'
+        const engines = await Engines.start({ language: 'python', count: 1 })
+        console.log(await engines.run(python('lambda text: text.upper()'), 'hello'))
+        await engines.close()`
+      writeFileSync(join(root, path, 'engine.mjs'), program)
+      assert.equal(runNode(root, 'engine.mjs'), 'HELLO')
+    })
+
     it('keeps the other dependencies, and adds no other lock file', () => {
       assert.equal(
         JSON.parse(readFileSync(join(root, path, 'package.json'), 'utf8')).dependencies.ms,

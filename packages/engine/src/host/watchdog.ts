@@ -55,7 +55,8 @@ function startShell(folder: string): ChildProcess {
   shell.on('error', () => {})
   shell.stdin?.on('error', () => {})
   shell.unref()
-  ;(shell.stdin as unknown as { unref(): void } | null)?.unref()
+  // In Bun, this pipe has no `unref`
+  ;(shell.stdin as { unref?(): void } | null)?.unref?.()
   return shell
 }
 

@@ -3,8 +3,9 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { BatchExtent, Batches } from './batches.ts'
+import { CancellationCheck } from './cancellation.ts'
 import { type BatchSource, describeEarlierTask, EARLIER_TASK_POLL_MS, ItemCheck } from './item-check.ts'
-import type { TaskRecord } from './payload.ts'
+import { type TaskRecord, unpackRecord } from './payload.ts'
 import { NOT_SENT } from './server-errors.ts'
 import type { NewTask, Store } from './store.ts'
 import type { Wait } from './waits.ts'
@@ -33,14 +34,13 @@ export interface WriterOptions extends BatchSource {
 
 export class BatchWriter {
   readonly check: ItemCheck
+  readonly cancellation: CancellationCheck
   /** Whether the batch had records when this run began. */
   isResumed = false
   /** Whether this run has registered the batch. A resumed run does so only after `check` has passed. */
   isRegistered = false
   /** Whether the source of a map has thrown. The map may then not have submitted the items that it took. */
   hasSourceFailed = false
-  /** Whether this run has found that `queue.cancel` has removed its tasks. */
-  isCancelled = false
   readonly #options: WriterOptions
   readonly #withdrawal: Withdrawal
   #registration: Promise<void> | null = null
@@ -64,6 +64,7 @@ export class BatchWriter {
   constructor(options: WriterOptions) {
     this.#options = options
     this.check = new ItemCheck(options.store, options)
+    this.cancellation = new CancellationCheck(options.store, options.batch)
     this.#withdrawal = new Withdrawal(options.store, options.batch)
   }
 
@@ -133,6 +134,9 @@ export class BatchWriter {
         const newTask = known?.state === 'failed' ? { ...task, failedTask: known.task } : task
         const outcome = known?.state === 'value' ? known : await store.submit(newTask, signal)
         if (outcome !== null) {
+          this.cancellation.firstTask ||= task.writes?.ownTask ?? 0
+          if (known?.state === 'begun' && known.task !== outcome)
+            await this.#alertWorker(task, known.task, signal)
           wait?.end('over')
           return outcome
         }
@@ -143,6 +147,25 @@ export class BatchWriter {
       }
     } finally {
       wait?.end('abandoned')
+    }
+  }
+
+  /**
+   * Rewrites the start record of a cancelled task, which may still be running. Its worker's next write then
+   * fails, and the worker notices the new task (see delivery.ts).
+   *
+   * @throws Error if the worker has already stored the result of a different item
+   */
+  async #alertWorker(task: NewTask, oldTask: number, signal: AbortSignal): Promise<void> {
+    const { store } = this.#options
+    const subject = store.names.resultSubject(task.batch, task.index)
+    for (;;) {
+      const stored = await store.getRecord(task, signal)
+      if (stored === null) return
+      const record = unpackRecord(stored.data)
+      this.check.verify(task.index, task.payload, record)
+      if (record.state !== 'begun' || record.task !== oldTask) return
+      if ((await store.put(subject, stored.data, stored.seq, signal)) !== null) return
     }
   }
 
@@ -176,14 +199,6 @@ export class BatchWriter {
     this.#storedCount = count
     this.#hasSetCount = true
     await batches.setCount(batch, count, signal)
-  }
-
-  /** Sets `isCancelled` if that is why the task with this sequence number is missing. */
-  async checkCancellation(task: number, signal: AbortSignal): Promise<void> {
-    const { batches, batch } = this.#options
-    if (this.isCancelled) return
-    // Without the task stream, or the permission to read the marker, the task counts as lost
-    if (await batches.wasCancelled(batch, task, signal).catch(() => false)) this.isCancelled = true
   }
 
   /** Withdraws this run's tasks for the items, if possible. */

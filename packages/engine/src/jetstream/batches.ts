@@ -3,7 +3,7 @@
 // marker) holds the number of items submitted so far.
 
 import { setTimeout as delay } from 'node:timers/promises'
-import type { StreamState } from '@nats-io/jetstream'
+import { toCancellationKey } from './cancellation.ts'
 import { purgeTasks } from './purge.ts'
 import { BatchSizes } from './sizes.ts'
 import type { Store, StoredMessage } from './store.ts'
@@ -19,9 +19,6 @@ export interface BatchExtent {
   /** Whether the submission ended early, so that its source may have had more than `count` items. */
   isStopped: boolean
 }
-
-/** The last message of the task stream when a batch was cancelled. */
-type Cancellation = Pick<StreamState, 'last_seq' | 'last_ts'>
 
 export class Batches {
   readonly #store: Store
@@ -76,22 +73,6 @@ export class Batches {
     return purgeTasks({ store: this.#store, batch, signal }, last_seq)
   }
 
-  /** Returns whether the batch was cancelled after the task with this sequence number had been stored. */
-  async wasCancelled(batch: string, task: number, signal: AbortSignal): Promise<boolean> {
-    const { connection, names, streams } = this.#store
-    const stored = await this.#store.getLast(
-      names.sizeStream,
-      names.sizeSubject(toCancellationKey(batch)),
-      signal,
-    )
-    if (stored === null) return false
-    const { last_seq, last_ts } = JSON.parse(String(stored.data)) as Cancellation
-    if (task > last_seq) return false
-    // Sequence numbers start again if the stream is lost
-    const { created } = await connection.retry(() => streams.getInfo(names.taskStream), signal)
-    return Date.parse(created) <= Date.parse(last_ts)
-  }
-
   /**
    * Waits until all items of the batch are submitted, and returns their count. Returns null if the batch
    * does not exist.
@@ -138,11 +119,6 @@ export class Batches {
     // between them
     return (await store.hasTasks(batch, signal)) || (await store.hasRecords(batch, signal)) ? count : null
   }
-}
-
-/** The key cannot be that of another batch, because `!` is escaped in batch ids. */
-function toCancellationKey(batch: string): string {
-  return `${batch}!cancelled`
 }
 
 function parseCount(stored: StoredMessage | null): number | null {

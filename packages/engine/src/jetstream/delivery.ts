@@ -6,10 +6,12 @@
 // after a worker was killed.
 
 import { mustRunAlone } from '../schedule/isolation.ts'
+import { wasCancelled } from './cancellation.ts'
 import { parseSubject } from './names.ts'
 import {
   computeFingerprint,
   type Failure,
+  isSameCall,
   packFailure,
   packStartRecord,
   packValue,
@@ -22,6 +24,9 @@ import {
 import type { Store } from './store.ts'
 import type { TaskMessage } from './task-message.ts'
 import { isUnstarted, Withdrawal } from './withdrawal.ts'
+
+/** If a task ends this soon after its delivery, the worker saves the request that checks for a cancellation. */
+const SHORT_TASK_MS = 1000
 
 /**
  * What to do with a delivered task:
@@ -60,6 +65,7 @@ export class Delivery {
   readonly #worker: WorkerName
   readonly #batch: string
   readonly #subject: string
+  readonly #deliveredAt = performance.now()
   /** The sequence number of the current record, which the next write replaces. */
   #recordSequence = 0
   /** True while `begin` runs, and after it has thrown. The start record may or may not be stored then. */
@@ -171,7 +177,7 @@ export class Delivery {
   }
 
   /**
-   * Stores the result, unless another worker has already done so, and then acknowledges the task.
+   * Stores the result, unless the item already has one or the task was replaced. Then acknowledges the task.
    *
    * @param check throws if the message is too large
    */
@@ -196,12 +202,30 @@ export class Delivery {
   async #finish(data: Uint8Array, signal: AbortSignal): Promise<void> {
     const write = async () =>
       (await this.#store.put(this.#subject, data, this.#recordSequence, signal)) !== null
-    if (await write()) return this.acknowledge()
-    while (this.#decide(await this.#readRecord(signal)) !== 'done' && !(await write()));
-    // Acknowledge only if the task is still queued under the same sequence number. If the streams were lost
-    // and created again, that number may now belong to an unrelated task
+    const isShort = performance.now() - this.#deliveredAt < SHORT_TASK_MS
+    if ((isShort || !(await this.#wasCancelled(signal))) && (await write())) return this.acknowledge()
+    while ((await this.#isOutcomeWanted(signal)) && !(await write()));
+    // Acknowledge only if the sequence number still belongs to this task. If the streams were lost and created
+    // again, it may now belong to an unrelated task
     const queued = await this.#store.getTask(this.#batch, this.index, signal)
-    if (queued?.seq === this.#message.seq) this.acknowledge()
+    if (queued?.seq === this.#message.seq || (await this.#wasCancelled(signal))) this.acknowledge()
+  }
+
+  /** Returns false if the marker cannot be read, so that results never wait for the marker's stream. */
+  #wasCancelled(signal: AbortSignal): Promise<boolean> {
+    const request = () => wasCancelled(this.#store, this.#batch, this.#message.seq).catch(() => false)
+    return this.#store.connection.retry(request, signal)
+  }
+
+  /** Returns false if the task has an outcome, or if a later run has replaced it after a cancellation. */
+  async #isOutcomeWanted(signal: AbortSignal): Promise<boolean> {
+    const record = await this.#readRecord(signal)
+    if (this.#decide(record) === 'done') return false
+    const { seq, data } = this.#message
+    const queued = await this.#store.getTask(this.#batch, this.index, signal)
+    // A replacement that has failed has left only its record
+    if (queued === null) return record === null || record.task <= seq
+    return queued.data.equals(data) || isSameCall(queued.data, data)
   }
 
   /** Acknowledges a task that has a result or was withdrawn, which removes it from the queue. */

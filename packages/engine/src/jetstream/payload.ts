@@ -2,6 +2,7 @@
 // buffer.
 
 import { createHash, hash } from 'node:crypto'
+import { isDeepStrictEqual } from 'node:util'
 import { decodeBody } from '../message/decode.ts'
 import type { Definition } from '../message/definition.ts'
 import { encode } from '../message/encode.ts'
@@ -193,6 +194,18 @@ export function isSameItem(task: Uint8Array, fingerprint: number): boolean {
     fingerprint === computeFingerprint(task) ||
     fingerprint === computeLegacyFingerprint(task)
   )
+}
+
+/** Returns whether two tasks have the same function, item and `args`. An unreadable task matches no other. */
+export function isSameCall(task: Uint8Array, earlier: Uint8Array): boolean {
+  try {
+    return (
+      isSameItem(task, computeFingerprint(earlier)) &&
+      isDeepStrictEqual(unpackTask(task).definition, unpackTask(earlier).definition)
+    )
+  } catch {
+    return false
+  }
 }
 
 /**

@@ -187,7 +187,7 @@ export class PendingItems {
 
   async #submit(item: PendingItem, payload: Uint8Array, record: TaskRecord | null): Promise<void> {
     if (!this.#isPending(item) || this.#writer === undefined) return
-    if (this.#writer.isCancelled) {
+    if (this.#writer.cancellation.isCancelled) {
       this.#hasMissingItems = true
       return this.#settle(item, toOutcome(record, item.task))
     }
@@ -268,7 +268,7 @@ export class PendingItems {
     if (outcome !== null) return this.#settle(item, outcome)
     if (record?.state === 'failed') item.replacedTask = record.task
     if (item.payload !== null) {
-      if (task === null) await this.#writer?.checkCancellation(item.task, this.#signal)
+      if (task === null) await this.#writer?.cancellation.checkTask(item.task, this.#signal)
       if (task?.seq !== item.task) await this.#submit(item, item.payload, record)
     } else if (task === null && isConfirming) {
       this.#hasMissingItems = true
@@ -307,6 +307,8 @@ export class PendingItems {
   #probe(): void {
     const hasProgressed = this.#hasProgressed
     this.#hasProgressed = false
+    // Starting only now saves most maps a request, because they have a task by then
+    if (this.#probeCount === 0) void this.#writer?.cancellation.start(this.#signal)
     if (++this.#probeCount % PROBES_PER_FULL_CHECK === 0) this.#checkAll()
     const [oldest] = this.#items.values()
     for (const item of this.#items.values())
@@ -329,6 +331,7 @@ export class PendingItems {
   }
 
   #checkAll(): void {
+    void this.#writer?.cancellation.checkRun(this.#signal)
     this.#mayHaveRecords = true
     // Check an item even if a read or check of it is in progress, because that operation may have seen
     // outdated data. Skip the item only if a second operation is already queued

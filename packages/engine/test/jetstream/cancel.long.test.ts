@@ -60,8 +60,41 @@ describeNats('queue.cancel', function (nats) {
       growthCases[`withdraws a ${growth} addition to a batch, until ${resumption} resumes it`] = () =>
         cancelGrowth(growth, resumption)
 
+  /** Cancels a map that has no unfinished task, so that only its periodic check can notice. */
+  async function cancelIdleMap(moment: 'before' | 'during', firstTask: 'early' | 'late'): Promise<void> {
+    const options = nats().createQueueOptions()
+    await using other = await JetStreamQueue.open(options)
+    using link = await openLink(nats().address)
+    await using queue = await JetStreamQueue.open({ ...options, servers: link.servers })
+    const countChecks = () => link.subjects.filter((subject) => /MSG\.GET.*-sizes$/.test(subject)).length
+    const countAnnouncements = () => link.subjects.filter((subject) => subject.endsWith('.batch.a')).length
+    void other.serve(engines)
+    await other.submit(twice, [1], { id: 'earlier' })
+    await other.cancel('a')
+    let count = 0
+    async function* items() {
+      if (firstTask === 'early') yield 1
+      await until(() => (firstTask === 'early' ? count : countChecks()) > 0)
+      if (moment === 'during') await queue.cancel('a')
+      const earlier = countAnnouncements()
+      await until(() => countAnnouncements() > earlier, { timeout: 100_000, interval: 100 })
+      // A map that was cancelled may add items until its check has ended
+      for (let left = moment === 'during' ? 1000 : 5; left > 0; left--) yield 1
+    }
+    const run = async () => {
+      for await (const _ of queue.map(twice, items(), { id: 'a', window: 1 })) count++
+    }
+    if (moment === 'during') return await rejects(run(), { code: 'ERR_CZMQ_NO_RESULT' })
+    await run()
+    equal(count, firstTask === 'early' ? 6 : 5)
+  }
+
   itConcurrently({
     ...growthCases,
+    'ends a map whose workers keep up with its source': () => cancelIdleMap('during', 'early'),
+    'ends a map that has no task yet': () => cancelIdleMap('during', 'late'),
+    'does not end a later map': () => cancelIdleMap('before', 'early'),
+    'does not end a later map whose first task is late': () => cancelIdleMap('before', 'late'),
 
     async 'withdraws the tasks of one batch, until that batch is run again'() {
       const options = nats().createQueueOptions()

@@ -114,7 +114,9 @@ export async function requestTransfer(
 
 /** Runs the transfer that a client has requested. */
 export function serveTransfer(device: Device, sent: SentTransfer, signal: AbortSignal): Promise<CopyOutcome> {
-  const { remote, protocol, checksum, timeout, onError, inPlace, progress, cancelled } = sent
+  const { remote, protocol, checksum, timeout, onError, progress, cancelled } = sent
+  // An older client also sends `inPlace: true`, but warns its user that the option is ignored
+  const inPlace = sent.inPlaceSource || sent.inPlace === false ? sent.inPlace : undefined
   const given = Object.entries({ protocol, checksum, timeout, onError, inPlace }).filter(
     ([, value]) => value !== undefined,
   )

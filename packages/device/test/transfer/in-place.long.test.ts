@@ -215,6 +215,18 @@ describeWithHost('the option inPlace', (server) => {
     equal(sh(far, 'cat a copy/a'), 'new\nnew\n')
   })
 
+  it('is ignored by an agent if an old client sends it', async () => {
+    prepare('echo new >a', 'echo old >a; ln a hard')
+    const host = open('agent', (context) =>
+      context.use((call, next) => {
+        if (call.method === 'transfer') Object.assign(Object(Object.values(call.args)[1]), { inPlace: true })
+        return next()
+      }),
+    )
+    await host.upload(near, far, UNCHECKED)
+    equal(sh(far, 'cat a hard'), 'new\nold\n')
+  })
+
   it('is accepted for a single file by SCP, and causes a warning for a download', async () => {
     prepare('echo new >a', 'echo old >a; ln a hard')
     const [host, options] = [open('ssh2'), { ...UNCHECKED, inPlace: true, protocol: 'scp' } as const]

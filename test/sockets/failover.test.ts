@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Dealer, Pair, Pull, Push } from '../../src/index.ts'
+import { Dealer, Pair, Pull, Push, Subscriber, XPublisher } from '../../src/index.ts'
 import { describePatched } from '../helpers/patched.ts'
 import { closeAll, freeAddress, open, upTo } from './ends.ts'
 
@@ -33,6 +33,16 @@ describePatched('a socket with immediate', () => {
       for (const _ of upTo(round * 5)) if (client.writable) break
       client.disconnect(address)
       for (const _ of upTo(100)) assert.equal(client.writable, false)
+    }
+  })
+
+  it('survives a disconnect during the handshake if it has a welcome message', async () => {
+    const address = await open(new Subscriber()).bind(freeAddress('tcp'))
+    const publisher = open(new XPublisher({ immediate: true, welcomeMessage: 'hello' }))
+    for (const round of upTo(200)) {
+      publisher.connect(address)
+      for (const _ of upTo(round * 5)) assert.equal(publisher.readable, false)
+      publisher.disconnect(address)
     }
   })
 })

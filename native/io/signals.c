@@ -49,7 +49,7 @@ enum { MANY_HANDLES = 100 };
 typedef struct {
     uint32_t *counts;       //  How often SIGINT and SIGTERM had arrived at the last search
     int other_pending;      //  The number of pending signals other than SIGINT and SIGTERM
-    int new_pending;        //  The number of pending SIGINTs and SIGTERMs that are not in `counts`
+    int new_count;          //  How often they have arrived since then, if they are still pending
 } termination_search_t;
 
 static void
@@ -64,8 +64,8 @@ s_find_new_termination (uv_handle_t *handle, void *argument)
     unsigned pending = system_pending_count (signal);
     if (signal->signum == SIGINT || signal->signum == SIGTERM) {
         uint32_t *count = &search->counts [signal->signum == SIGTERM];
-        unsigned arrived = caught - *count;
-        search->new_pending += (int) (arrived < pending? arrived: pending);
+        if (pending > 0)
+            search->new_count += (int) (caught - *count);
         *count = caught;
     }
     else
@@ -93,8 +93,8 @@ s_take_termination (napi_env env, napi_callback_info info)
         uv_walk (loop, s_find_new_termination, &search);
     }
     //  If searches are skipped, a new signal that has been read may be of any age
-    int required = search.other_pending + (always_searches? search.new_pending: 1);
-    CHECK (napi_get_boolean (env, search.new_pending > 0 && system_unread_signals (loop) >= required, &js_result));
+    int required = search.other_pending + (always_searches? search.new_count: 1);
+    CHECK (napi_get_boolean (env, search.new_count > 0 && system_unread_signals (loop) >= required, &js_result));
     return js_result;
 }
 

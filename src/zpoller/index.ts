@@ -106,7 +106,8 @@ export function remove(self: Zpoller, reader: AnySocket): void {
  *
  * With the addon, a SIGINT or SIGTERM that arrives between two waits ends the next wait, even if a reader has
  * a message. Later waits work as usual, so a cleanup can drain the readers. For about 500 ms, a further
- * signal ends only a wait that blocks, because parents such as npm forward a copy of each Ctrl-C.
+ * signal ends only a wait that blocks, because parents such as npm forward a copy of each Ctrl-C. After
+ * `zsys.catchInterrupts()`, such a cleanup needs {@link setNonstop}.
  *
  * C: `zpoller_wait`
  * @param timeout - Milliseconds; 0 does not wait, -1 waits indefinitely.

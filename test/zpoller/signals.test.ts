@@ -86,6 +86,7 @@ describeIf('the addon', hasAddon)('a signal between two waits', () => {
     'after a wait': `raise('SIGINT'); wait()`,
     'after a loop': `const loop = zloop.new(); zloop.reader(loop, jobs, () => void raise('SIGINT')); zloop.start(loop)`,
     'in the listener': `raise('SIGINT'); await once(process, 'SIGINT')`,
+    'after the listener': `raise('SIGINT'); await once(process, 'SIGINT'); await new Promise(setImmediate)`,
     "after reading CZMQ's flag": `zsys.catchInterrupts(); zpoller.setNonstop(poller, true); raise('SIGINT'); zsys.interrupted()`,
   }
   for (const [when, start] of Object.entries(CLEANUP_STARTS))
@@ -106,6 +107,16 @@ describeIf('the addon', hasAddon)('a signal between two waits', () => {
       console.log(raise('SIGINT') && wait())
       await new Promise((resolve) => setTimeout(resolve, 600))
       await new Promise((resolve) => setImmediate(resolve))
+      console.log(raise('SIGINT') && wait())`,
+      ['ended', 'ended'],
+    ))
+
+  it('is not taken for a copy after a wait that has blocked for 500 ms', () =>
+    assertPrints(
+      `process.uptime = () => performance.now() / 1000
+      process.on('SIGINT', () => {})
+      console.log(raise('SIGINT') && wait())
+      zpoller.wait(zpoller.new(zsock.newPull('inproc://silent')), 600)
       console.log(raise('SIGINT') && wait())`,
       ['ended', 'ended'],
     ))

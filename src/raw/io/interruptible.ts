@@ -9,7 +9,13 @@ import type { Addon } from '../library/addon-interface.ts'
 import { lastErrno, setErrno } from '../library/errno.ts'
 import { library } from '../library/library.ts'
 import type { Pointer } from '../types.ts'
-import { expectsSignalCopy, hasUnseenInterrupt, markInterruptSeen, signalAddon } from './interrupts.ts'
+import {
+  endExpiredCopyPeriod,
+  expectsSignalCopy,
+  hasUnseenInterrupt,
+  markInterruptSeen,
+  signalAddon,
+} from './interrupts.ts'
 import { noteFrame } from './partial-messages.ts'
 import { isCtrlCPending, isSignalled } from './signals.ts'
 
@@ -157,12 +163,22 @@ export function waitInterruptibly<Result>(
   isTimeout: (result: Result) => boolean,
 ): Result {
   const deadline = toDeadline(milliseconds)
-  if (expectsSignalCopy()) {
-    // A signal can interrupt a poll even if a message is ready. A copy must end only a wait that blocks
-    setErrno(0)
-    const result = wait(0)
-    if (!wasInterrupted(result) && !isTimeout(result)) return result
-  }
+  if (!expectsSignalCopy()) return waitUntil(deadline, wait, isTimeout)
+  // A signal can interrupt a poll even if a message is ready. A copy must end only a wait that blocks
+  setErrno(0)
+  const ready = wait(0)
+  if (!wasInterrupted(ready) && !isTimeout(ready)) return ready
+  const result = waitUntil(deadline, wait, isTimeout)
+  // A copy would have ended that wait
+  endExpiredCopyPeriod()
+  return result
+}
+
+function waitUntil<Result>(
+  deadline: number,
+  wait: (milliseconds: number) => Result,
+  isTimeout: (result: Result) => boolean,
+): Result {
   for (;;) {
     const isComplete = mayBlock()
     const slice = getSliceTimeout(deadline)

@@ -141,7 +141,7 @@ export function takeTermination(): boolean {
   const isNew = terminationAddon?.takeTermination(noticedCounts) === true
   if (copyPeriod !== null) {
     // Even if the period is over, a signal that is found now may have arrived within it
-    if (!expectsSignalCopy()) endCopyPeriod()
+    endExpiredCopyPeriod()
     return false
   }
   if (sumNoticedCounts() > before) startCopyPeriod()
@@ -151,6 +151,11 @@ export function takeTermination(): boolean {
 /** Whether a parent may still forward a signal that the program has just noticed. */
 export function expectsSignalCopy(): boolean {
   return copyPeriod !== null && monotonicTime() < copyPeriod.end
+}
+
+/** Lets signals count again if the time for copies is over. Call it only if no copy can be unnoticed. */
+export function endExpiredCopyPeriod(): void {
+  if (!expectsSignalCopy()) endCopyPeriod()
 }
 
 function startCopyPeriod(): void {

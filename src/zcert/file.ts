@@ -60,7 +60,7 @@ export function save(self: Zcert, file: string, options?: SaveOptions): void
 /** Replaces existing files. With a bound certificate, this form can be the callback of `forEach`. */
 export function save(self: Zcert, file: string): void
 export function save(self: Zcert, file: string, ...extra: unknown[]): void {
-  checkFormat('zcert.save(certificate, file)', file, extra)
+  if (overwriteOf(extra[0]) === undefined) checkFormat('zcert.save(certificate, file)', file, extra)
   const path = checkCertificatePath('file', file)
   chooseWriter(extra[0])([prepareSecretFile(self, path + SECRET_SUFFIX), preparePublicFile(self, path)])
 }
@@ -75,7 +75,7 @@ export function savePublic(self: Zcert, file: string, options?: SaveOptions): vo
 /** Replaces existing files. With a bound certificate, this form can be the callback of `forEach`. */
 export function savePublic(self: Zcert, file: string): void
 export function savePublic(self: Zcert, file: string, ...extra: unknown[]): void {
-  checkFormat('zcert.savePublic(certificate, file)', file, extra)
+  if (overwriteOf(extra[0]) === undefined) checkFormat('zcert.savePublic(certificate, file)', file, extra)
   chooseWriter(extra[0])([preparePublicFile(self, checkCertificatePath('file', file))])
 }
 
@@ -95,9 +95,14 @@ export function saveSecret(self: Zcert, file: string, ...extra: unknown[]): void
 }
 
 /** Accepts any value, because `forEach` and emitters pass their own arguments in the place of the options. */
+function overwriteOf(options: unknown): unknown {
+  const { overwrite }: SaveOptions = options ?? {}
+  return overwrite
+}
+
 function chooseWriter(options: unknown): typeof writeFiles {
   checkAwaited('options', options)
-  const { overwrite }: SaveOptions = options ?? {}
+  const overwrite = overwriteOf(options)
   if (typeof overwrite !== 'boolean') checkAbsent('options.overwrite', overwrite, 'true or false')
   return overwrite === false ? writeNewFiles : writeFiles
 }

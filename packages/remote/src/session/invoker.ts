@@ -80,6 +80,7 @@ export class Invoker implements CallExecutor {
   #invokeWrapped(served: ServedCall, invocation: IncomingCall, target: object | null): unknown {
     const { context } = invocation
     let isDeferred = false
+    let outcome: unknown
     const results: unknown[] = []
     const execute = (): unknown => {
       if (isDeferred) context.checkWanted()
@@ -88,11 +89,17 @@ export class Invoker implements CallExecutor {
       // Save the current async context, which hooks may have changed. The result is encoded later, outside
       // the hooks, and needs that context then
       if (Object(result) === result) context.scope = captureScope()
-      if (isDeferred) keepResult(served, result)
+      // Wait only for native promises. Other thenables, such as query builders, may run again for each `then`.
+      // Subscribe before the hooks do, so that a stream is reserved before a hook takes it over
+      if (result instanceof Promise)
+        result.then(
+          (value) => result !== outcome && served.keepResult(value),
+          () => undefined,
+        )
+      else if (isDeferred) served.keepResult(result)
       else results.push(result)
       return result
     }
-    let outcome: unknown
     try {
       outcome = traceIncomingCall(invocation, () => this.host.runHooks(invocation, execute))
       return outcome
@@ -101,7 +108,7 @@ export class Invoker implements CallExecutor {
       // If a hook has delayed or replaced the method's result, the streams in that result may never be sent.
       // Pass the result to `served`, which cleans them up. A result that the hooks return unchanged needs no
       // cleanup here, because it is encoded at once
-      for (const each of results) if (each !== outcome) keepResult(served, each)
+      for (const each of results) if (each !== outcome) served.keepResult(each)
     }
   }
 
@@ -127,15 +134,4 @@ export class Invoker implements CallExecutor {
   releaseUnusedReferences(calls: unknown): void {
     this.#table.releaseUnusedReferences(calls)
   }
-}
-
-/**
- * Transfers ownership of the streams in `result` to `served`. If `result` is a promise, waits for its
- * value.
- */
-function keepResult(served: ServedCall, result: unknown): void {
-  const keep = (value: unknown): void => served.keepResult(value)
-  // Wait only for native promises. Other thenables, such as query builders, may run again for each `then`
-  if (result instanceof Promise) result.then(keep, () => undefined)
-  else keep(result)
 }

@@ -218,6 +218,19 @@ describe('a stream that flows before the peer reads it', () => {
     assert.equal(await digest(source.pipe(new PassThrough())), await digest([CONTENT]))
   })
 
+  for (const kind of ['a synchronous', 'an async'])
+    it(`is not paused if a daemon's hook pipes the result of ${kind} method elsewhere`, async () => {
+      const source = openFile()
+      const { proxy, daemon } = await serve({
+        get: (): Stream | Promise<Stream> => (kind === 'an async' ? Promise.resolve(source) : source),
+      })
+      // The output has room for the whole file, so `pipe` never pauses the source
+      const output = new PassThrough({ highWaterMark: 4 * MIB })
+      source.on('pause', () => source.readableEnded || output.destroy(new Error('The source was paused')))
+      daemon.use(async (_, next) => ((await next()) as Readable).pipe(output))
+      assert.equal(await digest(await proxy.get()), await digest([CONTENT]))
+    })
+
   it('flows on after 2 s, and causes a warning if the peer then reads it', async (advance) => {
     const source = openFile()
     const { proxy } = await serveStore(() => finished(source))

@@ -6,7 +6,7 @@ import type { BatchExtent, Batches } from './batches.ts'
 import { CancellationCheck } from './cancellation.ts'
 import { type BatchSource, describeEarlierTask, EARLIER_TASK_POLL_MS, ItemCheck } from './item-check.ts'
 import { type TaskRecord, unpackRecord } from './payload.ts'
-import { NOT_SENT } from './server-errors.ts'
+import { isForbidden, NOT_SENT } from './server-errors.ts'
 import type { NewTask, Store } from './store.ts'
 import type { Wait } from './waits.ts'
 import { Withdrawal, type WrittenItem } from './withdrawal.ts'
@@ -165,7 +165,13 @@ export class BatchWriter {
       const record = unpackRecord(stored.data)
       this.check.verify(task.index, task.payload, record)
       if (record.state !== 'begun' || record.task !== oldTask) return
-      if ((await store.put(subject, stored.data, stored.seq, signal)) !== null) return
+      try {
+        if ((await store.put(subject, stored.data, stored.seq, signal)) !== null) return
+      } catch (error) {
+        // An account may let only its workers write records. They still find the marker of the cancellation
+        if (isForbidden(error)) return
+        throw error
+      }
     }
   }
 

@@ -1,7 +1,11 @@
 // Reads the marker that `cancel` stores for a batch (see batches.ts).
 
 import type { StreamState } from '@nats-io/jetstream'
+import { CONNECTION_CHANGED, isForbidden, Unavailable } from './server-errors.ts'
 import type { Store } from './store.ts'
+
+/** How long workers read no marker after a request for one got no response. */
+const UNAVAILABLE_PAUSE_MS = 60_000
 
 /** The last message of the task stream when a batch was cancelled. */
 type Marker = Pick<StreamState, 'last_seq' | 'last_ts'>
@@ -24,12 +28,29 @@ async function readMarker({ connection, names }: Store, batch: string): Promise<
  * Returns whether the batch was cancelled after the task with this sequence number had been stored. Rejects
  * if the batch has no marker, or if a request fails.
  */
-export async function wasCancelled(store: Store, batch: string, task: number): Promise<boolean> {
+async function wasCancelled(store: Store, batch: string, task: number): Promise<boolean> {
   const { last_seq, last_ts } = await readMarker(store, batch)
   if (task > last_seq) return false
   // Sequence numbers start again if the stream is lost
   const { created } = await store.streams.getInfo(store.names.taskStream)
   return Date.parse(created) <= Date.parse(last_ts)
+}
+
+/**
+ * Like `wasCancelled`, but returns false if the marker cannot be read, because workers must work without its
+ * stream. A failed request is not repeated for each task: the server logs a forbidden one as an error, and
+ * an unanswered one delays the result by several seconds.
+ */
+export async function isKnownCancelled(store: Store, batch: string, task: number): Promise<boolean> {
+  if (performance.now() < store.skipsMarkersUntil) return false
+  try {
+    return await wasCancelled(store, batch, task)
+  } catch (error) {
+    if (isForbidden(error)) store.skipsMarkersUntil = Number.POSITIVE_INFINITY
+    else if (error instanceof Unavailable && error !== CONNECTION_CHANGED)
+      store.skipsMarkersUntil = performance.now() + UNAVAILABLE_PAUSE_MS
+    return false
+  }
 }
 
 /** Finds out whether a batch was cancelled during a run. Its methods never reject. */

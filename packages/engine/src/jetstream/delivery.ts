@@ -6,7 +6,7 @@
 // after a worker was killed.
 
 import { mustRunAlone } from '../schedule/isolation.ts'
-import { wasCancelled } from './cancellation.ts'
+import { isKnownCancelled } from './cancellation.ts'
 import { parseSubject } from './names.ts'
 import {
   computeFingerprint,
@@ -211,9 +211,8 @@ export class Delivery {
     if (queued?.seq === this.#message.seq || (await this.#wasCancelled(signal))) this.acknowledge()
   }
 
-  /** Returns false if the marker cannot be read, so that results never wait for the marker's stream. */
   #wasCancelled(signal: AbortSignal): Promise<boolean> {
-    const request = () => wasCancelled(this.#store, this.#batch, this.#message.seq).catch(() => false)
+    const request = () => isKnownCancelled(this.#store, this.#batch, this.#message.seq)
     return this.#store.connection.retry(request, signal)
   }
 

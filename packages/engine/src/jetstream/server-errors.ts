@@ -74,6 +74,11 @@ export function isNotFound(error: unknown): boolean {
   return code === ERROR_CODES.streamNotFound || code === ERROR_CODES.consumerNotFound
 }
 
+/** Returns whether the NATS user lacks the permission for a request. */
+export function isForbidden(error: unknown): boolean {
+  return error instanceof Error && error.name === 'PermissionViolationError'
+}
+
 /** Returns the reason for a temporary error, or null if the error is final. */
 export function describeTemporary(error: unknown): string | null {
   if (!(error instanceof Error)) return null

@@ -11,6 +11,7 @@ import {
   CONNECTION_CHANGED,
   ERROR_CODES,
   getErrorCode,
+  isForbidden,
   isNotFound,
   STREAM_FULL,
   Unavailable,
@@ -80,6 +81,8 @@ export class Store {
   hasSmallResults = false
   /** The number of readers that are polling for results. */
   pollerCount = 0
+  /** The `performance.now()` until which workers read no cancellation marker (see cancellation.ts). */
+  skipsMarkersUntil = 0
   readonly #expectNone: RequestOptions['headers']
   readonly #room = new TaskRoom(() => this.streams.getInfo(this.names.taskStream))
 
@@ -232,7 +235,7 @@ export class Store {
   async getRecordRoom(batch: string): Promise<number> {
     if (!this.streams.mayLimitResults) return Number.POSITIVE_INFINITY
     const { config, state } = await this.streams.getInfo(this.names.resultStream).catch((error: Error) => {
-      if (error.name === 'PermissionViolationError') this.streams.mayLimitResults = false
+      if (isForbidden(error)) this.streams.mayLimitResults = false
       throw error
     })
     this.streams.mayLimitResults = config.max_bytes > 0

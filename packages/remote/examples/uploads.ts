@@ -13,11 +13,12 @@ daemon.provide('com.foo.files', service)
 
 await using com = new Context()
 const files = com.connect<typeof service>(daemon.address, 'com.foo.files')
-const source = Readable.from(Buffer.from('hello')) // or createReadStream(path)
-async function* withProgress(chunks: AsyncIterable<Buffer>) {
-  for await (const chunk of chunks) {
+async function* withProgress(): AsyncGenerator<Buffer> {
+  // Open the source here, so that its errors fail the call
+  const source = Readable.from(Buffer.from('hello')) // or createReadStream(path)
+  for await (const chunk of source) {
     console.log(`sending ${chunk.length} bytes`)
     yield chunk
   }
 }
-console.log(await files.store('greeting', withProgress(source))) // greeting has 5 bytes
+console.log(await files.store('greeting', withProgress())) // greeting has 5 bytes

@@ -42,6 +42,13 @@ describe('a stream that flows before the peer reads it', () => {
       refuse: (_: Stream): void => assert.fail('No room'),
     })
 
+  it('causes a warning if it is a file that has flowed before the call', async () => {
+    const { proxy } = await serveStore(async () => 0)
+    const source = openFile().on('data', () => {})
+    await once(source, 'data')
+    assert.equal(await proxy.store(source), await digest([CONTENT.subarray(CHUNK_BYTES)]))
+  }, 1)
+
   const SOURCES: Record<string, (content: Buffer) => Readable> = {
     'a file': openFile,
     'a PassThrough'(content) {

@@ -2,6 +2,7 @@
 // round trip. The request may also never arrive, so the stream cannot simply be paused until then.
 // docs/internals/remote.md has the rules under "Reserved streams".
 
+import { ReadStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 import { warnOfLostBeginning } from '../../protocol/delivery-warning.ts'
 import { overrideMethod } from './override-method.ts'
@@ -22,6 +23,13 @@ const incompleteStreams = new WeakSet<Readable>()
 function estimateBytes(chunk: unknown): number {
   if (typeof chunk === 'string') return Math.max(chunk.length, MIN_CHUNK_BYTES)
   return ArrayBuffer.isView(chunk) ? Math.max(chunk.byteLength, MIN_CHUNK_BYTES) : OBJECT_BYTES
+}
+
+/** Whether a file flows to a listener. Unlike a live feed, it is of no use without its beginning. */
+function isFlowingFile(stream: Readable): boolean {
+  // A redirected stdin has no path
+  const isFile = stream instanceof ReadStream && Boolean(stream.path)
+  return isFile && stream.readableFlowing === true && stream.listenerCount('data') > 0
 }
 
 /** Pauses a stream, even if `pipe` resumes it. The returned function applies the program's latest choice. */
@@ -75,6 +83,7 @@ export class FlowReservation {
     // A result that is already under way is a live stream, or was returned by accident
     if (role === 'result' && stream.readableDidRead) return undefined
     if (reservedStreams.has(stream) || stream.listenerCount('readable') > 0) return undefined
+    if (isFlowingFile(stream) && stream.readableDidRead) incompleteStreams.add(stream)
     return new FlowReservation(stream, role)
   }
 

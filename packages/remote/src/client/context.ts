@@ -1,4 +1,5 @@
 import { ConfigurationError } from '../common/errors.ts'
+import { warnOfFurtherHooks } from '../common/option-warning.ts'
 import { checkKnownOptions, checkOptions } from '../common/options.ts'
 import type { User } from '../interface/call-context.ts'
 import { checkInterfaceName } from '../interface/expose.ts'
@@ -107,7 +108,9 @@ export class Context {
   }
 
   /** Adds a hook that wraps every call of an interface. The first hook is the outermost. */
-  use(hook: ClientHook): void {
+  use(hook: ClientHook): void
+  use(hook: ClientHook, ...extra: unknown[]): void {
+    warnOfFurtherHooks(extra, hook)
     this.#hooks.push(hook)
   }
 

@@ -13,3 +13,9 @@ export function warnOfOption(
 export function warnIfPromise(subject: string, options: unknown): void {
   if (isPromise(options)) warnOfOption(`${subject} was given a promise, whose content is ignored: await it`)
 }
+
+/** Warns of `use(a, b)`, which adds both hooks in Express. A Set's `forEach` passes each hook twice. */
+export function warnOfFurtherHooks(extra: readonly unknown[], hook: unknown): void {
+  if (typeof extra[0] === 'function' && extra[0] !== hook)
+    warnOfOption('use() has ignored its second hook. Call it once for each hook')
+}

@@ -146,6 +146,22 @@ describe('a promise in the place of options', () => {
     })
 })
 
+describe('a second hook in one call of use', () => {
+  const { daemon: start, context } = useFixtures()
+  const warnings = recordWarnings('OptionWarning')
+
+  it('causes one warning, unless forEach has passed it', async () => {
+    const daemon = await start()
+    const hooks = [() => 1, () => 2]
+    for (const list of [hooks, new Set(hooks)]) list.forEach(daemon.use.bind(daemon))
+    await setImmediate()
+    assert.deepEqual(warnings, [])
+    for (const each of [daemon, context()]) Reflect.apply(each.use.bind(each), undefined, hooks)
+    await setImmediate()
+    assert.deepEqual(warnings, ['use() has ignored its second hook. Call it once for each hook'])
+  })
+})
+
 describe('options that are null', () => {
   const { also } = useFixtures()
 

@@ -49,6 +49,24 @@ describe('a stream that flows before the peer reads it', () => {
     assert.equal(await proxy.store(source), await digest([CONTENT.subarray(CHUNK_BYTES)]))
   }, 1)
 
+  it('causes a warning if it is a file that a full pipe has paused before the call', async () => {
+    const { proxy } = await serveStore(async () => 0)
+    const source = openFile()
+    const copy = source.pipe(new PassThrough())
+    await untilStopped(source)
+    const stored = proxy.store(source)
+    copy.resume()
+    assert.notEqual(await stored, await digest([CONTENT]))
+  }, 1)
+
+  it('arrives whole and without a warning if the program has put back its first bytes', async () => {
+    const { proxy } = await serveStore(async () => 0)
+    const source = openFile()
+    await once(source, 'readable')
+    source.unshift(source.read(4))
+    assert.equal(await proxy.store(source.on('data', () => {})), await digest([CONTENT]))
+  })
+
   const SOURCES: Record<string, (content: Buffer) => Readable> = {
     'a file': openFile,
     'a PassThrough'(content) {

@@ -25,11 +25,13 @@ function estimateBytes(chunk: unknown): number {
   return ArrayBuffer.isView(chunk) ? Math.max(chunk.byteLength, MIN_CHUNK_BYTES) : OBJECT_BYTES
 }
 
-/** Whether a file flows to a listener. Unlike a live feed, it is of no use without its beginning. */
-function isFlowingFile(stream: Readable): boolean {
-  // A redirected stdin has no path
-  const isFile = stream instanceof ReadStream && Boolean(stream.path)
-  return isFile && stream.readableFlowing === true && stream.listenerCount('data') > 0
+/** Whether a listener or pipe has taken the beginning of a file. A live feed needs no beginning. */
+function isPartlyFlowedFile(stream: Readable): boolean {
+  // A redirected stdin has no path, and a stream that has ended gets another warning
+  if (!(stream instanceof ReadStream) || !stream.path || stream.readableEnded) return false
+  // The program may have put back what it has read
+  const isPartial = stream.readableDidRead && stream.bytesRead > stream.readableLength
+  return isPartial && stream.listenerCount('data') > 0
 }
 
 /** Pauses a stream, even if `pipe` resumes it. The returned function applies the program's latest choice. */
@@ -83,7 +85,7 @@ export class FlowReservation {
     // A result that is already under way is a live stream, or was returned by accident
     if (role === 'result' && stream.readableDidRead) return undefined
     if (reservedStreams.has(stream) || stream.listenerCount('readable') > 0) return undefined
-    if (isFlowingFile(stream) && stream.readableDidRead) incompleteStreams.add(stream)
+    if (isPartlyFlowedFile(stream)) incompleteStreams.add(stream)
     return new FlowReservation(stream, role)
   }
 

@@ -22,8 +22,10 @@ function runLoop(): string {
   let count = 0
   const ids: number[] = []
   const endItself = (_: Pointer, id: number) => count++ * C.zloop_timer_end(loop, id)
-  const addLast = () => ids.push(C.zloop_timer(loop, 20, 1, () => -1, null)) && count++
-  ids.push(C.zloop_timer(loop, 60, 0, endItself, null), C.zloop_timer(loop, 61, 1, addLast, null))
+  const stopAfterBoth = () => (count < 2 ? 0 : -1)
+  const addLast = () => ids.push(C.zloop_timer(loop, 20, 0, stopAfterBoth, null)) && count++
+  // addLast is first, because adding a timer makes CZMQ call earlier timers again if they are overdue
+  ids.push(C.zloop_timer(loop, 61, 1, addLast, null), C.zloop_timer(loop, 60, 0, endItself, null))
   const result = C.zloop_start(loop)
   C.zloop_destroy([loop])
   return `${result} ${ids} ${count + 1}`

@@ -5,12 +5,16 @@ import { freshFolder } from '../helpers/folder.ts'
 const SETUP = `
   import { EventEmitter } from 'node:events'
   import * as czmq from '$src/index.ts'
-  const { zauth, zcert, zsock, zstr } = czmq
+  const { Socket, zauth, zcert, zpoller, zsock, zstr } = czmq
   const [pull, push] = [zsock.newPull('inproc://news'), zsock.newPush('inproc://news')]
   const auth = new czmq.Authenticator()
   const store = new czmq.CertificateStore()
   const [a, b, key] = ['10.0.0.1', '10.0.0.2', czmq.Certificate.generate().publicKey]
   const promise = Promise.resolve({})
+  const there = 'inproc://there'
+  const dealer = () => new czmq.Dealer({ linger: 0 })
+  const connected = () => { const socket = dealer(); socket.connect(there); return socket }
+  const unused = () => 'inproc://' + crypto.randomUUID()
   let warnings = []
   process.removeAllListeners('warning').on('warning', ({ code }) => warnings.push(code))\n`
 
@@ -71,7 +75,54 @@ describe('input that a call ignores', () => {
       '',
     ))
 
+  it('causes one warning if it is a further endpoint, callback, routing id, frame or reader', () =>
+    assertWarnings(
+      [
+        `dealer().connect(there, 'inproc://second')`,
+        `dealer().connect(there, { routingId: 'peer' })`,
+        `connected().disconnect(there, 'inproc://second')`,
+        `dealer().bind(unused(), 'inproc://second')`,
+        'dealer().bind(unused(), () => {})',
+        `dealer().bindSync(unused(), 'inproc://second')`,
+        `connected().unbind(there, 'inproc://second')`,
+        `connected().unbindSync(there, 'inproc://second')`,
+        `connected().trySend('topic', 'body')`,
+        'zpoller.add(zpoller.new(), pull, push)',
+        'zpoller.remove(zpoller.new(pull, push), pull, push)',
+      ],
+      'CZMQ_IGNORED_ARGUMENT',
+    ))
+
+  it('causes no warning if a socket method or zpoller.add is a callback', () =>
+    assertWarnings(
+      [
+        '[there].forEach(Socket.prototype.connect, dealer())',
+        'new Set([there]).forEach(Socket.prototype.connect, dealer())',
+        `new Map([['inproc://key', there]]).forEach(Socket.prototype.connect, dealer())`,
+        `dealer().connect(there, { name: 'peer' })`,
+        'dealer().connect(there, { routingId: undefined })',
+        `connected().unbind(there, 'SIGUSR2', 12)`,
+        'dealer().bind(unused(), 0)',
+        `['text'].forEach(czmq.Dealer.prototype.trySend, connected())`,
+        '[pull, push].forEach(zpoller.add.bind(null, zpoller.new()))',
+        `new czmq.Router({ linger: 0 }).connect('tcp://127.0.0.1:9', { routingId: 'peer' })`,
+        `new czmq.Router({ linger: 0, immediate: true }).connect('tcp://127.0.0.1:9')`,
+        `new czmq.Router({ linger: 0, immediate: true }).connect(there, { routingId: 'peer' })`,
+        'connected().sendJson({})',
+        'connected().sendJson(new Map())',
+        `connected().sendJson(Object.assign(Promise.resolve(), { toJSON: () => 'text' }))`,
+      ],
+      '',
+    ))
+
+  for (const type of ['Router', 'Stream'])
+    it(`causes one warning if it is the routing id of a ${type} with immediate`, () => {
+      const connect = `new czmq.${type}({ linger: 0, immediate: true }).connect('tcp://127.0.0.1:9', { routingId: 'peer' })`
+      return assertWarnings([`(${connect}, new Promise(setImmediate))`], 'CZMQ_IGNORED_ARGUMENT')
+    })
+
   for (const call of [
+    'connected().sendJson(promise)',
     'new czmq.Pull(promise)',
     `czmq.context.socket(czmq.zmq.PULL, promise)`,
     `(auth.close(), new czmq.Authenticator(promise).close())`,

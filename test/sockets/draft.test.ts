@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { capability, zctx, zmq, zsocket } from '../../src/index.ts'
 import * as draft from '../../src/sockets/draft/index.ts'
+import { runCode } from '../helpers/child.ts'
 import { closeAll, codeOf, freeAddress, join, nextIteration, open, type Transport, upTo } from './ends.ts'
 
 const { Channel, Client, Dish, Gather, Peer, Radio, Scatter, Server } = draft
@@ -269,4 +270,17 @@ describe('draft sockets', () => {
       assert.throws(() => dish.leave(group as never), { code })
     }
   })
+
+  for (const call of [
+    `new Radio().connect('inproc://first', second)`,
+    `new Peer().connect(new Peer().bindSync('tcp://127.0.0.1:*'), second)`,
+    `new Dish().bindSync('inproc://first', second)`,
+    `new Datagram().bindSync('udp://127.0.0.1:*', second)`,
+  ])
+    it(`warn of an endpoint that they ignore: ${call}`, async () => {
+      const { stderr } = await runCode(`import { Datagram, Dish, Peer, Radio } from '$src/draft.ts'
+        const second = 'inproc://second'
+        ${call}`)
+      assert.match(stderr, /CZMQ_IGNORED_ARGUMENT.*for each address/)
+    })
 })

@@ -1,4 +1,5 @@
 import { endpoint } from '../../common/arguments.ts'
+import { checkOneAddress } from '../../common/c-arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import type { Zsocket } from '../../handles/socket-kinds.ts'
 import { IPV6 } from '../../raw/generated/constants.ts'
@@ -46,7 +47,9 @@ export class Datagram extends Socket {
    * @throws {@link CzmqError} `EADDRINUSE`, `EADDRNOTAVAIL`, `ENODEV`, `EACCES`, `EBUSY` when it is bound
    *   already, `ENOTSUP` when {@link ipv6} is set, `EBADF` when the socket is closed.
    */
-  override bindSync(address: string): string {
+  override bindSync(address: string): string
+  override bindSync(address: string, ...extra: unknown[]): string {
+    checkOneAddress('bindSync', address, extra)
     const checked = endpoint('address', address)
     const pointer = requireOpenPointer(this)
     if (internals(this).endpointCount > 0)

@@ -1,4 +1,5 @@
 import { bytesOrText, endpoint } from '../../common/arguments.ts'
+import { checkOneAddress } from '../../common/c-arguments.ts'
 import { CzmqError, invalidType, invalidValue } from '../../common/errors.ts'
 import { failure } from '../../guards/failure.ts'
 import { warnOfLongGroup } from '../../guards/groups.ts'
@@ -83,7 +84,9 @@ export class Radio extends Socket {
    * Connects to an address. `udp://` needs the libzmq of a native package (`@czmq/native-…`). After a connect
    * to `udp://`, sending fails with `EMSGSIZE` if message and group together have more than 8191 bytes.
    */
-  override connect(address: string): void {
+  override connect(address: string): void
+  override connect(address: string, ...extra: unknown[]): void {
+    checkOneAddress('connect', address, extra)
     super.connect(address)
     if (address.startsWith('udp://')) internals(this).sender.onMessage = refuseLargeDatagram
   }
@@ -104,7 +107,9 @@ export class Dish extends Socket {
   }
 
   /** Like {@link Socket.bindSync}. `udp://` needs the libzmq of a native package (`@czmq/native-…`). */
-  override bindSync(address: string): string {
+  override bindSync(address: string): string
+  override bindSync(address: string, ...extra: unknown[]): string {
+    checkOneAddress('bindSync', address, extra)
     if (!endpoint('address', address).startsWith('udp://') || !isPatched()) return super.bindSync(address)
     const real = resolveUdpEndpoint(address)
     bindUdp(real, () => super.bindSync(real))

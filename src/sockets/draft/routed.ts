@@ -1,4 +1,5 @@
 import { endpoint, integer } from '../../common/arguments.ts'
+import { checkOneAddress } from '../../common/c-arguments.ts'
 import { CzmqError, invalidType } from '../../common/errors.ts'
 import { watchHandshakes } from '../../endpoints/handshake-watch.ts'
 import { isOwnedSocket } from '../../endpoints/monitors.ts'
@@ -91,7 +92,9 @@ export class Peer extends Socket {
    * @throws {@link CzmqError} As {@link Socket.connect}; `ENOTSUP` when {@link immediate} is set, because
    *   then there is no routing id yet.
    */
-  override connect(address: string): number {
+  override connect(address: string): number
+  override connect(address: string, ...extra: unknown[]): number {
+    checkOneAddress('connect', address, extra)
     const checked = endpoint('address', address)
     const pointer = requireOpenPointer(this)
     refuseConnect(pointer, checked)

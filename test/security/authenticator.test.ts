@@ -342,7 +342,10 @@ describe('an authenticator', () => {
 
   it('cannot be created (EADDRINUSE) while the context has another open authenticator', () => {
     make()
-    assert.throws(() => new Authenticator({ context }), { code: 'EADDRINUSE' })
+    assert.throws(() => new Authenticator({ context }), {
+      code: 'EADDRINUSE',
+      message: /already has an authenticator.*another copy of czmq/,
+    })
     authenticator.close()
     assert.ok(authenticator.closed)
     authenticator.close()

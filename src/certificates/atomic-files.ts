@@ -43,15 +43,15 @@ export function temporaryPath(path: string): string {
  * @throws {@link CzmqError} `ENOENT`, `EACCES`, `ENOSPC`, `EISDIR`, …
  */
 export function writeFiles(files: readonly NewFile[]): void {
-  writeAndMove(files, moveIntoPlace)
+  writeAndMove(files, replaceFileSync)
 }
 
 /** Like {@link writeFiles}, but fails with `EEXIST` if any of the files exists. */
 export function writeNewFiles(files: readonly NewFile[]): void {
-  writeAndMove(files, linkIntoPlace)
+  writeAndMove(files, moveNewFile)
 }
 
-function writeAndMove(files: readonly NewFile[], move: typeof moveIntoPlace): void {
+function writeAndMove(files: readonly NewFile[], move: typeof replaceFileSync): void {
   const temporary = new Map<NewFile, string>()
   let current = ''
   try {
@@ -61,38 +61,35 @@ function writeAndMove(files: readonly NewFile[], move: typeof moveIntoPlace): vo
       temporary.set(file, temporaryPath(file.path))
       writeAndSync(temporary.get(file) as string, file)
     }
-    move(temporary)
+    moveIntoPlace(temporary, move)
   } catch (error) {
     for (const path of temporary.values()) rmSync(path, { force: true })
     const { code, dest = current } = error as NodeJS.ErrnoException & { dest?: string }
-    throw certificateFileError(error as NodeJS.ErrnoException, code === 'EEXIST' ? dest : current)
+    throw certificateFileError(error as NodeJS.ErrnoException, code === 'EEXIST' ? dest : current, 'write')
   }
 }
 
-/** Like {@link moveIntoPlace}, but replaces no file, even if another process has just created it. */
-function linkIntoPlace(temporary: ReadonlyMap<NewFile, string>): void {
-  const created: string[] = []
-  try {
-    for (const [{ path }, temporaryFile] of temporary) {
-      linkSync(temporaryFile, path)
-      created.push(path)
-      rmSync(temporaryFile)
-    }
-  } catch (error) {
-    for (const path of created) rmSync(path, { force: true })
-    throw error
-  }
+/** Like {@link replaceFileSync}, but replaces no file, even if another process has just created it. */
+function moveNewFile(from: string, to: string): void {
+  linkSync(from, to)
+  rmSync(from)
 }
 
 /** Moves the temporary files into place. If one move fails, the earlier ones are rolled back. */
-function moveIntoPlace(temporary: ReadonlyMap<NewFile, string>): void {
+function moveIntoPlace(temporary: ReadonlyMap<NewFile, string>, move: typeof replaceFileSync): void {
   const files = [...temporary]
   const backups = new Map<string, string | null>()
+  let movedCount = 0
   try {
-    for (const [{ path }] of files.slice(0, -1)) backups.set(path, backUpFile(path))
-    for (const [{ path }, temporaryFile] of files) replaceFileSync(temporaryFile, path)
+    // A new file replaces nothing, so it needs no backup
+    for (const [{ path }] of files.slice(0, -1))
+      backups.set(path, move === moveNewFile ? null : backUpFile(path))
+    for (const [{ path }, temporaryFile] of files) {
+      move(temporaryFile, path)
+      movedCount++
+    }
   } catch (error) {
-    for (const [path, backup] of backups) {
+    for (const [path, backup] of [...backups].slice(0, movedCount)) {
       if (backup === null) rmSync(path, { force: true })
       else replaceFileSync(backup, path)
     }

@@ -216,7 +216,11 @@ function errorWithCode(code: ErrorCode): Error {
 }
 
 /** Converts a file system error from Node to a `CzmqError` with the same code. */
-export function certificateFileError(cause: NodeJS.ErrnoException, path: string): CzmqError {
+export function certificateFileError(
+  cause: NodeJS.ErrnoException,
+  path: string,
+  access: 'read' | 'write' = 'read',
+): CzmqError {
   const code = (cause.code ?? 'UNKNOWN') as ErrorCode
   const number = errnoOf(cause)
   const syscall = cause.syscall === undefined ? {} : { syscall: cause.syscall }
@@ -226,10 +230,9 @@ export function certificateFileError(cause: NodeJS.ErrnoException, path: string)
     const hidden = `${code}: the path of the certificate cannot be used. It looks like a key, so it is not shown`
     return new CzmqError(code, hidden, { ...number, ...syscall })
   }
-  const reason = FAILURE_REASONS[code] ?? ''
-  return new CzmqError(code, `${code}: '${path}' cannot be used as a certificate${reason}`, {
-    ...number,
-    ...syscall,
-    cause,
-  })
+  const problem =
+    access === 'write' && code === 'ENOENT'
+      ? 'cannot be written: its directory does not exist'
+      : `cannot be used as a certificate${FAILURE_REASONS[code] ?? ''}`
+  return new CzmqError(code, `${code}: '${path}' ${problem}`, { ...number, ...syscall, cause })
 }

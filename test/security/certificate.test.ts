@@ -269,6 +269,16 @@ describe('Certificate', () => {
       })
     }
 
+    it('says that the directory of a new certificate does not exist', async () => {
+      const expected = {
+        code: 'ENOENT',
+        message: /cert_secret' cannot be written: its directory does not exist$/,
+      }
+      await assert.rejects(Certificate.generate().save(path('none/cert')), expected)
+      using cert = zcert.new()
+      assert.throws(() => zcert.save(cert, path('none/cert')), expected)
+    })
+
     itOnLinux('leaves no file when the disk is full', async function () {
       skipUnlessMounting(this)
       mkdirSync(path('disk'))

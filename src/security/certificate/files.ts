@@ -86,7 +86,7 @@ async function writeAndMove(files: readonly NewFile[], move: MoveFile): Promise<
   } catch (error) {
     for (const path of temporary.values()) await fs.promises.rm(path, { force: true })
     const { dest = current } = error as NodeJS.ErrnoException & { dest?: string }
-    throw certificateFileError(error as NodeJS.ErrnoException, dest)
+    throw certificateFileError(error as NodeJS.ErrnoException, dest, 'write')
   }
 }
 

@@ -39,6 +39,8 @@ const READY_TIMEOUT_MS = 60_000
 export class Child {
   /** Resolves when the process has exited and the listener has been notified. */
   readonly ended: Promise<void>
+  /** What to try if the process exits before it is ready. */
+  readonly startAdvice: string | undefined
   readonly #process: EngineProcess
   readonly #name: string
   readonly #options: LaunchOptions
@@ -91,6 +93,7 @@ export class Child {
     })
 
     const command = buildCommand(options, getEngineFolder(name))
+    this.startAdvice = command.advice
     this.#process = new EngineProcess(command, options, {
       onData: (piece) => this.#read(piece),
       onText: (stream, text) => this.#handleText(stream, text),

@@ -4,12 +4,15 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { findUnpacked, getElectronAdvice, getElectronArguments, seemsArchived } from './electron.ts'
 import { inheritFlags } from './node-flags.ts'
 import type { EngineOptions } from './options.ts'
 
 export interface Command {
   program: string
   args: string[]
+  /** What to try if the process exits before it is ready. */
+  advice: string | undefined
 }
 
 /**
@@ -27,14 +30,15 @@ export function buildCommand(options: EngineOptions, files: string): Command {
     ...(watchesMemory ? ['--watch-memory'] : []),
     ...(spin ? ['--spin', String(spin)] : []),
   ]
+  const script = language === 'python' ? resolveRuntimeFile('engine.py') : resolveNodeRuntime()
+  const advice = getElectronAdvice(options, script)
   if (language === 'python')
-    return {
-      program: command ?? 'python3',
-      args: [...(args ?? []), resolveRuntimeFile('engine.py'), ...runtimeArgs],
-    }
+    return { program: command ?? 'python3', args: [...(args ?? []), script, ...runtimeArgs], advice }
+  const flags = args ?? inheritFlags(process.execArgv, cwd)
   return {
     program: command ?? process.execPath,
-    args: [...(args ?? inheritFlags(process.execArgv, cwd)), resolveNodeRuntime(), ...runtimeArgs],
+    args: [...flags, script, ...runtimeArgs, ...getElectronArguments()],
+    advice,
   }
 }
 
@@ -47,7 +51,7 @@ export function resolveRuntimeFile(name: string): string {
   const moduleUrl: string | undefined = import.meta.url
   // CommonJS bundles have no import.meta.url. Avoid `new URL(…)`, which bundlers treat as an asset to copy
   const path = moduleUrl?.startsWith('file:')
-    ? join(dirname(fileURLToPath(moduleUrl)), '..', 'runtime', name)
+    ? findUnpacked(join(dirname(fileURLToPath(moduleUrl)), '..', 'runtime', name))
     : name
   if (path !== name && existsSync(path)) return path
   throw new Error(
@@ -80,6 +84,12 @@ export function createSpawnError(
 ): Error {
   if (options.cwd !== undefined && !existsSync(options.cwd))
     return new Error(`The working folder of the engines, ${options.cwd}, does not exist`, { cause: error })
+  const archived = [options.cwd, options.command].find((path) => path !== undefined && seemsArchived(path))
+  if (error.code === 'ENOTDIR' && archived !== undefined)
+    return new Error(
+      `${program} could not be started, because ${archived} is inside an asar archive. Give a path outside it, such as one in app.asar.unpacked`,
+      { cause: error },
+    )
   if (error.code === 'EMFILE' || error.code === 'ENFILE')
     return new Error(
       `${program} could not be started: ${error.message}. Each engine needs five file descriptors: raise their limit with ulimit -n, or lower count`,

@@ -103,11 +103,12 @@ export class EngineSlot {
 
   #handleExit(death: Death): void {
     const wasRequested = this.#child?.isEnding === true
+    const advice = this.#wasReady || wasRequested ? undefined : this.#child?.startAdvice
     this.#child = null
     if (this.#wasHealthy(death) || wasRequested) this.#failures = 0
     const pause = RESTART_DELAYS_MS[this.#failures++]
     const final = this.#isStopped || !this.#wasReady || pause === undefined
-    const body: DeathBody = { ...death, final }
+    const body: DeathBody = { ...death, output: [death.output, advice].filter(Boolean).join('\n'), final }
     this.#emit(KIND.DIED, body)
     if (final || this.#isStopped) return
     if (pause === 0) this.#launch()

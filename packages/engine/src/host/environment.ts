@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { getElectronVariables } from './electron.ts'
 import { inheritNodeOptions } from './node-flags.ts'
 import type { EngineOptions } from './options.ts'
 
@@ -58,7 +59,7 @@ export function buildEnvironment(options: LaunchOptions): NodeJS.ProcessEnv {
   const { NODE_OPTIONS } = inheritedEnv
   const flags =
     language === 'node' && NODE_OPTIONS ? { NODE_OPTIONS: inheritNodeOptions(NODE_OPTIONS, cwd) } : {}
-  const merged: NodeJS.ProcessEnv = { ...inheritedEnv, ...flags, ...env }
+  const merged: NodeJS.ProcessEnv = { ...inheritedEnv, ...flags, ...env, ...getElectronVariables(options) }
   // If the user has set OMP_NUM_THREADS, add no limits. Most libraries fall back on that variable, and
   // setting their own variables would override it
   if (threads === undefined || merged.OMP_NUM_THREADS) return merged

@@ -26,6 +26,8 @@ const { values: options } = parseArgs({
     concurrency: { type: 'string', default: '1' },
     files: { type: 'string', default: '' },
     spin: { type: 'string', default: '0' },
+    // Meant for Electron: see host/electron.ts
+    type: { type: 'string' },
     'watch-memory': { type: 'boolean' },
   },
 })

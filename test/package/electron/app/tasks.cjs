@@ -1,0 +1,2 @@
+/** @param {number} value */
+exports.double = (value) => value * 2

@@ -1,8 +1,7 @@
 import { AccessDenied, BadRequest, NameTaken, ServiceNotFound } from '../common/errors.ts'
 import { findNearestName } from '../common/suggestions.ts'
-import { current } from '../interface/call-context.ts'
 import { method } from '../interface/expose.ts'
-import type { NameAction, RuleSubject, Rules } from '../server/rules.ts'
+import type { NameAction, Rules } from '../server/rules.ts'
 import {
   DEFAULT_LEASE_MS,
   MAX_LEASE_MS,
@@ -17,6 +16,7 @@ import {
 import type { NetworkScope } from '../transport/network-scope.ts'
 import { ChangeLogReader } from './change-log.ts'
 import { hasExited } from './liveness.ts'
+import { NameAccess, type RecordPredicate } from './name-access.ts'
 import {
   checkData,
   checkName,
@@ -44,8 +44,6 @@ type AsyncNameserverApi = {
   ) => ReturnType<NameserverApi[Name]> | Promise<ReturnType<NameserverApi[Name]>>
 }
 
-type RecordPredicate = (record: NameRecord) => boolean
-
 export interface NamesServiceOptions {
   registry: Registry
   rules: Rules<NameAction>
@@ -68,7 +66,7 @@ export interface NamesServiceOptions {
 /** The remote methods of a nameserver. */
 export class NamesService implements AsyncNameserverApi {
   readonly #registry: Registry
-  readonly #rules: Rules<NameAction>
+  readonly #access: NameAccess
   readonly #hasKeys: boolean
   readonly #callerScope: NetworkScope
   readonly #ready: Promise<void>
@@ -77,7 +75,7 @@ export class NamesService implements AsyncNameserverApi {
 
   constructor({ registry, rules, hasKeys, callerScope, ready, peers }: NamesServiceOptions) {
     this.#registry = registry
-    this.#rules = rules
+    this.#access = new NameAccess({ rules, hasKeys })
     this.#hasKeys = hasKeys
     this.#callerScope = callerScope
     this.#ready = ready
@@ -102,8 +100,8 @@ export class NamesService implements AsyncNameserverApi {
     const addresses = checkAddresses(typeof address === 'string' ? [address] : address)
     const interfaceNames = checkNames('interfaces', interfaces)
     checkName('service', service)
-    const callerIdentity = this.#identifyCaller()
-    this.#checkAllowed('register', [service, ...interfaceNames], callerIdentity)
+    const callerIdentity = this.#access.identifyCaller()
+    this.#access.checkAllowed('register', [service, ...interfaceNames], callerIdentity)
     const lease = leaseOf(options)
     await this.#ready
     const draft: RecordDraft = {
@@ -127,22 +125,17 @@ export class NamesService implements AsyncNameserverApi {
     await this.#registry.put(service, (old) => {
       const isFree =
         !old ||
-        this.#mayReplace(old, draft, isExclusive) ||
+        this.#access.mayReplace(old, draft, isExclusive) ||
         (abandonedRecord && !compareVersions(old.version, abandonedRecord.version))
       if (!isFree)
         throw createNameTakenError(
           service,
           options,
-          this.#rules.allows('lookup', service, callerIdentity) ? old : null,
+          this.#access.mayLookUp(service, callerIdentity) ? old : null,
         )
       return old?.tagged && isSameOwner(old, draft) ? withTagsOf(draft, old) : draft
     })
     return {}
-  }
-
-  #checkAllowed(action: NameAction, names: readonly string[], callerIdentity: RuleSubject): void {
-    const refusedName = names.find((each) => !this.#rules.allows(action, each, callerIdentity))
-    if (refusedName !== undefined) throw new AccessDenied(`The caller may not ${action} ${refusedName}`)
   }
 
   /**
@@ -151,32 +144,11 @@ export class NamesService implements AsyncNameserverApi {
    */
   async #findVisible(matches: RecordPredicate, candidates?: () => NameRecord[]): Promise<NameRecord[]> {
     await this.#ready
-    return this.#filterVisible(this.#identifyCaller(), candidates?.() ?? this.#registry.list(), matches)
-  }
-
-  /**
-   * Returns the matching records, without the services and interfaces that the rules hide from the caller.
-   * `matches` runs twice. The first pass limits the records for which the rules are evaluated. The second
-   * pass drops the records that matched only through a hidden interface.
-   */
-  #filterVisible(
-    callerIdentity: RuleSubject,
-    records: readonly NameRecord[],
-    matches: RecordPredicate,
-  ): NameRecord[] {
-    const matchingRecords = records.filter(matches)
-    return this.#rules.hasRules
-      ? this.#applyRules(callerIdentity, matchingRecords).filter(matches)
-      : matchingRecords
-  }
-
-  #applyRules(callerIdentity: RuleSubject, records: readonly NameRecord[]): NameRecord[] {
-    const mayLookUp = (name: string): boolean => this.#rules.allows('lookup', name, callerIdentity)
-    return records.flatMap((record) => {
-      if (!mayLookUp(record.service)) return []
-      const interfaces = record.interfaces.filter(mayLookUp)
-      return interfaces.length > 0 || record.interfaces.length === 0 ? [{ ...record, interfaces }] : []
-    })
+    return this.#access.filterVisible(
+      this.#access.identifyCaller(),
+      candidates?.() ?? this.#registry.list(),
+      matches,
+    )
   }
 
   @method({ args: ['interface', 'service?'], idempotent: true })
@@ -200,11 +172,11 @@ export class NamesService implements AsyncNameserverApi {
 
   @method({ args: ['service', 'boot?'], idempotent: true })
   async unregister(service: string, boot?: string): Promise<boolean> {
-    const callerIdentity = this.#identifyCaller()
+    const callerIdentity = this.#access.identifyCaller()
     await this.#ready
     return this.#registry.delete(checkName('service', service), (old) => {
       if (boot !== undefined && old.boot !== boot) return false
-      if (this.#hasKeys) this.#checkMayManage(old, callerIdentity)
+      this.#access.checkMayRemove(old, callerIdentity)
       return true
     })
   }
@@ -212,33 +184,16 @@ export class NamesService implements AsyncNameserverApi {
   @method({ args: ['filter'], idempotent: true })
   async remove(filter: NameFilter): Promise<string[]> {
     const matches = await compileFilter(requireFilter(filter))
-    const callerIdentity = this.#identifyCaller()
+    const callerIdentity = this.#access.identifyCaller()
     const removed: string[] = []
     for (const { service } of await this.list(filter)) {
       const isRemoved = await this.#registry.delete(
         service,
-        (old) => matches(old) && (!this.#hasKeys || this.#mayManage(old, callerIdentity)),
+        (old) => matches(old) && this.#access.mayRemove(old, callerIdentity),
       )
       if (isRemoved) removed.push(service)
     }
     return removed
-  }
-
-  /** Returns the identity of the caller. With CURVE, rejects a caller without a key. */
-  #identifyCaller(): RuleSubject {
-    const { caller, user } = current()
-    if (this.#hasKeys && caller.key === null) throw new AccessDenied('The caller has no key')
-    return { key: caller.key, user }
-  }
-
-  /**
-   * Whether a registration may replace the old record. With CURVE, it must have the same key; an exclusive
-   * registration must also come from the same process. Without CURVE, it must come from the same process or,
-   * as in PyCOM, have the same address.
-   */
-  #mayReplace(old: NameRecord, draft: RecordDraft, isExclusive: boolean): boolean {
-    if (this.#hasKeys) return old.key === draft.key && (!isExclusive || old.boot === draft.boot)
-    return (old.boot !== '' && old.boot === draft.boot) || old.address[0] === draft.address[0]
   }
 
   /**
@@ -249,25 +204,7 @@ export class NamesService implements AsyncNameserverApi {
    */
   #findConflict(draft: RecordDraft): NameRecord | undefined {
     const old = this.#registry.get(draft.service)
-    return !old || this.#hasKeys || this.#mayReplace(old, draft, false) ? undefined : old
-  }
-
-  /**
-   * Whether the caller may change or remove a record. The owner always may. Other callers may only if the
-   * nameserver has rules, and they allow `manage`.
-   */
-  #mayManage({ service, key }: NameRecord, callerIdentity: RuleSubject): boolean {
-    return (
-      key === callerIdentity.key ||
-      (this.#rules.hasRules && this.#rules.allows('manage', service, callerIdentity))
-    )
-  }
-
-  #checkMayManage(record: NameRecord, callerIdentity: RuleSubject): void {
-    if (!this.#mayManage(record, callerIdentity))
-      throw new AccessDenied(
-        `The service ${record.service} was registered with another key. Use that key, or allow 'manage' in the nameserver's rules`,
-      )
+    return !old || this.#hasKeys || this.#access.mayReplace(old, draft, false) ? undefined : old
   }
 
   @method({ args: ['name'], idempotent: true })
@@ -280,11 +217,11 @@ export class NamesService implements AsyncNameserverApi {
   @method({ args: ['name'], idempotent: true })
   async nearest(name: string): Promise<string | null> {
     await this.#ready
-    const callerIdentity = this.#identifyCaller()
+    const callerIdentity = this.#access.identifyCaller()
     const mayLookUp = (each: string): boolean =>
-      this.#filterVisible(callerIdentity, this.#registry.findByName(each), () => true).some(
-        ({ interfaces, service }) => interfaces.includes(each) || service === each,
-      )
+      this.#access
+        .filterVisible(callerIdentity, this.#registry.findByName(each), () => true)
+        .some(({ interfaces, service }) => interfaces.includes(each) || service === each)
     return findNearestName(checkName('name', name), this.#registry.names(), mayLookUp) ?? null
   }
 
@@ -309,13 +246,13 @@ export class NamesService implements AsyncNameserverApi {
 
   @method({ args: ['service', 'metadata', 'data?'], idempotent: true })
   async set_metadata(service: string, metadata: string[], data?: NameData): Promise<NameRecord> {
-    const callerIdentity = this.#identifyCaller()
+    const callerIdentity = this.#access.identifyCaller()
     const tags = checkNames('metadata', metadata)
     const withData = data && { data: checkData(data) }
     await this.#ready
     return this.#registry.put(checkName('service', service), (old) => {
       if (!old) throw new ServiceNotFound(`There is no service ${service}`)
-      if (this.#hasKeys || old.key !== null) this.#checkMayManage(old, callerIdentity)
+      this.#access.checkMayTag(old, callerIdentity)
       const taggedAt = Math.max(Date.now(), (old.taggedAt ?? 0) + 1)
       return { ...old, metadata: tags, ...withData, tagged: true, taggedAt }
     })
@@ -376,13 +313,17 @@ export class NamesService implements AsyncNameserverApi {
     records: () => NameRecord[]
     changes: (items: readonly LoggedChange[]) => NameChange[]
   } {
-    const callerIdentity = this.#identifyCaller()
+    const callerIdentity = this.#access.identifyCaller()
     return {
-      records: () => this.#filterVisible(callerIdentity, this.#findCandidates(filter), matches),
+      records: () => this.#access.filterVisible(callerIdentity, this.#findCandidates(filter), matches),
       changes: (items) =>
         items.flatMap(({ type, record, previous }): NameChange[] => {
-          const [selected] = this.#filterVisible(callerIdentity, [record], matches)
-          const [selectedBefore] = this.#filterVisible(callerIdentity, previous ? [previous] : [], matches)
+          const [selected] = this.#access.filterVisible(callerIdentity, [record], matches)
+          const [selectedBefore] = this.#access.filterVisible(
+            callerIdentity,
+            previous ? [previous] : [],
+            matches,
+          )
           // For this watcher, a service is registered when it starts to match, and gone when it stops
           if (!selected) return selectedBefore ? [{ type: 'gone', record: selectedBefore }] : []
           return [{ type: type === 'changed' && !selectedBefore ? 'registered' : type, record: selected }]

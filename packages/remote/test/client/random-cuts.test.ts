@@ -1,0 +1,3 @@
+import { testRandomCuts } from './random-cuts.ts'
+
+describe('a daemon with a short linger, whose clients lose connections and welcomes', () => testRandomCuts(2))

@@ -18,7 +18,7 @@ export interface Reservation {
   allowBuffering?(): void
   /** Whether there is a copy of items that have flowed out of the stream. */
   readonly hasItems?: boolean
-  /** Removes and returns the oldest buffered item. */
+  /** Removes and returns the oldest buffered item. Throws `Gone` if the stream's beginning is certainly lost. */
   takeItem?(): IteratorYieldResult<unknown> | undefined
   /**
    * Ends the reservation and returns true if a reader has paused the stream and left, as a hook does that
@@ -47,11 +47,20 @@ export function reserveForIterator(stream: object, iterator: AnyIterator): AnyIt
   const reservation = reserveStream(stream, 'result')
   if (!(reservation instanceof FlowReservation)) return iterator
   reservation.lock()
+  let isRefused = false
   return {
-    next: () => reservation.takeItem() ?? iterator.next(),
+    next() {
+      try {
+        return reservation.takeItem() ?? iterator.next()
+      } catch (error) {
+        isRefused = true
+        throw error
+      }
+    },
     return() {
       reservation.end('read')
-      return iterator.return?.()
+      // A stream that has flowed away is left to the program's own readers
+      return isRefused ? undefined : iterator.return?.()
     },
   }
 }

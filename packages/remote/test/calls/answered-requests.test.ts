@@ -1,0 +1,116 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import { type AddressInfo, connect } from 'node:net'
+import { finished } from 'node:stream/promises'
+import { until } from '../../../../test/helpers/until.ts'
+import { oneway } from '../../src/index.ts'
+import { deferred, useFixtures } from '../helpers/fixtures.ts'
+import { countProgress, createContent, digest, MIB, useFlowTests } from '../helpers/flowing.ts'
+import { useServe } from '../helpers/serve.ts'
+
+type Stream = AsyncIterableIterator<Uint8Array>
+
+const CONTENT = createContent(3 * MIB)
+
+describe('an HTTP/1 request that is answered before the peer reads it', () => {
+  const fixtures = useFixtures()
+  const serve = useServe(fixtures)
+  const it = useFlowTests()
+
+  /** Sends a request, and resolves once the server has buffered as much of it as it wants. */
+  async function receive(content: Buffer, connection = 'keep-alive') {
+    const server = fixtures.also(createServer({ keepAliveTimeout: 0 }))
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    const socket = connect((server.address() as AddressInfo).port, '127.0.0.1').on('error', () => undefined)
+    fixtures.also({ close: () => socket.destroy() })
+    const send = (body: Buffer): Promise<unknown[]> => {
+      socket.write(
+        `PUT / HTTP/1.1\r\nHost: localhost\r\nConnection: ${connection}\r\nContent-Length: ${body.length}\r\n\r\n`,
+      )
+      socket.write(body)
+      return once(server, 'request')
+    }
+    const [request, response] = (await send(content)) as [IncomingMessage, ServerResponse]
+    await until(() => request.complete || request.readableLength >= request.readableHighWaterMark)
+    const answer = (): Promise<unknown> => once(response.writeHead(202).end(), 'finish')
+
+    const uploads = deferred<Stream>()
+    const { proxy } = await serve({
+      start: (upload: Stream): void => uploads.resolve(upload),
+      refuse: (_: Stream): void => assert.fail('No room'),
+    })
+    return { request: request as IncomingMessage & Stream, answer, send, proxy, upload: uploads.promise }
+  }
+
+  const HANDLERS: Record<string, (bed: Awaited<ReturnType<typeof receive>>) => Promise<unknown>> = {
+    'awaits the call': ({ proxy, request, answer }) => proxy.start(request).then(answer),
+    'makes a one-way call'({ proxy, request, answer }) {
+      oneway(proxy).start(request)
+      return answer()
+    },
+    'responds just before the call': ({ proxy, request, answer }) =>
+      Promise.all([answer(), proxy.start(request)]),
+    'responds just before it adds a progress listener'({ proxy, request, answer }) {
+      const answered = answer()
+      countProgress(request)
+      return Promise.all([answered, proxy.start(request)])
+    },
+    'has paused it'({ proxy, request, answer }) {
+      return proxy.start(request.pause()).then(answer)
+    },
+    'has put back its first bytes'({ proxy, request, answer }) {
+      request.unshift(request.read(4))
+      return proxy.start(request).then(answer)
+    },
+  }
+
+  for (const content of [CONTENT.subarray(0, 1000), CONTENT.subarray(0, 200_000), CONTENT])
+    for (const [title, handle] of Object.entries(HANDLERS))
+      it(`arrives whole with ${content.length} bytes if its handler ${title}`, async () => {
+        const bed = await receive(content)
+        await handle(bed)
+        await until(() => bed.request.readableEnded || !bed.request.readableFlowing)
+        assert.equal(await digest(await bed.upload), await digest([content]))
+      })
+
+  it('fails if it has flowed away after 2 s', async (advance) => {
+    const { proxy, request, answer, upload } = await receive(CONTENT)
+    await proxy.start(request).then(answer)
+    advance(2000)
+    await finished(request)
+    await assert.rejects(digest(await upload), { name: 'Gone' })
+  }, 1)
+
+  it('waits without a time limit if the program has begun to read it', async (advance) => {
+    const { proxy, request, answer, upload } = await receive(CONTENT)
+    request.unshift(request.read())
+    await proxy.start(request).then(answer)
+    advance(3000)
+    assert.equal(request.readableFlowing, null)
+    assert.equal(await digest(await upload), await digest([CONTENT]))
+  })
+
+  it('leaves its connection usable if the method closes it', async () => {
+    const { proxy, request, answer, upload, send } = await receive(CONTENT)
+    await proxy.start(request).then(answer)
+    await (await upload).return?.()
+    await send(Buffer.alloc(0))
+    assert(request.complete)
+  })
+
+  it('is discarded by Node if its call has failed', async () => {
+    const { proxy, request, answer, send } = await receive(CONTENT)
+    await assert.rejects(proxy.refuse(request), /No room/)
+    const progress = countProgress(request.pause())
+    await answer()
+    await send(Buffer.alloc(0))
+    assert.equal(progress.bytes, 0)
+  })
+
+  it('fails if the response closes the connection before the body has arrived', async () => {
+    const { proxy, request, answer, upload } = await receive(CONTENT, 'close')
+    await proxy.start(request).then(answer)
+    await assert.rejects(digest(await upload), /connection was closed/)
+  })
+})

@@ -1,5 +1,14 @@
 import assert from 'node:assert/strict'
-import { cpSync, mkdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { nodeFileTrace } from '@vercel/nft'
 import { freshFolder } from '../helpers/folder.ts'
@@ -28,29 +37,41 @@ const IMPORTS = {
   'main.cjs': `const czmq = require('czmq'), engine = require('@czmq/engine')`,
 }
 
+/** Gives each package a folder of its own, with links to its dependencies. */
+function installLikePnpm(modules: string): void {
+  const hoisted = join(modules, '.pnpm/node_modules')
+  const storeOf = (name: string): string => join(modules, '.pnpm', name.replace('/', '+'), 'node_modules')
+  const link = (name: string, folder: string): void => {
+    const path = join(folder, name)
+    mkdirSync(dirname(path), { recursive: true })
+    symlinkSync(relative(dirname(path), join(storeOf(name), name)), path)
+  }
+  copyPackages(hoisted)
+  const names = readdirSync(hoisted).flatMap((each) =>
+    each.startsWith('@') ? readdirSync(join(hoisted, each)).map((name) => `${each}/${name}`) : each,
+  )
+  for (const name of names) {
+    mkdirSync(dirname(join(storeOf(name), name)), { recursive: true })
+    renameSync(join(hoisted, name), join(storeOf(name), name))
+    link(name, hoisted)
+    if (name.startsWith('@koromix/')) link(name, storeOf('koffi'))
+  }
+  link('koffi', storeOf('czmq'))
+  for (const name of ['czmq', '@czmq/engine']) link(name, modules)
+}
+
 describe('a deployment of the files that @vercel/nft traces', () => {
   const folder = freshFolder()
 
-  /** Installs the packages in `store`, and links the direct dependencies if that is another folder, as pnpm does. */
-  function install(project: string, store: string): void {
-    copyPackages(join(project, store))
-    if (store === 'node_modules') return
-    for (const name of ['czmq', '@czmq/engine']) {
-      const link = join(project, 'node_modules', name)
-      mkdirSync(dirname(link), { recursive: true })
-      symlinkSync(relative(dirname(link), join(project, store, name)), link)
-    }
-  }
-
-  for (const [name, store] of [
-    ['main.mjs', 'node_modules'],
-    ['main.cjs', 'node_modules/.pnpm/all/node_modules'],
+  for (const [name, layout, install] of [
+    ['main.mjs', 'npm', copyPackages],
+    ['main.cjs', 'pnpm', installLikePnpm],
   ] as const)
-    it(`runs CURVE, gossip, actors and engines: ${name}, with the packages in ${store}`, async () => {
+    it(`runs CURVE, gossip, actors and engines: ${name}, installed by ${layout}`, async () => {
       const [project, output] = [join(realpathSync(folder()), 'project'), join(folder(), 'output')]
-      install(project, store)
+      install(join(project, 'node_modules'))
       writeFileSync(join(project, name), IMPORTS[name] + PROGRAM)
-      const { fileList } = await nodeFileTrace([join(project, name)], { base: project })
+      const { fileList } = await nodeFileTrace([join(project, name)], { base: project, exportsOnly: true })
       for (const file of fileList)
         cpSync(join(project, file), join(output, file), { recursive: true, verbatimSymlinks: true })
       rmSync(project, { recursive: true })
@@ -58,6 +79,6 @@ describe('a deployment of the files that @vercel/nft traces', () => {
       const { status, stdout, stderr } = runInstalled(join(output, name))
       assert.deepEqual({ status, stderr }, { status: 0, stderr: '' })
       assert.match(stdout, hasLocalAddon ? /^hello package\n49\ntrue\n$/ : /^hello package\n49\n/)
-      assert.ok(fileList.has(join(store, '@czmq/engine/dist/runtime/czmq_engine/values.py')))
+      assert.ok([...fileList].some((file) => file.endsWith('runtime/czmq_engine/values.py')))
     })
 })

@@ -29,6 +29,10 @@ const EXIT_FAILURE = 1
 /** The command line is invalid, or the folder does not exist. */
 const EXIT_USAGE = 2
 
+/** The last line of `npm start`. */
+const FIRST_RUN_MESSAGE =
+  '\nczmq works: the files were hashed in other processes, through PUSH and PULL sockets. Next, read docs/guide/getting-started.md'
+
 process.exitCode = await main(process.argv.slice(2))
 
 async function main(args: string[]): Promise<number> {
@@ -54,7 +58,9 @@ async function run(options: Options): Promise<number> {
   const problems = listProblems(found, outcome)
   for (const problem of problems) console.error(problem)
   console.log(formatReport(found, outcome))
-  return problems.length === 0 ? EXIT_SUCCESS : EXIT_FAILURE
+  if (problems.length > 0) return EXIT_FAILURE
+  if (process.env.npm_lifecycle_event === 'start' && found.files.length > 0) console.log(FIRST_RUN_MESSAGE)
+  return EXIT_SUCCESS
 }
 
 /** Exits on a signal, which also kills the workers. */

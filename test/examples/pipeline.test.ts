@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { closeSync, ftruncateSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  ftruncateSync,
+  mkdirSync,
+  openSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { itOnLinux } from '../helpers/linux.ts'
 import { computeTotals, type Files, makeFolder, manyFiles, removeFolders } from './folders.ts'
@@ -123,6 +131,13 @@ describe('the pipeline example', () => {
     assert.match(stdout, /^Hashing 1 file of .+ with 1 worker\nfiles {7}1\n/)
     assert.equal(stdout.split('\n').length, 11)
     assert.doesNotMatch(stdout, /\p{Cc}(?<!\n)/u)
+  })
+
+  it('ends npm start with a line that says what has worked, and what to read next', async () => {
+    const env = { npm_lifecycle_event: 'start' }
+    const { stdout } = await runPipeline([makeFolder({ file: 'x' }), '--workers', '1'], { env })
+    const [, page = ''] = /\nczmq works: .* Next, read (\S+)\n$/.exec(stdout) ?? assert.fail(stdout)
+    assert.ok(existsSync(page), page)
   })
 
   it('prints empty totals for an empty folder, without starting workers', async () => {

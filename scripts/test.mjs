@@ -1,16 +1,18 @@
 // `npm test` and `npm run test:long`: runs setup, then the static checks and mocha in parallel. The last line
 // on stdout is always "N passed, N failed".
 //
-//   node scripts/test.mjs [--long | --workarounds | --mocha-only | --no-build] [--verbose] [--no-checks]
+//   node scripts/test.mjs [--long | --heavy | --workarounds | --mocha-only | --no-build] [--verbose] [--no-checks]
 //     [test files and options for mocha]
 //
-// --long runs the files *.long.test.ts; by default, all other files run. --mocha-only builds, and runs both
+// --long runs the files *.long.test.ts; by default, all other files run, except those of test/heavy.txt, and
+// tests repeat themselves only a few times. --heavy runs what that leaves out. --mocha-only builds, and runs all
 // kinds of file without static checks. --no-build also skips the build. Use it with a runtime other than the
 // one that built the addon, because setup would rebuild the addon. --workarounds runs the long tests that
 // concern an unpatched libzmq. --no-checks leaves out the static checks.
 
 import { spawnSync } from 'node:child_process'
 import { runChecks } from './test/checks.mjs'
+import { listHeavyTests } from './test/heavy.mjs'
 import { runInGroups, runMocha } from './test/mocha.mjs'
 import { formatSummary, printLine, showFailures, showSkips } from './test/output.mjs'
 import { omitExtraCertificates, reduceGoGarbageCollection } from './test/processes.mjs'
@@ -27,7 +29,10 @@ async function main(args) {
   reduceGoGarbageCollection()
   if (first === '--mocha-only' || first === '--no-build') return printResult(await runMocha(args.slice(1)))
   if (first === '--workarounds') return printResult(await runInGroups(listWorkaroundTests(), args.slice(1)))
+  if (first === '--heavy')
+    return printResult(await runInGroups(listHeavyTests(), ['--forbid-only', ...args.slice(1)]))
   const extent = first === '--long' ? 'long' : 'quick'
+  if (extent === 'quick') process.env.CZMQ_TEST_ROUNDS = 'few'
   const options = ['--forbid-only', ...args.filter((arg) => arg !== '--long' && arg !== '--no-checks')]
   if (args.includes('--no-checks')) return printResult(await runMocha(options, extent))
   const [checks, tests] = await Promise.all([runChecks(extent), runMocha(options, extent)])

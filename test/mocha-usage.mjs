@@ -2,5 +2,7 @@
 // those files to the ones on its command line.
 
 console.error('Name a test file, as in: npx mocha test/zframe/content.test.ts')
-console.error('To run the suite, use npm test for the quick tests, and npm run test:long for the others.')
+console.error(
+  'To run the suite, use npm test for the quick tests, and npm run test:long and test:heavy for the others.',
+)
 process.exit(1)

@@ -32,6 +32,12 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - run: git config --global --add safe.directory '*'
+      - name: Install Electron for the test of a packaged app
+        run: |
+          apt-get install -y --no-install-recommends libgtk-3-0 libnss3 libgbm1 libasound2
+          npm install --prefix /opt/electron --ignore-scripts electron@41.1.0
+          node /opt/electron/node_modules/electron/install.js
+          echo ELECTRON=/opt/electron/node_modules/electron/dist/electron >> "$GITHUB_ENV"
       - run: .ci/run --full
 
   # The commands of the README, on systems that have only Node. Tests of missing programs are skipped
@@ -53,6 +59,7 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm start
       - run: CI=false npm test
+      - run: CI=false npm run test:heavy
 
   # The same on a Mac
   bare-macos:
@@ -64,6 +71,15 @@ jobs:
           node-version: 22
       - run: npm start
       - run: npm test
+
+  heavy-macos:
+    runs-on: macos-15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: npm run test:heavy
 
   # Some tests need a libczmq that has drafts but not our patches
   drafts:
@@ -169,6 +185,7 @@ jobs:
           name: native-linux-arm64
           path: packages/native-linux-arm64
       - run: npm test
+      - run: npm run test:heavy
       - run: npm run test:native -- --built linux-arm64
 
   alpine:

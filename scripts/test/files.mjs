@@ -10,7 +10,7 @@ const TEST_FOLDERS = ['packages/remote/test', 'packages/engine/test', 'packages/
 
 /**
  * The suffix of slow tests, such as those of process exit, many processes or long runs of hostile input. `npm
- * run test:long` runs these files. `npm test` runs all others, and must be quick enough for each commit.
+ * run test:long` runs these files. heavy.mjs divides the others between `npm test` and `test:heavy`.
  */
 const LONG_SUFFIX = '.long.test.ts'
 

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { expandPattern, listTestFiles, planJobs } from './files.mjs'
 import { runGroup } from './group.mjs'
+import { listLightTests } from './heavy.mjs'
 import { addResults, EMPTY_RESULT, requireTests } from './judge.mjs'
 import { Progress, showSlowest } from './output.mjs'
 
@@ -17,7 +18,7 @@ const PROCESS_COUNT = Math.min(availableParallelism() + 1, 8)
 
 /**
  * @param {string[]} args test files, globs for all test files below a folder, `--verbose` and options for mocha;
- *   without files, all files of `extent` run
+ *   without files, the files of `extent` run, but not the heavy ones of 'quick'
  * @param {import('./files.mjs').Extent} [extent]
  * @returns {Promise<Result>}
  */
@@ -31,7 +32,8 @@ export async function runMocha(args, extent = 'all') {
   const options = args.filter((arg) => !isTestFile(arg) && !isPattern(arg))
   if (args.some(isPattern))
     return runInGroups([...files, ...args.filter(isPattern).flatMap(expandPattern)], options)
-  if (files.length === 0) return runInGroups(listTestFiles(extent), options)
+  if (files.length === 0)
+    return runInGroups(extent === 'quick' ? listLightTests() : listTestFiles(extent), options)
   return requireTests(await runGroup({ files }, { options: options.filter((each) => each !== '--verbose') }))
 }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { parseCertificate } from '../../src/certificates/text.ts'
 import { runCode } from '../helpers/child.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 
 const KEY = 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7'
 
@@ -65,10 +66,11 @@ describe('parsing a certificate', () => {
     assert.equal(code, 0, stderr)
     const { same, refused: strict, different } = JSON.parse(stdout.slice(stdout.lastIndexOf('{')))
     assert.equal(different, 0, stderr)
-    assert.ok(same > 2800 && strict > 20 && strict < 200, stdout.slice(-100))
+    assert.ok(same > (ROUNDS * 14) / 15 && strict > ROUNDS / 150 && strict < ROUNDS / 15, stdout.slice(-100))
   })
 })
 
+const ROUNDS = chooseRounds(300, 3000)
 /** A program that damages a CZMQ file, and reads it with both parsers. CZMQ prints its errors to stdout. */
 const DIFFERENTIAL_PROGRAM = `
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -110,7 +112,7 @@ function theirs() {
 }
 const text = (content) => content && JSON.stringify([content.publicKey, [...content.metadata].sort()])
 const counts = { same: 0, refused: 0, different: 0 }
-for (let round = 0; round < 3000; round++) {
+for (let round = 0; round < ${ROUNDS}; round++) {
   const bad = damaged()
   writeFileSync(folder + '/bad', bad)
   const [mine, other] = [text(ours()), text(theirs())]

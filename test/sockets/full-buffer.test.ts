@@ -5,6 +5,7 @@ import { join as joinPath } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { Context, Dealer, library, Pull, Push } from '../../src/index.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 import { skipWithout } from '../helpers/skip.ts'
 import * as zmtp from '../system/attacks/zmtp.ts'
 import { join, upTo } from './ends.ts'
@@ -117,7 +118,7 @@ describe('a connection over ipc with a full kernel buffer', () => {
 
   it('closes once its last message is written, even if the peer reads nothing', async () => {
     const peers: Socket[] = []
-    for (const index of upTo(60)) {
+    for (const index of upTo(chooseRounds(4, 60))) {
       // Linux reports a local socket as writable only while its buffer is at most a quarter full
       const [socket, peer] = await fillSendBuffer(joinPath(folder(), String(index)), 12)
       assert.ok(socket.trySend('the end'))

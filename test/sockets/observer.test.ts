@@ -251,7 +251,7 @@ describe('socket.events listeners', () => {
       return socket.bindSync('tcp://127.0.0.1:*')
     }
     const address = serve()
-    await collectRepeatedly(20)
+    await collectRepeatedly(4)
     using client = new Push()
     client.connect(address)
     await seen

@@ -4,6 +4,7 @@ import { Core } from '../../src/sockets/io/core.ts'
 import type { MessageLike } from '../../src/sockets/io/sender.ts'
 import { absentPeer } from '../helpers/absent.ts'
 import { runChild } from '../helpers/child.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 import { closeAll, codeOf, freeAddress, join, nextIteration, open, transports, upTo } from './ends.ts'
 
 /** Returns a socket without a reader, which accepts only `most` messages. */
@@ -51,7 +52,9 @@ describe('send', () => {
   })
 
   it('loses no later message when a peer disconnects during a multipart send', async () => {
-    const { code, stdout, stderr } = await runChild('test/sockets/children/partial-send.ts')
+    const { code, stdout, stderr } = await runChild('test/sockets/children/partial-send.ts', {
+      args: [String(chooseRounds(2, 8))],
+    })
     assert.deepEqual(
       { code, stderr, arrived: new Set(stdout.trim().split('\n')) },
       { code: 0, stderr: '', arrived: new Set(['3']) },
@@ -88,7 +91,7 @@ describe('send', () => {
     for (const { transport, pull, push } of pairs) await join(pull, push, transport)
     const createFrame = (index: number) => Buffer.alloc(65_536 * (1 + (index % 3)), index)
     const kept: [transport: string, index: number, frame: Buffer | undefined][] = []
-    for (const index of upTo(40)) {
+    for (const index of upTo(chooseRounds(6, 40))) {
       for (const { transport, pull, push } of pairs) {
         await push.send(createFrame(index))
         const [frame] = await pull.receive()

@@ -12,6 +12,7 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { PasswordFile } from '../../src/zap/password-file.ts'
 import { freshFolder } from '../helpers/folder.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 
 const SEED = 20_260_102
 
@@ -159,6 +160,6 @@ describe('a password file', () => {
             )
       }
     })
-    fc.assert(property, { seed: SEED, numRuns: 100 })
+    fc.assert(property, { seed: SEED, numRuns: chooseRounds(10, 100) })
   })
 })

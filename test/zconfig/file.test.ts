@@ -7,6 +7,7 @@ import { C, type Zconfig, zconfig } from '../../src/index.ts'
 import { runChild } from '../helpers/child.ts'
 import { temporaryFolder } from '../helpers/folder.ts'
 import { isLinux } from '../helpers/linux.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 
 describe('configuration files', () => {
   let folder: string
@@ -120,13 +121,14 @@ describe('configuration files', () => {
   })
 
   it('are parsed as in C for fuzzed input, without an abort', async () => {
+    const count = chooseRounds(500, 10_000)
     for (const seed of ['20', '4711']) {
       const { stderr, code, signal } = await runChild('test/zconfig/children/zconfig-fuzz.ts', {
-        args: [seed],
+        args: [seed, String(count)],
       })
       assert.deepEqual({ code, signal }, { code: 0, signal: null }, stderr)
       const [agreed, valid] = stderr.split(' ').map(Number)
-      assert.ok(Number(agreed) > 9900 && Number(valid) > 900, stderr)
+      assert.ok(Number(agreed) > count * 0.99 && Number(valid) > count * 0.09, stderr)
     }
   })
 })

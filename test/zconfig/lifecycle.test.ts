@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { liveHandles, type Zconfig, zchunk, zconfig } from '../../src/index.ts'
 import { runChild, runCode } from '../helpers/child.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 
 const OPERATIONS: Record<string, (item: Zconfig) => unknown> = {
   atDepth: (item) => zconfig.atDepth(item, 1),
@@ -101,12 +102,14 @@ describe('zconfig lifecycle:', () => {
   it('wide and deep trees can be destroyed on the small stack of a worker thread', async function () {
     // C scans all siblings to add an item, which takes seconds of CPU time
     this.timeout(600_000)
+    const width = chooseRounds(2000, 20_000)
     const { stdout, stderr, code, signal } = await runChild('test/zconfig/children/zconfig-worker.ts', {
+      args: [String(width)],
       deadline: this.timeout(),
     })
     assert.deepEqual(
       { stdout, stderr, code, signal },
-      { stdout: '20000 256\n', stderr: '', code: 0, signal: null },
+      { stdout: `${width} 256\n`, stderr: '', code: 0, signal: null },
     )
   })
 })

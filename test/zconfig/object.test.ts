@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { type Zconfig, zconfig } from '../../src/index.ts'
 import { fc } from '../helpers/fast-check.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 
 function objectOf(root: Zconfig): zconfig.ConfigValue {
   try {
@@ -66,7 +67,7 @@ __proto__x = "1"
         const back = objectOf(zconfig.fromObject(object as { [name: string]: zconfig.ConfigInput }))
         assert.deepEqual(back, JSON.parse(JSON.stringify(object)))
       }),
-      { numRuns: 500 },
+      { numRuns: chooseRounds(50, 500) },
     )
   })
 
@@ -84,7 +85,7 @@ __proto__x = "1"
         zconfig.destroy(root)
         assert.deepEqual(objectOf(zconfig.strLoad(saved)), emptied(JSON.parse(JSON.stringify(object))))
       }),
-      { numRuns: 300 },
+      { numRuns: chooseRounds(30, 300) },
     )
   })
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { C, type Pointer, type Zgossip, zgossip, zmq, zpoller, zsock, zstr } from '../../src/index.ts'
 import { Random } from '../helpers/random.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 
 /** Tests with CZMQ's own nodes, and with peers that violate the protocol. */
 describe('a zgossip node', () => {
@@ -87,7 +88,7 @@ describe('a zgossip node', () => {
     const [identity] = zsock.recv(server, 'bb') ?? []
     assert.ok(identity)
     zsock.send(client, 'b', Buffer.from('aaa00101', 'hex'))
-    for (let count = 0; count < 30_000; count++) {
+    for (let count = 0; count < chooseRounds(3000, 30_000); count++) {
       const frames = generateMalformedFrames(random)
       const socket = zsock.resolve(count % 2 ? client : server)
       const message = count % 2 ? frames : [identity, ...frames]

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { type Zctx, type Zloop, type Zsocket, zctx, zloop, zmq, zsocket, zstr } from '../../src/index.ts'
 import { type Outcome, runChild, runCode } from '../helpers/child.ts'
 import { skipUnlessLinux } from '../helpers/linux.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 
 interface Scene {
   context: Zctx
@@ -127,7 +128,7 @@ describe('garbage collection of zloop', () => {
         zloop.reader(loop, socket, (_, socket) => { console.log(zstr.recv(socket)); return -1 })
         return loop
       })()
-      await collectRepeatedly(50)
+      await collectRepeatedly(${chooseRounds(5, 50)})
       const sender = zsocket.new(context, zmq.PUSH)
       zsocket.connect(sender, 'inproc://reader')
       zstr.send(sender, 'hello')

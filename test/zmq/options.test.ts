@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { C, type Zctx, type Zsocket, zctx, zmq, zsocket } from '../../src/index.ts'
 import { runCode } from '../helpers/child.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 
 function int(value: number): Buffer {
   return Buffer.from(Int32Array.of(value).buffer)
@@ -80,7 +81,7 @@ const FUZZ = `
   const quietly = (call) => { try { return call() } catch (error) { if (!('code' in error)) throw error } }
   const ints = [0, 1, -1, 7, 2147483647].map((each) => Buffer.from(Int32Array.of(each).buffer))
   const values = [...ints, Buffer.alloc(0), Buffer.alloc(8, 1), Buffer.alloc(32, 65), Buffer.alloc(1000, 65)]
-  for (const type of [zmq.PAIR, zmq.XPUB, zmq.SUB, zmq.ROUTER, zmq.STREAM]) {
+  for (const type of [zmq.PAIR, zmq.XPUB, zmq.SUB, zmq.ROUTER, zmq.STREAM].slice(0, ${chooseRounds(1, 5)})) {
     const context = zctx.new()
     for (let option = -2; option < 120; option++) {
       for (const value of values) {

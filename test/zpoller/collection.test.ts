@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { runCode } from '../helpers/child.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 
 const PRELUDE = `
 import { liveHandles, zctx, zmq, zpoller, zsocket, zstr } from '$src/index.ts'
@@ -48,7 +49,7 @@ describe('garbage collection of zpoller', () => {
   it('keeps readers alive until their poller is gone', async () => {
     const stdout = await captureOutput(`
       let poller = (() => zpoller.new(pull('inproc://reader')))()
-      await collectRepeatedly(50)
+      await collectRepeatedly(${chooseRounds(5, 50)})
       const sender = zsocket.new(context, zmq.PUSH)
       zsocket.connect(sender, 'inproc://reader')
       zstr.send(sender, 'hello')

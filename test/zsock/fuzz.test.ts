@@ -3,6 +3,7 @@ import { Handle as HandleClass } from '../../src/handles/handle.ts'
 import type { Zsock } from '../../src/handles/socket-kinds.ts'
 import { type CzmqError, type Handle, zsock } from '../../src/index.ts'
 import { fc } from '../helpers/fast-check.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 import { setTimeouts } from './sockets.ts'
 
 const bytes = fc.uint8Array({ maxLength: 40 }).map((each) => Buffer.from(each))
@@ -60,7 +61,7 @@ describe('fuzzed messages', () => {
             outcomes.misfits++
           }
         }),
-        { numRuns: 3000 },
+        { numRuns: chooseRounds(300, 3000) },
       )
       assert.ok(outcomes.values > 0 && outcomes.misfits > 0, JSON.stringify(outcomes))
     })
@@ -83,7 +84,7 @@ describe('fuzzed messages', () => {
         zsock.bsend(left, '8Sc', long, s, b)
         assert.deepEqual(zsock.brecv(right, '8Sc'), [long, s, b])
       }),
-      { numRuns: 500 },
+      { numRuns: chooseRounds(50, 500) },
     )
   })
 })

@@ -5,9 +5,10 @@ import { Context, Pull, Push } from '../../../src/index.ts'
 /**
  * Prints how many of three messages arrive after a peer in another thread has disconnected in the middle of a
  * multipart message. That depends on timing, so there are several rounds, each with a different delay.
+ * The argument is their number.
  */
 
-const ROUNDS = 8
+const ROUNDS = Number(process.argv[2])
 const FRAMES = Array.from({ length: 40 }, () => Buffer.alloc(2 << 20))
 
 interface Task {

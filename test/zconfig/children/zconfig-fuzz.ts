@@ -1,6 +1,6 @@
 /**
  * Parses generated ZPL text with this library and with C. Prints how often they agreed, or the first text on
- * which they differed. The argument is a seed.
+ * which they differed. The arguments are a seed and the number of texts.
  */
 
 import { writeSync } from 'node:fs'
@@ -9,7 +9,7 @@ import { copyString } from '../../../src/raw/binding/memory.ts'
 import type { Pointer } from '../../../src/raw/types.ts'
 import { Random } from '../../helpers/random.ts'
 
-const COUNT = 10_000
+const COUNT = Number(process.argv[3] ?? 10_000)
 const random = new Random(Number(process.argv[2] ?? 1))
 
 // biome-ignore format: short

@@ -59,6 +59,43 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     }
   })
 
+  it('interrupts a sleep that has missed signals, and does not interrupt its cleanup', async () => {
+    const engine = await start()
+    // Taking the signals has the same effect as their arrival just before the sleep enters the kernel
+    const code = `
+import os, signal, time
+try:
+    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
+    os.write(1, b'begun')
+    for _ in range(2): signal.sigwait([signal.SIGINT])
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGINT])
+    time.sleep(1000)
+finally:
+    time.sleep(0.3)
+    print('cleaned up')`
+    const task = engine.send(KIND.CALL, ['execute', code, null])
+    await engine.untilDirect('begun')
+    engine.control(KIND.INTERRUPT, task)
+    assert.equal(((await engine.waitForReply(task)).value as ErrorBody).interrupted, true)
+    assert.equal(engine.getOutput(task), 'cleaned up\n')
+  })
+
+  it('sends only one signal to a task that has its own handler', async () => {
+    const engine = await start()
+    const code = `
+import os, signal, time
+signals = []
+signal.signal(signal.SIGINT, lambda number, _: signals.append(number))
+os.write(1, b'begun')
+while not signals: time.sleep(0.01)
+time.sleep(0.2)`
+    const task = engine.send(KIND.CALL, ['execute', code, null])
+    await engine.untilDirect('begun')
+    engine.control(KIND.INTERRUPT, task)
+    assert.equal((await engine.waitForReply(task)).kind, KIND.VALUE)
+    assert.equal(await engine.evaluate('len(signals)'), 1)
+  })
+
   it('never interrupts a task other than the targeted task', async () => {
     const engine = await start()
     const short = engine.define({

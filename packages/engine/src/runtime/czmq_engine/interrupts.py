@@ -15,7 +15,9 @@ from .protocol import IMPORTING
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any
+    from typing import Any, Callable
+
+REPEAT_SECONDS = 0.02  # the delay before an interrupt is first repeated
 
 
 class TaskNumbers(OrderedDict):
@@ -39,10 +41,14 @@ class Interrupts:
         self.held = 0
         self.hit = 0.0  # the last task that was interrupted
         self.thread = threading.main_thread().ident or 0
+        self.repeater = object()  # identifies the one thread that may repeat the signal
 
     def interrupt(self, task: float) -> None:
         """Requests an interrupt. Called from the thread that reads the control pipe."""
         self.wanted.add(task)
+        # A task that has its own handler gets only one signal, because it may treat a second one differently
+        if self.task == task and signal.getsignal(signal.SIGINT) == self.check:
+            self.start_repeater(self.repeat, task)
         signal.pthread_kill(self.thread, signal.SIGINT)  # a real signal also wakes time.sleep
 
     def check(self, *_: Any) -> None:
@@ -50,15 +56,36 @@ class Interrupts:
         if not self.task or self.task not in self.wanted or self.held:
             return
         if is_importing(sys._getframe()):
-            start_new_thread(self.repeat, (self.task,))
+            self.start_repeater(self.repeat_for_import, self.task)
             return
         del self.wanted[self.task]
         self.hit, self.task = self.task, 0.0
         raise KeyboardInterrupt('The task was interrupted')
 
-    def repeat(self, task: float) -> None:
-        wait_for_import(task)
-        signal.pthread_kill(self.thread, signal.SIGINT)
+    def start_repeater(self, repeat: Callable[[float, object], None], task: float) -> None:
+        """Starts a thread that takes over from any earlier one, so that the signals do not multiply."""
+        repeater = self.repeater = object()
+        try:
+            start_new_thread(repeat, (task, repeater))
+        except RuntimeError:  # no thread can be started. If the task goes on, the host kills the engine
+            pass
+
+    def repeat(self, task: float, repeater: object) -> None:
+        """Repeats the signal at growing intervals, until the task has been interrupted or has ended.
+
+        A signal does not wake a call such as time.sleep if it arrives just before that call enters the kernel.
+        """
+        delay = REPEAT_SECONDS
+        while True:
+            sleep(delay)
+            if self.task != task or self.repeater is not repeater:
+                return
+            signal.pthread_kill(self.thread, signal.SIGINT)
+            delay *= 2
+
+    def repeat_for_import(self, task: float, repeater: object) -> None:
+        report_import(task)
+        self.repeat(task, repeater)
 
     def has_hit(self, task: float) -> bool:
         return self.hit == task
@@ -74,10 +101,9 @@ class Interrupts:
                 self.check()
 
 
-def wait_for_import(task: float) -> None:
+def report_import(task: float) -> None:
     """Asks the host not to kill the engine yet, because a replacement would start the same import again."""
     state.engine.writer.send(IMPORTING, task, 'null')
-    sleep(0.02)
 
 
 def is_importing(frame: Any) -> bool:
@@ -138,7 +164,8 @@ class ThreadInterrupts:
                 self.throw(thread, KeyboardInterrupt)
 
     def repeat(self, task: float) -> None:
-        wait_for_import(task)
+        report_import(task)
+        sleep(REPEAT_SECONDS)
         if task in self.threads:
             self.interrupt(task)
 

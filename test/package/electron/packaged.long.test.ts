@@ -37,6 +37,10 @@ describe('a packaged Electron app', () => {
     assert.deepEqual(app.run('nodeTasks'), { doubled: 8, printed: '42\n' })
   })
 
+  it('can act as a host of engines', () => {
+    assert.deepEqual(app.run('hostedEngines'), { squares })
+  })
+
   itWithPython('starts Python engines', () => {
     assert.deepEqual(app.run('pythonEngines'), { squares })
   })

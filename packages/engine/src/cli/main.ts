@@ -31,7 +31,8 @@ if (!process.argv.includes('--stdio')) {
 
 let code = 0
 try {
-  await createProgram().parseAsync()
+  // Without the argument, commander takes the script for an argument if Electron acts as Node.js
+  await createProgram().parseAsync(process.argv)
 } catch (error) {
   code = reportError(error)
 }

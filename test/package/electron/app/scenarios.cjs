@@ -87,6 +87,17 @@ const scenarios = {
       return { doubled: await engines.run(tasks.double, 4), printed: await engines.run(runOwnExecutable) }
     }),
 
+  /** Runs the command `czmq-engine` in the app's executable. A shell takes the place of ssh. */
+  async hostedEngines() {
+    const command = join(__dirname, 'node_modules/@czmq/engine/dist/cli/main.js')
+    const args = ['-c', 'ELECTRON_RUN_AS_NODE=1 exec "$0" "$1" --stdio', process.execPath, command]
+    const { Engines } = require('@czmq/engine')
+    const engines = await Engines.ssh(['host'], { count: 1, ssh: { command: '/bin/sh', args } })
+    const squares = await engines.map((value) => value ** 2, [1, 2, 3]).toArray()
+    await engines.close()
+    return { squares }
+  },
+
   async inWorker(...call) {
     const { Worker } = require('node:worker_threads')
     const worker = new Worker(CHILD, { workerData: call })

@@ -10,7 +10,8 @@ import { createProgram } from './program.ts'
 watchOutput()
 let code = 0
 try {
-  await Promise.race([createProgram().parseAsync(), interrupted])
+  // Without the argument, commander takes the script for an argument if Electron acts as Node.js
+  await Promise.race([createProgram().parseAsync(process.argv), interrupted])
 } catch (error) {
   code = reportError(error)
 }

@@ -24,6 +24,7 @@ const [STATUS_OK, STATUS_EOF, STATUS_NO_FILE, STATUS_DENIED, STATUS_UNSUPPORTED]
 /** The end of the message for a write that has failed without a reason. SFTP 3 has no code for a full disk. */
 export const FULL_STORAGE_HINT = '. Its storage may be full'
 const STATUS_MESSAGES = ['', 'End of file', 'No such file', 'Permission denied']
+const FOLLOWED_LINK: Status = { kind: 'link', isFollowed: true, size: null, mode: 0o777, owner: null }
 
 interface Packet {
   readonly type: number
@@ -36,10 +37,10 @@ export class SftpClient {
   /** The maximum data size per request, in bytes. */
   maxRequestBytes: number = SAFE_REQUEST_BYTES
   /**
-   * Whether the server announces OpenSSH's extensions. Such a server is assumed to expect the two paths of a
-   * symlink request in OpenSSH's order, which is the reverse of the specification's.
+   * Whether the server announces `lsetstat`, as a current OpenSSH does. Such a server can tell a link from its
+   * target, so it gets no requests that test this.
    */
-  followsOpenSsh = false
+  knowsLinks = false
   /** Whether `rename` can replace an existing file. */
   hasPosixRename = false
   /** The bytes of all write requests whose replies have not arrived. */
@@ -49,6 +50,7 @@ export class SftpClient {
   /** The replies by request id. An entry is null until its reply has arrived. */
   readonly #replies = new Map<number, Packet | null>()
   readonly #waiting = new Map<number, { resolve(reply: Packet): void; reject(error: unknown): void }>()
+  #hasOpenSshExtensions = false
   #nextId = 0
   #failure: unknown = null
 
@@ -60,9 +62,11 @@ export class SftpClient {
   async start(): Promise<void> {
     const { type, body } = await this.#readPacket()
     if (type !== PACKET_TYPE.version) throw malformedReplyError()
-    this.followsOpenSsh = Buffer.concat(body).includes('@openssh.com')
-    this.hasPosixRename = Buffer.concat(body).includes('posix-rename@openssh.com')
-    if (!Buffer.concat(body).includes('limits@openssh.com')) return
+    const extensions = Buffer.concat(body)
+    this.#hasOpenSshExtensions = extensions.includes('@openssh.com')
+    this.knowsLinks = extensions.includes('lsetstat@openssh.com')
+    this.hasPosixRename = extensions.includes('posix-rename@openssh.com')
+    if (!extensions.includes('limits@openssh.com')) return
     const limits = await this.#awaitOptional(
       this.send(PACKET_TYPE.extended, 'limits@openssh.com'),
       PACKET_TYPE.extendedReply,
@@ -196,6 +200,19 @@ export class SftpClient {
     return fields.bytes().toString()
   }
 
+  /**
+   * Resolves to whether the server expects the two paths of a symlink request in OpenSSH's order, which is the
+   * reverse of the specification's. `folder` must exist and `missing` must not, so that no link can be created.
+   */
+  async hasOpenSshLinkOrder(folder: string, missing: string): Promise<boolean> {
+    if (!this.#hasOpenSshExtensions) return false
+    const lacksParent = async (...paths: string[]) =>
+      readStatusCode(await this.#awaitReply(this.send(PACKET_TYPE.symlink, ...paths))) === STATUS_NO_FILE
+    const name = `${missing}/link`
+    // A server that refuses both orders is taken for OpenSSH, so that each link fails with the server's reason
+    return (await lacksParent(folder, name)) || !(await lacksParent(name, folder))
+  }
+
   /** Resolves to whether the server has renamed the file. */
   async rename(from: string, to: string): Promise<boolean> {
     return readStatusCode(await this.#awaitReply(this.#sendRename(from, to))) === STATUS_OK
@@ -226,9 +243,14 @@ export class SftpClient {
 
   /** Like `stat`, but describes a link itself if the server can. */
   async lstat(path: string): Promise<Status | null> {
-    const reply = await this.#awaitReply(this.send(PACKET_TYPE.lstat, path))
-    if (reply.type === PACKET_TYPE.attributes) return new FieldReader(reply.body).status()
-    return readStatusCode(reply) === STATUS_NO_FILE ? null : this.stat(path)
+    const [reply, target] = await Promise.all([
+      this.#awaitReply(this.send(PACKET_TYPE.lstat, path)),
+      // ProFTPD's lstat describes a link's target, so only readlink shows the link
+      this.knowsLinks ? null : this.#awaitOptional(this.send(PACKET_TYPE.readlink, path), PACKET_TYPE.name),
+    ])
+    const status = reply.type === PACKET_TYPE.attributes ? new FieldReader(reply.body).status() : null
+    if (target !== null && status?.kind !== 'link') return FOLLOWED_LINK
+    return status ?? (readStatusCode(reply) === STATUS_NO_FILE ? null : this.stat(path))
   }
 
   /** Like `stat`, for an open file. */

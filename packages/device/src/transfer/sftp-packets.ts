@@ -43,6 +43,8 @@ export interface Status {
   /** The permission bits, including setuid, setgid and sticky. */
   readonly mode: number
   readonly owner: readonly [uid: number, gid: number] | null
+  /** Whether this is a link that the server has taken for its target. A rename would do the same. */
+  readonly isFollowed?: boolean
 }
 
 /** Returns the type of file that a POSIX mode stands for. */

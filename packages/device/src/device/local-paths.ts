@@ -101,5 +101,5 @@ export function describeSkipped(paths: readonly string[]): string {
     .slice(0, 5)
     .map((each) => JSON.stringify(each))
     .join(', ')
-  return `Not copied: ${names}${more}. These are special files, or links that lead out of the folder or cannot be created`
+  return `Not copied: ${names}${more}. These are special files, or links that lead out of the folder, are reported wrongly by the server, or cannot be created`
 }

@@ -243,14 +243,19 @@ export class SftpClient {
 
   /** Like `stat`, but describes a link itself if the server can. */
   async lstat(path: string): Promise<Status | null> {
-    const [reply, target] = await Promise.all([
+    const [reply, seemsLink] = await Promise.all([
       this.#awaitReply(this.send(PACKET_TYPE.lstat, path)),
       // ProFTPD's lstat describes a link's target, so only readlink shows the link
-      this.knowsLinks ? null : this.#awaitOptional(this.send(PACKET_TYPE.readlink, path), PACKET_TYPE.name),
+      !this.knowsLinks && this.#answersReadlink(path),
     ])
     const status = reply.type === PACKET_TYPE.attributes ? new FieldReader(reply.body).status() : null
-    if (target !== null && status?.kind !== 'link') return FOLLOWED_LINK
+    // Some servers answer readlink for every path, even for the root folder
+    if (seemsLink && status?.kind !== 'link' && !(await this.#answersReadlink('/'))) return FOLLOWED_LINK
     return status ?? (readStatusCode(reply) === STATUS_NO_FILE ? null : this.stat(path))
+  }
+
+  async #answersReadlink(path: string): Promise<boolean> {
+    return (await this.#awaitOptional(this.send(PACKET_TYPE.readlink, path), PACKET_TYPE.name)) !== null
   }
 
   /** Like `stat`, for an open file. */

@@ -1,11 +1,12 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
-import { readFileSync, watch, writeFileSync } from 'node:fs'
+import { readFileSync, statSync, watch, writeFileSync } from 'node:fs'
 import { until } from '../../../../test/helpers/until.ts'
 import { PACKET_TYPE } from '../../src/transfer/sftp-packets.ts'
 import { describeWithSftp, subsystem } from '../bed/sftp-servers.ts'
 import { checkServer, fillFolder, upload } from '../bed/trees.ts'
 
 const denying = (requests: string) => subsystem('sftp-server', (path) => `${path} -P ${requests}`)
+const relay = (name: string) => `'${process.execPath}' '${import.meta.dirname}/../bed/${name}.mjs'`
 
 for (const [name, server] of Object.entries({
   OpenSSH: subsystem('sftp-server'),
@@ -43,6 +44,18 @@ describeWithSftp(denying('symlink'), 'a link on an OpenSSH that denies symlink',
   })
 })
 
+describeWithSftp(
+  subsystem('sftp-server', (path) => `${relay('sftp-readlink')} | ${path} -P lsetstat`),
+  'a file on a server that answers readlink for every path',
+  (bed) => {
+    it('is not taken for a link, and so keeps its mode', async () => {
+      await upload(bed, bed.open('ssh2'), ['printf new >a', 'printf old >a; chmod 600 a'])
+      checkServer(bed, { a: 'new' })
+      equal(statSync(`${bed.home}/app/a`).mode & 0o777, 0o600)
+    })
+  },
+)
+
 /** The requests for one existing file and one link. Those of a line share a round trip. */
 const ROUNDS: readonly (readonly (keyof typeof PACKET_TYPE)[])[] = [
   ['init'],
@@ -60,11 +73,10 @@ const ROUNDS: readonly (readonly (keyof typeof PACKET_TYPE)[])[] = [
   ['symlink'],
   ['extended'],
 ]
-const RELAY = `${process.execPath} ${import.meta.dirname}/../bed/sftp-rounds.mjs`
 const COUNTS = ROUNDS.map(({ length }) => length).join(' ')
 
 describeWithSftp(
-  subsystem('sftp-server', (path) => `${RELAY} ../requests ${COUNTS} | ${path}`),
+  subsystem('sftp-server', (path) => `${relay('sftp-rounds')} ../requests ${COUNTS} | ${path}`),
   'the upload of a folder to a current OpenSSH',
   (bed) => {
     it('takes no round trip to find out how the server treats links', async () => {

@@ -36,11 +36,11 @@ describe('an HTTP/1 request that is answered before the peer reads it', () => {
     const answer = (): Promise<unknown> => once(response.writeHead(202).end(), 'finish')
 
     const uploads = deferred<Stream>()
-    const { proxy } = await serve({
+    const { proxy, com } = await serve({
       start: (upload: Stream): void => uploads.resolve(upload),
       refuse: (_: Stream): void => assert.fail('No room'),
     })
-    return { request: request as IncomingMessage & Stream, answer, send, proxy, upload: uploads.promise }
+    return { request: request as IncomingMessage & Stream, answer, send, proxy, com, upload: uploads.promise }
   }
 
   const HANDLERS: Record<string, (bed: Awaited<ReturnType<typeof receive>>) => Promise<unknown>> = {
@@ -73,6 +73,26 @@ describe('an HTTP/1 request that is answered before the peer reads it', () => {
         await until(() => bed.request.readableEnded || !bed.request.readableFlowing)
         assert.equal(await digest(await bed.upload), await digest([content]))
       })
+
+  it('arrives whole if its call has not been sent yet', async () => {
+    const { proxy, com, request, answer, upload } = await receive(CONTENT)
+    const gate = deferred()
+    com.use((_, next) => gate.promise.then(next))
+    const started = proxy.start(request)
+    await answer()
+    await until(() => request.readableEnded || !request.readableFlowing)
+    gate.resolve()
+    await started
+    assert.equal(await digest(await upload), await digest([CONTENT]))
+  })
+
+  it('is left alone if the program has stopped reading it', async () => {
+    const { proxy, request, answer } = await receive(CONTENT)
+    await proxy.start(request)
+    for await (const _ of request) break
+    await answer()
+    assert.deepEqual([request.destroyed, request.socket], [true, null])
+  })
 
   it('fails if it has flowed away after 2 s', async (advance) => {
     const { proxy, request, answer, upload } = await receive(CONTENT)

@@ -59,17 +59,15 @@ describeWith('python3', HAS_PYTHON, 'stopping tasks of a Python engine', () => {
     }
   })
 
-  it('interrupts a sleep that has missed signals, and does not interrupt its cleanup', async () => {
+  it('interrupts a call that has missed the signal, and does not interrupt its cleanup', async () => {
     const engine = await start()
-    // Taking the signals has the same effect as their arrival just before the sleep enters the kernel
+    // A signal that restarts the call has the same effect as one that arrives just before it enters the kernel
     const code = `
 import os, signal, time
 try:
-    signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
+    signal.siginterrupt(signal.SIGINT, False)
     os.write(1, b'begun')
-    for _ in range(2): signal.sigwait([signal.SIGINT])
-    signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGINT])
-    time.sleep(1000)
+    os.read(os.pipe()[0], 1)
 finally:
     time.sleep(0.3)
     print('cleaned up')`

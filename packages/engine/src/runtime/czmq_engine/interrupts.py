@@ -15,9 +15,9 @@ from .protocol import IMPORTING
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any, Callable
+    from typing import Any
 
-REPEAT_SECONDS = 0.02  # the delay before an interrupt is first repeated
+WAKE_DELAYS_SECONDS = (0.02, 0.04, 0.08)  # few, because C code may restart its timeout after each signal
 
 
 class TaskNumbers(OrderedDict):
@@ -41,51 +41,47 @@ class Interrupts:
         self.held = 0
         self.hit = 0.0  # the last task that was interrupted
         self.thread = threading.main_thread().ident or 0
-        self.repeater = object()  # identifies the one thread that may repeat the signal
+        signal.signal(signal.SIGURG, lambda *_: None)
 
     def interrupt(self, task: float) -> None:
         """Requests an interrupt. Called from the thread that reads the control pipe."""
         self.wanted.add(task)
-        # A task that has its own handler gets only one signal, because it may treat a second one differently
-        if self.task == task and signal.getsignal(signal.SIGINT) == self.check:
-            self.start_repeater(self.repeat, task)
+        self.send_signal(task)
+
+    def send_signal(self, task: float) -> None:
+        if self.task == task:
+            try:
+                start_new_thread(self.wake, (task,))
+            except RuntimeError:  # no thread can be started. If the task goes on, the host kills the engine
+                pass
         signal.pthread_kill(self.thread, signal.SIGINT)  # a real signal also wakes time.sleep
+
+    def wake(self, task: float) -> None:
+        """Wakes a call such as time.sleep, which misses a signal that arrives just before it enters the kernel.
+
+        Python then runs the pending handler. SIGINT itself is not repeated, because a library with its own
+        handler may exit at the second one.
+        """
+        for delay in WAKE_DELAYS_SECONDS:
+            sleep(delay)
+            if self.task != task:
+                return
+            signal.pthread_kill(self.thread, signal.SIGURG)
 
     def check(self, *_: Any) -> None:
         """Raises a requested interrupt if it is safe to do so. This is also the SIGINT handler."""
         if not self.task or self.task not in self.wanted or self.held:
             return
         if is_importing(sys._getframe()):
-            self.start_repeater(self.repeat_for_import, self.task)
+            start_new_thread(self.repeat, (self.task,))
             return
         del self.wanted[self.task]
         self.hit, self.task = self.task, 0.0
         raise KeyboardInterrupt('The task was interrupted')
 
-    def start_repeater(self, repeat: Callable[[float, object], None], task: float) -> None:
-        """Starts a thread that takes over from any earlier one, so that the signals do not multiply."""
-        repeater = self.repeater = object()
-        try:
-            start_new_thread(repeat, (task, repeater))
-        except RuntimeError:  # no thread can be started. If the task goes on, the host kills the engine
-            pass
-
-    def repeat(self, task: float, repeater: object) -> None:
-        """Repeats the signal at growing intervals, until the task has been interrupted or has ended.
-
-        A signal does not wake a call such as time.sleep if it arrives just before that call enters the kernel.
-        """
-        delay = REPEAT_SECONDS
-        while True:
-            sleep(delay)
-            if self.task != task or self.repeater is not repeater:
-                return
-            signal.pthread_kill(self.thread, signal.SIGINT)
-            delay *= 2
-
-    def repeat_for_import(self, task: float, repeater: object) -> None:
-        report_import(task)
-        self.repeat(task, repeater)
+    def repeat(self, task: float) -> None:
+        wait_for_import(task)
+        self.send_signal(task)
 
     def has_hit(self, task: float) -> bool:
         return self.hit == task
@@ -101,9 +97,10 @@ class Interrupts:
                 self.check()
 
 
-def report_import(task: float) -> None:
+def wait_for_import(task: float) -> None:
     """Asks the host not to kill the engine yet, because a replacement would start the same import again."""
     state.engine.writer.send(IMPORTING, task, 'null')
+    sleep(0.02)
 
 
 def is_importing(frame: Any) -> bool:
@@ -164,8 +161,7 @@ class ThreadInterrupts:
                 self.throw(thread, KeyboardInterrupt)
 
     def repeat(self, task: float) -> None:
-        report_import(task)
-        sleep(REPEAT_SECONDS)
+        wait_for_import(task)
         if task in self.threads:
             self.interrupt(task)
 

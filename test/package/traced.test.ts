@@ -12,6 +12,7 @@ import {
 import { dirname, join, relative } from 'node:path'
 import { nodeFileTrace } from '@vercel/nft'
 import { freshFolder } from '../helpers/folder.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 import { copyPackages, hasLocalAddon, runInstalled } from './installed-copy.ts'
 
 /** Uses each file that czmq and engines find only at run time. */
@@ -63,10 +64,11 @@ function installLikePnpm(modules: string): void {
 describe('a deployment of the files that @vercel/nft traces', () => {
   const folder = freshFolder()
 
-  for (const [name, layout, install] of [
-    ['main.mjs', 'npm', copyPackages],
-    ['main.cjs', 'pnpm', installLikePnpm],
-  ] as const)
+  const cases = [
+    ['main.mjs', 'pnpm', installLikePnpm],
+    ['main.cjs', 'npm', copyPackages],
+  ] as const
+  for (const [name, layout, install] of cases.slice(0, chooseRounds(1, 2)))
     it(`runs CURVE, gossip, actors and engines: ${name}, installed by ${layout}`, async () => {
       const [project, output] = [join(realpathSync(folder()), 'project'), join(folder(), 'output')]
       install(join(project, 'node_modules'))

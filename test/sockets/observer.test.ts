@@ -6,6 +6,7 @@ import { Context } from '../../src/sockets/context/index.ts'
 import { type Event, type EventOfType, type EventType, Observer } from '../../src/sockets/events/observer.ts'
 import { runCode } from '../helpers/child.ts'
 import { collectRepeatedly } from '../helpers/gc.ts'
+import { chooseRounds } from '../helpers/rounds.ts'
 
 const WAIT_OPTIONS = { timeout: 30_000 }
 
@@ -251,7 +252,7 @@ describe('socket.events listeners', () => {
       return socket.bindSync('tcp://127.0.0.1:*')
     }
     const address = serve()
-    await collectRepeatedly(4)
+    await collectRepeatedly(chooseRounds(4, 20))
     using client = new Push()
     client.connect(address)
     await seen

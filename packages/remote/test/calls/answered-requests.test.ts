@@ -86,6 +86,24 @@ describe('an HTTP/1 request that is answered before the peer reads it', () => {
     assert.equal(await digest(await upload), await digest([CONTENT]))
   })
 
+  it('arrives without the first chunk if a reader has taken that before the call is sent', async () => {
+    const { proxy, com, request, answer, upload } = await receive(CONTENT)
+    const gate = deferred()
+    com.use((_, next) => gate.promise.then(next))
+    const started = proxy.start(request)
+    const answered = answer()
+    const header = await new Promise<Buffer>((resolve) =>
+      request.once('data', (chunk) => {
+        request.pause()
+        resolve(chunk)
+      }),
+    )
+    await answered
+    gate.resolve()
+    await started
+    assert.equal(await digest(await upload), await digest([CONTENT.subarray(header.length)]))
+  })
+
   it('is left alone if the program has stopped reading it', async () => {
     const { proxy, request, answer } = await receive(CONTENT)
     await proxy.start(request)

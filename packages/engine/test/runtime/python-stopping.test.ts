@@ -83,7 +83,7 @@ finally:
     const code = `
 import os, signal, time
 signals = []
-signal.signal(signal.SIGINT, lambda number, _: signals.append(number))
+for each in signal.SIGINT, signal.SIGURG: signal.signal(each, lambda number, _: signals.append(number))
 os.write(1, b'begun')
 while not signals: time.sleep(0.01)
 time.sleep(0.2)`

@@ -49,7 +49,8 @@ class Interrupts:
         self.send_signal(task)
 
     def send_signal(self, task: float) -> None:
-        if self.task == task:
+        # A task that handles or ignores SIGINT itself is not woken, because its calls in C would fail
+        if self.task == task and signal.getsignal(signal.SIGINT) == self.check:
             try:
                 start_new_thread(self.wake, (task,))
             except RuntimeError:  # no thread can be started. If the task goes on, the host kills the engine

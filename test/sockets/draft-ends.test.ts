@@ -204,7 +204,10 @@ describe('draft sockets:', () => {
       console.log(String((await dish.receive())[0]))
       clearInterval(calling)`,
     )
-    assert.deepEqual(outcome, { code: 0, signal: null, stdout: 'hello\n', stderr: '' })
+    const { stderr, ...rest } = outcome
+    assert.deepEqual(rest, { code: 0, signal: null, stdout: 'hello\n' })
+    // czmq warns of the test's own long name if the library lacks the patch for it
+    assert.match(stderr, isPatched ? /^$/ : /^.*\[CZMQ_LONG_GROUP\].*\n.*--trace-warnings.*\n$/)
   })
 
   it('an invalid connection to a Server does not affect its clients', async () => {

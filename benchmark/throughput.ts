@@ -108,6 +108,7 @@ export function measureStrings(): Promise<string> {
     C: cProgram('throughput', 'zstr'),
     czmq: nodeProgram('namespaces.ts', 'zstr'),
     'czmq, raw functions': nodeProgram('namespaces.ts', 'raw'),
+    ...withBase('base', nodeProgram('namespaces.ts', 'zstr')),
   }
   return tabulate(LAYOUT, ROLES, (role) => compareFlows(all, role, SIZES['32 B']))
 }

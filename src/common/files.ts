@@ -39,7 +39,7 @@ export function withFile<Result>(
 
 /** Converts a system error to a `CzmqError`. Returns other errors unchanged. */
 export function fileFailure(cause: NodeJS.ErrnoException, syscall: string, path: string): unknown {
-  const { code } = cause
+  const code = cause.code === 'ERR_FS_FILE_TOO_LARGE' ? 'EFBIG' : cause.code
   if (cause instanceof CzmqError || code === undefined || code.startsWith('ERR_')) return cause
   const number = errnoOf(cause)
   return new CzmqError(code as ErrorCode, `${code}: ${syscall} '${path}'`, { syscall, cause, ...number })

@@ -1,6 +1,6 @@
-import { closeSync, constants, fstatSync, openSync, readFileSync, writeFileSync } from 'node:fs'
-import { text } from '../common/arguments.ts'
-import { CzmqError, type ErrorCode, errnoOf } from '../common/errors.ts'
+import { constants, fstatSync, readFileSync, writeFileSync } from 'node:fs'
+import { CzmqError } from '../common/errors.ts'
+import { withFile } from '../common/files.ts'
 import type { Zmsg } from '../handles/message-kinds.ts'
 import { readContent } from '../zframe/content.ts'
 import { assembleMessage, type FrameVisitor } from './assemble.ts'
@@ -8,8 +8,7 @@ import { listFrames, pointer } from './pointer.ts'
 
 /** The size of the `size_t`, in native byte order, that precedes each frame. */
 const SIZE_PREFIX_BYTES = 8
-/** O_NONBLOCK prevents blocking on a pipe or terminal. Windows lacks it. */
-const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC, O_NONBLOCK = 0 } = constants
+const { O_RDONLY, O_WRONLY, O_CREAT, O_TRUNC } = constants
 
 /**
  * Writes a message to a file, replacing its content. Borrows the message. C's `zmsg_load` can read the file
@@ -67,30 +66,4 @@ function walkFrames(content: Buffer, visit: FrameVisitor): boolean {
     at = end
   }
   return true
-}
-
-function withFile<Result>(
-  syscall: string,
-  file: string,
-  flags: number,
-  use: (descriptor: number) => Result,
-): Result {
-  const path = text('file', file)
-  try {
-    const descriptor = openSync(path, flags | O_NONBLOCK)
-    try {
-      return use(descriptor)
-    } finally {
-      closeSync(descriptor)
-    }
-  } catch (error) {
-    throw fileFailure(error as NodeJS.ErrnoException, syscall, path)
-  }
-}
-
-function fileFailure(cause: NodeJS.ErrnoException, syscall: string, path: string): unknown {
-  const code = cause.code === 'ERR_FS_FILE_TOO_LARGE' ? 'EFBIG' : cause.code
-  if (code === undefined || code.startsWith('ERR_')) return cause
-  const number = errnoOf(cause)
-  return new CzmqError(code as ErrorCode, `${code}: ${syscall} '${path}'`, { syscall, cause, ...number })
 }

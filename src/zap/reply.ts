@@ -80,7 +80,7 @@ export function findMetadataProblem(metadata: Metadata): string | null {
  * Encodes metadata. Each entry consists of a 1-byte name length, the name, a 4-byte value length and the
  * value.
  */
-export function encodeMetadata(metadata: Metadata): Buffer {
+function encodeMetadata(metadata: Metadata): Buffer {
   return Buffer.concat([...metadata].flatMap(([name, value]) => encodeEntry(name, value)))
 }
 

@@ -22,7 +22,7 @@ import {
 } from './tree.ts'
 
 /** Formats a tree without its root, as C does. Unlike in C, a value that contains `"` can be parsed again. */
-export function formatTree(top: Item): string {
+function formatTree(top: Item): string {
   const lines = formatComments(top)
   for (const { item, depth } of descendants(top))
     lines.push(...formatComments(item), formatLine(depth, C.zconfig_name(item) ?? '', C.zconfig_value(item)))

@@ -19,7 +19,8 @@ export const SFTP_REQUEST: Request = {
 }
 
 /** The data size per request that every server accepts, and the largest size that is ever used. */
-export const [SAFE_REQUEST_BYTES, MAX_REQUEST_BYTES]: readonly [number, number] = [32_768, 261_120]
+export const SAFE_REQUEST_BYTES = 32_768
+const MAX_REQUEST_BYTES = 261_120
 const [STATUS_OK, STATUS_EOF, STATUS_NO_FILE, STATUS_DENIED, STATUS_UNSUPPORTED] = [0, 1, 2, 3, 8]
 /** The end of the message for a write that has failed without a reason. SFTP 3 has no code for a full disk. */
 export const FULL_STORAGE_HINT = '. Its storage may be full'

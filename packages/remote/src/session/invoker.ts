@@ -1,5 +1,6 @@
 import { type AsyncScope, captureScope } from '../common/async-scope.ts'
-import { createEarlyTimeout, runInCall } from '../interface/call-context.ts'
+import { runInCall } from '../interface/call-context.ts'
+import { createEarlyTimeout } from '../interface/call-lifecycle.ts'
 import { hasServeSubscribers, traceIncomingCall } from '../interface/tracing.ts'
 import { warnOfFailedDelivery } from '../protocol/delivery-warning.ts'
 import type { Header } from '../protocol/messages.ts'

@@ -1,5 +1,5 @@
 import { Busy, type RemoteError, type Timeout } from '../common/errors.ts'
-import { createEarlyTimeout } from '../interface/call-context.ts'
+import { createEarlyTimeout } from '../interface/call-lifecycle.ts'
 import type { QueueDelay } from '../protocol/messages.ts'
 
 /**

@@ -18,8 +18,9 @@ export const SFTP_REQUEST: Request = {
   greeting: Buffer.concat(encodePacket(PACKET_TYPE.init, [3])),
 }
 
-/** The data size per request that every server accepts, and the largest size that is ever used. */
+/** The data size per request that every server accepts. */
 export const SAFE_REQUEST_BYTES = 32_768
+/** The largest data size per request that is ever used. */
 const MAX_REQUEST_BYTES = 261_120
 const [STATUS_OK, STATUS_EOF, STATUS_NO_FILE, STATUS_DENIED, STATUS_UNSUPPORTED] = [0, 1, 2, 3, 8]
 /** The end of the message for a write that has failed without a reason. SFTP 3 has no code for a full disk. */

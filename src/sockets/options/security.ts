@@ -51,6 +51,7 @@ export interface SecurityOptions {
   set curveSecretKey(value: string | Uint8Array | null)
   /**
    * The server's public key: 40 characters of Z85; `null` by default; it cannot be unset.
+   * Only for clients: setting it makes the socket a client, even after `curveServer`.
    *
    * C: `ZMQ_CURVE_SERVERKEY`
    */

@@ -1,4 +1,5 @@
 import type { NodeConnectionOptions } from '@nats-io/transport-node'
+import { isKeyContent } from '../common/key-content.ts'
 import { checkOptionNames, type OptionNames } from '../common/option-names.ts'
 import type { MapOptions } from '../schedule/options.ts'
 
@@ -113,6 +114,18 @@ const BATCH_OPTIONS: OptionNames<BatchOptions> = {
   ...FETCH_OPTIONS,
 }
 export const SERVE_OPTIONS: OptionNames<ServeOptions> = { signal: true, grace: true }
+
+/** Throws a TypeError if an option has a key instead of its path. The error for a missing file would show the key. */
+export function checkKeyPaths({ creds, tls }: QueueOptions): void {
+  const paths = {
+    creds,
+    'tls.keyFile': tls?.keyFile,
+    'tls.certFile': tls?.certFile,
+    'tls.caFile': tls?.caFile,
+  }
+  for (const [name, path] of Object.entries(paths))
+    if (isKeyContent(path)) throw new TypeError(`${name} must be the path of a file, not its content`)
+}
 
 /** Throws a TypeError or RangeError if a numeric option is invalid. */
 function checkNumbers(options: object): void {

@@ -1,4 +1,4 @@
-import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
+import { closeSync, constants, existsSync, fstatSync, openSync, readSync } from 'node:fs'
 import { text } from './arguments.ts'
 import { CzmqError, type ErrorCode, errnoOf } from './errors.ts'
 
@@ -34,6 +34,15 @@ export function withFile<Result>(
     }
   } catch (error) {
     throw fileFailure(error as NodeJS.ErrnoException, syscall, path)
+  }
+}
+
+/** Like `existsSync`, but returns false instead of throwing if Node's permission model denies the path. */
+export function isVisiblePath(path: string): boolean {
+  try {
+    return existsSync(path)
+  } catch {
+    return false
   }
 }
 

@@ -2,7 +2,7 @@ import { createHash, type Hash } from 'node:crypto'
 import { closeSync, fstatSync, openSync, readFileSync, type Stats, statSync } from 'node:fs'
 import { READ_FLAGS, refuseExposedFile } from '../certificates/file.ts'
 import { fileFingerprint } from '../certificates/fingerprint.ts'
-import { CzmqError } from '../common/errors.ts'
+import { CzmqError, type ErrorCode, errnoOf } from '../common/errors.ts'
 import { normalizeText } from '../common/text.ts'
 import { setImmediate } from '../common/timers.ts'
 import type { PasswordFileSource } from '../raw/threads/zap-commands.ts'
@@ -66,14 +66,15 @@ export class PasswordFile implements PasswordChecker {
       this.#fingerprint = null
       this.#lines = new ParsedLines()
       this.#changedAt = null
-      this.#warnIfNew(`no user can connect: ${(error as Error).message}`, ': ')
+      const { message } = this.#source.mayBeSecret ? hiddenPathError(error as Error) : (error as Error)
+      this.#warnIfNew(`no user can connect: ${message}`, ': ')
     }
   }
 
   /** Warns of a problem, unless it is the same as the previous one. */
   #warnIfNew(problem: string, separator: string): void {
     if (problem !== '' && problem !== this.#reportedProblem)
-      this.#warn(`Passwords in '${this.#source.file}'${separator}${problem}`)
+      this.#warn(`Passwords in '${this.#source.mayBeSecret ? '…' : this.#source.file}'${separator}${problem}`)
     this.#reportedProblem = problem
   }
 }
@@ -112,6 +113,13 @@ class ParsedLines {
     this.#digest = seen.update(lines).digest('hex')
     this.#endsWithNewline = content.length === 0 || content.at(-1) === LF
   }
+}
+
+/** Returns the error for a path that may be a secret. It has no `cause`, whose message contains the path. */
+export function hiddenPathError(cause: NodeJS.ErrnoException): CzmqError {
+  const code = (cause.code ?? 'UNKNOWN') as ErrorCode
+  const message = `${code}: the path of the password file cannot be used. It looks like a secret, so it is not shown. Pass a path or a Map`
+  return new CzmqError(code, message, { syscall: 'open', ...errnoOf(cause) })
 }
 
 /** Reads a regular file. Reading a pipe or a device might never end, and would block all authentication. */

@@ -1,15 +1,16 @@
-import { accessSync, constants, existsSync, type Stats, statSync } from 'node:fs'
+import { accessSync, constants, type Stats, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { types } from 'node:util'
-import { isKey, KEY_CHARACTERS, mayBePublic, mayHoldKey } from '../certificates/curve-keys.ts'
+import { isKey, KEY_CHARACTERS, mayBePublic } from '../certificates/curve-keys.ts'
 import { refuseExposedFile } from '../certificates/file.ts'
 import { checkMetadataName, checkMetadataValue } from '../certificates/metadata.ts'
 import { text } from '../common/arguments.ts'
 import { invalidType, invalidValue } from '../common/errors.ts'
-import { fileFailure } from '../common/files.ts'
+import { fileFailure, isVisiblePath } from '../common/files.ts'
 import { parseRange } from '../common/ip.ts'
+import { mayHoldKey } from '../common/key-detection.ts'
 import type { KeySource, PasswordFileSource, PasswordSource } from '../raw/threads/zap-commands.ts'
-import { requirePasswordFile, SECRETS_DESCRIPTION } from './password-file.ts'
+import { hiddenPathError, requirePasswordFile, SECRETS_DESCRIPTION } from './password-file.ts'
 
 /** The allowed PLAIN users: a file with `user=password` lines, or passwords by user name. */
 export type Passwords = string | ReadonlyMap<string, string>
@@ -30,6 +31,8 @@ export type Clients = string | Iterable<string | KnownClient>
 
 /** The longest name or password that PLAIN can send. */
 const MAX_CREDENTIAL_LENGTH = 255
+/** Matches `user=password`, the content of a password file. */
+const PASSWORD_LINE_PATTERN = /^[^/\\=]+=/
 
 /** Options for a password file. */
 export interface PasswordOptions {
@@ -47,7 +50,7 @@ export interface PasswordOptions {
  *   `EFBIG`.
  */
 export function passwordSource(value: unknown, { refuseExposed = false }: PasswordOptions): PasswordSource {
-  if (typeof value === 'string') return passwordFile(absolutePath('passwords', value), refuseExposed)
+  if (typeof value === 'string') return passwordFile(value, refuseExposed)
   if (!types.isMap(value)) throw invalidType('passwords', 'the path of a file or a Map', value)
   const passwords = new Map<string, string>()
   Map.prototype.forEach.call(value, (password: unknown, user: unknown) => {
@@ -60,22 +63,23 @@ export function passwordSource(value: unknown, { refuseExposed = false }: Passwo
  * Returns the source for a password file. The file is checked now only with `refuseExposed`; otherwise the
  * agent reports problems when it reads the file.
  */
-function passwordFile(file: string, refuseExposed: boolean): PasswordFileSource {
-  if (refuseExposed) {
-    const { mode } = statReadable(file)
-    refuseExposedFile(file, mode, SECRETS_DESCRIPTION)
-  }
-  return { file, refuseExposed }
+function passwordFile(path: string, refuseExposed: boolean): PasswordFileSource {
+  const file = absolutePath('passwords', path)
+  const mayBeSecret = (PASSWORD_LINE_PATTERN.test(path) || mayHoldKey(path)) && !isVisiblePath(file)
+  const source = { file, refuseExposed, ...(mayBeSecret && { mayBeSecret }) }
+  if (refuseExposed) refuseExposedFile(file, statReadable(source).mode, SECRETS_DESCRIPTION)
+  return source
 }
 
 /** Returns the stats of a password file; throws if the file cannot be read now. */
-function statReadable(file: string): Stats {
+function statReadable({ file, mayBeSecret }: PasswordFileSource): Stats {
   try {
     accessSync(file, constants.R_OK)
     const stats = statSync(file)
     requirePasswordFile(file, stats)
     return stats
   } catch (error) {
+    if (mayBeSecret) throw hiddenPathError(error as NodeJS.ErrnoException)
     throw fileFailure(error as NodeJS.ErrnoException, 'open', file)
   }
 }
@@ -156,7 +160,7 @@ export function refusePromise(name: string, value: unknown): void {
  * the key.
  */
 export function refuseKeyAsPath(name: string, value: string, instead: string): void {
-  if (mayHoldKey(value) && !existsSync(value))
+  if (mayHoldKey(value) && !isVisiblePath(value))
     throw invalidValue(name, `looks like a key, and no such path exists; ${instead}`)
 }
 

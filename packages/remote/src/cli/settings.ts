@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import type { Identity } from 'czmq'
-import { decodeText, parseDuration, parseJson } from 'czmq/text'
+import { decodeText, mayHoldKey, parseDuration, parseJson } from 'czmq/text'
 import { findNearestName } from '../common/suggestions.ts'
 import { UsageError } from './problems.ts'
 import { isKubernetesVariable } from './service-variables.ts'
@@ -202,7 +202,16 @@ export function resolveSettings(
   return { settings, origins }
 }
 
+/** Whether a supposed path names no file, and may be a file's secret content: a key, or settings in JSON. */
+export function mayBeSecret(path: string): boolean {
+  return (mayHoldKey(path) || /^\s*\{/.test(path)) && !existsSync(path) && !existsSync(`${path}_secret`)
+}
+
 function readFileSettings(path: string): Settings {
+  if (mayBeSecret(path))
+    throw new UsageError(
+      "The file of settings does not exist. Its path looks like a file's content, so it is not shown",
+    )
   let json: unknown
   try {
     json = parseJson(decodeText(readFileSync(path)))

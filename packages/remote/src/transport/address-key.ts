@@ -4,6 +4,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { zcert } from 'czmq'
+import { mayHoldKey } from 'czmq/text'
 import { ConfigurationError } from '../common/errors.ts'
 
 const KEY_PATTERN = /^[\da-zA-Z.\-:+=^!/*?&<>()[\]{}@%$#]{40}$/
@@ -22,7 +23,7 @@ export function resolveKey(given: string): string {
   if (before === undefined) return /^\s*(?:ipc|inproc):/.test(given) ? given : given.trim()
   const [endpoint, text] = [before.trim(), after.trim()]
   // As in curveClient, a file takes precedence, because a path can look like a key
-  if (existsSync(text) && statSync(text).isFile()) return `${endpoint}#${readKeyFile(endpoint, text)}`
+  if (isFile(text)) return `${endpoint}#${readKeyFile(endpoint, text)}`
   if (KEY_PATTERN.test(text)) return `${endpoint}#${text}`
   // IPC and inproc names can contain a # themselves
   if (/^(?:ipc|inproc):/.test(endpoint)) return given
@@ -34,11 +35,21 @@ export function resolveKeys(addresses: string | readonly string[]): string[] {
   return [addresses].flat().map(resolveKey)
 }
 
+function isFile(text: string): boolean {
+  try {
+    return existsSync(text) && statSync(text).isFile()
+  } catch (error) {
+    // Node's permission model also denies a key, which it takes for a path
+    if (KEY_PATTERN.test(text) || mayHoldKey(text)) return false
+    throw error
+  }
+}
+
 /** Describes why a key is invalid. Text that may be a damaged secret key is not shown. */
 function describeKeyProblem(text: string): string {
   if (text === '')
     return 'is missing. Write the public key after the #, or the path of the public certificate'
-  if (PATH_PATTERN.test(text))
+  if (PATH_PATTERN.test(text) && !mayHoldKey(text))
     return `is not 40 characters of Z85, and there is no certificate file '${text}'`
   const problem = text.length === 40 ? 'it has invalid characters' : `it has ${text.length}`
   return `is not 40 characters of Z85: ${problem}. Shells and configuration files can change $, % and # in a key. Put the address in single quotes, or write the path of the public certificate after the #`

@@ -1,4 +1,5 @@
 import { Command, type ParseOptionsResult } from 'commander'
+import { cutAtKey } from '../common/key-content.ts'
 import { printDiagnostic, UsageError } from './ending.ts'
 
 /** The short options that select devices. They may appear between the words of a command. */
@@ -45,7 +46,7 @@ function checkLayout(subcommand: Command, { words, between, after }: Layout): vo
   const taken = new Set([...between, ...after.filter((flag) => EXITING.includes(flag))])
   if (taken.size > 0)
     printDiagnostic(
-      `czmq-device: warning: not sent as part of the command: ${[...taken].join(', ')}. ${advice}`,
+      `czmq-device: warning: not sent as part of the command: ${cutAtKey([...taken].join(', '))}. ${advice}`,
     )
   if (!after.includes('-r')) return
   // A trailing -r means --rows, which needs a template. If there is no template, -r probably belongs to the

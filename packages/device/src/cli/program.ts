@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { Command, Option } from 'commander'
+import { cutAtKey } from '../common/key-content.ts'
 import type { AgentFlags } from './agent.ts'
 import type { BackupFlags } from './backup.ts'
 import {
@@ -46,8 +47,7 @@ export function createProgram(): Command {
     .description('Run commands on hosts and network devices over ssh and telnet')
     .version(readVersion(), '-V, --version', 'print the version')
     .showHelpAfterError('(--help lists all options)')
-    // Hide the value of an unknown option, because it may be a password
-    .configureOutput({ outputError: (text, write) => write(text.replace(/(option '[^=']*=).*'/s, "$1…'")) })
+    .configureOutput({ outputError: (text, write) => write(`${hideValues(text.trimEnd())}\n`) })
     .addHelpText('after', HELP_FOOTER)
   const commands = [
     createRunCommand(),
@@ -66,6 +66,11 @@ export function createProgram(): Command {
     each.showHelpAfterError('(quote a command that has its own options; --help lists all options)')
   for (const each of [all, ...all.commands]) each.exitOverride().helpOption('-h, --help', 'print this help')
   return all
+}
+
+/** Hides a private key, and the value of an unknown option, which may be a password. */
+function hideValues(message: string): string {
+  return cutAtKey(message.replace(/(option '[^=']*=).*'/s, "$1…'"))
 }
 
 function readVersion(): string {

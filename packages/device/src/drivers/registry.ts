@@ -1,3 +1,4 @@
+import { HIDDEN_KEY, isKeyContent } from '../common/key-content.ts'
 import { findClosest } from '../common/nearest.ts'
 import type { Configuration } from '../config/configuration.ts'
 import type { Behaviour } from '../session/behaviour.ts'
@@ -69,7 +70,9 @@ export function normalizeDriverName(name: string): string {
 export function findDriver(name: string): Driver {
   const found = lookUpDriver(name) ?? lookUpFamily(name)
   if (found === undefined)
-    throw new DriverNotFound(`The driver is ${JSON.stringify(name)}, ${suggestDrivers(name)}`)
+    throw new DriverNotFound(
+      `The driver is ${isKeyContent(name) ? HIDDEN_KEY : JSON.stringify(name)}, ${suggestDrivers(name)}`,
+    )
   return found
 }
 

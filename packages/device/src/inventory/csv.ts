@@ -1,5 +1,6 @@
+import { findKeyLines } from '../common/key-content.ts'
 import { fieldOf, isAddressName, isSecretName } from './fields.ts'
-import { inventoryError, MAX_DEVICES, type Row, type Source } from './source.ts'
+import { inventoryError, KEY_LINE, MAX_DEVICES, type Row, type Source } from './source.ts'
 
 /** The column separators that spreadsheets use. */
 
@@ -27,10 +28,13 @@ export function readCsv(source: Source): Row[] {
   if (twice !== undefined) throw inventoryError(source, header.line, `there are two columns "${twice}"`)
   const isComment = ([first = '']: readonly string[]) =>
     first.startsWith('#') && !isSecretName(columns[0] ?? '')
+  const keyLines = findKeyLines(source.text)
   return lines
     .slice(lines.indexOf(header) + 1)
     .filter(({ cells }) => !isComment(cells))
     .map(({ cells, line }) => {
+      if (keyLines.has(line))
+        return { file: source.file, line, fields: { name: `line ${line}` }, failure: KEY_LINE }
       const extra = cells.findIndex((cell, index) => cell !== '' && !columns[index])
       if (extra >= 0)
         throw inventoryError(

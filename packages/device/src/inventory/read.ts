@@ -1,3 +1,4 @@
+import { cutAtKey, describeKeyAsPath, isKeyContent } from '../common/key-content.ts'
 import { InvalidInventory } from '../target/errors.ts'
 import type { Secret } from '../target/secret.ts'
 import { Vault } from './ansible/vault.ts'
@@ -24,8 +25,10 @@ export async function readEntries(
   defaults: PlaceDefaults,
   vaultPassword?: Secret,
 ): Promise<Contents> {
+  // In ssh, -i names a key
+  if (isKeyContent(file)) throw new InvalidInventory(describeKeyAsPath('An inventory'))
   const warnings: string[] = []
-  const warn: Warn = (at, cause) => void warnings.push(`${at.file}:${at.line}: ${cause}`)
+  const warn: Warn = (at, cause) => void warnings.push(`${at.file}:${at.line}: ${cutAtKey(cause)}`)
   const { rows, ...options } = await readRows(file, { warn, vault: await Vault.create(vaultPassword) })
   if (rows.length > MAX_DEVICES)
     throw new InvalidInventory(`${file} has ${rows.length} devices. At most ${MAX_DEVICES} are allowed`)

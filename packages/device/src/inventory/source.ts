@@ -1,8 +1,10 @@
+import { cutAtKey } from '../common/key-content.ts'
 import { InvalidInventory } from '../target/errors.ts'
 import type { Place } from '../target/place.ts'
 import type { Values } from './values.ts'
 
 export const MAX_DEVICES = 100_000
+export const KEY_LINE = 'the line is part of a private key. Write the path of its file instead'
 
 /** A position in an inventory file. */
 export interface Position {
@@ -42,7 +44,7 @@ export function inventoryError(
   line: number,
   cause: string,
 ): InvalidInventory {
-  return new InvalidInventory(`${file}:${line}: ${cause}`)
+  return new InvalidInventory(`${file}:${line}: ${cutAtKey(cause)}`)
 }
 
 export function messageOf(error: unknown): string {

@@ -2,6 +2,7 @@ import { exec } from 'node:child_process'
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
+import { cutAtKey, describeKeyAsPath, isKeyContent } from '../common/key-content.ts'
 import { SecretMissing } from './errors.ts'
 
 /** An opaque secret string that never appears in logs, errors, inspection output or JSON. */
@@ -62,7 +63,7 @@ export const secret: SecretFactory = Object.assign(
     },
     file: (path: string) =>
       createSecret({
-        read: async () => stripNewline(await readFile(path, 'utf8')),
+        read: () => readSecretFile(path),
         peek: () => peekFile(path),
         origin: ['file', path],
       }),
@@ -114,6 +115,14 @@ export function getKnownText(wanted: Secret): string | undefined {
   }
 }
 
+async function readSecretFile(path: string): Promise<string> {
+  try {
+    return stripNewline(await readFile(path, 'utf8'))
+  } catch (error) {
+    throw isKeyContent(path) ? new Error(describeKeyAsPath('its source')) : error
+  }
+}
+
 function peekFile(path: string): string | undefined {
   const status = statSync(path)
   if (!status.isFile() || status.size > MAX_PEEK_BYTES) return undefined
@@ -141,7 +150,7 @@ export function isSecretVariable(name: string, value: string, secrets: readonly 
 
 function readVariable(name: string): string {
   const value = process.env[name]
-  if (value === undefined) throw new Error(`the environment variable ${name} is not set`)
+  if (value === undefined) throw new Error(cutAtKey(`the environment variable ${name} is not set`))
   return value
 }
 

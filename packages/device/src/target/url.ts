@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net'
+import { containsKey, cutAtKey } from '../common/key-content.ts'
 import { InvalidUrl, UnsupportedProtocol } from './errors.ts'
 
 /** The supported URL schemes. */
@@ -48,7 +49,7 @@ export function parseUrl(text: string): Address {
   // Split at the last "@": a password may contain "@" or "/", but a host or driver cannot
   const at = rest.lastIndexOf('@')
   const invalid = (reason: string) =>
-    new InvalidUrl(`${reason} in ${redactPassword(text)}. The form is ${URL_FORM}`)
+    new InvalidUrl(`${reason} in ${cutAtKey(redactPassword(text))}. The form is ${URL_FORM}`)
   return {
     protocol,
     ...parseLogin(rest.slice(0, Math.max(at, 0)), invalid),
@@ -100,7 +101,11 @@ function parseHostPart(text: string, invalid: UrlErrorFactory): Pick<Address, 'h
     /^(?:\[([^\]]*)\]|([^:/]*))(?::([^/]*))?(?:\/(.*))?$/s.exec(text) ?? []
   const host = bracketed ?? name
   if (host === '') throw invalid('The host is missing')
-  if (bracketed === undefined ? !HOST_NAME.test(host) : !isIPv6(host))
+  if (
+    bracketed === undefined
+      ? !HOST_NAME.test(host) || (host.length > 63 && !host.includes('.') && containsKey(host))
+      : !isIPv6(host)
+  )
     throw invalid('The host is not a name or an address')
   return { host, port: port === undefined ? null : parsePort(port, invalid), driver: driver || null }
 }

@@ -1,6 +1,7 @@
 import { readFile, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { resolve } from 'node:path'
+import { describeKeyAsPath, isKeyContent } from '../common/key-content.ts'
 import { type Circumstances, DeviceError } from '../target/errors.ts'
 
 /**
@@ -19,6 +20,7 @@ const INCLUDE_SYSTEM_CONFIG = 'Include /etc/ssh/ssh_config'
 export async function includeUserConfig(file: string | undefined, about: Circumstances): Promise<string[]> {
   if (file === undefined) return ['Include ~/.ssh/config', INCLUDE_SYSTEM_CONFIG]
   if (file === 'none' || file === '/dev/null') return []
+  if (isKeyContent(file)) throw new DeviceError(describeKeyAsPath('sshConfig'), about)
   const path = resolvePath(file)
   try {
     const [text, status] = await Promise.all([readFile(path, 'utf8'), stat(path)])

@@ -1,4 +1,5 @@
-import { inventoryError, type Position, type Source, type Warn } from '../source.ts'
+import { findKeyLines } from '../../common/key-content.ts'
+import { inventoryError, KEY_LINE, type Position, type Source, type Warn } from '../source.ts'
 import type { Group, Groups } from './groups.ts'
 import { splitShellWords } from './words.ts'
 
@@ -23,6 +24,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
  */
 export function readIni({ file, text }: Source, groups: Groups, warn: Warn): void {
   let [group, kind] = [groups.group('ungrouped', { file, line: 1 }), 'hosts']
+  const keyLines = findKeyLines(text)
   for (const [index, line] of text.split('\n').entries()) {
     const [content, at] = [line.trim(), { file, line: index + 1 }]
     if (/^([#;]|$)/.test(content)) continue
@@ -34,6 +36,7 @@ export function readIni({ file, text }: Source, groups: Groups, warn: Warn): voi
     if (kind === 'vars') group.vars.set(...parseGroupVariable(content, at, warn))
     else if (kind === 'children')
       groups.group(content.replace(/(#|\s;).*$/, '').trim(), at).parents.add(group)
+    else if (keyLines.has(at.line)) warn(at, KEY_LINE)
     else addHost(groups, group, content, at)
   }
 }
